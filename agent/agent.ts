@@ -127,8 +127,8 @@ export class Agent {
       text: `agent ${version} started`,
     });
     this.monitoring.load(this.#packs.tree.packs);
-    this.#reporter.tellAll();
-    uplink.onForgotten(() => this.#reporter.tellAll());
+    this.#reporter.reportAll();
+    uplink.onForgotten(() => this.#reporter.reportAll());
     uplink.onQuestion((asked) => this.#requests.answer(asked));
     this.monitoring.start();
     this.#runner.start();
@@ -188,7 +188,7 @@ export class Agent {
       groups: this.groups,
       startedMs: this.#startedMs,
       collectors: countStates(this.#runner.state()),
-      alerts: this.reactions.alerts.standing(),
+      alerts: this.reactions.alerts.status(),
       kv: this.keyValues.status(),
     });
   }
@@ -208,7 +208,7 @@ export class Agent {
       groups: this.groups,
       bus: this.#bus,
       checks: () => this.monitoring.checks.reports(),
-      roles: () => this.monitoring.roles.cards(),
+      roles: () => this.monitoring.roles.descriptors(),
       teller: () => this.reactions.alerts.teller,
       reachesServer: () => this.#clusterUplink.reachesServer,
     });
@@ -221,7 +221,9 @@ export class Agent {
     peers.serve(HEALTH_TOPIC, (_from, body) => {
       const { roles, checks } = this.monitoring;
       const request = healthRequest.safeParse(body).data;
-      return request && describeHealth(roles.cards(), request.withChecks ? checks.reports() : []);
+      return (
+        request && describeHealth(roles.descriptors(), request.withChecks ? checks.reports() : [])
+      );
     });
     return new Modules({
       ...{ clock, random, log, config, cluster, keyValues, peers },

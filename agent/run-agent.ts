@@ -34,7 +34,7 @@ import { protectDirectories } from './platform/windows/protect-directories';
 import { packValidators } from './runtime/pack-validators';
 import { machineIds } from './uplink/enrol/machine-ids';
 import { newEpoch } from './uplink/epoch';
-import { type DraftPlaces, withDraft } from './uplink/pushed-packs/draft-revision';
+import { type DraftRevisionDeps, withDraft } from './uplink/pushed-packs/draft-revision';
 import { PackPeers } from './uplink/pushed-packs/pack-peers';
 import { PushedPacks } from './uplink/pushed-packs/pushed-packs';
 import { readServerFile } from './uplink/server-file';
@@ -209,7 +209,7 @@ interface AgentParts {
   readonly identity: Identity;
   readonly gossip: GossipSeams;
   readonly store: SampleStore | undefined;
-  readonly places: DraftPlaces & { readonly packs: PackStore };
+  readonly places: DraftRevisionDeps & { readonly packs: PackStore };
 }
 
 async function createAgent({ places, ...parts }: AgentParts) {

@@ -3,14 +3,14 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkNode, root, setUp } from './lib/set-up.mjs';
-import { run, Trouble } from './lib/stages.mjs';
+import { run, ScriptError } from './lib/stages.mjs';
 
 run(async () => {
   checkNode();
   const [name = '', ...words] = process.argv.slice(2);
   const file = join(root, 'tests/bench', `${name}.ts`);
   if (!/^[a-z-]+$/.test(name) || !existsSync(file)) {
-    throw new Trouble(
+    throw new ScriptError(
       `Usage: npm run bench -- <name>\nAvailable benchmarks: ${runnable().join(', ')}.`,
     );
   }

@@ -12,7 +12,7 @@ import {
   codeNames,
   definitionFiles,
   packNames,
-  slimming,
+  sizePlugins,
 } from './lib/agent-bundle.mjs';
 import { packAgent } from './lib/agent-manifest.mjs';
 
@@ -38,7 +38,7 @@ const { metafile } = await build({
   banner: {
     js: "import{createRequire as __createRequire}from'node:module';const require=__createRequire(import.meta.url);",
   },
-  plugins: slimming(),
+  plugins: sizePlugins(),
   metafile: true,
 });
 await finish();

@@ -16,7 +16,7 @@ import {
   codeNames,
   definitionFiles,
   packNames,
-  slimming,
+  sizePlugins,
 } from './lib/agent-bundle.mjs';
 import { packExecutable } from './lib/agent-manifest.mjs';
 
@@ -57,7 +57,7 @@ async function bundle(outfile) {
     format: 'cjs',
     // Project files use import.meta.url only outside the executable.
     define: { ...(await buildConstants(version)), 'import.meta.url': '"file:///"' },
-    plugins: [builtInPacks(), ...slimming()],
+    plugins: [builtInPacks(), ...sizePlugins()],
   });
 }
 

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { command } from './lib/command.mjs';
 import { checkNode, installPackages, projectVersion, root } from './lib/set-up.mjs';
-import { run, stage, Trouble } from './lib/stages.mjs';
+import { run, ScriptError, stage } from './lib/stages.mjs';
 import { buildDeb, buildRpm, DOCUMENTATION, EXECUTABLE } from './package/linux-packages.mjs';
 
 const BUILDERS = new Map([
@@ -45,20 +45,21 @@ function readOptions() {
     },
   }).values;
   const builders = [...BUILDERS].filter(([name]) => format === undefined || name === format);
-  if (builders.length === 0) throw new Trouble(`Invalid --format "${format}". Use deb or rpm.`);
-  if (!/^\d+$/.test(release)) throw new Trouble(`Invalid --release "${release}". Use an integer.`);
+  if (builders.length === 0) throw new ScriptError(`Invalid --format "${format}". Use deb or rpm.`);
+  if (!/^\d+$/.test(release))
+    throw new ScriptError(`Invalid --release "${release}". Use an integer.`);
   return { builders, out: resolve(out), release };
 }
 
 function checkEmbeddableNode() {
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) {
-    throw new Trouble('Agent packages can only be built on Linux x64 or arm64.');
+    throw new ScriptError('Agent packages can only be built on Linux x64 or arm64.');
   }
   const needsLibraries = Object.entries(process.config.variables).some(
     ([name, value]) => name.startsWith('node_shared') && value === true,
   );
   if (needsLibraries) {
-    throw new Trouble(
+    throw new ScriptError(
       `${process.execPath} needs shared libraries that other hosts may not have. Build with Node.js from https://nodejs.org.`,
     );
   }

@@ -14,7 +14,7 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { command } from './lib/command.mjs';
 import { checkNode, installPackages, projectVersion, root } from './lib/set-up.mjs';
-import { run, stage, Trouble } from './lib/stages.mjs';
+import { run, ScriptError, stage } from './lib/stages.mjs';
 import { wixSource } from './package/wix-source.mjs';
 
 run(async () => {
@@ -26,7 +26,7 @@ run(async () => {
     },
   }).values;
   if (!node.endsWith('.exe') || !existsSync(node)) {
-    throw new Trouble('Name a 64-bit Windows build of Node.js with --node PATH/node.exe.');
+    throw new ScriptError('Name a 64-bit Windows build of Node.js with --node PATH/node.exe.');
   }
   await installPackages();
   mkdirSync(out, { recursive: true });

@@ -10,7 +10,7 @@ import os from 'node:os';
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { extractOf } from './record-host/extracts.mjs';
-import { Fiction } from './record-host/fiction.mjs';
+import { Anonymiser } from './record-host/fiction.mjs';
 import { fixturePath } from './record-host/fixture-path.mjs';
 import { changingPaths, linkPaths, markerDirectories, wantedPaths } from './record-host/paths.mjs';
 
@@ -47,7 +47,7 @@ if (options.help || positionals.length !== 1) {
 }
 
 const output = resolve(positionals[0]);
-const fiction = new Fiction({
+const fiction = new Anonymiser({
   hostname: os.hostname(),
   fictionalHostname: basename(output),
   replacements: options.replace.map((pair) => pair.split('=', 2)),

@@ -52,15 +52,15 @@ export function createOperations({
     checkHistory: () => checks.history(),
     explainCheck: (name: string) => checks.explain(name),
     /** @throws {AppError} CONFLICT unless the check is passive */
-    submitResult: (name: string, result: SubmittedResult) => checks.tell(name, result),
+    submitResult: (name: string, result: SubmittedResult) => checks.submitResult(name, result),
     /** @throws {AppError} CONFLICT for a passive check */
     runCheck: (name: string) => checks.run(name),
     detectors: () => detection.cards(),
     runDetectors: (name?: string) => detection.run(name),
     explainDetector: (name: string) => detection.explain(name),
     memberships: () => detection.memberships(),
-    roles: () => roles.cards(),
-    role: (name: string) => roles.card(name),
+    roles: () => roles.descriptors(),
+    role: (name: string) => roles.descriptor(name),
     explainRole: (name: string) => roles.explain(name),
     kv: () => keyValues.store,
     ...ruleOperations({ ...enforcement, compliance, generators }),

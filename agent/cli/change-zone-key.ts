@@ -1,13 +1,13 @@
 import { readKeyFile, writeKeyFile } from '@/agent/cluster/transport/key-file';
 import type { KeyEntry } from '@/agent/cluster/transport/keyring';
-import { type InstalledKey, type ZoneGiven, zoneKeyLocation } from './install-zone-key';
+import { type InstalledKey, type ZoneCommandContext, zoneKeyLocation } from './install-zone-key';
 import type { Output } from './output';
 
 /**
  * Performs one step of zone key rotation on this node and makes the running agent reload its keys.
  */
 export async function changeZoneKey(
-  given: ZoneGiven,
+  given: ZoneCommandContext,
   change: (entries: readonly KeyEntry[], zone: string) => readonly KeyEntry[],
 ): Promise<InstalledKey> {
   const { client, dataDirectory, file, zone } = await zoneKeyLocation(given);

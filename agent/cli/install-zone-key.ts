@@ -27,16 +27,16 @@ export interface InstalledKey {
   readonly applied: boolean;
 }
 
-export interface ZoneGiven extends CommandTools {
+export interface ZoneCommandContext extends CommandTools {
   readonly options: CommonOptions & { readonly zone?: string | undefined };
 }
 
-interface Given extends ZoneGiven {
-  readonly options: ZoneGiven['options'] & { readonly erase: boolean };
+interface Given extends ZoneCommandContext {
+  readonly options: ZoneCommandContext['options'] & { readonly erase: boolean };
 }
 
 /** The location of the selected zone's keys, and the running agent, if any. */
-export async function zoneKeyLocation(given: ZoneGiven) {
+export async function zoneKeyLocation(given: ZoneCommandContext) {
   const { dataDirectory, zone: configured } = loadConfig({ ...given, flags: agentFlags(given) });
   const client = await runningAgent(given);
   const zone = given.options.zone ?? (await zoneOf(client)) ?? (configured || DEFAULT_ZONE);

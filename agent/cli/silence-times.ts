@@ -1,5 +1,5 @@
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
-import { isLeftOut, momentOf } from '@/common/alerting/engine/zoned-time';
+import { isSkippedWallTime, momentOf } from '@/common/alerting/engine/zoned-time';
 import type { SilenceEdit } from '@/common/alerting/silence';
 import { UsageError } from './usage-error';
 
@@ -39,7 +39,7 @@ function momentSaid(said: string, timeZone: string, comesAgain: boolean): number
   if (Number.isNaN(wallMs)) {
     throw new UsageError(`--from: expected a date and a time such as "2027-01-03 22:00".`);
   }
-  if (comesAgain && isLeftOut(wallMs, timeZone)) {
+  if (comesAgain && isSkippedWallTime(wallMs, timeZone)) {
     throw new UsageError(
       `--from: ${time} on ${day} does not exist in ${timeZone} because of a clock change. Choose another start day.`,
     );

@@ -8,13 +8,13 @@ import { readKnownZones } from '@/agent/uplink/zone-store';
 import { AppError } from '@/common/base/errors';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import { agentFlags } from './agent-flags';
-import type { ZoneGiven } from './install-zone-key';
+import type { ZoneCommandContext } from './install-zone-key';
 
 /**
  * The zones that the agent will load at its next start, without members.
  * @throws {AppError} INVALID for an unreadable file
  */
-export function zonesOnDisk(given: ZoneGiven): readonly ZoneView[] {
+export function zonesOnDisk(given: ZoneCommandContext): readonly ZoneView[] {
   const { dataDirectory, zone } = loadConfig({ ...given, flags: agentFlags(given) });
   const told = readKnownZones(dataDirectory);
   const { places, faults } =

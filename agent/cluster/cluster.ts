@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { GossipChoice } from '@/agent/config/gossip-settings';
+import type { ResolvedGossipSettings } from '@/agent/config/gossip-settings';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -13,11 +13,11 @@ import { LiveMembership } from './live-membership';
 import type { LocalMetadata } from './local-metadata';
 import type { RpcHandler } from './peer-rpc';
 import type { Resolve } from './resolve-seeds';
-import type { KeyFiles, OpenWire, Wire } from './wire';
+import type { ClusterTransport, KeyFiles, OpenClusterTransport } from './wire';
 
 /** The cluster's network and disk dependencies. */
 export interface GossipSeams {
-  readonly openWire: OpenWire;
+  readonly openWire: OpenClusterTransport;
   readonly keys: KeyFiles;
   readonly interfaces: () => Interfaces;
   readonly resolve: Resolve;
@@ -27,7 +27,7 @@ export interface ClusterDeps extends GossipSeams {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  readonly choice: GossipChoice;
+  readonly choice: ResolvedGossipSettings;
   /** The locally configured zone; empty for none. */
   readonly zone: string;
   /** `<data>/gossip`, created on demand. */
@@ -85,7 +85,7 @@ export class Cluster {
     return this.#live?.gossip;
   }
 
-  get wire(): Wire | undefined {
+  get wire(): ClusterTransport | undefined {
     return this.#live?.wire;
   }
 
@@ -99,7 +99,7 @@ export class Cluster {
   }
 
   /** @throws {AppError} CONFLICT with the reason why gossip is off */
-  demand(): LiveMembership {
+  requireGossip(): LiveMembership {
     if (this.#live !== undefined) return this.#live;
     throw new AppError('CONFLICT', this.#status.reason);
   }
@@ -134,7 +134,7 @@ export class Cluster {
 
   /** Broadcasts a leave, then stays silent until the next join or restart. */
   async leave(): Promise<void> {
-    await this.#sayGoodbye(this.demand());
+    await this.#sayGoodbye(this.requireGossip());
     const reason = `This agent has left its cluster; ${COMES_BACK}`;
     await this.#then(() => this.#close({ state: 'left', reason }));
   }
@@ -201,7 +201,7 @@ export class Cluster {
   /** Reopens gossip for a join after a leave. */
   async ready(): Promise<LiveMembership> {
     if (this.#status.state === 'left') await this.start();
-    return this.demand();
+    return this.requireGossip();
   }
 
   async #moveTo(zone: string): Promise<void> {
@@ -245,7 +245,7 @@ export class Cluster {
     return new Promise((resolve) => gossip.leave(resolve));
   }
 
-  async #openWire({ hosts, port, mayMove }: Listening): Promise<Wire> {
+  async #openWire({ hosts, port, mayMove }: Listening): Promise<ClusterTransport> {
     const [host = '', ...others] = hosts;
     try {
       return await this.#deps.openWire({ zone: this.#zone, host, port, mayMove });
@@ -256,7 +256,7 @@ export class Cluster {
     }
   }
 
-  #use(wire: Wire): void {
+  #use(wire: ClusterTransport): void {
     const { log, directory } = this.#deps;
     for (const [topic, handler] of this.#rpcHandlers) wire.letters.serve(topic, handler);
     this.#live = new LiveMembership({
@@ -267,7 +267,7 @@ export class Cluster {
       places: () => this.#places(),
       onChange: (change) => {
         tell(this.#changeListeners, change);
-        this.#seeWhetherSentAway();
+        this.#closeIfEvicted();
       },
       onEvent: (event) => tell(this.#eventListeners, event),
     });
@@ -277,7 +277,7 @@ export class Cluster {
   }
 
   /** Closes the transport after an eviction. Gossip has already stopped sending. */
-  #seeWhetherSentAway(): void {
+  #closeIfEvicted(): void {
     if (this.#isLeaving || this.#live?.gossip.self.state !== 'left') return;
     const reason = `This agent was removed with the zone master key; ${COMES_BACK}`;
     void this.#then(() => this.#close({ state: 'left', reason }));

@@ -6,7 +6,13 @@ import { parseJson } from '@/common/base/json';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 import type { Signer } from '@/common/node/ed25519';
 import { nodeIdOf } from '@/common/node/node-id';
-import { isEndorsed, lineageOf, lineageUpTo, memberIdOf, succeeded } from './gossip/key-lineage';
+import {
+  isEndorsed,
+  lineageOf,
+  lineageUpTo,
+  memberIdOf,
+  withSuccessor,
+} from './gossip/key-lineage';
 import type { KeyLineage } from './gossip/message';
 
 /** A key and the node that it identifies. */
@@ -57,7 +63,7 @@ export function endorseNextKey(
   nextPublicKey: Uint8Array,
 ): void {
   const lineage = findLineage(directory, key, previous);
-  if (lineage !== undefined) write(directory, succeeded(lineage, key, nextPublicKey));
+  if (lineage !== undefined) write(directory, withSuccessor(lineage, key, nextPublicKey));
 }
 
 function findLineage(
@@ -68,7 +74,7 @@ function findLineage(
   const known = lineageUpTo(readFile(directory) ?? lineageOf(key.publicKey), key.publicKey);
   if (known !== undefined && isOf(known, key.nodeId)) return known;
   if (previous === undefined || nodeIdOf(previous.publicKey) !== key.nodeId) return undefined;
-  return succeeded(lineageOf(previous.publicKey), previous, key.publicKey);
+  return withSuccessor(lineageOf(previous.publicKey), previous, key.publicKey);
 }
 
 function isOf(lineage: KeyLineage, nodeId: string): boolean {

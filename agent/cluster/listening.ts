@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import type { NetworkInterfaceInfo } from 'node:os';
-import type { GossipChoice } from '@/agent/config/gossip-settings';
+import type { ResolvedGossipSettings } from '@/agent/config/gossip-settings';
 import { parseSocketAddress, socketAddressText } from '@/agent/config/socket-address';
 import { GOSSIP_PORT } from '@/common/fleet/member';
 
@@ -21,7 +21,10 @@ export interface Listening {
  * The configured listen address. Defaults to all interfaces with a key, and to loopback without
  * one.
  */
-export function listeningOf({ listen }: Pick<GossipChoice, 'listen'>, hasKey: boolean): Listening {
+export function listeningOf(
+  { listen }: Pick<ResolvedGossipSettings, 'listen'>,
+  hasKey: boolean,
+): Listening {
   const anywhere = hasKey ? EVERYWHERE : [LOOPBACK];
   const port = listen?.port ?? null;
   return {
@@ -39,7 +42,7 @@ export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[]
  * @param address the listen address, with the port
  */
 export function advertisedAddresses(
-  { advertise }: Pick<GossipChoice, 'advertise'>,
+  { advertise }: Pick<ResolvedGossipSettings, 'advertise'>,
   address: string,
   interfaces: Interfaces,
 ): string[] {

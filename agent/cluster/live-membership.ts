@@ -1,4 +1,4 @@
-import type { GossipChoice } from '@/agent/config/gossip-settings';
+import type { ResolvedGossipSettings } from '@/agent/config/gossip-settings';
 import type { Cancel, Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
@@ -12,15 +12,15 @@ import { type LocalMetadata, metadataFacts } from './local-metadata';
 import { NeighbourSearch } from './neighbour-search';
 import { type Resolve, resolveSeeds } from './resolve-seeds';
 import { SnapshotFile } from './snapshot-file';
-import type { Wire } from './wire';
+import type { ClusterTransport } from './wire';
 
 export interface LiveMembershipDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  readonly choice: GossipChoice;
+  readonly choice: ResolvedGossipSettings;
   readonly zone: string;
-  readonly wire: Wire;
+  readonly wire: ClusterTransport;
   /** The path of the member snapshot file. */
   readonly path: string;
   readonly interfaces: () => Interfaces;
@@ -32,7 +32,7 @@ export interface LiveMembershipDeps {
   readonly onEvent: (event: ClusterEvent) => void;
 }
 
-const PROFILES: Record<GossipChoice['profile'], GossipConfig> = {
+const PROFILES: Record<ResolvedGossipSettings['profile'], GossipConfig> = {
   lan: LAN,
   wan: WAN,
   local: LOCAL,
@@ -48,7 +48,7 @@ const LOOK_EVERY_MS = 60_000;
 /** One run of gossip in one zone over one transport. */
 export class LiveMembership {
   readonly gossip: Gossip;
-  readonly wire: Wire;
+  readonly wire: ClusterTransport;
   readonly #deps: LiveMembershipDeps;
   readonly #store: SnapshotFile;
   readonly #search: NeighbourSearch;

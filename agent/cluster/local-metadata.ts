@@ -1,4 +1,4 @@
-import type { GossipChoice } from '@/agent/config/gossip-settings';
+import type { ResolvedGossipSettings } from '@/agent/config/gossip-settings';
 import type { CheckCounts } from '@/common/base/check-counts';
 import type { NotifierState } from '@/common/fleet/member';
 import type { MetadataFacts } from './gossip/gossip-deps';
@@ -24,7 +24,7 @@ const HOSTNAME_LENGTH_MAX = 255;
 export interface LocalPlacement {
   readonly zone: string;
   readonly addresses: readonly string[];
-  readonly relay: GossipChoice['relay'];
+  readonly relay: ResolvedGossipSettings['relay'];
   /** Elected as a relay, in the absence of configured ones. */
   readonly isElected: boolean;
 }

@@ -3,13 +3,13 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { chooseSeed } from './choose-seed';
 import type { Membership } from './gossip/membership';
-import type { Wire } from './wire';
+import type { ClusterTransport } from './wire';
 
 export interface NeighbourSearchDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly zone: string;
-  readonly wire: Pick<Wire, 'detect'>;
+  readonly wire: Pick<ClusterTransport, 'detect'>;
   readonly gossip: Pick<Membership, 'members' | 'join'>;
 }
 

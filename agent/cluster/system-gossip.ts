@@ -12,7 +12,7 @@ import { readKeyFile, readKeyFiles } from './transport/key-file';
 import { Keyring } from './transport/keyring';
 import { openTransport } from './transport/open-transport';
 import { socketAddressText } from './transport/socket-address';
-import type { KeyFiles, Wire, WireOptions } from './wire';
+import type { ClusterTransport, ClusterTransportOptions, KeyFiles } from './wire';
 
 export interface SystemGossip {
   readonly clock: Clock;
@@ -32,7 +32,10 @@ export function systemGossip(system: SystemGossip): GossipSeams {
   };
 }
 
-async function openWire(system: SystemGossip, options: WireOptions): Promise<Wire> {
+async function openWire(
+  system: SystemGossip,
+  options: ClusterTransportOptions,
+): Promise<ClusterTransport> {
   const { clock, dataDirectory } = system;
   const { zone, host, port, mayMove } = options;
   const keyring = new Keyring();

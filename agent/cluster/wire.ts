@@ -2,10 +2,10 @@ import type { DetectedMember } from './cluster-api';
 import type { BootEpoch, MemberKeys } from './gossip/gossip-deps';
 import type { Transport } from './gossip/transport';
 import type { PeerRpc } from './peer-rpc';
-import type { TunnelWire } from './tunnel/tunnel-wire';
+import type { TunnelTransport } from './tunnel/tunnel-wire';
 
 /** The gossip transport: sockets, encryption and this member's key. */
-export interface Wire {
+export interface ClusterTransport {
   readonly transport: Transport;
   readonly keys: MemberKeys;
   readonly epoch: BootEpoch;
@@ -14,7 +14,7 @@ export interface Wire {
   /** Whether traffic is encrypted with a zone key. */
   readonly isSealed: boolean;
   /** Streams of bytes between members. */
-  readonly tunnels: TunnelWire;
+  readonly tunnels: TunnelTransport;
   /** Peer requests between agent components. */
   readonly letters: PeerRpc;
   /** Sets this agent's discovery response. */
@@ -29,7 +29,7 @@ export interface Wire {
   close(): Promise<void>;
 }
 
-export interface WireOptions {
+export interface ClusterTransportOptions {
   readonly zone: string;
   readonly host: string;
   readonly port: number;
@@ -41,7 +41,7 @@ export interface WireOptions {
  * @throws {AppError} INVALID for a non-loopback address without a key, CONFLICT if the port is
  *   taken, UNREACHABLE if the host does not have the address
  */
-export type OpenWire = (options: WireOptions) => Promise<Wire>;
+export type OpenClusterTransport = (options: ClusterTransportOptions) => Promise<ClusterTransport>;
 
 /** The cluster's view of the zone key files. */
 export interface KeyFiles {

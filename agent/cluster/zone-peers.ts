@@ -46,7 +46,7 @@ export class ZonePeers {
       if (response !== undefined) return response;
       throw new AppError('UNREACHABLE', `This node does not serve ${topic} requests.`);
     }
-    const { gossip, wire } = this.#cluster.demand();
+    const { gossip, wire } = this.#cluster.requireGossip();
     const member = gossip.find(id);
     if (member === undefined) throw new AppError('UNREACHABLE', `Member ${id} not found.`);
     return wire.letters.send(member.card, topic, body);

@@ -3,7 +3,7 @@ import { type ZonePlace, type ZoneRelation, ZoneTree } from '@/common/fleet/zone
 import type { ZoneView } from './cluster-api';
 import type { KeyFiles } from './wire';
 
-export interface KnownPlaces {
+export interface ZoneSources {
   readonly own: string;
   readonly places: readonly ZonePlace[];
   readonly members: readonly MemberView[];
@@ -18,7 +18,7 @@ const RELATIONS: Record<ZoneRelation, ZoneView['relation']> = {
 };
 
 /** All zones known from the configuration, members and keys. */
-export function zoneViews({ own, places, members, keys }: KnownPlaces): readonly ZoneView[] {
+export function zoneViews({ own, places, members, keys }: ZoneSources): readonly ZoneView[] {
   const tree = new ZoneTree(places);
   const withKey = new Set(keys.zones());
   const told = places.map(({ name }) => name);

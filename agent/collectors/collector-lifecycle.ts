@@ -117,7 +117,7 @@ export class CollectorLifecycle {
   }
 
   /** Sets a status that needs no run, such as disabled or broken. */
-  setSituation(situation: RunStatus): void {
+  setStatus(situation: RunStatus): void {
     if (situation.state !== this.#situation.state) this.#sinceMs = this.#deps.clock.wallMs();
     this.#situation = situation;
   }
@@ -217,7 +217,7 @@ export class CollectorLifecycle {
     // The abandoned run keeps the old counters, so that its late updates cannot corrupt the next
     // rates.
     if (result.kind === 'abandoned') this.#rates = createRates();
-    this.setSituation(runStatusOf(result, this.collector));
+    this.setStatus(runStatusOf(result, this.collector));
   }
 }
 

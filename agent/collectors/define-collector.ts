@@ -1,5 +1,5 @@
 import type { Host } from './host';
-import type { Keep } from './open-resources';
+import type { AcquireResource } from './open-resources';
 import { group, type Shape, type Spec, type ValuesOf } from './shape';
 
 /**
@@ -50,7 +50,7 @@ export interface CollectContext {
    * Keeps a resource, such as a listening port, open across runs. It is closed when a run does not
    * request it, the collector is replaced or the agent stops.
    */
-  readonly keep: Keep;
+  readonly keep: AcquireResource;
   /** Aborts when the run times out. Pass it to asynchronous operations. */
   readonly signal: AbortSignal;
 }

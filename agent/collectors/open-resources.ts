@@ -7,7 +7,7 @@ export interface Closable {
  * Returns the resource for `key`, opening it if needed. A collector has one at a time: a new key
  * closes the previous resource first, which frees its port.
  */
-export type Keep = <Thing extends Closable>(
+export type AcquireResource = <Thing extends Closable>(
   key: string,
   open: () => Promise<Thing>,
 ) => Promise<Thing>;
@@ -24,7 +24,10 @@ export class OpenResources {
     this.#wasAsked = false;
   }
 
-  readonly keep: Keep = async <Thing extends Closable>(key: string, open: () => Promise<Thing>) => {
+  readonly keep: AcquireResource = async <Thing extends Closable>(
+    key: string,
+    open: () => Promise<Thing>,
+  ) => {
     this.#wasAsked = true;
     if (this.#thing !== undefined && this.#key === key) return this.#thing as Thing;
     this.#drop();

@@ -177,10 +177,10 @@ export class CollectorRunner {
     );
     this.#lives.set(ready.name, life);
     if (packed.kind === 'broken') {
-      life.setSituation({ state: 'error', reason: packed.reason, fix: packed.fix });
+      life.setStatus({ state: 'error', reason: packed.reason, fix: packed.fix });
       log.error('failed to load collector', { collector: ready.name, reason: packed.reason });
     } else if (settings[ready.name]?.enabled === false) {
-      life.setSituation({
+      life.setStatus({
         state: 'not-eligible',
         reason: `disabled in the agent's configuration (collectors.${ready.name}.enabled)`,
         fix: '',
@@ -211,7 +211,7 @@ export class CollectorRunner {
   #drop(name: string): void {
     const life = this.#lives.get(name);
     life?.end();
-    life?.setSituation({
+    life?.setStatus({
       state: 'not-eligible',
       reason: 'no longer provided by any pack',
       fix: '',

@@ -15,7 +15,7 @@ export const ALLOWLIST_FILE = 'ceiling.yaml';
 
 const words = z.array(z.string().min(1).max(4_096)).max(1_000).default([]);
 
-const ceilingForm = z.strictObject({
+const allowlistSchema = z.strictObject({
   /** Rule types that may change this host; `*` for all. */
   enforce: words,
   /** Writable paths: a file, or everything under a directory that ends in `/`. */
@@ -25,7 +25,7 @@ const ceilingForm = z.strictObject({
 });
 
 /** The changes that any rule may make on this host. */
-export type Allowlist = z.output<typeof ceilingForm>;
+export type Allowlist = z.output<typeof allowlistSchema>;
 
 /** By default, rules only audit. */
 export const AUDIT_ONLY: Allowlist = { enforce: [], files: [], exec: [] };
@@ -46,9 +46,9 @@ export function readAllowlist(path: string): Allowlist {
     throw new AppError('INVALID', messageOf(cause), { cause });
   }
   const document = read.value ?? {};
-  const fault = schemaError(ceilingForm, document, read.at);
+  const fault = schemaError(allowlistSchema, document, read.at);
   if (fault !== undefined) throw new AppError('INVALID', fault);
-  return ceilingForm.parse(document);
+  return allowlistSchema.parse(document);
 }
 
 function ownText(path: string): string | undefined {

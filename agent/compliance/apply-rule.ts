@@ -33,7 +33,7 @@ export interface ApplyContext {
 }
 
 /** A rule's desired state, with its parameters resolved. */
-export interface WantedRule {
+export interface ResolvedRule {
   readonly type: RuleType;
   readonly version: string;
   readonly wanted: unknown;
@@ -46,7 +46,7 @@ const OWED = 'a post-change command is pending, but the rules are now audit-only
  * Inspects a rule and, in `enforce` mode, remediates what is allowed.
  * @throws {AppError} if inspection fails
  */
-export async function applyRule(rule: WantedRule, keeping: ApplyContext): Promise<RuleOutcome> {
+export async function applyRule(rule: ResolvedRule, keeping: ApplyContext): Promise<RuleOutcome> {
   const { mode, owed, author, waiver } = keeping;
   const finding = withFollowUps(await inspect(rule, keeping), rule, keeping);
   if (finding.differences.length === 0) {
@@ -63,7 +63,7 @@ export async function applyRule(rule: WantedRule, keeping: ApplyContext): Promis
 
 /** Changes must be based on the host's current state, not on reads cached by other rules. */
 async function inspect(
-  { type, wanted }: WantedRule,
+  { type, wanted }: ResolvedRule,
   { mode, machine }: ApplyContext,
 ): Promise<Finding> {
   const finding = await type.inspect(wanted, machine);
@@ -75,7 +75,7 @@ async function inspect(
 /** A finding plus the rule's pending follow-up commands. */
 export function withFollowUps(
   finding: Finding,
-  rule: WantedRule,
+  rule: ResolvedRule,
   { author, followUps }: { author: string; followUps?: FollowUps },
 ): Finding {
   return followUps?.has(author) ? followUps.addedTo(finding, authorOf(rule, author)) : finding;
@@ -98,7 +98,7 @@ async function enforced(
 }
 
 async function remediate(
-  rule: WantedRule,
+  rule: ResolvedRule,
   finding: Finding,
   keeping: ApplyContext,
   changes: string[],
@@ -116,7 +116,7 @@ async function remediate(
   // Generated files would be stale if they waited for a slot, but simultaneous restarts are worse.
   const isPrompt = type.name === 'generator' && ![...commands, ...finding.changes].some(interrupts);
   if (!isPrompt && turn.waitMs() > 0) return { state: 'drifted', reason: WAITS_FOR_TURN };
-  const forgive = owed.owe(author, postCommands);
+  const forgive = owed.enqueue(author, postCommands);
   try {
     followUps.keep(by, finding.changes);
     for (const change of finding.changes) {
@@ -135,7 +135,7 @@ async function remediate(
 }
 
 /** The desired state may track the cluster, so only repeating the same content counts as a loop. */
-export function authorOf({ version, wanted }: WantedRule, rule: string): ChangeAuthor {
+export function authorOf({ version, wanted }: ResolvedRule, rule: string): ChangeAuthor {
   return { rule, version: `${version} ${digestOf(wanted)}` };
 }
 
@@ -148,7 +148,7 @@ function isThere(reason: string | undefined): reason is string {
 }
 
 async function runOwed(
-  { version }: WantedRule,
+  { version }: ResolvedRule,
   { author, enforcer, owed }: ApplyContext,
   changes: string[],
 ): Promise<Verdict> {

@@ -5,21 +5,21 @@ import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
-import type { FileHash, KnownChange, Rights } from './change';
+import type { FileHash, KnownChange, Permissions } from './change';
 import { FileBackups } from './file-backups';
 
 /** A path's state before a change. */
 export type Before =
   | { readonly is: 'nothing' }
-  | { readonly is: 'file'; readonly content: string; readonly rights: Rights }
+  | { readonly is: 'file'; readonly content: string; readonly rights: Permissions }
   /** A file of any size and content, backed up at `copy`. */
   | {
       readonly is: 'copy';
       readonly copy: string;
       readonly hash: FileHash;
-      readonly rights: Rights;
+      readonly rights: Permissions;
     }
-  | { readonly is: 'other'; readonly rights: Rights }
+  | { readonly is: 'other'; readonly rights: Permissions }
   | { readonly is: 'link'; readonly target: string }
   /** The previous state of each part, in order. */
   | { readonly is: 'parts'; readonly parts: readonly Before[] };
@@ -111,7 +111,7 @@ export class ChangeJournal {
   }
 
   /** Changes interrupted by an agent exit. */
-  cutOff(): readonly JournalEntry[] {
+  interrupted(): readonly JournalEntry[] {
     return this.#readable(this.#ids(BEGUN), BEGUN);
   }
 

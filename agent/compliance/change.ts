@@ -1,5 +1,5 @@
 /** A file's ownership and permissions. Omitted fields are unchanged. */
-export interface Rights {
+export interface Permissions {
   /** Such as 0o644. */
   readonly mode?: number;
   readonly uid?: number;
@@ -14,9 +14,9 @@ export interface FileChange {
   /** The inspected state, or null if absent. A different state is left alone. */
   readonly was: string | null;
   /** A replaced file keeps the attributes omitted here. */
-  readonly rights: Rights;
+  readonly rights: Permissions;
   /** The inspected permissions. If set, different ones are left alone. */
-  readonly wasRights?: Rights;
+  readonly wasRights?: Permissions;
   /**
    * A command that validates the new content, such as `sshd -t`. `{file}` is replaced by its path.
    */
@@ -26,20 +26,20 @@ export interface FileChange {
 }
 
 /** Sets the ownership and permissions of a file or directory. */
-export interface RightsChange {
+export interface PermissionsChange {
   readonly is: 'rights';
   readonly path: string;
-  readonly rights: Rights;
+  readonly rights: Permissions;
   /** Prevents applying the mode to a substituted file, which 2775 would make setgid. */
   readonly isDirectory?: boolean;
   /** See `FileChange`. */
-  readonly wasRights?: Rights;
+  readonly wasRights?: Permissions;
 }
 
 export interface DirectoryChange {
   readonly is: 'directory';
   readonly path: string;
-  readonly rights: Rights;
+  readonly rights: Permissions;
 }
 
 /** Creates or retargets a symbolic link. */
@@ -74,9 +74,9 @@ export interface DownloadChange {
   readonly hash?: FileHash | undefined;
   /** The inspected state, or null if absent. A different state is left alone. */
   readonly was: FileHash | null;
-  readonly rights: Rights;
+  readonly rights: Permissions;
   /** See `FileChange`. */
-  readonly wasRights?: Rights;
+  readonly wasRights?: Permissions;
 }
 
 export interface FileHash {
@@ -146,7 +146,7 @@ export type KnownChange = FilesChange | TreeChange | CommandChange;
 export type FilesChange =
   | FileChange
   | DownloadChange
-  | RightsChange
+  | PermissionsChange
   | DirectoryChange
   | LinkChange
   | RemoveChange;

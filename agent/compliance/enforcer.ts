@@ -119,7 +119,7 @@ export class Enforcer {
    * Reverts a removed rule's change, with that rule's permissions.
    * @throws {AppError} CONFLICT if the target has changed or the change is irreversible
    */
-  async takeBack(entry: JournalEntry): Promise<Enforced> {
+  async revert(entry: JournalEntry): Promise<Enforced> {
     const { pause, ceiling } = this.#deps;
     const change = undoOf(entry);
     const reason = pause.reason() ?? allowlistRefusal(ceiling(), change, entry.type);
@@ -143,10 +143,10 @@ export class Enforcer {
   /** Call at startup to clean up changes interrupted by an agent exit. */
   async recover(): Promise<void> {
     const { journal, writer, log } = this.#deps;
-    for (const entry of journal.cutOff()) {
+    for (const entry of journal.interrupted()) {
       const { change, rule } = entry;
       log.warn('a change was interrupted', { change: changeText(change), rule });
-      const fresh = freshName(entry);
+      const fresh = tempName(entry);
       const parts = partsOf(entry);
       try {
         for (const [part] of parts) await writer.clear(part, fresh);
@@ -187,13 +187,13 @@ export class Enforcer {
     const { change } = entry;
     const { writer } = this.#deps;
     if (change.is === 'command') await runCommand(change, this.#deps);
-    else if (change.is !== 'tree') return writer.apply(change, freshName(entry));
-    else await applyParts(partsOf(entry), writer, freshName(entry));
+    else if (change.is !== 'tree') return writer.apply(change, tempName(entry));
+    else await applyParts(partsOf(entry), writer, tempName(entry));
     return change;
   }
 }
 
 /** A temporary name beside the file, derived from the change ID so that it can be found again. */
-function freshName({ id }: JournalEntry): string {
+function tempName({ id }: JournalEntry): string {
   return `.opsbro-${id}`;
 }

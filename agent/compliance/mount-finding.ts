@@ -15,7 +15,7 @@ import { joinLines, linesOf, textFinding } from './text-finding';
 
 const COMMAND_MS = 60_000;
 
-export interface WantedMount {
+export interface DesiredMount {
   readonly point: string;
   /** `undefined` if nothing should be mounted. */
   readonly source: MountSource | undefined;
@@ -30,7 +30,7 @@ interface MountSource {
 
 /** A mount point's drift, both live and in fstab. */
 export async function mountFinding(
-  { point: path, source }: WantedMount,
+  { point: path, source }: DesiredMount,
   machine: MachineView,
 ): Promise<Finding> {
   const point = canonicalPath(path);
@@ -63,7 +63,7 @@ interface LiveFinding {
  * @param mounted the columns of its line in the kernel's table
  */
 async function liveFinding(
-  { point, source }: WantedMount,
+  { point, source }: DesiredMount,
   mounted: readonly string[] | undefined,
   files: FileReader,
 ): Promise<LiveFinding> {

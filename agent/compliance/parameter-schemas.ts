@@ -74,4 +74,4 @@ export const rightsSchema = {
   permissions: permissions.optional().describe('Octal mode, such as 644.'),
 };
 
-export type WantedRights = z.output<z.ZodObject<typeof rightsSchema>>;
+export type DesiredPermissions = z.output<z.ZodObject<typeof rightsSchema>>;

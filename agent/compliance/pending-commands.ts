@@ -41,7 +41,7 @@ export class PendingCommands {
    * Call before the change, so that a crash cannot skip the reload.
    * @returns a function that cancels it if the change fails
    */
-  owe(rule: string, commands: Commands): () => void {
+  enqueue(rule: string, commands: Commands): () => void {
     if (commands.length === 0) return () => undefined;
     const before = this.#due.get(rule) ?? [];
     this.#keep(rule, commands);

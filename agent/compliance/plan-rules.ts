@@ -6,7 +6,7 @@ import type { CompiledRule } from './compiled-rules';
 import { isPrivate } from './is-private';
 import { type LoadedRules, ruleContext, whyNotApplicable } from './loaded-rules';
 import { postCommand } from './post-command';
-import { withWanted } from './run-rule';
+import { withResolvedRule } from './run-rule';
 import type { RunRulesDeps } from './run-rules';
 
 export type PlanRulesDeps = Pick<
@@ -42,7 +42,7 @@ function planRule(
 ): Promise<RuleOutcome | Planned> {
   const { machine, enforcer } = deps;
   const { surroundings, author, mode, waiver } = ruleContext(loaded, rule, deps);
-  return withWanted<Planned>(rule, surroundings, async (wantedRule) => {
+  return withResolvedRule<Planned>(rule, surroundings, async (wantedRule) => {
     const { type, wanted, postCommands } = wantedRule;
     const by = authorOf(wantedRule, author);
     const found = await type.inspect(wanted, machine);

@@ -1,12 +1,12 @@
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import type { Accounts } from './accounts';
-import type { Rights } from './change';
+import type { Permissions } from './change';
 import type { FileFacts } from './files/file-reader';
-import type { WantedRights } from './parameter-schemas';
+import type { DesiredPermissions } from './parameter-schemas';
 
 /** @throws {AppError} NOT_FOUND for an unknown user or group */
-export function rightsOf(wanted: WantedRights, { users, groups }: Accounts): Rights {
+export function rightsOf(wanted: DesiredPermissions, { users, groups }: Accounts): Permissions {
   const { owner, group, permissions: mode } = wanted;
   return {
     ...(owner === undefined ? {} : { uid: idOf(owner, users, 'uid', 'user') }),
@@ -18,7 +18,7 @@ export function rightsOf(wanted: WantedRights, { users, groups }: Accounts): Rig
 /** Differences from the desired ownership and permissions. */
 export function rightsDifferences(
   path: string,
-  rights: Rights,
+  rights: Permissions,
   found: FileFacts,
   { users, groups }: Accounts,
 ): readonly Difference[] {

@@ -10,8 +10,8 @@ import {
   type ApplyContext,
   applyRule,
   outcome,
+  type ResolvedRule,
   type RuleOutcome,
-  type WantedRule,
 } from './apply-rule';
 import type { CompiledEnvironment, CompiledRule } from './compiled-rules';
 import type { RuleType } from './define-rule-type';
@@ -22,17 +22,17 @@ export interface RuleRun extends ApplyContext {
 
 /** Inspects one rule and, in `enforce` mode, remediates what is allowed. */
 export async function runRule(rule: CompiledRule, run: RuleRun): Promise<RuleOutcome> {
-  return withWanted(rule, run.surroundings, (wanted) => applyRule(wanted, run));
+  return withResolvedRule(rule, run.surroundings, (wanted) => applyRule(wanted, run));
 }
 
 /**
  * Resolves a rule's desired state for this host.
  * @param use called only if the rule is known to apply
  */
-export async function withWanted<Found extends RuleOutcome>(
+export async function withResolvedRule<Found extends RuleOutcome>(
   rule: CompiledRule,
   surroundings: RuleRun['surroundings'],
-  use: (wanted: WantedRule) => Promise<Found>,
+  use: (wanted: ResolvedRule) => Promise<Found>,
 ): Promise<Found | RuleOutcome> {
   try {
     const fixed = fixedOf(rule);
@@ -62,7 +62,12 @@ export async function withWanted<Found extends RuleOutcome>(
 }
 
 /** Most rules have a constant desired state and need no expression evaluation. */
-function fixedOf({ type, version, condition, environments }: CompiledRule): WantedRule | undefined {
+function fixedOf({
+  type,
+  version,
+  condition,
+  environments,
+}: CompiledRule): ResolvedRule | undefined {
   const [first] = environments;
   if (condition !== null || first?.condition !== null || first.wanted === undefined)
     return undefined;

@@ -30,7 +30,7 @@ export interface RunRulesDeps {
 /**
  * Audit rules run concurrently. Each read wakes a thread, and concurrent reads share the wake-up.
  */
-const ABREAST = 8;
+const AUDIT_CONCURRENCY = 8;
 
 /** Runs the rules of a file. */
 export class RunRules {
@@ -59,7 +59,7 @@ export class RunRules {
     const found: RuleOutcome[] = [];
     let failed: string | undefined;
     while (found.length < rules.length) {
-      const some = rules.slice(found.length, found.length + (isAudit ? ABREAST : 1));
+      const some = rules.slice(found.length, found.length + (isAudit ? AUDIT_CONCURRENCY : 1));
       if (failed !== undefined || isStopped()) {
         const why =
           failed === undefined ? 'the agent is stopping' : `skipped because ${failed} failed`;

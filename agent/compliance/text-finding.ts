@@ -4,12 +4,12 @@ import type { FileChange } from './change';
 import { COMPLIANT, type Finding } from './define-rule-type';
 import { isPrivate } from './is-private';
 import type { MachineView } from './machine-view';
-import type { WantedRights } from './parameter-schemas';
+import type { DesiredPermissions } from './parameter-schemas';
 import { rightsDifferences, rightsOf } from './rights';
 
 const LINE_LENGTH = 200;
 
-export interface WantedFile extends WantedRights {
+export interface DesiredFile extends DesiredPermissions {
   readonly file: string;
   /** The command that validates the new content; see `FileChange`. */
   readonly check?: readonly string[];
@@ -21,7 +21,7 @@ export interface WantedFile extends WantedRights {
  * @param edit derives the desired text from the current one, which is empty for a missing file
  */
 export async function textFinding(
-  { file: path, check, isFree = false, ...wanted }: WantedFile,
+  { file: path, check, isFree = false, ...wanted }: DesiredFile,
   machine: MachineView,
   edit: (text: string) => string,
 ): Promise<Finding> {

@@ -1,6 +1,6 @@
 import { pathToFileURL } from 'node:url';
 import { AppError } from '@/common/base/errors';
-import { changeText, type FilesChange, type KnownChange, type Rights } from './change';
+import { changeText, type FilesChange, type KnownChange, type Permissions } from './change';
 import type { Before, JournalEntry } from './change-journal';
 
 /**
@@ -69,9 +69,9 @@ function fetchedHash({ path, hash }: Extract<FilesChange, { is: 'download' }>) {
 }
 
 /** Restores only the permissions that the change set, if they are unchanged since. */
-function rightsBack(change: FilesChange, { mode, uid, gid }: Rights) {
+function rightsBack(change: FilesChange, { mode, uid, gid }: Permissions) {
   const given = 'rights' in change ? change.rights : {};
-  const rights: Rights = {
+  const rights: Permissions = {
     ...(given.mode !== undefined && mode !== undefined && { mode }),
     ...(given.uid !== undefined && uid !== undefined && { uid }),
     ...(given.gid !== undefined && gid !== undefined && { gid }),

@@ -11,7 +11,7 @@ import { reportedGeneratorId } from './generators/generator-id';
 
 export interface UndoRevisionDeps {
   readonly clock: Clock;
-  readonly enforcer: Pick<Enforcer, 'changesSince' | 'takeBack' | 'repeat'>;
+  readonly enforcer: Pick<Enforcer, 'changesSince' | 'revert' | 'repeat'>;
   /** All rule runners, including generators. */
   readonly keepers: readonly Pick<Compliance, 'definitions' | 'settled'>[];
 }
@@ -45,7 +45,7 @@ export async function undoRevision(
     undoings.set(rule, undoing);
     undoing.entries.push(entry);
     if (entry.type === undefined) continue;
-    await attempt(undoing, `restore ${objectOf(entry.change)}`, () => enforcer.takeBack(entry));
+    await attempt(undoing, `restore ${objectOf(entry.change)}`, () => enforcer.revert(entry));
   }
   const ran = new Map<string, Enforced>();
   for (const undoing of undoings.values()) await runAgain(undoing, enforcer, ran);

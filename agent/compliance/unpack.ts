@@ -4,7 +4,7 @@ import { lstat, mkdir, readdir, readlink, rm } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { AppError } from '@/common/base/errors';
-import type { FileHash, FilesChange, Rights, TreeChange, UnpackChange } from './change';
+import type { FileHash, FilesChange, Permissions, TreeChange, UnpackChange } from './change';
 import { UNPACKED } from './file-backups';
 import { type FileReader, hashNow } from './files/file-reader';
 import type { FileWriter } from './files/file-writer';
@@ -78,7 +78,7 @@ async function partOf(
   return [{ is: 'download', path, url, hash, was, rights: rightsOf(stats) }];
 }
 
-function rightsOf({ mode, uid, gid }: Stats): Rights {
+function rightsOf({ mode, uid, gid }: Stats): Permissions {
   return { mode: mode & 0o7777, uid, gid };
 }
 

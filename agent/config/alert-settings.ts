@@ -157,7 +157,7 @@ export const alertSettings = z
 type AlertSettings = z.infer<typeof alertSettings>;
 
 /** The local alert configuration. */
-export interface AlertChoice {
+export interface ResolvedAlertSettings {
   readonly afterMs: number;
   readonly channels: Readonly<Record<string, OwnChannel>>;
   readonly routes: readonly OwnRoute[];
@@ -166,7 +166,9 @@ export interface AlertChoice {
 }
 
 /** @param layers highest precedence first */
-export function resolveAlerts(layers: readonly (AlertSettings | undefined)[]): AlertChoice {
+export function resolveAlerts(
+  layers: readonly (AlertSettings | undefined)[],
+): ResolvedAlertSettings {
   const given = layers.filter((layer) => layer !== undefined);
   return {
     afterMs: given.find(({ after }) => after !== undefined)?.after ?? 60_000,

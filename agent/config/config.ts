@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import type { LogLevel } from '@/common/base/log';
-import { type AlertChoice, alertSettings, resolveAlerts } from './alert-settings';
-import { type GossipChoice, gossipSettings, resolveGossip } from './gossip-settings';
-import { type HttpChoice, httpSettings, resolveHttp } from './http-settings';
+import { alertSettings, type ResolvedAlertSettings, resolveAlerts } from './alert-settings';
+import { gossipSettings, type ResolvedGossipSettings, resolveGossip } from './gossip-settings';
+import { httpSettings, type ResolvedHttpSettings, resolveHttp } from './http-settings';
 import { type ModuleConfig, moduleSettings, resolveModules } from './module-settings';
 import {
   duration,
@@ -16,7 +16,7 @@ import {
   yesOrNo,
   zone,
 } from './setting-schemas';
-import { resolveSlack, type SlackChoice, slackSettings } from './slack-settings';
+import { type ResolvedSlackSettings, resolveSlack, slackSettings } from './slack-settings';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 86_400_000;
@@ -115,12 +115,12 @@ export interface AgentConfig extends ModuleConfig {
   readonly groups: readonly string[];
   /** Overrides the zone assigned by the server; empty if unset. */
   readonly zone: string;
-  readonly gossip: GossipChoice;
-  readonly alerts: AlertChoice;
+  readonly gossip: ResolvedGossipSettings;
+  readonly alerts: ResolvedAlertSettings;
   /** Null if the bot is disabled. */
-  readonly slack: SlackChoice | null;
+  readonly slack: ResolvedSlackSettings | null;
   /** Null if the port is disabled. */
-  readonly http: HttpChoice | null;
+  readonly http: ResolvedHttpSettings | null;
   readonly logLevel: LogLevel;
   readonly answers: RemoteAccess;
   readonly packsDirectory: string;

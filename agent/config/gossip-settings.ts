@@ -72,7 +72,7 @@ export const gossipSettings = z.strictObject({
 type GossipSettings = z.infer<typeof gossipSettings>;
 
 /** The resolved gossip settings. */
-export interface GossipChoice {
+export interface ResolvedGossipSettings {
   readonly isEnabled: boolean;
   /** Null if unset. The default then depends on whether the zone has a key. */
   readonly listen: SocketAddress | null;
@@ -87,7 +87,9 @@ export interface GossipChoice {
 }
 
 /** @param layers highest precedence first, defaults last */
-export function resolveGossip(layers: readonly (GossipSettings | undefined)[]): GossipChoice {
+export function resolveGossip(
+  layers: readonly (GossipSettings | undefined)[],
+): ResolvedGossipSettings {
   const first = <Value>(pick: (layer: GossipSettings) => Value | undefined): Value | undefined =>
     layers
       .map((layer) => (layer === undefined ? undefined : pick(layer)))

@@ -40,7 +40,7 @@ export const httpSettings = z.strictObject({
 
 type HttpSettings = z.infer<typeof httpSettings>;
 
-export interface HttpChoice {
+export interface ResolvedHttpSettings {
   readonly port: number;
   readonly address: string;
   readonly names: readonly string[];
@@ -54,7 +54,9 @@ export interface HttpChoice {
  * @param layers highest precedence first
  * @returns null unless a port is set
  */
-export function resolveHttp(layers: readonly (HttpSettings | undefined)[]): HttpChoice | null {
+export function resolveHttp(
+  layers: readonly (HttpSettings | undefined)[],
+): ResolvedHttpSettings | null {
   const all: HttpSettings = Object.assign({}, ...[...layers].reverse());
   const { port, address = '127.0.0.1', names = [] } = all;
   const { tokenFile = '', certificateFile = '', keyFile = '' } = all;

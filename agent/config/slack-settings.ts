@@ -38,7 +38,7 @@ export const slackSettings = z.strictObject({
 
 type SlackSettings = z.infer<typeof slackSettings>;
 
-export interface SlackChoice {
+export interface ResolvedSlackSettings {
   readonly appToken: string;
   readonly botToken: string;
   readonly people: readonly string[];
@@ -50,7 +50,9 @@ export interface SlackChoice {
  * @param layers highest precedence first
  * @returns null unless both tokens are set
  */
-export function resolveSlack(layers: readonly (SlackSettings | undefined)[]): SlackChoice | null {
+export function resolveSlack(
+  layers: readonly (SlackSettings | undefined)[],
+): ResolvedSlackSettings | null {
   const all: SlackSettings = Object.assign({}, ...[...layers].reverse());
   const { appToken, botToken, serverToken, people = [], api = 'https://slack.com/api' } = all;
   return appToken === undefined || botToken === undefined

@@ -1,4 +1,4 @@
-import { type Samples, tidySamples } from '@/common/metrics/series/samples';
+import { normalizeSamples, type Samples } from '@/common/metrics/series/samples';
 
 /** Merges samples from several files. The later file wins for duplicate timestamps. */
 export class SampleParts {
@@ -46,5 +46,5 @@ function joined(parts: readonly Samples[]): Samples {
     all.values.set(values, end);
     end += times.length;
   }
-  return tidySamples(all);
+  return normalizeSamples(all);
 }

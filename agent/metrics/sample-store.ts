@@ -263,8 +263,8 @@ export class SampleStore {
     const isShort = missingBytes(readSpace, directory) > 0;
     const usualBytes = this.#options.bytes * (1 - WRITTEN_SHARE);
     const limit = isShort ? Math.min(usualBytes, this.#bytesBefore) : usualBytes;
-    while (this.#fine.bytes > limit / 2 && this.#fine.giveUpOldest());
-    while (this.#fine.bytes + this.#hours.bytes > limit && this.#hours.giveUpOldest());
+    while (this.#fine.bytes > limit / 2 && this.#fine.evictOldest());
+    while (this.#fine.bytes + this.#hours.bytes > limit && this.#hours.evictOldest());
     this.#bytesBefore = this.#fine.bytes + this.#hours.bytes;
   }
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { ChunkError } from '@/common/metrics/series/bit-stream';
-import { type Samples, tidySamples } from '@/common/metrics/series/samples';
+import { normalizeSamples, type Samples } from '@/common/metrics/series/samples';
 import { hasErrno } from '@/common/node/atomic-file';
 import { ChunkFile } from './chunk-file';
 import { columnsOf, countSlots } from './frame-record';
@@ -96,7 +96,7 @@ export class SampleTier {
       recent.push(...columnsOf(frames, new Map(wanted)));
     }
     const parts = await this.#sealedParts(slots, fromMs, toMs);
-    for (const [slot, samples] of recent) parts.add(slot, tidySamples(samples));
+    for (const [slot, samples] of recent) parts.add(slot, normalizeSamples(samples));
     return parts.joined();
   }
 
@@ -123,7 +123,7 @@ export class SampleTier {
   }
 
   /** @returns false if only the newest file remains */
-  giveUpOldest(): boolean {
+  evictOldest(): boolean {
     const oldest = this.#sealed.shift();
     if (oldest !== undefined) {
       rmSync(oldest.file.path, { force: true });
@@ -198,7 +198,7 @@ export class SampleTier {
       coveredMs += Math.min(fileMs, Math.max(fileMs * COVERED_SHARE_MIN, toMs - fromMs));
       kept += 1;
     }
-    for (let over = this.#sealed.length - kept; over > 0; over--) this.giveUpOldest();
+    for (let over = this.#sealed.length - kept; over > 0; over--) this.evictOldest();
   }
 
   #begin(turn: number): SampleJournal {

@@ -1,4 +1,4 @@
-import { type Samples, tidySamples } from '@/common/metrics/series/samples';
+import { normalizeSamples, type Samples } from '@/common/metrics/series/samples';
 import type { SampleFrame } from '@/common/protocol/report';
 import type { ChunkFile } from './chunk-file';
 import { ChunkFileWriter } from './chunk-file-writer';
@@ -31,7 +31,7 @@ export async function writeChunks(
       const columns = [...columnsOf(frames, new Map(part))];
       for (let start = 0; start < columns.length; start += SERIES_AT_ONCE) {
         const some = columns.slice(start, start + SERIES_AT_ONCE);
-        const series = some.map(([slot, samples]) => [slot, tidySamples(samples)] as const);
+        const series = some.map(([slot, samples]) => [slot, normalizeSamples(samples)] as const);
         await writer.add(series);
         await visit?.(series);
       }

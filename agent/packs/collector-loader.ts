@@ -114,11 +114,11 @@ function rejectDuplicates(loaded: readonly PackedCollector[]): PackedCollector[]
 
 function broken(pack: string, name: string, reason: string): PackedCollector {
   const fix = 'Fix or remove the file.';
-  return { kind: 'broken', pack, name: lawful(name), reason, fix };
+  return { kind: 'broken', pack, name: sanitiseName(name), reason, fix };
 }
 
 /** Converts any file name to a name that is valid in a status. */
-function lawful(name: string): string {
+function sanitiseName(name: string): string {
   const plain = name.toLowerCase().replace(/[^a-z0-9_]/g, '_');
   return (NAME_FORM.test(plain) ? plain : `x_${plain}`).slice(0, 64);
 }

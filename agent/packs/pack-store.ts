@@ -107,12 +107,12 @@ export class PackStore {
    * Validates the packs that a server deploys to a level. Errors are in file order.
    * @param revision the directory of an inactive revision
    */
-  faultsWith(level: PackLevel, revision: string): readonly string[] {
+  validateRevision(level: PackLevel, revision: string): readonly string[] {
     return this.draft(level, revision).faults;
   }
 
   /** Validates a location's files as if it had the highest precedence in its level. */
-  faultsOf(added: PackLocation): readonly string[] {
+  validateLocation(added: PackLocation): readonly string[] {
     const { places: present, judges } = this.#deps;
     const at = present.findLastIndex(({ level }) => level === added.level) + 1;
     const places = present.toSpliced(at, 0, added);
@@ -170,12 +170,12 @@ export class PackStore {
     const collectors = await loadCollectors(tree, this.#packs?.collectors);
     const handlers = await loadHandlers(tree, this.#packs?.handlers);
     this.#packs = { tree, collectors, functions, handlers };
-    this.#tellFaults(this.#packs);
+    this.#logErrors(this.#packs);
     return this.#packs;
   }
 
   /** Logs each error once, and again only if it recurs after being fixed. */
-  #tellFaults({ tree, collectors, handlers }: Packs): void {
+  #logErrors({ tree, collectors, handlers }: Packs): void {
     const faults = [
       ...tree.faults.map(({ message }) => message),
       ...handlers.map(({ fault }) => fault).filter((fault) => fault !== ''),

@@ -59,7 +59,7 @@ export interface PackFile {
   /** The location of `keys` in `document`, such as `/…/memory.yaml:3:7`. */
   at(keys: readonly PropertyKey[]): string;
   /** The files that it overrides, highest level first. */
-  readonly hides: readonly PackFilePlace[];
+  readonly hides: readonly PackFileLocation[];
 }
 
 /** The parts of a file needed to compile a definition. */
@@ -69,7 +69,7 @@ export type DefinitionFile = Pick<
 > &
   Partial<Pick<PackFile, 'hides'>>;
 
-export interface PackFilePlace {
+export interface PackFileLocation {
   readonly level: PackLevel;
   readonly path: string;
 }
@@ -79,7 +79,7 @@ export interface PackCodeFile {
   readonly name: string;
   readonly path: string;
   readonly level: PackLevel;
-  readonly hides: readonly PackFilePlace[];
+  readonly hides: readonly PackFileLocation[];
   /** Changes when the file does. */
   readonly fingerprint: string;
   load(): Promise<{ readonly default?: unknown }>;

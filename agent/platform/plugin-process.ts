@@ -29,7 +29,7 @@ const OUTPUT_BYTES_MAX = 65_536;
  * The delay between SIGTERM and SIGKILL, so that the program is gone within a second of its
  * timeout.
  */
-const PATIENCE_MS = 500;
+const KILL_GRACE_MS = 500;
 /** Output may still be in transit after exit, and child processes may keep the pipes open. */
 const DRAIN_MS = 250;
 
@@ -112,7 +112,7 @@ async function drained(outputs: readonly BoundedText[], clock: Clock): Promise<v
 /** Sends SIGTERM to the group, then SIGKILL. */
 function endGroup(child: ChildProcess, clock: Clock): void {
   signalGroup(child, 'SIGTERM');
-  clock.after(PATIENCE_MS, () => signalGroup(child, 'SIGKILL'));
+  clock.after(KILL_GRACE_MS, () => signalGroup(child, 'SIGKILL'));
 }
 
 /** A process group keeps its leader's PID while it has members. */

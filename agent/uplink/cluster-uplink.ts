@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import type { Cluster } from '@/agent/cluster/cluster';
 import { type TunnelCounts, TunnelEndpoint } from '@/agent/cluster/tunnel/tunnel-endpoint';
-import type { Wire } from '@/agent/cluster/wire';
+import type { ClusterTransport } from '@/agent/cluster/wire';
 import { readZoneFiles } from '@/agent/cluster/zone-files';
-import type { GossipChoice } from '@/agent/config/gossip-settings';
+import type { ResolvedGossipSettings } from '@/agent/config/gossip-settings';
 import type { Cancel, Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
@@ -17,7 +17,7 @@ export interface ClusterUplinkDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly dataDirectory: string;
-  readonly choice: GossipChoice;
+  readonly choice: ResolvedGossipSettings;
   readonly cluster: Cluster;
   readonly uplink: Pick<Uplink, 'follow' | 'onKeyChanged' | 'setRelays' | 'dialServer'> & {
     status(): Pick<UplinkStatus, 'state' | 'through'>;
@@ -37,7 +37,7 @@ export class ClusterUplink {
   readonly #deps: ClusterUplinkDeps;
   readonly #store: ZoneStore;
   readonly #endpoint: TunnelEndpoint;
-  #served: Wire | undefined;
+  #served: ClusterTransport | undefined;
   #cancelLook: Cancel = () => undefined;
   #reachedMs = Number.NEGATIVE_INFINITY;
   #reachesServer = false;

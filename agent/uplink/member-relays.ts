@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import { DeferredStream } from '@/agent/cluster/tunnel/deferred-stream';
-import type { TunnelWire } from '@/agent/cluster/tunnel/tunnel-wire';
+import type { TunnelTransport } from '@/agent/cluster/tunnel/tunnel-wire';
 import { AppError } from '@/common/base/errors';
 import type { MemberView } from '@/common/fleet/member';
 import { type ZonePlace, ZoneTree } from '@/common/fleet/zone-tree';
@@ -10,7 +10,7 @@ import type { Relay, Relays } from './relays';
 /** Membership and transport, available while gossip is running. */
 interface LiveMembers {
   readonly membership: Pick<Membership, 'self' | 'members' | 'find'>;
-  readonly wire: Pick<TunnelWire, 'open'>;
+  readonly wire: Pick<TunnelTransport, 'open'>;
   readonly places: readonly ZonePlace[];
 }
 

@@ -57,7 +57,7 @@ export class ReportSender {
       } else {
         const { epoch, sequence } = report;
         this.#log.warn('report rejected', { epoch, sequence, kind, reason });
-        if (kind === 'refused') this.#outbox.giveUp(report);
+        if (kind === 'refused') this.#outbox.discard(report);
       }
       return kind;
     } catch (error) {

@@ -26,6 +26,6 @@ export const FOR_APPROVAL = 'Waiting for approval';
  * Whether the status is final without user action: accepted, rejected, awaiting approval, or no
  * server configured.
  */
-export function isAnswered({ state, reason }: Pick<UplinkStatus, 'state' | 'reason'>): boolean {
+export function isStatusFinal({ state, reason }: Pick<UplinkStatus, 'state' | 'reason'>): boolean {
   return state === 'waiting' ? reason.startsWith(FOR_APPROVAL) : state !== 'connecting';
 }

@@ -9,8 +9,8 @@ import { zoneName } from '@/common/fleet/member';
 import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 import { zoneKeyName } from '@/common/node/zone-key-id';
 import {
+  formatStoredKey,
   type GossipSelf,
-  heldKey,
   type ZoneConfig,
   type ZonesApplied,
   zoneConfig,
@@ -78,7 +78,7 @@ export class ZoneStore implements ZoneFollower {
       return undefined;
     }
     this.#held = parsed.data.rings.flatMap(({ zone, keys }) =>
-      keys.map(({ bytes, state }) => heldKey(zone, zoneKeyName(bytes), state)),
+      keys.map(({ bytes, state }) => formatStoredKey(zone, zoneKeyName(bytes), state)),
     );
     return this.#taken();
   }

@@ -20,7 +20,7 @@ const NOTES: Readonly<Record<Language, string>> = {
   typescript: 'Requires an API token. The client is included with the server.',
 };
 
-interface CallShownProps {
+interface ApiCallViewProps {
   readonly call: ApiCall;
   /** Tokens cannot make this call, so only the CLI command is shown. */
   readonly isProven?: boolean;
@@ -29,7 +29,7 @@ interface CallShownProps {
 }
 
 /** Shows an API call in three formats. */
-export function ApiCallView({ call, isProven = false, onNode }: CallShownProps) {
+export function ApiCallView({ call, isProven = false, onNode }: ApiCallViewProps) {
   const [language, setLanguage] = useState<Language>('command');
   const trpc = useTRPC();
   const { data } = useQuery(trpc.enrolment.keys.queryOptions());

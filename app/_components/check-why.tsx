@@ -19,7 +19,7 @@ interface CheckWhyProps {
 }
 
 /** Explains a check's state, from a live evaluation on the node or a stored one. */
-export function CheckWhy({ nodeId, check, mayRun }: CheckWhyProps) {
+export function CheckDiagnosis({ nodeId, check, mayRun }: CheckWhyProps) {
   const trpc = useTRPC();
   const client = useTRPCClient();
   const { data, error, refetch, isFetching } = useQuery(

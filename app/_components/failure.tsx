@@ -15,7 +15,7 @@ interface FailureProps {
 
 /** Error page for a chunk load failure or server error. */
 export function Failure(props: FailureProps) {
-  return isPartMissing(props.error) ? <PartMissing /> : <ServerFailure {...props} />;
+  return isChunkLoadError(props.error) ? <ChunkLoadFailure /> : <ServerFailure {...props} />;
 }
 
 /** Server error with its impact, next steps and a log reference. */
@@ -52,12 +52,12 @@ function digestOf(error: unknown): string | undefined {
 }
 
 /** Whether a lazy chunk failed to load. The bundler does not retry. */
-function isPartMissing(error: unknown): boolean {
+function isChunkLoadError(error: unknown): boolean {
   return error instanceof Error && error.name === 'ChunkLoadError';
 }
 
 /** Offers the required page reload without risking a blank page. */
-function PartMissing() {
+function ChunkLoadFailure() {
   const [asking, setAsking] = useState(false);
   const [silent, setSilent] = useState(false);
 

@@ -1,11 +1,11 @@
 import type { ReportedParameter } from '@/common/base/pack-descriptor';
 
-interface HiddenValuesProps {
+interface OverriddenValuesProps {
   readonly parameter: Pick<ReportedParameter, 'hides' | 'isSecret'>;
 }
 
 /** A parameter's overridden values and their sources, highest precedence first. */
-export function OverriddenValues({ parameter: { hides, isSecret } }: HiddenValuesProps) {
+export function OverriddenValues({ parameter: { hides, isSecret } }: OverriddenValuesProps) {
   return hides.map(({ level, place, value }) => (
     <span
       key={place}

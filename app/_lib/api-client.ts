@@ -36,7 +36,7 @@ export function apiClient(): ApiClient {
   if (typeof window === 'undefined') return createTRPCClient<AppRouter>({ links: [http()] });
   inBrowser ??= createTRPCClient<AppRouter>({
     links: [
-      signedOutLink(() => void leaveIfSignedOut()),
+      signedOutLink(() => void redirectIfSignedOut()),
       reauthLink(requestReauth),
       splitLink({
         condition: (operation) => operation.type === 'subscription',
@@ -76,7 +76,7 @@ function socket() {
       if (state === 'pending') reportConnection('open');
       else if (state === 'idle') reportConnection('idle');
       else reportConnection(error === null ? 'connecting' : 'lost');
-      if (error !== null) void leaveIfSignedOut();
+      if (error !== null) void redirectIfSignedOut();
     },
   });
   return client;
@@ -95,7 +95,7 @@ let asking = false;
  * An unauthenticated response or closed socket may mean a sign-out elsewhere, or only that the
  * session was replaced, as when enabling two-factor authentication.
  */
-async function leaveIfSignedOut(): Promise<void> {
+async function redirectIfSignedOut(): Promise<void> {
   if (asking) return;
   asking = true;
   try {

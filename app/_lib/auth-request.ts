@@ -59,7 +59,7 @@ export const NO_RESPONSE = 'The server is not responding. Check that it is runni
  * Error message for a rejected request.
  * @param words message overrides by error code
  */
-export function refusalOf(
+export function authErrorMessage(
   answer: Extract<AuthResponse, { ok: false }>,
   words: Readonly<Record<string, string>>,
 ): string {

@@ -1,7 +1,7 @@
 'use client';
 
 /** Close handshake timeout. */
-const GOODBYE_MS = 1_000;
+const CLOSE_TIMEOUT_MS = 1_000;
 
 /**
  * A WebSocket that reports closure at most one second after `close()`. Browsers wait for the peer's
@@ -25,7 +25,7 @@ export function pageSocket(): typeof WebSocket {
         if (this.#givenUp || this.readyState === WebSocket.CLOSED) return;
         this.#givenUp = true;
         this.dispatchEvent(new CloseEvent('close', { code: 1006, wasClean: false }));
-      }, GOODBYE_MS);
+      }, CLOSE_TIMEOUT_MS);
     }
   };
 }

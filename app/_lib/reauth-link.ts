@@ -19,7 +19,7 @@ export function reauthLink(requestReauth: () => Promise<boolean>): TRPCLink<AppR
         }
         let running: Unsubscribable = next(op).subscribe({
           next: (value) => observer.next(value),
-          error: (error) => (needsProof(error) ? void repeat(error) : observer.error(error)),
+          error: (error) => (needsReauth(error) ? void repeat(error) : observer.error(error)),
           complete: () => observer.complete(),
         });
         return () => {
@@ -30,7 +30,7 @@ export function reauthLink(requestReauth: () => Promise<boolean>): TRPCLink<AppR
 }
 
 /** Uses the error's code, not its message. */
-function needsProof(error: unknown): boolean {
+function needsReauth(error: unknown): boolean {
   if (!(error instanceof TRPCClientError)) return false;
   const data: unknown = error.data;
   return (

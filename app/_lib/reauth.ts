@@ -2,12 +2,12 @@
 import { createStore, useStore } from './store';
 
 /** Calls awaiting reauthentication. */
-interface ProofWanted {
+interface PendingReauth {
   readonly answer: (given: boolean) => void;
   readonly answered: Promise<boolean>;
 }
 
-const wanted = createStore<ProofWanted | null>(null);
+const wanted = createStore<PendingReauth | null>(null);
 
 /** Whether the reauthentication dialog should be open. */
 export const useReauthRequested = () => useStore(wanted, null) !== null;

@@ -1,5 +1,5 @@
 'use client';
-import { type AuthResponse, authRequest, refusalOf } from './auth-request';
+import { type AuthResponse, authErrorMessage, authRequest } from './auth-request';
 
 const WRONG = 'Incorrect email or password.';
 const TOO_MANY = 'Too many attempts. Wait a minute, then try again.';
@@ -22,7 +22,7 @@ export async function signIn(email: string, password: string): Promise<SignIn> {
 function signInRefusal(answer: Extract<AuthResponse, { ok: false }>): string {
   if (answer.status === 400 || answer.status === 401) return WRONG;
   if (answer.status === 429) return answer.message || TOO_MANY;
-  return refusalOf(answer, {});
+  return authErrorMessage(answer, {});
 }
 
 const CODE_WORDS: Readonly<Record<string, string>> = {
@@ -45,20 +45,20 @@ export async function signInWithCode(
   const answer = await authRequest(path, { code });
   if (answer.ok) return undefined;
   if (answer.status === 429) return answer.message || TOO_MANY;
-  return refusalOf(answer, CODE_WORDS);
+  return authErrorMessage(answer, CODE_WORDS);
 }
 
 /**
  * Redirects to the SSO provider, which returns the user to `next`.
  * @returns an error message on failure
  */
-export async function leaveForProvider(next: string): Promise<string | undefined> {
+export async function redirectToProvider(next: string): Promise<string | undefined> {
   const answer = await authRequest('/sign-in/oauth2', {
     providerId: 'opsbro',
     callbackURL: next,
     errorCallbackURL: '/login',
   });
-  if (!answer.ok) return refusalOf(answer, {});
+  if (!answer.ok) return authErrorMessage(answer, {});
   if (typeof answer.data.url !== 'string') return 'The server did not return a sign-in URL.';
   location.assign(answer.data.url);
   return undefined;

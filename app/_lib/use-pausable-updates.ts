@@ -3,7 +3,7 @@ import { useEffect, useRef } from 'react';
 import { onPauseChange, pausedAtMs } from './live-store';
 
 /** Buffer limit while paused, enough for a fleet's rows. The oldest are evicted first. */
-const HELD_MAX = 2_000;
+const BUFFERED_MAX = 2_000;
 
 /**
  * Batches updates per animation frame. While paused, buffers the latest update per key.
@@ -42,7 +42,7 @@ export function usePausableUpdates<T>(
     held.current.delete(key);
     held.current.set(key, update);
     const [oldest] = held.current.keys();
-    if (held.current.size > HELD_MAX && oldest !== undefined) held.current.delete(oldest);
+    if (held.current.size > BUFFERED_MAX && oldest !== undefined) held.current.delete(oldest);
     // A hidden page gets no animation frames, so it must not accumulate updates either.
     frame.current ||= requestAnimationFrame(() => flush.current());
   });

@@ -120,7 +120,7 @@ export interface NoiseReport {
   /** Up to 20 checks with the most incidents; `node` stands for unreachable nodes. */
   readonly talkers: readonly NoisyCheck[];
   /** Up to 20 flapping checks, most state changes first. */
-  readonly flappers: readonly Flapper[];
+  readonly flappers: readonly FlappingCheck[];
 }
 
 export interface NoisyCheck {
@@ -136,7 +136,7 @@ export interface NoisyCheck {
   readonly advice: string;
 }
 
-export interface Flapper {
+export interface FlappingCheck {
   readonly nodeId: string;
   readonly nodeName: string;
   readonly check: string;
@@ -152,15 +152,15 @@ export interface Backtest {
   readonly untilMs: number;
   /** Number of nodes evaluated. */
   readonly nodes: number;
-  readonly was: PastAlerts;
+  readonly was: BacktestSummary;
   /** Null if no change was requested or it cannot be simulated; see `notes`. */
-  readonly would: PastAlerts | null;
+  readonly would: BacktestSummary | null;
   /** Limitations of the result. */
   readonly notes: readonly string[];
 }
 
 /** Warning and critical periods of a check. Unknown periods are omitted. */
-export interface PastAlerts {
+export interface BacktestSummary {
   readonly problems: number;
   /** Median duration. */
   readonly medianMs: number;

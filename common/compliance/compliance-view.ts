@@ -1,4 +1,4 @@
-import type { NodeSigns } from '@/common/fleet/node';
+import type { NodeStatusFields } from '@/common/fleet/node';
 import type { ComplianceState } from './compliance';
 import type { ReportedRule, RulesDescriptor } from './reported-rules';
 import type { WaiverEdit } from './waiver';
@@ -49,7 +49,10 @@ export function scoreOf(counts: RuleCounts): Score {
 }
 
 /** Sorts the least compliant first. */
-export function byNeed(one: Pick<RuleRow, 'counts'>, other: Pick<RuleRow, 'counts'>): number {
+export function byLeastCompliant(
+  one: Pick<RuleRow, 'counts'>,
+  other: Pick<RuleRow, 'counts'>,
+): number {
   const open = ({ counts }: Pick<RuleRow, 'counts'>) => {
     const { kept, counted } = scoreOf(counts);
     return counted - kept;
@@ -92,14 +95,15 @@ export interface RuleRow {
 }
 
 /** The most common version of a rule file. */
-export interface RulesHead extends Pick<RulesDescriptor, 'id' | 'pack' | 'summary' | 'mode'> {}
+export interface RuleFileSummary
+  extends Pick<RulesDescriptor, 'id' | 'pack' | 'summary' | 'mode'> {}
 
 export interface ComplianceOverview {
   readonly counts: RuleCounts;
   readonly days: readonly DayScore[];
   /** Least compliant first. */
   readonly rows: readonly RuleRow[];
-  readonly files: readonly RulesHead[];
+  readonly files: readonly RuleFileSummary[];
 }
 
 /** One column per node and one row per rule. */
@@ -121,7 +125,7 @@ export interface ComplianceMatrix {
 }
 
 export interface RuleMember
-  extends NodeSigns,
+  extends NodeStatusFields,
     Omit<ReportedRule, 'name' | 'title' | 'type' | 'why' | 'state'> {
   readonly nodeId: string;
   readonly nodeName: string;

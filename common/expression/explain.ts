@@ -76,7 +76,7 @@ export function explain(traced: Traced, around: EvaluationContext): Explanation 
       end: node.end,
       outcome: outcomeOf(node, traced),
       ...(origin === undefined ? {} : { origin }),
-      children: childrenOf(node).filter(isTold).map(describe),
+      children: childrenOf(node).filter(needsExplanation).map(describe),
     };
   };
   const root = describe(tree);
@@ -86,7 +86,7 @@ export function explain(traced: Traced, around: EvaluationContext): Explanation 
 }
 
 /** Constants need no explanation. */
-function isTold({ kind }: Node): boolean {
+function needsExplanation({ kind }: Node): boolean {
   return kind !== 'literal';
 }
 

@@ -3,7 +3,7 @@ import { BoundedCache } from '@/common/base/bounded-cache';
 import type { Pattern, Regex } from './regex';
 
 /** Cache size. Checks reuse the same few patterns on every run. */
-const KEPT_MAX = 200;
+const CACHE_MAX = 200;
 /**
  * Limit on counted repetitions: `(a{0,50}){0,50}` has 2,500 states and is correspondingly slow to
  * compile.
@@ -12,7 +12,7 @@ const REPEATS_MAX = 1_000;
 
 /** RE2 regular expressions, without lookaround or backreferences. */
 export function createRegex(): Regex {
-  const kept = new BoundedCache<string, Pattern>(KEPT_MAX);
+  const kept = new BoundedCache<string, Pattern>(CACHE_MAX);
   return {
     compile(pattern, { ignoreCase }) {
       const key = `${ignoreCase} ${pattern}`;

@@ -5,7 +5,7 @@ import { childrenOf, type Node } from './syntax';
 import type { Token } from './tokens';
 
 /** Suggestions for syntax borrowed from other languages. */
-const MEANT: ReadonlyMap<string, string> = new Map([
+const SUGGESTIONS: ReadonlyMap<string, string> = new Map([
   ['&&', 'and'],
   ['||', 'or'],
   ['!', 'not'],
@@ -14,7 +14,7 @@ const MEANT: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Unsupported Python keywords. */
-const NOT_HERE: ReadonlySet<string> = new Set([
+const UNSUPPORTED_KEYWORDS: ReadonlySet<string> = new Set([
   'for',
   'lambda',
   'while',
@@ -29,7 +29,7 @@ const NOT_HERE: ReadonlySet<string> = new Set([
 
 /** Whether a word is an unsupported Python keyword. */
 export function isForeign(word: string): boolean {
-  return NOT_HERE.has(word);
+  return UNSUPPORTED_KEYWORDS.has(word);
 }
 
 /** Token cursor that enforces the syntax tree limits. */
@@ -125,7 +125,7 @@ export class TokenReader {
   unexpected(expected: string): ExpressionError {
     const token = this.peek();
     const found = this.source.slice(token.start, token.end);
-    const meant = MEANT.get(found);
+    const meant = SUGGESTIONS.get(found);
     if (meant !== undefined) return this.problem(`use ${meant} instead of ${found}.`);
     if (isForeign(found)) {
       return this.problem(`${found} is not supported; expected ${expected}.`);

@@ -41,7 +41,7 @@ export interface Inventory {
 }
 
 /** A node's top processes at a past time. */
-export interface PastProcesses {
+export interface ProcessSnapshot {
   readonly atMs: number;
   /** As the `processes` collector reports them. */
   readonly facts: FactValue;

@@ -26,7 +26,7 @@ export const CLOCK_SKEW_MS_MAX = 30_000;
  * since. `live`: reported within three intervals. After that, `unreporting` if reporting peers can
  * reach it, otherwise `stale`. `pending`: has never reported.
  */
-export function nodeState({ lastReportMs, peers }: UpSigns, nowMs: number): NodeState {
+export function nodeState({ lastReportMs, peers }: LivenessFields, nowMs: number): NodeState {
   if (lastReportMs === null) return 'pending';
   const isGone = (peers?.confirmedMs ?? Number.NEGATIVE_INFINITY) >= lastReportMs;
   if (isGone && peers?.state === 'dead') return 'down';
@@ -36,7 +36,7 @@ export function nodeState({ lastReportMs, peers }: UpSigns, nowMs: number): Node
 }
 
 /** The fields that determine liveness. */
-type UpSigns = Pick<NodeRow, 'lastReportMs' | 'peers'>;
+type LivenessFields = Pick<NodeRow, 'lastReportMs' | 'peers'>;
 
 /** A node's key metrics. Null means unknown. */
 export interface NodeVitals {
@@ -68,9 +68,9 @@ export const NODE_STATUSES = [...NODE_STATES, 'waiting', 'quarantined', 'revoked
 export type NodeStatusName = (typeof NODE_STATUSES)[number];
 
 /** The fields that determine a node's status. */
-export type NodeSigns = Pick<NodeRow, 'admission' | 'lastReportMs' | 'peers'>;
+export type NodeStatusFields = Pick<NodeRow, 'admission' | 'lastReportMs' | 'peers'>;
 
-export function nodeStatus(signs: NodeSigns, nowMs: number): NodeStatusName {
+export function nodeStatus(signs: NodeStatusFields, nowMs: number): NodeStatusName {
   const { admission } = signs;
   if (admission === 'active') return nodeState(signs, nowMs);
   return admission === 'pending' ? 'waiting' : admission;

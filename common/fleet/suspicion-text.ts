@@ -3,7 +3,7 @@ import type { SuspicionReport } from './member';
 /** A member's name, or a short ID if unknown. */
 export type NameOf = (id: string) => string;
 
-type Told = Pick<SuspicionReport, 'accuser' | 'failure' | 'helpers'>;
+type SuspicionSummary = Pick<SuspicionReport, 'accuser' | 'failure' | 'helpers'>;
 
 const NAMES_SHOWN = 4;
 
@@ -12,7 +12,7 @@ const NAMES_SHOWN = 4;
  * @param namesMax the maximum number of names listed
  */
 export function suspicionText(
-  accusations: readonly Told[],
+  accusations: readonly SuspicionSummary[],
   nameOf: NameOf,
   namesMax = NAMES_SHOWN,
 ): string {

@@ -17,13 +17,13 @@ export interface TargetPanel {
 const PANEL_WIDTHS = ['third', 'half', 'two-thirds', 'full'] as const;
 export type PanelWidth = (typeof PANEL_WIDTHS)[number];
 
-export type ShownPanel = (DashboardPanel | TargetPanel) & {
+export type ResolvedPanel = (DashboardPanel | TargetPanel) & {
   /** Share of a row on wide screens. Default: half. */
   readonly width?: PanelWidth;
 };
 
 /** A pack dashboard or custom dashboard. */
-export interface ShownDashboard {
+export interface ResolvedDashboard {
   /** `<pack>.<name>` for a pack dashboard; the file name for a custom one. */
   readonly id: string;
   /** Null for a custom dashboard. */
@@ -31,16 +31,16 @@ export interface ShownDashboard {
   readonly title: string;
   /** Group set expression that selects nodes; empty for all. */
   readonly group: string;
-  readonly panels: readonly ShownPanel[];
+  readonly panels: readonly ResolvedPanel[];
 }
 
-export interface DashboardRow extends Omit<ShownDashboard, 'panels'> {
+export interface DashboardRow extends Omit<ResolvedDashboard, 'panels'> {
   readonly panelCount: number;
   /** Number of matching nodes. */
   readonly nodeCount: number;
 }
 
-export interface DashboardDetail extends ShownDashboard {
+export interface DashboardDetail extends ResolvedDashboard {
   /** YAML source of a custom dashboard. */
   readonly text: string | null;
   /** The matching node that reported most recently. */
@@ -103,7 +103,7 @@ export const serverDashboard = z.strictObject({
       z.unknown().transform((panel, context) => {
         const isTargets = typeof panel === 'object' && panel !== null && 'targets' in panel;
         const read = (isTargets ? targetPanel : nodePanel).safeParse(panel);
-        if (read.success) return read.data as ShownPanel;
+        if (read.success) return read.data as ResolvedPanel;
         context.addIssue({ code: 'custom', ...panelProblem(read.error) });
         return z.NEVER;
       }),

@@ -13,7 +13,7 @@ export interface CheckDelay {
 }
 
 /** The last result change, confirmed or not. Times are monotonic. */
-export interface ResultTurn {
+export interface ResultTransition {
   readonly state: ResultState;
   /** Current delay multiplier. */
   readonly growth: number;
@@ -26,12 +26,12 @@ export interface ResultTurn {
 const RANKS: Readonly<Record<ResultState, number>> = { ok: 0, unknown: 1, warning: 2, critical: 3 };
 
 /** @param before null for a check without results, which counts as OK */
-export function turnAfter(
-  before: ResultTurn | null,
+export function nextTransition(
+  before: ResultTransition | null,
   state: ResultState,
   { upMs, downMs, multiplier, maxMs }: CheckDelay,
   nowMs: number,
-): ResultTurn {
+): ResultTransition {
   if (before?.state === state) return before;
   const calmMs = before?.calmNowMs ?? nowMs;
   // Cap the multiplier at the value that reaches the maximum delay.

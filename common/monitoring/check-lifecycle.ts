@@ -1,6 +1,6 @@
 import { type CheckState, isProblem, type ResultState } from '@/common/base/check-state';
 import type { CheckEvent, CheckResult } from './check';
-import { type CheckDelay, type ResultTurn, turnAfter } from './check-delay';
+import { type CheckDelay, nextTransition, type ResultTransition } from './check-delay';
 import { changePercent, FLAP_RESULTS } from './check-flapping';
 
 /** Rules for turning results into a confirmed state. */
@@ -32,7 +32,7 @@ export interface CheckLifecycle {
   /** Unconfirmed failures or, with a delay, unconfirmed recoveries. */
   readonly soft: SoftState | null;
   /** Null for a check without a delay. */
-  readonly turn: ResultTurn | null;
+  readonly turn: ResultTransition | null;
   /** The problem that persists until a separate recovery condition is met. */
   readonly problem: 'warning' | 'critical' | null;
   readonly isFlapping: boolean;
@@ -80,7 +80,7 @@ export function afterResult(
 ): CheckStep {
   const found = effectiveState(life, result);
   const last = { ...result, atMs: at.wallMs };
-  const turn = policy.delay && turnAfter(life.turn, found, policy.delay, at.nowMs);
+  const turn = policy.delay && nextTransition(life.turn, found, policy.delay, at.nowMs);
   const soft = turn === null ? untilEnough(life, found, policy, at) : untilDue(life, turn, at);
   if (soft === null) return confirmed({ ...life, turn, last }, found, policy, at);
   const { state, attempt } = soft;
@@ -104,7 +104,7 @@ function untilEnough(
 /** @returns the soft state of a check with a delay; null if the result is confirmed */
 function untilDue(
   { state, soft }: CheckLifecycle,
-  turn: ResultTurn,
+  turn: ResultTransition,
   at: Instant,
 ): SoftState | null {
   const isChanged = state === 'stale' || (state === 'pending' && turn.state === 'ok');

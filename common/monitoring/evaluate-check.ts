@@ -63,7 +63,7 @@ export function evaluateCheck(check: CheckPrograms, surroundings: ContextOf): Ch
       variables.values.set(name, evaluatedOrMissing(name, program, around));
     }
     const found = conditionsOf(check).map((each) => each?.evaluate(around) ?? null);
-    return judge(check, found, around);
+    return evaluateConditions(check, found, around);
   });
 }
 
@@ -76,7 +76,7 @@ export async function resolveCheck(
     const around = await contextOfCheck(check, surroundings);
     const found: (Value | null)[] = [];
     for (const each of conditionsOf(check)) found.push((await each?.resolve(around)) ?? null);
-    return judge(check, found, around);
+    return evaluateConditions(check, found, around);
   } catch (error) {
     return failed(error);
   }
@@ -138,7 +138,7 @@ function trueText({ text, tree }: Program, { scope }: EvaluationContext): string
   return told.length === 0 ? `${text} is true` : `${text} is true: ${told.join(', ')}`;
 }
 
-function judge(
+function evaluateConditions(
   check: CheckPrograms,
   [critical = null, warning = null, recover = null]: readonly (Value | null)[],
   around: EvaluationContext,

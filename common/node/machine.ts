@@ -7,10 +7,10 @@ export interface Machine {
   /** Resolves a host path. Tests map it into a directory. */
   path(absolute: string): string;
   /** Runs a program to completion. A missing program exits with code 127. */
-  run(program: string, words: readonly string[]): Promise<Ran>;
+  run(program: string, words: readonly string[]): Promise<CommandResult>;
 }
 
-export interface Ran {
+export interface CommandResult {
   readonly code: number;
   /** Combined stdout and stderr, trimmed. */
   readonly output: string;
@@ -31,7 +31,7 @@ export function systemMachine(root = '/'): Machine {
   return { path: (absolute) => join(root, absolute), run };
 }
 
-function run(program: string, words: readonly string[]): Promise<Ran> {
+function run(program: string, words: readonly string[]): Promise<CommandResult> {
   return new Promise((resolve) => {
     let output = '';
     const child = spawn(program, words, {
@@ -53,7 +53,7 @@ function run(program: string, words: readonly string[]): Promise<Ran> {
  * Runs a program that must succeed.
  * @throws {AppError} INVALID with the command and its output
  */
-export async function must(
+export async function runOrThrow(
   machine: Machine,
   program: string,
   ...words: readonly string[]

@@ -55,7 +55,7 @@ async function putInPlace(ownName: string, path: string, rules: SocketClaimRules
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     if (tryLink(ownName, path)) return;
     await refuseIfHeld(path, rules);
-    await clearAway(path, rules);
+    await removeStaleSocket(path, rules);
   }
   throw rules.heldBy('other processes that start at the same moment');
 }
@@ -64,7 +64,7 @@ async function putInPlace(ownName: string, path: string, rules: SocketClaimRules
  * Two processes may find the same stale socket. Move it aside and probe it again: if the other
  * process won, this is its live socket and is restored.
  */
-async function clearAway(path: string, rules: SocketClaimRules): Promise<void> {
+async function removeStaleSocket(path: string, rules: SocketClaimRules): Promise<void> {
   const aside = besideName(path);
   try {
     renameSync(path, aside);

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { AppError } from '@/common/base/errors';
-import { type Machine, must } from './machine';
+import { type Machine, runOrThrow } from './machine';
 import { placeFile, removeFile } from './place-file';
 
 /** Installs and removes one system service. See systemctl(1). */
@@ -9,7 +9,7 @@ export function systemdService(machine: Machine, name: string) {
   const unit = `${name}.service`;
   const file = `/etc/systemd/system/${unit}`;
   const path = machine.path(file);
-  const systemctl = (...words: readonly string[]) => must(machine, 'systemctl', ...words);
+  const systemctl = (...words: readonly string[]) => runOrThrow(machine, 'systemctl', ...words);
   return {
     file,
     isInstalled: () => existsSync(path),

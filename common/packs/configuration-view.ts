@@ -3,10 +3,10 @@ import type { ParameterView } from '@/common/monitoring/check-view';
 import type { DetectorDescriptor, GroupMembership } from '@/common/monitoring/detection';
 import type { RoleDescriptor } from '@/common/monitoring/role';
 
-type PackFault = ReportedPackErrors['faults'][number];
+type PackFileError = ReportedPackErrors['faults'][number];
 
 /** A pack variant: one combination of version, levels and files. */
-export interface PackForm {
+export interface PackVariant {
   readonly card: Omit<PackDescriptor, 'parameters'>;
   readonly nodes: number;
 }
@@ -15,10 +15,10 @@ export interface PackForm {
 export interface PackDetail {
   readonly name: string;
   /** Most common first; empty if none was reported. */
-  readonly forms: readonly PackForm[];
+  readonly forms: readonly PackVariant[];
   readonly parameters: readonly ParameterView[];
   /** File errors, with node counts. */
-  readonly faults: readonly { readonly fault: PackFault; readonly nodes: number }[];
+  readonly faults: readonly { readonly fault: PackFileError; readonly nodes: number }[];
   /** Number of nodes sampled. */
   readonly nodesLookedAt: number;
 }

@@ -61,8 +61,8 @@ export const packRecording = z.strictObject({
 export type PackRecording = Readonly<z.output<typeof packRecording>>;
 
 /** A snapshot of a pack's data, without secret parameter values. */
-export const recordedNow = packRecording
+export const packDataSnapshot = packRecording
   .pick({ platform: true, groups: true, parameters: true })
   .extend({ collected: trees });
 
-export type RecordedNow = Readonly<z.output<typeof recordedNow>>;
+export type PackDataSnapshot = Readonly<z.output<typeof packDataSnapshot>>;

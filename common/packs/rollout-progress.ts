@@ -58,15 +58,15 @@ export interface Rollout {
 }
 
 /** An online node applies a revision within seconds, unless its agent does not support packs. */
-const TAKE_MS_MAX = 5 * 60_000;
-const NOT_TAKEN = 'revision not applied yet';
+const APPLY_MS_MAX = 5 * 60_000;
+const NOT_APPLIED = 'revision not applied yet';
 /** The maximum wait for a first result, such as that of a passive check. */
 const FIRST_RESULT_MS_MAX = 10 * 60_000;
 /**
  * Unobserved time, from server downtime or a clock jump, counts towards neither the healthy period
  * nor node timeouts.
  */
-const LOOK_MS_MAX = 15_000;
+const EVALUATION_GAP_MS_MAX = 15_000;
 
 /**
  * Evaluates the updated nodes. Any regression rolls back the whole rollout.
@@ -78,7 +78,7 @@ export function evaluateRollout(
   nowMs: number,
 ): Rollout {
   if (rollout.state !== 'running' && rollout.state !== 'paused') return rollout;
-  const passedMs = Math.min(Math.max(0, nowMs - rollout.lookedMs), LOOK_MS_MAX);
+  const passedMs = Math.min(Math.max(0, nowMs - rollout.lookedMs), EVALUATION_GAP_MS_MAX);
   const unseenMs = nowMs - rollout.lookedMs - passedMs;
   const nodes = rollout.nodes.flatMap((node) => {
     const seen = observed.get(node.nodeId);
@@ -113,7 +113,8 @@ function evaluateNode(
 ): RolloutNode {
   switch (node.state) {
     case 'queued':
-      if (seen.presence === 'here' && rollout.state === 'running') return handed(node, seen, nowMs);
+      if (seen.presence === 'here' && rollout.state === 'running')
+        return markSent(node, seen, nowMs);
       if (nowMs - node.sinceMs < rollout.plan.awayMs) return node;
       return become(node, ['expired', ''], nowMs);
     case 'handed':
@@ -141,10 +142,10 @@ function takes(
   if (refused === revision) return ['failed', `revision rejected: ${refusal}`];
   if (seen.revision === revision) return ['taken', 'revision just applied'];
   if (presence === 'gone') return ['queued', ''];
-  const isLate = presence === 'here' && nowMs - sinceMs >= TAKE_MS_MAX;
+  const isLate = presence === 'here' && nowMs - sinceMs >= APPLY_MS_MAX;
   // Ignore rejections of other revisions.
   const trouble = refused === 0 && refusal !== '' ? `: ${refusal}` : '';
-  if (!isLate) return ['handed', `${NOT_TAKEN}${trouble}`];
+  if (!isLate) return ['handed', `${NOT_APPLIED}${trouble}`];
   return ['failed', `online, but did not apply the revision within five minutes${trouble}`];
 }
 
@@ -210,12 +211,12 @@ export function release(rollout: Rollout, fleet: readonly ObservedNode[], nowMs:
 
 function enter(seen: ObservedNode, wave: number, nowMs: number): RolloutNode {
   const node = { nodeId: seen.nodeId, wave, sinceMs: nowMs, reason: '', known: {} };
-  if (seen.presence === 'here') return handed({ ...node, state: 'handed' }, seen, nowMs);
+  if (seen.presence === 'here') return markSent({ ...node, state: 'handed' }, seen, nowMs);
   return { ...node, state: 'queued' };
 }
 
-function handed(node: RolloutNode, { signs }: ObservedNode, nowMs: number): RolloutNode {
+function markSent(node: RolloutNode, { signs }: ObservedNode, nowMs: number): RolloutNode {
   const known: Record<string, number> = {};
   for (const { key, rank } of signs) known[key] = Math.min(rank, known[key] ?? rank);
-  return { ...node, state: 'handed', sinceMs: nowMs, reason: NOT_TAKEN, known };
+  return { ...node, state: 'handed', sinceMs: nowMs, reason: NOT_APPLIED, known };
 }

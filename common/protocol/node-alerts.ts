@@ -5,7 +5,7 @@ import { machineText } from '@/common/base/text';
 /** A node silences itself for a week at most. */
 export const NODE_SILENCE_MS_MAX = 7 * 86_400_000;
 
-const wish = {
+const silenceFields = {
   kind: z.enum(['silence', 'maintenance']),
   reason: machineText(512, 1),
   durationMs: z
@@ -26,7 +26,7 @@ export const nodeAlertRequest = z.discriminatedUnion('ask', [
   /** `NodeMaintenance`, or null. */
   z.strictObject({ ask: z.literal('maintenance') }),
   /** `{ id }` */
-  z.strictObject({ ask: z.literal('silence'), ...wish }),
+  z.strictObject({ ask: z.literal('silence'), ...silenceFields }),
   /** Expires one or all of the node's own silences. Returns the count as `{ ended }`. */
   z.strictObject({ ask: z.literal('unsilence'), id: machineText(64, 1).optional() }),
   /**
@@ -44,20 +44,20 @@ export type NodeAlertRequest = z.infer<typeof nodeAlertRequest>;
  * A silence created without a server, and its remaining time. The node reports it, or a peer does
  * if the node is down. The response is `{ id }`.
  */
-const handedSilence = z.strictObject({
+const reportedSilence = z.strictObject({
   ask: z.literal('take-silence'),
   nodeId: machineText(64, 1),
   /** The same ID from every reporter. */
   id: z.uuid(),
-  ...wish,
+  ...silenceFields,
 });
 
-export type ForwardedSilence = z.infer<typeof handedSilence>;
+export type ForwardedSilence = z.infer<typeof reportedSilence>;
 
 /** Alert requests from an agent or its local users. */
 export const agentAlertRequest = z.discriminatedUnion('ask', [
   ...nodeAlertRequest.options,
-  handedSilence,
+  reportedSilence,
 ]);
 
 export type AgentAlertRequest = z.infer<typeof agentAlertRequest>;

@@ -29,39 +29,39 @@ export const packDeployment = z.strictObject({
 export type PackDeployment = z.infer<typeof packDeployment>;
 
 /** Two deployments fit in one frame. */
-const ORDER_LENGTH_MAX = 500_000;
+const DEPLOYMENT_LENGTH_MAX = 500_000;
 
 /** Signed as text, so that forwarding needs no canonical encoding. */
-const signedPackOrder = z.strictObject({
+const signedPackDeployment = z.strictObject({
   /** A `PackDeployment` as JSON. */
-  text: z.string().max(ORDER_LENGTH_MAX),
+  text: z.string().max(DEPLOYMENT_LENGTH_MAX),
   /** The server's raw Ed25519 key, whose fingerprint agents know. */
   publicKey: bytes(32),
   /** Over `packDeploymentTranscript`. */
   signature: bytes(64),
 });
 
-export type SignedPackDeployment = z.infer<typeof signedPackOrder>;
+export type SignedPackDeployment = z.infer<typeof signedPackDeployment>;
 
 export function packDeploymentTranscript(text: string): Uint8Array<ArrayBuffer> {
   return transcript('opsbro packs v1', [text]);
 }
 
 /** An agent's pack subscription input. Older agents send none. */
-export const packsWanted = z.strictObject({
+export const packSubscription = z.strictObject({
   /** Whether the agent supports `isForAll` and forwards such deployments to peers. */
   handsOn: z.boolean(),
 });
 
-export type PacksWanted = z.infer<typeof packsWanted>;
+export type PackSubscription = z.infer<typeof packSubscription>;
 
 /** The server's deployments for an agent; null for a scope without revisions. */
 export const packDeployments = z.strictObject({
   /** The node's zone. */
   zone: zoneName,
-  global: signedPackOrder.nullable(),
+  global: signedPackDeployment.nullable(),
   /** The zone's deployment. */
-  own: signedPackOrder.nullable(),
+  own: signedPackDeployment.nullable(),
 });
 
 export type PackDeployments = z.infer<typeof packDeployments>;
@@ -76,7 +76,7 @@ export const packTextsRequest = z.strictObject({
 export const packTexts = z.array(z.string());
 
 /** An agent's deployment status for one scope. */
-const scopeTaken = z.strictObject({
+const scopeStatus = z.strictObject({
   scope: packScope,
   /** Applied revision; 0 for none. */
   revision: z
@@ -94,8 +94,8 @@ const scopeTaken = z.strictObject({
   reason: machineText(1_024),
 });
 
-export type ScopeApplied = z.infer<typeof scopeTaken>;
+export type ScopeApplied = z.infer<typeof scopeStatus>;
 
-export const packsApplied = z.strictObject({ scopes: z.array(scopeTaken).max(2) });
+export const packsApplied = z.strictObject({ scopes: z.array(scopeStatus).max(2) });
 
 export type PacksApplied = z.infer<typeof packsApplied>;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { packsWanted } from './pack-deployments';
+import { packSubscription } from './pack-deployments';
 import { gossipSelf } from './zone-config';
 
 /**
@@ -12,7 +12,7 @@ export const configTopics = z.strictObject({
   questions: z.literal(true).optional(),
   zones: gossipSelf.optional(),
   alerts: z.literal(true).optional(),
-  packs: packsWanted.optional(),
+  packs: packSubscription.optional(),
 });
 
 export type ConfigTopics = z.infer<typeof configTopics>;

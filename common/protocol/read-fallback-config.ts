@@ -8,7 +8,7 @@ import {
 } from './fallback-config';
 
 /** The parsed fallback configuration. */
-interface ReadOrders {
+interface ParsedFallbackConfig {
   /** Undefined if the configuration is unusable. */
   readonly orders: FallbackConfig | undefined;
   /**
@@ -29,7 +29,7 @@ const parts = z.looseObject({
  * matches more and continues, a silence suppresses nothing, and a channel is omitted. Empty unknown
  * fields are ignored.
  */
-export function readFallbackConfig(said: unknown): ReadOrders {
+export function readFallbackConfig(said: unknown): ParsedFallbackConfig {
   const read = parts.safeParse(said);
   if (!read.success) return { orders: undefined, unknown: placesOf(read.error) };
   const { routes, silences, channels, ...rest } = read.data;

@@ -7,7 +7,7 @@ import { machineText } from '@/common/base/text';
 
 const INCIDENTS_MAX = 2_000;
 const SUBJECTS_MAX = 20_000;
-const TOLD_MAX = 10_000;
+const NOTIFIED_MAX = 10_000;
 const CHANNELS_MAX = 200;
 const SILENCES_MAX = 10_000;
 
@@ -66,7 +66,7 @@ export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
         subjects: z.record(key, z.object({ severity: severityOrOk, isFlapping: z.boolean() })),
       }),
     )
-    .max(TOLD_MAX),
+    .max(NOTIFIED_MAX),
   channels: z
     .array(z.object({ channelId: machineText(64, 1), sentMs: z.array(moment).max(10_000) }))
     .max(CHANNELS_MAX),

@@ -7,7 +7,7 @@ const ZONES_MAX = 1_024;
 const RINGS_MAX = 256;
 /** Per zone. */
 export const KEYS_MAX = 8;
-const HELD_MAX = RINGS_MAX * KEYS_MAX;
+const STORED_KEYS_MAX = RINGS_MAX * KEYS_MAX;
 
 /** An agent's gossip details, sent before it receives its zone configuration. */
 export const gossipSelf = z.strictObject({
@@ -48,13 +48,13 @@ export type ZoneConfig = z.infer<typeof zoneConfig>;
 /** An agent's applied configuration and gossip details, reported on change. */
 export const zonesApplied = z.strictObject({
   /** Keys stored on disk, each as `zone key-id state`. */
-  held: z.array(z.string().max(128)).max(HELD_MAX),
+  held: z.array(z.string().max(128)).max(STORED_KEYS_MAX),
   self: gossipSelf,
 });
 
 export type ZonesApplied = z.infer<typeof zonesApplied>;
 
 /** One line of `zonesApplied`. @param id eight hexadecimal digits */
-export function heldKey(zone: string, id: string, state: RingKey['state']): string {
+export function formatStoredKey(zone: string, id: string, state: RingKey['state']): string {
   return `${zone} ${id} ${state}`;
 }

@@ -54,7 +54,7 @@ export const containerStats = z.object({
 export type ContainerStats = z.infer<typeof containerStats>;
 
 /** A proxy blocked the request. */
-export class EngineRefusal extends Error {}
+export class EngineAccessError extends Error {}
 
 const BYTES_MAX = 8_388_608;
 
@@ -82,7 +82,7 @@ export class EngineApi {
     this.#prefix = /^\d+\.\d+$/.test(version) ? `/v${version}` : '';
   }
 
-  /** @throws {ServiceFault | EngineRefusal} */
+  /** @throws {ServiceFault | EngineAccessError} */
   async get<Form extends z.ZodType>(
     path: string,
     form: Form,
@@ -95,7 +95,7 @@ export class EngineApi {
     });
     const [question = path] = path.split('?');
     if (status === 401 || status === 403) {
-      throw new EngineRefusal(`${url} returned ${status} for ${question}`);
+      throw new EngineAccessError(`${url} returned ${status} for ${question}`);
     }
     const found = form.safeParse(status === 200 ? jsonIn(text) : undefined);
     if (found.success) return found.data;

@@ -16,7 +16,7 @@ export interface GrafanaApi {
 }
 
 /** Grafana denied access. */
-export class GrafanaRefusal extends Error {}
+export class GrafanaAccessError extends Error {}
 
 /**
  * The Graphite and Prometheus data sources of a server.
@@ -46,7 +46,7 @@ export function dataSourcesOf(server: string): readonly DataSource[] {
  * Source: https://grafana.com/docs/grafana/latest/developers/http_api/data_source/
  * @param isFresh forces a write, because secrets cannot be compared
  * @returns whether anything was written
- * @throws {GrafanaRefusal} for an unauthorised token; {Error} for other failures
+ * @throws {GrafanaAccessError} for an unauthorised token; {Error} for other failures
  */
 export async function register(
   source: DataSource,
@@ -94,7 +94,7 @@ async function call(
   });
   const { status } = answer;
   if (status === 401 || status === 403) {
-    throw new GrafanaRefusal(`Grafana returned HTTP ${status}`);
+    throw new GrafanaAccessError(`Grafana returned HTTP ${status}`);
   }
   if (status === 200 || (status === 404 && change === undefined)) return answer;
   const said = answer.text.replace(/\s+/g, ' ').slice(0, 200);

@@ -23,7 +23,7 @@ export interface Session {
 }
 
 /** The server denied the login or the operation. */
-export class Refusal extends Error {}
+export class AccessDeniedError extends Error {}
 
 /** Errors that need different parameters or grants. */
 const REFUSED =
@@ -33,7 +33,7 @@ const UNAVAILABLE =
 
 /**
  * Uses a dedicated connection and always closes it. The driver is loaded on first use.
- * @throws {ServiceError} {@link Refusal}
+ * @throws {ServiceError} {@link AccessDeniedError}
  */
 export async function withSession<Value>(
   { where, connection: options, signal }: SessionOptions,
@@ -75,7 +75,7 @@ function faultOf(error: unknown, where: string, signal: AbortSignal): Error {
   const { code = '', errno } = Object(error) as { code?: string; errno?: number };
   const message = error instanceof Error ? error.message : String(error);
   if (signal.aborted) return serviceError(where, error, signal);
-  if (REFUSED.test(code)) return new Refusal(message, { cause: error });
+  if (REFUSED.test(code)) return new AccessDeniedError(message, { cause: error });
   if (UNAVAILABLE.test(code))
     return new ServiceError('broken', `${where} is not accepting connections: ${message}`);
   // Server errors have a positive errno. Network errors have a negative one or none.

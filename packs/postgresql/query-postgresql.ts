@@ -5,7 +5,7 @@ import {
 } from '@/agent/collectors/define-collector';
 import { queryService, type Unavailable } from '@/agent/collectors/service/query-service';
 import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
-import { addressOf, queryRows, Refusal, roleOf, watch } from './session';
+import { AccessDeniedError, addressOf, queryRows, roleOf, watch } from './session';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -30,7 +30,7 @@ export function queryPostgresql<Data>(
           const rows = await queryRows({ host, parameters, signal: limit }, statement);
           return { kind: 'data', data: dataOf(rows, host.nowMs() - begunMs) };
         } catch (error) {
-          if (!(error instanceof Refusal)) throw error;
+          if (!(error instanceof AccessDeniedError)) throw error;
           const password = `If the role exists and requires a password: ${setSecretFix('postgresql', 'password')}`;
           return missingConfiguration(
             `PostgreSQL denied access: ${error.message.slice(0, 300)}`,

@@ -13,7 +13,7 @@ import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 type Row = Readonly<Record<string, unknown>>;
 
 /** The server denied access to this role. */
-export class Refusal extends Error {}
+export class AccessDeniedError extends Error {}
 
 /** Shared, because both collectors monitor the same server. */
 export const watch = new ServiceWatch({
@@ -37,7 +37,7 @@ export function roleOf(host: Host, parameters: CollectorParameters): string {
 /**
  * Runs one statement on a dedicated connection and always closes it. The driver is loaded on first
  * use.
- * @throws {ServiceError} {@link Refusal}
+ * @throws {ServiceError} {@link AccessDeniedError}
  */
 export async function queryRows(
   {
@@ -88,7 +88,7 @@ function close(
  */
 const REFUSED = new Set(['28P01', '28000', '3D000', '42501']);
 /** The server is running but rejects connections: full, starting or stopping. */
-const SERVES_NOBODY = new Set(['53300', '57P01', '57P02', '57P03']);
+const UNAVAILABLE_CODES = new Set(['53300', '57P01', '57P02', '57P03']);
 
 function faultOf(error: unknown, where: string, signal: AbortSignal): Error {
   const code = String(Object(error).code ?? '');
@@ -96,8 +96,8 @@ function faultOf(error: unknown, where: string, signal: AbortSignal): Error {
   if (signal.aborted) return serviceError(where, error, signal);
   // The driver reports a missing password itself, without an error code.
   const wantsPassword = /^SASL: .*password must be a/.test(message);
-  if (REFUSED.has(code) || wantsPassword) return new Refusal(message, { cause: error });
-  if (SERVES_NOBODY.has(code)) {
+  if (REFUSED.has(code) || wantsPassword) return new AccessDeniedError(message, { cause: error });
+  if (UNAVAILABLE_CODES.has(code)) {
     return new ServiceError('broken', `${where} is not accepting connections: ${message}`);
   }
   const isOfServer = /^[0-9A-Z]{5}$/.test(code) && /\d/.test(code);

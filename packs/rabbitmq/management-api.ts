@@ -14,7 +14,7 @@ export interface ManagementApi {
 }
 
 /** The broker denied the login or the operation. */
-export class Refusal extends Error {}
+export class AccessDeniedError extends Error {}
 
 const count = z.number().catch(0);
 const optionalCount = z.number().optional().catch(undefined);
@@ -82,7 +82,7 @@ export interface ManagementReadings {
 /** Only this many of the longest queues are reported individually. */
 const QUEUES_MAX = 100;
 
-/** @throws {ServiceFault} {@link Refusal} */
+/** @throws {ServiceFault} {@link AccessDeniedError} */
 export async function readManagement(api: ManagementApi): Promise<ManagementReadings> {
   const overview = await get(
     api,
@@ -108,7 +108,7 @@ async function get<Form extends z.ZodType>(
   const headers = { authorization: `Basic ${credentials}` };
   const url = `${origin}/api/${path}`;
   const { status, text } = await fetchText({ url, headers, signal, ...(tls && { tls }) });
-  if (status === 401 || status === 403) throw new Refusal(reasonIn(text));
+  if (status === 401 || status === 403) throw new AccessDeniedError(reasonIn(text));
   const read = form.safeParse(parseJson(text));
   if (status === 200 && read.success) return read.data;
   const what = status === 200 ? 'an invalid management API response' : `HTTP ${status}`;

@@ -76,7 +76,7 @@ export class GaugeBucket implements Bucket {
 }
 
 /** The budget of distinct members per flush interval, shared by all sets. */
-export interface MemberRoom {
+export interface MemberBudget {
   left: number;
 }
 
@@ -86,10 +86,10 @@ const MEMBER_LENGTH_MAX = 128;
 export class SetBucket implements Bucket {
   readonly seriesCount = 1;
   readonly #series: SeriesDescription;
-  readonly #room: MemberRoom;
+  readonly #room: MemberBudget;
   readonly #members = new Set<string>();
 
-  constructor(name: ReceivedName, room: MemberRoom) {
+  constructor(name: ReceivedName, room: MemberBudget) {
     this.#room = room;
     this.#series = describeReceived('statsd.sets', name, {
       unit: 'count',

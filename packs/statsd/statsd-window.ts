@@ -5,7 +5,7 @@ import {
 } from '@/agent/collectors/listener/received-registry';
 import type { Refusal } from '@/agent/collectors/listener/refusal';
 import type { Sample } from '@/agent/collectors/report-sink';
-import { type Bucket, CounterBucket, GaugeBucket, type MemberRoom, SetBucket } from './buckets';
+import { type Bucket, CounterBucket, GaugeBucket, type MemberBudget, SetBucket } from './buckets';
 import { readStatsdLine, type StatsdType, splitMeasurements } from './statsd-line';
 import { TimerBucket } from './timer-bucket';
 
@@ -35,7 +35,7 @@ const MEMBERS_MAX = 50_000;
 export class StatsdWindow {
   readonly #percentiles: readonly number[];
   readonly #registry: ReceivedRegistry<Bucket & { readonly place: Place }>;
-  readonly #room: MemberRoom = { left: MEMBERS_MAX };
+  readonly #room: MemberBudget = { left: MEMBERS_MAX };
   #flushedMs: number;
 
   constructor({ percentiles, ...limits }: StatsdWindowOptions, nowMs: number) {

@@ -2,7 +2,7 @@
  * Loopback and the host-side interfaces of containers and VMs: Docker, Podman, Calico, Cilium,
  * libvirt, OpenStack and Proxmox.
  */
-const NOT_OF_THE_MACHINE =
+const EXCLUDED_INTERFACES =
   /^(?:lo0?$|veth|cali|lxc[0-9a-f]{6}|vnet\d|tap[0-9a-f]{8}|tap\d+i\d|fw(?:br|ln|pr)\d)/;
 
 /**
@@ -10,5 +10,5 @@ const NOT_OF_THE_MACHINE =
  * bridge or NIC.
  */
 export function isOwnInterface(name: string): boolean {
-  return !NOT_OF_THE_MACHINE.test(name);
+  return !EXCLUDED_INTERFACES.test(name);
 }

@@ -6,7 +6,7 @@ const ZERO = 48;
  * Parses space-separated decimal integers between `from` and `to`; invalid ones become `NaN`. It
  * scans characters, which is several times faster than splitting on hosts with many CPUs.
  */
-export function wholeNumbers(text: string, from: number, to: number): number[] {
+export function parseIntegers(text: string, from: number, to: number): number[] {
   const numbers: number[] = [];
   let at = from;
   while (at < to) {

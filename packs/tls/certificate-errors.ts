@@ -4,7 +4,7 @@ import type { TlsTarget } from './tls-targets';
 
 const DAY_MS = 86_400_000;
 
-export interface Patience {
+export interface ExpiryThresholds {
   readonly wallMs: number;
   readonly warningDays: number;
   readonly criticalDays: number;
@@ -13,7 +13,7 @@ export interface Patience {
 /** Certificate problems for the check output, such as `shop expires in 2 days`. */
 export function certificateErrors(
   findings: ReadonlyMap<TlsTarget, TlsFinding | ProbeFinding>,
-  patience: Patience,
+  patience: ExpiryThresholds,
 ): { readonly bad: string[]; readonly expiring: string[] } {
   const bad: string[] = [];
   const expiring: string[] = [];

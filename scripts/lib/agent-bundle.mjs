@@ -117,7 +117,7 @@ function shakenZod() {
 }
 
 /** Size-reduction plugins for both builds. */
-export function slimming() {
+export function sizePlugins() {
   return [withoutLocales(), withoutUnusedTables(), withoutAccelerators(), shakenZod()];
 }
 

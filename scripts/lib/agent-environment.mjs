@@ -1,9 +1,9 @@
 /** System variables that programs inherit from the host. */
-const OF_THE_MACHINE =
+const SYSTEM_VARIABLES =
   /^(PATH|HOME|USER|LOGNAME|SHELL|LANG|LANGUAGE|LC_\w+|TZ|TERM|NO_COLOR|TMPDIR|TEMP|TMP|SystemRoot|NODE_OPTIONS|NODE_USE_(ENV_PROXY|SYSTEM_CA)|NODE_EXTRA_CA_CERTS|SSL_CERT_(FILE|DIR)|(HTTPS?|NO|ALL)_PROXY|(https?|no|all)_proxy)$/;
 
 /** The agent's variables; see agent/config/load-config.ts. Its directory and server are flags. */
-const OF_THE_AGENT =
+const AGENT_VARIABLES =
   /^OPSBRO_(CONFIG|NAME|LOG_LEVEL|PACKS|OUTBOX_MAX_(BYTES|AGE)|COLLECTOR_\w+_(ENABLED|INTERVAL))$/;
 
 /**
@@ -14,7 +14,7 @@ const OF_THE_AGENT =
  */
 export function agentEnvironment(environment) {
   const passed = Object.entries(environment).filter(
-    ([name]) => OF_THE_MACHINE.test(name) || OF_THE_AGENT.test(name),
+    ([name]) => SYSTEM_VARIABLES.test(name) || AGENT_VARIABLES.test(name),
   );
   return { ...Object.fromEntries(passed), NODE_ENV: 'production' };
 }

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { Trouble } from './stages.mjs';
+import { ScriptError } from './stages.mjs';
 
 const HEAD_LINES = 12;
 const TAIL_LINES = 20;
@@ -24,10 +24,12 @@ export function command(program, words, { cwd, env = {}, failure }) {
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (text) => output.push(text));
     }
-    child.on('error', (error) => reject(new Trouble(`${failure} ${program}: ${error.message}`)));
+    child.on('error', (error) =>
+      reject(new ScriptError(`${failure} ${program}: ${error.message}`)),
+    );
     child.on('close', (code) => {
       if (code === 0) return resolve();
-      reject(new Trouble(`${failure}\n\n${shortened(output.join(''))}`));
+      reject(new ScriptError(`${failure}\n\n${shortened(output.join(''))}`));
     });
   });
 }

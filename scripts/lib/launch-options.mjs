@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import util from 'node:util';
 import { userDataDirectory } from '../../common/node/install-layout.mjs';
 import { isCheckout, root } from './set-up.mjs';
-import { Trouble } from './stages.mjs';
+import { ScriptError } from './stages.mjs';
 
 const DEFAULT_DATA = isCheckout ? join(root, 'var') : userDataDirectory(process.env);
 
@@ -46,13 +46,13 @@ export function launchOptions(words) {
   const port = said(flags.port, env.OPSBRO_PORT, '7788');
   if (!/^\d{1,5}$/.test(port) || Number(port) > 65_535) {
     const name = flags.port === undefined ? 'OPSBRO_PORT' : '--port';
-    throw new Trouble(
+    throw new ScriptError(
       `${name}: expected a port from 0 to 65535, found ${JSON.stringify(port)}.\n\n${USAGE}`,
     );
   }
   const demo = flags.demo ?? '0';
   if (!/^\d{1,3}$/.test(demo) || (demo !== '0' && (Number(demo) < 2 || Number(demo) > 100))) {
-    throw new Trouble(
+    throw new ScriptError(
       `--demo: expected a number of agents from 2 to 100, found ${JSON.stringify(demo)}.\n\n${USAGE}`,
     );
   }
@@ -84,6 +84,6 @@ function parse(words) {
     });
     return values;
   } catch (error) {
-    throw new Trouble(`${/** @type {Error} */ (error).message}\n\n${USAGE}`);
+    throw new ScriptError(`${/** @type {Error} */ (error).message}\n\n${USAGE}`);
   }
 }

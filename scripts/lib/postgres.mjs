@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { Trouble } from './stages.mjs';
+import { ScriptError } from './stages.mjs';
 
 const DEBIAN = '/usr/lib/postgresql';
 
@@ -38,7 +38,7 @@ function findPrograms() {
   if (newest !== undefined) return join(DEBIAN, String(newest), 'bin');
   const { stdout } = spawnSync('pg_config', ['--bindir'], { encoding: 'utf8' });
   if (stdout) return stdout.trim();
-  throw new Trouble('PostgreSQL not found. Install it (Debian: apt install postgresql).');
+  throw new ScriptError('PostgreSQL not found. Install it (Debian: apt install postgresql).');
 }
 
 /** @param {string} program @param {readonly string[]} words */
@@ -60,7 +60,8 @@ function must(program, words) {
     cwd: tmpdir(),
     stdio: ['ignore', 'ignore', 'inherit'],
   });
-  if (status !== 0) throw new Trouble(`${program} failed: ${error?.message ?? `code ${status}`}`);
+  if (status !== 0)
+    throw new ScriptError(`${program} failed: ${error?.message ?? `code ${status}`}`);
 }
 
 /** @returns {Promise<number>} */

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './set-up.mjs';
-import { Trouble } from './stages.mjs';
+import { ScriptError } from './stages.mjs';
 
 const STDERR_LENGTH_MAX = 4_000;
 
@@ -52,14 +52,14 @@ export function startServerProcess({ port, host, data }, onStep) {
       /** @param {any} message */
       const listener = (message) => {
         if (message.kind === kind) settle(() => resolve(message));
-        if (message.kind === 'failed') settle(() => reject(new Trouble(message.message)));
+        if (message.kind === 'failed') settle(() => reject(new ScriptError(message.message)));
       };
       /** @param {number | null} code @param {string | null} signal */
       const end = (code, signal) => {
         const log = join(data, 'server/log/server.log');
         const how = signal === null ? `with code ${code}` : `on signal ${signal}`;
         const words = `The server exited ${how}. Check ${log}.\n${stderr.trim()}`;
-        settle(() => reject(new Trouble(words)));
+        settle(() => reject(new ScriptError(words)));
       };
       /** @param {() => void} act */
       const settle = (act) => {

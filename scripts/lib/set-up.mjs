@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { isSourceCheckout } from '../../common/node/install-layout.mjs';
 import { command } from './command.mjs';
 import { fingerprint } from './fingerprint.mjs';
-import { stage, Trouble } from './stages.mjs';
+import { ScriptError, stage } from './stages.mjs';
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 /** False in an installed package, which is prebuilt and may be read-only. */
@@ -112,7 +112,7 @@ export function checkNode() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const [needMajor = 0, needMinor = 0] = NODE_MIN;
   if (major > needMajor || (major === needMajor && minor >= needMinor)) return;
-  throw new Trouble(
+  throw new ScriptError(
     `OpsBro requires Node.js ${NODE_MIN.join('.')} or newer, but found ${process.versions.node} (${process.execPath}). Install a newer version from https://nodejs.org.`,
   );
 }
@@ -166,7 +166,7 @@ function checkSpace(bytesMin, purpose) {
   const { bavail, bsize } = fs.statfsSync(root);
   const free = bavail * bsize;
   if (free >= bytesMin) return;
-  throw new Trouble(
+  throw new ScriptError(
     `Not enough disk space in ${root}: ${mib(free)} free. OpsBro needs ${mib(bytesMin)} ${purpose}. Free some space and try again.`,
   );
 }

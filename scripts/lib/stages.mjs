@@ -3,7 +3,7 @@ let isQuiet = false;
 const NAME_WIDTH = 22;
 
 /** An expected failure, printed without a stack trace. */
-export class Trouble extends Error {}
+export class ScriptError extends Error {}
 
 /** Stops progress output during shutdown. */
 export function quietStages() {
@@ -52,7 +52,7 @@ export async function stage(name, work) {
 export function run(main) {
   main().catch((error) => {
     if (isQuiet) return;
-    process.stderr.write(`\n${error instanceof Trouble ? error.message : error.stack}\n`);
+    process.stderr.write(`\n${error instanceof ScriptError ? error.message : error.stack}\n`);
     process.exit(1);
   });
 }

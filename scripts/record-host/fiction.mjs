@@ -1,6 +1,6 @@
 /** Deterministically anonymises host and user identifiers, preserving their format. */
 import { createHash } from 'node:crypto';
-import { FictionalAddresses, Numbers } from './fictional-addresses.mjs';
+import { AddressAnonymiser, Numbers } from './fictional-addresses.mjs';
 
 const UUID = /\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/gi;
 const MAC = /\b[0-9a-f]{2}(:[0-9a-f]{2}){5}\b/gi;
@@ -9,11 +9,11 @@ const LVM_UUID = /(?<=^LVM-).*/;
 const DOTTED = /\b\d{1,3}(\.\d{1,3}){3}\b/g;
 const LABEL_OF_NOTHING = /not specified|to be filled|default string|^none$|^\s*$/i;
 
-export class Fiction {
+export class Anonymiser {
   #hostname;
   #fictionalHostname;
   #replacements;
-  #addresses = new FictionalAddresses();
+  #addresses = new AddressAnonymiser();
   #uuids = new Numbers();
   #people = new Numbers();
 

@@ -7,7 +7,7 @@ const KEPT_IPV4 = /^(0\.|127\.|2(2[4-9]|3\d)\.|255\.|192\.0\.2\.|198\.51\.100\.|
 const KEPT_IPV6 = /^0{31}[01]$|^ff/;
 const MAPPED_IPV4 = '00000000000000000000ffff';
 
-export class FictionalAddresses {
+export class AddressAnonymiser {
   #networks = new Numbers();
   #hosts = new Numbers();
   #cards = new Numbers();

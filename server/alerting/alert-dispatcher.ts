@@ -82,8 +82,8 @@ export class AlertDispatcher {
   }
 
   /** Restarts the grace period, so that a server outage does not make nodes stale. */
-  listenAnew(): void {
-    this.#feed.listenAnew();
+  restartGracePeriod(): void {
+    this.#feed.restartGracePeriod();
   }
 
   everything(): Promise<Changed> {
@@ -91,7 +91,7 @@ export class AlertDispatcher {
   }
 
   /** @returns whether notifications were queued */
-  async look(events: DispatchInput): Promise<boolean> {
+  async evaluate(events: DispatchInput): Promise<boolean> {
     const { database, clock } = this.#deps;
     if (events.isSettings) await this.#configure();
     for await (const { conditions, gone } of this.#feed.look(events)) {

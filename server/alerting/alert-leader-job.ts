@@ -15,9 +15,9 @@ export interface AlertLeaderJobDeps extends AlertDispatcherDeps {
 /** Polled, because nodes become stale without an event. */
 const ROUND_MS = 2_000;
 /** Batches changes into one evaluation. */
-const GATHER_MS = 50;
+const BATCH_DELAY_MS = 50;
 /** After a longer gap between rounds, reports may have been missed too. */
-const DEAF_MS = 15_000;
+const STALL_MS = 15_000;
 
 /** Runs alerting, from reports to the notification queue, on the server that holds the claim. */
 export class AlertLeaderJob {
@@ -60,7 +60,7 @@ export class AlertLeaderJob {
   async #follow(): Promise<void> {
     for await (const events of this.#deps.bus.follow(WATCHED_EVENTS, this.#stop.signal)) {
       const reasons = events.filter((event) => this.#news.hear(event));
-      if (reasons.length > 0) this.#arm(Math.max(GATHER_MS, this.#spentMs));
+      if (reasons.length > 0) this.#arm(Math.max(BATCH_DELAY_MS, this.#spentMs));
     }
   }
 
@@ -90,7 +90,7 @@ export class AlertLeaderJob {
     this.#spentMs = clock.nowMs() - startMs;
     const nextMs = this.#dispatcher?.nextMs ?? Number.POSITIVE_INFINITY;
     const restMs = Math.min(ROUND_MS, nextMs - clock.wallMs());
-    this.#arm(Math.max(GATHER_MS, this.#spentMs, restMs));
+    this.#arm(Math.max(BATCH_DELAY_MS, this.#spentMs, restMs));
   }
 
   async #round(nowMs: number): Promise<void> {
@@ -105,11 +105,11 @@ export class AlertLeaderJob {
       (await AlertDispatcher.open(this.#deps, this.#dispatcher?.listening ?? this.#listening));
     this.#dispatcher = dispatcher;
     this.#listening = undefined;
-    if (!isNew && nowMs - this.#lookedMs > DEAF_MS) dispatcher.listenAnew();
+    if (!isNew && nowMs - this.#lookedMs > STALL_MS) dispatcher.restartGracePeriod();
     const isAll = isNew || this.#news.isAll;
     const news = this.#news.take(nowMs);
     const found = isAll ? { ...news, ...(await dispatcher.everything()) } : news;
-    if (await dispatcher.look(found)) this.#deps.onMessages();
+    if (await dispatcher.evaluate(found)) this.#deps.onMessages();
     this.#lookedMs = this.#deps.clock.nowMs();
   }
 }

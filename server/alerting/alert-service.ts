@@ -32,7 +32,7 @@ export interface AlertServiceDeps {
 }
 
 /** Batches changes, so that a burst produces one message instead of one per incident. */
-const GATHER_MS = 500;
+const BATCH_DELAY_MS = 500;
 
 /** Incident queries and user actions. */
 export function createAlertService(deps: AlertServiceDeps) {
@@ -53,7 +53,7 @@ function alertReads({ database, entries, samples, bus, clock }: AlertServiceDeps
       for await (const events of bus.follow('alerts', signal)) {
         const ids = events.flatMap(({ what, id }) => (what === 'incident' ? [id] : []));
         yield [...new Set(ids)];
-        await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
+        await new Promise<void>((resolve) => clock.after(BATCH_DELAY_MS, resolve));
       }
     },
   };

@@ -64,7 +64,7 @@ export class ConditionFeed {
   }
 
   /** Restarts the grace period, so that a server outage does not make nodes stale. */
-  listenAnew(): void {
+  restartGracePeriod(): void {
     this.#listening = fromNowOn(this.#deps.clock);
   }
 

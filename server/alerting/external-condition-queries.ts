@@ -8,7 +8,7 @@ export const EXTERNAL_ALERT_TTL_MS = 3 * 86_400_000;
 /** Distinguishes the alerts of our rule files from those of Alertmanager. */
 export const RULE_FINGERPRINT_PREFIX = 'rule:';
 /** How long a channel may fail before the others are notified. */
-const TROUBLE_MS = 300_000;
+const CHANNEL_FAILURE_MS = 300_000;
 /** A rollback is an event, so its alert resolves by itself. */
 const ROLLBACK_ALERT_MS = 3_600_000;
 
@@ -103,7 +103,7 @@ async function findFailing(sql: Sql, nowMs: number): Promise<readonly Condition[
   const { rows } = await sql.query<{ id: string; name: string; trouble: string; at: Date }>(
     `SELECT id, name, trouble, "troubleAt" AS at FROM "AlertChannel"
      WHERE "isOn" AND "troubleAt" < $1 ORDER BY id`,
-    [new Date(nowMs - TROUBLE_MS)],
+    [new Date(nowMs - CHANNEL_FAILURE_MS)],
   );
   return rows.map(({ id, name, trouble, at }) => ({
     ...aboutNoNode(`external:channel-${id}`, channelCheck(name)),

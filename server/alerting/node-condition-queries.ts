@@ -1,12 +1,17 @@
 import { type Condition, type Severity, severityOfNode } from '@/common/alerting/alert';
-import { type NodeSigns, type NodeState, nodeState, STALE_AFTER_MS } from '@/common/fleet/node';
+import {
+  type NodeState,
+  type NodeStatusFields,
+  nodeState,
+  STALE_AFTER_MS,
+} from '@/common/fleet/node';
 import type { Sql, SqlValue } from '@/server/db/database';
-import { type StoredSigns, signsOf } from '@/server/fleet/nodes/node-row';
-import { isLiveSql, signColumns } from '@/server/fleet/nodes/status-sql';
+import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
+import { isLiveSql, statusColumns } from '@/server/fleet/nodes/status-sql';
 import { rolesSql } from '@/server/monitoring/roles/roles-sql';
 
 /** A node's alert details and status. */
-export interface WatchedNode extends NodeSigns {
+export interface WatchedNode extends NodeStatusFields {
   readonly id: string;
   readonly name: string;
   readonly hostname: string;
@@ -15,7 +20,7 @@ export interface WatchedNode extends NodeSigns {
   readonly roles: readonly string[];
 }
 
-interface StoredNode extends StoredSigns {
+interface StoredNode extends StoredStatusFields {
   readonly id: string;
   readonly name: string;
   readonly hostname: string;
@@ -52,12 +57,12 @@ async function readNodes(
   const { rows } = await sql.query<StoredNode>(
     `SELECT node.id, node.name, node.hostname, COALESCE(NULLIF(node.zone, ''), 'default') AS zone, node."memberOf",
        ${rolesSql('node')} AS roles,
-       ${signColumns('node')}
+       ${statusColumns('node')}
      FROM "Node" node WHERE ${condition}`,
     values,
   );
   return rows.map(({ memberOf, id, name, hostname, zone, roles, ...signs }) => {
-    return { id, name, hostname, zone, groups: memberOf, roles, ...signsOf(signs) };
+    return { id, name, hostname, zone, groups: memberOf, roles, ...statusFieldsOf(signs) };
   });
 }
 

@@ -3,13 +3,17 @@ import type { DispatchInput } from './alert-dispatcher';
 
 /** The events that alerting subscribes to. */
 export const WATCHED_EVENTS = ['checks', 'groups', 'alerts', 'resync'] as const;
-type Heard = LiveEventOf<(typeof WATCHED_EVENTS)[number]>;
+type WatchedEvent = LiveEventOf<(typeof WATCHED_EVENTS)[number]>;
 
 /** Refresh interval for fleet changes and missed events. */
 const SETTINGS_MS = 60_000;
 
 /** Events that alerting emits itself or does not need. */
-const UNHEARD: readonly LiveEventOf<'alerts'>['what'][] = ['incident', 'delivery', 'tellers'];
+const IGNORED_EVENTS: readonly LiveEventOf<'alerts'>['what'][] = [
+  'incident',
+  'delivery',
+  'tellers',
+];
 
 /** Events since the last evaluation. */
 export class PendingEvents {
@@ -22,7 +26,7 @@ export class PendingEvents {
   #settingsMs = 0;
 
   /** @returns whether the event requires an evaluation */
-  hear(event: Heard): boolean {
+  hear(event: WatchedEvent): boolean {
     if (event.kind === 'resync') this.isAll = true;
     else if (event.kind === 'alerts') return this.#hearOfAlerts(event);
     else this.#nodeIds.add(event.nodeId);
@@ -33,7 +37,7 @@ export class PendingEvents {
     if (what === 'settings') this.#isSettings = true;
     if (what === 'outside') this.#isOutside = true;
     if (what === 'told') this.#isTold = true;
-    return !UNHEARD.includes(what);
+    return !IGNORED_EVENTS.includes(what);
   }
 
   /** Whether a fallback log has arrived, which makes the current dispatcher outdated. */

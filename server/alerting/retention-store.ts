@@ -11,7 +11,7 @@ const ROWS_AT_ONCE = 1_000;
 /** Deletes expired alerts, preserving the last incident number. */
 export async function expireAlerts(database: Database, nowMs: number): Promise<void> {
   const old = new Date(nowMs - INCIDENTS_MS);
-  await inTurns(database, {
+  await inBatches(database, {
     text: `DELETE FROM "AlertIncident" WHERE id IN (
       SELECT id FROM "AlertIncident" WHERE "isSettled" AND "closedAt" < $1
         AND id <> (SELECT coalesce(max(id) FILTER (WHERE id < ${AGENT_NUMBERS.first}), 0) FROM "AlertIncident")
@@ -19,7 +19,7 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
     before: old,
   });
   for (const table of ['AlertMember', 'AlertTold', 'AlertEvent']) {
-    await inTurns(database, {
+    await inBatches(database, {
       text: `DELETE FROM "${table}" WHERE ctid IN (
         SELECT part.ctid FROM "${table}" part
         WHERE (part."incidentId" >= ${AGENT_NUMBERS.first} OR part."incidentId" <
@@ -29,22 +29,22 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
       before: old,
     });
   }
-  await inTurns(database, {
+  await inBatches(database, {
     text: `DELETE FROM "AlertSilence" WHERE ctid IN (
       SELECT ctid FROM "AlertSilence" WHERE least("endedAt", "overAt") < $1 LIMIT $2)`,
     before: old,
   });
-  await inTurns(database, {
+  await inBatches(database, {
     text: `DELETE FROM "AlertDelivery" WHERE id IN (
       SELECT id FROM "AlertDelivery" WHERE "createdAt" < $1 AND state <> 'waiting' LIMIT $2)`,
     before: new Date(nowMs - DELIVERIES_MS),
   });
-  await inTurns(database, {
+  await inBatches(database, {
     text: `DELETE FROM "AlertExternal" WHERE ctid IN (
       SELECT ctid FROM "AlertExternal" WHERE "saidAt" < $1 LIMIT $2)`,
     before: new Date(nowMs - EXTERNAL_ALERT_TTL_MS),
   });
-  await inTurns(database, {
+  await inBatches(database, {
     text: `DELETE FROM "AlertThread" WHERE ctid IN (
       SELECT ctid FROM "AlertThread" WHERE at < $1 LIMIT $2)`,
     before: new Date(nowMs - DELIVERIES_MS),
@@ -52,7 +52,7 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
 }
 
 /** Releases the connection between batches. */
-async function inTurns(
+async function inBatches(
   database: Database,
   { text, before }: { readonly text: string; readonly before: Date },
 ): Promise<void> {

@@ -17,7 +17,7 @@ import { createRoleStore } from '@/server/monitoring/roles/role-store';
 import { createConfigurationService } from '@/server/packs/configuration/configuration-service';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { createSearchService } from './search/search-service';
@@ -31,7 +31,7 @@ export interface MonitoringServicesDeps {
   readonly timeline: TimelineService;
   readonly bus: Bus;
   readonly clock: Clock;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
   readonly audit: AuditService;
   /** The server's data directory. */
   readonly directory: string;

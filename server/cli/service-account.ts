@@ -1,7 +1,7 @@
 import { chownSync, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AppError } from '@/common/base/errors';
-import { type Machine, must } from '@/common/node/machine';
+import { type Machine, runOrThrow } from '@/common/node/machine';
 import type { ServerService } from './service-unit';
 
 export const SERVICE_USER = 'opsbro';
@@ -44,7 +44,7 @@ async function ensureAccount(
   const lookUp = () => machine.run('getent', ['passwd', '--', user]);
   if (user === SERVICE_USER && (await lookUp()).code !== 0) {
     const flags = ['--system', '--user-group', '--no-create-home', '--home-dir', data];
-    await must(machine, 'useradd', ...flags, '--shell', '/usr/sbin/nologin', user);
+    await runOrThrow(machine, 'useradd', ...flags, '--shell', '/usr/sbin/nologin', user);
   }
   const { code, output } = await lookUp();
   if (code !== 0) {

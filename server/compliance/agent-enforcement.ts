@@ -10,13 +10,13 @@ export interface AgentEnforcementDeps extends KillSwitchDeps {
   readonly identity: Pick<ServerIdentity, 'sign' | 'keys'>;
 }
 
-type OrdersOf = (nodeId: string) => EnforcementConfig;
+type EnforcementConfigOf = (nodeId: string) => EnforcementConfig;
 
 /** Pushes change restrictions to agents and receives their kill switch state. */
 export class AgentEnforcement {
   readonly #deps: AgentEnforcementDeps;
   /** Agents woken by an event share one read and signature, so that a pause propagates quickly. */
-  readonly #reads = new WeakMap<LiveEvent, Promise<OrdersOf>>();
+  readonly #reads = new WeakMap<LiveEvent, Promise<EnforcementConfigOf>>();
 
   constructor(deps: AgentEnforcementDeps) {
     this.#deps = deps;
@@ -58,7 +58,7 @@ export class AgentEnforcement {
   }
 
   /** @param only restricts the read to one node */
-  async #read(only?: string): Promise<OrdersOf> {
+  async #read(only?: string): Promise<EnforcementConfigOf> {
     const { database, identity, clock } = this.#deps;
     const order = await findSwitch(database);
     const waivers = await findNodeWaivers(database, clock.wallMs(), only);

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import {
-  byNeed,
+  byLeastCompliant,
   type ComplianceGrouping,
   type ComplianceGroupRow,
   type ComplianceMatrix,
@@ -20,7 +20,7 @@ import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import { changedNodes } from '@/server/platform/live/changed-nodes';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { createComplianceStore } from './compliance-store';
@@ -39,7 +39,7 @@ export interface ComplianceServiceDeps {
   readonly audit: AuditService;
   readonly bus: Bus;
   readonly clock: Clock;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
   readonly entries: Pick<TimelineStore, 'within' | 'add'>;
   readonly timeline: Pick<TimelineService, 'record'>;
 }
@@ -68,7 +68,7 @@ function complianceReads(deps: ComplianceServiceDeps) {
       return {
         counts: sumOfRules(rows),
         days: days.get('') ?? [],
-        rows: await withTitles(database, rows.sort(byNeed)),
+        rows: await withTitles(database, rows.sort(byLeastCompliant)),
         files: await store.heads(),
       };
     },
@@ -81,7 +81,9 @@ function complianceReads(deps: ComplianceServiceDeps) {
       const rows = [...counts].map(([key, counts]) => {
         return { key, counts, days: days.get(key) ?? [] };
       });
-      return rows.sort((one, other) => byNeed(one, other) || one.key.localeCompare(other.key));
+      return rows.sort(
+        (one, other) => byLeastCompliant(one, other) || one.key.localeCompare(other.key),
+      );
     },
 
     async matrix(): Promise<ComplianceMatrix> {

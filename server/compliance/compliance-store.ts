@@ -1,15 +1,15 @@
 import {
   RULE_STATUSES,
+  type RuleFileSummary,
   type RuleMember,
   type RulePage,
   type RuleRow,
-  type RulesHead,
 } from '@/common/compliance/compliance-view';
 import { rulesDescriptor } from '@/common/compliance/reported-rules';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Database } from '@/server/db/database';
-import { type StoredSigns, signsOf } from '@/server/fleet/nodes/node-row';
-import { signColumns } from '@/server/fleet/nodes/status-sql';
+import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
+import { statusColumns } from '@/server/fleet/nodes/status-sql';
 import { countedDocuments } from '@/server/monitoring/document-count-queries';
 import { RULE_STATUS_SQL, rankOf } from './rule-status-sql';
 import { addedUp, timesOf } from './score-store';
@@ -43,8 +43,8 @@ export function createComplianceStore(database: Database) {
     },
 
     /** The descriptions of rule files. */
-    async heads(): Promise<RulesHead[]> {
-      const { rows } = await database.query<RulesHead>(
+    async heads(): Promise<RuleFileSummary[]> {
+      const { rows } = await database.query<RuleFileSummary>(
         `SELECT DISTINCT ON (key) key AS id, json ->> 'pack' AS pack,
            json ->> 'summary' AS summary, json ->> 'mode' AS mode
          FROM "NodeDocument" WHERE kind = 'rules' AND key <> '${ALL_KEYS}' ORDER BY key`,
@@ -80,7 +80,7 @@ export function createComplianceStore(database: Database) {
 
     async members(rules: string, rule: string, nowMs: number): Promise<RuleMember[]> {
       const { rows } = await database.query<MemberFound>(
-        `SELECT said."nodeId", said.name, said.standing, ${signColumns('node')},
+        `SELECT said."nodeId", said.name, said.standing, ${statusColumns('node')},
            (SELECT item FROM jsonb_array_elements(doc.json -> 'rules') AS item
             WHERE item ->> 'name' = $4 LIMIT 1) AS detail
          FROM ${RULE_STATUS_SQL.replace(/standing_rules$/, 'said')}
@@ -96,7 +96,7 @@ export function createComplianceStore(database: Database) {
   };
 }
 
-interface MemberFound extends StoredSigns {
+interface MemberFound extends StoredStatusFields {
   readonly nodeId: string;
   readonly name: string;
   readonly standing: string;
@@ -109,7 +109,7 @@ function memberOf({ nodeId, name, standing, detail: told, ...node }: MemberFound
   const { state, sinceMs, reason, differences, version } = read.data;
   return [
     {
-      ...{ nodeId, nodeName: name, ...signsOf(node), sinceMs, reason, differences, version },
+      ...{ nodeId, nodeName: name, ...statusFieldsOf(node), sinceMs, reason, differences, version },
       state,
       standing: RULE_STATUSES.find((one) => one === standing) ?? 'unknown',
     },

@@ -1,13 +1,13 @@
 import { AppError } from '@/common/base/errors';
 import { type DriftCause, type DriftCauses, hostEvents } from '@/common/compliance/drift-cause';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import { CHANGE_KINDS, RUN_KINDS } from '@/server/platform/timeline/change-kinds';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import type { createComplianceStore } from './compliance-store';
 
 export interface DriftCausesDeps {
   readonly entries: Pick<TimelineStore, 'within'>;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
 }
 
 /** A manual change may take effect later, such as on a service restart or in a nightly job. */
@@ -44,7 +44,7 @@ export function driftCauses(
 
 /** An offline node's logs are unavailable, but the server's data is still returned. */
 async function tracesOf(
-  ask: AskNode,
+  ask: RequestNode,
   nodeId: string,
   span: { readonly fromMs: number; readonly untilMs: number },
 ): Promise<{ readonly traces: DriftCause[]; readonly note: string }> {

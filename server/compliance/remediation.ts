@@ -11,11 +11,11 @@ import {
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import { authorise } from '@/server/platform/policy';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 
 export interface RemediationDeps {
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
   readonly audit: AuditService;
   readonly clock: Clock;
   readonly timeline: Pick<TimelineService, 'record'>;

@@ -61,7 +61,7 @@ async function copyChanged({ source, target, copied, clock }: Copy, folder: stri
     const mark = markOf(facts);
     if (copied.get(path) === mark) continue;
     if (facts.isDirectory()) await mkdir(join(target, path), { recursive: true, mode: 0o700 });
-    else if (!(await copyIfThere(join(source, path), join(target, path)))) continue;
+    else if (!(await copyIfExists(join(source, path), join(target, path)))) continue;
     copied.set(path, isSettled(facts, listedMs) ? mark : '');
   }
   const within = [...copied.keys()].filter((path) => path !== folder && path.startsWith(folder));
@@ -88,7 +88,7 @@ async function list(root: string, folder: string): Promise<Listed[]> {
 }
 
 /** PostgreSQL may delete files during the copy. */
-async function copyIfThere(source: string, target: string): Promise<boolean> {
+async function copyIfExists(source: string, target: string): Promise<boolean> {
   try {
     await copyFile(source, target, constants.COPYFILE_FICLONE);
     return true;

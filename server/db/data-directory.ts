@@ -43,7 +43,7 @@ export function removeStalePidFile(directory: string): void {
 }
 
 /** Whether the last shutdown was unclean, so that PostgreSQL will replay its WAL. */
-export function wasLeftOpen(directory: string): boolean {
+export function needsRecovery(directory: string): boolean {
   return existsSync(join(directory, PID_FILE));
 }
 

@@ -13,9 +13,9 @@ import { copyFiles } from './copy-files';
 import { copyDataDirectory } from './create-data-directory';
 import {
   inspectDataDirectory,
+  needsRecovery,
   removeStalePidFile,
   resolveDataDirectory,
-  wasLeftOpen,
 } from './data-directory';
 import type { Database, SqlValue } from './database';
 import { deferred } from './deferred';
@@ -98,7 +98,7 @@ async function openLocked(
     onProgress('creating the database (first start)');
     await createDatabase(directory);
   }
-  onProgress(wasLeftOpen(directory) ? 'recovering' : 'opening');
+  onProgress(needsRecovery(directory) ? 'recovering' : 'opening');
   const reserve = new SpaceReserve({
     path: `${directory}.reserve`,
     sizeBytes: options.reserveBytes ?? 0,
@@ -195,14 +195,14 @@ async function assemble(
 async function endEngine(engine: PgliteEngine, connection: PgliteConnection, clock: Clock) {
   const turn = connection.begin();
   const patience = deferred<void>();
-  const stop = clock.after(CLOSE_PATIENCE_MS, patience.resolve);
+  const stop = clock.after(CLOSE_TIMEOUT_MS, patience.resolve);
   await Promise.race([turn, patience.promise]);
   stop();
   await engine.close();
   void turn.then((session) => session.end());
 }
 
-const CLOSE_PATIENCE_MS = 10_000;
+const CLOSE_TIMEOUT_MS = 10_000;
 const STATEMENT_LIMIT_MS = 30_000;
 const TRANSACTION_LIMIT_MS = 60_000;
 const FREE_BYTES_FLOOR = 256 * 1024 * 1024;

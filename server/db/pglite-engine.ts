@@ -1,7 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import { PgliteThread, ThreadDied } from './pglite-thread';
+import { PgliteThread, ThreadExitedError } from './pglite-thread';
 import type { StatementResult, ThreadRequest } from './thread-message';
 
 export interface EngineOptions {
@@ -73,7 +73,8 @@ export class PgliteEngine {
     try {
       return await thread.ask(request);
     } catch (error) {
-      if (!(error instanceof ThreadDied)) throw damageOf(error, this.#options.directory) ?? error;
+      if (!(error instanceof ThreadExitedError))
+        throw damageOf(error, this.#options.directory) ?? error;
       throw new AppError('BUSY', `the database did not respond: ${error.message}; try again`, {
         cause: error,
       });

@@ -47,17 +47,17 @@ export class PgliteThread {
     });
   }
 
-  /** @throws {ThreadDied} with PostgreSQL's message if it does not start */
+  /** @throws {ThreadExitedError} with PostgreSQL's message if it does not start */
   ready(): Promise<void> {
     return this.#ready.promise;
   }
 
   /**
    * @throws {messages.DatabaseError} if PostgreSQL rejects the statement
-   * @throws {ThreadDied} if the thread exits before responding
+   * @throws {ThreadExitedError} if the thread exits before responding
    */
   ask(request: ThreadRequest): Promise<StatementResult> {
-    if (this.#state === 'dead') return Promise.reject(new ThreadDied(this.#reason));
+    if (this.#state === 'dead') return Promise.reject(new ThreadExitedError(this.#reason));
     if (this.#pending !== undefined) return Promise.reject(new Error('it is still busy'));
     this.#pending = deferred();
     if (request.kind === 'close') this.#state = 'closing';
@@ -105,14 +105,14 @@ export class PgliteThread {
     const wasReady = this.#state === 'ready';
     this.#state = 'dead';
     this.#reason = reason;
-    this.#ready.reject(new ThreadDied(reason));
-    this.#take()?.reject(new ThreadDied(reason));
+    this.#ready.reject(new ThreadExitedError(reason));
+    this.#take()?.reject(new ThreadExitedError(reason));
     if (wasReady) this.#events.onDeath(reason);
   }
 }
 
 /** The thread exited. The outcome of an in-flight statement is unknown. */
-export class ThreadDied extends Error {
+export class ThreadExitedError extends Error {
   constructor(reason = 'the database is closed') {
     super(reason);
     this.name = 'ThreadDied';

@@ -23,8 +23,8 @@ const SILENCE_MS = 5_000;
 const IDLE_LIMIT_MS = 10_000;
 
 /** How long callers wait for an unavailable database, measured from the start of the outage. */
-const PATIENCE_MS = 2_000;
-const CLOSE_PATIENCE_MS = 10_000;
+const OUTAGE_WAIT_MS = 2_000;
+const CLOSE_TIMEOUT_MS = 10_000;
 const RETRY_MS_MIN = 200;
 const RETRY_MS_MAX = 5_000;
 
@@ -77,7 +77,7 @@ export class PostgresPool {
       this.#taken.add(client);
       return client;
     } catch (error) {
-      if (messageOf(error) === ALL_TAKEN) throw allTaken(error);
+      if (messageOf(error) === POOL_EXHAUSTED) throw allTaken(error);
       this.lose(error);
       throw away(this.#options.address.name, error);
     }
@@ -110,7 +110,7 @@ export class PostgresPool {
     this.state = 'closed';
     this.#wake();
     const patience = deferred<void>();
-    const stop = this.#options.clock.after(CLOSE_PATIENCE_MS, patience.resolve);
+    const stop = this.#options.clock.after(CLOSE_TIMEOUT_MS, patience.resolve);
     await Promise.race([this.#pool.end(), patience.promise]);
     stop();
     for (const client of this.#taken) void client.end();
@@ -174,7 +174,7 @@ export class PostgresPool {
 
   async #recovered(): Promise<void> {
     const { clock, address } = this.#options;
-    const leftMs = this.#lostMs + PATIENCE_MS - clock.nowMs();
+    const leftMs = this.#lostMs + OUTAGE_WAIT_MS - clock.nowMs();
     if (leftMs > 0) {
       await new Promise<void>((resolve) => {
         const cancel = clock.after(leftMs, () => {
@@ -193,7 +193,7 @@ export class PostgresPool {
 }
 
 /** pg-pool signals exhaustion only through this message. */
-const ALL_TAKEN = 'timeout exceeded when trying to connect';
+const POOL_EXHAUSTED = 'timeout exceeded when trying to connect';
 
 function allTaken(cause: unknown): AppError {
   return new AppError('BUSY', 'all connections to the database are in use; try again', { cause });

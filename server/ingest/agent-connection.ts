@@ -7,8 +7,8 @@ import type { FallbackConfig } from '@/common/protocol/fallback-config';
 import type { AgentAlertRequest } from '@/common/protocol/node-alerts';
 import type {
   PackDeployments,
+  PackSubscription,
   PacksApplied,
-  PacksWanted,
 } from '@/common/protocol/pack-deployments';
 import type { Acknowledgement, Announcement, Report } from '@/common/protocol/report';
 import type {
@@ -92,7 +92,7 @@ export interface AgentConnection {
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
 
   /** Streams the server-managed packs and their updates until `signal` aborts. */
-  packs(wanted: PacksWanted | undefined, signal: AbortSignal): AsyncIterable<PackDeployments>;
+  packs(wanted: PackSubscription | undefined, signal: AbortSignal): AsyncIterable<PackDeployments>;
 
   /**
    * Pack file contents, in order, up to the size limit.

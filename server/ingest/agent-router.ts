@@ -4,7 +4,11 @@ import { signedSwitch } from '@/common/protocol/enforcement-config';
 import { enrolmentRequest } from '@/common/protocol/enrolment';
 import { fallbackLog } from '@/common/protocol/fallback-config';
 import { agentAlertRequest } from '@/common/protocol/node-alerts';
-import { packsApplied, packsWanted, packTextsRequest } from '@/common/protocol/pack-deployments';
+import {
+  packSubscription,
+  packsApplied,
+  packTextsRequest,
+} from '@/common/protocol/pack-deployments';
 import {
   type ConfigTopic,
   type ConfigTopics,
@@ -46,7 +50,7 @@ const synchronousReport = { parse: report.parse, safeParse: report.safeParse };
 const NEVER = new AbortController().signal;
 
 /** Agents before protocol 8 subscribe to each `orders` topic separately. */
-const ordersAlone = {
+const legacySubscriptions = {
   enforcement: agentProcedure.subscription(({ ctx, signal = NEVER }) =>
     ctx.connection.enforcement(signal),
   ),
@@ -59,7 +63,7 @@ const ordersAlone = {
     .subscription(({ ctx, input, signal = NEVER }) => ctx.connection.zones(input, signal)),
   alerts: agentProcedure.subscription(({ ctx, signal = NEVER }) => ctx.connection.alerts(signal)),
   packs: agentProcedure
-    .input(packsWanted.optional())
+    .input(packSubscription.optional())
     .subscription(({ ctx, input, signal = NEVER }) => ctx.connection.packs(input, signal)),
 };
 
@@ -101,7 +105,7 @@ export const agentRouter = agentRouterOf({
       configSubscription(ctx.connection, input, signal),
     ),
 
-  ...ordersAlone,
+  ...legacySubscriptions,
 
   confirmZones: agentProcedure
     .input(zonesApplied)

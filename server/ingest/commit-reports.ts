@@ -30,12 +30,15 @@ export async function commitReports(
     return written;
   });
   deps.samples.apply(...fresh.map(({ append }) => append));
-  for (const checked of fresh) tell(deps, checked);
+  for (const checked of fresh) publishUpdates(deps, checked);
   for (const entry of told) deps.bus.publish({ kind: 'timeline', entry });
   return fresh;
 }
 
-function tell({ metrics, bus }: CommitReportsDeps, { nodeId, report, append }: CheckedReport) {
+function publishUpdates(
+  { metrics, bus }: CommitReportsDeps,
+  { nodeId, report, append }: CheckedReport,
+) {
   metrics.publish(nodeId, append.frames);
   bus.publish({ kind: 'node', nodeId });
   if (report.statuses.length > 0 || report.facts.length > 0) {

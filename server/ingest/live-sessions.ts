@@ -34,7 +34,7 @@ export interface LiveSessionsDeps {
 }
 
 /** Polled, because messages from other servers can be lost. */
-const LOOK_EVERY_MS = 15_000;
+const POLL_INTERVAL_MS = 15_000;
 
 /**
  * Ends a node's sessions, or all but its newest on any server, synchronously on bus events. The
@@ -73,7 +73,7 @@ export function createLiveSessions({ bus, clock, log, standing }: LiveSessionsDe
 
   function lookLater(): void {
     if (byNode.size === 0 || stopping.signal.aborted) return;
-    cancel ??= clock.after(LOOK_EVERY_MS, () => {
+    cancel ??= clock.after(POLL_INTERVAL_MS, () => {
       cancel = undefined;
       lookNow();
       lookLater();

@@ -7,7 +7,7 @@ import {
   type StoredSamples,
 } from '@/common/metrics/stored-samples';
 import { parseResponse } from '@/server/platform/requests/parse-response';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 
 /**
  * Requests the last day's raw samples from a node's local store, including any that never reached
@@ -15,7 +15,7 @@ import type { AskNode } from '@/server/platform/requests/request-service';
  * @throws {AppError} if the node request fails
  */
 export async function requestNodeSamples(
-  ask: AskNode,
+  ask: RequestNode,
   nodeId: string,
   query: StoredQuery,
 ): Promise<StoredSamples[]> {

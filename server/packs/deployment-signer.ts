@@ -8,7 +8,7 @@ import {
 import type { ServerIdentity } from '@/server/access/identity/server-identity';
 import type { Database } from '@/server/db/database';
 import { findRevision } from './revision-store';
-import { revisionFor, undoneBefore } from './rollouts/rollout-store';
+import { revisionFor, rolledBackBefore } from './rollouts/rollout-store';
 
 export interface DeploymentSignerDeps {
   readonly database: Database;
@@ -17,7 +17,7 @@ export interface DeploymentSignerDeps {
 }
 
 /** A revision of a scope, ready for agents. */
-interface HandedOut {
+interface SignedDeployment {
   readonly keyId: string;
   readonly issuedMs: number;
   readonly order: SignedPackDeployment;
@@ -40,14 +40,14 @@ export interface PackReceiver {
 export class DeploymentSigner {
   readonly #deps: DeploymentSignerDeps;
   /** Keyed by scope, revision and audience. A scope has two during a rollout. */
-  readonly #handedOut = new Map<string, Promise<HandedOut | undefined>>();
+  readonly #handedOut = new Map<string, Promise<SignedDeployment | undefined>>();
 
   constructor(deps: DeploymentSignerDeps) {
     this.#deps = deps;
   }
 
   /** A node's deployment for a scope; undefined if there is none or its wave has not started. */
-  async find(scope: string, receiver: PackReceiver): Promise<HandedOut | undefined> {
+  async find(scope: string, receiver: PackReceiver): Promise<SignedDeployment | undefined> {
     const { revision, isForAll } = await revisionFor(this.#deps.database, scope, receiver.nodeId);
     if (revision === 0) return undefined;
     // Older agents reject unknown fields.
@@ -65,7 +65,7 @@ export class DeploymentSigner {
     return signing;
   }
 
-  #isGood({ keyId, issuedMs }: HandedOut): boolean {
+  #isGood({ keyId, issuedMs }: SignedDeployment): boolean {
     const { identity, clock } = this.#deps;
     const ageMs = Math.abs(clock.wallMs() - issuedMs);
     return keyId === identity.fingerprint && ageMs < RENEWED_MS;
@@ -77,14 +77,18 @@ export class DeploymentSigner {
     for (const key of keys.slice(0, -KEPT_MAX)) this.#handedOut.delete(key);
   }
 
-  async #sign(scope: string, wanted: number, isForAll: boolean): Promise<HandedOut | undefined> {
+  async #sign(
+    scope: string,
+    wanted: number,
+    isForAll: boolean,
+  ): Promise<SignedDeployment | undefined> {
     const { database, identity, clock } = this.#deps;
     const revision = await findRevision(database, scope, wanted);
     if (revision === undefined) return undefined;
     const { number, files } = revision;
     const issuedMs = clock.wallMs();
     const expiresMs = issuedMs + DEPLOYMENT_VALID_MS;
-    const undone = await undoneBefore(database, scope, number);
+    const undone = await rolledBackBefore(database, scope, number);
     const order: PackDeployment = {
       ...{ scope, revision: number, issuedMs, expiresMs, files: [...files] },
       ...(undone.length > 0 && { undone }),

@@ -3,7 +3,7 @@ import { AppError } from '@/common/base/errors';
 import { readExplanationParts } from '@/common/monitoring/reported-explanation';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
 import type { FleetPreview } from '@/common/packs/pack-preview';
-import { type RecordedNow, recordedNow } from '@/common/packs/pack-recording';
+import { type PackDataSnapshot, packDataSnapshot } from '@/common/packs/pack-recording';
 import {
   differencesOf,
   type FileDifference,
@@ -123,9 +123,9 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * A pack's current inputs on a node.
      * @throws {AppError} if the node request fails
      */
-    async record(nodeId: string, pack: string): Promise<RecordedNow> {
+    async record(nodeId: string, pack: string): Promise<PackDataSnapshot> {
       const told = await deps.questions.ask(nodeId, { ask: 'record-pack', pack });
-      return parseResponse(told, bySchema(recordedNow));
+      return parseResponse(told, bySchema(packDataSnapshot));
     },
 
     /**

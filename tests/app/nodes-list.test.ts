@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { nodesAsCsv } from '@/app/(dashboard)/nodes/_components/node-csv';
 import { nodeQueryOf, sortedBy } from '@/app/(dashboard)/nodes/_components/node-params';
 import { outOfOrder } from '@/app/(dashboard)/nodes/_components/prepare-order';
-import { statusesShown } from '@/app/(dashboard)/nodes/_components/prepare-statuses';
+import { visibleStatuses } from '@/app/(dashboard)/nodes/_components/prepare-statuses';
 import { countsOf, NO_CHECKS } from '@/common/base/check-counts';
 import type { NodeRow } from '@/common/fleet/node';
 import { nodeQuery } from '@/common/fleet/node-query';
@@ -59,9 +59,9 @@ test('the list can be narrowed to those that are not let in where there are any'
   const usual = ['live', 'stale', 'pending'];
   const none = { down: 0, unreporting: 0, left: 0, waiting: 0, quarantined: 0, revoked: 0 };
   const counts = { live: 1, stale: 0, pending: 0, ...none };
-  expect(statusesShown(counts, null)).toEqual(usual);
-  expect(statusesShown({ ...counts, revoked: 2 }, null)).toEqual([...usual, 'revoked']);
-  expect(statusesShown(counts, 'quarantined')).toEqual([...usual, 'quarantined']);
+  expect(visibleStatuses(counts, null)).toEqual(usual);
+  expect(visibleStatuses({ ...counts, revoked: 2 }, null)).toEqual([...usual, 'revoked']);
+  expect(visibleStatuses(counts, 'quarantined')).toEqual([...usual, 'quarantined']);
 });
 
 describe('rows that keep their place', () => {

@@ -15,7 +15,7 @@ import { cpus, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
-import { agentBundle, slimming } from '../../scripts/lib/agent-bundle.mjs';
+import { agentBundle, sizePlugins } from '../../scripts/lib/agent-bundle.mjs';
 import { type Kind, ours, serf } from './gossip/fleet';
 import { type Figures, measure } from './gossip/measures';
 
@@ -44,7 +44,7 @@ async function buildProcess(folder: string): Promise<string> {
     banner: {
       js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
     },
-    plugins: slimming(),
+    plugins: sizePlugins(),
   });
   return outfile;
 }

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Cluster } from '@/agent/cluster/cluster';
 import { gossipDirectory } from '@/agent/cluster/create-cluster';
 import { systemGossip } from '@/agent/cluster/system-gossip';
-import { type GossipChoice, resolveGossip } from '@/agent/config/gossip-settings';
+import { type ResolvedGossipSettings, resolveGossip } from '@/agent/config/gossip-settings';
 import { ClusterUplink } from '@/agent/uplink/cluster-uplink';
 import { connectServer } from '@/agent/uplink/server-link';
 import { NO_CHECKS } from '@/common/base/check-counts';
@@ -31,12 +31,12 @@ afterEach(async () => {
 class GossipingAgent {
   readonly machine: Machine;
   readonly cluster: Cluster;
-  readonly #choice: GossipChoice;
+  readonly #choice: ResolvedGossipSettings;
   #between: ClusterUplink | undefined;
   /** Whether the server's address leads there. */
   isCut = false;
 
-  constructor(name: string, choice: Partial<GossipChoice> = {}) {
+  constructor(name: string, choice: Partial<ResolvedGossipSettings> = {}) {
     this.machine = new Machine({
       hostname: name,
       machineId: name,

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { build } from 'esbuild';
-import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import { senderIdOf } from '@/agent/cluster/gossip/codec/id-bytes';
 import { LAN } from '@/agent/cluster/gossip/config';
 import v8Flags from '@/agent/v8-flags.json';
 import { TransportRig } from '../agent/cluster/transport/transport-rig';
@@ -34,7 +34,7 @@ export class AttackedZone {
       this.#peers.push(await openRealGossip({ name, listen, folder: own, config: LAN }));
     }
     const ids = [this.#prober.id, ...this.#peers.map(({ gossip }) => gossip.self.card.id)];
-    const words = [join(folder, 'victim'), ...ids.map(sealOf)];
+    const words = [join(folder, 'victim'), ...ids.map(senderIdOf)];
     this.#victim = fork(await builtVictim(folder), words, { execArgv: v8Flags, stdio: 'inherit' });
     const { port } = await answerOf<VictimStatus>(this.#victim);
     for (const { gossip } of this.#peers) {

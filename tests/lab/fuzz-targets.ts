@@ -158,8 +158,8 @@ class SettledGuard extends ReplayGuard {
     this.#isSettled = true;
   }
 
-  override take(purpose: Purpose, head: FrameHead): void {
-    if (!this.#isSettled) super.take(purpose, head);
+  override record(purpose: Purpose, head: FrameHead): void {
+    if (!this.#isSettled) super.record(purpose, head);
   }
 }
 

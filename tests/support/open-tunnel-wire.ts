@@ -1,11 +1,15 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { TunnelGate, TunnelOpening, TunnelWire } from '@/agent/cluster/tunnel/tunnel-wire';
+import type {
+  TunnelGate,
+  TunnelOpening,
+  TunnelTransport,
+} from '@/agent/cluster/tunnel/tunnel-wire';
 import { AppError } from '@/common/base/errors';
 
 /** Tunnels over TCP with openings that nobody sealed: a line of JSON, answered by a line. */
-export class OpenTunnelWire implements TunnelWire {
+export class OpenTunnelWire implements TunnelTransport {
   readonly #server: Server = createServer({ pauseOnConnect: true });
   readonly #sockets = new Set<Socket>();
   #address = '';

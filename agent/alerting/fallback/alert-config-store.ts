@@ -89,7 +89,7 @@ export class AlertConfigStore implements AlertFollower {
 }
 
 /** Server notifications within this window of a local one count as new. */
-const NEWS_MS = 1_800_000;
+const RECENT_MS = 1_800_000;
 
 /**
  * Removes resolved and expired incidents from the server's state. The fallback notifier started
@@ -97,10 +97,10 @@ const NEWS_MS = 1_800_000;
  */
 function dropExpired(ordered: SavedAlerts, notified: SavedAlerts): SavedAlerts {
   const known = new Set(notified.incidents.map(({ id }) => id));
-  const newest = Math.max(0, ...lastWords(notified).values());
-  const words = lastWords(ordered);
+  const newest = Math.max(0, ...lastActivityTimes(notified).values());
+  const words = lastActivityTimes(ordered);
   const incidents = ordered.incidents.filter(
-    ({ id }) => known.has(id) || (words.get(id) ?? 0) > newest - NEWS_MS,
+    ({ id }) => known.has(id) || (words.get(id) ?? 0) > newest - RECENT_MS,
   );
   const kept = new Set(incidents.map(({ id }) => id));
   return {
@@ -111,7 +111,7 @@ function dropExpired(ordered: SavedAlerts, notified: SavedAlerts): SavedAlerts {
 }
 
 /** The time of each incident's last change or notification. */
-function lastWords({ incidents, told }: SavedAlerts): ReadonlyMap<string, number> {
+function lastActivityTimes({ incidents, told }: SavedAlerts): ReadonlyMap<string, number> {
   const words = new Map<string, number>();
   const note = (id: string, atMs: number) => words.set(id, Math.max(words.get(id) ?? 0, atMs));
   for (const { id, joinedMs, subjects } of incidents) {

@@ -74,7 +74,7 @@ export class AlertDispatcher {
   }
 
   /** Skips evaluation while deliveries are in progress. */
-  look(settings: DispatcherSettings, { conditions, gone }: ObservedConditions): void {
+  evaluate(settings: DispatcherSettings, { conditions, gone }: ObservedConditions): void {
     if (this.#sending !== undefined) return;
     const nowMs = this.#deps.clock.wallMs();
     if (this.#store.release(nowMs)) this.#engine = this.#newEngine();
@@ -100,7 +100,7 @@ export class AlertDispatcher {
    * Acknowledges or releases an incident from a node, effective at the next evaluation.
    * @throws {AppError} NOT_FOUND if it is not open; FORBIDDEN if it includes other nodes
    */
-  take(incidentId: string, ack: Acknowledgement | null, nodeId: string): void {
+  acknowledge(incidentId: string, ack: Acknowledgement | null, nodeId: string): void {
     const incident = this.told.incidents.find(({ id }) => id === incidentId);
     if (incident === undefined || incident.closedMs !== null) {
       throw new AppError('NOT_FOUND', `Open incident ${incidentId} not found.`);

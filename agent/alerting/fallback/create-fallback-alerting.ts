@@ -1,5 +1,5 @@
 import type { Cluster } from '@/agent/cluster/cluster';
-import type { AlertChoice } from '@/agent/config/alert-settings';
+import type { ResolvedAlertSettings } from '@/agent/config/alert-settings';
 import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
 import type { AgentDeps } from '@/agent/runtime/agent-deps';
 import type { Monitoring } from '@/agent/runtime/monitoring';
@@ -29,12 +29,12 @@ export function createFallbackAlerting(deps: AgentDeps, sources: AlertSources): 
     afterMs: config.alerts.afterMs,
     cluster,
     checks: () => sources.monitoring.checks.reports(),
-    self: () => cluster.membership?.self ?? lonely(deps, sources, startedMs),
+    self: () => cluster.membership?.self ?? standaloneMember(deps, sources, startedMs),
     ownPlan: () =>
       standalonePlan(config.alerts, {
         sourceName: sources.name(),
         roles: sources.monitoring.roles
-          .cards()
+          .descriptors()
           .map(({ id, needs, checks }) => ({ id, needs, checks, nodeIds: [uplink.nodeId] })),
       }),
   });
@@ -43,7 +43,7 @@ export function createFallbackAlerting(deps: AgentDeps, sources: AlertSources): 
 }
 
 /** This agent's member view when gossip is off. */
-function lonely(
+function standaloneMember(
   { uplink, host, version }: AgentDeps,
   { name, groups, cluster }: AlertSources,
   startedMs: number,
@@ -68,7 +68,7 @@ function lonely(
 
 /** Routing for a standalone agent. Without routes, every channel receives every alert. */
 export function standalonePlan(
-  { channels, routes }: AlertChoice,
+  { channels, routes }: ResolvedAlertSettings,
   { sourceName, roles }: Pick<AlertPlan, 'sourceName' | 'roles'>,
 ): AlertPlan {
   const all = Object.entries(channels);

@@ -117,7 +117,7 @@ export class FallbackAlerting {
   }
 
   /** This agent's alerting status. */
-  standing(): AlertStatus {
+  status(): AlertStatus {
     const role = this.#role;
     const channels = this.#plan().channels.length;
     if (role.is === 'tell') return { by: 'self', member: '', channels };
@@ -149,7 +149,7 @@ export class FallbackAlerting {
   #look(): void {
     const { clock, cluster, self } = this.#deps;
     const rpc = cluster.wire?.letters;
-    if (rpc !== this.#wire) rpc?.serve(ALERTS, (from, body) => this.#hear(from, body));
+    if (rpc !== this.#wire) rpc?.serve(ALERTS, (from, body) => this.#handlePeerRequest(from, body));
     this.#wire = rpc;
     this.#server.look();
     const canNotify = this.#plan().channels.length > 0;
@@ -157,7 +157,7 @@ export class FallbackAlerting {
     const { isAlone, hasServer } = this.#server;
     const members = this.#members();
     this.#take(alertRole({ isAlone, hasServer, canNotify, selfId: self().card.id, members }));
-    this.#asked.lookAtSilences();
+    this.#asked.syncSilences();
     this.#act(members);
     this.#cancel = clock.after(LOOK_EVERY_MS, () => this.#look());
   }
@@ -239,7 +239,7 @@ export class FallbackAlerting {
   }
 
   /** @returns whether the request was accepted, or the response to a query */
-  #hear({ id }: RpcSender, body: unknown): unknown {
+  #handlePeerRequest({ id }: RpcSender, body: unknown): unknown {
     const parsed = alertPeerRequest.safeParse(body);
     if (!parsed.success) return false;
     const letter = parsed.data;
@@ -255,7 +255,7 @@ export class FallbackAlerting {
       case 'ask':
         return this.#asked.knownOf(sender);
       case 'take':
-        return this.#asked.letTake(id, letter);
+        return this.#asked.acknowledgeForPeer(id, letter);
       case 'told':
         if (sender.card.teller === 'none') return false;
         void this.#inherit(letter.told);

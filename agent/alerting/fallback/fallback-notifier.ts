@@ -33,7 +33,7 @@ export class FallbackNotifier {
   look(settings: DispatcherSettings, members: readonly MemberView[]): void {
     if (this.#closing !== undefined) return;
     this.#dispatcher ??= new AlertDispatcher(this.#deps, settings, this.#deps.told());
-    this.#dispatcher.look(settings, this.#see(this.#dispatcher, members));
+    this.#dispatcher.evaluate(settings, this.#see(this.#dispatcher, members));
   }
 
   /** @throws {AppError} see `AlertDispatcher.take` */
@@ -42,7 +42,7 @@ export class FallbackNotifier {
       const text = `Incident ${incidentId} has no notifier yet. Try again shortly.`;
       throw new AppError('NOT_FOUND', text);
     }
-    this.#dispatcher.take(incidentId, ack, nodeId);
+    this.#dispatcher.acknowledge(incidentId, ack, nodeId);
   }
 
   /**

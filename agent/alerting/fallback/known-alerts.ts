@@ -60,7 +60,9 @@ export function silenceRows(known: KnownAlerts, node: RequestedNode): readonly S
     if (window === null || silence.endedMs !== null) return [];
     const watch = new SilenceWatch([silence]);
     watch.look(nowMs);
-    const holding = wrong.filter((condition) => watch.holding(condition) !== undefined).length;
+    const holding = wrong.filter(
+      (condition) => watch.matchingSilence(condition) !== undefined,
+    ).length;
     const state = window.startMs <= nowMs ? 'active' : 'coming';
     return [{ ...silence, state, window, holding, nodeNames: [card.name] }];
   });
@@ -82,7 +84,7 @@ function heldText(silences: readonly Silence[], nowMs: number): HeldText {
   const watch = new SilenceWatch(silences);
   watch.look(nowMs);
   return (condition) => {
-    const held = watch.holding(condition);
+    const held = watch.matchingSilence(condition);
     if (held === undefined) return '';
     const { id: silenceId, kind, createdBy: who, reason } = held.silence;
     const hold = { by: 'silence', silenceId, kind, who, reason, untilMs: held.untilMs } as const;

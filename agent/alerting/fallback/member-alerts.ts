@@ -64,14 +64,14 @@ export class MemberAlerts {
   }
 
   /** Sends silences to the notifier and its standbys. */
-  lookAtSilences(): void {
+  syncSilences(): void {
     const { silencePost, self, live } = this.#deps;
     silencePost.look(self().card.id, live(), this.#receivers());
   }
 
   saySilences(): Promise<void> {
     const { silencePost, self, live } = this.#deps;
-    return silencePost.say(self().card.id, live(), this.#receivers());
+    return silencePost.sendToPeers(self().card.id, live(), this.#receivers());
   }
 
   /** @throws {AppError} with the reason why the acknowledgement failed */
@@ -90,7 +90,10 @@ export class MemberAlerts {
   }
 
   /** @returns true, or the reason for the rejection */
-  letTake(nodeId: string, { incidentId, ack }: Extract<AlertPeerRequest, { kind: 'take' }>) {
+  acknowledgeForPeer(
+    nodeId: string,
+    { incidentId, ack }: Extract<AlertPeerRequest, { kind: 'take' }>,
+  ) {
     try {
       this.#deps.telling.take(incidentId, ack, nodeId);
       return true;

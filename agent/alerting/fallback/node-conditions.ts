@@ -21,7 +21,7 @@ export function nodeConditions(
       {
         key: `node:${member.card.id}`,
         kind: 'node',
-        ...placeOf(member),
+        ...nodeFieldsOf(member),
         check: null,
         severity: isDead ? 'critical' : 'ok',
         sinceMs,
@@ -33,7 +33,7 @@ export function nodeConditions(
 }
 
 /** The node fields of a condition. */
-export function placeOf({ card }: Pick<MemberView, 'card'>) {
+export function nodeFieldsOf({ card }: Pick<MemberView, 'card'>) {
   const { id: nodeId, name: nodeName, zone, groups, roles } = card;
   return { nodeId, nodeName, zone, groups, roles };
 }

@@ -3,7 +3,7 @@ import { severityOfCheck } from '@/common/alerting/alert';
 import type { MemberView } from '@/common/fleet/member';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import { PROBLEM_TEXT_MAX, PROBLEMS_MAX, type Problem } from './alert-peer-protocol';
-import { placeOf } from './node-conditions';
+import { nodeFieldsOf } from './node-conditions';
 
 /** The problems that members have reported. */
 export class ProblemRegistry {
@@ -43,7 +43,7 @@ export function conditionOf(
   member: Pick<MemberView, 'card'>,
 ): Condition {
   const key = `check:${member.card.id}:${check}`;
-  return { key, kind: 'check', ...placeOf(member), check, ...problem };
+  return { key, kind: 'check', ...nodeFieldsOf(member), check, ...problem };
 }
 
 /** This node's failing checks. */

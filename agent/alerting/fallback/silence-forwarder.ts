@@ -52,7 +52,7 @@ export class SilenceForwarder {
     if (isConnected) {
       // By then, all live nodes have reported to the server themselves.
       if (clock.nowMs() - (this.#connectedMs ?? 0) >= RETURN_MS_MAX) book.keepOnly(selfId);
-      void this.#handOver(selfId, receivers);
+      void this.#forwardToServer(selfId, receivers);
       return;
     }
     this.#handed.clear();
@@ -67,7 +67,7 @@ export class SilenceForwarder {
    * Sends immediately and waits for all reachable receivers, because the host may be about to shut
    * down.
    */
-  async say(selfId: string, live: PeerRequestLink | undefined, { ids }: Receivers) {
+  async sendToPeers(selfId: string, live: PeerRequestLink | undefined, { ids }: Receivers) {
     const { book, post } = this.#deps;
     const silences = [...book.of(selfId)];
     this.#hasEnded ||= silences.length === 0;
@@ -79,7 +79,7 @@ export class SilenceForwarder {
    * The server owns a silence once it has it. Peers forward the silences of a node that has since
    * gone down.
    */
-  async #handOver(selfId: string, { isSilent }: Receivers): Promise<void> {
+  async #forwardToServer(selfId: string, { isSilent }: Receivers): Promise<void> {
     const { book } = this.#deps;
     if (this.#isHanding) return;
     this.#isHanding = true;
@@ -90,7 +90,7 @@ export class SilenceForwarder {
     for (const { nodeId, one } of silences) {
       if (this.#handed.has(one.id)) continue;
       const isOwn = nodeId === selfId;
-      const answer = await this.#hand(nodeId, one, isOwn);
+      const answer = await this.#forwardOne(nodeId, one, isOwn);
       if (answer === 'none') break;
       if (answer === 'early') continue;
       if (isOwn) book.end(selfId, one.id);
@@ -104,7 +104,7 @@ export class SilenceForwarder {
    * @returns `last` if the server's response is final; `early` if the node has just gone down and
    *   the server still considers it up
    */
-  async #hand(
+  async #forwardOne(
     nodeId: string,
     one: LocalSilence,
     isOwn: boolean,

@@ -105,7 +105,7 @@ export class HandlerQueue {
       } catch (error) {
         this.#fail(error);
       }
-      this.#tell();
+      this.#reportRuns();
     }
     this.#isBusy = false;
   }
@@ -145,7 +145,7 @@ export class HandlerQueue {
   }
 
   /** Reports the last result and the number of runs since the previous report. */
-  #tell(): void {
+  #reportRuns(): void {
     const { clock, ran } = this.#tools;
     this.#unreported += 1;
     if (clock.nowMs() - this.#reportedMs < REPORT_INTERVAL_MS) return;

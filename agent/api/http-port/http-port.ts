@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
-import type { HttpChoice } from '@/agent/config/http-settings';
+import type { ResolvedHttpSettings } from '@/agent/config/http-settings';
 import { socketAddressText } from '@/agent/config/socket-address';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -36,7 +36,7 @@ const HEADERS = new Map([
 export interface HttpPortDeps {
   readonly clock: Clock;
   readonly log: Log;
-  readonly choice: HttpChoice;
+  readonly choice: ResolvedHttpSettings;
   readonly api: LocalApi;
 }
 

@@ -1,12 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { isLoopback } from '@/agent/cluster/transport/socket-address';
-import type { HttpChoice } from '@/agent/config/http-settings';
+import type { ResolvedHttpSettings } from '@/agent/config/http-settings';
 import { AppError, messageOf } from '@/common/base/errors';
 
 /** Attempts are not rate-limited, so the token must be unguessable. */
 const TOKEN = /^[!-~]{20,512}$/;
 
-type PortSettings = Pick<HttpChoice, 'address' | 'tokenFile' | 'certificateFile' | 'keyFile'>;
+type PortSettings = Pick<
+  ResolvedHttpSettings,
+  'address' | 'tokenFile' | 'certificateFile' | 'keyFile'
+>;
 
 export interface PortSecrets {
   readonly token: string | undefined;

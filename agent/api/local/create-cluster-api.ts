@@ -25,7 +25,7 @@ export interface ClusterApiParts {
 
 /** The cluster operations of the local API. */
 export function createClusterApi({ cluster, nodeId, keys, resolve }: ClusterApiParts): ClusterApi {
-  const gossip = () => cluster.demand().gossip;
+  const gossip = () => cluster.requireGossip().gossip;
   return {
     cluster: () => statusOf(cluster, nodeId),
     members: () => gossip().members(),
@@ -39,7 +39,7 @@ export function createClusterApi({ cluster, nodeId, keys, resolve }: ClusterApiP
       const answer = await new Promise<Pinged>((done) => gossip().ping(card.id, done));
       return pingAnswer(gossip().find(card.id) ?? found(gossip(), name), answer);
     },
-    detectMembers: (timeoutMs) => cluster.demand().wire.detect(timeoutMs),
+    detectMembers: (timeoutMs) => cluster.requireGossip().wire.detect(timeoutMs),
     zones() {
       const { zone: own, places, membership } = cluster;
       const views = zoneViews({ own, places, members: membership?.members() ?? [], keys });

@@ -7,7 +7,7 @@ import type { Json } from '@/common/base/json';
 import { redactValue } from '@/common/base/redact';
 import type { Language } from '@/common/expression/parser';
 import type { GroupMembership } from '@/common/monitoring/detection';
-import type { RecordedNow } from '@/common/packs/pack-recording';
+import type { PackDataSnapshot } from '@/common/packs/pack-recording';
 import { treeOfCollected } from './collected-tree-json';
 
 export interface RecordPackDeps {
@@ -17,7 +17,7 @@ export interface RecordPackDeps {
 }
 
 /** Records a pack's current inputs so that they can be replayed elsewhere. */
-export function recordPack(pack: Pack, deps: RecordPackDeps): RecordedNow {
+export function recordPack(pack: Pack, deps: RecordPackDeps): PackDataSnapshot {
   const { collectors, memberships } = deps;
   const others = memberships.filter(({ detector }) => !detector.startsWith(`${pack.name}.`));
   const set = pack.parameters.filter(

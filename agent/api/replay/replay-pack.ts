@@ -64,7 +64,7 @@ export async function replayPack(
           .sort(),
         checks: namesOf(checks.reports(), (each) => (each.applies ? each.state : 'elsewhere')),
         roles: Object.fromEntries(
-          roles.cards().map(({ id, health }) => [id.slice(pack.name.length + 1), health]),
+          roles.descriptors().map(({ id, health }) => [id.slice(pack.name.length + 1), health]),
         ),
         rules: namesOf(
           compliance.reports().flatMap((report) => report.rules),

@@ -45,7 +45,7 @@ export function createReporter(deps: CreateReporterDeps): Reporter {
       pack: () => packs().packs.map(packDescriptorOf),
       'pack-faults': () => packErrorsOf(packs()),
       detector: () => detection.cards(),
-      role: () => roles.cards(),
+      role: () => roles.descriptors(),
       rules: () => [
         ...rulesOf(compliance),
         ...rulesOf(generators).map((card) => ({ ...card, id: reportedGeneratorId(card.id) })),

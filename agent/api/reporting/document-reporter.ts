@@ -45,7 +45,7 @@ export class DocumentReporter {
   }
 
   /** Reports any changes to documents of this kind. */
-  tell(kind: DocumentKind): void {
+  report(kind: DocumentKind): void {
     if (isSingle(kind)) {
       this.#reportOne(kind, '', this.#deps.sources[kind]());
       return;

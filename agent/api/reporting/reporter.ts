@@ -52,7 +52,7 @@ export class Reporter {
   }
 
   /** Sends a full report. */
-  tellAll(): void {
+  reportAll(): void {
     if (this.#cancelAgain !== undefined) return;
     const { clock } = this.#deps;
     const delayMs = this.#fullReportMs + ALL_EVERY_MS - clock.nowMs();
@@ -71,7 +71,7 @@ export class Reporter {
 
   /** Called when the active packs, and thus the checks, have changed. */
   packsChanged(): void {
-    for (const kind of DOCUMENT_KINDS) this.#documents.tell(kind);
+    for (const kind of DOCUMENT_KINDS) this.#documents.report(kind);
     this.#checks.look();
   }
 
@@ -86,7 +86,7 @@ export class Reporter {
     this.#reportedMs = this.#deps.clock.nowMs();
     const kinds = [...this.#dirty];
     this.#dirty.clear();
-    for (const kind of kinds) this.#documents.tell(kind);
+    for (const kind of kinds) this.#documents.report(kind);
   }
 
   #tellAll(): void {
@@ -94,7 +94,7 @@ export class Reporter {
     this.#fullReportMs = this.#deps.clock.nowMs();
     this.#documents.forget();
     this.#checks.forget();
-    for (const kind of DOCUMENT_KINDS) this.#documents.tell(kind);
+    for (const kind of DOCUMENT_KINDS) this.#documents.report(kind);
     this.#checks.look();
   }
 }

@@ -49,12 +49,12 @@ const LIMITS_MS: { readonly [One in Ask]?: number } = {
 const MESSAGE_LENGTH = 2_048;
 
 /** Requests that carry user-written content instead of this node's definitions. */
-const FREE: readonly Ask[] = [
+const USER_CONTENT_REQUESTS: readonly Ask[] = [
   ...(['evaluate', 'complete', 'preview-packs', 'explain-draft', 'probe'] as const),
   ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec'] as const),
 ];
 /** Requests with side effects, which are logged locally. */
-const DOES: readonly Ask[] = [
+const MUTATING_REQUESTS: readonly Ask[] = [
   'run-check',
   'run-collector',
   'tell-check',
@@ -91,13 +91,16 @@ export class RequestDispatcher {
       return { id, answer: refused('INVALID', 'This agent does not support the request.') };
     }
     const { ask } = asked.question;
-    log[DOES.includes(ask) ? 'info' : 'debug']('server request', { question: ask });
+    log[MUTATING_REQUESTS.includes(ask) ? 'info' : 'debug']('server request', { question: ask });
     return { id, answer: await this.#answerInTurn(asked.question) };
   }
 
   async #answerInTurn(question: AgentRequest): Promise<Answer> {
     const { answers } = this.#deps;
-    if (answers === 'none' || (answers === 'checks' && FREE.includes(question.ask))) {
+    if (
+      answers === 'none' ||
+      (answers === 'checks' && USER_CONTENT_REQUESTS.includes(question.ask))
+    ) {
       const sentence = `This node allows the server to request ${answers === 'none' ? 'nothing' : 'only locally defined checks'} (answers: ${answers}).`;
       return refused('FORBIDDEN', sentence);
     }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { SlackChoice } from '@/agent/config/slack-settings';
+import type { ResolvedSlackSettings } from '@/agent/config/slack-settings';
 import { type CallServer, serverCall } from '@/agent/uplink/server-api/server-call';
 import { slackRefusal } from '@/common/alerting/channels/kinds/slack';
 import type { Cancel, Clock } from '@/common/base/clock';
@@ -44,7 +44,7 @@ async function callSlack(
 export interface SlackBotDeps {
   readonly clock: Clock;
   readonly log: Log;
-  readonly choice: SlackChoice;
+  readonly choice: ResolvedSlackSettings;
   readonly agent: SlackSource;
 }
 

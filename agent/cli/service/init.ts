@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { AppError } from '@/common/base/errors';
-import { type Machine, must } from '@/common/node/machine';
+import { type Machine, runOrThrow } from '@/common/node/machine';
 import { placeFile, removeFile } from '@/common/node/place-file';
 import { initScript } from './init-script';
 import { SERVICE_NAME } from './service-definition';
@@ -22,11 +22,11 @@ export function init(machine: Machine): ServiceManager {
     async install(definition) {
       placeFile(path, initScript(definition), 0o755);
       await atBoot(machine, [SERVICE_NAME, 'defaults'], ['--add', SERVICE_NAME]);
-      await must(machine, path, 'restart');
+      await runOrThrow(machine, path, 'restart');
     },
     async remove() {
       if (!existsSync(path)) return [];
-      await must(machine, path, 'stop');
+      await runOrThrow(machine, path, 'stop');
       removeFile(path);
       await atBoot(machine, [SERVICE_NAME, 'remove'], ['--del', SERVICE_NAME]);
       return [FILE];
@@ -46,5 +46,5 @@ async function atBoot(
   if (first.code !== NOT_FOUND) {
     throw new AppError('INVALID', `"update-rc.d ${debian.join(' ')}": ${first.output}`);
   }
-  await must(machine, 'chkconfig', ...redHat);
+  await runOrThrow(machine, 'chkconfig', ...redHat);
 }

@@ -18,7 +18,7 @@ export interface Installation {
   remove(): Promise<{ readonly removed: readonly string[]; readonly left: readonly string[] }>;
 }
 
-export interface InstallationPlaces {
+export interface InstallationPaths {
   readonly machine: Machine;
   /** `undefined` without a service manager. */
   readonly manager: ServiceManager | undefined;
@@ -30,7 +30,7 @@ export interface InstallationPlaces {
  * Finds everything that the installation created.
  * @throws {AppError} INVALID for a data directory that does not look like an agent's
  */
-export function findInstallation(places: InstallationPlaces): Installation {
+export function findInstallation(places: InstallationPaths): Installation {
   const { machine, manager, dataDirectory } = places;
   const data = dataDirectory === undefined ? undefined : dataPart(dataDirectory);
   const service = manager?.isInstalled() === true ? manager : undefined;

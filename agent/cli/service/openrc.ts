@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { type Machine, must } from '@/common/node/machine';
+import { type Machine, runOrThrow } from '@/common/node/machine';
 import { placeFile, removeFile } from '@/common/node/place-file';
 import { openrcScript } from './openrc-script';
 import { SERVICE_NAME } from './service-definition';
@@ -20,12 +20,12 @@ export function openrc(machine: Machine): ServiceManager {
     },
     async install(definition) {
       placeFile(path, openrcScript(definition), 0o755);
-      await must(machine, 'rc-update', '--quiet', 'add', SERVICE_NAME, 'default');
-      await must(machine, 'rc-service', SERVICE_NAME, 'restart');
+      await runOrThrow(machine, 'rc-update', '--quiet', 'add', SERVICE_NAME, 'default');
+      await runOrThrow(machine, 'rc-service', SERVICE_NAME, 'restart');
     },
     async remove() {
       if (!existsSync(path)) return [];
-      await must(machine, 'rc-service', '--ifstarted', SERVICE_NAME, 'stop');
+      await runOrThrow(machine, 'rc-service', '--ifstarted', SERVICE_NAME, 'stop');
       // Removes it from all runlevels. The exit code is ignored: absence from any runlevel counts
       // as a failure.
       await machine.run('rc-update', ['--quiet', '--all', 'delete', SERVICE_NAME]);

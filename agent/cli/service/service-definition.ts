@@ -23,7 +23,7 @@ export interface ProgramStart {
   readonly script: string | undefined;
 }
 
-export interface ServicePlaces {
+export interface ServicePaths {
   readonly dataDirectory: string;
   /** An absolute path; `undefined` for the default location. */
   readonly configFile: string | undefined;
@@ -35,7 +35,7 @@ export interface ServicePlaces {
  * executable gets those allowed in `NODE_OPTIONS` from its environment. @see
  * https://nodejs.org/docs/latest-v20.x/api/cli.html#node_optionsoptions
  */
-export function serviceDefinition(start: ProgramStart, places: ServicePlaces): ServiceDefinition {
+export function serviceDefinition(start: ProgramStart, places: ServicePaths): ServiceDefinition {
   const { dataDirectory, configFile, confinement } = places;
   const program =
     start.script === undefined ? [start.execPath] : [start.execPath, ...v8Flags, start.script];

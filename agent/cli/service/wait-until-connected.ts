@@ -1,6 +1,6 @@
 import type { AgentInfo } from '@/agent/api/agent-info';
 import type { LocalClient } from '@/agent/api/local/local-client';
-import { isAnswered } from '@/agent/uplink/uplink-status';
+import { isStatusFinal } from '@/agent/uplink/uplink-status';
 import { AppError } from '@/common/base/errors';
 
 export interface ConnectionWait {
@@ -20,7 +20,7 @@ export async function waitUntilConnected(wait: ConnectionWait): Promise<AgentInf
   let info: AgentInfo | undefined;
   for (let waitedMs = 0; waitedMs <= wait.timeoutMs; waitedMs += ASK_EVERY_MS) {
     info = (await tryInfo(wait.client)) ?? info;
-    if (info !== undefined && isAnswered(info.uplink)) return info;
+    if (info !== undefined && isStatusFinal(info.uplink)) return info;
     await wait.sleep(ASK_EVERY_MS);
   }
   throw new AppError('UNREACHABLE', sentence(info, wait.timeoutMs));

@@ -45,7 +45,7 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
   const responder = new DnsResponder(Math.floor(ttl / 1_000), random);
   const health = new RoleHealthCache(peers, clock);
   const catalog = () =>
-    buildCatalog(cluster.demand().gossip.members(), {
+    buildCatalog(cluster.requireGossip().gossip.members(), {
       ignoreChecks,
       isPassing: (member, role) => health.isPassing(member, role),
     });

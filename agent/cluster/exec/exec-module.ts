@@ -55,7 +55,7 @@ export class ExecModule implements AgentModule {
     const task = commandTask.safeParse({ kind: 'command', words: commandWords(cmd) }).data;
     if (task === undefined) throw new AppError('INVALID', 'Expected a base64 command in ?cmd=.');
     const { publicKey, sign } = readMasterKey(config.exec.masterKeyFile, '');
-    const targets = selectTargets(cluster.demand().gossip.members(), peers.zone, group);
+    const targets = selectTargets(cluster.requireGossip().gossip.members(), peers.zone, group);
     const run = new ExecRun(
       {
         task,

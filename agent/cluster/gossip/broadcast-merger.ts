@@ -19,7 +19,7 @@ import type { History } from './history';
 import type { LocalMember } from './local-member';
 import { Member } from './member';
 import type { Broadcast } from './message';
-import { speaksWith } from './metadata';
+import { isProtocolCompatible } from './metadata';
 import type { PacketSender } from './packet-sender';
 import type { RemoteMembers } from './remote-members';
 import type { Roster } from './roster';
@@ -78,7 +78,7 @@ export class BroadcastMerger {
    * Handles the proof of a declined request: a later run uses this member's ID, or a member has
    * changed zone.
    */
-  hearProof(proof: Broadcast): void {
+  handleProof(proof: Broadcast): void {
     if (proof.kind !== 'alive') return;
     const { horizon, own, roster, twin } = this.#parts;
     const { bootEpochMs, id, zone } = proof.card;
@@ -90,7 +90,7 @@ export class BroadcastMerger {
   }
 
   /** The correction for a stale broadcast. */
-  better(broadcast: Broadcast): Broadcast | undefined {
+  correctionFor(broadcast: Broadcast): Broadcast | undefined {
     const { own, roster } = this.#parts;
     const subject = subjectOf(broadcast);
     if (subject === own.card.id) return own.left ?? own.news;
@@ -151,7 +151,7 @@ export class BroadcastMerger {
     const { card, lineage } = broadcast;
     const { horizon, strangers } = this.#parts;
     if (known === undefined && !horizon.sees(card)) return 'zone';
-    if (!speaksWith(card)) return 'protocol';
+    if (!isProtocolCompatible(card)) return 'protocol';
     if (known === undefined && !strangers.hasRoomFor(card)) return 'full';
     return this.#deps.keys.verify(broadcast, lineage) ? null : 'signature';
   }
@@ -184,7 +184,7 @@ export class BroadcastMerger {
     // It lost its last incarnation in a power cut. This makes it increment and announce the new
     // run.
     if (isOfTwoRuns(former, news)) mail.send(member.address, { kind: 'news' }, [former]);
-    if (roster.isStranger(member)) onMoved(member);
+    if (roster.isRemote(member)) onMoved(member);
     else if (state === 'dead') onReturned(member);
   }
 
@@ -195,7 +195,7 @@ export class BroadcastMerger {
     if (member === undefined || member.state === 'left') return 'known';
     if (broadcast.incarnation < member.incarnation) return 'stale';
     // A master key is valid only for its own zone.
-    const maySend = broadcast.by === 'itself' || !roster.isStranger(member);
+    const maySend = broadcast.by === 'itself' || !roster.isRemote(member);
     const isSigned = maySend && this.#deps.keys.verify(broadcast, member.news.lineage);
     if (!isSigned) return this.#drop('signature');
     const { state } = member;
@@ -228,13 +228,15 @@ export class BroadcastMerger {
     if (subject === own.card.id) return this.#accusedSelf(broadcast);
     const member = roster.get(subject);
     const isJudged = failure === 'judged';
-    if (accuser === own.card.id && !isJudged) return this.#accusedByMe(broadcast, member);
+    if (accuser === own.card.id && !isJudged) return this.#handleOwnSuspicion(broadcast, member);
     if (member === undefined || member.isRemembered || incarnation > member.incarnation) {
       return 'behind';
     }
     if (incarnation < member.incarnation || member.state === 'left') return 'stale';
     if (member.state === 'dead') return 'known';
-    return isJudged ? strangers.sentence(member, broadcast) : this.#charge(member, broadcast);
+    return isJudged
+      ? strangers.handleDeathClaim(member, broadcast)
+      : this.#charge(member, broadcast);
   }
 
   #accusedSelf(broadcast: SuspectBroadcast): MergeResult {
@@ -242,21 +244,21 @@ export class BroadcastMerger {
     const { accuser, incarnation } = broadcast.accusation;
     if (incarnation > own.card.incarnation) return 'behind';
     if (incarnation < own.card.incarnation) return 'stale';
-    return own.refute(incarnation, accuser, this.#isReproach(broadcast)) ? 'stale' : 'known';
+    return own.refute(incarnation, accuser, this.#lowersLocalHealth(broadcast)) ? 'stale' : 'known';
   }
 
   /** Any holder of the zone key can write suspicions, so only a witness lowers local health. */
-  #isReproach(broadcast: SuspectBroadcast): boolean {
+  #lowersLocalHealth(broadcast: SuspectBroadcast): boolean {
     const { limit, roster } = this.#parts;
     const { accuser } = broadcast.accusation;
     const witness = roster.get(accuser);
     const isProven =
       witness !== undefined && this.#deps.keys.verify(broadcast, witness.news.lineage);
-    return isProven && limit.reproach(accuser, this.#deps.clock.nowMs());
+    return isProven && limit.allowHealthPenalty(accuser, this.#deps.clock.nowMs());
   }
 
   /** A suspicion from this run or the previous one. If obsolete, its sender is corrected. */
-  #accusedByMe({ accusation }: SuspectBroadcast, member: Member | undefined): MergeResult {
+  #handleOwnSuspicion({ accusation }: SuspectBroadcast, member: Member | undefined): MergeResult {
     return member !== undefined && accusation.incarnation < member.incarnation ? 'stale' : 'known';
   }
 
@@ -269,12 +271,12 @@ export class BroadcastMerger {
     const witness = roster.get(accuser);
     if (witness === undefined) return 'behind';
     // Ignore suspicions from dead members: an unreachable member may be the isolated one.
-    const isAbroad = roster.isStranger(witness) || roster.isStranger(member);
+    const isAbroad = roster.isRemote(witness) || roster.isRemote(member);
     if (!isPresent(witness.state) || isAbroad) return this.#drop('accuser');
     if (!this.#deps.keys.verify(broadcast, witness.news.lineage)) return this.#drop('signature');
     const nowMs = this.#deps.clock.nowMs();
     if (!limit.open(accuser, roster.presentCount, nowMs)) return this.#drop('accuser');
-    judge.hear(member, broadcast);
+    judge.handleSuspicion(member, broadcast);
     return 'new';
   }
 
@@ -285,7 +287,7 @@ export class BroadcastMerger {
     const sender = from === own.card.id ? own.news : roster.get(from)?.news;
     if (sender !== undefined && sender.card.zone !== own.card.zone) return this.#drop('zone');
     const teller = sender === undefined ? UNKNOWN : from;
-    if (!events.isWelcome(teller)) return this.#drop('sender');
+    if (!events.isWithinQuota(teller)) return this.#drop('sender');
     // A late joiner may never have known the sender. For a known sender, use its latest key.
     const { lineage } = sender ?? broadcast;
     if (!this.#deps.keys.verify(broadcast, lineage)) return this.#drop('signature');

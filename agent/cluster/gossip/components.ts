@@ -51,14 +51,14 @@ export function createComponents(deps: GossipDeps, ends: Ends) {
   const callOn = (member: Member) => rendezvous.soon(member.address);
   const prober: Prober = new Prober(deps, {
     ...basis,
-    onFailure: (member, outcome) => judge.accuse(member, outcome),
+    onFailure: (member, outcome) => judge.suspect(member, outcome),
     onRevenant: callOn,
   });
   const probe = prober.probeAlso.bind(prober);
   const judge = new FailureDetector(deps, {
     ...basis,
     probe,
-    onBuried: (member) => border.buried(member),
+    onBuried: (member) => border.forwardDeath(member),
   });
   const twin = new DuplicateIdentity(deps, { ...basis, ...ends, own });
   const strangers = new RemoteMembers(deps, basis);
@@ -68,7 +68,7 @@ export function createComponents(deps: GossipDeps, ends: Ends) {
     ...{ own, twin, judge, strangers },
     onReturned: (member) => {
       callOn(member);
-      prober.welcome(member);
+      prober.probeNext(member);
     },
     onMoved: (member) => prober.end(member),
   });
@@ -77,7 +77,7 @@ export function createComponents(deps: GossipDeps, ends: Ends) {
     own,
     learner,
     onDoubted: (member) => judge.verify(member),
-    onRevived: (member) => prober.nudge(member),
+    onRevived: (member) => prober.pingDead(member),
   });
   const rendezvous = new SyncScheduler(deps, { ...basis, own, exchange });
   const { border, ...abroad } = createBorder(deps, { ...basis, own, learner, strangers });
@@ -106,7 +106,7 @@ function createBorder(
     readonly strangers: RemoteMembers;
   },
 ) {
-  const tell = (zone: string, broadcast: Broadcast) => border.tell(zone, broadcast);
+  const tell = (zone: string, broadcast: Broadcast) => border.enqueue(zone, broadcast);
   const crossing = new CrossZoneFilter(deps, { ...parts, tell });
   const silent = new UnreachableZones(deps, parts);
   const borderExchange = new CrossZoneExchange(deps, { ...parts, crossing, silent });
@@ -118,8 +118,8 @@ function createBorder(
     unlisted,
   });
   parts.mail.follow(
-    (news) => border.told(news),
-    (proof) => parts.learner.hearProof(proof),
+    (news) => border.forward(news),
+    (proof) => parts.learner.handleProof(proof),
   );
   return { border, borderExchange, crossing, silent };
 }

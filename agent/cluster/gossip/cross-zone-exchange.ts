@@ -1,7 +1,7 @@
 import { isPresent, type MetadataBroadcast } from './broadcast';
 import type { BroadcastMerger } from './broadcast-merger';
 import type { CrossZoneFilter } from './cross-zone-filter';
-import { type ExchangeOutcome, fitting, handleOf } from './exchange';
+import { type ExchangeOutcome, fitting, responseOfKind } from './exchange';
 import type { FailureAnnouncer } from './failure-announcer';
 import type { GossipDeps } from './gossip-deps';
 import type { LocalMember } from './local-member';
@@ -55,7 +55,7 @@ export class CrossZoneExchange {
     const asked = { zone: horizon.zone, isJoining: false, events: [] };
     const compare = { ...asked, kind: 'compare', buckets: this.#hashes(zone) } as const;
     way.request(address, compare, config.exchangeTimeoutMs, (answer) => {
-      const compared = handleOf(answer, 'compared');
+      const compared = responseOfKind(answer, 'compared');
       if (typeof compared === 'string') return done({ is: 'failed', reason: compared });
       const { buckets, standings } = compared;
       if (buckets.length === 0) return done({ is: 'done', unlisted: [] });
@@ -67,7 +67,7 @@ export class CrossZoneExchange {
         news: this.#lackedBy(zone, standings, buckets),
       } as const;
       way.request(address, exchange, config.exchangeTimeoutMs, (second) => {
-        const exchanged = handleOf(second, 'exchanged');
+        const exchanged = responseOfKind(second, 'exchanged');
         if (typeof exchanged === 'string') return done({ is: 'failed', reason: exchanged });
         this.#learnAll(zone, exchanged.news);
         done({ is: 'done', unlisted: this.#unlistedBy(zone, standings, buckets) });
@@ -77,7 +77,7 @@ export class CrossZoneExchange {
 
   /** Responds to a request from a neighbouring zone. */
   answer(zone: string, request: Comparing): StreamResponse {
-    this.#parts.silent.heard(zone);
+    this.#parts.silent.recordContact(zone);
     if (request.kind === 'exchange') {
       const { buckets, news, standings } = request;
       const corrections = this.#learnAll(zone, news);
@@ -93,7 +93,7 @@ export class CrossZoneExchange {
   #learnAll(zone: string, broadcasts: readonly Broadcast[]): readonly Broadcast[] {
     const { crossing, learner } = this.#parts;
     return broadcasts.flatMap((piece) => {
-      return crossing.learn(zone, piece) === 'stale' ? (learner.better(piece) ?? []) : [];
+      return crossing.learn(zone, piece) === 'stale' ? (learner.correctionFor(piece) ?? []) : [];
     });
   }
 
@@ -181,7 +181,7 @@ export class CrossZoneExchange {
     const { card } = member.news;
     if (horizon.isOurs(zone, card.zone)) {
       if (horizon.isShared(zone, card)) {
-        return remoteBroadcast(member, status, verdicts.farewellOf(member));
+        return remoteBroadcast(member, status, verdicts.departureProofOf(member));
       }
       // It moved or is no longer a relay, so they must forget it. With the same incarnation, they
       // hold another run's metadata, such as a clone's.

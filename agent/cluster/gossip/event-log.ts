@@ -60,7 +60,7 @@ export class EventLog {
       const what = isLong ? `expected ${issue.maximum} characters at most` : issue?.message;
       throw new AppError('INVALID', `Invalid event: ${issue?.path.join('.')}: ${what}.`);
     }
-    if (!this.isWelcome(keys.id)) {
+    if (!this.isWithinQuota(keys.id)) {
       const hint = 'Wait a minute: each event is broadcast to every agent in the zone.';
       throw new AppError(
         'BUSY',
@@ -72,7 +72,7 @@ export class EventLog {
   }
 
   /** Whether the sender is within its quota. */
-  isWelcome(from: string): boolean {
+  isWithinQuota(from: string): boolean {
     const nowMs = this.#deps.clock.nowMs();
     const rate = this.#rates.get(from);
     if (rate === undefined || nowMs - rate.startMs > MINUTE_MS) return true;

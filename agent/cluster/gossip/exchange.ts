@@ -87,7 +87,7 @@ export class Exchange {
       events: events.news.map(({ event }) => event.id),
     } as const;
     mail.ask(address, request, this.#deps.config.exchangeTimeoutMs, (answer) => {
-      const compared = handleOf(answer, 'compared');
+      const compared = responseOfKind(answer, 'compared');
       if (typeof compared === 'string') return done({ is: 'failed', reason: compared });
       this.#learnAll(compared.news, !isJoining, address);
       mail.wake();
@@ -119,7 +119,7 @@ export class Exchange {
       news: this.#lackedBy(standings, buckets),
     } as const;
     mail.ask(address, request, this.#deps.config.exchangeTimeoutMs, (answer) => {
-      const exchanged = handleOf(answer, 'exchanged');
+      const exchanged = responseOfKind(answer, 'exchanged');
       if (typeof exchanged === 'string') return done({ is: 'failed', reason: exchanged });
       this.#learnAll(exchanged.news, !isJoining, address);
       done({ is: 'done', learnedCount: exchanged.news.length });
@@ -192,7 +192,9 @@ export class Exchange {
   #learnAll(broadcasts: readonly Broadcast[], isSpread: boolean, toldBy: string): void {
     const { learner, mail, roster } = this.#parts;
     const stale = broadcasts.filter((piece) => learner.learn(piece, isSpread) === 'stale');
-    const better = stale.slice(0, CORRECTIONS_MAX).flatMap((piece) => learner.better(piece) ?? []);
+    const better = stale
+      .slice(0, CORRECTIONS_MAX)
+      .flatMap((piece) => learner.correctionFor(piece) ?? []);
     const told = better.flatMap((piece) => withEvidence(piece, roster));
     if (told.length > 0) mail.send(toldBy, { kind: 'news' }, told);
   }
@@ -216,7 +218,7 @@ export function fitting(broadcasts: readonly Broadcast[], transport: Transport):
 }
 
 /** @returns the response, or the reason why there is none of this kind */
-export function handleOf<K extends StreamResponse['kind']>(
+export function responseOfKind<K extends StreamResponse['kind']>(
   answer: StreamResponse | StreamFailure,
   kind: K,
 ): (StreamResponse & { kind: K }) | string {

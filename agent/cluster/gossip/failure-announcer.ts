@@ -13,7 +13,7 @@ export class FailureAnnouncer {
   }
 
   /** Proof for another zone that a member is gone; null if it is up or has changed zone. */
-  farewellOf(member: Member): Broadcast | null {
+  departureProofOf(member: Member): Broadcast | null {
     const { left, state } = member;
     if (state === 'dead') return this.#of(member);
     if (state !== 'left' || left === null) return null;
@@ -22,7 +22,7 @@ export class FailureAnnouncer {
   }
 
   /** Declares an absent member gone, given its metadata. */
-  over({ id, incarnation }: MemberMetadata): SuspectBroadcast {
+  declareGone({ id, incarnation }: MemberMetadata): SuspectBroadcast {
     const { clock, keys } = this.#deps;
     const accusation: SuspicionReport = {
       subject: id,
@@ -40,7 +40,7 @@ export class FailureAnnouncer {
   #of(member: Member): SuspectBroadcast {
     const { verdict } = member;
     if (verdict?.accusation.incarnation === member.incarnation) return verdict;
-    const signed = this.over(member.news.card);
+    const signed = this.declareGone(member.news.card);
     member.verdict = signed;
     return signed;
   }

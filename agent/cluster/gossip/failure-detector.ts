@@ -39,7 +39,7 @@ export class FailureDetector {
   }
 
   /** Raises a suspicion after a local probe has failed. */
-  accuse(member: Member, { failure, helpers }: ProbeOutcome & { readonly is: 'failed' }): void {
+  suspect(member: Member, { failure, helpers }: ProbeOutcome & { readonly is: 'failed' }): void {
     const { clock, keys } = this.#deps;
     if (member.state !== 'alive' && member.state !== 'suspect') return;
     if (member.suspicion?.hasAccuser(keys.id)) return;
@@ -52,11 +52,11 @@ export class FailureDetector {
       helpers: [...helpers],
     };
     const unsigned = { kind: 'accused', accusation } as const;
-    this.hear(member, { ...unsigned, signature: keys.sign(unsigned) });
+    this.handleSuspicion(member, { ...unsigned, signature: keys.sign(unsigned) });
   }
 
   /** Handles an accepted suspicion: current incarnation, signed and within the limits. */
-  hear(member: Member, broadcast: SuspectBroadcast): void {
+  handleSuspicion(member: Member, broadcast: SuspectBroadcast): void {
     const { suspicion: known } = member;
     const suspicion = known ?? this.#open(member, broadcast);
     if (suspicion.isFull) return;
@@ -83,7 +83,7 @@ export class FailureDetector {
   verify(member: Member): void {
     this.#parts.probe(member, (outcome) => {
       if (outcome.is !== 'failed') return;
-      this.accuse(member, outcome);
+      this.suspect(member, outcome);
       const { suspicion } = member;
       if (suspicion === null || suspicion.isOver) return;
       suspicion.isBuriedElsewhere = true;
@@ -120,7 +120,7 @@ export class FailureDetector {
     const isWitness = random.next() * this.#parts.roster.presentCount < config.witnessesExpected;
     if (!isWitness || suspicion.hasAccuser(keys.id)) return;
     this.#parts.probe(member, (outcome) => {
-      if (outcome.is === 'failed') this.accuse(member, outcome);
+      if (outcome.is === 'failed') this.suspect(member, outcome);
     });
   }
 
@@ -138,17 +138,17 @@ export class FailureDetector {
     const { keys } = this.#deps;
     const seenMs = member.roundTrip?.heardMs ?? Number.NEGATIVE_INFINITY;
     const isJudged = suspicion.hasAccuser(keys.id) || suspicion.accusations.length > 1;
-    if (seenMs > suspicion.sinceMs) this.#acquit(member);
+    if (seenMs > suspicion.sinceMs) this.#clearSuspicion(member);
     else if (isJudged) this.#bury(member, suspicion);
-    else this.#seek(member, suspicion);
+    else this.#confirmByProbe(member, suspicion);
   }
 
   /** A single peer's suspicion must be confirmed by a local probe. */
-  #seek(member: Member, suspicion: Suspicion): void {
+  #confirmByProbe(member: Member, suspicion: Suspicion): void {
     const { clock, config } = this.#deps;
     const isProbed = this.#parts.probe(member, (outcome) => {
-      if (outcome.is === 'failed') this.accuse(member, outcome);
-      else if (member.suspicion === suspicion) this.#acquit(member);
+      if (outcome.is === 'failed') this.suspect(member, outcome);
+      else if (member.suspicion === suspicion) this.#clearSuspicion(member);
     });
     if (!isProbed) {
       const again = () => this.#detector(member, suspicion);
@@ -157,7 +157,7 @@ export class FailureDetector {
   }
 
   /** Clears a suspect that has since responded to this agent. */
-  #acquit(member: Member): void {
+  #clearSuspicion(member: Member): void {
     const { clock } = this.#deps;
     this.close(member);
     this.#parts.roster.change(member, { state: 'alive', nowMs: clock.nowMs() });

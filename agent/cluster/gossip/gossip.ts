@@ -74,7 +74,7 @@ export class Gossip implements Membership {
   setPlaces(places: readonly ZonePlace[]): void {
     const { border, horizon, strangers } = this.#parts;
     horizon.setPlaces(places);
-    strangers.lookAgain();
+    strangers.refreshVisibility();
     border.soon();
   }
 
@@ -186,7 +186,7 @@ export class Gossip implements Membership {
     const startMs = clock.nowMs();
     if (id === own.card.id) done({ is: 'alive', roundTripMs: 0 });
     else if (member === undefined) done({ is: 'silent', reason: 'member not found' });
-    else if (roster.isStranger(member)) {
+    else if (roster.isRemote(member)) {
       const reason = `reported by members of zone ${member.news.card.zone}`;
       done({ is: 'unasked', reason });
     } else prober.ask(member, (outcome) => done(pingedOf(outcome, clock.nowMs() - startMs)));

@@ -19,7 +19,11 @@ export function memberIdOf({ firstKey }: KeyLineage): string {
 }
 
 /** @param newest the lineage's current key, which endorses its successor */
-export function succeeded(lineage: KeyLineage, newest: Signer, publicKey: Uint8Array): KeyLineage {
+export function withSuccessor(
+  lineage: KeyLineage,
+  newest: Signer,
+  publicKey: Uint8Array,
+): KeyLineage {
   const { firstKey, successions } = lineage;
   const endorsement = newest.sign(successionTranscript(lineage, successions.length, publicKey));
   return { firstKey, successions: [...successions, { publicKey, endorsement }] };

@@ -48,6 +48,6 @@ function fitting(names: readonly string[], countMax: number, bytesMax: number): 
 }
 
 /** Whether the member shares a protocol version with this agent. */
-export function speaksWith(card: MemberMetadata): boolean {
+export function isProtocolCompatible(card: MemberMetadata): boolean {
   return card.protocol[0] <= PROTOCOL[1] && card.protocol[1] >= PROTOCOL[0];
 }

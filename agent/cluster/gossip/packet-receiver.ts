@@ -1,5 +1,5 @@
 import type { BroadcastMerger, MergeResult } from './broadcast-merger';
-import { idStartOf, sealOf } from './codec/id-bytes';
+import { idStartOf, senderIdOf } from './codec/id-bytes';
 import type { GossipCounters } from './counters';
 import type { CrossZoneExchange } from './cross-zone-exchange';
 import type { CrossZoneFilter } from './cross-zone-filter';
@@ -93,7 +93,7 @@ export class PacketReceiver implements Receiver {
         prober.nack(packet.sequence, address);
         break;
       case 'ping-req':
-        prober.favour(address, packet);
+        prober.probeIndirectly(address, packet);
         break;
       case 'news':
         break;
@@ -118,7 +118,7 @@ export class PacketReceiver implements Receiver {
     if (!this.#isOfZone(from)) return undefined;
     // A recorded request can be replayed, so this must be cheap.
     const start = idStartOf(from.seal);
-    const isMeant = (id: string) => id.startsWith(start) && sealOf(id) === from.seal;
+    const isMeant = (id: string) => id.startsWith(start) && senderIdOf(id) === from.seal;
     if (isMeant(own.card.id)) return own.news;
     for (const member of roster.all()) if (isMeant(member.id)) return member.news;
     return undefined;
@@ -166,7 +166,7 @@ export class PacketReceiver implements Receiver {
     for (const piece of broadcasts) {
       const learned = learn(piece);
       isBehind ||= learned === 'behind';
-      const better = learned === 'stale' ? learner.better(piece) : undefined;
+      const better = learned === 'stale' ? learner.correctionFor(piece) : undefined;
       if (better !== undefined && corrections.length < CORRECTIONS_MAX) corrections.push(better);
     }
     return { corrections: [...new Set(corrections)], isBehind };
@@ -177,7 +177,7 @@ export class PacketReceiver implements Receiver {
    * it.
    */
   #troubles(address: string): readonly Broadcast[] {
-    const member: Member | undefined = this.#parts.roster.troubledAt(address);
+    const member: Member | undefined = this.#parts.roster.unhealthyAt(address);
     if (member === undefined || !this.#deps.config.hasBuddy) return [];
     if (member.isRemembered) this.#parts.onDiffering(address);
     if (member.left !== null) return [member.left];

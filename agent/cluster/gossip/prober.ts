@@ -15,7 +15,7 @@ import { RoundTrip } from './round-trip';
  */
 const EXTRA_PROBES_MAX = 8;
 /** Maximum concurrent indirect probes for other members. */
-const FAVOURS_MAX = 256;
+const INDIRECT_PROBES_MAX = 256;
 
 interface ProberParts {
   readonly roster: Roster;
@@ -70,7 +70,7 @@ export class Prober {
    *   zone
    */
   probeAlso(member: Member, done: (outcome: ProbeOutcome) => void): boolean {
-    if (this.#parts.roster.isStranger(member)) return false;
+    if (this.#parts.roster.isRemote(member)) return false;
     if (this.#probes.size > EXTRA_PROBES_MAX || this.#probes.has(member)) return false;
     this.#probe(member, done);
     return true;
@@ -86,7 +86,7 @@ export class Prober {
    * Probes a revived member next, because its metadata may be a replay. If many return together,
    * the last is probed.
    */
-  welcome(member: Member): void {
+  probeNext(member: Member): void {
     this.#returned = member;
   }
 
@@ -97,7 +97,7 @@ export class Prober {
   }
 
   /** Pings a dead member with the evidence, so that it can refute it. */
-  nudge(member: Member): void {
+  pingDead(member: Member): void {
     const { clock, config } = this.#deps;
     const startMs = clock.nowMs();
     const sequence = this.#awaited.add({
@@ -140,13 +140,20 @@ export class Prober {
   }
 
   /** Runs an indirect probe for another member, only to a known member at its known address. */
-  favour(asker: string, { sequence, target }: Packet & { readonly kind: 'ping-req' }): void {
+  probeIndirectly(
+    asker: string,
+    { sequence, target }: Packet & { readonly kind: 'ping-req' },
+  ): void {
     const { mail, roster } = this.#parts;
     const member = roster.get(target);
     const finish = (kind: 'ack' | 'nack'): void => {
       mail.send(asker, { kind, sequence });
     };
-    if (member === undefined || roster.isStranger(member) || this.#favours.size >= FAVOURS_MAX) {
+    if (
+      member === undefined ||
+      roster.isRemote(member) ||
+      this.#favours.size >= INDIRECT_PROBES_MAX
+    ) {
       finish('nack');
       return;
     }
@@ -179,7 +186,7 @@ export class Prober {
     const returned = this.#returned?.state === 'alive' ? this.#returned : undefined;
     this.#returned = undefined;
     for (const member of [roster.nextToProbe(random), returned]) {
-      if (member === undefined || this.#probes.has(member) || roster.isStranger(member)) continue;
+      if (member === undefined || this.#probes.has(member) || roster.isRemote(member)) continue;
       this.#probe(member, (outcome) => {
         if (outcome.is === 'failed') onFailure(member, outcome);
       });
@@ -194,7 +201,7 @@ export class Prober {
     if (roster.deadCount === 0) return;
     if (random.next() * roster.presentCount >= config.deadPingsExpected) return;
     const member = roster.pickDead(random);
-    if (member !== undefined) this.nudge(member);
+    if (member !== undefined) this.pingDead(member);
   }
 
   #probe(member: Member, done: (outcome: ProbeOutcome) => void): void {

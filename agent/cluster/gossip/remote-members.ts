@@ -50,9 +50,9 @@ export class RemoteMembers {
   }
 
   /** Handles a relay's statement that a member of its zone is dead at the known incarnation. */
-  sentence(member: Member, broadcast: SuspectBroadcast): MergeResult {
+  handleDeathClaim(member: Member, broadcast: SuspectBroadcast): MergeResult {
     const { limit, mail, roster } = this.#parts;
-    if (!roster.isStranger(member)) {
+    if (!roster.isRemote(member)) {
       // Another zone considers a local member dead. Forward the claim so that it can refute it.
       mail.send(member.address, { kind: 'news' }, [broadcast]);
       return 'known';
@@ -62,26 +62,26 @@ export class RemoteMembers {
     if (witness === undefined) return 'behind';
     const { canRelay, isRelay, zone } = witness.news.card;
     // The statement stays valid even if its sender is no longer a relay.
-    if (!(isRelay || canRelay) || !this.#maySpeak(zone, member)) return this.#drop('accuser');
+    if (!(isRelay || canRelay) || !this.#mayReportOn(zone, member)) return this.#drop('accuser');
     if (!this.#deps.keys.verify(broadcast, witness.news.lineage)) return this.#drop('signature');
-    const isBelieved = limit.sentence(accuser, roster.size, this.#deps.clock.nowMs());
+    const isBelieved = limit.allowDeathClaim(accuser, roster.size, this.#deps.clock.nowMs());
     return isBelieved ? this.#end(member, broadcast) : this.#drop('accuser');
   }
 
   /** Declares a member gone because its zone is unreachable or no longer lists it. */
-  giveUp(member: Member): void {
-    this.#end(member, this.#parts.verdicts.over(member.news.card));
+  declareGone(member: Member): void {
+    this.#end(member, this.#parts.verdicts.declareGone(member.news.card));
   }
 
   /**
    * Applies a new zone hierarchy: hidden members are gone, and members that are visible again
    * return.
    */
-  lookAgain(): void {
+  refreshVisibility(): void {
     const { horizon, roster } = this.#parts;
     const nowMs = this.#deps.clock.nowMs();
     for (const member of [...roster.all()]) {
-      if (!roster.isStranger(member) || member.left !== null || member.state === 'dead') continue;
+      if (!roster.isRemote(member) || member.left !== null || member.state === 'dead') continue;
       if (member.verdict !== null) continue;
       const state = horizon.sees(member.news.card) ? 'alive' : 'left';
       if (state !== member.state) roster.change(member, { state, nowMs });
@@ -92,7 +92,7 @@ export class RemoteMembers {
    * A zone may report on itself and its descendants to all zones, but on its ancestors only to
    * itself and its descendants.
    */
-  #maySpeak(zone: string, { news }: Member): boolean {
+  #mayReportOn(zone: string, { news }: Member): boolean {
     const { horizon } = this.#parts;
     return horizon.isWithin(zone, news.card.zone) || horizon.isWithin(zone, horizon.zone);
   }

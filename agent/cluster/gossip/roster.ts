@@ -44,7 +44,7 @@ export class Roster {
     return this.#remoteMembers;
   }
 
-  isStranger({ news }: Member): boolean {
+  isRemote({ news }: Member): boolean {
     return news.card.zone !== this.#zone;
   }
 
@@ -76,7 +76,7 @@ export class Roster {
    * @returns undefined if another member has taken the address, such as a new agent on the same
    *   host
    */
-  troubledAt(address: string): Member | undefined {
+  unhealthyAt(address: string): Member | undefined {
     const member = this.#troubled.get(address);
     if (member === undefined) return undefined;
     const isTaken = this.present.some((other) => {
@@ -162,7 +162,7 @@ export class Roster {
 
   #enlist(member: Member): void {
     this.#sum(member.news.card, member.state, 1);
-    if (this.isStranger(member)) {
+    if (this.isRemote(member)) {
       this.#remoteMembers += 1;
       this.#setRelay(member, member.state === 'alive');
       return;
@@ -186,12 +186,12 @@ export class Roster {
 
   #strike(member: Member): void {
     this.#sum(member.news.card, member.state, -1);
-    if (this.isStranger(member)) {
+    if (this.isRemote(member)) {
       this.#remoteMembers -= 1;
       this.#setRelay(member, false);
       return;
     }
-    if (isPresent(member.state)) this.strikePresent(member.place);
+    if (isPresent(member.state)) this.removePresent(member.place);
     if (member.state === 'dead') this.#fill(this.#dead, member.place);
     for (const address of member.news.card.addresses) {
       if (this.#troubled.get(address) === member) this.#troubled.delete(address);
@@ -207,7 +207,7 @@ export class Roster {
    * Fills the slot with the last member probed in this round, and that member's slot with the last
    * entry.
    */
-  protected strikePresent(place: number): void {
+  protected removePresent(place: number): void {
     if (place >= this.#probed) {
       this.#fill(this.present, place);
       return;

@@ -23,13 +23,13 @@ export function stateDiffTo(
   const statuses = new Map(theirs.map((status) => [status.id, status]));
   const seen = ({ id }: Member) => statuses.get(id);
   const members = [...membersIn(buckets, roster)];
-  const own = members.filter((member) => !roster.isStranger(member));
-  const remoteMembers = members.filter((member) => roster.isStranger(member));
+  const own = members.filter((member) => !roster.isRemote(member));
+  const remoteMembers = members.filter((member) => roster.isRemote(member));
   return {
     news: [
       ...own.flatMap((member) => lackedOf(member, seen(member)) ?? []),
       ...remoteMembers.flatMap((one) => remoteBroadcast(one, seen(one), one.left ?? one.verdict)),
-      ...own.flatMap((member) => chargesOf(member, seen(member))),
+      ...own.flatMap((member) => openSuspicionsOf(member, seen(member))),
       // The peer may remember them from its last run and would consider them dead.
       ...own.flatMap((member) => (seen(member) === undefined ? (member.left ?? []) : [])),
     ],
@@ -70,7 +70,7 @@ function isUndecided({ state, suspicion }: Member): boolean {
 }
 
 /** The suspicions that are open here and not resolved at the peer. */
-function chargesOf(
+function openSuspicionsOf(
   { state, suspicion }: Member,
   status: MemberStatus | undefined,
 ): readonly Broadcast[] {

@@ -32,14 +32,14 @@ export class SuspicionLimit {
   }
 
   /** @returns whether another claim that this agent did not respond is accepted */
-  reproach(accuser: string, nowMs: number): boolean {
+  allowHealthPenalty(accuser: string, nowMs: number): boolean {
     const account = this.#account(accuser, nowMs);
     account.reproachCount += 1;
     return account.reproachCount <= REPROACHES_A_MINUTE_MAX;
   }
 
   /** @returns whether another death claim is accepted for a zone of `memberCount` members */
-  sentence(accuser: string, memberCount: number, nowMs: number): boolean {
+  allowDeathClaim(accuser: string, memberCount: number, nowMs: number): boolean {
     const account = this.#account(accuser, nowMs);
     // Counted separately, so that another zone cannot exhaust a relay's quota in its own zone.
     account.sentenceCount += 1;

@@ -3,7 +3,7 @@ import type { SuspectBroadcast } from './broadcast';
 import type { GossipConfig } from './config';
 
 /** Maximum suspicions kept as evidence. */
-const ACCUSATIONS_MAX = 8;
+const SUSPICIONS_MAX = 8;
 
 /**
  * A refused connection halves the timeout, because it almost certainly means that the agent is
@@ -39,7 +39,7 @@ export class Suspicion {
   }
 
   get isFull(): boolean {
-    return this.accusations.length >= ACCUSATIONS_MAX;
+    return this.accusations.length >= SUSPICIONS_MAX;
   }
 
   /** The timeout is at its minimum, so further confirmations need no rebroadcast. */

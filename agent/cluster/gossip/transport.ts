@@ -15,7 +15,7 @@ export interface Sender {
 }
 
 /** Sends to the members of one zone. */
-export interface Way {
+export interface ZoneTransport {
   /**
    * Best effort: a datagram may be lost, duplicated, delayed or reordered. Never throws. The caller
    * must check the size with `sizeOf`.
@@ -35,9 +35,9 @@ export interface Way {
  * Carries messages between members, by default within this zone. It handles encryption, sizes,
  * sockets and limits for the protocol core.
  */
-export interface Transport extends Way {
+export interface Transport extends ZoneTransport {
   /** Encrypts with that zone's key. Nothing is delivered without the key. */
-  wayTo(zone: string): Way;
+  wayTo(zone: string): ZoneTransport;
 
   /** Bytes available for broadcasts in a packet. */
   readonly broadcastBytesMax: number;

@@ -48,7 +48,7 @@ export class UnlistedMembers {
       // One miss is no proof: the metadata may be in transit, or the relay may be joining.
       if (nowMs - sinceMs < config.borderIntervalMs) continue;
       const member = roster.get(news.card.id);
-      if (member?.news === news && member.state === 'alive') strangers.giveUp(member);
+      if (member?.news === news && member.state === 'alive') strangers.declareGone(member);
     }
   }
 }

@@ -34,7 +34,7 @@ export class UnreachableZones {
   }
 
   /** Records a push-pull with a neighbouring zone. */
-  heard(zone: string): void {
+  recordContact(zone: string): void {
     this.#seenMs.set(zone, this.#deps.clock.nowMs());
     this.#links.set(zone, true);
   }
@@ -57,21 +57,25 @@ export class UnreachableZones {
    */
   missed(zone: string, onGone: (members: readonly Member[]) => void): void {
     const { roster, strangers } = this.#parts;
-    if (!this.#seenMs.has(zone)) this.heard(zone);
+    if (!this.#seenMs.has(zone)) this.recordContact(zone);
     this.#links.set(zone, false);
     if (!this.#isSilent(zone)) return;
     const isLost = (one: Member) => isPresent(one.state) && this.#neighbourOf(one) === zone;
     const [first] = [...roster.all()].filter(isLost);
     if (first === undefined) return;
-    this.#askFellows(first, this.#fellows(), () => {
+    this.#queryOtherRelays(first, this.#fellows(), () => {
       const lost = this.#isSilent(zone) ? [...roster.all()].filter(isLost) : [];
-      for (const member of lost) strangers.giveUp(member);
+      for (const member of lost) strangers.declareGone(member);
       onGone(lost);
     });
   }
 
   /** Asks each relay in turn until one has contact. */
-  #askFellows(lost: Member, [fellow, ...others]: readonly Member[], onNone: () => void): void {
+  #queryOtherRelays(
+    lost: Member,
+    [fellow, ...others]: readonly Member[],
+    onNone: () => void,
+  ): void {
     if (fellow === undefined) {
       onNone();
       return;
@@ -80,14 +84,14 @@ export class UnreachableZones {
     const request = { kind: 'ping', target: lost.id } as const;
     this.#parts.mail.ask(fellow.address, request, probeIntervalMs, (answer) => {
       const isHeard = typeof answer === 'object' && answer.kind === 'pong';
-      if (!isHeard) this.#askFellows(lost, others, onNone);
+      if (!isHeard) this.#queryOtherRelays(lost, others, onNone);
     });
   }
 
   #fellows(): readonly Member[] {
     const { roster } = this.#parts;
     return [...roster.all()].filter((one) => {
-      return !roster.isStranger(one) && one.news.card.isRelay && isPresent(one.state);
+      return !roster.isRemote(one) && one.news.card.isRelay && isPresent(one.state);
     });
   }
 

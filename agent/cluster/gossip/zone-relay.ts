@@ -100,7 +100,7 @@ export class ZoneRelay {
   }
 
   /** Called for each broadcast to this member's own zone. */
-  told(broadcast: Broadcast): void {
+  forward(broadcast: Broadcast): void {
     const { own, silent } = this.#parts;
     const isNew = own.card.isRelay && !this.#isSpeaking;
     this.#isSpeaking = own.card.isRelay;
@@ -110,25 +110,25 @@ export class ZoneRelay {
     const isOfOwnZone = card?.zone === own.card.zone;
     // Suspicions stay within the zone; deaths are forwarded by `buried`.
     if (card === undefined || (broadcast.kind === 'accused' && isOfOwnZone)) return;
-    const shown = this.#shownAbroad(broadcast);
+    const shown = this.#forOtherZones(broadcast);
     if (shown !== null) this.#spread(shown, card);
     // Other members of this zone lost contact and consider it dead. Let it refute that.
     if (broadcast.kind === 'accused' && silent.isVouchedFor(card.id)) this.soon();
   }
 
   /** Other zones do not know this zone's master key. */
-  #shownAbroad(broadcast: Broadcast): Broadcast | null {
+  #forOtherZones(broadcast: Broadcast): Broadcast | null {
     const { roster, verdicts } = this.#parts;
     if (broadcast.kind !== 'left' || broadcast.by === 'itself') return broadcast;
     const member = roster.get(broadcast.id);
-    return member === undefined ? broadcast : verdicts.farewellOf(member);
+    return member === undefined ? broadcast : verdicts.departureProofOf(member);
   }
 
   /** Called when this member declares a member of its zone dead. */
-  buried(member: Member): void {
+  forwardDeath(member: Member): void {
     const { own, verdicts } = this.#parts;
     if (!this.#isRunning || !own.card.isRelay) return;
-    const verdict = verdicts.farewellOf(member);
+    const verdict = verdicts.departureProofOf(member);
     if (verdict !== null) this.#spread(verdict, member.news.card);
     // With few relays on a lossy link, all may miss it.
     this.soon();
@@ -151,12 +151,12 @@ export class ZoneRelay {
     const { horizon } = this.#parts;
     for (const zone of horizon.neighbours) {
       if (horizon.isOurs(zone, card.zone) && horizon.isShared(zone, card))
-        this.tell(zone, broadcast);
+        this.enqueue(zone, broadcast);
     }
   }
 
   /** Queues a broadcast for the zone's relays. */
-  tell(zone: string, broadcast: Broadcast): void {
+  enqueue(zone: string, broadcast: Broadcast): void {
     const waiting = this.#waiting.get(zone) ?? new Map<string, Broadcast>();
     if (waiting.size < WAITING_MAX) waiting.set(broadcastKey(broadcast), broadcast);
     this.#waiting.set(zone, waiting);
@@ -217,7 +217,7 @@ export class ZoneRelay {
     }
     exchange.begin(zone, address, (outcome) => {
       if (outcome.is === 'failed') return this.#compareWith(zone, others, lacked);
-      silent.heard(zone);
+      silent.recordContact(zone);
       const still = outcome.unlisted.filter((news) => lacked?.has(news) ?? true);
       this.#compareWith(zone, others, new Set(still));
     });

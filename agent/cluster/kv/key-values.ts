@@ -93,7 +93,7 @@ export class KeyValues {
     const store = new KvStore({
       ...{ clock, zone, nodeId, book, sign: (text) => this.#sign(text) },
       nameOf: (id) => this.#cluster.membership?.find(id)?.card.name ?? id,
-      written: (entry) => this.#peers.tell(entry),
+      written: (entry) => this.#peers.broadcast(entry),
     });
     this.#opened = { zone, book, store };
     return this.#opened;

@@ -63,7 +63,7 @@ export class KvFile {
    * Compacts the file if most of it is obsolete.
    * @param all the live entries
    */
-  tidy(all: () => readonly SignedEntry[]): void {
+  compact(all: () => readonly SignedEntry[]): void {
     if (this.#bytes <= 2 * this.#bytesThen + SLACK_BYTES) return;
     const lines = linesOf(all());
     writeFileAtomic(this.#path, lines);

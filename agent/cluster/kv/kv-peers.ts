@@ -77,7 +77,7 @@ export class KvPeers {
   }
 
   /** Broadcasts an entry to the zone. */
-  tell({ key }: Pick<KvEntry, 'key'>): void {
+  broadcast({ key }: Pick<KvEntry, 'key'>): void {
     this.#pending.add(key);
     this.#cancelBroadcast ??= this.#deps.clock.after(GATHER_MS, () => this.#broadcastPending());
   }
@@ -129,7 +129,7 @@ export class KvPeers {
     try {
       const compared = await this.#ask(other, { ask: 'compare', digest: [...replica.digest()] });
       const { parts, versions, wallMs } = kvDifference.parse(compared);
-      replica.hearTime(wallMs);
+      replica.recordPeerTime(wallMs);
       const theirs = new Map(versions);
       const lacking = versions.filter((one) => replica.lacks(...one)).map(([key]) => key);
       const better = replica
@@ -137,8 +137,8 @@ export class KvPeers {
         .filter(
           ({ key, version }) => parts.includes(bucketOf(key)) && version > (theirs.get(key) ?? ''),
         );
-      const learnt = lacking.length > 0 && (await this.#fetch(other, this.#turned(lacking))) > 0;
-      const taught = better.length > 0 && (await this.#offer(other, this.#turned(better))) > 0;
+      const learnt = lacking.length > 0 && (await this.#fetch(other, this.#rotated(lacking))) > 0;
+      const taught = better.length > 0 && (await this.#offer(other, this.#rotated(better))) > 0;
       return learnt || taught;
     } catch (error) {
       const reason = messageOf(error);
@@ -148,7 +148,7 @@ export class KvPeers {
   }
 
   /** Starts at a random offset, so that permanently rejected entries do not block later ones. */
-  #turned<Each>(all: readonly Each[]): readonly Each[] {
+  #rotated<Each>(all: readonly Each[]): readonly Each[] {
     const start = Math.floor(this.#deps.random.next() * all.length);
     return [...all.slice(start), ...all.slice(0, start)];
   }
@@ -167,9 +167,9 @@ export class KvPeers {
 
   #take(given: readonly unknown[], forgedMax?: number): number {
     const replica = this.#deps.book();
-    const taken = replica.takeAll(given, forgedMax);
+    const taken = replica.mergeAll(given, forgedMax);
     const newsMs = this.#deps.clock.wallMs() - NEWS_MS;
-    for (const entry of taken) if (stampMs(entry.stamp) > newsMs) this.tell(entry);
+    for (const entry of taken) if (stampMs(entry.stamp) > newsMs) this.broadcast(entry);
     return taken.length;
   }
 
@@ -180,7 +180,7 @@ export class KvPeers {
     const pending = [...this.#pending].flatMap((key) => book().find(key) ?? []);
     const told = fittingEntries(pending);
     this.#pending.clear();
-    for (const entry of pending.slice(told.length)) this.tell(entry);
+    for (const entry of pending.slice(told.length)) this.broadcast(entry);
     if (told.length === 0) return;
     for (const other of this.#neighbours(FANOUT)) {
       this.#ask(other, { ask: 'take', entries: told }).catch((error) => {

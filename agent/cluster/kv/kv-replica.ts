@@ -112,7 +112,7 @@ export class KvReplica {
   }
 
   /** Records a peer's current wall-clock time. */
-  hearTime(wallMs: number): void {
+  recordPeerTime(wallMs: number): void {
     this.#othersOffsetMs = wallMs - this.#deps.clock.nowMs();
   }
 
@@ -132,10 +132,10 @@ export class KvReplica {
    * @param forgedMax invalid signatures after which the remaining entries are skipped
    * @returns the newer entries that were accepted
    */
-  takeAll(given: readonly unknown[], forgedMax = given.length): readonly KvEntry[] {
+  mergeAll(given: readonly unknown[], forgedMax = given.length): readonly KvEntry[] {
     const lastForged = this.#refusals.forged + forgedMax;
     return given.flatMap((each) =>
-      this.#refusals.forged < lastForged ? (this.take(each) ?? []) : [],
+      this.#refusals.forged < lastForged ? (this.merge(each) ?? []) : [],
     );
   }
 
@@ -143,7 +143,7 @@ export class KvReplica {
    * @param given an unvalidated entry from a peer
    * @returns the entry if it is newer and was accepted
    */
-  take(given: unknown): KvEntry | undefined {
+  merge(given: unknown): KvEntry | undefined {
     const entry = readEntry(given, this.#deps.zone);
     // Skip duplicates first: they are common, and signature verification dominates the cost.
     if (entry !== undefined && !this.#isOfUse(entry)) return undefined;
@@ -188,7 +188,7 @@ export class KvReplica {
     }
     this.#forgetOldest();
     try {
-      this.#deps.file.tidy(() => this.all().map(({ signed }) => signed));
+      this.#deps.file.compact(() => this.all().map(({ signed }) => signed));
     } catch (error) {
       this.#deps.log.warn('failed to compact the key-value store', { reason: messageOf(error) });
     }
@@ -290,7 +290,7 @@ function sizeOf(entry: KvEntry | undefined): number {
 /** The maximum lead of a peer's clock, whose writes would win for that long. */
 const AHEAD_MS_MAX = 60_000;
 /** Tombstone retention. A member that is offline for longer may resurrect the value. */
-const ENDED_KEPT_MS = 30 * 86_400_000;
+const TOMBSTONE_RETENTION_MS = 30 * 86_400_000;
 
 /** @param nowMs local wall-clock time, here and below */
 function isLive({ endsMs }: KvEntry, nowMs: number): boolean {
@@ -310,7 +310,7 @@ function isWhole(entry: KvEntry, nowMs: number): boolean {
 /** Whether the tombstone can be dropped, with a margin for clock skew. */
 function isForgotten({ endsMs, coversMs }: KvEntry, nowMs: number): boolean {
   if (endsMs === null) return false;
-  const lastMs = endsMs + ENDED_KEPT_MS;
+  const lastMs = endsMs + TOMBSTONE_RETENTION_MS;
   const keptMs = Math.max(endsMs, Math.min(coversMs ?? lastMs, lastMs));
   return keptMs + AHEAD_MS_MAX < nowMs;
 }

@@ -78,7 +78,7 @@ export class NagiosExport implements AgentModule {
   async #export(): Promise<void> {
     const { cluster, config, clock } = this.#deps;
     const members = cluster
-      .demand()
+      .requireGossip()
       .gossip.members()
       .filter(({ card, state }) => card.zone === cluster.zone && state !== 'left');
     const hosts = await mapConcurrently(PARALLEL_MAX, members, (member) => this.#fetch(member));

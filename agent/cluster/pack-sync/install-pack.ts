@@ -37,7 +37,7 @@ export async function installPack(
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       writeFileAtomic(path, text);
     }
-    const [fault] = store.faultsOf({
+    const [fault] = store.validateLocation({
       level: place.level,
       path: staging,
       isPushed: !allowsPrograms,

@@ -69,7 +69,7 @@ export class DatagramSocket {
   }
 
   /** Enables multicast and broadcast where the host supports them. */
-  hearAll(group: string): void {
+  enableBroadcast(group: string): void {
     attempt(() => this.#socket.setBroadcast(true));
     attempt(() => this.#socket.setMulticastTTL(1));
     attempt(() => this.#socket.addMembership(group));

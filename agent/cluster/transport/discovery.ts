@@ -69,7 +69,7 @@ export class Discovery {
    * sockets shared with the host's other agents.
    */
   async open(main: DatagramSocket, address: SocketAddress): Promise<void> {
-    main.hearAll(GROUP);
+    main.enableBroadcast(GROUP);
     const { port, received } = this.#options;
     if (address.port === port && (address.host === ANY || address.host === '::')) return;
     const handlers = { message: received, failed: () => undefined };
@@ -79,7 +79,7 @@ export class Discovery {
       const socket = await DatagramSocket.open({ host, port }, handlers, { isShared: true }).catch(
         () => undefined,
       );
-      if (host === GROUP) socket?.hearAll(GROUP);
+      if (host === GROUP) socket?.enableBroadcast(GROUP);
       if (socket !== undefined) this.#shared.push(socket);
     }
   }

@@ -15,7 +15,7 @@ import {
 } from '../gossip/codec/stream-codec';
 import type { Broadcast, Packet, StreamRequest, StreamResponse } from '../gossip/message';
 import type { StreamFailure } from '../gossip/stream-failure';
-import type { Receiver, Sender, Transport, Way } from '../gossip/transport';
+import type { Receiver, Sender, Transport, ZoneTransport } from '../gossip/transport';
 import type { Decrypted, FrameCipher } from './frame-cipher';
 import type { PeerFilter } from './peer-filter';
 import { parseSocketAddress, type SocketAddress, socketAddressText } from './socket-address';
@@ -111,7 +111,7 @@ export class GossipTransport implements Transport {
     this.#ask(this.#options.zone, { to, request, timeoutMs }, done);
   }
 
-  wayTo(zone: string): Way {
+  wayTo(zone: string): ZoneTransport {
     return {
       send: (to, packet) => this.sendPlaintext(encodePacket(packet), parseSocketAddress(to), zone),
       request: (to, request, timeoutMs, done) => this.#ask(zone, { to, request, timeoutMs }, done),
@@ -174,7 +174,7 @@ export class GossipTransport implements Transport {
    * Handles a stream request.
    * @returns the response, or nothing for an invalid request
    */
-  question({ from, isStale, body }: IncomingRequest): Uint8Array | undefined {
+  handleRequest({ from, isStale, body }: IncomingRequest): Uint8Array | undefined {
     const request = decodeRequest(body.bytes);
     if (request === undefined) return undefined;
     const answer = isStale ? this.#staleAnswer(from) : this.#receiver?.request(from, request);
@@ -182,7 +182,7 @@ export class GossipTransport implements Transport {
   }
 
   /** Relies on signed metadata, because any key holder can forge a frame header. */
-  isOutrun(from: Sender, epochMs: number): boolean {
+  isSuperseded(from: Sender, epochMs: number): boolean {
     // The metadata is checked under any key, but revealed only to its own zone.
     const later = this.#receiver?.laterRun?.({ ...from, zone: this.#options.zone });
     return later?.kind === 'alive' && later.card.bootEpochMs > epochMs;

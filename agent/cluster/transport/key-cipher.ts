@@ -125,7 +125,7 @@ export class KeyCipher implements FrameCipher {
     if (!Number.isSafeInteger(head.counter)) return 'forged';
     const isOwn = head.seal === seal && head.epochMs <= epoch.valueMs;
     if (isOwn && head.epochMs === epoch.valueMs) return 'own';
-    return { head, zoneKey, freshness: isOwn ? 'stale' : guard.judge(purpose, head) };
+    return { head, zoneKey, freshness: isOwn ? 'stale' : guard.check(purpose, head) };
   }
 
   #unseal(purpose: Purpose, validated: Validated, frame: Buffer): Decrypted | DropCause {
@@ -137,7 +137,7 @@ export class KeyCipher implements FrameCipher {
     if (plaintext === undefined) return 'forged';
     if (freshness === 'fresh') {
       if (known === undefined) this.#keys.put(name, key);
-      this.#options.guard.take(purpose, head);
+      this.#options.guard.record(purpose, head);
     }
     return { plaintext, seal: head.seal, zone: zoneKey.zone };
   }

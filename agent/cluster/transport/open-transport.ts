@@ -3,7 +3,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { GOSSIP_PORT } from '@/common/fleet/member';
-import { sealOf } from '../gossip/codec/id-bytes';
+import { senderIdOf } from '../gossip/codec/id-bytes';
 import type { DatagramHandlers } from './datagram-socket';
 import { Discovery } from './discovery';
 import { type GossipSockets, openGossipSockets } from './gossip-sockets';
@@ -13,7 +13,7 @@ import { keyFilePath } from './key-file';
 import type { Keyring } from './keyring';
 import { LocalOnly } from './local-only';
 import { nullCipher } from './null-cipher';
-import { everywhere } from './peer-filter';
+import { allowAllPeers } from './peer-filter';
 import { ReplayGuard } from './replay-guard';
 import { ReplayMarks } from './replay-marks';
 import { RpcStreams } from './rpc-streams';
@@ -70,10 +70,10 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
   const sealing =
     marks === undefined
       ? nullCipher
-      : new KeyCipher({ ...options, seal: sealOf(options.id), guard: new ReplayGuard(marks) });
+      : new KeyCipher({ ...options, seal: senderIdOf(options.id), guard: new ReplayGuard(marks) });
   let sockets: GossipSockets | undefined;
   const speaksFrom = isWildcard(listen.host) ? undefined : listen.host;
-  const reach = isSealed ? everywhere : new LocalOnly(clock);
+  const reach = isSealed ? allowAllPeers : new LocalOnly(clock);
   const wire = { clock, sealing, reach, counters, limits: STREAM_LIMITS, speaksFrom };
   const queue = new StandingQueue(clock);
   const transport = new GossipTransport({
@@ -100,8 +100,8 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
       ...options,
       streams: {
         ...wire,
-        isOutrun: (from, epochMs) => transport.isOutrun(from, epochMs),
-        asked: (asked) => takers[asked.body.purpose].question(asked),
+        isOutrun: (from, epochMs) => transport.isSuperseded(from, epochMs),
+        asked: (asked) => takers[asked.body.purpose].handleRequest(asked),
       },
       datagrams: datagramHandlers(transport, queue, counters, options),
     });

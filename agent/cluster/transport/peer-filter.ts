@@ -15,7 +15,7 @@ export interface PeerFilter {
 }
 
 /** Allows all peers, because encryption already excludes those without a key. */
-export const everywhere: PeerFilter = {
+export const allowAllPeers: PeerFilter = {
   spansTo: () => true,
   againstDatagram: () => undefined,
   againstVisitor: () => undefined,

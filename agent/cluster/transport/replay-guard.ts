@@ -42,7 +42,7 @@ export class ReplayGuard {
   }
 
   /** Checks a frame before authentication, without changing state. */
-  judge(purpose: Purpose, head: FrameHead): Freshness {
+  check(purpose: Purpose, head: FrameHead): Freshness {
     const window = this.#senders.get(markKey(purpose, head))?.window;
     if (window === undefined || head.epochMs > window.epochMs) return 'fresh';
     if (head.epochMs < window.epochMs) return 'stale';
@@ -50,7 +50,7 @@ export class ReplayGuard {
   }
 
   /** Records an authenticated frame, so that it is never accepted again. */
-  take(purpose: Purpose, head: FrameHead): void {
+  record(purpose: Purpose, head: FrameHead): void {
     const key = markKey(purpose, head);
     const sender = this.#senders.get(key) ?? this.#welcome(key, ReplayMark.of(purpose, head));
     if (sender.window.epochMs !== head.epochMs) sender.window = new ReplayWindow(head.epochMs, -1);

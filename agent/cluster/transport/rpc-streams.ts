@@ -55,7 +55,10 @@ export class RpcStreams {
   }
 
   /** @returns the response for `StreamServer`; undefined for an unrecognised request */
-  question({ isStale, body }: Pick<IncomingRequest, 'isStale' | 'body'>): Uint8Array | undefined {
+  handleRequest({
+    isStale,
+    body,
+  }: Pick<IncomingRequest, 'isStale' | 'body'>): Uint8Array | undefined {
     const [topic = '', said] = readPeerRequest(body.bytes) ?? [];
     const answer = isStale ? undefined : this.#answers.get(topic)?.(said);
     return answer === undefined ? undefined : bytesOf([topic, answer]);

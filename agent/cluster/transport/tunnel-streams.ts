@@ -4,7 +4,7 @@ import { ByteReader } from '../gossip/codec/byte-reader';
 import { ByteWriter } from '../gossip/codec/byte-writer';
 import { unlessMalformed } from '../gossip/codec/packet-codec';
 import { STREAM_FAILURES } from '../gossip/stream-failure';
-import type { TunnelGate, TunnelOpening, TunnelWire } from '../tunnel/tunnel-wire';
+import type { TunnelGate, TunnelOpening, TunnelTransport } from '../tunnel/tunnel-wire';
 import { parseSocketAddress } from './socket-address';
 import { requestByStream, type StreamClientOptions, type StreamResult } from './stream-client';
 import type { IncomingRequest } from './stream-server';
@@ -22,7 +22,7 @@ export interface TunnelStreamsOptions extends StreamClientOptions {
  * Tunnels on the gossip port. An encrypted request opens one; once accepted, the stream carries raw
  * bytes.
  */
-export class TunnelStreams implements TunnelWire {
+export class TunnelStreams implements TunnelTransport {
   readonly #options: TunnelStreamsOptions;
   #gate: TunnelGate | undefined;
 
@@ -67,7 +67,7 @@ export class TunnelStreams implements TunnelWire {
   }
 
   /** @returns the response for `StreamServer`; undefined for an invalid request */
-  question({ from, isStale, body, take }: IncomingRequest): Uint8Array | 'taken' | undefined {
+  handleRequest({ from, isStale, body, take }: IncomingRequest): Uint8Array | 'taken' | undefined {
     const [hops] = body.bytes;
     if (hops === undefined || body.bytes.length !== 1 || isStale) return undefined;
     const opening = { hops };

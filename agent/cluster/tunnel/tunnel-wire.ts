@@ -23,7 +23,7 @@ export interface TunnelGate {
 }
 
 /** Byte streams between members, each opened by a request encrypted with the zone key. */
-export interface TunnelWire {
+export interface TunnelTransport {
   /**
    * @param to a member's gossip address
    * @throws {AppError} UNREACHABLE on timeout; FORBIDDEN with the peer's reason

@@ -58,12 +58,12 @@ export async function queryService<Data>(
     return outcome;
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
-    return silenceOf(error, host, question);
+    return outcomeOfFailure(error, host, question);
   }
 }
 
 /** Maps a failed request to a collector outcome. */
-function silenceOf<Data>(
+function outcomeOfFailure<Data>(
   { kind, message }: ServiceError,
   host: Host,
   { watch, address, permissionFix, listenFix, isConfigured }: ServiceQuery<Data>,

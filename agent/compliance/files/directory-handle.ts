@@ -37,7 +37,7 @@ export class DirectoryHandle implements AsyncDisposable {
 }
 
 /** A file name with an open handle to its directory. */
-export interface HeldName extends AsyncDisposable {
+export interface PathHandle extends AsyncDisposable {
   readonly folder: DirectoryHandle;
   readonly name: string;
   /** The path as given in the rule. */
@@ -50,22 +50,22 @@ export interface HeldName extends AsyncDisposable {
  * @returns `undefined` if a parent directory is missing
  * @throws {AppError} INVALID for a non-canonical path or a symlink in the path
  */
-export async function holdName(root: string, path: string): Promise<HeldName | undefined> {
+export async function openParent(root: string, path: string): Promise<PathHandle | undefined> {
   const { folders, name } = splitPath(path);
-  const folder = await holdFolder(root, folders);
+  const folder = await openDirectory(root, folders);
   return (
     folder && { folder, name, path, [Symbol.asyncDispose]: () => folder[Symbol.asyncDispose]() }
   );
 }
 
-/** @param names the path components from the root; see `holdName` */
-export async function holdFolder(
+/** @param names the path components from the root; see `openParent` */
+export async function openDirectory(
   root: string,
   names: readonly string[],
 ): Promise<DirectoryHandle | undefined> {
   let folder = new DirectoryHandle('/', await open(root, O_RDONLY | O_DIRECTORY));
   for (const next of names) {
-    const inner = await holdBelow(folder, next).finally(() => folder[Symbol.asyncDispose]());
+    const inner = await openSubdirectory(folder, next).finally(() => folder[Symbol.asyncDispose]());
     if (inner === undefined) return undefined;
     folder = inner;
   }
@@ -76,7 +76,7 @@ export async function holdFolder(
  * @returns `undefined` if it is missing
  * @throws {AppError} INVALID for a symlink or a non-directory
  */
-export async function holdBelow(
+export async function openSubdirectory(
   folder: DirectoryHandle,
   name: string,
 ): Promise<DirectoryHandle | undefined> {

@@ -1,8 +1,8 @@
 import {
   type DirectoryHandle,
-  type HeldName,
-  holdFolder,
-  holdName,
+  openDirectory,
+  openParent,
+  type PathHandle,
   splitPath,
 } from './directory-handle';
 
@@ -19,13 +19,14 @@ export class DirectoryHandles {
     this.#root = root;
   }
 
-  /** Like `holdName`, but `release` closes the directory instead of the caller. */
-  async hold(path: string): Promise<HeldName | undefined> {
+  /** Like `openParent`, but `release` closes the directory instead of the caller. */
+  async hold(path: string): Promise<PathHandle | undefined> {
     const { folders, name } = splitPath(path);
     const key = folders.join('/');
     const known = this.#folders.get(key);
-    if (known === undefined && this.#folders.size >= FOLDERS_MAX) return holdName(this.#root, path);
-    const holding = known ?? holdFolder(this.#root, folders);
+    if (known === undefined && this.#folders.size >= FOLDERS_MAX)
+      return openParent(this.#root, path);
+    const holding = known ?? openDirectory(this.#root, folders);
     this.#folders.set(key, holding);
     const folder = await holding;
     return folder && { folder, name, path, [Symbol.asyncDispose]: async () => undefined };

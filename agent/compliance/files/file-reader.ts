@@ -5,7 +5,7 @@ import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { isWindows } from '@/common/node/is-windows';
 import type { FileHash } from '../change';
-import { type HeldName, holdName } from './directory-handle';
+import { openParent, type PathHandle } from './directory-handle';
 
 /** A path's attributes, without following a final link. */
 export interface FileFacts {
@@ -43,9 +43,9 @@ const TEXT_BYTES_MAX = 4 * 1_024 * 1_024;
  */
 export function createFileReader(
   root = '/',
-  hold: (path: string) => Promise<HeldName | undefined> = (path) => holdName(root, path),
+  hold: (path: string) => Promise<PathHandle | undefined> = (path) => openParent(root, path),
 ): FileReader {
-  const at = async <Found>(path: string, read: (held: HeldName) => Promise<Found>) => {
+  const at = async <Found>(path: string, read: (held: PathHandle) => Promise<Found>) => {
     if (isWindows) throw new AppError('INVALID', 'managing files is not supported on Windows');
     await using held = await hold(path);
     return held === undefined ? undefined : await orNothing(path, () => read(held));
@@ -88,7 +88,7 @@ export async function hashNow(
 }
 
 /** Opens a file without following a symlink. */
-export function openFile({ folder, name }: HeldName): Promise<FileHandle> {
+export function openFile({ folder, name }: PathHandle): Promise<FileHandle> {
   return open(folder.at(name), OPEN_FILE);
 }
 

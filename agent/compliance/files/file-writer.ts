@@ -21,23 +21,23 @@ import type {
   FileHash,
   FilesChange,
   LinkChange,
+  Permissions,
+  PermissionsChange,
   RemoveChange,
-  Rights,
-  RightsChange,
 } from '../change';
-import { type HeldName, holdName } from './directory-handle';
+import { openParent, type PathHandle } from './directory-handle';
 import { download, writePieces } from './download';
 import { openFile } from './file-reader';
 import { requireContent, requireHash, requireOneName, requireRights } from './preconditions';
 import {
   changed,
-  clearFresh,
   pathOfOpen,
   removeIfEmpty,
+  removeTempFile,
   replaceFile,
   unlessMissing,
 } from './replace-file';
-import { giveRights, TEMP_FILE } from './temp-file';
+import { setPermissions, TEMP_FILE } from './temp-file';
 
 export interface FileWriterDeps {
   /** The file system root; a temporary directory in tests. */
@@ -50,7 +50,7 @@ export interface FileWriterDeps {
 
 const { O_RDONLY, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = constants;
 /** Enough program output to show the cause of a failure. */
-const SAID_LENGTH = 500;
+const OUTPUT_LENGTH_MAX = 500;
 /** The default mode of new directories. */
 const DIRECTORY_MODE = 0o755;
 /** The mode until the owner is set. */
@@ -75,7 +75,7 @@ export class FileWriter {
   async apply(change: FilesChange, fresh: string): Promise<FilesChange> {
     const { path } = change;
     try {
-      await using held = await holdName(this.#deps.root, path);
+      await using held = await openParent(this.#deps.root, path);
       if (held === undefined) throw new AppError('INVALID', `the directory of ${path} is missing`);
       const made = await this.#applyAt(held, change, fresh);
       await held.folder.sync();
@@ -105,9 +105,9 @@ export class FileWriter {
 
   /** Removes the leftovers of an interrupted run. */
   async clear({ is, path }: FilesChange, fresh: string): Promise<void> {
-    await using held = await holdName(this.#deps.root, path);
+    await using held = await openParent(this.#deps.root, path);
     if (held === undefined) return;
-    await clearFresh(held, fresh);
+    await removeTempFile(held, fresh);
     if (is !== 'directory') return;
     // A directory whose permissions were never set would look complete.
     const found = await unlessMissing(lstat(held.folder.at(held.name)));
@@ -123,12 +123,12 @@ export class FileWriter {
    */
   async within<Found>(path: string, use: (path: string) => Promise<Found>): Promise<Found> {
     // Resolving a placeholder child opens the directory itself.
-    await using held = await holdName(this.#deps.root, posix.join(path, '.opsbro'));
+    await using held = await openParent(this.#deps.root, posix.join(path, '.opsbro'));
     if (held === undefined) throw new AppError('INVALID', `the directory ${path} is missing`);
     return await use(held.folder.pathForOthers);
   }
 
-  async #applyAt(held: HeldName, change: FilesChange, fresh: string): Promise<FilesChange> {
+  async #applyAt(held: PathHandle, change: FilesChange, fresh: string): Promise<FilesChange> {
     if (change.is === 'download') return this.#replaceByDownload(held, change, fresh);
     if (change.is === 'file') await this.#replaceText(held, change, fresh);
     else if (change.is === 'rights') await setRights(held, change);
@@ -138,7 +138,7 @@ export class FileWriter {
     return change;
   }
 
-  async #replaceText(held: HeldName, change: FileChange, fresh: string) {
+  async #replaceText(held: PathHandle, change: FileChange, fresh: string) {
     const { content, was, rights, wasRights, check } = change;
     await using old = await unlessMissing(openFile(held));
     await requireContent(held, old, was);
@@ -148,13 +148,13 @@ export class FileWriter {
       write: (file: FileHandle) => file.writeFile(content),
       approve: async (file: FileHandle) => {
         if (check !== undefined) await this.#requireApproval(check, file, held.path);
-        this.#requireYes();
+        this.#requireNotPaused();
       },
     };
     await replaceFile(held, replacement, this.#deps.run);
   }
 
-  async #replaceByDownload(held: HeldName, change: DownloadChange, fresh: string) {
+  async #replaceByDownload(held: PathHandle, change: DownloadChange, fresh: string) {
     const { was, rights, wasRights } = change;
     await using old = await unlessMissing(openFile(held));
     await requireHash(held, old, was);
@@ -165,14 +165,14 @@ export class FileWriter {
       write: async (file: FileHandle) => {
         hash = await download(change, file);
       },
-      approve: async () => this.#requireYes(),
+      approve: async () => this.#requireNotPaused(),
     };
     await replaceFile(held, replacement, this.#deps.run);
     return { ...change, hash };
   }
 
   /** Changes may have been paused during a long download. */
-  #requireYes(): void {
+  #requireNotPaused(): void {
     const reason = this.#deps.refusal?.();
     if (reason !== undefined) throw new AppError('FORBIDDEN', reason);
   }
@@ -183,29 +183,32 @@ export class FileWriter {
     const end = await this.#deps.run(words);
     if (end.is === 'ended' && end.code === 0) return;
     const said = end.is === 'failed' ? end.reason : `${end.stderr}${end.stdout}`.trim();
-    const message = `${path} was not changed because ${check[0]} rejected the new content: ${said.slice(0, SAID_LENGTH)}`;
+    const message = `${path} was not changed because ${check[0]} rejected the new content: ${said.slice(0, OUTPUT_LENGTH_MAX)}`;
     throw new AppError('INVALID', message);
   }
 }
 
-async function setRights(held: HeldName, change: Omit<RightsChange, 'is' | 'path'>): Promise<void> {
+async function setRights(
+  held: PathHandle,
+  change: Omit<PermissionsChange, 'is' | 'path'>,
+): Promise<void> {
   const flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | (change.isDirectory ? O_DIRECTORY : 0);
   await using file = await open(held.folder.at(held.name), flags);
   await requireOneName(file, held);
   await requireRights(file, held.path, change.wasRights);
-  await giveRights(file, change.rights);
+  await setPermissions(file, change.rights);
   await file.sync();
 }
 
 /**
  * Created under its final name, because SELinux labels some directories by name, such as `.ssh`.
  */
-async function makeDirectory(held: HeldName, rights: Rights): Promise<void> {
+async function makeDirectory(held: PathHandle, rights: Permissions): Promise<void> {
   await mkdir(held.folder.at(held.name), UNFINISHED_MODE);
   await setRights(held, { rights: { mode: DIRECTORY_MODE, ...rights }, isDirectory: true });
 }
 
-async function replaceLink(held: HeldName, { target, was }: LinkChange, fresh: string) {
+async function replaceLink(held: PathHandle, { target, was }: LinkChange, fresh: string) {
   const { folder, name, path } = held;
   const found = await unlessMissing(readlink(folder.at(name)));
   if ((found ?? null) !== was) throw changed(path);
@@ -216,7 +219,7 @@ async function replaceLink(held: HeldName, { target, was }: LinkChange, fresh: s
   });
 }
 
-async function remove(held: HeldName, { was }: RemoveChange): Promise<void> {
+async function remove(held: PathHandle, { was }: RemoveChange): Promise<void> {
   const { folder, name, path } = held;
   if (was.is === 'directory') return rmdir(folder.at(name));
   if (was.is === 'link') {
@@ -231,7 +234,7 @@ async function remove(held: HeldName, { was }: RemoveChange): Promise<void> {
 
 /** See `FileWriter.keep`. */
 async function backupCopy(root: string, path: string, copy: string): Promise<FileHash> {
-  await using held = await holdName(root, path);
+  await using held = await openParent(root, path);
   await using file = held && (await unlessMissing(openFile(held)));
   if (file === undefined) throw new AppError('NOT_FOUND', `${path} does not exist`);
   const stats = await file.stat();

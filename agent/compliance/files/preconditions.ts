@@ -1,14 +1,14 @@
 import { type FileHandle, opendir, readlink } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { AppError } from '@/common/base/errors';
-import type { FileHash, Rights } from '../change';
-import type { HeldName } from './directory-handle';
+import type { FileHash, Permissions } from '../change';
+import type { PathHandle } from './directory-handle';
 import { hashWhole, readWhole } from './file-reader';
 import { changed, pathOfOpen } from './replace-file';
 
 /** A hard link may lead to another user's file. */
 export async function requireContent(
-  held: HeldName,
+  held: PathHandle,
   file: FileHandle | undefined,
   was: string | null,
 ) {
@@ -21,7 +21,7 @@ export async function requireContent(
 }
 
 export async function requireHash(
-  held: HeldName,
+  held: PathHandle,
   file: FileHandle | undefined,
   was: FileHash | null,
 ) {
@@ -36,7 +36,7 @@ export async function requireHash(
 }
 
 /** @throws {AppError} INVALID for a hard link or a non-file; CONFLICT if it was moved or removed */
-export async function requireOneName(file: FileHandle, held: HeldName): Promise<void> {
+export async function requireOneName(file: FileHandle, held: PathHandle): Promise<void> {
   const stats = await file.stat();
   if (stats.isDirectory()) return;
   if (stats.isFile() && stats.nlink <= 1) return requireStillThere(file, held);
@@ -48,7 +48,7 @@ export async function requireOneName(file: FileHandle, held: HeldName): Promise<
  * A hard link removed after opening defeats the link count, so ask the kernel whether the opened
  * name still exists.
  */
-async function requireStillThere(file: FileHandle, { folder, path }: HeldName): Promise<void> {
+async function requireStillThere(file: FileHandle, { folder, path }: PathHandle): Promise<void> {
   // Reading the directory waits for an unlink that has lowered the link count but not yet removed
   // the name.
   for await (const _ of await opendir(folder.at('.'), { bufferSize: 1 })) break;
@@ -61,7 +61,7 @@ async function requireStillThere(file: FileHandle, { folder, path }: HeldName): 
 export async function requireRights(
   file: FileHandle,
   path: string,
-  { mode, uid, gid }: Rights = {},
+  { mode, uid, gid }: Permissions = {},
 ) {
   const found = await file.stat();
   const isSame =

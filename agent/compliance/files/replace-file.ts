@@ -3,9 +3,9 @@ import { type FileHandle, lstat, mkdir, open, rename, rm, rmdir } from 'node:fs/
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
-import type { Rights } from '../change';
-import { type HeldName, holdBelow } from './directory-handle';
-import { giveRights, TEMP_FILE } from './temp-file';
+import type { Permissions } from '../change';
+import { openSubdirectory, type PathHandle } from './directory-handle';
+import { setPermissions, TEMP_FILE } from './temp-file';
 
 /** The default mode of new files. */
 const FILE_MODE = 0o644;
@@ -16,7 +16,7 @@ export interface Replacement {
   /** The open file to replace; `undefined` if there is none. */
   readonly old: FileHandle | undefined;
   /** Omitted fields are unchanged. */
-  readonly rights: Rights;
+  readonly rights: Permissions;
   write(file: FileHandle): Promise<void>;
   /**
    * Validates the file before it is moved into place.
@@ -33,13 +33,13 @@ type Run = (words: readonly string[]) => Promise<PluginExit>;
  * old permissions until the new ones are set.
  * @throws {AppError} CONFLICT after a concurrent change
  */
-export async function replaceFile(held: HeldName, replacement: Replacement, run: Run) {
+export async function replaceFile(held: PathHandle, replacement: Replacement, run: Run) {
   const { folder, name, path } = held;
   const { fresh, old, rights, write, approve } = replacement;
   const before = await old?.stat();
   await mkdir(folder.at(fresh), 0o700);
   try {
-    await using place = await holdBelow(folder, fresh);
+    await using place = await openSubdirectory(folder, fresh);
     if (place === undefined) throw changed(path);
     // Reuse the unique name, so that no other file is affected even if the directory was
     // substituted.
@@ -49,7 +49,7 @@ export async function replaceFile(held: HeldName, replacement: Replacement, run:
         if (!isPrivate(await lstat(place.at('.')), await file.stat())) throw changed(path);
         await write(file);
         if (old !== undefined) await copyAttributes({ source: old, target: file, path }, run);
-        await giveRights(file, old === undefined ? { mode: FILE_MODE, ...rights } : rights);
+        await setPermissions(file, old === undefined ? { mode: FILE_MODE, ...rights } : rights);
         await file.sync();
         await approve(file);
       } finally {
@@ -76,17 +76,17 @@ function isPrivate(directory: Stats, file: Stats): boolean {
 }
 
 /** A cleanup failure must not fail the change, which would discard its backup. */
-export async function removeIfEmpty({ folder }: HeldName, name: string): Promise<void> {
+export async function removeIfEmpty({ folder }: PathHandle, name: string): Promise<void> {
   await rmdir(folder.at(name)).catch((error: unknown) => {
     if (!hasErrno(error, 'ENOENT', 'ENOTDIR', 'ENOTEMPTY')) throw error;
   });
 }
 
 /** Removes the leftovers of an interrupted replacement, or a symlink that was never renamed. */
-export async function clearFresh({ folder }: HeldName, fresh: string): Promise<void> {
+export async function removeTempFile({ folder }: PathHandle, fresh: string): Promise<void> {
   const found = await unlessMissing(lstat(folder.at(fresh)));
   if (found?.isDirectory() !== true) return rm(folder.at(fresh), { force: true });
-  await using place = await holdBelow(folder, fresh);
+  await using place = await openSubdirectory(folder, fresh);
   if (place !== undefined) await rm(place.at(fresh), { force: true });
   await rmdir(folder.at(fresh));
 }
@@ -108,7 +108,7 @@ async function copyAttributes({ source, target, path }: Copying, run: Run): Prom
   if (end.is === 'ended' && end.code === 0) return;
   if (end.is === 'ended' && end.stderr.includes('BusyBox')) {
     const { mode, uid, gid } = await source.stat();
-    return giveRights(target, { mode: mode & 0o7777, uid, gid });
+    return setPermissions(target, { mode: mode & 0o7777, uid, gid });
   }
   const said = end.is === 'failed' ? end.reason : end.stderr.trim();
   const message = `${path} was not changed: failed to preserve its attributes (requires cp from GNU coreutils): ${said}`;

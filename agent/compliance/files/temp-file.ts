@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import type { Rights } from '../change';
+import type { Permissions } from '../change';
 
 const { O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW } = constants;
 
@@ -14,7 +14,7 @@ const SET_GROUP_ID = 0o2000;
  * Changing the owner clears setuid and setgid unless the rule sets a mode, or the old owner could
  * choose what root runs. An unchanged owner is not set again, which would drop file capabilities.
  */
-export async function giveRights(file: FileHandle, rights: Rights): Promise<void> {
+export async function setPermissions(file: FileHandle, rights: Permissions): Promise<void> {
   const before = await file.stat();
   const { uid = before.uid, gid = before.gid } = rights;
   const lost = (uid === before.uid ? 0 : SET_USER_ID) | (gid === before.gid ? 0 : SET_GROUP_ID);

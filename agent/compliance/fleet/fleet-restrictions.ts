@@ -20,7 +20,7 @@ interface OwnNode extends Pick<SwitchPeersDeps, 'cluster'> {
 }
 
 /** Enough time for an agent without its server to query several peers. */
-const FIRST_WORD_MS = 10_000;
+const STARTUP_WAIT_MS = 10_000;
 
 /** Server-side restrictions on changes: the fleet pause and waivers. */
 export class FleetRestrictions implements EnforcementFollower {
@@ -67,7 +67,7 @@ export class FleetRestrictions implements EnforcementFollower {
       return;
     }
     uplink.follow({ enforcement: this });
-    this.#cancelWait = clock.after(FIRST_WORD_MS, this.#setReady);
+    this.#cancelWait = clock.after(STARTUP_WAIT_MS, this.#setReady);
     this.#peers.start();
   }
 

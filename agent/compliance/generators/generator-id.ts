@@ -1,5 +1,5 @@
 /** `linux.generators.haproxy`, because a rule file may already be called `linux.haproxy`. */
-const TOLD = /^([^.]+)\.generators\.(.+)$/;
+const REPORTED_ID = /^([^.]+)\.generators\.(.+)$/;
 
 /**
  * A generator's external ID, unique among rule files.
@@ -12,6 +12,6 @@ export function reportedGeneratorId(id: string): string {
 
 /** The generator's ID; undefined for a rule file. */
 export function parseGeneratorId(told: string): string | undefined {
-  const [, pack, name] = TOLD.exec(told) ?? [];
+  const [, pack, name] = REPORTED_ID.exec(told) ?? [];
   return name && `${pack}.${name}`;
 }

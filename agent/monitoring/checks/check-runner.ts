@@ -168,7 +168,7 @@ export class CheckRunner {
   }
 
   /** @throws {AppError} NOT_FOUND; CONFLICT unless the check is passive and applies to this host */
-  tell(name: string, { state, output }: SubmittedResult): CheckReport {
+  submitResult(name: string, { state, output }: SubmittedResult): CheckReport {
     const entry = this.#find(name);
     if (entry.check.definition.way.is !== 'passive') {
       throw new AppError(

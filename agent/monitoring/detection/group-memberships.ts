@@ -49,7 +49,7 @@ export class GroupMemberships {
    * Replaces the groups of one source.
    * @returns the groups that the node joined or left as a result
    */
-  give(giver: GroupOrigin, groups: readonly string[], atMs: number): readonly GroupChange[] {
+  assign(giver: GroupOrigin, groups: readonly string[], atMs: number): readonly GroupChange[] {
     const had = this.of(giver);
     const fresh = groups.filter((group) => !had.includes(group));
     const isSame = fresh.length === 0 && had.every((group) => groups.includes(group));
@@ -75,7 +75,7 @@ export class GroupMemberships {
   }
 
   /** All sources that currently assign a group. */
-  givers(): readonly GroupOrigin[] {
+  origins(): readonly GroupOrigin[] {
     const byId = new Map(
       this.#memberships.map(({ source, detector }) => [
         `${source} ${detector}`,

@@ -44,7 +44,7 @@ export class NodeGroups {
   /** Replaces the groups of one source. */
   give(giver: GroupOrigin, groups: readonly string[]): void {
     const before = this.#ledger.memberships;
-    const changes = this.#ledger.give(giver, groups, this.#deps.clock.wallMs());
+    const changes = this.#ledger.assign(giver, groups, this.#deps.clock.wallMs());
     if (this.#ledger.memberships === before) return;
     this.#history = [...this.#history, ...changes].slice(-HISTORY_MAX);
     this.#stateWriter.remember(true);
@@ -79,7 +79,7 @@ export class NodeGroups {
   }
 
   givers(): readonly GroupOrigin[] {
-    return this.#ledger.givers();
+    return this.#ledger.origins();
   }
 
   memberships(): readonly GroupMembership[] {

@@ -92,7 +92,7 @@ export class Roles {
   }
 
   /** The roles that apply to this node. */
-  cards(): readonly RoleDescriptor[] {
+  descriptors(): readonly RoleDescriptor[] {
     const groups = this.#deps.groups();
     return [...this.#entries.values()]
       .filter(({ role }) => role.isFor?.(groups) ?? true)
@@ -100,7 +100,7 @@ export class Roles {
   }
 
   /** @throws {AppError} NOT_FOUND */
-  card(name: string): RoleDescriptor {
+  descriptor(name: string): RoleDescriptor {
     return cardOf(findDefinition(this.#entries, 'role', name));
   }
 

@@ -33,7 +33,7 @@ function enforceFloor(segments: readonly Segment[], context: BoundsContext): voi
   const written = segments.filter(({ place }) => place === 'disk').slice(0, -1);
   for (const segment of written) {
     if (segment.stripped) continue;
-    if (context.missingBytes() === 0 || !giveUpSamples(segment, context)) return;
+    if (context.missingBytes() === 0 || !dropSamples(segment, context)) return;
   }
 }
 
@@ -49,7 +49,7 @@ function enforceOn(
   for (const segment of here()) {
     if (segment.stripped) continue;
     if (segment.lastMs >= oldestMs && !isOver()) break;
-    if (!giveUpSamples(segment, context)) return;
+    if (!dropSamples(segment, context)) return;
   }
   for (const segment of here()) {
     if (!isOver()) return;
@@ -58,7 +58,7 @@ function enforceOn(
 }
 
 /** @returns whether the disk operation succeeded */
-function giveUpSamples(segment: Segment, context: BoundsContext): boolean {
+function dropSamples(segment: Segment, context: BoundsContext): boolean {
   context.seal(segment);
   try {
     const { records, loss } = stripSegment(segment, (sequence) =>

@@ -59,7 +59,7 @@ export class LossLedger {
   }
 
   /** Marks the burst as reported. */
-  told(): void {
+  markReported(): void {
     this.#entries = { earlier: null, last: null };
     this.#guard('clear', () => unlinkIfThere(this.#path));
   }

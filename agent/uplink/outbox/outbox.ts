@@ -74,7 +74,7 @@ export class Outbox {
   }
 
   markLossReported(): void {
-    this.#ledger.told();
+    this.#ledger.markReported();
   }
 
   /** @param series the series that first appear in this report */
@@ -125,7 +125,7 @@ export class Outbox {
   }
 
   /** Drops a report that the server has permanently rejected. */
-  giveUp(report: Report): void {
+  discard(report: Report): void {
     const loss = samplesOf(report) ?? wholeReport(report.atMs, report.atMs, 1);
     this.#ledger.enter(`refused ${report.epoch} ${report.sequence}`, loss);
     this.acknowledge(report.epoch, report.sequence, report.sequence);

@@ -6,7 +6,7 @@ import { AppError } from '@/common/base/errors';
 import { levelOfScope, type PackDraft } from '@/common/packs/pack-revision';
 import { RevisionFolder } from './revision-folder';
 
-export interface DraftPlaces {
+export interface DraftRevisionDeps {
   /** The directory of the active revisions. */
   readonly directory: string;
   readonly packs: Pick<PackStore, 'draft'>;
@@ -18,7 +18,7 @@ export interface DraftPlaces {
  */
 export async function withDraft<Found>(
   { scope, base, changes }: PackDraft,
-  { directory, packs }: DraftPlaces,
+  { directory, packs }: DraftRevisionDeps,
   use: (draft: Draft) => Promise<Found>,
 ): Promise<Found> {
   const level = levelOfScope(scope);

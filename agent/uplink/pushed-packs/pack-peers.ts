@@ -5,7 +5,7 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import type { MemberMetadata, MemberView } from '@/common/fleet/member';
-import { isAnswered, type UplinkStatus } from '../uplink-status';
+import { isStatusFinal, type UplinkStatus } from '../uplink-status';
 import { availableFiles, availablePacks, PACKS, type PackRequest } from './pack-peer-protocol';
 import { PackPeerServer } from './pack-peer-server';
 import type { PushedPacks } from './pushed-packs';
@@ -76,7 +76,7 @@ export class PackPeers {
   /** No server has responded for long enough. A rejection counts as a response. */
   #isAlone(): boolean {
     const { clock, uplink } = this.#deps;
-    if (isAnswered(uplink.status())) this.#answeredMs = clock.nowMs();
+    if (isStatusFinal(uplink.status())) this.#answeredMs = clock.nowMs();
     return clock.nowMs() - this.#answeredMs >= ALONE_MS;
   }
 

@@ -30,7 +30,7 @@ export interface PushedPacksDeps {
   readonly log: Log;
   /** The revisions directory. */
   readonly directory: string;
-  readonly packs: Pick<PackStore, 'change' | 'faultsWith'>;
+  readonly packs: Pick<PackStore, 'change' | 'validateRevision'>;
   /** Fingerprints of the currently trusted server keys. */
   readonly pins: () => readonly string[];
   /** Reverts the changes of a revision's rules. Never rejects. */
@@ -193,7 +193,7 @@ export class PushedPacks implements PackFollower {
         await this.#deps.packs.change(() => folder.drop());
       }
       if (signed !== null) {
-        wanted = revisionSaid(signed);
+        wanted = claimedRevision(signed);
         await this.#install(folder, { scope, level, signed, isHandedOn: false }, server);
         await this.#undo(folder);
       }
@@ -231,7 +231,7 @@ export class PushedPacks implements PackFollower {
     const undone = running && undoneBy(order, running);
     const staged = await folder.stage({ signed, order, undone, nowMs: clock.wallMs() }, texts);
     try {
-      const faults = packs.faultsWith(level, staged);
+      const faults = packs.validateRevision(level, staged);
       if (faults.length > 0)
         throw new AppError('INVALID', faults.slice(0, REPORTED_ERRORS_MAX).join(' '));
       await packs.change(() => folder.use(staged));
@@ -279,7 +279,7 @@ function undoneBy(
 }
 
 /** The unverified revision number, for the rejection message. */
-function revisionSaid({ text }: SignedPackDeployment): number {
+function claimedRevision({ text }: SignedPackDeployment): number {
   const [, said = '0'] = /"revision":(\d{1,9})\b/.exec(text) ?? [];
   return Number(said);
 }

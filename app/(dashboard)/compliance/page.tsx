@@ -3,7 +3,7 @@ import { pastMoment } from '@/app/_lib/past-moment';
 import { serverApi } from '@/app/_lib/server-api';
 import { serverNowMs } from '@/app/_lib/server-now';
 import { ComplianceView } from './_components/compliance-view';
-import { PastComplianceView } from './_components/past-compliance-view';
+import { ComplianceHistoryView } from './_components/past-compliance-view';
 
 export const metadata = { title: 'Compliance' };
 
@@ -12,7 +12,7 @@ export default async function CompliancePage({ searchParams }: PageProps<'/compl
   const api = await serverApi();
   const atMs = pastMoment((await searchParams).at, serverNowMs());
   if (atMs !== undefined) {
-    return <PastComplianceView past={await api.past.compliance({ atMs })} />;
+    return <ComplianceHistoryView past={await api.past.compliance({ atMs })} />;
   }
   const mayPause = user.role !== 'viewer';
   return (

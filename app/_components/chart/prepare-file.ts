@@ -4,7 +4,7 @@ import type { Range } from '@/common/metrics/range';
 import type { ChartSeries } from './chart-series';
 
 /** The visible part of a chart. */
-export interface ShownChart {
+export interface VisibleChart {
   readonly title: string;
   readonly unit: Unit;
   readonly range: Range;
@@ -14,7 +14,7 @@ export interface ShownChart {
 }
 
 /** One row per bucket, oldest first: UTC start time, then each series' mean. Gaps are empty. */
-export function chartCsv({ unit, range, series, buckets: [first, end] }: ShownChart): string {
+export function chartCsv({ unit, range, series, buckets: [first, end] }: VisibleChart): string {
   const rows: Cell[][] = [['time', ...series.map(({ label }) => `${label} (${unit})`)]];
   for (let index = first; index < end; index++) {
     const values = series.map(({ mean }) => mean[index] ?? null);
@@ -24,7 +24,7 @@ export function chartCsv({ unit, range, series, buckets: [first, end] }: ShownCh
 }
 
 /** `{ title, unit, stepSeconds, times, series: [{ label, mean, min, max }] }`; a gap is null. */
-export function chartJson({ title, unit, range, series, buckets }: ShownChart): string {
+export function chartJson({ title, unit, range, series, buckets }: VisibleChart): string {
   const [first, end] = buckets;
   const times = Array.from({ length: Math.max(0, end - first) }, (_, index) =>
     timeOf(range, first + index),

@@ -14,4 +14,4 @@ export function usePublishTime(time: TimeRange): void {
 }
 
 /** The page's chart time range; null if it has no charts. */
-export const useTimeShown = () => useStore(shown, null);
+export const usePageTimeRange = () => useStore(shown, null);

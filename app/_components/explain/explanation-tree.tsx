@@ -25,7 +25,7 @@ function Branch({ node }: { readonly node: ExplainedNode }) {
         >
           {node.text.replace(/\s+/g, ' ').trim()}
         </code>
-        <OutcomeWords outcome={node.outcome} />
+        <OutcomeLabel outcome={node.outcome} />
         {node.origin !== undefined && !isSkipped && (
           <span className="min-w-0 text-ink-3 [overflow-wrap:anywhere]">
             <span aria-hidden>← </span>
@@ -51,7 +51,7 @@ function unitOf({ origin, outcome }: ExplainedNode): string {
   return unit === null || unit === undefined ? '' : `${unit}, `;
 }
 
-function OutcomeWords({ outcome }: { readonly outcome: Outcome }) {
+function OutcomeLabel({ outcome }: { readonly outcome: Outcome }) {
   switch (outcome.is) {
     case 'value':
       return (

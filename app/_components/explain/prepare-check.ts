@@ -27,7 +27,7 @@ export function decidingPart(state: CheckState, parts: Parts): DecidingExpressio
     case 'warning':
       return judged(of('warning_if'), isTrue);
     case 'unknown':
-      return untold(parts);
+      return undeterminedPart(parts);
     case 'ok':
       return judged(worstOf(of('critical_if'), of('warning_if')), (part) => !isTrue(part));
     default:
@@ -51,7 +51,7 @@ function worstOf(
 }
 
 /** Prefers a condition to a variable, since it identifies the variable involved. */
-function untold(parts: Parts): DecidingExpression | undefined {
+function undeterminedPart(parts: Parts): DecidingExpression | undefined {
   const told = parts.filter(({ explanation }) => explanation.outcome.is !== 'value');
   const part = told.find(({ key }) => key.endsWith('_if')) ?? told[0];
   return part === undefined ? undefined : { part, holds: true };

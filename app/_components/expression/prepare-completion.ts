@@ -2,7 +2,7 @@ import { findAll } from '@/common/base/fuzzy';
 import type { FunctionDoc } from '@/common/expression/function-table';
 
 /** The completion context at the caret. */
-export interface Writing {
+export interface CompletionContext {
   /** `path` inside of `{{…}}`, `name` outside of it and outside of quotes. */
   readonly is: 'path' | 'name';
   readonly text: string;
@@ -11,7 +11,7 @@ export interface Writing {
 }
 
 /** @returns undefined where nothing can be completed: in quotes, or between two words */
-export function completionAt(expression: string, caret: number): Writing | undefined {
+export function completionAt(expression: string, caret: number): CompletionContext | undefined {
   const before = expression.slice(0, caret);
   const open = before.lastIndexOf('{{');
   if (open > before.lastIndexOf('}}')) {
@@ -31,7 +31,7 @@ const BEFORE_EXPRESSION = /^\s*(?:-\s+)?(?:if|\w+_if):\s*(["']?)/;
  * Completion in a pack file: references anywhere, functions only in expressions.
  * @returns undefined where nothing can be completed
  */
-export function completionInFile(text: string, caret: number): Writing | undefined {
+export function completionInFile(text: string, caret: number): CompletionContext | undefined {
   const start = caret === 0 ? 0 : text.lastIndexOf('\n', caret - 1) + 1;
   const line = text.slice(start, caret);
   const open = line.lastIndexOf('{{');
@@ -93,7 +93,7 @@ export function pathSuggestions(
 /** Applies a suggestion and returns the new expression and caret position. */
 export function accepted(
   expression: string,
-  { is, start, end }: Writing,
+  { is, start, end }: CompletionContext,
   label: string,
 ): { readonly text: string; readonly caret: number } {
   const rest = expression.slice(end);

@@ -1,6 +1,11 @@
 'use client';
 import { type KeyboardEvent, useRef, useState } from 'react';
-import { accepted, completionAt, type Suggestion, type Writing } from './prepare-completion';
+import {
+  accepted,
+  type CompletionContext,
+  completionAt,
+  type Suggestion,
+} from './prepare-completion';
 
 export interface ExpressionInputOptions {
   readonly value: string;
@@ -12,7 +17,7 @@ export interface ExpressionInputOptions {
   /** Called on Enter. If omitted, Enter inserts a newline. */
   readonly onSubmit?: () => void;
   /** Finds the completion context. Defaults to expression syntax. */
-  readonly find?: (text: string, caret: number) => Writing | undefined;
+  readonly find?: (text: string, caret: number) => CompletionContext | undefined;
 }
 
 /** Keyboard handling for navigating suggestions, accepting one and evaluating. */

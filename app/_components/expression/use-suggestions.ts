@@ -4,10 +4,10 @@ import { useMemo } from 'react';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { FunctionDoc } from '@/common/expression/function-table';
 import {
+  type CompletionContext,
   functionSuggestions,
   pathSuggestions,
   type Suggestion,
-  type Writing,
 } from './prepare-completion';
 
 interface SuggestionQuery {
@@ -15,7 +15,7 @@ interface SuggestionQuery {
   readonly pack: string;
   readonly functions: readonly FunctionDoc[];
   /** The completion context at the caret. */
-  readonly writing: Writing | undefined;
+  readonly writing: CompletionContext | undefined;
 }
 
 const LENGTH_MAX = 200;

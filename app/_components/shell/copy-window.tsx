@@ -3,7 +3,7 @@ import { usePathname, useSearchParams } from 'next/navigation';
 import { useCopyCalls } from '@/app/_lib/copy-calls';
 import { shownNowMs } from '@/app/_lib/now';
 import { ApiCallView } from '../api-call-view';
-import { useTimeShown } from '../chart/time-shown';
+import { usePageTimeRange } from '../chart/time-shown';
 import { CodeLine } from '../ui/code-line';
 import { Dialog } from '../ui/dialog';
 import { pageLink } from './page-link';
@@ -13,7 +13,7 @@ import { closeShellWindow } from './shell-window';
 export function CopyWindow() {
   const path = usePathname();
   const params = useSearchParams();
-  const time = useTimeShown();
+  const time = usePageTimeRange();
   const calls = useCopyCalls();
   const link = pageLink(location.origin, `${path}?${params}`, time, shownNowMs());
   return (

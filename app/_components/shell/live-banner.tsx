@@ -5,7 +5,7 @@ import { formatAge } from '@/common/base/format';
 import { StatusIcon } from '../ui/status';
 
 /** Brief disconnections are not shown; a socket that never opens is. */
-const TOLD_AFTER_MS: Readonly<Record<Connection['state'], number>> = {
+const WARN_AFTER_MS: Readonly<Record<Connection['state'], number>> = {
   idle: Number.POSITIVE_INFINITY,
   connecting: 5_000,
   open: Number.POSITIVE_INFINITY,
@@ -18,7 +18,7 @@ const TOLD_AFTER_MS: Readonly<Record<Connection['state'], number>> = {
 export function LiveBanner() {
   const { state, sinceMs } = useConnection();
   const age = useRunningNow((nowMs) =>
-    nowMs - sinceMs >= TOLD_AFTER_MS[state] ? formatAge(nowMs - sinceMs) : '',
+    nowMs - sinceMs >= WARN_AFTER_MS[state] ? formatAge(nowMs - sinceMs) : '',
   );
   return (
     // Screen readers announce text only if the status element already exists.

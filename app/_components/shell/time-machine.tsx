@@ -13,7 +13,7 @@ const MomentDialog = dynamic(
 );
 
 /** Pages that support snapshots. */
-const WITH_PAST = ['/', '/nodes', '/compliance'];
+const SNAPSHOT_PAGES = ['/', '/nodes', '/compliance'];
 
 /** Switches between live data and a past snapshot. */
 export function TimeMachine() {
@@ -21,7 +21,7 @@ export function TimeMachine() {
   const at = useSearchParams().get('at');
   const router = useRouter();
   const [choosing, setChoosing] = useState(false);
-  const hasPast = WITH_PAST.includes(path);
+  const hasPast = SNAPSHOT_PAGES.includes(path);
   const isPast = hasPast && at !== null;
   return (
     <>

@@ -4,7 +4,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
-import { PastAlerts } from '@/app/(dashboard)/checks/[check]/_components/check-backtest';
+import { BacktestSummaryView } from '@/app/(dashboard)/checks/[check]/_components/check-backtest';
 import type { ThresholdScope } from '@/common/monitoring/threshold';
 
 interface ThresholdBacktestProps {
@@ -39,8 +39,8 @@ export function ThresholdBacktest({ check, scope, values }: ThresholdBacktestPro
       <h3 className="font-medium">Backtest, last 7 days</h3>
       {error !== null && <p className="text-critical">{error.message}</p>}
       {error === null && data === undefined && <Skeleton className="h-16" />}
-      {data !== undefined && <PastAlerts title={actual} alerts={data.was} />}
-      {data?.would != null && <PastAlerts title="With these values" alerts={data.would} />}
+      {data !== undefined && <BacktestSummaryView title={actual} alerts={data.was} />}
+      {data?.would != null && <BacktestSummaryView title="With these values" alerts={data.would} />}
       {data?.notes.map((note) => (
         <p
           key={note}

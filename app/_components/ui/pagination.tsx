@@ -1,6 +1,6 @@
 import { Button } from './button';
 
-interface PageTurnerProps {
+interface PaginationProps {
   /** 0-based. */
   readonly index: number;
   readonly pages: number;
@@ -8,7 +8,7 @@ interface PageTurnerProps {
 }
 
 /** Hidden if there is only one page. */
-export function Pagination({ index, pages, onPage }: PageTurnerProps) {
+export function Pagination({ index, pages, onPage }: PaginationProps) {
   if (pages <= 1 && index === 0) return null;
   return (
     <nav aria-label="Pages" className="flex items-center gap-2 text-ink-2">

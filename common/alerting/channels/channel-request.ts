@@ -107,7 +107,7 @@ function ownOf(threads: Threads, key: string): string | undefined {
 }
 
 /** Whether to also show a message outside its thread. Updates qualify only if something worsened. */
-export function isForAll({ kind, incidents }: AlertMessage): boolean {
+export function shouldBroadcast({ kind, incidents }: AlertMessage): boolean {
   if (kind !== 'update') return true;
   return incidents.some(({ changes }) => changes.some(({ from, to }) => isWorse(to, from)));
 }

@@ -123,7 +123,7 @@ export class AlertEngine {
     const nowMs = this.#read(wallMs);
     const incident = this.#incidents.find(incidentId);
     if (incident === undefined || incident.closedMs !== null) return false;
-    incident.take(ack);
+    incident.setAcknowledgement(ack);
     this.#nextMs = nowMs;
     return true;
   }
@@ -135,17 +135,17 @@ export class AlertEngine {
     if (this.#silences.look(nowMs)) this.#isAllDue = true;
     if (this.#reach.nodes.look(nowMs)) this.#isAllDue = true;
     if (this.#needs.look(nowMs)) this.#isAllDue = true;
-    this.#notifier.look(nowMs);
+    this.#notifier.refresh(nowMs);
     if (this.#isAllDue || this.#subjects.hasNew) this.#join(nowMs);
     for (const incident of this.#incidents.all()) {
       if (this.#isAllDue || incident.dueMs <= nowMs) this.#evaluate(incident, nowMs);
     }
     this.#isAllDue = false;
-    this.#notifier.tell(this.#holdOf, this.#reach.nodesDown, effects);
+    this.#notifier.sendDue(this.#holdOf, this.#reach.nodesDown, effects);
     const silenceMs = this.#endSilences(effects);
     for (const incident of this.#incidents.all()) effects.write(incident);
-    for (const incident of this.#incidents.settle(nowMs, (one) =>
-      this.#notifier.isOwed(one, nowMs),
+    for (const incident of this.#incidents.finalize(nowMs, (one) =>
+      this.#notifier.hasPendingRecovery(one, nowMs),
     )) {
       this.#subjects.release(incident);
       this.#notifier.forget(incident);
@@ -200,16 +200,16 @@ export class AlertEngine {
   /** A hidden check may be failing because of its node, so it does not open an incident yet. */
   #join(nowMs: number): void {
     const isHidden = (one: Condition) => one.kind === 'check' && this.#reach.hiding(one) !== null;
-    for (const subject of this.#subjects.takeLoose(isHidden)) {
+    for (const subject of this.#subjects.takeUnassigned(isHidden)) {
       const needed = this.#needs.explaining(subject)?.role ?? null;
       this.#incidents.join(subject, needed, nowMs);
     }
   }
 
   #evaluate(incident: OpenIncident, nowMs: number): void {
-    incident.look(nowMs);
+    incident.refresh(nowMs);
     incident.dueMs = Math.min(
-      this.#notifier.judge(incident, this.#holdOf, nowMs),
+      this.#notifier.evaluate(incident, this.#holdOf, nowMs),
       incident.ack?.untilMs ?? Number.POSITIVE_INFINITY,
     );
   }
@@ -221,7 +221,7 @@ export class AlertEngine {
     if (hidden !== null || condition.severity === 'ok') return hidden;
     const explained = this.#needs.explaining(subject);
     if (explained !== null) return explained;
-    const held = this.#silences.holding(condition);
+    const held = this.#silences.matchingSilence(condition);
     if (held !== undefined) {
       const { id, kind, createdBy, reason } = held.silence;
       return { by: 'silence', silenceId: id, kind, who: createdBy, reason, untilMs: held.untilMs };
@@ -243,7 +243,7 @@ export class AlertEngine {
   /** @returns the next time that a silence may end automatically */
   #endSilences(effects: EffectsDraft): number {
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const silence of this.#silences.endingWhenWell()) {
+    for (const silence of this.#silences.expiringOnRecovery()) {
       const endMs = endOnceResolved(silence, this.#subjects.all());
       if (endMs === null) continue;
       if (endMs > effects.nowMs) {

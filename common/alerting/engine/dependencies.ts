@@ -11,7 +11,7 @@ type Explained = Extract<Suppression, { by: 'dependency' }>;
 const EXPLAINS_MS = 3_600_000;
 
 /** A failing condition and when the engine observed it. */
-type Wrong = Pick<IncidentSubject, 'condition' | 'changedMs'>;
+type FailingSubject = Pick<IncidentSubject, 'condition' | 'changedMs'>;
 
 /** A role across all its members. */
 interface Role {
@@ -75,7 +75,7 @@ export class Dependencies {
     this.#troubles.shift(byMs);
   }
 
-  explaining(wrong: Wrong): Explained | null {
+  explaining(wrong: FailingSubject): Explained | null {
     for (const id of this.#rolesOf.get(wrong.condition.key) ?? []) {
       for (const need of this.#roles.get(id)?.needs ?? []) {
         const trouble = this.#troubleOf(need, wrong);
@@ -118,7 +118,7 @@ export class Dependencies {
     return this.#roles.size > 0 && (kind === 'node' || this.#rolesOf.has(key));
   }
 
-  #troubleOf(need: string, wrong: Wrong): Outage | undefined {
+  #troubleOf(need: string, wrong: FailingSubject): Outage | undefined {
     const checks = this.#roles.get(need)?.checks ?? new Map<string, readonly string[]>();
     const nodeId = wrong.condition.nodeId ?? '';
     const own = checks.get(nodeId);
@@ -132,7 +132,7 @@ export class Dependencies {
     return first;
   }
 
-  #troubleOn(nodeId: string, checks: readonly string[], wrong: Wrong): Outage | undefined {
+  #troubleOn(nodeId: string, checks: readonly string[], wrong: FailingSubject): Outage | undefined {
     const height = this.#heightOf(wrong.condition.key);
     return [`node:${nodeId}`, ...checks]
       .filter((one) => this.#heightOf(one) < height)
@@ -141,7 +141,7 @@ export class Dependencies {
   }
 }
 
-function mayExplain(cause: Wrong, { condition, changedMs }: Wrong): boolean {
+function mayExplain(cause: FailingSubject, { condition, changedMs }: FailingSubject): boolean {
   const isBadEnough = !isWorse(condition.severity, cause.condition.severity);
   return isBadEnough && changedMs - cause.changedMs < EXPLAINS_MS;
 }

@@ -37,7 +37,7 @@ export function explain(subject: Subject, reasons: Reasons): OpenProblem {
 
 function unsentReason(subject: Subject, { routing, dueMsOf, nowMs }: Reasons): Suppression | null {
   const { condition, incident } = subject;
-  const seats = routing.seatsOf(condition, condition.severity);
+  const seats = routing.recipientsOf(condition, condition.severity);
   if (seats.length === 0) {
     if (routing.routesOf(condition, condition.severity).length > 0) return { by: 'no-channel' };
     return { by: routing.hasLater(condition, condition.severity) ? 'other-hours' : 'no-route' };

@@ -15,9 +15,9 @@ export function fullNotification(
 ): AlertMessage {
   const channelId = 'retold';
   const open = OpenIncident.from({ ...incident, ack: null, closedMs: null });
-  const ledger = open.ledgerOf(channelId);
+  const ledger = open.notificationLogOf(channelId);
   const subjects = [...open.subjects.values()];
-  for (const { condition } of subjects) ledger.tell(condition.key, condition);
+  for (const { condition } of subjects) ledger.record(condition.key, condition);
   const changes = subjects.map((subject) => ({ subject, from: undefined }));
   const isDown = ({ kind, severity }: (typeof subjects)[number]['condition']) =>
     kind === 'node' && severity === 'critical';

@@ -48,7 +48,7 @@ export class IncidentRegistry {
   }
 
   /** @returns the incidents that became final, which are removed from the registry */
-  settle(nowMs: number, isOwed: (incident: OpenIncident) => boolean): readonly OpenIncident[] {
+  finalize(nowMs: number, isOwed: (incident: OpenIncident) => boolean): readonly OpenIncident[] {
     const settled = [...this.#incidents.values()].filter(
       (incident) =>
         incident.closedMs !== null && incident.closedMs + REOPEN_MS <= nowMs && !isOwed(incident),

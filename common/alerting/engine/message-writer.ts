@@ -82,7 +82,7 @@ function writeIncident(
   changesMax: number,
 ): MessageIncident {
   const { incident, kind } = pending;
-  const ledger = incident.ledgerOf(telling.channelId);
+  const ledger = incident.notificationLogOf(telling.channelId);
   const open = openOf(incident, ledger);
   const changes = kind === 'reminder' ? open.map(unchanged) : pending.changes.map(changeOf);
   const { url } = telling.settings.source;

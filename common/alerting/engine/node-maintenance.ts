@@ -30,7 +30,7 @@ export function maintenanceAt(
   const watch = new SilenceWatch(silences.filter(({ kind }) => kind === 'maintenance'));
   watch.look(nowMs);
   return (node) => {
-    const held = watch.holding(worstOf(node, played));
+    const held = watch.matchingSilence(worstOf(node, played));
     if (held === undefined) return null;
     const { createdBy, reason } = held.silence;
     return { untilMs: held.untilMs, by: createdBy, reason };

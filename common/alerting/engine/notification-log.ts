@@ -21,7 +21,8 @@ export class NotificationLog {
     this.lastMs = notified?.lastMs ?? 0;
     this.takenBy = notified?.takenBy ?? null;
     this.subjects = new Map();
-    for (const [key, subject] of Object.entries(notified?.subjects ?? {})) this.tell(key, subject);
+    for (const [key, subject] of Object.entries(notified?.subjects ?? {}))
+      this.record(key, subject);
     this.isChanged = false;
   }
 
@@ -31,7 +32,7 @@ export class NotificationLog {
     return notified?.severity === 'ok' ? undefined : notified;
   }
 
-  tell(key: string, subject: NotifiedSubject): void {
+  record(key: string, subject: NotifiedSubject): void {
     if (this.openOf(key) !== undefined) this.open -= 1;
     if (subject.severity !== 'ok') this.open += 1;
     if (isWorse(subject.severity, this.worst)) this.worst = subject.severity;

@@ -19,7 +19,7 @@ export const PART_MAX = 50;
 /** Matches the retention of queued messages. */
 const PAUSED_MS_MAX = 7 * 86_400_000;
 
-type HoldOf = (subject: Subject) => Suppression | null;
+type SuppressionOf = (subject: Subject) => Suppression | null;
 
 /** Finds pending notifications and sends them when due. */
 export class Notifier {
@@ -41,12 +41,12 @@ export class Notifier {
   }
 
   /** Updates the active routes. A change makes evaluated incidents due again. */
-  look(nowMs: number): void {
-    this.routing.look(nowMs);
+  refresh(nowMs: number): void {
+    this.routing.refresh(nowMs);
   }
 
   /** @returns when to re-evaluate if nothing else changes */
-  judge(incident: OpenIncident, holdOf: HoldOf, nowMs: number): number {
+  evaluate(incident: OpenIncident, holdOf: SuppressionOf, nowMs: number): number {
     const { news, nextMs } = compareWithNotified(incident, {
       routing: this.routing,
       holdOf,
@@ -60,7 +60,7 @@ export class Notifier {
   }
 
   /** Sends due notifications in one batch per channel, then re-evaluates their incidents. */
-  tell(holdOf: HoldOf, nodesDown: number, effects: EffectsDraft): void {
+  sendDue(holdOf: SuppressionOf, nodesDown: number, effects: EffectsDraft): void {
     const { nowMs } = effects;
     const notified = new Set<OpenIncident>();
     for (const [queue, terms] of this.#open()) {
@@ -84,12 +84,12 @@ export class Notifier {
     }
     for (const queue of this.#queues.values()) effects.writeChannel(queue);
     for (const incident of notified) {
-      incident.dueMs = Math.min(incident.dueMs, this.judge(incident, holdOf, nowMs));
+      incident.dueMs = Math.min(incident.dueMs, this.evaluate(incident, holdOf, nowMs));
     }
   }
 
   /** Whether a channel still awaits a recovery. Disabled channels count for one week. */
-  isOwed({ ledgers, closedMs }: OpenIncident, nowMs: number): boolean {
+  hasPendingRecovery({ ledgers, closedMs }: OpenIncident, nowMs: number): boolean {
     const { pausedChannelIds = [] } = this.#settings;
     const isRecent = closedMs !== null && nowMs - closedMs < PAUSED_MS_MAX;
     return [...ledgers.values()].some(({ channelId, open }) => {
@@ -132,10 +132,10 @@ function record(
   channelId: string,
   nowMs: number,
 ): void {
-  const ledger = incident.ledgerOf(channelId);
+  const ledger = incident.notificationLogOf(channelId);
   for (const { subject } of changes) {
     const { key, severity, isFlapping } = subject.condition;
-    ledger.tell(key, { severity, isFlapping });
+    ledger.record(key, { severity, isFlapping });
   }
   ledger.messages += 1;
   ledger.lastMs = nowMs;

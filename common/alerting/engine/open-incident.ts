@@ -82,10 +82,10 @@ export class OpenIncident {
 
   /** Clears a non-sticky acknowledgement when a subject worsens or is added. */
   worsen(): void {
-    if (this.ack?.isSticky === false) this.take(null);
+    if (this.ack?.isSticky === false) this.setAcknowledgement(null);
   }
 
-  take(ack: Acknowledgement | null): void {
+  setAcknowledgement(ack: Acknowledgement | null): void {
     this.acks.push(ack);
     this.ack = ack;
     this.isChanged = true;
@@ -93,18 +93,18 @@ export class OpenIncident {
   }
 
   /** Expires the acknowledgement, and closes or reopens the incident. */
-  look(nowMs: number): void {
+  refresh(nowMs: number): void {
     if (this.ack !== null && this.ack.untilMs !== null && this.ack.untilMs <= nowMs)
-      this.take(null);
+      this.setAcknowledgement(null);
     const isOpen = [...this.subjects.values()].some(({ condition }) => condition.severity !== 'ok');
     if (isOpen === (this.closedMs === null)) return;
     this.closedMs = isOpen ? null : nowMs;
     this.isChanged = true;
     // An acknowledgement lasts only until recovery.
-    if (isOpen && this.ack !== null) this.take(null);
+    if (isOpen && this.ack !== null) this.setAcknowledgement(null);
   }
 
-  ledgerOf(channelId: string): NotificationLog {
+  notificationLogOf(channelId: string): NotificationLog {
     const known = this.ledgers.get(channelId);
     if (known !== undefined) return known;
     const made = new NotificationLog(channelId);

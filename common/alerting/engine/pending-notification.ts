@@ -45,7 +45,7 @@ export interface ComparisonContext {
 }
 
 /** The reminder interval for acknowledged incidents, so that none is silent forever. */
-const TAKEN_REPEAT_MS = 7 * 86_400_000;
+const ACKNOWLEDGED_REPEAT_MS = 7 * 86_400_000;
 
 /** Per-channel accumulator used while iterating over subjects. */
 interface Draft {
@@ -77,7 +77,7 @@ export function compareWithNotified(incident: OpenIncident, court: ComparisonCon
   for (const { subject, hold } of subjects) {
     drafts.compare(subject, hold);
     if (subject.condition.severity === 'ok') continue;
-    if (hold === null) drafts.seat(subject);
+    if (hold === null) drafts.addRecipients(subject);
     else if (hold.by === 'acknowledgement') drafts.remember(subject);
   }
   const news = drafts.toPending();
@@ -102,19 +102,20 @@ class Drafts {
     for (const ledger of this.#incident.ledgers.values()) {
       const from = ledger.openOf(condition.key);
       const terms = this.#court.routing.termsOf(ledger.channelId);
-      if (from === undefined || terms === undefined || !isNews(subject, from, hold)) continue;
+      if (from === undefined || terms === undefined || !needsNotification(subject, from, hold))
+        continue;
       // Outside its hours, a channel receives only recoveries.
       const { routing } = this.#court;
       const isWrong = condition.severity !== 'ok';
       if (isWrong && routing.isOff(ledger.channelId, condition, from.severity)) continue;
       if (isUnwanted(subject, from, terms)) {
-        ledger.tell(condition.key, {
+        ledger.record(condition.key, {
           severity: condition.severity,
           isFlapping: condition.isFlapping,
         });
         continue;
       }
-      const seats = this.#court.routing.seatsOf(condition, from.severity);
+      const seats = this.#court.routing.recipientsOf(condition, from.severity);
       const draft = this.#draftOf(ledger.channelId);
       draft.changes.push({ subject, from });
       if (condition.severity === 'ok') draft.ended += 1;
@@ -123,10 +124,10 @@ class Drafts {
   }
 
   /** Finds a subject's recipients and their due times. */
-  seat(subject: Subject): void {
+  addRecipients(subject: Subject): void {
     const { condition } = subject;
     const waitingMs = this.#incident.waitingMs ?? this.#court.nowMs;
-    for (const seat of this.#court.routing.seatsOf(condition, condition.severity)) {
+    for (const seat of this.#court.routing.recipientsOf(condition, condition.severity)) {
       const dueMs = dueMsOf(seat, waitingMs);
       if (dueMs > this.#court.nowMs) this.nextMs = Math.min(this.nextMs, dueMs);
       else this.#take(subject, seat);
@@ -135,10 +136,13 @@ class Drafts {
 
   /** Reminds about an acknowledged problem. */
   remember({ condition }: Subject): void {
-    for (const { channelId, route } of this.#court.routing.seatsOf(condition, condition.severity)) {
+    for (const { channelId, route } of this.#court.routing.recipientsOf(
+      condition,
+      condition.severity,
+    )) {
       if (route.repeatMs === 0) continue;
       const draft = this.#draftOf(channelId);
-      draft.repeatMs = Math.min(draft.repeatMs, Math.max(route.repeatMs, TAKEN_REPEAT_MS));
+      draft.repeatMs = Math.min(draft.repeatMs, Math.max(route.repeatMs, ACKNOWLEDGED_REPEAT_MS));
     }
   }
 
@@ -261,7 +265,7 @@ function isNewlyCritical({ subject: { condition }, from }: Change): boolean {
 }
 
 /** After a flapping notification, nothing more is sent until it ends. */
-function isNews(
+function needsNotification(
   { condition }: Subject,
   notified: NotifiedSubject,
   hold: Suppression | null,

@@ -45,26 +45,28 @@ export function audienceOf(
   nowMs: number,
 ): Audience {
   const routing = new Routing(settings);
-  routing.look(nowMs);
+  routing.refresh(nowMs);
   const silences = new SilenceWatch(settings.silences);
   silences.look(nowMs);
   const taken = new Set(conditions.flatMap((one) => routing.routesOf(one, one.severity)));
-  const seats = conditions.flatMap((one) => routing.seatsOf(one, one.severity));
+  const seats = conditions.flatMap((one) => routing.recipientsOf(one, one.severity));
   const channels = seats
     .map(({ channelId, afterMs, route }) => ({ channelId, afterMs, route: route.name }))
     .sort((one, other) => one.afterMs - other.afterMs);
   const notifiedIds = channels.map(({ channelId }) => channelId);
   const wantedIds = [...taken].flatMap(({ steps }) => steps.flatMap((step) => step.channelIds));
   return {
-    routes: askedRoutes(conditions, settings.routes, taken),
+    routes: evaluatedRoutes(conditions, settings.routes, taken),
     channels: channels.filter(({ channelId }, at) => notifiedIds.indexOf(channelId) === at),
     refusingIds: [...new Set(wantedIds)].filter((id) => !notifiedIds.includes(id)),
-    silenceIds: [...new Set(conditions.flatMap((one) => silences.holding(one)?.silence.id ?? []))],
+    silenceIds: [
+      ...new Set(conditions.flatMap((one) => silences.matchingSilence(one)?.silence.id ?? [])),
+    ],
   };
 }
 
 /** The evaluated routes, up to the deciding one. */
-function askedRoutes(
+function evaluatedRoutes(
   [worst]: readonly Condition[],
   routes: readonly AlertRoute[],
   taken: ReadonlySet<AlertRoute>,

@@ -19,7 +19,7 @@ export interface Recurrence {
 }
 
 /** @param day whole days since 1970-01-01, as `startDay` */
-function comesOn(day: number, startDay: number, rule: Recurrence): boolean {
+function occursOn(day: number, startDay: number, rule: Recurrence): boolean {
   if (day < startDay || periodsBetween(startDay, day, rule.every) % rule.interval !== 0)
     return false;
   const { weekdays, monthDays } = rule;
@@ -33,7 +33,7 @@ function comesOn(day: number, startDay: number, rule: Recurrence): boolean {
 /** The first occurrence on or after `fromDay`; null if none. */
 export function nextDay(fromDay: number, startDay: number, rule: Recurrence): number | null {
   for (let day = Math.max(fromDay, startDay); day < Math.max(fromDay, startDay) + DAYS_MAX; day++) {
-    if (comesOn(day, startDay, rule)) return day;
+    if (occursOn(day, startDay, rule)) return day;
   }
   return null;
 }

@@ -20,7 +20,7 @@ interface Watched {
 }
 
 /** A matching route and when it took effect. */
-type Taken = Pick<Recipient, 'route' | 'sinceMs'>;
+type MatchedRoute = Pick<Recipient, 'route' | 'sinceMs'>;
 
 /** Resolves recipients. Routes with active hours are skipped until the time is set. */
 export class Routing {
@@ -41,7 +41,7 @@ export class Routing {
   }
 
   /** Updates the active routes. */
-  look(nowMs: number): void {
+  refresh(nowMs: number): void {
     if (nowMs >= this.#lookedMs && nowMs < this.nextMs) return;
     this.#lookedMs = nowMs;
     this.nextMs = Number.POSITIVE_INFINITY;
@@ -83,12 +83,13 @@ export class Routing {
     };
     if (!this.#routes.some(isLeading)) return false;
     return [notified, condition.severity].every(
-      (severity) => !this.seatsOf(condition, severity).some((seat) => seat.channelId === channelId),
+      (severity) =>
+        !this.recipientsOf(condition, severity).some((seat) => seat.channelId === channelId),
     );
   }
 
   /** Each channel once, with its shortest delay. */
-  seatsOf(condition: Condition, severity: Severity | 'ok'): readonly Recipient[] {
+  recipientsOf(condition: Condition, severity: Severity | 'ok'): readonly Recipient[] {
     const routes = this.#taken(condition, severity);
     const places = routes.map(({ route, sinceMs }) => `${this.#placeOf(route)}/${sinceMs}`);
     const key = `${severity} ${places.join(' ')}`;
@@ -99,8 +100,8 @@ export class Routing {
     return seats;
   }
 
-  #taken(condition: Condition, severity: Severity | 'ok'): readonly Taken[] {
-    const taken: Taken[] = [];
+  #taken(condition: Condition, severity: Severity | 'ok'): readonly MatchedRoute[] {
+    const taken: MatchedRoute[] = [];
     let sinceMs = 0;
     for (const { route, matches, shift } of this.#routes) {
       if (!matches(condition, severity)) continue;
@@ -117,7 +118,7 @@ export class Routing {
     return this.#routes.findIndex((one) => one.route === route);
   }
 
-  #takeSeats(routes: readonly Taken[], severity: Severity | 'ok'): readonly Recipient[] {
+  #takeSeats(routes: readonly MatchedRoute[], severity: Severity | 'ok'): readonly Recipient[] {
     const seats = routes
       .flatMap(({ route, sinceMs }) =>
         route.steps.flatMap(({ afterMs, channelIds }) =>

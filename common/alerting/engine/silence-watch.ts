@@ -51,7 +51,7 @@ export class SilenceWatch {
   }
 
   /** The matching silence that ends last. */
-  holding(condition: Condition): ActiveSilence | undefined {
+  matchingSilence(condition: Condition): ActiveSilence | undefined {
     let longest: ActiveSilence | undefined;
     for (const { silence, matches, span } of this.#active) {
       const untilMs = span?.endMs ?? 0;
@@ -62,7 +62,7 @@ export class SilenceWatch {
   }
 
   /** Active silences that expire on recovery. */
-  endingWhenWell(): readonly EndingSilence[] {
+  expiringOnRecovery(): readonly EndingSilence[] {
     return this.#active
       .filter(({ silence }) => silence.endsWhenWell && silence.recurrence === null)
       .map(({ silence: { id, startsMs, createdMs }, matches }) => ({

@@ -49,7 +49,7 @@ export class SubjectRegistry {
   }
 
   /** @returns those that may join an incident now, nodes first */
-  takeLoose(isHidden: (condition: Condition) => boolean): readonly Subject[] {
+  takeUnassigned(isHidden: (condition: Condition) => boolean): readonly Subject[] {
     this.hasNew = false;
     const taken = [...this.#loose].filter(({ condition }) => !isHidden(condition));
     for (const subject of taken) this.#loose.delete(subject);

@@ -53,6 +53,6 @@ export function momentOf(wallMs: number, timeZone: string): number {
 }
 
 /** Whether a clock change skips this wall time. A recurrence cannot start at such a time. */
-export function isLeftOut(wallMs: number, timeZone: string): boolean {
+export function isSkippedWallTime(wallMs: number, timeZone: string): boolean {
   return wallTimeOf(momentOf(wallMs, timeZone), timeZone) !== wallMs;
 }

@@ -22,7 +22,7 @@ type Sign = '&' | '|';
 const NAMES: Readonly<Record<Sign, 'and' | 'or'>> = { '&': 'and', '|': 'or' };
 
 /** Suggestions for operators commonly borrowed from other languages. */
-const MEANT: Readonly<Record<string, string>> = { and: '&', or: '|', not: '!' };
+const SUGGESTIONS: Readonly<Record<string, string>> = { and: '&', or: '|', not: '!' };
 
 class GroupSetReader {
   readonly #text: string;
@@ -124,7 +124,7 @@ class GroupSetReader {
     if (name === undefined) {
       return JSON.stringify(String.fromCodePoint(this.#text.codePointAt(this.#at) ?? 0));
     }
-    const meant = MEANT[name.toLowerCase()];
+    const meant = SUGGESTIONS[name.toLowerCase()];
     const shown = name.slice(0, 60);
     return meant === undefined ? shown : `${shown} (use ${meant})`;
   }

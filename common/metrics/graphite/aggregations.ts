@@ -37,7 +37,7 @@ export const AGGREGATION_NAMES: readonly string[] = [
 ];
 
 /** Resolves aliases such as `avg`, `average` and `averageSeries`; undefined if unknown. */
-export function aggregationCalled(name: string): AggregationName | undefined {
+export function aggregationByName(name: string): AggregationName | undefined {
   // Graphite's `countSeries` counts gaps too, which no aggregation here does.
   const short = name === 'countSeries' ? name : name.replace(/Series$/, '');
   if (Object.hasOwn(AGGREGATIONS, short)) return short as AggregationName;

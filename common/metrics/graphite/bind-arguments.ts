@@ -1,4 +1,4 @@
-import { AGGREGATION_NAMES, aggregationCalled } from './aggregations';
+import { AGGREGATION_NAMES, aggregationByName } from './aggregations';
 import type { GraphiteFunction, Kinds, Parameter } from './define-function';
 import type { Literal } from './parse-target';
 import { OFFSET_FORM, parseOffset } from './parse-time';
@@ -147,7 +147,7 @@ const READERS: { readonly [Type in keyof Kinds]: Reader<Kinds[Type]> } = {
   aggFunc: {
     form: `one of ${AGGREGATION_NAMES.join(', ')}`,
     read(value) {
-      const name = typeof value === 'string' ? aggregationCalled(value) : undefined;
+      const name = typeof value === 'string' ? aggregationByName(value) : undefined;
       return name && { text: value as string, name };
     },
   },

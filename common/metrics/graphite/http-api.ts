@@ -36,7 +36,7 @@ export type GraphiteResponse =
 /** Content types of the non-JSON formats. */
 export const GRAPHITE_TYPES = { csv: 'text/csv; charset=utf-8', svg: 'image/svg+xml' } as const;
 
-type Answer = (
+type Handler = (
   source: GraphiteSource,
   given: URLSearchParams,
   nowMs: number,
@@ -54,15 +54,15 @@ export async function handleGraphiteRequest(
   nowMs: number,
 ): Promise<GraphiteResponse> {
   const [, tag] = /^tags\/([^/]+)$/.exec(path) ?? [];
-  const answer = ANSWERS.get(path) ?? (tag === undefined ? undefined : valuesOf(tag));
+  const answer = HANDLERS.get(path) ?? (tag === undefined ? undefined : valuesOf(tag));
   if (answer !== undefined) return answer(source, given, nowMs);
   throw new AppError(
     'NOT_FOUND',
-    `Unknown endpoint ${path}; available: ${[...ANSWERS.keys()].join(', ')}.`,
+    `Unknown endpoint ${path}; available: ${[...HANDLERS.keys()].join(', ')}.`,
   );
 }
 
-const render: Answer = async (source, given, nowMs) => {
+const render: Handler = async (source, given, nowMs) => {
   const { targets, range, format, picture, points, hasGaps } = readRenderRequest(given, nowMs);
   const found = await source.render(targets, range);
   const shown = points === undefined ? found : fitted(found, points);
@@ -76,7 +76,7 @@ const render: Answer = async (source, given, nowMs) => {
     : { is: 'csv', text: toCsv(shown) };
 };
 
-const expand: Answer = async (source, given, nowMs) => {
+const expand: Handler = async (source, given, nowMs) => {
   const isLeavesOnly = given.get('leavesOnly') === '1';
   const results = new Set<string>();
   for (const query of given.getAll('query')) {
@@ -87,11 +87,11 @@ const expand: Answer = async (source, given, nowMs) => {
   return json({ results: [...results].sort() });
 };
 
-function byTags(ask: (tags: TaggedMetrics, given: URLSearchParams) => Promise<object>): Answer {
+function byTags(ask: (tags: TaggedMetrics, given: URLSearchParams) => Promise<object>): Handler {
   return async (source, given, nowMs) => json(await ask(source.tags(sinceOf(given, nowMs)), given));
 }
 
-const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
+const HANDLERS: ReadonlyMap<string, Handler> = new Map<string, Handler>([
   ['render', render],
   [
     'metrics/find',
@@ -123,7 +123,7 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
 ]);
 
 /** `tags/node` */
-function valuesOf(written: string): Answer {
+function valuesOf(written: string): Handler {
   return byTags(async (tags) => {
     const tag = decodeURIComponent(written);
     return { tag, values: (await tags.values(tag, [])).map((value) => ({ value })) };

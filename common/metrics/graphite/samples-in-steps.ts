@@ -30,7 +30,7 @@ export function widerStep(usualSeconds: number, secondsMin: number): number {
 
 export type Steps = Pick<TimeSeries, 'startSeconds' | 'stepSeconds' | 'values' | 'rolledUp'>;
 
-export interface StepsWanted extends QueryRange {
+export interface StepOptions extends QueryRange {
   readonly stepSeconds: number;
   /** Whether this is the collection step, with one sample each. */
   readonly isUsual: boolean;
@@ -49,7 +49,7 @@ export function stepsOf({ fromSeconds, untilSeconds }: QueryRange, stepSeconds: 
  * One value per step; null without a sample. At the collection step, boundaries are placed farthest
  * from the samples, so that those at :09.99 and :20.01 fall in consecutive steps.
  */
-export function inSteps({ times, values }: Samples, wanted: StepsWanted): Steps {
+export function inSteps({ times, values }: Samples, wanted: StepOptions): Steps {
   const { startSeconds, stepSeconds, count } = stepsOf(wanted, wanted.stepSeconds);
   const stepMs = stepSeconds * 1_000;
   const phaseMs = wanted.isUsual ? (times[0] ?? 0) % stepMs : stepMs / 2;

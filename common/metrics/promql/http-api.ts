@@ -11,7 +11,7 @@ const STEPS_MAX = 11_000;
 /** Maximum values per response. */
 const VALUES_MAX = 1_000_000;
 
-type Answer = (
+type Handler = (
   source: PrometheusSource,
   given: URLSearchParams,
   nowMs: number,
@@ -36,7 +36,7 @@ export async function handlePrometheusRequest(
   nowMs: number,
 ): Promise<string> {
   const [, label] = /^label\/([^/]+)\/values$/.exec(path) ?? [];
-  const answer = ANSWERS.get(label === undefined ? path : 'label/<name>/values');
+  const answer = HANDLERS.get(label === undefined ? path : 'label/<name>/values');
   if (answer !== undefined) {
     const { json, isTruncated } = await answer(
       source,
@@ -49,7 +49,7 @@ export async function handlePrometheusRequest(
   }
   throw new AppError(
     'NOT_FOUND',
-    `Unknown endpoint ${path}; available: ${[...ANSWERS.keys()].join(', ')}.`,
+    `Unknown endpoint ${path}; available: ${[...HANDLERS.keys()].join(', ')}.`,
   );
 }
 
@@ -61,7 +61,7 @@ const selectionOf = (given: URLSearchParams, nowMs: number) => {
 };
 const sorted = (texts: Iterable<string>) => [...new Set(texts)].sort();
 
-const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
+const HANDLERS: ReadonlyMap<string, Handler> = new Map<string, Handler>([
   [
     'query',
     async (source, given, nowMs) => {

@@ -22,7 +22,7 @@ export interface Truncated {
 }
 
 /** The index range [`start`, `end`). */
-export interface Places {
+export interface IndexRange {
   readonly start: number;
   readonly end: number;
 }
@@ -166,7 +166,7 @@ export class BitReader {
   }
 
   /** Reads truncated binary codes into an index range. */
-  readTruncated(target: Float64Array, places: Places, { bits, short }: Truncated): void {
+  readTruncated(target: Float64Array, places: IndexRange, { bits, short }: Truncated): void {
     if (bits >= PIECE_BITS) {
       this.#readLong(target, places, { bits, short });
       return;
@@ -196,7 +196,7 @@ export class BitReader {
   }
 
   /** Reads Golomb-Rice codes into an index range. */
-  readRice(target: Float64Array, places: Places, parameter: number): void {
+  readRice(target: Float64Array, places: IndexRange, parameter: number): void {
     const scale = 2 ** parameter;
     for (let index = places.start; index < places.end; index++) {
       this.#fill();
@@ -223,7 +223,7 @@ export class BitReader {
 
   #readLong(
     target: Float64Array,
-    { start, end }: Places,
+    { start, end }: IndexRange,
     { bits, short }: Pick<Truncated, 'bits' | 'short'>,
   ): void {
     for (let index = start; index < end; index++) {

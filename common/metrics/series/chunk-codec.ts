@@ -37,11 +37,11 @@ export function encodeChunk(samples: Samples): Uint8Array {
   writer.writeVarint(times.length);
   encodeIntegers(writer, times);
   encodeFloats(writer, values);
-  return sealed(writer.finish());
+  return withChecksum(writer.finish());
 }
 
 /** Appends the checksum. */
-export function sealed(body: Uint8Array): Uint8Array {
+export function withChecksum(body: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(body.length + CHECKSUM_BYTES);
   bytes.set(body);
   viewOf(bytes).setUint32(body.length, checksumOf(body));
@@ -52,7 +52,7 @@ export function sealed(body: Uint8Array): Uint8Array {
  * The payload before the checksum.
  * @throws {ChunkError} if truncated or damaged
  */
-export function unsealed(bytes: Uint8Array): Uint8Array {
+export function verifyChecksum(bytes: Uint8Array): Uint8Array {
   if (bytes.length < CHECKSUM_BYTES) throw new ChunkError(`it has only ${bytes.length} bytes`);
   const body = bytes.subarray(0, bytes.length - CHECKSUM_BYTES);
   if (viewOf(bytes).getUint32(body.length) !== checksumOf(body)) {
@@ -67,7 +67,7 @@ export function unsealed(bytes: Uint8Array): Uint8Array {
  * @throws {ChunkError} if truncated, corrupt or of another version
  */
 export function decodeChunk(bytes: Uint8Array, roomFor = newColumns): Samples {
-  const reader = new BitReader(unsealed(bytes));
+  const reader = new BitReader(verifyChecksum(bytes));
   const version = reader.read(8);
   if (version !== VERSION)
     throw new ChunkError(`unsupported version ${version}, expected ${VERSION}`);

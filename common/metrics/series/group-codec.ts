@@ -1,5 +1,5 @@
 import { BitReader, BitWriter, ChunkError } from './bit-stream';
-import { CHUNK_SAMPLES_MAX, newColumns, sealed, unsealed } from './chunk-codec';
+import { CHUNK_SAMPLES_MAX, newColumns, verifyChecksum, withChecksum } from './chunk-codec';
 import { decodeFloats, encodeFloats } from './float-column';
 import { decodeIntegers, encodeIntegers } from './integer-column';
 import type { Samples } from './samples';
@@ -38,7 +38,7 @@ export function groupOf(seriesId: number): number {
 }
 
 /** A series' index within its group. */
-export function placeOf(seriesId: number): number {
+export function indexInGroup(seriesId: number): number {
   return seriesId & (GROUP - 1);
 }
 
@@ -82,7 +82,7 @@ export function packTimes(columns: readonly Float64Array[]): Uint8Array {
     writer.writeVarint(column.length);
     if (column.length > 0) encodeIntegers(writer, column);
   }
-  return sealed(writer.finish());
+  return withChecksum(writer.finish());
 }
 
 /**
@@ -90,7 +90,7 @@ export function packTimes(columns: readonly Float64Array[]): Uint8Array {
  * @throws {ChunkError}
  */
 export function unpackTimes(bytes: Uint8Array): Float64Array[] {
-  const reader = new BitReader(unsealed(bytes));
+  const reader = new BitReader(verifyChecksum(bytes));
   const count = reader.readVarint();
   if (count > GROUP) throw new ChunkError(`invalid timestamp column count ${count}`);
   const columns: Float64Array[] = [];
@@ -110,7 +110,7 @@ export function packSeries(values: Float64Array, column: number): Uint8Array {
   const writer = new BitWriter(16 + values.length * 2);
   writer.write(column, GROUP_BITS);
   encodeFloats(writer, values);
-  return sealed(writer.finish());
+  return withChecksum(writer.finish());
 }
 
 /** The time column given to `packSeries`. Readable even from a damaged series. */
@@ -128,7 +128,7 @@ export function unpackSeries(
   columns: readonly Float64Array[],
   roomFor = newColumns,
 ): Samples {
-  const reader = new BitReader(unsealed(bytes));
+  const reader = new BitReader(verifyChecksum(bytes));
   const times = columns[reader.read(GROUP_BITS)];
   if (times === undefined || times.length === 0) throw new ChunkError('missing timestamps');
   const samples = roomFor(times.length);

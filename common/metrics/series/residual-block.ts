@@ -2,8 +2,8 @@ import {
   type BitReader,
   type BitWriter,
   ChunkError,
+  type IndexRange,
   PLAIN_BITS,
-  type Places,
   RICE_ESCAPE,
   type Truncated,
 } from './bit-stream';
@@ -14,7 +14,7 @@ const ALL_ZERO = 63;
 const RANGE = 62;
 
 /** Encodes a range of integer residuals with |r| < 2^52 in the shortest code. */
-export function encodeBlock(writer: BitWriter, residuals: Float64Array, places: Places): void {
+export function encodeBlock(writer: BitWriter, residuals: Float64Array, places: IndexRange): void {
   const { least, most, sum } = extentOf(residuals, places);
   if (sum === 0) {
     writer.write(ALL_ZERO, CODE_BITS);
@@ -36,7 +36,7 @@ export function encodeBlock(writer: BitWriter, residuals: Float64Array, places: 
   writer.writeRice(codes, rice.parameter);
 }
 
-function extentOf(residuals: Float64Array, { start, end }: Places) {
+function extentOf(residuals: Float64Array, { start, end }: IndexRange) {
   let least = Number.POSITIVE_INFINITY;
   let most = Number.NEGATIVE_INFINITY;
   let sum = 0;
@@ -69,7 +69,7 @@ function encodeRange(
  * Fills an index range of `target`.
  * @throws {ChunkError}
  */
-export function decodeBlock(reader: BitReader, target: Float64Array, places: Places): void {
+export function decodeBlock(reader: BitReader, target: Float64Array, places: IndexRange): void {
   const code = reader.read(CODE_BITS);
   if (code === ALL_ZERO) target.fill(0, places.start, places.end);
   else if (code === RANGE) decodeRange(reader, target, places);
@@ -121,7 +121,7 @@ function truncated(size: number): Truncated {
   return { size, bits, short: 2 ** (bits + 1) - size };
 }
 
-interface Part extends Places {
+interface Part extends IndexRange {
   readonly least: number;
 }
 
@@ -140,7 +140,7 @@ function costOfRange(
 function decodeRice(
   reader: BitReader,
   target: Float64Array,
-  places: Places,
+  places: IndexRange,
   parameter: number,
 ): void {
   reader.readRice(target, places, parameter);
@@ -149,7 +149,7 @@ function decodeRice(
   }
 }
 
-function decodeRange(reader: BitReader, target: Float64Array, places: Places): void {
+function decodeRange(reader: BitReader, target: Float64Array, places: IndexRange): void {
   const least = unzigzag(reader.readVarint());
   const range = truncated(reader.readVarint());
   if (range.size < 1 || range.size > 2 ** 31)

@@ -14,7 +14,7 @@ export function copyOfSamples({ times, values }: Samples): Samples {
 }
 
 /** Sorts by time and deduplicates. The last sample for a timestamp wins. */
-export function tidySamples(samples: Samples): Samples {
+export function normalizeSamples(samples: Samples): Samples {
   const { times, values } = samples;
   if (isAscending(times)) return samples;
   const order = Uint32Array.from(times, (_, index) => index);
@@ -37,7 +37,7 @@ export function tidySamples(samples: Samples): Samples {
 export function mergeSamples(older: Samples, newer: Samples): Samples {
   if (older.times.length === 0) return newer;
   if (newer.times.length === 0) return older;
-  return tidySamples({
+  return normalizeSamples({
     times: concatenate(older.times, newer.times),
     values: concatenate(older.values, newer.values),
   });

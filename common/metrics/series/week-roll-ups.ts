@@ -1,5 +1,5 @@
 import { BitReader, BitWriter, ChunkError } from './bit-stream';
-import { sealed, unsealed } from './chunk-codec';
+import { verifyChecksum, withChecksum } from './chunk-codec';
 import { decodeFloats, encodeFloats } from './float-column';
 import { decodeIntegers, encodeIntegers } from './integer-column';
 import { byHour, type HourRollUp, type RollUp, rollUp } from './roll-up';
@@ -102,14 +102,14 @@ export function packRollUps(rollUps: RollUps): Uint8Array {
   writer.writeVarint(rollUps.hours.length);
   encodeIntegers(writer, rollUps.hours);
   for (const name of COLUMNS) encodeFloats(writer, rollUps[name]);
-  return sealed(writer.finish());
+  return withChecksum(writer.finish());
 }
 
 /**
  * Reusable memory for one week, valid until the next call. Allocating six arrays takes as long as
  * decoding them.
  */
-export function weekRoom(): (length: number) => RollUps {
+export function createWeekBuffer(): (length: number) => RollUps {
   const whole = newRollUps(WEEK_HOURS);
   return (length) =>
     length === WEEK_HOURS ? whole : columnsOf((name) => whole[name].subarray(0, length));
@@ -124,7 +124,7 @@ function newRollUps(length: number): RollUps {
  * @throws {ChunkError}
  */
 export function unpackRollUps(bytes: Uint8Array, roomFor = newRollUps): RollUps {
-  const reader = new BitReader(unsealed(bytes));
+  const reader = new BitReader(verifyChecksum(bytes));
   const version = reader.read(8);
   if (version !== VERSION) throw new ChunkError(`unsupported roll-up version ${version}`);
   const length = reader.readVarint();

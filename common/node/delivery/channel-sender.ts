@@ -27,7 +27,7 @@ export function createChannelSender(tools: Omit<DeliveryTools, 'threads'>): Chan
     // A closed or deleted thread must not lose the message.
     const again =
       Object.keys(threads).length === 0 ? outcome : await deliver(settings, message, tools);
-    if (again.is !== 'refused' || OWN_JUDGES.includes(settings.kind)) return again;
+    if (again.is !== 'refused' || CUSTOM_RECEIVERS.includes(settings.kind)) return again;
     return inOneLine(settings, message, again);
   };
 
@@ -47,4 +47,4 @@ export function createChannelSender(tools: Omit<DeliveryTools, 'threads'>): Chan
 }
 
 /** Custom receivers, which may deliberately reject one message and accept the next. */
-const OWN_JUDGES: readonly ChannelKindName[] = ['webhook', 'exec'];
+const CUSTOM_RECEIVERS: readonly ChannelKindName[] = ['webhook', 'exec'];

@@ -39,7 +39,7 @@ export async function deliver(
     outcome = await send(request, message, tools);
     if (outcome.is !== 'delivered') break;
   }
-  return { ...outcome, response: withoutWords(outcome.response, secretsOf(channel)) };
+  return { ...outcome, response: redactSecrets(outcome.response, secretsOf(channel)) };
 }
 
 function send(
@@ -59,6 +59,6 @@ function send(
 }
 
 /** Redacts secrets, since some receivers echo the request. */
-function withoutWords(text: string, secrets: readonly string[]): string {
+function redactSecrets(text: string, secrets: readonly string[]): string {
   return secrets.reduce((kept, secret) => kept.replaceAll(secret, '…'), text);
 }

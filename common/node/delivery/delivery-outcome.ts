@@ -12,9 +12,9 @@ export interface DeliveryOutcome {
 }
 
 /** Long enough that mail servers do not treat retries as a brute-force attack. */
-const MEND_PAUSE_MS = 300_000;
+const MISCONFIGURED_RETRY_MS = 300_000;
 
 /** The channel is misconfigured, so the message waits until it is fixed. */
 export function misconfigured(response: string): DeliveryOutcome {
-  return { is: 'failed', response, retryAfterMs: MEND_PAUSE_MS };
+  return { is: 'failed', response, retryAfterMs: MISCONFIGURED_RETRY_MS };
 }

@@ -8,7 +8,7 @@ import { signatureHeaders } from './sign-webhook';
 
 const TIMEOUT_MS = 15_000;
 /** Response read limit. */
-const ANSWER_BYTES_MAX = 65_536;
+const RESPONSE_BYTES_MAX = 65_536;
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
@@ -28,7 +28,7 @@ export async function sendHttp(request: HttpRequest, tools: HttpTools): Promise<
       redirect: 'manual',
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
-    const text = await answerOf(response);
+    const text = await readResponseBody(response);
     return outcomeOf(response, text, request);
   } catch (error) {
     return { is: 'failed', response: `Cannot reach the service: ${networkErrorText(error)}.` };
@@ -40,13 +40,13 @@ function signed({ signing, body }: HttpRequest, { clock }: HttpTools) {
   return signatureHeaders({ id: signing.id, atMs: clock.wallMs(), body }, signing.secret);
 }
 
-async function answerOf({ body }: Response): Promise<string> {
+async function readResponseBody({ body }: Response): Promise<string> {
   if (body === null) return '';
   const decoder = new TextDecoder();
   const reader = body.getReader();
   let text = '';
   let length = 0;
-  while (length < ANSWER_BYTES_MAX) {
+  while (length < RESPONSE_BYTES_MAX) {
     const { done, value } = await reader.read();
     if (done) return text + decoder.decode();
     length += value.length;
@@ -60,22 +60,22 @@ function outcomeOf(response: Response, text: string, { judge }: HttpRequest): De
   const { status } = response;
   const answer = jsonOf(text);
   const said = wordsOf(answer, text);
-  if (response.ok) return judged(judge?.(answer) ?? {}, said || `HTTP ${status}`);
-  if (status >= 500 || PASSING.has(status)) {
+  if (response.ok) return outcomeOfVerdict(judge?.(answer) ?? {}, said || `HTTP ${status}`);
+  if (status >= 500 || TRANSIENT_STATUSES.has(status)) {
     const wait = retryAfterMs(response.headers, answer);
     const words =
       status === 429 ? 'Rate limited by the service' : 'The service returned a server error';
     const outcome: DeliveryOutcome = { is: 'failed', response: sentence(words, status, said) };
     return wait === undefined ? outcome : { ...outcome, retryAfterMs: wait };
   }
-  const wrong = status < 400 ? MOVED : CHANNEL_FAULTS[status];
+  const wrong = status < 400 ? MOVED : CONFIGURATION_ERRORS[status];
   if (wrong !== undefined) return misconfigured(sentence(wrong, status, said));
   const words = status === 413 ? 'The message is too large' : 'The service rejected the message';
   return { is: 'refused', response: sentence(words, status, said) };
 }
 
 /** Some services report a rejection in the response body. */
-function judged(judgement: ResponseVerdict, said: string): DeliveryOutcome {
+function outcomeOfVerdict(judgement: ResponseVerdict, said: string): DeliveryOutcome {
   const { refusal, isBusy, isFixable, threads } = judgement;
   if (refusal !== undefined && isFixable) return misconfigured(refusal);
   if (refusal !== undefined) return { is: isBusy ? 'failed' : 'refused', response: refusal };
@@ -84,12 +84,12 @@ function judged(judgement: ResponseVerdict, said: string): DeliveryOutcome {
 }
 
 /** Transient errors (RFC 9110 and 8470). */
-const PASSING = new Set([408, 425, 429]);
+const TRANSIENT_STATUSES = new Set([408, 425, 429]);
 
 const MOVED = 'Redirects are not followed; enter the final URL';
 
 /** Errors caused by the channel's configuration rather than the message. */
-const CHANNEL_FAULTS: Readonly<Record<number, string>> = {
+const CONFIGURATION_ERRORS: Readonly<Record<number, string>> = {
   401: 'Authentication failed; enter the token or password again',
   403: 'Access denied; check the permissions of the token or account',
   404: 'The endpoint no longer exists; create it again and enter the new URL',
@@ -108,7 +108,7 @@ function jsonOf(text: string): Json {
   }
 }
 
-const SAID = ['description', 'message', 'error', 'errors', 'detail', 'errcode', 'status'];
+const MESSAGE_FIELDS = ['description', 'message', 'error', 'errors', 'detail', 'errcode', 'status'];
 
 /** Extracts a one-line message from a response. */
 function wordsOf(answer: Json, text: string): string {
@@ -116,7 +116,7 @@ function wordsOf(answer: Json, text: string): string {
   const parts = isObject ? Object.entries(answer) : [];
   // Teams workflows nest it: `{ error: { message } }`.
   parts.push(...Object.entries<Json>(Object(Object(answer).error)));
-  const found = SAID.map((name) => parts.find(([key]) => key === name)?.[1]).find(
+  const found = MESSAGE_FIELDS.map((name) => parts.find(([key]) => key === name)?.[1]).find(
     (value) => typeof value === 'string' && value !== '',
   );
   // An excerpt of an HTML page is not useful.

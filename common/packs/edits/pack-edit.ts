@@ -124,7 +124,7 @@ function overload(
   { pack: name, file }: Extract<PackEdit, { does: 'overload' }>,
   { present, below }: PackLevels,
 ): PackEdited {
-  const laid = laidOver(below);
+  const laid = effectiveFiles(below);
   const files = filesOf(name, laid).map(([path]) => path.slice(name.length + 1));
   if (files.length === 0) throw noPack(name, laid);
   const wanted = file ?? PARAMETERS_FILE;
@@ -150,7 +150,7 @@ function setValues(
   { present, below }: PackLevels,
 ): PackEdited {
   const levels = [...below, present];
-  const laid = laidOver(levels);
+  const laid = effectiveFiles(levels);
   if (filesOf(name, laid).length === 0) throw noPack(name, laid);
   const path = `${name}/${PARAMETERS_FILE}`;
   const texts = levels.flatMap((level) => level.get(path) ?? []);
@@ -165,7 +165,7 @@ function copy(
   { present, below }: PackLevels,
 ): PackEdited {
   const levels = [...below, present];
-  const laid = laidOver(levels);
+  const laid = effectiveFiles(levels);
   const files = filesOf(from, laid);
   if (files.length === 0) throw noPack(from, laid);
   if (filesOf(to, laid).length > 0) {
@@ -220,7 +220,7 @@ function updateFile(path: string, text: string, fresh?: string, base?: string): 
 }
 
 /** The effective files. The highest level wins for each path. */
-function laidOver(levels: readonly PackTexts[]): PackTexts {
+function effectiveFiles(levels: readonly PackTexts[]): PackTexts {
   return new Map(levels.flatMap((level) => [...level]));
 }
 

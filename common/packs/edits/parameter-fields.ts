@@ -43,8 +43,8 @@ export function parameterFields(pack: string, { present, below }: Levels): Param
       const said = weaker.findLast((level) => level.has(name))?.get(name);
       return {
         ...{ name, type, help, isSecret, isSet: own.has(name), ...boundsOf(definition) },
-        own: isSecret ? null : saidValue(coerceParameter(definition, own.get(name))),
-        inherited: isSecret ? null : saidValue(coerceParameter(definition, said)),
+        own: isSecret ? null : declaredValue(coerceParameter(definition, own.get(name))),
+        inherited: isSecret ? null : declaredValue(coerceParameter(definition, said)),
       };
     });
 }
@@ -58,14 +58,16 @@ function boundsOf({ unit, min, max, choices }: ParameterDefinition): ParameterBo
   };
 }
 
-type Said = ReadonlyMap<string, unknown>;
+type DeclaredValues = ReadonlyMap<string, unknown>;
 
-function parametersAt(pack: string, texts: PackTexts): Said {
+function parametersAt(pack: string, texts: PackTexts): DeclaredValues {
   const said: unknown = parse(texts.get(`${pack}/${PARAMETERS_FILE}`) ?? '');
   return new Map(Object.entries(Object(said)));
 }
 
-function definitionsOf(levels: readonly Said[]): ReadonlyMap<string, ParameterDefinition> {
+function definitionsOf(
+  levels: readonly DeclaredValues[],
+): ReadonlyMap<string, ParameterDefinition> {
   const found = levels.flatMap((level) =>
     [...level].flatMap(([name, said]) => {
       const definition = parameterDefinition.safeParse(said).data;
@@ -76,7 +78,7 @@ function definitionsOf(levels: readonly Said[]): ReadonlyMap<string, ParameterDe
 }
 
 /** Reads a plain value or a definition's default. */
-function saidValue(said: unknown): ParameterValue | null {
+function declaredValue(said: unknown): ParameterValue | null {
   if (said === undefined) return null;
   return parameterDefinition.safeParse(said).data?.default ?? (said as ParameterValue);
 }

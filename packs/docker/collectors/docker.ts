@@ -23,8 +23,8 @@ import {
   containerInspect,
   containerList,
   containerStats,
+  EngineAccessError,
   EngineApi,
-  EngineRefusal,
   engineInfo,
   imageList,
   type ListedContainer,
@@ -83,7 +83,7 @@ export default defineCollector({
       isConfigured: path === undefined,
       address: api.address,
       permissionFix: `Add the agent user to the docker group (usermod -aG docker ${host.user.name}), or use a read-only proxy. ${setParameterFix('docker', 'url', 'http://…')}`,
-      ask: (signal) => askEngine(api, context, signal),
+      ask: (signal) => queryEngine(api, context, signal),
     });
   },
 });
@@ -93,21 +93,23 @@ const DETAILS_LIMIT_MS = 10_000;
 const NAMES_MAX = 50;
 const IMAGES_MAX = 200;
 
-async function askEngine(api: EngineApi, context: CollectContext, signal: AbortSignal) {
+async function queryEngine(api: EngineApi, context: CollectContext, signal: AbortSignal) {
   try {
     await api.negotiate(signal);
     const info = await api.get('/info', engineInfo, signal);
     const listed = await api.get('/containers/json?all=1', containerList, signal);
     const chosen = runningFirst(listed).slice(0, context.parameters.whole('containers_max'));
     const limit = timeLimit(context.signal, DETAILS_LIMIT_MS);
-    const known = await mapConcurrently(AT_ONCE, chosen, (each) => askContainer(api, each, limit));
+    const known = await mapConcurrently(AT_ONCE, chosen, (each) =>
+      queryContainer(api, each, limit),
+    );
     const health = new Map(known.map((each) => [each.listed, each.health]));
     const isLong = chosen.length < listed.length;
     return {
       kind: 'data' as const,
       data: {
         ...{ available: 1, version: info.ServerVersion, images: info.Images },
-        image_list: await askImages(api, limit),
+        image_list: await queryImages(api, limit),
         states: statesOf(listed),
         unhealthy: namesOf(
           listed.filter((each) => (health.get(each) ?? healthOf(each)) === 'unhealthy'),
@@ -117,13 +119,13 @@ async function askEngine(api: EngineApi, context: CollectContext, signal: AbortS
       },
     };
   } catch (error) {
-    if (!(error instanceof EngineRefusal)) throw error;
+    if (!(error instanceof EngineAccessError)) throw error;
     return missingConfiguration(error.message, 'Allow GET /info and /containers in the proxy.');
   }
 }
 
 /** A proxy may block this request; the other values are still valid. */
-async function askImages(api: EngineApi, signal: AbortSignal) {
+async function queryImages(api: EngineApi, signal: AbortSignal) {
   try {
     const images = await api.get('/images/json', imageList, signal);
     return images.slice(0, IMAGES_MAX).map(({ Id, RepoTags, Size }) => ({
@@ -132,13 +134,13 @@ async function askImages(api: EngineApi, signal: AbortSignal) {
       size_bytes: Size,
     }));
   } catch (error) {
-    if (error instanceof ServiceError || error instanceof EngineRefusal) return undefined;
+    if (error instanceof ServiceError || error instanceof EngineAccessError) return undefined;
     throw error;
   }
 }
 
 /** A container that times out is omitted without marking the engine as failed. */
-async function askContainer(
+async function queryContainer(
   api: EngineApi,
   listed: ListedContainer,
   signal: AbortSignal,

@@ -6,7 +6,7 @@ import {
 } from '@/agent/collectors/define-collector';
 import { readServiceUrl } from '@/agent/collectors/network/service-url';
 import { fact, gauge } from '@/agent/collectors/shape';
-import { dataSourcesOf, GrafanaRefusal, register } from '../data-sources';
+import { dataSourcesOf, GrafanaAccessError, register } from '../data-sources';
 
 /** Modifies only its own two data sources. */
 export default defineCollector({
@@ -43,7 +43,7 @@ export default defineCollector({
     try {
       for (const source of sources) if (await register(source, secret, api)) written += 1;
     } catch (error) {
-      if (!(error instanceof GrafanaRefusal)) throw error;
+      if (!(error instanceof GrafanaAccessError)) throw error;
       return missingConfiguration(
         error.message,
         'Set grafana.token to a service account token with permission to write data sources.',

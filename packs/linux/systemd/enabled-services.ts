@@ -32,11 +32,11 @@ export function endedServices(
   for (const name of enabled) {
     if (started.has(`invocation:${name}`) || failed.includes(name)) ran.add(name);
   }
-  return enabled.filter((name) => ran.has(name) && !running.has(name) && isMeantToStay(host, name));
+  return enabled.filter((name) => ran.has(name) && !running.has(name) && isLongRunning(host, name));
 }
 
 /** A unit with an unreadable file has an unknown type and is not reported. */
-function isMeantToStay(host: Host, name: string): boolean {
+function isLongRunning(host: Host, name: string): boolean {
   const text = unitTexts(host, name).join('\n');
   return text.trim() !== '' && serviceType(text) !== 'oneshot';
 }

@@ -18,7 +18,7 @@ import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
 import { mysqlData } from '../mysql-data';
 import { takeReadings } from '../queries';
-import { Refusal, type SessionOptions, withSession } from '../session';
+import { AccessDeniedError, type SessionOptions, withSession } from '../session';
 
 /** Sources: SHOW GLOBAL STATUS, SHOW GLOBAL VARIABLES and SHOW REPLICA STATUS, on a new connection. */
 export default defineCollector({
@@ -110,7 +110,7 @@ export default defineCollector({
             };
             return { kind: 'data', data: { available: 1, latency_ms: latencyMs, ...data } };
           } catch (error) {
-            if (error instanceof Refusal) return refused(error, parameters);
+            if (error instanceof AccessDeniedError) return refused(error, parameters);
             throw error;
           }
         },
@@ -156,7 +156,10 @@ function unproven(where: string): MissingConfiguration {
   );
 }
 
-function refused({ message }: Refusal, parameters: CollectorParameters): MissingConfiguration {
+function refused(
+  { message }: AccessDeniedError,
+  parameters: CollectorParameters,
+): MissingConfiguration {
   const fix =
     parameters.text('password') === ''
       ? `User ${parameters.text('user')} needs a password or socket authentication. ${setSecretFix('mysql', 'password')}`

@@ -10,7 +10,7 @@ import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
-import { type ManagementApi, Refusal, readManagement } from '../management-api';
+import { AccessDeniedError, type ManagementApi, readManagement } from '../management-api';
 import { rabbitmqData } from '../rabbitmq-data';
 
 /** Source: the HTTP API of the management plugin: /api/overview, /api/nodes, /api/queues. */
@@ -91,7 +91,7 @@ export default defineCollector({
             const data = rabbitmqData(readings, rate);
             return { kind: 'data', data: { available: 1, latency_ms: latencyMs, ...data } };
           } catch (error) {
-            if (!(error instanceof Refusal)) throw error;
+            if (!(error instanceof AccessDeniedError)) throw error;
             return missingConfiguration(
               `RabbitMQ denied access to user ${parameters.text('user')}: ${error.message}`,
               `The user needs the monitoring tag (rabbitmqctl set_user_tags) and the correct password. ${setSecretFix('rabbitmq', 'password')}`,

@@ -35,15 +35,15 @@ function describe(host: Host, directory: string) {
   return {
     size: parseSize(`${directory}/size`, host.readText(`${directory}/size`)),
     // NVMe disks and SD cards have a model and no vendor.
-    vendor: said(host, `${directory}/device/vendor`),
-    model: said(host, `${directory}/device/model`),
+    vendor: readAttribute(host, `${directory}/device/vendor`),
+    model: readAttribute(host, `${directory}/device/model`),
     rotational: rotational === undefined ? undefined : rotational === '1',
-    volume: said(host, `${directory}/dm/name`),
-    raid: said(host, `${directory}/md/level`),
+    volume: readAttribute(host, `${directory}/dm/name`),
+    raid: readAttribute(host, `${directory}/md/level`),
   };
 }
 
-function said(host: Host, path: string): string | undefined {
+function readAttribute(host: Host, path: string): string | undefined {
   return host.tryText(path)?.trim() || undefined;
 }
 

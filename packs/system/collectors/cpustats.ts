@@ -1,6 +1,6 @@
 import { type CollectContext, defineOpenCollector } from '@/agent/collectors/define-collector';
 import { each, gauge, group, optional } from '@/agent/collectors/shape';
-import { wholeNumbers } from '../whole-numbers';
+import { parseIntegers } from '../whole-numbers';
 
 const share = (doing: string) => gauge('percent', `Percentage of CPU time spent ${doing}.`);
 
@@ -77,7 +77,7 @@ export function parseCpuTimes(text: string): Map<string, number[]> {
   for (let at = 0; text.startsWith('cpu', at); ) {
     const end = endOfLine(text, at);
     const space = text.indexOf(' ', at);
-    const jiffies = space === -1 ? [] : wholeNumbers(text, space, end);
+    const jiffies = space === -1 ? [] : parseIntegers(text, space, end);
     if (jiffies.length < 4 || jiffies.some(Number.isNaN)) {
       const line = JSON.stringify(text.slice(at, end));
       throw new Error(`/proc/stat: expected "cpu" and at least four numbers, found ${line}`);

@@ -6,7 +6,7 @@ import {
 import type { Host } from '@/agent/collectors/host';
 import { each, gauge, group, optional } from '@/agent/collectors/shape';
 import { wholeDevices } from '../block-devices';
-import { wholeNumbers } from '../whole-numbers';
+import { parseIntegers } from '../whole-numbers';
 
 const DISK = group({
   'reads/s': gauge('per-second', 'Reads finished.'),
@@ -47,7 +47,7 @@ export default defineOpenCollector({
 });
 
 /** The list changes only when devices or media change. */
-const LOOK_EVERY_MS = 60_000;
+const POLL_INTERVAL_MS = 60_000;
 
 interface Disks {
   names: ReadonlySet<string>;
@@ -62,7 +62,7 @@ function rememberedDisks(host: Host): ReadonlySet<string> {
   const listed = host.list('/sys/block').join(' ');
   const nowMs = host.nowMs();
   const before = known.get(host);
-  if (before?.listed === listed && nowMs - before.lookedMs < LOOK_EVERY_MS) return before.names;
+  if (before?.listed === listed && nowMs - before.lookedMs < POLL_INTERVAL_MS) return before.names;
   const names = new Set(wholeDevices(host).map((name) => name.replaceAll('!', '/')));
   known.set(host, { names, listed, lookedMs: nowMs });
   return names;
@@ -122,7 +122,7 @@ export function parseDiskstats(text: string): Map<string, number[]> {
   for (const line of text.split('\n')) {
     if (line === '') continue;
     const [start, name] = NAME.exec(line) ?? [];
-    const counters = start === undefined ? [] : wholeNumbers(line, start.length, line.length);
+    const counters = start === undefined ? [] : parseIntegers(line, start.length, line.length);
     if (name === undefined || counters.length === 0 || counters.some(Number.isNaN)) {
       const found = JSON.stringify(line);
       throw new Error(`/proc/diskstats: expected two numbers, a name and numbers, found ${found}`);

@@ -5,7 +5,7 @@ import {
 } from '@/agent/collectors/define-collector';
 import { counter, each, gauge, group, optional } from '@/agent/collectors/shape';
 import { isOwnInterface } from '../network-interfaces';
-import { wholeNumbers } from '../whole-numbers';
+import { parseIntegers } from '../whole-numbers';
 
 const total = (what: string) => optional(counter('count', `${what} since the interface came up.`));
 const perSecond = (what: string) => optional(gauge('per-second', `${what}.`));
@@ -116,7 +116,7 @@ export function parseNetDev(text: string): Map<string, InterfaceCounters> {
 }
 
 function countersAfter(line: string, colon: number): InterfaceCounters {
-  const numbers = colon === -1 ? [] : wholeNumbers(line, colon + 1, line.length);
+  const numbers = colon === -1 ? [] : parseIntegers(line, colon + 1, line.length);
   if (numbers.length < COLUMNS.length || numbers.some(Number.isNaN)) {
     const found = JSON.stringify(line);
     throw new Error(`/proc/net/dev: expected a name, a colon and 16 numbers, found ${found}`);

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { agentEnvironment } from '../agent-environment.mjs';
 import { stopProcess } from '../agent-process.mjs';
 import { root } from '../set-up.mjs';
-import { turnDemoCheck } from './demo-pack.mjs';
+import { setDemoCheck } from './demo-pack.mjs';
 
 const bundle = join(root, 'dist/agent/opsbro.mjs');
 
@@ -67,7 +67,7 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
       await stopProcess(child);
     },
     /** Makes its check fail or recover. @param {boolean} isRed */
-    turn: (isRed) => turnDemoCheck(directory, isRed),
+    turn: (isRed) => setDemoCheck(directory, isRed),
     /** Loads one CPU, which all agents observe. @param {number} durationMs */
     strain(durationMs) {
       strain = keepBusy(durationMs);

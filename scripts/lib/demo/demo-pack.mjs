@@ -44,11 +44,11 @@ ok_output: Orders are being processed
       `summary: ${summary}\ngroup: ${group}\nhealthy_if: "{{checks.demo.orders.state}} == 'ok'"\n`,
     );
   }
-  turnDemoCheck(directory, false);
+  setDemoCheck(directory, false);
 }
 
 /** @param {string} directory @param {boolean} isRed */
-export function turnDemoCheck(directory, isRed) {
+export function setDemoCheck(directory, isRed) {
   if (isRed) writeFileSync(redFile(directory), '');
   else rmSync(redFile(directory), { force: true });
 }

@@ -26,7 +26,7 @@ export function storeOptions(database: Database) {
   };
 }
 
-export async function forgetExpired(database: Database): Promise<void> {
+export async function deleteExpiredAttempts(database: Database): Promise<void> {
   await database.query(
     'DELETE FROM "LoginTry" WHERE expire < (extract(epoch FROM now()) * 1000)::int8',
   );

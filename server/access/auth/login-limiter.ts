@@ -3,7 +3,7 @@ import { RateLimiterPostgres, RateLimiterRes } from 'rate-limiter-flexible';
 import { AppError } from '@/common/base/errors';
 import type { Database } from '@/server/db/database';
 import { networkOf } from '@/server/platform/address-range';
-import { clearAddressAttempts, forgetExpired, storeOptions } from './login-attempt-store';
+import { clearAddressAttempts, deleteExpiredAttempts, storeOptions } from './login-attempt-store';
 
 /** Counters reset after this window. */
 const WINDOW_S = 15 * 60;
@@ -42,7 +42,7 @@ export function createLoginLimiter(database: Database) {
         networkOf(address),
         'from your address',
       );
-      if (isFirstInDuration) await forgetExpired(database);
+      if (isFirstInDuration) await deleteExpiredAttempts(database);
       if (email !== undefined) await consume(accounts, accountKey(email), 'for this account');
     },
 
@@ -52,7 +52,7 @@ export function createLoginLimiter(database: Database) {
      */
     async takeToken(address: string): Promise<void> {
       const { isFirstInDuration } = await consume(tokens, networkOf(address), 'from your address');
-      if (isFirstInDuration) await forgetExpired(database);
+      if (isFirstInDuration) await deleteExpiredAttempts(database);
     },
 
     /**

@@ -22,9 +22,9 @@ export interface OpenConnectionsDeps {
 }
 
 /** Even distant expiries are polled, because the wall clock can jump. */
-const LOOK_EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 /** Another server's event can be lost if the bus connection drops. */
-const ASK_EVERY_LOOKS = 30;
+const POLLS_PER_REVALIDATION = 30;
 
 /**
  * Closes connections that lose their authorisation: immediately on a bus event, at the expiry of a
@@ -56,7 +56,7 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
     const nowMs = clock.wallMs();
     closeWhere(({ untilMs }) => untilMs <= nowMs);
     looks += 1;
-    if (looks % ASK_EVERY_LOOKS === 0 && open.size > 0) askSoon();
+    if (looks % POLLS_PER_REVALIDATION === 0 && open.size > 0) askSoon();
     lookLater();
   }
 
@@ -66,7 +66,7 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
     cancel = undefined;
     if (open.size === 0) return;
     const untilMs = Math.min(...[...open].map((connection) => connection.untilMs));
-    const delayMs = Math.min(LOOK_EVERY_MS, Math.max(0, untilMs - clock.wallMs()));
+    const delayMs = Math.min(POLL_INTERVAL_MS, Math.max(0, untilMs - clock.wallMs()));
     cancel = clock.after(delayMs, look);
   }
 
@@ -99,7 +99,8 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
     add(connection: OpenConnection, changesBefore: number): (() => void) | undefined {
       if (changesBefore !== changes) return undefined;
       open.add(connection);
-      if (cancel === undefined || connection.untilMs < clock.wallMs() + LOOK_EVERY_MS) lookLater();
+      if (cancel === undefined || connection.untilMs < clock.wallMs() + POLL_INTERVAL_MS)
+        lookLater();
       return () => open.delete(connection);
     },
 

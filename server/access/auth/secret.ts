@@ -18,7 +18,7 @@ export function openSecret(directory: string): string {
   mkdirSync(keys, { recursive: true, mode: 0o700 });
   const file = join(keys, NAME);
   takeOver(join(directory, NAME), file);
-  const found = readIfThere(file);
+  const found = readIfExists(file);
   if (found === undefined) {
     const secret = randomBytes(LENGTH_MIN).toString('base64url');
     writeFileAtomic(file, `${secret}\n`);
@@ -38,7 +38,7 @@ function takeOver(old: string, file: string): void {
   if (existsSync(old) && !existsSync(file)) renameSync(old, file);
 }
 
-function readIfThere(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8').trim();
   } catch (error) {

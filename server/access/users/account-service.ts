@@ -25,10 +25,10 @@ export interface AccountServiceDeps {
 
 /** The caller's profile, sessions and reauthentication. */
 export function createAccountService(deps: AccountServiceDeps) {
-  return { ...accountQuestions(deps), ...accountChanges(deps), prove: proving(deps) };
+  return { ...accountQueries(deps), ...accountChanges(deps), prove: proving(deps) };
 }
 
-function accountQuestions({ database, clock, auth, users, sessions }: AccountServiceDeps) {
+function accountQueries({ database, clock, auth, users, sessions }: AccountServiceDeps) {
   return {
     async show({ user, door }: Actor): Promise<AccountDetail> {
       const known = await users.find(database, user.id);

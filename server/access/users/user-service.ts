@@ -33,7 +33,7 @@ interface Change {
 
 /** Account administration. A permission change closes the user's connections. */
 export function createUserService(deps: UserServiceDeps) {
-  const desk = createDesk(deps);
+  const desk = createAccountWriter(deps);
   return {
     list: (): Promise<readonly UserRow[]> => deps.users.list(),
     ...linkChanges(deps, desk),
@@ -42,10 +42,10 @@ export function createUserService(deps: UserServiceDeps) {
   };
 }
 
-type Desk = ReturnType<typeof createDesk>;
+type AccountWriter = ReturnType<typeof createAccountWriter>;
 
 /** Helpers shared by all account changes. */
-function createDesk({ database, clock, users, audit, timeline, origin }: UserServiceDeps) {
+function createAccountWriter({ database, clock, users, audit, timeline, origin }: UserServiceDeps) {
   return {
     /** Changes an account and writes its audit entry atomically. */
     change: (
@@ -71,7 +71,10 @@ function createDesk({ database, clock, users, audit, timeline, origin }: UserSer
   };
 }
 
-function linkChanges({ database, users, audit }: UserServiceDeps, { change, tell, link }: Desk) {
+function linkChanges(
+  { database, users, audit }: UserServiceDeps,
+  { change, tell, link }: AccountWriter,
+) {
   return {
     /** @throws {AppError} CONFLICT when the address has an account */
     async invite(by: Actor, { name, email, role }: Invitation): Promise<OneTimeLink> {
@@ -101,7 +104,7 @@ function linkChanges({ database, users, audit }: UserServiceDeps, { change, tell
   };
 }
 
-function rightChanges(deps: UserServiceDeps, { change, tell }: Desk) {
+function rightChanges(deps: UserServiceDeps, { change, tell }: AccountWriter) {
   const { clock, users, sessions, bus } = deps;
   return {
     /** @throws {AppError} NOT_FOUND; CONFLICT if no admin would remain */
@@ -131,7 +134,10 @@ function rightChanges(deps: UserServiceDeps, { change, tell }: Desk) {
   };
 }
 
-function accessChanges({ users, sessions, limiter, bus }: UserServiceDeps, { change }: Desk) {
+function accessChanges(
+  { users, sessions, limiter, bus }: UserServiceDeps,
+  { change }: AccountWriter,
+) {
   return {
     async endSessions(by: Actor, userId: string): Promise<void> {
       await change(by, userId, async (sql) => {

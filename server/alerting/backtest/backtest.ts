@@ -2,7 +2,7 @@ import { isWorse, type Severity } from '@/common/alerting/alert';
 import type { BacktestRequest } from '@/common/alerting/alert-query';
 import { type BacktestProblem, problemsOf } from '@/common/alerting/engine/backtest-check';
 import { countMessages } from '@/common/alerting/engine/backtest-messages';
-import type { Backtest, PastAlerts } from '@/common/alerting/incident';
+import type { Backtest, BacktestSummary } from '@/common/alerting/incident';
 import type { Clock } from '@/common/base/clock';
 import { formatPlural } from '@/common/base/format';
 import { scopeOfZone } from '@/common/packs/pack-revision';
@@ -44,7 +44,7 @@ export async function backtest(deps: BacktestDeps, request: BacktestRequest): Pr
   const { clock } = deps;
   const untilMs = clock.wallMs();
   const sinceMs = untilMs - request.days * DAY_MS;
-  const past = await findPast(deps, request, sinceMs);
+  const past = await findCheckHistory(deps, request, sinceMs);
   const span = { sinceMs, untilMs };
   const isChanged = request.forMs !== undefined || Object.keys(request.parameters).length > 0;
   if (!isChanged) {
@@ -84,7 +84,7 @@ export async function backtest(deps: BacktestDeps, request: BacktestRequest): Pr
 }
 
 /** A check's history by node, most problems first. */
-async function findPast(
+async function findCheckHistory(
   { database }: BacktestDeps,
   { check, nodeId, group }: BacktestRequest,
   sinceMs: number,
@@ -112,7 +112,7 @@ async function summed(
   { database }: BacktestDeps,
   past: readonly BacktestSubject[],
   { sinceMs, untilMs }: Span,
-): Promise<PastAlerts> {
+): Promise<BacktestSummary> {
   const found = past.map(({ subject: { nodeId, nodeName }, conditions }) => {
     const problems = problemsOf(conditions);
     const lastedMs = problems.reduce((sum, { startMs, endMs }) => {
@@ -159,7 +159,7 @@ async function messagesOf(
   database: Database,
   past: readonly BacktestSubject[],
   untilMs: number,
-): Promise<PastAlerts['messages']> {
+): Promise<BacktestSummary['messages']> {
   const settings = await readAlertSettings(database, { name: '', url: null }, untilMs);
   const conditions = past
     .flatMap((one) => one.conditions)

@@ -28,7 +28,7 @@ export async function findHistoricalRuns(
   { series, coversMs }: HistoricalValues,
   intervalMs: number,
 ): Promise<readonly BacktestRun[]> {
-  const past = new PastEvaluation(check, series, coversMs);
+  const past = new HistoricalEvaluation(check, series, coversMs);
   const [leader] = [...series].sort((one, other) => other.times.length - one.times.length);
   const runs: BacktestRun[] = [];
   let dueMs = Number.NEGATIVE_INFINITY;
@@ -59,16 +59,16 @@ function join(runs: BacktestRun[], run: BacktestRun, gapMs: number): void {
 }
 
 /** Evaluates a check at successive timestamps. */
-class PastEvaluation {
+class HistoricalEvaluation {
   readonly #check: CandidateCheck;
-  readonly #values: PastCollectors;
-  readonly #clock = new PastClock();
+  readonly #values: HistoricalCollectors;
+  readonly #clock = new HistoricalClock();
   readonly #random = seededRandom(1);
   #last: CheckEvaluation | undefined;
 
   constructor(check: CandidateCheck, series: readonly HistoricalSeries[], coversMs: number) {
     this.#check = check;
-    this.#values = new PastCollectors(series.map((one) => new Cursor(one, coversMs)));
+    this.#values = new HistoricalCollectors(series.map((one) => new Cursor(one, coversMs)));
   }
 
   judge(atMs: number): CheckEvaluation {
@@ -87,7 +87,7 @@ class PastEvaluation {
 }
 
 /** Resolves `{{collector.NAME.…}}` at a historical time. */
-class PastCollectors implements RootScope {
+class HistoricalCollectors implements RootScope {
   readonly #cursors: ReadonlyMap<string, Cursor>;
   readonly #trees = new Map<string, CollectedTree>();
 
@@ -125,7 +125,7 @@ class PastCollectors implements RootScope {
 }
 
 /** Records whether the time was read, in which case equal inputs can give different results. */
-class PastClock implements Clock {
+class HistoricalClock implements Clock {
   atMs = 0;
   isRead = false;
 

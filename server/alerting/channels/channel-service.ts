@@ -24,7 +24,7 @@ import {
 } from './channel-store';
 import { channelTests } from './channel-test';
 import { editedChannel, encryptChannel, missingChannel, tryDecryptChannel } from './channel-values';
-import { countWaiting, deliveriesOfChannel, dropWaiting, retryWaitingNow } from './delivery-store';
+import { countQueued, deliveriesOfChannel, dropQueued, retryQueuedNow } from './delivery-store';
 import { dropThreads } from './thread-store';
 
 export interface ChannelServiceDeps {
@@ -50,7 +50,7 @@ export function createChannelService(deps: ChannelServiceDeps) {
       const mayChange = mayActAs(by.user, 'admin');
       const [channels, waiting, routes] = await Promise.all([
         listChannels(database),
-        countWaiting(database),
+        countQueued(database),
         listRoutes(database),
       ]);
       return channels.map((channel) => ({
@@ -91,7 +91,7 @@ function channelChanges(deps: ChannelServiceDeps) {
         const isElsewhere =
           former === undefined || describeChannel(former) !== describeChannel(settings);
         if (isElsewhere) await dropThreads(sql, id);
-        await retryWaitingNow(sql, id, nowMs);
+        await retryQueuedNow(sql, id, nowMs);
         await audit.record(sql, {
           ...{ by, action: 'channel.save', target: `channel:${id}`, targetName: name },
           before: before === undefined ? undefined : shown(seal, before),
@@ -118,7 +118,7 @@ function channelChanges(deps: ChannelServiceDeps) {
         await removeChannel(sql, id);
         await dropThreads(sql, id);
         const reason = 'the channel was removed';
-        await dropWaiting(sql, id, { reason, nowMs: clock.wallMs() });
+        await dropQueued(sql, id, { reason, nowMs: clock.wallMs() });
         const target = { target: `channel:${id}`, targetName: channel.name };
         const before = shown(seal, channel);
         await audit.record(sql, { by, action: 'channel.remove', ...target, before });

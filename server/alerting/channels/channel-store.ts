@@ -64,7 +64,7 @@ export async function removeChannel(sql: Sql, id: string): Promise<void> {
 }
 
 /** Records a successful delivery. */
-export async function noteDelivered(sql: Sql, id: string, nowMs: number): Promise<void> {
+export async function recordDelivery(sql: Sql, id: string, nowMs: number): Promise<void> {
   await sql.query(
     `UPDATE "AlertChannel" SET "deliveredAt" = $2, "troubleAt" = NULL, trouble = '' WHERE id = $1`,
     [id, new Date(nowMs)],

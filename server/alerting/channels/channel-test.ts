@@ -1,5 +1,5 @@
 import type { AlertMessage, MessageSource } from '@/common/alerting/alert-message';
-import type { ChannelPreview, ChannelTest, ChannelTrial } from '@/common/alerting/channel';
+import type { ChannelPreview, ChannelTest, ChannelTestResult } from '@/common/alerting/channel';
 import { withoutSecrets } from '@/common/alerting/channels/channel-settings';
 import { previewMessage } from '@/common/alerting/channels/write-message';
 import { fullNotification } from '@/common/alerting/engine/full-notification';
@@ -15,9 +15,9 @@ import type { AlertCipher } from '../alert-cipher';
 import { readAlertSettings } from '../alert-settings-store';
 import { findHistoricalIncident } from '../incidents/historical-incident-queries';
 import { withRelated } from '../incidents/related-changes';
-import { noteDelivered } from './channel-store';
+import { recordDelivery } from './channel-store';
 import { editedChannel } from './channel-values';
-import { retryWaitingNow } from './delivery-store';
+import { retryQueuedNow } from './delivery-store';
 import { asTest, testMessage } from './test-message';
 
 export interface ChannelTestDeps {
@@ -39,7 +39,7 @@ export function channelTests(deps: ChannelTestDeps) {
      * Sends a test with the form's settings.
      * @throws {AppError} NOT_FOUND for an unknown channel or alert; INVALID for bad settings
      */
-    async test({ incidentId, ...edit }: ChannelTest, by: Actor): Promise<ChannelTrial> {
+    async test({ incidentId, ...edit }: ChannelTest, by: Actor): Promise<ChannelTestResult> {
       const { settings, before } = await editedChannel(database, seal, edit);
       const message = await triedMessage(deps, incidentId, by);
       const target = { target: `channel:${edit.id ?? 'new'}`, targetName: edit.name };
@@ -49,8 +49,8 @@ export function channelTests(deps: ChannelTestDeps) {
       const outcome = await courier({ id: edit.id ?? 'new', settings }, message);
       const isDelivered = outcome.is === 'delivered';
       if (isDelivered && before !== undefined && before.trouble !== null) {
-        await noteDelivered(database, before.id, clock.wallMs());
-        await retryWaitingNow(database, before.id, clock.wallMs());
+        await recordDelivery(database, before.id, clock.wallMs());
+        await retryQueuedNow(database, before.id, clock.wallMs());
         bus.publish({ kind: 'alerts', what: 'settings', id: before.id });
       }
       return { isDelivered, response: outcome.response, durationMs: clock.nowMs() - startMs };

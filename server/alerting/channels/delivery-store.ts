@@ -4,7 +4,7 @@ import type { DeliveryRow, DeliveryState } from '@/common/alerting/incident';
 import type { Sql } from '@/server/db/database';
 
 /** A queued notification. */
-export interface Waiting {
+export interface QueuedDelivery {
   readonly id: bigint;
   readonly message: AlertMessage;
   readonly createdMs: number;
@@ -51,7 +51,7 @@ function titleOf({ incidents, leftOut }: AlertMessage): string {
 }
 
 /** The queue length of each channel. */
-export async function countWaiting(sql: Sql): Promise<ReadonlyMap<string, number>> {
+export async function countQueued(sql: Sql): Promise<ReadonlyMap<string, number>> {
   const { rows } = await sql.query<{ channelId: string; waiting: number }>(
     `SELECT "channelId", count(*)::int4 AS waiting FROM "AlertDelivery"
      WHERE state = 'waiting' GROUP BY 1`,
@@ -60,7 +60,7 @@ export async function countWaiting(sql: Sql): Promise<ReadonlyMap<string, number
 }
 
 /** In creation order. */
-export async function findWaiting(sql: Sql, channelId: string): Promise<readonly Waiting[]> {
+export async function findQueued(sql: Sql, channelId: string): Promise<readonly QueuedDelivery[]> {
   const { rows } = await sql.query<{
     id: bigint;
     message: AlertMessage;
@@ -115,7 +115,7 @@ export async function endAttempt(
 }
 
 /** Replaces several queued notifications with one. */
-export async function mergeWaiting(
+export async function mergeQueued(
   sql: Sql,
   merged: { readonly ids: readonly bigint[]; readonly into: bigint; readonly nowMs: number },
   message: AlertMessage,
@@ -141,7 +141,7 @@ interface Dropped {
 }
 
 /** Drops a channel's undeliverable notifications. */
-export async function dropWaiting(
+export async function dropQueued(
   sql: Sql,
   channelId: string,
   { reason, nowMs, beforeMs = nowMs }: Dropped,
@@ -154,7 +154,7 @@ export async function dropWaiting(
 }
 
 /** Retries a channel's queued messages immediately after it is fixed. */
-export async function retryWaitingNow(sql: Sql, channelId: string, nowMs: number): Promise<void> {
+export async function retryQueuedNow(sql: Sql, channelId: string, nowMs: number): Promise<void> {
   await sql.query(
     `UPDATE "AlertDelivery" SET at = $2 WHERE "channelId" = $1 AND state = 'waiting'`,
     [channelId, new Date(nowMs)],

@@ -13,21 +13,21 @@ import type { AlertCipher } from '../alert-cipher';
 import { findEnded } from '../incidents/incident-store';
 import {
   findChannel,
-  noteDelivered,
+  recordDelivery,
   recordDeliveryFailure,
   type StoredChannel,
 } from './channel-store';
 import { decryptChannel } from './channel-values';
 import {
   beginAttempt,
-  countWaiting,
-  dropWaiting,
+  countQueued,
+  dropQueued,
   endAttempt,
-  findWaiting,
-  mergeWaiting,
-  type Waiting,
+  findQueued,
+  mergeQueued,
+  type QueuedDelivery,
 } from './delivery-store';
-import { endMeanwhile, isLate, markLate, mergeMessages } from './late-message';
+import { isLate, markLate, mergeMessages, withResolutions } from './late-message';
 import { findThreads, saveThreads } from './thread-store';
 
 export interface DeliveryWorkerDeps {
@@ -45,10 +45,10 @@ export interface DeliveryWorkerDeps {
  * The retry period for messages about resolved problems. Those about open problems are never
  * dropped, because the engine considers them sent.
  */
-const PATIENCE_MS = 7 * 24 * 3_600_000;
+const RETRY_PERIOD_MS = 7 * 24 * 3_600_000;
 const PAUSES_MS = [5, 15, 30, 60, 120, 300, 600, 900].map((seconds) => seconds * 1_000);
 /** Polls for messages left behind by a failed server. */
-const LOOK_MS = 10_000;
+const POLL_INTERVAL_MS = 10_000;
 
 /**
  * Delivers queued messages in order per channel, with channels independent. After a crash,
@@ -104,11 +104,11 @@ export class DeliveryWorker {
   }
 
   async #look(): Promise<void> {
-    this.#arm(LOOK_MS);
+    this.#arm(POLL_INTERVAL_MS);
     const { claim, database, log } = this.#deps;
     if (!claim.isHeld) return;
     try {
-      const waiting = await countWaiting(database);
+      const waiting = await countQueued(database);
       for (const channelId of waiting.keys()) this.#open(channelId);
     } catch (error) {
       log.warn('failed to load deliveries', { reason: messageOf(error) });
@@ -136,23 +136,23 @@ export class DeliveryWorker {
   async #empty(channelId: string): Promise<void> {
     const { database, clock } = this.#deps;
     while (!this.#isStopped) {
-      const waiting = await findWaiting(database, channelId);
+      const waiting = await findQueued(database, channelId);
       const [first] = waiting;
       if (first === undefined) return;
       const restMs = first.dueMs - clock.wallMs();
       if (restMs > 0) {
-        this.#arm(Math.min(restMs, LOOK_MS));
+        this.#arm(Math.min(restMs, POLL_INTERVAL_MS));
         return;
       }
       const channel = await findChannel(database, channelId);
       const nowMs = clock.wallMs();
       if (channel === undefined) {
-        return dropWaiting(database, channelId, { reason: 'the channel was removed', nowMs });
+        return dropQueued(database, channelId, { reason: 'the channel was removed', nowMs });
       }
       // It may be fixed in the meantime.
       if (!channel.isOn) {
-        const beforeMs = nowMs - PATIENCE_MS;
-        return dropWaiting(database, channelId, {
+        const beforeMs = nowMs - RETRY_PERIOD_MS;
+        return dropQueued(database, channelId, {
           reason: 'the channel is disabled',
           nowMs,
           beforeMs,
@@ -165,9 +165,9 @@ export class DeliveryWorker {
   /** Merges late messages into as few as the channel allows. */
   async #gathered(
     { kind, terms }: StoredChannel,
-    waiting: readonly Waiting[],
-    first: Waiting,
-  ): Promise<Waiting> {
+    waiting: readonly QueuedDelivery[],
+    first: QueuedDelivery,
+  ): Promise<QueuedDelivery> {
     const nowMs = this.#deps.clock.wallMs();
     const last = waiting.at(-1);
     if (last === undefined || last === first || !isLate(first.message, nowMs)) return first;
@@ -182,13 +182,13 @@ export class DeliveryWorker {
       for (const [at, part] of parts.entries()) {
         const place = waiting.length - parts.length + at;
         const ids = waiting.slice(at === 0 ? 0 : place, place + 1).map(({ id }) => id);
-        await mergeWaiting(sql, { ids, into: ids.at(-1) ?? next.id, nowMs }, part);
+        await mergeQueued(sql, { ids, into: ids.at(-1) ?? next.id, nowMs }, part);
       }
     });
     return { ...next, message, attempts: first.attempts };
   }
 
-  async #deliver(channel: StoredChannel, { id, attempts, createdMs, ...waiting }: Waiting) {
+  async #deliver(channel: StoredChannel, { id, attempts, createdMs, ...waiting }: QueuedDelivery) {
     const { clock } = this.#deps;
     const isWaiting = await this.#written((sql) => beginAttempt(sql, id));
     if (!isWaiting) return;
@@ -201,7 +201,7 @@ export class DeliveryWorker {
     await this.#deps.database.transaction(async (sql) => {
       await endAttempt(sql, id, { ...end, response });
       await saveThreads(sql, channel.id, { threads, nowMs });
-      if (outcome.is === 'delivered') await noteDelivered(sql, channel.id, nowMs);
+      if (outcome.is === 'delivered') await recordDelivery(sql, channel.id, nowMs);
       else await recordDeliveryFailure(sql, channel.id, { reason: response, nowMs });
     });
     this.#tell(channel, outcome, end.state);
@@ -212,7 +212,7 @@ export class DeliveryWorker {
     const { database, clock } = this.#deps;
     if (!isLate(message, clock.wallMs())) return message;
     const ids = message.incidents.flatMap(({ id, closedMs }) => (closedMs === null ? [id] : []));
-    return endMeanwhile(message, await findEnded(database, ids, terms.tellsRecovery));
+    return withResolutions(message, await findEnded(database, ids, terms.tellsRecovery));
   }
 
   async #send(channel: StoredChannel, message: AlertMessage): Promise<DeliveryOutcome> {
@@ -259,7 +259,7 @@ function endOf(outcome: DeliveryOutcome, { attempts, nowMs, createdMs, isOver }:
   if (outcome.is !== 'failed') return { state: outcome.is, atMs: nowMs };
   const pauseMs = PAUSES_MS[Math.min(attempts, PAUSES_MS.length - 1)] ?? 0;
   const atMs = nowMs + Math.max(pauseMs, outcome.retryAfterMs ?? 0);
-  return isOver && atMs - createdMs > PATIENCE_MS
+  return isOver && atMs - createdMs > RETRY_PERIOD_MS
     ? ({ state: 'expired', atMs: nowMs } as const)
     : ({ state: 'waiting', atMs } as const);
 }

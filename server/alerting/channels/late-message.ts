@@ -78,7 +78,7 @@ export interface EndedIncident {
 }
 
 /** Updates a message with the incidents resolved since it was created. */
-export function endMeanwhile(
+export function withResolutions(
   message: AlertMessage,
   ended: ReadonlyMap<string, EndedIncident>,
 ): AlertMessage {

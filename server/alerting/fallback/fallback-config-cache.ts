@@ -18,7 +18,7 @@ import { decryptChannel } from '../channels/channel-values';
 import { readSavedAlerts } from '../incidents/incident-store';
 import { listRoutes } from '../route-store';
 import { findSilences } from '../silences/silence-store';
-import { bytesOf, savedOf } from './notification-state';
+import { bytesOf, notificationStateOf } from './notification-state';
 import { findNotifiers } from './notifier-store';
 
 export interface FallbackConfigCacheDeps {
@@ -33,14 +33,14 @@ export interface FallbackConfigCacheDeps {
 
 type Plan = Omit<FallbackConfig, 'told'>;
 
-interface WrittenOrders {
+interface SerialisedConfig {
   readonly orders: FallbackConfig;
   /** Equal for equal configurations. */
   readonly text: string;
 }
 
 /** Only notifiers receive channel secrets. */
-export type FallbackConfigOf = (nodeId: string) => WrittenOrders;
+export type FallbackConfigOf = (nodeId: string) => SerialisedConfig;
 
 interface Edition {
   /** The zone of each notifier. */
@@ -48,7 +48,7 @@ interface Edition {
   readonly plan: Plan;
   readonly saved: SavedAlerts;
   /** Filled on demand. The key `undefined` is for nodes that do not notify. */
-  readonly byZone: Map<string | undefined, WrittenOrders>;
+  readonly byZone: Map<string | undefined, SerialisedConfig>;
   /** The minimum delay before the next read. */
   readonly restMs: number;
 }
@@ -136,7 +136,10 @@ export class FallbackConfigCache {
 
 function ordersIn({ plan, saved }: Edition, zone: string | undefined): FallbackConfig {
   if (zone !== undefined) {
-    return { ...plan, told: savedOf(saved, (one) => one.zone === zone, PART_BYTES_MAX.told) };
+    return {
+      ...plan,
+      told: notificationStateOf(saved, (one) => one.zone === zone, PART_BYTES_MAX.told),
+    };
   }
   const { sourceName } = plan;
   return { sourceName, routes: [], silences: [], channels: [], roles: [], told: NOTHING_SAVED };

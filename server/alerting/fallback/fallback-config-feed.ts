@@ -8,7 +8,7 @@ import {
 } from './fallback-config-cache';
 
 /** Batches simultaneous changes. */
-const GATHER_MS = 2_000;
+const BATCH_DELAY_MS = 2_000;
 
 interface Follower {
   readonly nodeId: string;
@@ -59,7 +59,7 @@ export class FallbackConfigFeed {
     const { bus, clock } = this.#deps;
     for await (const _ of bus.follow(['alerts', 'zones', 'resync'], signal)) {
       const changedMs = clock.nowMs();
-      do await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
+      do await new Promise<void>((resolve) => clock.after(BATCH_DELAY_MS, resolve));
       while (!signal.aborted && !(await this.#renew(changedMs)));
     }
   }

@@ -10,7 +10,7 @@ import { findNodes } from '../node-condition-queries';
 import { findMaintenance } from '../silences/node-maintenance';
 import type { SilenceService, SilentNode } from '../silences/silence-service';
 import { findSilences, lockSilence } from '../silences/silence-store';
-import { maySpeakFor } from './notifier-store';
+import { mayReportFor } from './notifier-store';
 
 export interface NodeAlertsDeps {
   readonly database: Database;
@@ -51,7 +51,7 @@ export function createNodeAlerts({ database, silences, clock }: NodeAlertsDeps):
 
   /** Accepted from the node, or from its zone's notifier while it is stale. */
   async function take(askedBy: string, { nodeId, id, ...wish }: ForwardedSilence) {
-    if (nodeId !== askedBy && !(await maySpeakFor(database, askedBy, nodeId, clock.wallMs()))) {
+    if (nodeId !== askedBy && !(await mayReportFor(database, askedBy, nodeId, clock.wallMs()))) {
       throw new AppError('FORBIDDEN', `Only ${nodeId} can create its own silences.`);
     }
     // Several nodes forward the same silence, and a user may have expired it since.

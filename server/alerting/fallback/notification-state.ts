@@ -9,7 +9,7 @@ const TEXT_CHARACTERS_MAX = 200;
  * The notification state of some subjects.
  * @param bytesMax the size limit; newer incidents have priority
  */
-export function savedOf(
+export function notificationStateOf(
   saved: SavedAlerts,
   isMeant: (condition: Condition) => boolean,
   bytesMax = Number.POSITIVE_INFINITY,
@@ -21,7 +21,7 @@ export function savedOf(
       .filter(({ condition }) => isMeant(condition))
       .map((subject) => ({ ...subject, condition: brief(subject.condition) }));
     const keys = new Set(subjects.map(({ condition }) => condition.key));
-    const known = (notified.get(incident.id) ?? []).flatMap((one) => toldOf(one, keys));
+    const known = (notified.get(incident.id) ?? []).flatMap((one) => notifiedOf(one, keys));
     const part = { incident: { ...incident, subjects }, told: known };
     const size = subjects.length === 0 ? 0 : bytesOf(part);
     if (size === 0 || bytes + size > bytesMax) return [];
@@ -36,7 +36,7 @@ export function savedOf(
 }
 
 /** Restricted to these subjects. */
-function toldOf(
+function notifiedOf(
   notified: NotifiedIncident,
   keys: ReadonlySet<string>,
 ): readonly NotifiedIncident[] {

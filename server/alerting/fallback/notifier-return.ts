@@ -9,7 +9,7 @@ const AWAY_MS_MIN = 5_000;
 const TOGETHER_MS = 60_000;
 
 /** Fallback logs and local silences may arrive just after the first report. */
-const WORD_MS = 4_000;
+const FALLBACK_LOG_GRACE_MS = 4_000;
 
 /**
  * Whether all fallback notifiers have reconnected. Until then, the server could repeat a
@@ -37,7 +37,8 @@ export class NotifierReturn {
     }
     if (this.#awaited.length > 0) {
       this.#awaited = await this.#findSilent(this.#awaited);
-      if (this.#awaited.length === 0) this.#overMs = Math.min(this.#overMs, nowMs + WORD_MS);
+      if (this.#awaited.length === 0)
+        this.#overMs = Math.min(this.#overMs, nowMs + FALLBACK_LOG_GRACE_MS);
     }
     return nowMs >= this.#overMs;
   }

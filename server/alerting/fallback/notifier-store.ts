@@ -34,7 +34,7 @@ export async function findNotifiers(sql: Sql): Promise<ReadonlyMap<string, strin
 }
 
 /** Whether a notifier may report for another node, which must be in its zone. */
-export async function maySpeakFor(
+export async function mayReportFor(
   sql: Sql,
   nodeId: string,
   otherId: string,

@@ -3,7 +3,7 @@ import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Incident } from '@/common/alerting/engine/incident';
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import type { FallbackLog } from './fallback-log-store';
-import { savedOf } from './notification-state';
+import { notificationStateOf } from './notification-state';
 
 /**
  * Filters an agent's log. It accepts notifications about its own nodes through existing channels,
@@ -19,7 +19,7 @@ export function trustedEntries(
   const pastOrNull = (ms: number | null) => (ms === null ? null : past(ms));
   const known = new Map(saved.incidents.map((incident) => [incident.id, incident]));
   const channelIds = new Set(saved.channels.map(({ channelId }) => channelId));
-  const own = savedOf(told, (condition) => isOf(condition, nodeIds));
+  const own = notificationStateOf(told, (condition) => isOf(condition, nodeIds));
   const numberMax = AGENT_NUMBERS.first + AGENT_NUMBERS.count;
   return {
     lastNumber: 0,

@@ -1,4 +1,4 @@
-import type { Flapper, NoiseReport, NoisyCheck } from '@/common/alerting/incident';
+import type { FlappingCheck, NoiseReport, NoisyCheck } from '@/common/alerting/incident';
 import { formatDuration } from '@/common/base/duration';
 import type { Sql } from '@/server/db/database';
 
@@ -7,9 +7,9 @@ const ROWS_MAX = 20;
 /** Problems shorter than this count as self-resolving. */
 const SHORT_MS = 300_000;
 /** A longer delay would report real problems too late. */
-const PATIENT_MS = 900_000;
+const SUGGESTED_DELAY_MS_MAX = 900_000;
 /** Minimum occurrences for a recurring pattern. */
-const HABIT_MIN = 5;
+const RECURRENCES_MIN = 5;
 
 /** The noisiest recent alerts, with suggestions for reducing them. */
 export async function reportNoise(sql: Sql, days: number, nowMs: number): Promise<NoiseReport> {
@@ -53,7 +53,7 @@ async function findTalkers(sql: Sql, since: Date, nowMs: number): Promise<readon
 }
 
 function adviceFor({ check, incidents, medianMs, short, nodes }: Omit<NoisyCheck, 'advice'>) {
-  if (incidents < HABIT_MIN) return '';
+  if (incidents < RECURRENCES_MIN) return '';
   const half = formatDuration(medianMs);
   if (check === null) {
     const isShort = short * 2 >= incidents;
@@ -65,8 +65,10 @@ function adviceFor({ check, incidents, medianMs, short, nodes }: Omit<NoisyCheck
   return nodes === 1 ? 'always the same node: fix it or override its threshold' : '';
 }
 
-async function findFlappers(sql: Sql, since: Date): Promise<readonly Flapper[]> {
-  const { rows } = await sql.query<Omit<Flapper, 'advice'> & { readonly mostMs: number | null }>(
+async function findFlappers(sql: Sql, since: Date): Promise<readonly FlappingCheck[]> {
+  const { rows } = await sql.query<
+    Omit<FlappingCheck, 'advice'> & { readonly mostMs: number | null }
+  >(
     `WITH event AS (
        SELECT "nodeId", "check", "to", extract(epoch FROM
          lead(at) OVER (PARTITION BY "nodeId", "check" ORDER BY at, id) - at)::float8 * 1000 AS "lastedMs"
@@ -78,7 +80,7 @@ async function findFlappers(sql: Sql, since: Date): Promise<readonly Flapper[]> 
          FILTER (WHERE "to" NOT IN ('ok', 'pending')) AS "mostMs"
      FROM event JOIN "Node" node ON node.id = event."nodeId"
        LEFT JOIN "NodeCheck" now ON now."nodeId" = event."nodeId" AND now."check" = event."check"
-     GROUP BY 1, 2, 3 HAVING count(*) >= ${HABIT_MIN * 2}
+     GROUP BY 1, 2, 3 HAVING count(*) >= ${RECURRENCES_MIN * 2}
      ORDER BY changes DESC, 2, 3 LIMIT ${ROWS_MAX}`,
     [since],
   );
@@ -89,7 +91,7 @@ async function findFlappers(sql: Sql, since: Date): Promise<readonly Flapper[]> 
 function adviceForFlapper(mostMs: number | null): string {
   if (mostMs === null) return '';
   const minutes = Math.floor(mostMs / 60_000) + 1;
-  return mostMs < PATIENT_MS
+  return mostMs < SUGGESTED_DELAY_MS_MAX
     ? `“for: ${minutes}m” would suppress 90% of its alerts`
     : `its alerts last up to ${formatDuration(mostMs)}: fix the root cause`;
 }

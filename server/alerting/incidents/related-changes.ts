@@ -7,7 +7,7 @@ import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 /** The window before and after the start of an incident. */
 const AROUND_MS = 30 * 60_000;
 const SHOWN_MAX = 50;
-const TOLD_MAX = 3;
+const NOTIFIED_MAX = 3;
 /** Related changes are not useful for more incidents than this in one message. */
 const INCIDENTS_MAX = 20;
 /** Maximum nodes queried. A widespread incident rarely has a node-specific cause. */
@@ -38,7 +38,7 @@ export async function withRelated(
     const nodeIds = new Set(subjects.flatMap(({ condition: { nodeId } }) => nodeId ?? []));
     const isNew = place < INCIDENTS_MAX && incident.closedMs === null && nodeIds.size > 0;
     const found = isNew ? await changesAround(entries, [...nodeIds], incident.openedMs) : [];
-    incidents.push({ ...incident, related: found.slice(-TOLD_MAX).map(inWords) });
+    incidents.push({ ...incident, related: found.slice(-NOTIFIED_MAX).map(inWords) });
   }
   return { ...message, incidents };
 }

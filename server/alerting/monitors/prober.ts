@@ -12,13 +12,13 @@ import {
 } from '@/common/monitoring/probe';
 import type { Database } from '@/server/db/database';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import { findProbingNodes, type ProbingNode } from './probing-node-queries';
 
 export interface ProberDeps {
   readonly database: Database;
   readonly clock: Clock;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
 }
 
 interface Waiting {

@@ -5,7 +5,7 @@ import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view'
 import type { Sql } from '@/server/db/database';
 import { nodeNames } from '@/server/fleet/nodes/node-store';
 import { findOpenConditions } from '../open-condition-queries';
-import { countHeld, countNodes, type StoredSilence } from './silence-store';
+import { countNodes, countSuppressed, type StoredSilence } from './silence-store';
 
 const CONDITIONS_SHOWN = 50;
 
@@ -16,7 +16,7 @@ export async function silenceRows(
   nowMs: number,
 ): Promise<readonly SilenceRow[]> {
   const [holding, names] = await Promise.all([
-    countHeld(sql),
+    countSuppressed(sql),
     nodeNames(
       sql,
       silences.flatMap(({ matcher }) => matcher.nodeIds),

@@ -173,7 +173,7 @@ function at(ms: number | null): Date | null {
 }
 
 /** The current suppression count of each silence. */
-export async function countHeld(sql: Sql): Promise<ReadonlyMap<string, number>> {
+export async function countSuppressed(sql: Sql): Promise<ReadonlyMap<string, number>> {
   const { rows } = await sql.query<{ id: string; members: number }>(
     `SELECT member.hold->>'silenceId' AS id, count(*)::int4 AS members
      FROM "AlertMember" member JOIN "AlertIncident" incident ON incident.id = member."incidentId"

@@ -7,7 +7,7 @@ import {
   type SnapshotPart,
 } from '@/common/fleet/node-snapshot';
 import type { Sql } from '@/server/db/database';
-import { CHANGES_JSON, firstMoment } from './snapshot-store';
+import { CHANGES_JSON, firstSnapshotMs } from './snapshot-store';
 
 /** The maximum nodes read, since all parts of each may have changed. */
 const NODES_MAX = 25;
@@ -37,7 +37,7 @@ export async function fleetChanges(sql: Sql, fromMs: number, toMs: number): Prom
     return { nodeId, name: names.get(nodeId) ?? nodeId, counts, examples };
   });
   const total = changed.length + touched.length - nodeIds.length;
-  return { fromMs, toMs, sinceMs: await firstMoment(sql), nodes, total };
+  return { fromMs, toMs, sinceMs: await firstSnapshotMs(sql), nodes, total };
 }
 
 async function namesOf(sql: Sql, ids: readonly string[]): Promise<ReadonlyMap<string, string>> {

@@ -1,6 +1,6 @@
-import type { PastCompliance, PastStanding } from '@/common/admin/history-view';
+import type { HistoricalCompliance, HistoricalStatus } from '@/common/admin/history-view';
 import {
-  byNeed,
+  byLeastCompliant,
   NO_RULES,
   RULE_STATUSES,
   type RuleCounts,
@@ -19,7 +19,7 @@ import { findSnapshots } from './snapshot-store';
 export async function rulesAt(
   sql: Sql,
   atMs: number,
-): Promise<Pick<PastCompliance, 'counts' | 'rows'>> {
+): Promise<Pick<HistoricalCompliance, 'counts' | 'rows'>> {
   const statuses = await findStatusesAt(sql, atMs);
   const waivers = await findWaiversAt(sql, new Date(atMs));
   const groups = waivers.some(({ group }) => group !== '')
@@ -39,11 +39,11 @@ export async function rulesAt(
   const rows = [...counts].map(([key, counts]: [string, RuleCounts]) => {
     return { ...placeOf(key), counts };
   });
-  return { counts: sumOfRules(rows), rows: await withTitles(sql, rows.sort(byNeed)) };
+  return { counts: sumOfRules(rows), rows: await withTitles(sql, rows.sort(byLeastCompliant)) };
 }
 
 /** For periods without a running server, the last report applies. */
-function reported(status: PastStanding | undefined): boolean {
+function reported(status: HistoricalStatus | undefined): boolean {
   return status === undefined || status === 'live' || status === 'unwatched';
 }
 

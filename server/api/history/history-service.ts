@@ -1,7 +1,11 @@
-import type { FleetChanges, PastCompliance, PastFleet } from '@/common/admin/history-view';
+import type {
+  FleetChanges,
+  HistoricalCompliance,
+  HistoricalFleet,
+} from '@/common/admin/history-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import type { PastProcesses } from '@/common/fleet/inventory';
+import type { ProcessSnapshot } from '@/common/fleet/inventory';
 import {
   differenceOf,
   type NodeMoment,
@@ -17,7 +21,7 @@ import { rulesAt } from './compliance-history';
 import { nodesAt } from './fleet-history';
 import { findProcesses } from './process-store';
 import { PRESENT, SNAPSHOT_SOURCES } from './snapshot-source-queries';
-import { findSnapshots, firstMoment } from './snapshot-store';
+import { findSnapshots, firstSnapshotMs } from './snapshot-store';
 
 export interface HistoryServiceDeps {
   readonly database: Database;
@@ -62,18 +66,22 @@ export function createHistoryService({ database, clock }: HistoryServiceDeps) {
       return SNAPSHOT_PARTS.map((part) => differenceOf(part, one.get(part), other.get(part)));
     },
 
-    processes: (nodeId: string, atMs: number): Promise<PastProcesses | null> =>
+    processes: (nodeId: string, atMs: number): Promise<ProcessSnapshot | null> =>
       findProcesses(database, nodeId, atMs),
 
-    async fleet(atMs: number): Promise<PastFleet> {
-      return { atMs, sinceMs: await firstMoment(database), nodes: await nodesAt(database, atMs) };
+    async fleet(atMs: number): Promise<HistoricalFleet> {
+      return {
+        atMs,
+        sinceMs: await firstSnapshotMs(database),
+        nodes: await nodesAt(database, atMs),
+      };
     },
 
-    async compliance(atMs: number): Promise<PastCompliance> {
+    async compliance(atMs: number): Promise<HistoricalCompliance> {
       const files = await createComplianceStore(database).heads();
       return {
         atMs,
-        sinceMs: await firstMoment(database),
+        sinceMs: await firstSnapshotMs(database),
         files,
         ...(await rulesAt(database, atMs)),
       };

@@ -34,7 +34,7 @@ export interface SnapshotRecorder {
 }
 
 /** The resolution of the history. */
-const LOOK_MS = 60_000;
+const POLL_INTERVAL_MS = 60_000;
 
 /**
  * Facts are the largest part and can change on every collector run, so each node's facts are
@@ -58,7 +58,7 @@ export function startSnapshotRecorder(deps: SnapshotRecorderDeps): SnapshotRecor
   let looks = 0;
   let looking = Promise.resolve();
   let stopped = false;
-  let cancel = clock.after(LOOK_MS, lookLater);
+  let cancel = clock.after(POLL_INTERVAL_MS, lookLater);
 
   async function lookOnce(): Promise<void> {
     if (!mayWrite(deps)) return;
@@ -82,7 +82,7 @@ export function startSnapshotRecorder(deps: SnapshotRecorderDeps): SnapshotRecor
         log.warn('failed to write a snapshot', { reason: messageOf(error) }),
       )
       .then(() => {
-        if (!stopped) cancel = clock.after(LOOK_MS, lookLater);
+        if (!stopped) cancel = clock.after(POLL_INTERVAL_MS, lookLater);
       });
   }
 

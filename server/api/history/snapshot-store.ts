@@ -142,7 +142,7 @@ export async function expireSnapshots(database: Database, nowMs: number): Promis
 }
 
 /** The time of the earliest snapshot. */
-export async function firstMoment(sql: Sql): Promise<number | null> {
+export async function firstSnapshotMs(sql: Sql): Promise<number | null> {
   const { rows } = await sql.query<{ at: Date | null }>(
     `SELECT min(first.at) AS at FROM "Node" node, LATERAL (
        SELECT at FROM "NodePast" WHERE "nodeId" = node.id AND part = 'node'

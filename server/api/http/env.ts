@@ -1,4 +1,4 @@
 /** The only way to pass Next a prebuilt configuration. */
-export function giveNextItsConfiguration(json: string): void {
+export function setNextConfig(json: string): void {
   process.env.__NEXT_PRIVATE_STANDALONE_CONFIG = json;
 }

@@ -2,7 +2,7 @@ import { GRAPHITE_TYPES, handleGraphiteRequest } from '@/common/metrics/graphite
 import type { Services } from '../services';
 import { httpErrorOf } from './http-error';
 import { type Handler, pathOf } from './http-server';
-import { admitTo, parametersOf } from './metric-request';
+import { authoriseMetricRequest, parametersOf } from './metric-request';
 import { sendJson, sendText } from './responses';
 
 /**
@@ -13,7 +13,7 @@ export function createGraphiteHandler(services: Services): Handler {
   const { graphite, clock } = services;
   return async (request, response) => {
     try {
-      await admitTo('metrics.query', services, request);
+      await authoriseMetricRequest('metrics.query', services, request);
       const path = pathOf(request).slice('/api/graphite/'.length).replace(/\/$/, '');
       const given = await parametersOf(request);
       const answer = await handleGraphiteRequest(graphite, path, given, clock.wallMs());

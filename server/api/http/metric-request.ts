@@ -12,7 +12,7 @@ import { headersOf } from './request-headers';
  * Authorises a metrics token, given as Bearer or as the Basic password.
  * @throws {AppError} otherwise
  */
-export async function admitTo(
+export async function authoriseMetricRequest(
   path: 'metrics.query' | 'metrics.write',
   { doorkeeper, clock }: Services,
   request: IncomingMessage,

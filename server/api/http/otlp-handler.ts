@@ -14,7 +14,7 @@ import { retryAfter } from '@/server/platform/retry-after';
 import type { Services } from '../services';
 import { httpErrorOf } from './http-error';
 import type { Handler } from './http-server';
-import { admitTo } from './metric-request';
+import { authoriseMetricRequest } from './metric-request';
 import { readBytes } from './read-body';
 import { sendJson } from './responses';
 
@@ -37,7 +37,7 @@ export function createOtlpHandler(services: Services): Handler {
       else sendProtobuf(response, status, encodeStatus(message));
     };
     try {
-      const actor = await admitTo('metrics.write', services, request);
+      const actor = await authoriseMetricRequest('metrics.write', services, request);
       const refusal = formRefusal(request);
       if (refusal !== undefined) return refuse(...refusal);
       const converted = new OtlpSeries(readExportRequest(await bodyOf(request), isJson));

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import next from 'next';
 import { AppError } from '@/common/base/errors';
-import { giveNextItsConfiguration } from './env';
+import { setNextConfig } from './env';
 import type { Handler } from './http-server';
 import { sendCompressed } from './page-scripts';
 
@@ -46,5 +46,5 @@ function takeBuiltConfiguration(directory: string): void {
     );
   }
   const { config } = JSON.parse(readFileSync(file, 'utf8')) as { config: unknown };
-  giveNextItsConfiguration(JSON.stringify(config));
+  setNextConfig(JSON.stringify(config));
 }

@@ -16,13 +16,14 @@ export function createPlaintextPolicy(trusted: readonly AddressRange[]): Plainte
     const peer = socket.remoteAddress ?? '';
     const proto = headers['x-forwarded-proto'];
     const isForwarded = proto !== undefined || headers['x-forwarded-for'] !== undefined;
-    if (isForwarded && trusted.some((range) => isWithin(peer, range))) return saysHttps(proto);
+    if (isForwarded && trusted.some((range) => isWithin(peer, range)))
+      return isForwardedHttps(proto);
     return socket instanceof TLSSocket || parseAddress(peer)?.range() === 'loopback';
   };
 }
 
 /** Each proxy in a chain may append a value. */
-function saysHttps(proto: string | readonly string[] | undefined): boolean {
+function isForwardedHttps(proto: string | readonly string[] | undefined): boolean {
   const words = String(proto ?? '').split(',');
   return words.every((word) => /^(https|wss)$/i.test(word.trim()));
 }

@@ -4,7 +4,7 @@ import { rulesResponse } from '@/common/metrics/rules/rules-api';
 import type { Services } from '../services';
 import { httpErrorOf } from './http-error';
 import { type Handler, pathOf } from './http-server';
-import { admitTo, parametersOf } from './metric-request';
+import { authoriseMetricRequest, parametersOf } from './metric-request';
 import { sendJson, sendJsonText } from './responses';
 
 /**
@@ -15,7 +15,7 @@ export function createPrometheusHandler(services: Services): Handler {
   const { prometheus, queryRules, clock } = services;
   return async (request, response) => {
     try {
-      await admitTo('metrics.query', services, request);
+      await authoriseMetricRequest('metrics.query', services, request);
       const path = pathOf(request).slice('/api/prometheus/api/v1/'.length);
       const given = await parametersOf(request);
       if (path === 'rules' || path === 'alerts') {

@@ -5,7 +5,7 @@ import { retryAfter } from '@/server/platform/retry-after';
 import type { Services } from '../services';
 import { httpErrorOf } from './http-error';
 import type { Handler } from './http-server';
-import { admitTo } from './metric-request';
+import { authoriseMetricRequest } from './metric-request';
 import { readBytes } from './read-body';
 import { sendText } from './responses';
 
@@ -17,7 +17,7 @@ export const REMOTE_WRITE_PATH = '/api/prometheus/api/v1/write';
 export function createRemoteWriteHandler(services: Services): Handler {
   return async (request, response) => {
     try {
-      const actor = await admitTo('metrics.write', services, request);
+      const actor = await authoriseMetricRequest('metrics.write', services, request);
       const refusal = formRefusal(request);
       if (refusal !== undefined) {
         response.setHeader('connection', 'close');

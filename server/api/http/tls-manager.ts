@@ -37,7 +37,7 @@ export interface TlsManager {
   stop(): void;
 }
 
-const LOOK_INTERVAL_MS = 60_000;
+const POLL_INTERVAL_MS = 60_000;
 
 /**
  * An expired certificate is still served, so that operators can diagnose it and agents can use
@@ -52,7 +52,7 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
   let options = optionsOf(certificate);
   let problem = '';
   reportProblem();
-  let cancel = clock.after(LOOK_INTERVAL_MS, () => void look());
+  let cancel = clock.after(POLL_INTERVAL_MS, () => void look());
   let isStopped = false;
 
   /** Reports each problem once. */
@@ -85,7 +85,7 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
     if (deps.given === undefined || found !== stamp) await reload();
     stamp = found;
     reportProblem();
-    if (!isStopped) cancel = clock.after(LOOK_INTERVAL_MS, () => void look());
+    if (!isStopped) cancel = clock.after(POLL_INTERVAL_MS, () => void look());
   }
 
   return {

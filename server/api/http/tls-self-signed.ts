@@ -27,10 +27,10 @@ export async function openSelfSignedCertificate(
 ): Promise<TlsCertificate> {
   const keys = openKeyDirectory(directory);
   const files = { keyFile: join(keys, 'tls.key'), certFile: join(keys, 'tls.crt') };
-  const key = readIfThere(files.keyFile) ?? makeKey(files.keyFile);
+  const key = readIfExists(files.keyFile) ?? makeKey(files.keyFile);
   const wanted = ownNames(names);
   const known = usable(() => {
-    const cert = readIfThere(files.certFile) ?? '';
+    const cert = readIfExists(files.certFile) ?? '';
     return checkCertificate({ mode: 'own', key, cert, ...files });
   });
   const lasts = known !== undefined && known.notAfterMs > nowMs + RENEW_MS;
@@ -105,7 +105,7 @@ function ownNames(names: readonly string[]): readonly string[] {
   return [...new Set([...hosts, '127.0.0.1', ...addresses])].slice(0, NAMES_MAX);
 }
 
-function readIfThere(path: string): string | undefined {
+function readIfExists(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {

@@ -29,7 +29,7 @@ export interface UpgradeDeps {
 
 /** A client with this much buffered output is disconnected, and resumes after reconnecting. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;
-const LOOK_INTERVAL_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 
 /**
  * Accepts only user and agent sockets. Browsers must be same-origin and scripts need a token.
@@ -94,14 +94,14 @@ function refuse(socket: Duplex, reason: string): void {
 }
 
 function watchSlowReaders({ people, agents, clock, log }: UpgradeDeps): () => void {
-  let cancel = clock.after(LOOK_INTERVAL_MS, look);
+  let cancel = clock.after(POLL_INTERVAL_MS, look);
   function look(): void {
     for (const socket of [...people.clients, ...agents.clients]) {
       if (socket.bufferedAmount <= BUFFERED_BYTES_MAX) continue;
       log.warn('slow client disconnected', { bufferedBytes: socket.bufferedAmount });
       socket.terminate();
     }
-    cancel = clock.after(LOOK_INTERVAL_MS, look);
+    cancel = clock.after(POLL_INTERVAL_MS, look);
   }
   return () => cancel();
 }

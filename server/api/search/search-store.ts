@@ -2,8 +2,8 @@ import type { SearchHit } from '@/common/admin/search';
 import type { DocumentKind } from '@/common/protocol/node-document';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Database } from '@/server/db/database';
-import { type StoredSigns, signsOf } from '@/server/fleet/nodes/node-row';
-import { signColumns } from '@/server/fleet/nodes/status-sql';
+import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
+import { statusColumns } from '@/server/fleet/nodes/status-sql';
 
 /** The search terms and the candidate limit per kind. */
 export interface Wanted {
@@ -19,7 +19,7 @@ export function createSearchStore(database: Database) {
   return {
     async nodes(wanted: Wanted): Promise<SearchHit[]> {
       const { rows } = await database.query<NodeFound>(
-        `SELECT id, name, hostname, ${signColumns('"Node"')} FROM "Node"
+        `SELECT id, name, hostname, ${statusColumns('"Node"')} FROM "Node"
          WHERE lower(name || ' ' || hostname) LIKE ALL ($1::text[])
          ORDER BY strpos(lower(name), $2) = 0, length(name), lower(name), id LIMIT $3`,
         parametersOf(wanted),
@@ -90,7 +90,7 @@ function patternOf(word: string): string {
   return `%${letters.join('%')}%`;
 }
 
-interface NodeFound extends StoredSigns {
+interface NodeFound extends StoredStatusFields {
   readonly id: string;
   readonly name: string;
   readonly hostname: string;
@@ -103,7 +103,7 @@ function nodeHit({ id, name, hostname, ...node }: NodeFound): SearchHit {
     label: name,
     note: hostname === name ? '' : hostname,
     nodeCount: null,
-    signs: signsOf(node),
+    signs: statusFieldsOf(node),
   };
 }
 

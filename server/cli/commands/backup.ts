@@ -11,7 +11,7 @@ import { keyPieces } from '@/server/db/transfer/key-files';
 import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
 import { digestDatabase, readDatabase } from '@/server/db/transfer/read-database';
 import { withKeys } from '@/server/db/transfer/stream-parts';
-import { copyFileWhole, writeBackup } from '@/server/db/transfer/write-backup';
+import { copyFileAtomically, writeBackup } from '@/server/db/transfer/write-backup';
 import { createBackupFiles } from '@/server/platform/backups/backup-files';
 import {
   type Restored,
@@ -50,7 +50,8 @@ interface Written {
 
 async function backup(tools: CliTools, options: BackupOptions): Promise<void> {
   const { out } = tools;
-  const { file, sizeBytes } = (await byServer(tools, options)) ?? (await byHand(tools, options));
+  const { file, sizeBytes } =
+    (await byServer(tools, options)) ?? (await backUpDirectly(tools, options));
   out.done();
   if (options.json) return out.json({ file, sizeBytes, keys: options.keys });
   out.line(`Wrote ${file}, ${formatBytes(sizeBytes)}.`);
@@ -78,7 +79,7 @@ async function byServer(tools: CliTools, options: BackupOptions): Promise<Writte
   if (options.to === undefined) return { file: made, sizeBytes };
   const file = resolve(options.to);
   out.step(`copying it to ${file}`);
-  await copyFileWhole(made, file);
+  await copyFileAtomically(made, file);
   out.step('backup complete, running a test restore');
   const rows = await client.api.backups.settled.query();
   const verified = rows.find((row) => row.name === name)?.verified;
@@ -93,7 +94,10 @@ async function byServer(tools: CliTools, options: BackupOptions): Promise<Writte
 }
 
 /** Reads the database directly: that of a stopped server, or PostgreSQL. */
-async function byHand({ places, clock, out }: CliTools, options: BackupOptions): Promise<Written> {
+async function backUpDirectly(
+  { places, clock, out }: CliTools,
+  options: BackupOptions,
+): Promise<Written> {
   const directory = places.serverDirectory(options);
   const files = createBackupFiles(join(directory, 'backups'));
   const madeAtMs = clock.wallMs();

@@ -3,7 +3,7 @@ import { AppError } from '@/common/base/errors';
 import { VERSION } from '@/common/base/version';
 import { inspectDataDirectory } from '@/server/db/data-directory';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
-import type { Filled } from '@/server/db/transfer/fill-database';
+import type { TransferResult } from '@/server/db/transfer/fill-database';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
 import { assertNoServers, moveToDirectory, moveToPostgres } from '@/server/platform/backups/move';
@@ -59,14 +59,14 @@ async function move(tools: CliTools, options: MoveOptions): Promise<void> {
   tell(tools, filled, options);
 }
 
-function tell({ out }: CliTools, { tables, rows }: Filled, options: MoveOptions): void {
+function tell({ out }: CliTools, { tables, rows }: TransferResult, options: MoveOptions): void {
   if (options.json) out.json({ rows, tables: Object.fromEntries(tables) });
   else tellPeople(out, tables, rows, options.toPostgres === true);
 }
 
 function tellPeople(
   out: CliTools['out'],
-  tables: Filled['tables'],
+  tables: TransferResult['tables'],
   rows: number,
   toPostgres: boolean,
 ): void {

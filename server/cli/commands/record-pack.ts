@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { stringify } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
-import { RECORDINGS, type RecordedNow } from '@/common/packs/pack-recording';
+import { type PackDataSnapshot, RECORDINGS } from '@/common/packs/pack-recording';
 import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, type JsonOption } from '../cli-tools';
@@ -42,7 +42,7 @@ async function record(
   const { api } = client(options);
   const { id: nodeId, name } = await findNode(api, node);
   const beginsMs = clock.wallMs();
-  const heard: RecordedNow[] = [];
+  const heard: PackDataSnapshot[] = [];
   for (let leftMs = options.for; ; leftMs -= options.every) {
     heard.push(await api.packs.record.query({ nodeId, pack }));
     if (leftMs <= 0) break;
@@ -66,7 +66,7 @@ async function record(
 }
 
 /** Keeps only new collector results. */
-function momentsOf(heard: readonly RecordedNow[], everyMs: number) {
+function momentsOf(heard: readonly PackDataSnapshot[], everyMs: number) {
   return heard.map(({ collected }, at) => {
     const before = heard[at - 1]?.collected ?? {};
     const gone = Object.keys(before).filter((name) => !Object.hasOwn(collected, name));

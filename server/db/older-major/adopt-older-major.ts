@@ -2,9 +2,9 @@ import { basename } from 'node:path';
 import type { Clock } from '@/common/base/clock';
 import { VERSION } from '@/common/base/version';
 import { dataDirectoryMajor, POSTGRESQL_MAJOR } from '../data-directory';
-import { keptName, swapFolders } from '../transfer/directory-swap';
+import { archiveName, swapFolders } from '../transfer/directory-swap';
 import { runTransferProcess } from '../transfer/transfer-process';
-import { removeStaleTakeOvers, takeOverDraft } from './take-over';
+import { removeStaleUpgrades, upgradeDraft } from './take-over';
 
 export interface AdoptOptions {
   /** The resolved database directory, locked by the caller. */
@@ -24,8 +24,8 @@ export async function adoptOlderMajor(options: AdoptOptions): Promise<void> {
   const { directory, migrationsDirectory, clock, onProgress } = options;
   const major = dataDirectoryMajor(directory);
   if (major === undefined || Number(major) >= Number(POSTGRESQL_MAJOR)) return;
-  removeStaleTakeOvers(directory);
-  const draft = takeOverDraft(directory, process.pid);
+  removeStaleUpgrades(directory);
+  const draft = upgradeDraft(directory, process.pid);
   onProgress(`upgrading the PostgreSQL ${major} database`);
   await runTransferProcess(
     {
@@ -39,7 +39,7 @@ export async function adoptOlderMajor(options: AdoptOptions): Promise<void> {
     },
     { onStep: (step) => onProgress(`upgrading the PostgreSQL ${major} database: ${step}`) },
   );
-  const kept = keptName(directory, major, clock.wallMs());
+  const kept = archiveName(directory, major, clock.wallMs());
   swapFolders(directory, [{ fresh: basename(draft), place: basename(directory), kept }]);
   onProgress(`the PostgreSQL ${major} database is kept as ${kept}`);
 }

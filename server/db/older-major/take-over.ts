@@ -6,7 +6,7 @@ import type { MoveOptions } from '../transfer/copy-database';
 import { openFreshDatabase } from '../transfer/fresh-database';
 import { assertMajor, openOlderSession } from './older-session';
 
-export interface TakeOverOptions extends MoveOptions {
+export interface UpgradeMajorOptions extends MoveOptions {
   /** The resolved database directory, locked by the caller. It is never modified. */
   readonly directory: string;
   /** The source's major version, such as `17`. */
@@ -21,7 +21,9 @@ export interface TakeOverOptions extends MoveOptions {
  * replays WAL without fsync. On return the draft is complete, verified and synced; the caller moves
  * it into place.
  */
-export async function takeOver(options: TakeOverOptions): Promise<{ readonly rows: number }> {
+export async function upgradeMajor(
+  options: UpgradeMajorOptions,
+): Promise<{ readonly rows: number }> {
   const { directory, draft, major, onStep } = options;
   assertMajor(major);
   const copy = `${draft}.reading`;
@@ -37,7 +39,7 @@ export async function takeOver(options: TakeOverOptions): Promise<{ readonly row
   }
 }
 
-async function moveAll(copy: string, options: TakeOverOptions): Promise<number> {
+async function moveAll(copy: string, options: UpgradeMajorOptions): Promise<number> {
   const source = await openOlderSession(copy, options.major);
   const target = await openFreshDatabase(options.draft, options.template);
   try {
@@ -49,7 +51,7 @@ async function moveAll(copy: string, options: TakeOverOptions): Promise<number> 
 }
 
 /** Removes the leftovers of interrupted upgrades. */
-export function removeStaleTakeOvers(directory: string): void {
+export function removeStaleUpgrades(directory: string): void {
   const prefix = `${basename(directory)}${TAKING_OVER}`;
   for (const name of readdirSync(dirname(directory))) {
     if (!name.startsWith(prefix)) continue;
@@ -58,7 +60,7 @@ export function removeStaleTakeOvers(directory: string): void {
 }
 
 /** Unique per process, so that an orphaned child cannot write into the next draft. */
-export function takeOverDraft(directory: string, pid: number): string {
+export function upgradeDraft(directory: string, pid: number): string {
   return `${directory}${TAKING_OVER}${pid}`;
 }
 

@@ -1,5 +1,5 @@
 import type { BackupHeader, Piece } from './backup-format';
-import { type Filled, type FillOptions, fillDatabase } from './fill-database';
+import { type FillOptions, fillDatabase, type TransferResult } from './fill-database';
 import { type ReadDatabaseOptions, readDatabase } from './read-database';
 import type { TransferSession } from './transfer-session';
 
@@ -14,7 +14,7 @@ export async function moveDatabase(
   source: TransferSession,
   target: TransferSession,
   options: MoveOptions,
-): Promise<Filled> {
+): Promise<TransferResult> {
   const pieces = readDatabase(source, options);
   const first = await pieces.next();
   if (first.done || first.value.kind !== 'opsbro-backup') {

@@ -44,7 +44,7 @@ export function finishSwap(directory: string): void {
 }
 
 /** An unused sibling name for `directory`, such as `pg.before-restore-2026-11-22T163324`. */
-export function keptName(directory: string, why: string, wallMs: number): string {
+export function archiveName(directory: string, why: string, wallMs: number): string {
   const moment = new Date(wallMs).toISOString().slice(0, 19).replaceAll(':', '');
   const first = `${basename(directory)}.${why}-${moment}`;
   let wanted = first;

@@ -12,7 +12,7 @@ export interface FillOptions {
 }
 
 /** The result of a verified transfer. */
-export interface Filled {
+export interface TransferResult {
   readonly tables: ReadonlyMap<string, TableDigest>;
   readonly rows: number;
 }
@@ -28,7 +28,7 @@ export async function fillDatabase(
   header: BackupHeader,
   pieces: AsyncIterable<Piece>,
   { migrationsDirectory, onStep }: FillOptions,
-): Promise<Filled> {
+): Promise<TransferResult> {
   const level = levelOf(header, readMigrations(migrationsDirectory));
   const onMigration = (name: string) => onStep(`applying migration ${name}`);
   await migrate(session, migrationsDirectory, onMigration, level);

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { syncTree } from '../create-data-directory';
 import type { Piece } from './backup-format';
 import type { BackupContent } from './check-backup';
-import { keptName, type Swap } from './directory-swap';
+import { archiveName, type Swap } from './directory-swap';
 import { readBackup } from './read-backup';
 
 const KEYS = 'keys';
@@ -48,7 +48,7 @@ export async function draftKeys(file: string, directory: string, { files }: Back
   return {
     swap(wallMs: number): Swap[] {
       if (files.length === 0) return [];
-      const kept = keptName(join(directory, KEYS), 'before-restore', wallMs);
+      const kept = archiveName(join(directory, KEYS), 'before-restore', wallMs);
       return [{ fresh: DRAFT, place: KEYS, kept }];
     },
   };

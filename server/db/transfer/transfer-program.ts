@@ -2,7 +2,7 @@ import { rmSync, statSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import { AppError, messageOf } from '@/common/base/errors';
-import { takeOver } from '../older-major/take-over';
+import { upgradeMajor } from '../older-major/take-over';
 import { checkBackup } from './check-backup';
 import { fillDatabase } from './fill-database';
 import { openFreshDatabase } from './fresh-database';
@@ -45,7 +45,7 @@ async function run(job: TransferJob): Promise<{ rows: number; sizeBytes: number 
     case 'verify':
       return await verify(job);
     case 'take-over':
-      return { ...(await takeOver({ ...job, onStep: reportStep })), sizeBytes: 0 };
+      return { ...(await upgradeMajor({ ...job, onStep: reportStep })), sizeBytes: 0 };
   }
 }
 

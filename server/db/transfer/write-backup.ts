@@ -20,20 +20,23 @@ const GZIP_LEVEL = 1;
 export async function writeBackup(path: string, pieces: AsyncIterable<Piece>): Promise<number> {
   const lines = Readable.from(linesOf(pieces), { objectMode: true, highWaterMark: 4 });
   const gzip = createGzip({ level: GZIP_LEVEL, chunkSize: 256 * 1024 });
-  return await writeFileWhole(path, (sink) => pipeline(lines, gzip, sink));
+  return await writeFileAtomically(path, (sink) => pipeline(lines, gzip, sink));
 }
 
 /**
  * Copies a file with the same guarantees as `writeBackup`.
  * @returns its size
  */
-export async function copyFileWhole(source: string, target: string): Promise<number> {
-  return await writeFileWhole(target, (sink) => pipeline(createReadStream(source), sink));
+export async function copyFileAtomically(source: string, target: string): Promise<number> {
+  return await writeFileAtomically(target, (sink) => pipeline(createReadStream(source), sink));
 }
 
 type Sink = (chunks: AsyncIterable<Buffer>) => Promise<void>;
 
-async function writeFileWhole(path: string, fill: (sink: Sink) => Promise<void>): Promise<number> {
+async function writeFileAtomically(
+  path: string,
+  fill: (sink: Sink) => Promise<void>,
+): Promise<number> {
   const draft = `${path}.new`;
   unlinkIfThere(draft);
   const file = await open(draft, 'wx', 0o600);

@@ -12,12 +12,12 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import { authorise, type Call } from '@/server/platform/policy';
 import { createRateLimit } from '@/server/platform/rate-limit';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import { findTargets } from './target-queries';
 
 export interface ExecServiceDeps {
   readonly database: Database;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
   readonly audit: Pick<AuditService, 'recordAlone'>;
   readonly identity: Pick<ServerIdentity, 'sign'>;
   readonly clock: Clock;

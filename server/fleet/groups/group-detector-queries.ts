@@ -24,7 +24,7 @@ export async function detectorsOf(sql: Sql, group: string): Promise<GroupDetecto
 const DEFINITION = `json - '{state,reason,gives,sinceMs}'::text[]`;
 
 /** Nodes sampled for other detectors that could assign the group. Most have the same ones. */
-const NODES_LOOKED_AT = 200;
+const SAMPLED_NODES = 200;
 
 /** Uses the members' rows, which is faster than reading their documents. */
 const GIVING = `
@@ -36,7 +36,7 @@ const GIVING = `
   WHERE told."group" = $1 AND told.detector <> ''
   UNION
   SELECT key FROM "NodeDocument" WHERE kind = 'detector' AND json -> 'groups' ? $1
-    AND "nodeId" = ANY(ARRAY(SELECT id FROM "Node" ORDER BY id LIMIT ${NODES_LOOKED_AT}))`;
+    AND "nodeId" = ANY(ARRAY(SELECT id FROM "Node" ORDER BY id LIMIT ${SAMPLED_NODES}))`;
 
 const DETECTORS = `
   SELECT ${DEFINITION} AS definition,

@@ -15,7 +15,7 @@ import type { Database } from '@/server/db/database';
 import type { Bus } from '@/server/platform/live/bus';
 import { changedNodes } from '@/server/platform/live/changed-nodes';
 import { parseResponse } from '@/server/platform/requests/parse-response';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { detectorsOf } from './group-detector-queries';
 import type { GroupStore } from './group-store';
@@ -45,7 +45,7 @@ export interface GroupServiceDeps {
   readonly database: Database;
   readonly groups: GroupStore;
   readonly entries: Pick<TimelineStore, 'ofGroup'>;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
   readonly bus: Bus;
   readonly clock: Clock;
 }

@@ -13,8 +13,8 @@ import {
 } from '@/common/monitoring/group-view';
 import type { Database, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
-import { type StoredSigns, signsOf } from '../nodes/node-row';
-import { signColumns } from '../nodes/status-sql';
+import { type StoredStatusFields, statusFieldsOf } from '../nodes/node-row';
+import { statusColumns } from '../nodes/status-sql';
 
 export type GroupStore = ReturnType<typeof createGroupStore>;
 
@@ -59,7 +59,7 @@ export function createGroupStore(database: Database) {
     /** @param page from 0 */
     async members(group: string, page: number): Promise<GroupMember[]> {
       const { rows } = await database.query<MemberFound>(
-        `SELECT node.id, node.name, ${signColumns('node')},
+        `SELECT node.id, node.name, ${statusColumns('node')},
            (SELECT jsonb_agg(to_jsonb(reason) ORDER BY reason.source, reason.detector)
             FROM (${reasonsSql('node')}) reason WHERE reason.name = $1) AS reasons
          FROM "Node" node WHERE node."memberOf" @> ARRAY[$1::text]
@@ -152,7 +152,7 @@ interface ListedGroup extends Counted {
   readonly detectors: readonly string[];
 }
 
-interface MemberFound extends StoredSigns {
+interface MemberFound extends StoredStatusFields {
   readonly id: string;
   readonly name: string;
   readonly reasons: readonly ReasonFound[] | null;
@@ -175,7 +175,7 @@ function sourceCounts(row: SourceCounts | undefined): SourceCounts {
 }
 
 function memberOf({ id, name, reasons, ...node }: MemberFound): GroupMember {
-  return { nodeId: id, name, ...signsOf(node), reasons: (reasons ?? []).flatMap(reasonOf) };
+  return { nodeId: id, name, ...statusFieldsOf(node), reasons: (reasons ?? []).flatMap(reasonOf) };
 }
 
 function reasonOf({ source, detector, sinceMs }: ReasonFound): GroupReason[] {

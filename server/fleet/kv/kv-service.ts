@@ -12,11 +12,11 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import { authorise } from '@/server/platform/policy';
 import { createRateLimit } from '@/server/platform/rate-limit';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 
 export interface KvServiceDeps {
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
   readonly audit: Pick<AuditService, 'recordAlone'>;
   readonly clock: Clock;
   readonly timeline: Pick<TimelineService, 'record'>;

@@ -8,7 +8,7 @@ import type {
 import type { MembersSeen } from '@/common/fleet/reported-membership';
 
 /** An agent's response, or the reason it failed. */
-export type Answered =
+export type MemberListResponse =
   | { readonly is: 'list'; readonly list: MembersSeen }
   | { readonly is: 'none'; readonly problem: string };
 
@@ -20,7 +20,7 @@ export interface DigestGroup {
 export interface RequestedView {
   readonly group: DigestGroup;
   readonly asked: TopologyNode;
-  readonly answer: Answered;
+  readonly answer: MemberListResponse;
 }
 
 export const NODES_SHOWN = 50;

@@ -39,7 +39,7 @@ export class LivenessProbes {
   }
 
   /** Starts early, so that the probe timeout overlaps the suspicion timeout. */
-  askAhead(node: Asked): void {
+  probeEarly(node: Asked): void {
     if (!this.#byNode.has(node.id)) this.#ask(node, false);
   }
 

@@ -15,10 +15,10 @@ import type { Bus } from '@/server/platform/live/bus';
 import { changedNodes } from '@/server/platform/live/changed-nodes';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import {
-  type Answered,
   compareViews,
   type DigestGroup,
   digestGroups,
+  type MemberListResponse,
   NODES_SHOWN,
   type RequestedView,
 } from './compare-views';
@@ -44,7 +44,7 @@ const ASK_MS = 5_000;
 export function createMembershipService(deps: MembershipServiceDeps) {
   const store = createMembershipStore(deps.database);
   const reads = membershipReads(deps, store);
-  const questions = membershipQuestions(deps, store);
+  const questions = membershipRequests(deps, store);
   return {
     ...reads,
     ...questions,
@@ -54,7 +54,7 @@ export function createMembershipService(deps: MembershipServiceDeps) {
 }
 
 /** Queries that need a live agent. */
-function membershipQuestions({ clock, ask }: MembershipServiceDeps, store: MembershipStore) {
+function membershipRequests({ clock, ask }: MembershipServiceDeps, store: MembershipStore) {
   /** @throws {AppError} the agent's error, or UNREACHABLE */
   async function listOf(nodeId: string): Promise<MembersSeen> {
     const answer = membersSeen.safeParse(
@@ -65,7 +65,7 @@ function membershipQuestions({ clock, ask }: MembershipServiceDeps, store: Membe
     throw new AppError('UNREACHABLE', text);
   }
 
-  async function answerOf(nodeId: string): Promise<Answered> {
+  async function answerOf(nodeId: string): Promise<MemberListResponse> {
     try {
       return { is: 'list', list: await listOf(nodeId) };
     } catch (error) {

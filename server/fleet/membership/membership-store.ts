@@ -6,8 +6,8 @@ import {
 } from '@/common/fleet/reported-membership';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
 import type { Database } from '@/server/db/database';
-import { type StoredSigns, signsOf } from '../nodes/node-row';
-import { isLiveSql, signColumns } from '../nodes/status-sql';
+import { type StoredStatusFields, statusFieldsOf } from '../nodes/node-row';
+import { isLiveSql, statusColumns } from '../nodes/status-sql';
 import type { EvidenceRow, ReachedRow } from './evidence';
 
 const NODES_MAX = 2_000;
@@ -56,7 +56,7 @@ export function createMembershipStore(database: Database) {
 
     /** Peers that do not consider the node alive. */
     async doubters(nodeId: string, staleBefore: Date): Promise<readonly EvidenceRow[]> {
-      const { rows } = await database.query<EvidenceRow>(DOUBTERS, [
+      const { rows } = await database.query<EvidenceRow>(SUSPECTING_PEERS, [
         staleBefore,
         nodeId,
         JSON.stringify([{ id: nodeId }]),
@@ -87,7 +87,7 @@ export function createMembershipStore(database: Database) {
   };
 }
 
-interface StoredNode extends StoredSigns {
+interface StoredNode extends StoredStatusFields {
   readonly id: string;
   readonly name: string;
   readonly enrolledZone: string;
@@ -97,7 +97,7 @@ interface StoredNode extends StoredSigns {
   readonly counts: Readonly<Record<string, number>> | null;
 }
 
-const NODES = `SELECT node.id, node.name, ${signColumns('node')}, node.zone AS "enrolledZone",
+const NODES = `SELECT node.id, node.name, ${statusColumns('node')}, node.zone AS "enrolledZone",
     doc.json ->> 'zone' AS zone, (doc.json ->> 'isRelay')::boolean AS "isRelay",
     doc.json ->> 'digest' AS digest, doc.json -> 'counts' AS counts
   FROM "Node" node LEFT JOIN "NodeDocument" doc
@@ -105,7 +105,7 @@ const NODES = `SELECT node.id, node.name, ${signColumns('node')}, node.zone AS "
   ORDER BY lower(coalesce(doc.json ->> 'zone', node.zone)), lower(node.name), node.id
   LIMIT ${NODES_MAX}`;
 
-const DOUBTERS = `SELECT node.id, node.name, doc.at,
+const SUSPECTING_PEERS = `SELECT node.id, node.name, doc.at,
     ${isLiveSql({ node: 'node', staleBefore: '$1' })} AS reports, one AS told
   FROM "NodeDocument" doc JOIN "Node" node ON node.id = doc."nodeId",
     jsonb_array_elements(doc.json -> 'gone') AS one
@@ -119,7 +119,7 @@ function topologyNode(row: StoredNode): TopologyNode {
   return {
     id,
     name,
-    ...signsOf(row),
+    ...statusFieldsOf(row),
     zone: zone ?? enrolledZone,
     isRelay: isRelay ?? false,
     digest: digest ?? '',

@@ -30,7 +30,7 @@ export function createOpinionStore(database: Database) {
      * verdict.
      */
     async doubted(silentSince: Date, staleBefore: Date): Promise<readonly SuspectedNode[]> {
-      const { rows } = await database.query<DoubtedRow>(DOUBTED, [staleBefore, silentSince]);
+      const { rows } = await database.query<SuspectedRow>(SUSPECTED, [staleBefore, silentSince]);
       return rows.map(({ lastReportAt, peerConfirmedAt, state, ...row }) => ({
         ...row,
         state: MEMBER_STATES.find((one) => one === state) ?? '',
@@ -66,7 +66,7 @@ export interface Noted {
   readonly confirmedAt: Date | null;
 }
 
-interface DoubtedRow extends Pick<SuspectedNode, 'id' | 'zone'> {
+interface SuspectedRow extends Pick<SuspectedNode, 'id' | 'zone'> {
   readonly state: string;
   readonly lastReportAt: Date;
   readonly peerConfirmedAt: Date | null;
@@ -81,7 +81,7 @@ const LISTS = `SELECT doc."nodeId", doc.json
 /** The non-alive members of a list. */
 const HELD = `jsonb_each(list.json -> 'states') AS told(state, ids), jsonb_array_elements_text(told.ids) AS id`;
 
-const DOUBTED = `WITH list AS MATERIALIZED (${LISTS}), gone AS (
+const SUSPECTED = `WITH list AS MATERIALIZED (${LISTS}), gone AS (
     SELECT DISTINCT id FROM list, ${HELD}
   )
   SELECT node.id, coalesce(own.json ->> 'zone', node.zone) AS zone, node."lastReportAt",

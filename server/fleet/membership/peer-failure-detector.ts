@@ -24,7 +24,7 @@ export interface PeerFailureDetectorDeps {
 /** Also polled, because witnesses become stale without an event. */
 const ROUND_MS = 5_000;
 /** Batches the simultaneous reports of a failure. */
-const GATHER_MS = 250;
+const BATCH_DELAY_MS = 250;
 /** Peers are consulted after this long without a report, before the UI would show "no data". */
 const DOUBT_MS = 15_000;
 /** A report is overdue after this time. */
@@ -72,7 +72,7 @@ export class PeerFailureDetector {
 
   #reported(): void {
     this.#isTold = true;
-    this.#arm(GATHER_MS);
+    this.#arm(BATCH_DELAY_MS);
   }
 
   #arm(delayMs: number): void {
@@ -89,7 +89,7 @@ export class PeerFailureDetector {
         })
         .then(() => {
           this.#dueMs = Number.POSITIVE_INFINITY;
-          this.#arm(this.#isTold ? GATHER_MS : ROUND_MS);
+          this.#arm(this.#isTold ? BATCH_DELAY_MS : ROUND_MS);
         });
     });
   }
@@ -118,7 +118,7 @@ export class PeerFailureDetector {
     );
     if (held === 'dead' || held === 'left') return { node, ...this.#gone(node, held, nowMs) };
     const mayAnswer = nowMs - node.lastReportMs <= STALE_AFTER_MS;
-    if (held === 'suspect' && mayAnswer) this.#presences.askAhead(node);
+    if (held === 'suspect' && mayAnswer) this.#presences.probeEarly(node);
     // A suspicion resolves within seconds; keep the previous state until then.
     const isReached = held === 'alive' || (held === 'suspect' && node.state === 'alive');
     if (isReached && nowMs - node.lastReportMs >= DOUBT_MS)

@@ -1,6 +1,11 @@
 import { countsOf } from '@/common/base/check-counts';
 import { MEMBER_STATES } from '@/common/fleet/member';
-import { ADMISSIONS, type NodeDetail, type NodeRow, type NodeSigns } from '@/common/fleet/node';
+import {
+  ADMISSIONS,
+  type NodeDetail,
+  type NodeRow,
+  type NodeStatusFields,
+} from '@/common/fleet/node';
 import type { NodeModel } from '@/server/db/generated/models';
 import { duplicateIdentitiesOf, duplicateView } from './duplicate-identities';
 
@@ -20,7 +25,7 @@ export type StoredRow = Pick<NodeModel, (typeof ROW_COLUMNS)[number]>;
 export function nodeRow(node: StoredRow): Unmarked<NodeRow> {
   return {
     id: node.id,
-    ...signsOf(node),
+    ...statusFieldsOf(node),
     name: node.name,
     hostname: node.hostname,
     groups: node.groups,
@@ -46,12 +51,12 @@ export function nodeRow(node: StoredRow): Unmarked<NodeRow> {
 }
 
 /** The fields from which pages derive a node's status. */
-export function signsOf({
+export function statusFieldsOf({
   admission,
   lastReportAt,
   peerState,
   peerConfirmedAt,
-}: StoredSigns): NodeSigns {
+}: StoredStatusFields): NodeStatusFields {
   const state = MEMBER_STATES.find((one) => one === peerState);
   const confirmedMs = peerConfirmedAt?.getTime() ?? null;
   return {
@@ -62,7 +67,7 @@ export function signsOf({
 }
 
 /** See `signColumns`. */
-export type StoredSigns = Pick<
+export type StoredStatusFields = Pick<
   NodeModel,
   'admission' | 'lastReportAt' | 'peerState' | 'peerConfirmedAt'
 >;

@@ -27,13 +27,13 @@ export interface NodeServiceDeps {
 export type NodeService = ReturnType<typeof createNodeService>;
 
 /** Batches changes, so that a busy fleet needs one query instead of one per node. */
-const GATHER_MS = 500;
+const BATCH_DELAY_MS = 500;
 
 export function createNodeService(deps: NodeServiceDeps) {
-  return { ...nodeQuestions(deps), ...nodeChanges(deps) };
+  return { ...nodeQueries(deps), ...nodeChanges(deps) };
 }
 
-function nodeQuestions({ maintenanceAt, nodes, checks, bus, clock }: NodeServiceDeps) {
+function nodeQueries({ maintenanceAt, nodes, checks, bus, clock }: NodeServiceDeps) {
   const wait = (durationMs: number) =>
     new Promise<void>((resolve) => clock.after(durationMs, resolve));
 
@@ -80,7 +80,7 @@ function nodeQuestions({ maintenanceAt, nodes, checks, bus, clock }: NodeService
           const maintenanceOf = await maintenanceAt(clock.wallMs());
           yield* (await nodes.rows(shown)).map(markedBy(maintenanceOf));
         }
-        await wait(GATHER_MS);
+        await wait(BATCH_DELAY_MS);
       }
     },
   };
@@ -146,13 +146,16 @@ function missing(nodeId: string): never {
   throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
 }
 
-type Wishes = Pick<NodeDetail, 'displayName' | 'hostname' | 'groups' | 'collectorIntervalsMs'>;
+type NodeSettings = Pick<
+  NodeDetail,
+  'displayName' | 'hostname' | 'groups' | 'collectorIntervalsMs'
+>;
 
-function wishes({ displayName, groups, collectorIntervalsMs }: Wishes) {
+function wishes({ displayName, groups, collectorIntervalsMs }: NodeSettings) {
   return { displayName, groups, collectorIntervalsMs };
 }
 
-function changesBetween(before: Wishes, after: Wishes): string {
+function changesBetween(before: NodeSettings, after: NodeSettings): string {
   const changes: string[] = [];
   if (before.displayName !== after.displayName) {
     changes.push(`display name is now “${after.displayName || after.hostname}”`);

@@ -40,7 +40,7 @@ const WORST_OF_FLEET = 200;
 
 /** Stores nodes. States are time-dependent, so each query takes the current time. */
 export function createNodeStore(database: Database) {
-  return { ...nodeQuestions(database), ...nodeChanges(database) };
+  return { ...nodeQueries(database), ...nodeChanges(database) };
 }
 
 function nodeChanges({ prisma }: Database) {
@@ -83,7 +83,7 @@ function nodeChanges({ prisma }: Database) {
   };
 }
 
-function nodeQuestions(database: Database) {
+function nodeQueries(database: Database) {
   const { prisma } = database;
 
   const rowsOf = (ids: readonly string[]) => findRows(database, ids);

@@ -25,7 +25,7 @@ export interface StalenessWatch {
 
 const ROUND_MS = 5_000;
 /** After a longer gap between rounds, reports may have been missed too. */
-const DEAF_MS = 3 * ROUND_MS;
+const STALL_MS = 3 * ROUND_MS;
 
 /**
  * Publishes timeline entries and UI updates when a node becomes stale or recovers, and records
@@ -49,7 +49,7 @@ export function startStalenessWatch(deps: StalenessWatchDeps): StalenessWatch {
     if (state !== 'open' || full) return;
     const nowMs = clock.nowMs();
     const missedMs = nowMs - lookedMs;
-    if (missedMs > DEAF_MS) {
+    if (missedMs > STALL_MS) {
       listeningMs = nowMs;
       const sinceMs = missedMs > STALE_AFTER_MS ? clock.wallMs() - missedMs : undefined;
       absence = absence.then((beforeMs) => beforeMs ?? sinceMs);
@@ -100,7 +100,7 @@ async function absenceBefore({ database, clock, log }: StalenessWatchDeps) {
 async function update(deps: StalenessWatchDeps, unwatchedMs: number | undefined): Promise<void> {
   const before = new Date(deps.clock.wallMs() - STALE_AFTER_MS);
   if (unwatchedMs === undefined && !(await hasStatusChanges(deps.database, before))) return;
-  await tellChanges(deps);
+  await publishChanges(deps);
   await record(deps, unwatchedMs);
 }
 
@@ -116,7 +116,7 @@ async function record(
   });
 }
 
-async function tellChanges({
+async function publishChanges({
   database,
   entries,
   bus,

@@ -33,7 +33,7 @@ export function isGone(state: 'dead' | 'left', node?: string): string {
 }
 
 /** The columns that `signsOf` needs. */
-export function signColumns(node: string): string {
+export function statusColumns(node: string): string {
   return Object.values(columnsOf(node)).join(', ');
 }
 

@@ -39,7 +39,7 @@ export async function recordIssued(
 const DAY_MS = 86_400_000;
 
 /** How long to wait for a stale node; enough for a weekend. */
-const PATIENCE_MS = 3 * DAY_MS;
+const STALE_NODE_WAIT_MS = 3 * DAY_MS;
 
 /** A node that would be cut off by dropping a retiring key. */
 export interface DependentNode {
@@ -65,7 +65,7 @@ export async function dependentNodes(
      WHERE admission = 'active' AND through <> '' AND "lastReportAt" >= $2
        AND split_part("zoneKeys"[1], ' ', 1) = $1 AND NOT ${isGone('left')}
      ORDER BY name COLLATE "C", "Node".id`,
-    [zone, new Date(nowMs - PATIENCE_MS)],
+    [zone, new Date(nowMs - STALE_NODE_WAIT_MS)],
   );
   return rows;
 }

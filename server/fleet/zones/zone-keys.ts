@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { AppError, messageOf } from '@/common/base/errors';
 import { zoneKeyName } from '@/common/node/zone-key-id';
-import { heldKey, KEYS_MAX, type RingKey } from '@/common/protocol/zone-config';
+import { formatStoredKey, KEYS_MAX, type RingKey } from '@/common/protocol/zone-config';
 import type { Sql } from '@/server/db/database';
 import { type DependentNode, dependentNodes } from './issued-key-store';
 import type { ZoneSecret } from './zone-secret';
@@ -85,8 +85,8 @@ export class ZoneKeys {
     const leaving = keys.some(({ step }) => step === 'leaving');
     const key = installed ?? (leaving ? keys.find(({ step }) => step === 'used') : undefined);
     if (key === undefined) return undefined;
-    const use = heldKey(zone.name, key.id, 'use');
-    const held = key === installed ? [use, heldKey(zone.name, key.id, 'accept')] : [use];
+    const use = formatStoredKey(zone.name, key.id, 'use');
+    const held = key === installed ? [use, formatStoredKey(zone.name, key.id, 'accept')] : [use];
     const asked = { zone: zone.name, parent: zone.parent, held, nowMs };
     const dependent = key === installed ? [] : await dependentNodes(sql, asked);
     return { ...(await confirmationOf(sql, asked)), key, dependent };

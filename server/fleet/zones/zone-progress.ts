@@ -15,7 +15,7 @@ export interface ZoneProgressDeps {
   readonly keys: ZoneKeys;
 }
 
-const LOOK_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 
 /**
  * Advances key rotations on each confirmation, and every five seconds to skip stale nodes. Any
@@ -34,7 +34,7 @@ export class ZoneProgress {
     const onError = (error: unknown) => {
       log.warn('failed to check zone keys', { reason: messageOf(error) });
     };
-    return repeat(() => this.look(), { clock, onError, pauseMs: LOOK_MS });
+    return repeat(() => this.look(), { clock, onError, pauseMs: POLL_INTERVAL_MS });
   }
 
   async look(): Promise<void> {

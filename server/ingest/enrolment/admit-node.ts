@@ -14,7 +14,7 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { nodeOfKey } from '../node-identity-queries';
-import { findToken, spendToken, type TokenRow } from './enrolment-token-store';
+import { consumeToken, findToken, type TokenRow } from './enrolment-token-store';
 import type { RejectionLog } from './rejection-log';
 
 export interface AdmitNodeDeps {
@@ -86,7 +86,7 @@ async function enter(deps: AdmitNodeDeps, newcomer: Newcomer): Promise<Enrolled>
         `This node is blocked (${known.admissionReason || known.admission}): run "opsbro agent rekey" first.`,
       );
     }
-    if (!(await spendToken(sql, newcomer.token.id, now)))
+    if (!(await consumeToken(sql, newcomer.token.id, now)))
       throw refused(whyUnusable(newcomer.token, now));
     return add(sql, deps, newcomer, now);
   });

@@ -57,7 +57,7 @@ export async function addToken(sql: Sql, token: NewToken): Promise<void> {
  * Consumes one use atomically, so that concurrent enrolments cannot exceed the limit.
  * @returns false if the token is exhausted, expired or revoked
  */
-export async function spendToken(sql: Sql, id: string, now: Date): Promise<boolean> {
+export async function consumeToken(sql: Sql, id: string, now: Date): Promise<boolean> {
   const { affected } = await sql.query(
     `UPDATE "EnrolmentToken" SET uses = uses + 1
      WHERE id = $1 AND uses < "usesMax" AND "expiresAt" > $2 AND "revokedAt" IS NULL`,

@@ -3,7 +3,7 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 
-export interface Refusal {
+export interface EnrolmentRejection {
   readonly tokenId: string;
   readonly address: string;
   /** The self-reported hostname. */
@@ -13,7 +13,7 @@ export interface Refusal {
 
 /** Records rejected enrolments. */
 export interface RejectionLog {
-  note(refusal: Refusal): Promise<void>;
+  note(refusal: EnrolmentRejection): Promise<void>;
   /** Only counted, because attempts with unknown tokens are unbounded. */
   countUnknownToken(): Promise<void>;
 }

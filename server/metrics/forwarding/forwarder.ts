@@ -26,7 +26,7 @@ export interface ForwardStats {
 const WAITING_MAX = 2_000_000;
 const BATCH_MAX = 5_000;
 /** The batching delay, unless a batch fills first. */
-const GATHER_MS = 5_000;
+const BATCH_DELAY_MS = 5_000;
 const RETRY_MS_MIN = 1_000;
 const RETRY_MS_MAX = 60_000;
 /** Long enough to ignore a restart of the store. */
@@ -57,7 +57,7 @@ export class Forwarder {
     }
     while (this.#waiting > this.#waitingMax) this.#stats.dropped += this.#shift();
     if (this.#trouble === undefined && this.#waiting >= BATCH_MAX) this.#sendAfter(0);
-    else if (this.#cancel === undefined) this.#sendAfter(GATHER_MS);
+    else if (this.#cancel === undefined) this.#sendAfter(BATCH_DELAY_MS);
   }
 
   stats(): ForwardStats {
@@ -113,7 +113,7 @@ export class Forwarder {
     if (end.is === 'refused') {
       log.warn('forwarded samples rejected', { target: target.name, samples, reason: end.reason });
     }
-    if (this.#queue.length > 0) this.#sendAfter(this.#waiting >= BATCH_MAX ? 0 : GATHER_MS);
+    if (this.#queue.length > 0) this.#sendAfter(this.#waiting >= BATCH_MAX ? 0 : BATCH_DELAY_MS);
   }
 
   async #attempt(batch: readonly SeriesFrame[]): Promise<ForwardEnd> {

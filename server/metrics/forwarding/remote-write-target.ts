@@ -5,7 +5,7 @@ import type { WrittenSeries } from '../prometheus/series-batch';
 import type { ForwardEnd, ForwardedSample, ForwardTarget } from './forward-target';
 
 const TIMEOUT_MS = 30_000;
-const SAID_LENGTH_MAX = 200;
+const RESPONSE_LENGTH_MAX = 200;
 
 export interface RemoteWriteAddress {
   readonly url: URL;
@@ -64,7 +64,7 @@ function seriesOf(samples: readonly ForwardedSample[]): WrittenSeries[] {
 }
 
 async function outcomeOf(response: Response): Promise<ForwardEnd> {
-  const said = (await response.text()).replace(/\s+/g, ' ').trim().slice(0, SAID_LENGTH_MAX);
+  const said = (await response.text()).replace(/\s+/g, ' ').trim().slice(0, RESPONSE_LENGTH_MAX);
   if (response.ok) return { is: 'taken' };
   if (response.status < 400) {
     return {

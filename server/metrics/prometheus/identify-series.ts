@@ -10,7 +10,7 @@ import type { SentLabels, SeriesBatch } from './series-batch';
 const SERIES_PER_SOURCE_MAX = 100_000;
 
 /** Bounds the cache for senders that vary their label order. */
-const SIGNS_BYTES_MAX = 1_000 * SERIES_PER_SOURCE_MAX;
+const LABEL_CACHE_BYTES_MAX = 1_000 * SERIES_PER_SOURCE_MAX;
 
 export interface IdentifyDeps {
   readonly database: Sql;
@@ -38,7 +38,7 @@ export async function identifySeries(
 ): Promise<Identified> {
   const signs = store.byteSigns(source);
   const ids = batch.ends.map((_, place) => {
-    const sign = batch.signAt(place);
+    const sign = batch.labelBytesAt(place);
     return (sign && signs.get(sign)) ?? NOT_STORED;
   });
   const { strangers, misnamed } = describeStrangers(batch, ids);
@@ -49,10 +49,10 @@ export async function identifySeries(
   const known = store.byteSigns(source);
   for (const [index, { place }] of strangers.entries()) {
     const id = found[index] ?? NOT_STORED;
-    const sign = batch.signAt(place);
+    const sign = batch.labelBytesAt(place);
     ids[place] = id;
     if (id === NOT_STORED) problems.add(`there are more than ${SERIES_PER_SOURCE_MAX} series`);
-    else if (sign !== undefined && known.sizeBytes < SIGNS_BYTES_MAX) known.set(sign, id);
+    else if (sign !== undefined && known.sizeBytes < LABEL_CACHE_BYTES_MAX) known.set(sign, id);
   }
   return { ids, misnamed, problems };
 }

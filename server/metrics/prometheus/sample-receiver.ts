@@ -1,10 +1,10 @@
 import { AppError } from '@/common/base/errors';
-import type { TakenSamples } from '@/common/metrics/sent-samples';
+import type { SampleWriteResult } from '@/common/metrics/sent-samples';
 import { toStoredValue } from '@/common/metrics/series/stale-marker';
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import { noReceivedCounts } from '../storage/received-counts';
-import { addRefusals } from '../storage/sample-intake';
+import { addRejectionCounts } from '../storage/sample-intake';
 import type { SampleStore, SeriesFrame } from '../storage/sample-store';
 import { NOT_STORED } from '../storage/series-index';
 import { saveSource } from '../storage/source-store';
@@ -32,13 +32,13 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
   const counts = noReceivedCounts();
   let waiting = 0;
 
-  async function write(batch: SeriesBatch, source: string): Promise<TakenSamples> {
+  async function write(batch: SeriesBatch, source: string): Promise<SampleWriteResult> {
     const { ids, misnamed, problems } = await identifySeries(batch, source, { database, store });
     const append = store.prepare(framesOf(batch, ids));
     await database.transaction((sql) => store.journal(sql, append));
     store.apply(append);
     counts.samples += append.samples;
-    addRefusals(counts.refused, {
+    addRejectionCounts(counts.refused, {
       ...append.refused,
       'bad-name': countOf(batch, misnamed),
       'too-many-series': countOf(batch, droppedOf(ids)) - countOf(batch, misnamed),
@@ -51,7 +51,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
    * retention are dropped.
    * @throws {AppError} INVALID for a series without a name; BUSY while nothing can be written
    */
-  async function takeFrom(source: SampleSource, batch: SeriesBatch): Promise<TakenSamples> {
+  async function takeFrom(source: SampleSource, batch: SeriesBatch): Promise<SampleWriteResult> {
     if (database.health().full) {
       throw new AppError('BUSY', 'The server’s disk is full; try again later.');
     }
@@ -71,7 +71,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
     takeFrom,
 
     /** Stores samples under the name of the caller's token or account. */
-    take: (batch: SeriesBatch, { door, user }: Actor): Promise<TakenSamples> =>
+    take: (batch: SeriesBatch, { door, user }: Actor): Promise<SampleWriteResult> =>
       takeFrom(door.kind === 'token' ? { id: door.tokenId, name: door.name } : user, batch),
 
     /** Also updated by the Graphite listener. */

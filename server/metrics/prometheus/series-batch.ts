@@ -23,7 +23,7 @@ export interface SeriesBatch {
   /** @throws {AppError} INVALID */
   labelsAt(place: number): SentLabels;
   /** The raw label bytes, a cache key that avoids parsing them again. */
-  signAt(place: number): Span | undefined;
+  labelBytesAt(place: number): Span | undefined;
 }
 
 export function batchOf(series: readonly WrittenSeries[]): SeriesBatch {
@@ -36,6 +36,6 @@ export function batchOf(series: readonly WrittenSeries[]): SeriesBatch {
       return end;
     }),
     labelsAt: (place) => series[place]?.labels ?? [],
-    signAt: () => undefined,
+    labelBytesAt: () => undefined,
   };
 }

@@ -20,7 +20,7 @@ const LABELS_MAX = 64;
  */
 export function readWriteRequest(body: Uint8Array): SeriesBatch {
   const bytes = unpacked(body);
-  return told(() => new WriteRequest(bytes));
+  return withDecodeErrors(() => new WriteRequest(bytes));
 }
 
 /** Decodes labels lazily, because nearly all series of a request are already known. */
@@ -49,10 +49,10 @@ class WriteRequest implements SeriesBatch {
 
   labelsAt(place: number): SentLabels {
     const bytes = this.#bytes.subarray(this.#labelStarts[place], this.#labelEnds[place]);
-    return told(() => new PbfReader(bytes).readFields(readLabel, []));
+    return withDecodeErrors(() => new PbfReader(bytes).readFields(readLabel, []));
   }
 
-  signAt(place: number): Span | undefined {
+  labelBytesAt(place: number): Span | undefined {
     if (this.#scattered.has(place)) return undefined;
     const start = this.#labelStarts[place] as number;
     return { view: this.#view, start, end: this.#labelEnds[place] as number };
@@ -124,7 +124,7 @@ function readText(field: number, label: [string, string], reader: PbfReader): vo
 }
 
 /** Converts protobuf decoding failures to readable errors. */
-function told<Result>(read: () => Result): Result {
+function withDecodeErrors<Result>(read: () => Result): Result {
   try {
     return read();
   } catch (error) {

@@ -1,4 +1,4 @@
-import { GROUP, groupOf, placeOf } from '@/common/metrics/series/group-codec';
+import { GROUP, groupOf, indexInGroup } from '@/common/metrics/series/group-codec';
 import type { Database, Sql } from '@/server/db/database';
 import { lockSealed, readGroups, writeGroups } from './sealed-groups';
 
@@ -12,7 +12,7 @@ export async function deleteSamples(
 ): Promise<void> {
   const groups = new Map<number, Set<number>>();
   for (const id of seriesIds) {
-    groups.set(groupOf(id), (groups.get(groupOf(id)) ?? new Set()).add(placeOf(id)));
+    groups.set(groupOf(id), (groups.get(groupOf(id)) ?? new Set()).add(indexInGroup(id)));
   }
   for (const [group, places] of groups) {
     if (await isWhole(database, group, places)) {

@@ -25,7 +25,7 @@ export async function deleteRows(sql: Sql, ids: readonly number[]): Promise<numb
   return rows.map(({ id }) => Number(id));
 }
 
-export async function idsThere(sql: Sql): Promise<ReadonlySet<number>> {
+export async function existingIds(sql: Sql): Promise<ReadonlySet<number>> {
   const { rows } = await sql.query<{ id: bigint }>('SELECT id FROM "SampleJournal"');
   return new Set(rows.map(({ id }) => Number(id)));
 }

@@ -2,8 +2,8 @@ import { SampleBuffer } from '@/common/metrics/series/sample-buffer';
 import {
   copyOfSamples,
   NO_SAMPLES,
+  normalizeSamples,
   type Samples,
-  tidySamples,
   within,
 } from '@/common/metrics/series/samples';
 import { BlockPool } from './block-pool';
@@ -117,7 +117,7 @@ export class OpenSamples {
   borrow(chunks: readonly OpenChunk[]): Samples {
     this.#room.clear();
     for (const chunk of chunks) chunk.read(this.#room.add);
-    return tidySamples(this.#room.all());
+    return normalizeSamples(this.#room.all());
   }
 
   /** The chunks before `beforeHour`, ordered by series. */

@@ -3,8 +3,8 @@ import type { Range, RangeQuery, RangeSeries } from '@/common/metrics/range';
 import {
   copyOfSamples,
   NO_SAMPLES,
+  normalizeSamples,
   type Samples,
-  tidySamples,
   within,
 } from '@/common/metrics/series/samples';
 import { withoutMarkers } from '@/common/metrics/series/stale-marker';
@@ -125,7 +125,7 @@ export class RangeReader {
         added.values.set(values);
       }
       // Each part is already sorted and deduplicated.
-      yield chunks.length + Math.sign(times.length) > 1 ? tidySamples(room.all()) : room.all();
+      yield chunks.length + Math.sign(times.length) > 1 ? normalizeSamples(room.all()) : room.all();
     }
   }
 

@@ -1,4 +1,4 @@
-import { noRefusals } from './sample-intake';
+import { emptyRejectionCounts } from './sample-intake';
 
 export type ReceivedCounts = ReturnType<typeof noReceivedCounts>;
 
@@ -6,7 +6,7 @@ export type ReceivedCounts = ReturnType<typeof noReceivedCounts>;
 export function noReceivedCounts() {
   return {
     samples: 0,
-    refused: { ...noRefusals(), malformed: 0, 'bad-name': 0, 'too-many-series': 0 },
+    refused: { ...emptyRejectionCounts(), malformed: 0, 'bad-name': 0, 'too-many-series': 0 },
     /** On the Graphite listener. */
     refusedConnections: { pickle: 0, 'line-too-long': 0, 'too-many': 0, 'too-many-of-address': 0 },
   };

@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { HOUR_MS } from './open-samples';
-import type { PreparedAppend, Refusal, SeriesFrame } from './sample-store';
+import type { PreparedAppend, RejectionReason, SeriesFrame } from './sample-store';
 
 /** A node whose clock is further ahead than this gets the server's time instead. */
 const AHEAD_MS_MAX = 600_000;
@@ -12,16 +12,16 @@ const RETENTION_MARGIN_MS = 2 * HOUR_MS;
 export const RETENTION_MS_MIN = RETENTION_MARGIN_MS + HOUR_MS;
 
 export interface IntakeCounts {
-  readonly refused: Record<Refusal, number>;
+  readonly refused: Record<RejectionReason, number>;
   clamped: number;
 }
 
-export function noRefusals(): Record<Refusal, number> {
+export function emptyRejectionCounts(): Record<RejectionReason, number> {
   return { 'not-finite': 0, 'too-old': 0, 'too-many': 0, 'bad-time': 0 };
 }
 
 /** Sums counts by reason. */
-export function addRefusals<Reason extends string>(
+export function addRejectionCounts<Reason extends string>(
   sums: Record<NoInfer<Reason>, number>,
   counts: Readonly<Record<Reason, number>>,
 ): void {
@@ -30,7 +30,7 @@ export function addRefusals<Reason extends string>(
 
 /** Validates samples: finite, in whole milliseconds, and neither too old nor in the future. */
 export class SampleIntake {
-  readonly counts: IntakeCounts = { refused: noRefusals(), clamped: 0 };
+  readonly counts: IntakeCounts = { refused: emptyRejectionCounts(), clamped: 0 };
   readonly #clock: Clock;
   readonly #ageMsMax: number;
 
@@ -41,7 +41,7 @@ export class SampleIntake {
 
   /** The accepted samples of `frames`, omitting empty frames. */
   admit(frames: readonly SeriesFrame[]): Pick<PreparedAppend, 'frames' | 'refused'> {
-    const refused = noRefusals();
+    const refused = emptyRejectionCounts();
     const nowMs = Math.round(this.#clock.wallMs());
     const admitted: SeriesFrame[] = [];
     for (const frame of frames) {
@@ -51,11 +51,11 @@ export class SampleIntake {
       refused['not-finite'] += frame.values.length - finite.values.length;
       if (finite.seriesIds.length > 0) admitted.push({ ...finite, atMs });
     }
-    addRefusals(this.counts.refused, refused);
+    addRejectionCounts(this.counts.refused, refused);
     return { frames: admitted, refused };
   }
 
-  refuse(reason: Refusal, samples: number): void {
+  refuse(reason: RejectionReason, samples: number): void {
     this.counts.refused[reason] += samples;
   }
 

@@ -6,7 +6,7 @@ import type { Claim } from '@/server/platform/jobs/claims';
 import { isAllOf, type Replacement, replacementText } from './journal-replacement';
 import { FRAMES, packRow, type RowVisitor, readRow, SNAPSHOT } from './journal-row';
 import { deletionSteps, type HeldRow, heldOf, vacuumAsItChanges } from './journal-steps';
-import { deleteRows, idsThere, insertRow, isAnySnapshot, type Row } from './journal-table';
+import { deleteRows, existingIds, insertRow, isAnySnapshot, type Row } from './journal-table';
 import type { PreparedAppend } from './sample-store';
 
 /** Rows per read at startup. A row is at most a few hundred kilobytes. */
@@ -131,7 +131,7 @@ export class SampleJournal {
    */
   async follow(replaced: Replacement | undefined): Promise<'same' | 'outdated'> {
     const before = [...this.#applied.keys()];
-    const there = await idsThere(this.#deps.database);
+    const there = await existingIds(this.#deps.database);
     const gone = before.filter((id) => !there.has(id));
     for (const id of gone) this.#drop(id);
     const isCovered = replaced !== undefined && isAllOf(gone, replaced);

@@ -43,7 +43,7 @@ export interface PreparedAppend {
   /** The number of accepted samples. */
   readonly samples: number;
   /** Rejected samples by reason. */
-  readonly refused: Readonly<Record<Refusal, number>>;
+  readonly refused: Readonly<Record<RejectionReason, number>>;
   readonly frames: readonly SeriesFrame[];
   /** The packed frames, a part of a journal row. */
   readonly bytes: Uint8Array;
@@ -52,7 +52,7 @@ export interface PreparedAppend {
 /** Reasons for rejecting samples. */
 const REFUSALS = ['not-finite', 'too-old', 'too-many', 'bad-time'] as const;
 
-export type Refusal = (typeof REFUSALS)[number];
+export type RejectionReason = (typeof REFUSALS)[number];
 
 export interface SampleStoreStats {
   /** Series with samples in memory. */
@@ -67,7 +67,7 @@ export interface SampleStoreStats {
   readonly sealedChunks: number;
   readonly sealedSamples: number;
   readonly sealedBytes: number;
-  readonly refused: Readonly<Record<Refusal, number>>;
+  readonly refused: Readonly<Record<RejectionReason, number>>;
   /** Future samples, stored with the server's time. */
   readonly clamped: number;
   /** Journal rows that could not be read back. */

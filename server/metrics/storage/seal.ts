@@ -1,10 +1,10 @@
-import { groupOf, placeOf } from '@/common/metrics/series/group-codec';
+import { groupOf, indexInGroup } from '@/common/metrics/series/group-codec';
 import { rollUp } from '@/common/metrics/series/roll-up';
 import {
   mergeSamples,
   NO_SAMPLES,
+  normalizeSamples,
   type Samples,
-  tidySamples,
 } from '@/common/metrics/series/samples';
 import { SeriesGroup } from '@/common/metrics/series/series-group';
 import { withoutMarkers } from '@/common/metrics/series/stale-marker';
@@ -85,7 +85,7 @@ async function sealTogether(
 }
 
 function take(chunk: OpenChunk): Taken {
-  return { chunk, count: chunk.count, samples: tidySamples(chunk.read()) };
+  return { chunk, count: chunk.count, samples: normalizeSamples(chunk.read()) };
 }
 
 async function writeHour(
@@ -109,7 +109,7 @@ async function writeHour(
     const before = sealedOf(group, seriesId, onDamage);
     const sealed = mergeSamples(lone.get(seriesId) ?? NO_SAMPLES, before);
     const { kept, left } = bounded(mergeSamples(sealed, samples));
-    group.series.set(placeOf(seriesId), kept);
+    group.series.set(indexInGroup(seriesId), kept);
     const { values } = withoutMarkers(kept);
     if (values.length > 0) rollUps.push({ seriesId, hour, ...rollUp(values) });
     leftOut += left;
@@ -139,7 +139,7 @@ async function groupsOf(
 
 function sealedOf({ series, hour }: GroupHour, seriesId: number, onDamage: DamageReport): Samples {
   try {
-    return series.get(placeOf(seriesId)) ?? NO_SAMPLES;
+    return series.get(indexInGroup(seriesId)) ?? NO_SAMPLES;
   } catch (error) {
     onDamage({ seriesId, startMs: hour * HOUR_MS, error });
     return NO_SAMPLES;

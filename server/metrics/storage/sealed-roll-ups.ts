@@ -1,5 +1,6 @@
 import type { HourRollUp } from '@/common/metrics/series/roll-up';
 import {
+  createWeekBuffer,
   firstHourOf,
   NO_ROLL_UPS,
   packRollUps,
@@ -9,7 +10,6 @@ import {
   type SeriesRollUps,
   unpackRollUps,
   weekOf,
-  weekRoom,
   withRollUp,
 } from '@/common/metrics/series/week-roll-ups';
 import type { Sql } from '@/server/db/database';
@@ -47,7 +47,7 @@ export async function readRollUps(
   const lone = await readLegacyHours(sql, hours);
   const weeks = await readWeeks(sql, hours);
   const found = unpacked(weeks, hours, onDamage);
-  return lone.length === 0 ? found : withLone(found, lone);
+  return lone.length === 0 ? found : withLegacyHours(found, lone);
 }
 
 /** The newest rolled-up hour of each series that has any, and its last value. */
@@ -152,7 +152,7 @@ function* unpacked(
   { first, end }: SeriesHours,
   onDamage: DamageReport,
 ): Generator<SeriesRollUps> {
-  const roomFor = weekRoom();
+  const roomFor = createWeekBuffer();
   for (const row of weeks) {
     yield {
       seriesId: row.seriesId,
@@ -175,7 +175,7 @@ function unpackedWeek(
 }
 
 /** Adds the legacy hours that were not migrated meanwhile. */
-function* withLone(
+function* withLegacyHours(
   weeks: Iterable<SeriesRollUps>,
   lone: readonly SeriesHour[],
 ): Generator<SeriesRollUps> {

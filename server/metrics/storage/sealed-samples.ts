@@ -2,13 +2,13 @@ import { decodeChunk } from '@/common/metrics/series/chunk-codec';
 import {
   GROUP,
   groupOf,
-  placeOf,
+  indexInGroup,
   splitGroup,
   unpackSeries,
   unpackTimes,
 } from '@/common/metrics/series/group-codec';
 import { SampleBuffer } from '@/common/metrics/series/sample-buffer';
-import { copyOfSamples, type Samples, tidySamples } from '@/common/metrics/series/samples';
+import { copyOfSamples, normalizeSamples, type Samples } from '@/common/metrics/series/samples';
 import type { Sql } from '@/server/db/database';
 import { keyRanges } from './key-ranges';
 import { readLegacyChunks } from './legacy-chunks';
@@ -37,7 +37,10 @@ export async function readSealed(
   const unpacker = new ChunkUnpacker(onDamage);
   const chunks = chunksBySeries(await readChunks(sql, hours, onDamage));
   return new Map(
-    [...chunks].map(([id, some]) => [id, copyOfSamples(tidySamples(unpacker.unpack(some).all()))]),
+    [...chunks].map(([id, some]) => [
+      id,
+      copyOfSamples(normalizeSamples(unpacker.unpack(some).all())),
+    ]),
   );
 }
 
@@ -70,8 +73,8 @@ function placesByGroup(seriesIds: readonly number[]): Map<number, number[]> {
   const found = new Map<number, number[]>();
   for (const id of seriesIds) {
     const places = found.get(groupOf(id));
-    if (places === undefined) found.set(groupOf(id), [placeOf(id)]);
-    else places.push(placeOf(id));
+    if (places === undefined) found.set(groupOf(id), [indexInGroup(id)]);
+    else places.push(indexInGroup(id));
   }
   return found;
 }

@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 /** Kept small to limit blocking, because one series may have 10,000 legacy roll-up rows. */
 const SERIES_AT_ONCE = 20;
 /** Rows scanned per statement. */
-const LOOKED_AT = 5_000;
+const SCAN_BATCH_SIZE = 5_000;
 
 interface EndedRow {
   readonly id: number;
@@ -28,7 +28,7 @@ export async function expireSeries(
   for (let after = 0; ; ) {
     const { rows: looked } = await database.query<{ last: number | null }>(
       'SELECT max(id) AS last FROM (SELECT id FROM "Series" WHERE id > $1 ORDER BY id LIMIT $2) s',
-      [after, LOOKED_AT],
+      [after, SCAN_BATCH_SIZE],
     );
     const last = looked[0]?.last ?? null;
     if (last === null) return new Set([...bereft, ...(await deleteLineSources(database))]);

@@ -8,7 +8,7 @@ import type { CheckGroupRow, CheckTotals } from '@/common/monitoring/check-view'
 import type { Sql } from '@/server/db/database';
 import { applies, every, type FilterSql, filterSql } from './check-filter-sql';
 import { checkTotalsSql } from './check-totals-sql';
-import { findNamed, type Named } from './name-search-queries';
+import { findNameMatches, type NameMatches } from './name-search-queries';
 
 /** Maximum rows per grouping. Packs and checks are few, and longer node lists are not useful. */
 const GROUPS_MAX: Readonly<Record<CheckGrouping, number>> = {
@@ -28,9 +28,9 @@ export async function countChecks(
   sql: Sql,
   filter: CheckFilter,
   nowMs: number,
-  named?: Named,
+  named?: NameMatches,
 ): Promise<CheckTotals> {
-  const asked = filterSql(filter, nowMs, named ?? (await findNamed(sql, filter.query)));
+  const asked = filterSql(filter, nowMs, named ?? (await findNameMatches(sql, filter.query)));
   const { from, counted } = source(filter, asked);
   const { rows } = await sql.query<Counted>(`SELECT ${counted} FROM ${from}`, asked.values);
   return totals(rows[0] ?? { counts: [], silent: [] });
@@ -43,7 +43,7 @@ export async function groupChecks(
   filter: CheckFilter,
   nowMs: number,
 ): Promise<CheckGroupRow[]> {
-  const asked = filterSql(filter, nowMs, await findNamed(sql, filter.query));
+  const asked = filterSql(filter, nowMs, await findNameMatches(sql, filter.query));
   const { from, counted } = source(filter, asked, by);
   const isOneRow = by === 'node' && asked.ofCheck.length === 0;
   const { rows } = await sql.query<Counted & { key: string; label: string }>(

@@ -5,7 +5,7 @@ import type { SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { LAST_PROBLEM } from './check-row';
-import { has, type Named } from './name-search-queries';
+import { has, type NameMatches } from './name-search-queries';
 
 /** Conditions and parameters for a statement over "NodeCheck" c and "Node" n. */
 export interface FilterSql {
@@ -22,7 +22,7 @@ export interface FilterSql {
  * @param named the matches of the search text; see `findNamed`
  * @throws {ExpressionError} for an invalid group expression
  */
-export function filterSql(filter: CheckFilter, nowMs: number, named: Named): FilterSql {
+export function filterSql(filter: CheckFilter, nowMs: number, named: NameMatches): FilterSql {
   const values: SqlValue[] = [];
   const value = (given: SqlValue) => `$${values.push(given)}`;
   let staleBefore: string | undefined;
@@ -56,7 +56,11 @@ export function every(conditions: readonly string[]): string {
  * Substring search in check names, node names, hostnames and failing output. OK output is skipped,
  * because it is uninformative and makes up most rows.
  */
-function textSql({ nodeIds, checks }: Named, value: (given: SqlValue) => string, text: string) {
+function textSql(
+  { nodeIds, checks }: NameMatches,
+  value: (given: SqlValue) => string,
+  text: string,
+) {
   const ways = [`(c.rank <= ${LAST_PROBLEM} AND ${has('c.output', value(text))})`];
   if (nodeIds.length > 0) ways.push(`c."nodeId" = ANY(${value([...nodeIds])}::text[])`);
   if (checks.length > 0) ways.push(`c."check" = ANY(${value([...checks])}::text[])`);

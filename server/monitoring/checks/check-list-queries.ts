@@ -8,7 +8,7 @@ import { countChecks } from './check-count-queries';
 import { applies, every, filterSql } from './check-filter-sql';
 import { afterSql, cursorOf, orderSql } from './check-order';
 import { CHECK_COLUMNS, checkRow, checkState, type StoredCheck } from './check-row';
-import { findNamed } from './name-search-queries';
+import { findNameMatches } from './name-search-queries';
 
 /**
  * A page of matching checks. Keyset pagination prevents one check's state change from moving others
@@ -16,7 +16,7 @@ import { findNamed } from './name-search-queries';
  * @throws {AppError} INVALID for an invalid group expression or cursor
  */
 export async function searchChecks(sql: Sql, query: CheckQuery, nowMs: number): Promise<CheckPage> {
-  const named = await findNamed(sql, query.query);
+  const named = await findNameMatches(sql, query.query);
   const { values, ofNode, ofCheck } = filterSql(query, nowMs, named);
   const conditions = [applies(query), ...ofNode, ...ofCheck];
   if (query.states.length > 0) conditions.push(rankSql(query.states.map(rankOf), values));

@@ -5,13 +5,13 @@ import { AppError } from '@/common/base/errors';
 import type { CheckWhy } from '@/common/monitoring/check-view';
 import { readExplanationParts } from '@/common/monitoring/reported-explanation';
 import type { AgentRequest } from '@/common/protocol/agent-request';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { CheckStore, StoredCheckDetail } from './check-store';
 
 export interface CheckRequestDeps {
   readonly checks: CheckStore;
   readonly clock: Clock;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
 }
 
 /** A passive check result. */
@@ -48,10 +48,10 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
           const { state, output } = answer.data.report;
           return { state, output, parts, atMs: clock.wallMs(), isLive: true, note: '' };
         }
-        return keptWhy(found, 'The agent returned an invalid response.');
+        return storedExplanationOf(found, 'The agent returned an invalid response.');
       } catch (error) {
         if (!AppError.is(error)) throw error;
-        return keptWhy(found, error.message);
+        return storedExplanationOf(found, error.message);
       }
     },
 
@@ -85,7 +85,7 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
   }
 }
 
-function keptWhy({ row, explanation }: StoredCheckDetail, note: string): CheckWhy {
+function storedExplanationOf({ row, explanation }: StoredCheckDetail, note: string): CheckWhy {
   const parts = readExplanationParts(explanation) ?? [];
   return {
     state: row.state,

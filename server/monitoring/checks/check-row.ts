@@ -12,8 +12,8 @@ import {
   type ResultState,
 } from '@/common/base/check-state';
 import type { CheckRow, SoftResult } from '@/common/monitoring/check-view';
-import { type StoredSigns, signsOf } from '@/server/fleet/nodes/node-row';
-import { signColumns } from '@/server/fleet/nodes/status-sql';
+import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
+import { statusColumns } from '@/server/fleet/nodes/status-sql';
 import { utcText } from '@/server/platform/utc-text';
 import type { SortedRow } from './check-order';
 
@@ -21,7 +21,7 @@ import type { SortedRow } from './check-order';
 export const LAST_PROBLEM = Math.max(...PROBLEM_STATES.map(rankOf));
 
 /** The columns of "NodeCheck" c and the displayed columns of its node n. */
-export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${signColumns('n')},
+export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${statusColumns('n')},
   c."check", c.pack, c.state, c.rank, c.since, c.applies, c.reason, c.output, c."isFlapping",
   c."changePercent", c."softState", c."softAttempt", c."softSince", c."lastResultAt", c."durationMs",
   CASE WHEN c."softState" IS NOT NULL THEN (
@@ -36,7 +36,7 @@ export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${signColumns('n
     ORDER BY incident.id DESC LIMIT 1
   ) END AS hold`;
 
-export interface StoredCheck extends SortedRow, StoredSigns {
+export interface StoredCheck extends SortedRow, StoredStatusFields {
   readonly pack: string;
   readonly state: string;
   readonly applies: boolean;
@@ -60,7 +60,7 @@ export function checkRow(stored: StoredCheck): CheckRow {
   return {
     nodeId: stored.nodeId,
     nodeName: stored.nodeName,
-    ...signsOf(stored),
+    ...statusFieldsOf(stored),
     check: stored.check,
     pack: stored.pack,
     state: checkState(stored.state) ?? 'unknown',

@@ -13,7 +13,7 @@ import type {
 } from '@/common/monitoring/check-view';
 import type { Bus } from '@/server/platform/live/bus';
 import { changedNodes } from '@/server/platform/live/changed-nodes';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { HistoryQuery } from './check-history-queries';
 import { checkRequests } from './check-requests';
 import type { CheckStore } from './check-store';
@@ -22,7 +22,7 @@ export interface CheckServiceDeps {
   readonly checks: CheckStore;
   readonly bus: Bus;
   readonly clock: Clock;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
 }
 
 /** The period shown in a status history bar. */

@@ -1,20 +1,20 @@
 import type { Sql } from '@/server/db/database';
 
 /** The nodes and checks whose names match a search. */
-export interface Named {
+export interface NameMatches {
   readonly nodeIds: readonly string[];
   readonly checks: readonly string[];
 }
 
-const NOTHING: Named = { nodeIds: [], checks: [] };
+const NOTHING: NameMatches = { nodeIds: [], checks: [] };
 
 /**
  * Searches distinct node and check names case-insensitively, using an index. Callers can reuse the
  * result.
  */
-export async function findNamed(sql: Sql, text: string): Promise<Named> {
+export async function findNameMatches(sql: Sql, text: string): Promise<NameMatches> {
   if (text === '') return NOTHING;
-  const { rows } = await sql.query<Named>(FIND, [text]);
+  const { rows } = await sql.query<NameMatches>(FIND, [text]);
   return rows[0] ?? NOTHING;
 }
 

@@ -4,13 +4,13 @@ import { COLLECTOR_STATES } from '@/common/fleet/collector';
 import type { CollectorView } from '@/common/fleet/node';
 import type { Bus } from '@/server/platform/live/bus';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { CollectorStore } from './collector-store';
 
 export interface CollectorServiceDeps {
   readonly collectors: CollectorStore;
   readonly bus: Bus;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
 }
 
 export type CollectorService = ReturnType<typeof createCollectorService>;

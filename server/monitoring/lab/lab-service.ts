@@ -7,11 +7,11 @@ import { reportedFunctions } from '@/common/expression/reported-functions';
 import { readExplanation } from '@/common/monitoring/reported-explanation';
 import { createRateLimit } from '@/server/platform/rate-limit';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 
 export interface LabServiceDeps {
   readonly clock: Clock;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
 }
 
 export interface LabRequest {

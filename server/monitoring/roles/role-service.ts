@@ -4,13 +4,13 @@ import type { Explanation } from '@/common/expression/explain';
 import { readExplanation } from '@/common/monitoring/reported-explanation';
 import type { RolePage, RoleRow } from '@/common/monitoring/role-view';
 import { parseResponse } from '@/server/platform/requests/parse-response';
-import type { AskNode } from '@/server/platform/requests/request-service';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { RoleStore } from './role-store';
 
 export interface RoleServiceDeps {
   readonly roles: RoleStore;
   readonly clock: Clock;
-  readonly ask: AskNode;
+  readonly ask: RequestNode;
 }
 
 /** Node roles and their health. */

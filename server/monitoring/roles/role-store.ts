@@ -10,8 +10,8 @@ import {
 } from '@/common/monitoring/role-view';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Database } from '@/server/db/database';
-import { type StoredSigns, signsOf } from '@/server/fleet/nodes/node-row';
-import { isLiveSql, signColumns } from '@/server/fleet/nodes/status-sql';
+import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
+import { isLiveSql, statusColumns } from '@/server/fleet/nodes/status-sql';
 
 export type RoleStore = ReturnType<typeof createRoleStore>;
 
@@ -27,7 +27,7 @@ export function createRoleStore(database: Database) {
 
     async counts(id: string, nowMs: number): Promise<RoleCounts> {
       const { rows } = await database.query<RoleCounts>(
-        `SELECT ${COUNTS} FROM (${SAID} AND doc.key = $2) said`,
+        `SELECT ${COUNTS} FROM (${REPORTED_ROLES} AND doc.key = $2) said`,
         [staleBefore(nowMs), id],
       );
       return rows[0] ?? { passing: 0, failing: 0, unknown: 0, silent: 0 };
@@ -46,9 +46,9 @@ export function createRoleStore(database: Database) {
     /** @param page from 0 */
     async members(id: string, page: number, nowMs: number): Promise<RoleMember[]> {
       const { rows } = await database.query<MemberFound>(
-        `SELECT said.id, said.name, ${signColumns('said')}, said.health, said.reason,
+        `SELECT said.id, said.name, ${statusColumns('said')}, said.health, said.reason,
            said."sinceMs"
-         FROM (${SAID} AND doc.key = $2) said
+         FROM (${REPORTED_ROLES} AND doc.key = $2) said
          ORDER BY said."isOld",
            CASE said.health WHEN 'failing' THEN 0 WHEN 'passing' THEN 2 ELSE 1 END,
            lower(said.name), said.id
@@ -65,8 +65,8 @@ function staleBefore(nowMs: number): Date {
 }
 
 /** Each node's reported roles. `$1` is the staleness cutoff. */
-const SAID = `
-  SELECT node.id, node.name, ${signColumns('node')}, doc.key, doc.json,
+const REPORTED_ROLES = `
+  SELECT node.id, node.name, ${statusColumns('node')}, doc.key, doc.json,
     doc.json ->> 'health' AS health, doc.json ->> 'reason' AS reason,
     (doc.json ->> 'sinceMs')::float8 AS "sinceMs",
     NOT ${isLiveSql({ node: 'node', staleBefore: '$1' })} AS "isOld"
@@ -84,7 +84,7 @@ const COUNTS = [
 const LIST = `
   SELECT key AS id, min(json ->> 'pack') AS pack, min(json ->> 'summary') AS summary, ${COUNTS},
     min("sinceMs") FILTER (WHERE NOT "isOld" AND health = 'failing') AS "failingSinceMs"
-  FROM (${SAID}) said GROUP BY key
+  FROM (${REPORTED_ROLES}) said GROUP BY key
   ORDER BY count(*) FILTER (WHERE NOT "isOld" AND health = 'failing') = 0, key LIMIT $2`;
 
 /** The definition without per-node fields. */
@@ -103,7 +103,7 @@ function definitionOf({ definition, nodes }: { definition: unknown; nodes: numbe
   return read.success ? [{ ...read.data, nodeCount: nodes }] : [];
 }
 
-interface MemberFound extends StoredSigns {
+interface MemberFound extends StoredStatusFields {
   readonly id: string;
   readonly name: string;
   readonly health: string;
@@ -115,7 +115,7 @@ function memberOf({ id, name, health, reason, sinceMs, ...node }: MemberFound): 
   return {
     nodeId: id,
     name,
-    ...signsOf(node),
+    ...statusFieldsOf(node),
     health: ROLE_HEALTHS.find((one) => one === health) ?? 'unknown',
     reason,
     sinceMs,

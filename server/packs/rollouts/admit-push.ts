@@ -3,7 +3,7 @@ import type { PackPush } from '@/common/packs/pack-revision';
 import { isOpen, type RolloutState } from '@/common/packs/rollout';
 import { frozenBy } from '@/common/packs/rollout-policy';
 import type { Sql } from '@/server/db/database';
-import { listRollouts, readPolicy, type StoredRollout, wasEverywhere } from './rollout-store';
+import { listRollouts, readPolicy, type StoredRollout, wasFullyDeployed } from './rollout-store';
 
 interface Wanted extends Pick<PackPush, 'scope' | 'rollout'> {
   /** The restored revision; null for new content. */
@@ -27,7 +27,7 @@ export async function admit(
   if (last !== undefined && isOpen(last.state) && !isBesideRollout) throw rolloutConflict(last);
   const policy = await readPolicy(sql);
   if (rollout !== undefined) return policy.needsApproval ? 'waiting' : 'running';
-  if (former !== null && (await wasEverywhere(sql, scope, former))) return 'running';
+  if (former !== null && (await wasFullyDeployed(sql, scope, former))) return 'running';
   if (policy.needsApproval) {
     const message = 'Deployments require approval by a second user. Push in waves (--waves).';
     throw new AppError('CONFLICT', message);

@@ -47,7 +47,7 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
      ORDER BY md5("Node".id)`,
     [scope, new Date(nowMs - STALE_AFTER_MS), nodeIds, GLOBAL_SCOPE, scopeOfZone('')],
   );
-  const signs = await signsOf(sql, asked);
+  const signs = await healthSignalsOf(sql, asked);
   return rows.map(({ memberOf, zone, ...node }) => ({
     ...node,
     groups: new Set([...memberOf, scopeOfZone(zone)]),
@@ -67,7 +67,7 @@ const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN (
  * and not blamed on the revision. A generator with a missing template value does count, because it
  * writes nothing.
  */
-async function signsOf(sql: Sql, { nodeIds = null, sinceMs, nowMs }: Observed) {
+async function healthSignalsOf(sql: Sql, { nodeIds = null, sinceMs, nowMs }: Observed) {
   const { rows } = await sql.query<HealthSignal & { nodeId: string }>(
     `SELECT "nodeId", 'check:' || "check" AS key, rank::int4 AS rank,
        rank < ${RANK_OF_NO_RESULT} AS "isSure", false AS "isAhead",

@@ -4,7 +4,7 @@ import { type CommitTools, commitRevision, revisionOf } from '../commit-revision
 import type { StoredRollout } from './rollout-store';
 
 /** The reason for a rollback and its author. */
-interface Undoing {
+interface RollbackRequest {
   readonly reason: string;
   readonly by: Actor | 'server';
 }
@@ -16,7 +16,7 @@ export function rollBack(
   sql: Sql,
   tools: CommitTools,
   { scope, base, revision }: Pick<StoredRollout, 'scope' | 'base' | 'revision'>,
-  { reason, by }: Undoing,
+  { reason, by }: RollbackRequest,
 ): Promise<number> {
   const former = base === 0 ? 'nothing' : `revision ${base}`;
   return commitRevision(sql, tools, {

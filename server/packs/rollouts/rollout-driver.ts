@@ -12,17 +12,17 @@ import { observeNodes } from './node-health-queries';
 import { rollBack } from './roll-back';
 import {
   lockOpenRollout,
-  movingScopes,
   readPolicy,
   type StoredRollout,
   saveRollout,
+  scopesWithActiveRollout,
 } from './rollout-store';
 
 export interface RolloutDriverDeps extends ChangeTools {
   readonly log: Log;
 }
 
-const LOOK_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 const REPUBLISH_MS = 30_000;
 
 interface Step {
@@ -47,12 +47,12 @@ export class RolloutDriver {
     const onError = (error: unknown) => {
       log.warn('failed to check rollouts', { reason: messageOf(error) });
     };
-    return repeat(() => this.look(), { clock, onError, pauseMs: LOOK_MS });
+    return repeat(() => this.look(), { clock, onError, pauseMs: POLL_INTERVAL_MS });
   }
 
   async look(): Promise<void> {
     const { database, log } = this.#deps;
-    for (const scope of await movingScopes(database)) {
+    for (const scope of await scopesWithActiveRollout(database)) {
       try {
         const step = await database.transaction((sql) => this.#advance(sql, scope));
         if (step !== undefined) await this.#tell(scope, step);

@@ -40,7 +40,7 @@ export async function addRollout(sql: Sql, rollout: NewRollout): Promise<void> {
 }
 
 /** Scopes with a rollout that needs evaluation. */
-export async function movingScopes(sql: Sql): Promise<readonly string[]> {
+export async function scopesWithActiveRollout(sql: Sql): Promise<readonly string[]> {
   const { rows } = await sql.query<{ scope: string }>(
     `SELECT scope FROM "PackRollout" WHERE state IN ('running', 'paused') ORDER BY scope`,
   );
@@ -192,7 +192,11 @@ export async function revisionFor(sql: Sql, scope: string, nodeId: string): Prom
 }
 
 /** Earlier rolled-back revisions, newest first, up to the protocol's limit. */
-export async function undoneBefore(sql: Sql, scope: string, revision: number): Promise<number[]> {
+export async function rolledBackBefore(
+  sql: Sql,
+  scope: string,
+  revision: number,
+): Promise<number[]> {
   const { rows } = await sql.query<{ revision: number }>(
     `SELECT number AS revision FROM "PackRollout", unnest(superseded || revision) AS number
      WHERE scope = $1 AND revision < $2 AND state = 'undone'
@@ -203,7 +207,11 @@ export async function undoneBefore(sql: Sql, scope: string, revision: number): P
 }
 
 /** Whether a revision was deployed to all nodes, at once or by a completed rollout. */
-export async function wasEverywhere(sql: Sql, scope: string, revision: number): Promise<boolean> {
+export async function wasFullyDeployed(
+  sql: Sql,
+  scope: string,
+  revision: number,
+): Promise<boolean> {
   const { rows } = await sql.query(
     `SELECT FROM "PackRollout" WHERE scope = $1 AND $2 = ANY(superseded || revision) AND state <> 'done'`,
     [scope, revision],

@@ -1,7 +1,7 @@
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import {
   legacyRolledBackText,
-  type RolloutUndoing,
+  type RolloutRevert,
   type RolloutView,
   rolledBackText,
 } from '@/common/packs/rollout';
@@ -27,7 +27,7 @@ export async function viewRollouts(
   const names = new Map(rows.map(({ id, name }) => [id, name]));
   const reasons = await reasonsOf(sql, scope);
   const fleet = await countFleet(sql, scope);
-  const undoings = await Promise.all(rollouts.map((rollout) => undoingsOf(sql, rollout)));
+  const undoings = await Promise.all(rollouts.map((rollout) => revertedChangesOf(sql, rollout)));
   return rollouts.map(
     ({ authorId: _, superseded: _superseded, nodes, lookedMs, ...rollout }, at) => ({
       ...rollout,
@@ -44,16 +44,16 @@ export async function viewRollouts(
 const UNDOINGS_MAX = 200;
 
 /** Changes that nodes reverted with the rollout, incomplete ones first. */
-async function undoingsOf(
+async function revertedChangesOf(
   sql: Sql,
   { scope, revision, superseded, state, createdMs }: StoredRollout,
-): Promise<readonly RolloutUndoing[]> {
+): Promise<readonly RolloutRevert[]> {
   if (state !== 'undone') return [];
   const prefixes = [...superseded, revision].flatMap((number) => [
     rolledBackText(scope, number),
     legacyRolledBackText(scope, number),
   ]);
-  const { rows } = await sql.query<RolloutUndoing>(
+  const { rows } = await sql.query<RolloutRevert>(
     `SELECT event."nodeId", node.name, event.rules || ': ' || event.rule AS rule,
        substr(event.text, length(prefix) + 1) AS text, event."to" = 'error' AS "isLeft"
      FROM "RuleEvent" event JOIN "Node" node ON node.id = event."nodeId"

@@ -4,7 +4,7 @@ import type { Log } from '@/common/base/log';
 import type { Claim } from '../jobs/claims';
 import type { BackupFiles } from './backup-files';
 import type { BackupService } from './backup-service';
-import { type RetentionRule, surplusOf } from './retention';
+import { expiredBackups, type RetentionRule } from './retention';
 
 export interface BackupScheduleDeps {
   readonly files: BackupFiles;
@@ -19,8 +19,8 @@ export interface BackupScheduleDeps {
 }
 
 /** Avoids startup load, and backups of servers that run for only minutes. */
-const FIRST_LOOK_MS = 10 * 60_000;
-const LOOK_MS = 60_000;
+const INITIAL_DELAY_MS = 10 * 60_000;
+const POLL_INTERVAL_MS = 60_000;
 const RETRY_MS = 15 * 60_000;
 
 /** Creates rolling backups when due and deletes expired ones. */
@@ -29,11 +29,11 @@ export function startBackupSchedule(deps: BackupScheduleDeps) {
   let stopped = false;
   let notBeforeMs = Number.NEGATIVE_INFINITY;
   let round = Promise.resolve();
-  let cancel = clock.after(FIRST_LOOK_MS, look);
+  let cancel = clock.after(INITIAL_DELAY_MS, look);
 
   function look(): void {
     round = turn().then(() => {
-      if (!stopped) cancel = clock.after(LOOK_MS, look);
+      if (!stopped) cancel = clock.after(POLL_INTERVAL_MS, look);
     });
   }
 
@@ -58,7 +58,7 @@ export function startBackupSchedule(deps: BackupScheduleDeps) {
   }
 
   async function removeSurplus(): Promise<void> {
-    for (const { name } of surplusOf(files.list(), await deps.rule(), clock.wallMs())) {
+    for (const { name } of expiredBackups(files.list(), await deps.rule(), clock.wallMs())) {
       files.remove(name);
       log.info('expired backup removed', { name });
     }

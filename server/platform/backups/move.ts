@@ -5,7 +5,7 @@ import { AppError } from '@/common/base/errors';
 import { syncTree } from '@/server/db/create-data-directory';
 import { syncDirectory } from '@/server/db/durable-node-fs';
 import { type MoveOptions, moveDatabase } from '@/server/db/transfer/copy-database';
-import type { Filled } from '@/server/db/transfer/fill-database';
+import type { TransferResult } from '@/server/db/transfer/fill-database';
 import { openFreshDatabase } from '@/server/db/transfer/fresh-database';
 import { rowsOf, type TransferSession } from '@/server/db/transfer/transfer-session';
 import type { AuditLink } from '../audit/audit-chain';
@@ -25,7 +25,7 @@ export async function moveToPostgres(
   source: TransferSession,
   target: TransferSession,
   options: RecordedMoveOptions,
-): Promise<Filled> {
+): Promise<TransferResult> {
   const filled = await moveDatabase(source, target, options);
   const link = await record(source, target, options);
   replaceHead(options.folder, link, options.clock.wallMs());
@@ -49,11 +49,11 @@ export async function moveToDirectory(
   source: TransferSession,
   directory: string,
   options: RecordedMoveOptions & { readonly template?: string },
-): Promise<Filled> {
+): Promise<TransferResult> {
   assertNoDatabase(directory);
   const draft = `${directory}.moving`;
   const target = await openFreshDatabase(draft, options.template);
-  let filled: Filled;
+  let filled: TransferResult;
   let link: AuditLink;
   try {
     filled = await moveDatabase(source, target, options);

@@ -4,8 +4,12 @@ import { syncTree } from '@/server/db/create-data-directory';
 import { readMigrations } from '@/server/db/migrate';
 import { type BackupHeader, madeAtText } from '@/server/db/transfer/backup-format';
 import { type BackupContent, checkBackup } from '@/server/db/transfer/check-backup';
-import { keptName, swapFolders } from '@/server/db/transfer/directory-swap';
-import { type Filled, type FillOptions, fillDatabase } from '@/server/db/transfer/fill-database';
+import { archiveName, swapFolders } from '@/server/db/transfer/directory-swap';
+import {
+  type FillOptions,
+  fillDatabase,
+  type TransferResult,
+} from '@/server/db/transfer/fill-database';
 import { openFreshDatabase } from '@/server/db/transfer/fresh-database';
 import { draftKeys } from '@/server/db/transfer/key-files';
 import { levelOf } from '@/server/db/transfer/migration-level';
@@ -29,7 +33,7 @@ export interface RestoreDirectoryOptions extends RestoreOptions {
   readonly template?: string;
 }
 
-export interface Restored extends Filled {
+export interface Restored extends TransferResult {
   readonly header: BackupHeader;
   /** The new names of the replaced directories. */
   readonly kept: readonly string[];
@@ -46,7 +50,7 @@ export async function restoreDirectory(options: RestoreDirectoryOptions): Promis
   const content = await check(options);
   const draft = `${directory}.restoring`;
   const session = await openFreshDatabase(draft, options.template);
-  let filled: FilledAndTold;
+  let filled: AuditedTransfer;
   try {
     filled = await fill(session, content, options);
   } finally {
@@ -57,7 +61,7 @@ export async function restoreDirectory(options: RestoreDirectoryOptions): Promis
   const keys = await draftKeys(file, dirname(directory), content);
   const wallMs = clock.wallMs();
   const swaps = [
-    { fresh: basename(draft), place, kept: keptName(directory, 'before-restore', wallMs) },
+    { fresh: basename(draft), place, kept: archiveName(directory, 'before-restore', wallMs) },
     ...keys.swap(wallMs),
   ];
   swapFolders(directory, [...swaps, swapOfHead(dirname(directory), filled.log, wallMs)]);
@@ -100,7 +104,7 @@ async function fill(
   session: TransferSession,
   { header }: BackupContent,
   options: RestoreOptions,
-): Promise<FilledAndTold> {
+): Promise<AuditedTransfer> {
   const filled = await fillDatabase(session, header, readBackup(options.file), options);
   const atMs = options.clock.wallMs();
   for (const text of FORGET) await session.query(text, []);
@@ -122,7 +126,7 @@ async function fill(
   return { ...filled, log };
 }
 
-interface FilledAndTold extends Filled {
+interface AuditedTransfer extends TransferResult {
   /** The new end of the audit log. */
   readonly log: AuditLink;
 }

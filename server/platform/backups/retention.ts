@@ -13,7 +13,7 @@ const DAY_MS = 86_400_000;
 const ALWAYS = 2;
 
 /** The rolling backups to delete. Manual backups are never deleted. */
-export function surplusOf(
+export function expiredBackups(
   backups: readonly BackupRow[],
   { keep, days, bytesMax }: RetentionRule,
   nowMs: number,

@@ -1,7 +1,7 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { sqlOf } from '@/server/db/session-sql';
-import { keptName, type Swap } from '@/server/db/transfer/directory-swap';
+import { archiveName, type Swap } from '@/server/db/transfer/directory-swap';
 import type { TransferSession } from '@/server/db/transfer/transfer-session';
 import type { AuditLink } from '../audit/audit-chain';
 import { type AuditAuthor, auditFields } from '../audit/audit-change';
@@ -52,5 +52,5 @@ export function replaceHead(folder: string, link: AuditLink, wallMs: number): vo
 }
 
 function keptHead(folder: string, wallMs: number): string {
-  return keptName(join(folder, AUDIT_HEAD), 'before-transfer', wallMs);
+  return archiveName(join(folder, AUDIT_HEAD), 'before-transfer', wallMs);
 }

@@ -24,12 +24,12 @@ export interface ClaimsDeps {
 /** The embedded database has one server, which holds all claims. */
 export const HELD: Claim = { isHeld: true, assertHeld: async () => undefined };
 
-const LOOK_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 const TOPIC = 'claims';
 
 /**
  * Elects one server for singleton jobs: sealing, staleness detection and backups. The holder renews
- * a row every `LOOK_MS`. After `LEASE_MS` without renewal, by the database's clock, another takes
+ * a row every `POLL_INTERVAL_MS`. After `LEASE_MS` without renewal, by the database's clock, another takes
  * over: at most 8 s after kill -9. A clean stop releases claims immediately.
  */
 export class Claims {
@@ -119,6 +119,6 @@ export class Claims {
     }
     if (this.#stopped) return;
     this.#cancel();
-    this.#cancel = clock.after(LOOK_MS, () => void this.#lookSoon());
+    this.#cancel = clock.after(POLL_INTERVAL_MS, () => void this.#lookSoon());
   }
 }

@@ -2,7 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Bus, LiveEvent } from './bus';
 
 /** Batches changes, so that a busy fleet produces one message instead of one per node. */
-const GATHER_MS = 500;
+const BATCH_DELAY_MS = 500;
 
 interface ChangedNodesDeps {
   readonly bus: Bus;
@@ -13,7 +13,7 @@ type NodeKind = Extract<LiveEvent, { nodeId: string }>['kind'];
 
 /** Streams nodes with events of this kind, optionally filtered, so that subscribers can refetch. */
 export function changedNodes({ bus, clock }: ChangedNodesDeps, kind: NodeKind) {
-  const wait = () => new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
+  const wait = () => new Promise<void>((resolve) => clock.after(BATCH_DELAY_MS, resolve));
   return async function* watch(
     nodeIds: readonly string[] | undefined,
     signal: AbortSignal | undefined,

@@ -49,7 +49,7 @@ export async function shareBus({ bus, database, entries, log }: SharedBusDeps): 
 
   async function lookAgain(): Promise<void> {
     bus.deliver({ kind: 'resync' });
-    await timeline.lookAgain();
+    await timeline.publishMissed();
     const rows = await database.prisma.node.findMany({ select: { id: true }, take: NODES_MAX });
     for (const { id: nodeId } of rows) {
       for (const kind of NODE_KINDS) bus.deliver({ kind, nodeId });

@@ -52,7 +52,7 @@ export class TimelineRelay {
   }
 
   /** Publishes missed entries. */
-  async lookAgain(): Promise<void> {
+  async publishMissed(): Promise<void> {
     this.#deliver(await this.#deps.entries.since(this.#floor, {}, MISSED_MAX));
   }
 

@@ -119,4 +119,4 @@ function notConnected({ name, lastReportMs }: Away, nowMs: number): AppError {
 }
 
 /** Sends a request to a node's agent and awaits the response. */
-export type AskNode = RequestService['ask'];
+export type RequestNode = RequestService['ask'];

@@ -8,7 +8,7 @@ import { gossipDirectory } from '@/agent/cluster/create-cluster';
 import { openIdentity } from '@/agent/cluster/identity';
 import type { LocalMetadata } from '@/agent/cluster/local-metadata';
 import { systemGossip } from '@/agent/cluster/system-gossip';
-import { type GossipChoice, resolveGossip } from '@/agent/config/gossip-settings';
+import { type ResolvedGossipSettings, resolveGossip } from '@/agent/config/gossip-settings';
 import { NO_CHECKS } from '@/common/base/check-counts';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
@@ -24,7 +24,7 @@ export class ClusterRig {
   /** A part that has not started; the same name is the same member. */
   create(
     name: string,
-    own: Partial<GossipChoice> & { zone?: string; facts?: Partial<LocalMetadata> } = {},
+    own: Partial<ResolvedGossipSettings> & { zone?: string; facts?: Partial<LocalMetadata> } = {},
   ) {
     const { zone = '', facts, ...choice } = own;
     const dataDirectory = join(this.directory, name);

@@ -10,7 +10,7 @@ afterEach(() => rig.end());
 const WITHIN = { timeout: 30_000, interval: 50 };
 
 test('the profile sets the pace: wan probes every three seconds, local every second', async () => {
-  const probesOf = ({ cluster }: RiggedMember) => cluster.demand().gossip.counters.probes;
+  const probesOf = ({ cluster }: RiggedMember) => cluster.requireGossip().gossip.counters.probes;
   const near = await rig.start('near');
   const startMs = performance.now();
   const far = await rig.start('far', { profile: 'wan', seeds: [near.api.cluster().address] });

@@ -21,10 +21,10 @@ async function started(name: string) {
   return member;
 }
 
-const lettersOf = ({ cluster }: RiggedMember) => cluster.demand().wire.letters;
+const lettersOf = ({ cluster }: RiggedMember) => cluster.requireGossip().wire.letters;
 
 function cardOf({ cluster }: RiggedMember): RpcReceiver {
-  return cluster.demand().gossip.self.card;
+  return cluster.requireGossip().gossip.self.card;
 }
 
 test('parts of two agents ask one another, and know who asks', async () => {

@@ -2,7 +2,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import { senderIdOf } from '@/agent/cluster/gossip/codec/id-bytes';
 import {
   deriveKey,
   encryptFrame,
@@ -60,7 +60,7 @@ async function deafen(to: RiggedMember, as: RiggedMember, forgery: Forgery): Pro
   const key = new Keyring(keys.entries).used(ZONE);
   const place = parseSocketAddress(addressOf(to));
   if (key === undefined || place === undefined) throw new Error('no key, or no address');
-  const head = { keyId: key.id, seal: sealOf(as.nodeId), ...forgery(wireOf(as).epoch.valueMs) };
+  const head = { keyId: key.id, seal: senderIdOf(as.nodeId), ...forgery(wireOf(as).epoch.valueMs) };
   const frame = (purpose: Purpose) =>
     encryptFrame(deriveKey(key, purpose, head), head, Buffer.of(9));
   const socket = createSocket('udp4');

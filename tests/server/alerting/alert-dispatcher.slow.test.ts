@@ -87,7 +87,7 @@ test('nothing is told of the checks of a node that is removed while it is down, 
   const look = async (durationMs: number) => {
     rig.clock.freeze(durationMs);
     await rig.report('db-2');
-    await rig.desk.look({ nodeIds: new Set(), isOutside: false, isSettings: false });
+    await rig.desk.evaluate({ nodeIds: new Set(), isOutside: false, isSettings: false });
     await rig.send();
   };
   await look(RECONNECT_MS_MAX + 60_000);

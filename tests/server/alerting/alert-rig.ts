@@ -129,7 +129,7 @@ export class AlertRig implements AsyncDisposable {
   /** Looks at everything, and sends what is due. */
   async look(): Promise<void> {
     const { nodeIds } = await this.desk.everything();
-    await this.desk.look({ ...EVERYTHING, nodeIds });
+    await this.desk.evaluate({ ...EVERYTHING, nodeIds });
     await this.send();
   }
 

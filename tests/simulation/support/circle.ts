@@ -95,8 +95,8 @@ class CircleRoster extends Roster {
   }
 
   /** The last one takes the place that becomes free. */
-  protected override strikePresent(place: number): void {
+  protected override removePresent(place: number): void {
     this.presentAt(this.present.length - 1);
-    super.strikePresent(place);
+    super.removePresent(place);
   }
 }

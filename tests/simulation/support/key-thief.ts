@@ -1,4 +1,4 @@
-import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import { senderIdOf } from '@/agent/cluster/gossip/codec/id-bytes';
 import type { MetadataFacts } from '@/agent/cluster/gossip/gossip-deps';
 import type { Broadcast } from '@/agent/cluster/gossip/message';
 import { createMetadata } from '@/agent/cluster/gossip/metadata';
@@ -72,7 +72,7 @@ export class KeyThief {
       this.#left(victim.id, incarnation),
     ];
     const port = network.port(ADDRESS);
-    const sender = { seal: sealOf(id), zone: this.#zone, address: ADDRESS };
+    const sender = { seal: senderIdOf(id), zone: this.#zone, address: ADDRESS };
     network.send(port, target.address, sender, { kind: 'news', news });
   }
 

@@ -1,4 +1,4 @@
-import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import { senderIdOf } from '@/agent/cluster/gossip/codec/id-bytes';
 import type { Unsigned } from '@/agent/cluster/gossip/gossip-deps';
 import type { Broadcast, MemberStatus, Packet } from '@/agent/cluster/gossip/message';
 import type { Sender } from '@/agent/cluster/gossip/transport';
@@ -79,7 +79,7 @@ export class Liar {
   #send(others: readonly MemberView[], packet: Packet): void {
     const { id, addresses } = oneOf(this.#random, others).card;
     const shown = oneOf(this.#random, [id, this.#member.id]);
-    const from = { seal: sealOf(shown), zone: 'default', address: addresses[0] ?? '' };
+    const from = { seal: senderIdOf(shown), zone: 'default', address: addresses[0] ?? '' };
     this.#sendAs(others, from, packet);
   }
 
@@ -170,7 +170,7 @@ export class Liar {
 
   /** Answers what it was not asked, so that the dead seem to live. */
   #acknowledge(others: readonly MemberView[], { card }: MemberView): void {
-    const from = { seal: sealOf(card.id), zone: 'default', address: card.addresses[0] ?? '' };
+    const from = { seal: senderIdOf(card.id), zone: 'default', address: card.addresses[0] ?? '' };
     for (let sequence = 1; sequence < 20; sequence++) {
       const kind = oneOf(this.#random, ['ack', 'nack'] as const);
       this.#sendAs(others, from, { kind, sequence, news: [] });

@@ -1,4 +1,4 @@
-import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import { senderIdOf } from '@/agent/cluster/gossip/codec/id-bytes';
 import type { GossipConfig } from '@/agent/cluster/gossip/config';
 import { Gossip } from '@/agent/cluster/gossip/gossip';
 import type { GossipDeps, MemberKeys, MetadataFacts } from '@/agent/cluster/gossip/gossip-deps';
@@ -121,7 +121,7 @@ export class SimMember {
     this.lastZone = this.zone;
     const { tree } = machine.zones;
     const keysOf = [this.zone, ...tree.childrenOf(this.zone)];
-    const listener = { seal: sealOf(this.id), clock, zones: keysOf, keyring: machine.keyring };
+    const listener = { seal: senderIdOf(this.id), clock, zones: keysOf, keyring: machine.keyring };
     const gossip = new Gossip({
       clock,
       random: machine.random(this.#runs),

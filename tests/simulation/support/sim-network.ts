@@ -1,6 +1,6 @@
 import type { Packet, StreamRequest, StreamResponse } from '@/agent/cluster/gossip/message';
 import type { StreamFailure } from '@/agent/cluster/gossip/stream-failure';
-import type { Receiver, Sender, Transport, Way } from '@/agent/cluster/gossip/transport';
+import type { Receiver, Sender, Transport, ZoneTransport } from '@/agent/cluster/gossip/transport';
 import type { Keyring } from '@/agent/cluster/transport/keyring';
 import { STREAM_LIMITS } from '@/agent/cluster/transport/stream-limits';
 import type { Random } from '@/common/base/random';
@@ -130,7 +130,7 @@ export class SimNetwork {
       if (from.listener !== listener || !listener.zones.includes(zone)) return false;
       return listener.keyring === undefined || listener.keyring.used(zone) !== undefined;
     };
-    const wayTo = (zone: string): Way => ({
+    const wayTo = (zone: string): ZoneTransport => ({
       send: (to, packet) => {
         const sender = { seal: listener.seal, zone, address: from.address };
         if (!mayUse(zone)) return;

@@ -54,7 +54,7 @@ export default defineCommand({
 
     // The service can write only to this directory and does not start without it.
     mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
-    const ofRules = confinementOf(ceilingInForce(out));
+    const ofRules = confinementOf(effectiveAllowlist(out));
     const [unconfinedBy = ''] = [
       ...(exec.allow.length > 0 ? ['exec.allow'] : []),
       ...(nagios.enabled ? ['nagios.enabled'] : []),
@@ -71,13 +71,13 @@ export default defineCommand({
     const client = createLocalClient(socketPath(dataDirectory));
     const info = await waitUntilConnected({ client, timeoutMs, sleep });
     const seconds = (systemClock.nowMs() - startedMs) / 1_000;
-    out.line(`${howItStands(info)} (${seconds.toFixed(1)} s)`);
+    out.line(`${connectionStatusText(info)} (${seconds.toFixed(1)} s)`);
     return 0;
   },
 });
 
 /** An invalid allowlist allows nothing, but does not prevent installation. */
-function ceilingInForce(out: Output): Allowlist {
+function effectiveAllowlist(out: Output): Allowlist {
   try {
     return readAllowlist(CEILING);
   } catch (error) {
@@ -99,7 +99,7 @@ function whatRulesMay(confinement: Confinement): string {
 }
 
 /** @throws {AppError} FORBIDDEN with the server's message */
-function howItStands({ uplink, nodeId }: AgentInfo): string {
+function connectionStatusText({ uplink, nodeId }: AgentInfo): string {
   const { state, serverUrl, reason } = uplink;
   switch (state) {
     case 'connected':

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { findPack } from '@/agent/packs/find-in-pack';
-import type { Pack, PackFilePlace } from '@/agent/packs/pack-tree';
+import type { Pack, PackFileLocation } from '@/agent/packs/pack-tree';
 import { PACK_FILE_KINDS } from '@/common/base/pack';
 import { defineCommand } from '../../define-command';
 import { packView, valueText } from '../../format/pack-text';
@@ -74,6 +74,6 @@ function printLine(text: string, level: string, hides: readonly string[], out: O
   out.line(`  ${text}  ${out.paint('dim', `${level}${hidden}`)}`);
 }
 
-function levelsOf(hides: readonly PackFilePlace[]): string[] {
+function levelsOf(hides: readonly PackFileLocation[]): string[] {
   return hides.map(({ level }) => level);
 }

@@ -44,7 +44,7 @@ function lettersOf(bytes: Uint8Array): string {
 }
 
 /** The sender ID in frame headers: the first 8 bytes of the member ID, in hexadecimal. */
-export function sealOf(id: string): string {
+export function senderIdOf(id: string): string {
   return Buffer.from(idBytes(id).subarray(0, 8)).toString('hex');
 }
 

@@ -4,7 +4,7 @@ import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PasswordField } from '@/app/_components/ui/password-field';
 import { TextField } from '@/app/_components/ui/text-field';
-import { leaveForProvider, signIn } from '@/app/_lib/sign-in';
+import { redirectToProvider, signIn } from '@/app/_lib/sign-in';
 import { CodeForm } from './code-form';
 
 interface LoginFormProps {
@@ -78,7 +78,7 @@ function ProviderButton({ name, next, onRefused }: ProviderButtonProps) {
 
   async function leave() {
     setBusy(true);
-    const refused = await leaveForProvider(next);
+    const refused = await redirectToProvider(next);
     // On success the browser is redirecting, so leave the button unchanged.
     if (refused === undefined) return;
     setBusy(false);

@@ -36,7 +36,7 @@ export function AwaitedNodes({ tokenId, usesMax }: AwaitedNodesProps) {
             className="flex flex-wrap items-center gap-x-3 gap-y-2 px-3 py-3"
           >
             <StatusIcon kind={ARRIVAL_STATUS[arrival.kind]} />
-            <ArrivalWords
+            <ArrivalStatus
               arrival={arrival}
               onDecided={(admitted) =>
                 setArrivals((known) =>
@@ -58,12 +58,12 @@ const ARRIVAL_STATUS: Readonly<Record<Arrival['kind'], StatusKind>> = {
   refused: 'warning',
 };
 
-interface ArrivalWordsProps {
+interface ArrivalStatusProps {
   readonly arrival: Arrival;
   readonly onDecided: (admitted: boolean) => void;
 }
 
-function ArrivalWords({ arrival: { kind, nodeId, name }, onDecided }: ArrivalWordsProps) {
+function ArrivalStatus({ arrival: { kind, nodeId, name }, onDecided }: ArrivalStatusProps) {
   if (kind === 'enrolled') {
     return (
       <>

@@ -1,14 +1,14 @@
-import type { EnrolmentNews } from '@/common/fleet/enrolment';
+import type { EnrolmentEvent } from '@/common/fleet/enrolment';
 
 /** Enrolment status of a host that used a token. */
-export interface Arrival extends Pick<EnrolmentNews, 'nodeId' | 'name'> {
+export interface Arrival extends Pick<EnrolmentEvent, 'nodeId' | 'name'> {
   readonly kind: 'enrolled' | 'pending' | 'quarantined' | 'refused';
 }
 
-type News = Pick<EnrolmentNews, 'kind' | 'nodeId' | 'name'>;
+type ArrivalEvent = Pick<EnrolmentEvent, 'kind' | 'nodeId' | 'name'>;
 
 /** The latest status of each host, in order of arrival. */
-export function arrivalsWith(known: readonly Arrival[], news: News): readonly Arrival[] {
+export function arrivalsWith(known: readonly Arrival[], news: ArrivalEvent): readonly Arrival[] {
   const { nodeId, name } = news;
   if (news.kind === 'removed') return known.filter((one) => one.nodeId !== nodeId);
   const kind = ARRIVALS[news.kind];
@@ -20,7 +20,7 @@ export function arrivalsWith(known: readonly Arrival[], news: News): readonly Ar
 }
 
 /** Omits events that do not affect admission. */
-const ARRIVALS: Readonly<Partial<Record<EnrolmentNews['kind'], Arrival['kind']>>> = {
+const ARRIVALS: Readonly<Partial<Record<EnrolmentEvent['kind'], Arrival['kind']>>> = {
   enrolled: 'enrolled',
   pending: 'pending',
   quarantined: 'quarantined',

@@ -12,7 +12,7 @@ const PAGES = [
   { path: '/compliance', label: 'Compliance' },
 ];
 
-interface PastFrameProps {
+interface HistoryFrameProps {
   readonly title: string;
   /** Path of the live page. */
   readonly path: string;
@@ -25,7 +25,7 @@ interface PastFrameProps {
 }
 
 /** Marks a page as a past snapshot. */
-export function HistoryFrame({ title, path, atMs, sinceMs, isKnown, children }: PastFrameProps) {
+export function HistoryFrame({ title, path, atMs, sinceMs, isKnown, children }: HistoryFrameProps) {
   return (
     <>
       <PageHeader

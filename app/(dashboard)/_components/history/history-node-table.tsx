@@ -4,7 +4,7 @@ import { ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import type { PastNode } from '@/common/admin/history-view';
+import type { HistoricalNode } from '@/common/admin/history-view';
 import { formatPlural } from '@/common/base/format';
 import { HistoryStatus } from './history-status';
 
@@ -12,16 +12,16 @@ const GROUPS_SHOWN = 4;
 /** Larger pages are too slow to render and read. */
 const PER_PAGE = 50;
 
-interface PastNodeTableProps {
+interface HistoryNodeTableProps {
   readonly title: string;
-  readonly nodes: readonly PastNode[];
+  readonly nodes: readonly HistoricalNode[];
   readonly atMs: number;
   /** 1-based. Further pages are in the node list. */
   readonly page?: number;
 }
 
 /** Nodes in a snapshot, most urgent first. */
-export function HistoryNodeTable({ title, nodes, atMs, page = 1 }: PastNodeTableProps) {
+export function HistoryNodeTable({ title, nodes, atMs, page = 1 }: HistoryNodeTableProps) {
   const pages = Math.max(1, Math.ceil(nodes.length / PER_PAGE));
   const shown = Math.min(Math.max(1, page), pages);
   const first = (shown - 1) * PER_PAGE;
@@ -55,7 +55,7 @@ export function HistoryNodeTable({ title, nodes, atMs, page = 1 }: PastNodeTable
   );
 }
 
-function Row({ node, atMs }: { readonly node: PastNode; readonly atMs: number }) {
+function Row({ node, atMs }: { readonly node: HistoricalNode; readonly atMs: number }) {
   const { id, name, zone, os, groups, standing, checks } = node;
   return (
     <tr className="hover:bg-hover/60">

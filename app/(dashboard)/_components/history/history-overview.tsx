@@ -1,7 +1,11 @@
 import { Card } from '@/app/_components/ui/card';
 import { ExactTime } from '@/app/_components/ui/exact-time';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
-import type { PastCompliance, PastFleet, PastNode } from '@/common/admin/history-view';
+import type {
+  HistoricalCompliance,
+  HistoricalFleet,
+  HistoricalNode,
+} from '@/common/admin/history-view';
 import { PROBLEM_STATES } from '@/common/base/check-counts';
 import { formatCount } from '@/common/base/format';
 import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
@@ -10,15 +14,15 @@ import { EventIcon } from '../event-icon';
 import { HistoryFrame } from './history-frame';
 import { HistoryNodeTable } from './history-node-table';
 
-interface PastOverviewProps {
-  readonly fleet: PastFleet;
-  readonly compliance: PastCompliance;
+interface HistoryOverviewProps {
+  readonly fleet: HistoricalFleet;
+  readonly compliance: HistoricalCompliance;
   /** The latest events before the snapshot, newest first. */
   readonly events: readonly TimelineEntry[];
 }
 
 /** A fleet snapshot: totals, problems and preceding events. */
-export function HistoryOverview({ fleet, compliance, events }: PastOverviewProps) {
+export function HistoryOverview({ fleet, compliance, events }: HistoryOverviewProps) {
   const { nodes, atMs, sinceMs } = fleet;
   const needy = nodes.filter(needsPeople);
   return (
@@ -48,14 +52,14 @@ export function HistoryOverview({ fleet, compliance, events }: PastOverviewProps
   );
 }
 
-function needsPeople({ standing, checks }: PastNode): boolean {
+function needsPeople({ standing, checks }: HistoricalNode): boolean {
   return ['down', 'stale'].includes(standing) || PROBLEM_STATES.some((state) => checks[state] > 0);
 }
 
 function Numbers({
   nodes,
   compliance,
-}: Pick<PastOverviewProps, 'compliance'> & Pick<PastFleet, 'nodes'>) {
+}: Pick<HistoryOverviewProps, 'compliance'> & Pick<HistoricalFleet, 'nodes'>) {
   const live = nodes.filter(({ standing }) => standing === 'live').length;
   const sum = (state: 'critical' | 'warning') =>
     nodes.reduce((total, { checks }) => total + checks[state], 0);

@@ -4,11 +4,11 @@ import type { OpenIncidentPage } from '@/common/alerting/incident';
 import { formatCount } from '@/common/base/format';
 import { IncidentTableRow } from './incident-table-row';
 import { byStatus, STATUS_LABELS } from './status-text';
-import type { Picked } from './use-selection';
+import type { AlertSelection } from './use-selection';
 
 interface IncidentListProps {
   readonly page: OpenIncidentPage;
-  readonly picked: Picked;
+  readonly picked: AlertSelection;
   /** Whether the user may act on incidents. */
   readonly mayAct: boolean;
 }
@@ -60,7 +60,7 @@ export function IncidentList({ page, picked, mayAct }: IncidentListProps) {
 }
 
 interface SelectAllProps {
-  readonly picked: Picked;
+  readonly picked: AlertSelection;
   /** Number of listed alerts. */
   readonly count: number;
 }

@@ -8,7 +8,7 @@ import { type AlertParams, isFiltered, NO_FILTER } from './alert-params';
 import { IncidentList } from './incident-list';
 import { NoAlerts } from './no-alerts';
 import type { AlertChange } from './use-alert-params';
-import type { Picked } from './use-selection';
+import type { AlertSelection } from './use-selection';
 
 interface OpenListProps {
   readonly page: OpenIncidentPage;
@@ -16,7 +16,7 @@ interface OpenListProps {
   readonly params: AlertParams;
   readonly onChange: (change: AlertChange) => void;
   readonly onHold: (held: boolean) => void;
-  readonly picked: Picked;
+  readonly picked: AlertSelection;
   readonly mayAct: boolean;
 }
 

@@ -90,7 +90,7 @@ export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogPro
         <SilencePreview edit={previewed} />
         {along !== undefined && (
           <>
-            <p>Also silenced for the same period: {alongWords(along)}</p>
+            <p>Also silenced for the same period: {scopeText(along)}</p>
             <SilencePreview edit={previewed && relatedSilence(previewed, along)} />
           </>
         )}
@@ -102,7 +102,7 @@ export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogPro
 }
 
 /** `linux.disks on web-1`, `3 checks on 12 nodes` */
-function alongWords({ nodes, checks }: SilenceStart): string {
+function scopeText({ nodes, checks }: SilenceStart): string {
   const what = checks.length === 1 ? checks[0] : formatPlural(checks.length, 'check');
   return `${what} on ${nodes.length === 1 ? nodes[0]?.name : formatPlural(nodes.length, 'node')}`;
 }

@@ -1,7 +1,7 @@
 import type { Severity } from '@/common/alerting/alert';
 import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
-import { isLeftOut, momentOf } from '@/common/alerting/engine/zoned-time';
+import { isSkippedWallTime, momentOf } from '@/common/alerting/engine/zoned-time';
 import { type SilenceEdit, silenceEdit } from '@/common/alerting/silence';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 import { namesOf, ROLES_EXPECTED } from './matcher-text';
@@ -169,7 +169,9 @@ function startOf({ starts, timeZone, repeat }: SilenceFields, nowMs: number): nu
   if (Number.isNaN(wallMs)) return undefined;
   const zone = timeZone.trim();
   try {
-    return repeat !== 'never' && isLeftOut(wallMs, zone) ? undefined : momentOf(wallMs, zone);
+    return repeat !== 'never' && isSkippedWallTime(wallMs, zone)
+      ? undefined
+      : momentOf(wallMs, zone);
   } catch {
     return undefined;
   }

@@ -8,7 +8,7 @@ import { useTRPCClient } from '@/app/_lib/trpc';
 import type { IncidentRow } from '@/common/alerting/incident';
 import type { SilenceStart } from './silence-form';
 import { silenceStartsOf } from './silence-start';
-import type { Picked } from './use-selection';
+import type { AlertSelection } from './use-selection';
 
 const AcknowledgeDialog = dynamic(
   () => import('./acknowledge-dialog').then((module) => module.AcknowledgeDialog),
@@ -21,7 +21,7 @@ const SilenceDialog = dynamic(
 
 interface ActedOn {
   readonly rows: readonly Pick<IncidentRow, 'id' | 'title'>[];
-  readonly picked: Pick<Picked, 'meant' | 'clear'>;
+  readonly picked: Pick<AlertSelection, 'meant' | 'clear'>;
   readonly mayAct: boolean;
 }
 

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { useHotkey } from '@/app/_lib/hotkeys';
 
-export interface Picked {
+export interface AlertSelection {
   /** Selected IDs that are still listed. */
   readonly selected: ReadonlySet<string>;
   readonly toggle: (id: string) => void;
@@ -14,7 +14,7 @@ export interface Picked {
 }
 
 /** Alert selection by click or `x`. `j` and `k` move the focus. */
-export function useSelection(ids: readonly string[]): Picked {
+export function useSelection(ids: readonly string[]): AlertSelection {
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   const selected = new Set(ids.filter((id) => chosen.has(id)));
   const toggle = (id: string) => {

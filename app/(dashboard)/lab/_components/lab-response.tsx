@@ -6,13 +6,13 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import type { useEvaluation } from './use-evaluation';
 
-interface LabAnswerProps {
+interface LabResponseProps {
   readonly evaluation: ReturnType<typeof useEvaluation>;
   readonly nodeName: string;
 }
 
 /** The explained result, an expression error with its position, or a request failure. */
-export function LabResponse({ evaluation, nodeName }: LabAnswerProps) {
+export function LabResponse({ evaluation, nodeName }: LabResponseProps) {
   const { data, error, isPlaceholderData, isFetching } = evaluation;
   if (error !== null) {
     const code = 'data' in error ? (error.data as { code?: string } | null)?.code : undefined;

@@ -7,7 +7,7 @@ import { StatusIcon } from '@/app/_components/ui/status';
 import { formatCount } from '@/common/base/format';
 import type { NodePage, NodeStatusName } from '@/common/fleet/node';
 import type { NodeParams } from './node-params';
-import { statusesShown, sumOf } from './prepare-statuses';
+import { sumOf, visibleStatuses } from './prepare-statuses';
 
 export type FilterChange = Partial<Pick<NodeParams, 'q' | 'group' | 'state' | 'page'>>;
 
@@ -31,7 +31,7 @@ export function NodeFilter({ params, page, onChange }: NodeFilterProps) {
       <Chip pressed={params.state === null} onPress={() => toState(null)}>
         All <Count of={sumOf(page.counts)} />
       </Chip>
-      {statusesShown(page.counts, params.state).map((state) => (
+      {visibleStatuses(page.counts, params.state).map((state) => (
         <Chip
           key={state}
           pressed={params.state === state}

@@ -1,7 +1,7 @@
 import { NODE_STATUSES, type NodeCounts, type NodeStatusName } from '@/common/fleet/node';
 
 /** Status filter options. Unadmitted statuses appear only if present or selected. */
-export function statusesShown(
+export function visibleStatuses(
   counts: NodeCounts,
   chosen: NodeStatusName | null,
 ): readonly NodeStatusName[] {

@@ -2,8 +2,8 @@ import type { Json } from '@/common/base/json';
 import type { ChannelKind } from '../channel-kind';
 import {
   type Delivery,
-  isForAll,
   postJson,
+  shouldBroadcast,
   textIn,
   threadOf,
   threadsFrom,
@@ -71,7 +71,7 @@ function requests(delivery: Delivery) {
     // Host data must not trigger mentions.
     'm.mentions': {},
     // Thread messages are visible only to users who open the thread.
-    ...(root === undefined ? {} : { 'm.relates_to': isForAll(message) ? reply : thread }),
+    ...(root === undefined ? {} : { 'm.relates_to': shouldBroadcast(message) ? reply : thread }),
   };
   // The transaction ID is stable across retries, so the server deduplicates them.
   const path = `rooms/${encodeURIComponent(room)}/send/m.room.message/${encodeURIComponent(message.id)}`;

@@ -2,9 +2,9 @@ import type { Json } from '@/common/base/json';
 import type { ChannelKind, ChannelValues } from '../channel-kind';
 import {
   type Delivery,
-  isForAll,
   postJson,
   type ResponseVerdict,
+  shouldBroadcast,
   textIn,
   threadOf,
   threadsFrom,
@@ -79,15 +79,15 @@ function requests(delivery: Delivery) {
   if (token.startsWith(HOOKS)) return [postJson(token, content)];
   const thread = threadOf(delivery);
   const reply =
-    thread === undefined ? {} : { thread_ts: thread, reply_broadcast: isForAll(message) };
+    thread === undefined ? {} : { thread_ts: thread, reply_broadcast: shouldBroadcast(message) };
   const body = { channel, ...content, ...reply };
   const request = postJson('https://slack.com/api/chat.postMessage', body, {
     authorization: `Bearer ${token}`,
   });
-  return [{ ...request, judge: (answer: Json) => judge(answer, delivery) }];
+  return [{ ...request, judge: (answer: Json) => interpretResponse(answer, delivery) }];
 }
 
-function judge(answer: Json, delivery: Delivery): ResponseVerdict {
+function interpretResponse(answer: Json, delivery: Delivery): ResponseVerdict {
   const thread = textIn(answer, 'ts');
   return slackRefusal(answer) ?? threadsFrom(delivery, thread);
 }

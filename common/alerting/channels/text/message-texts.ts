@@ -70,7 +70,7 @@ function linesOf(name: keyof TextTemplates, message: AlertMessage, options: Text
   if (own === undefined || own === '') return render(DEFAULT_TEXTS[name], message, timeZone);
   try {
     const lines = render(own, message, timeZone);
-    return message.kind === 'test' ? saidToBeTest(lines) : lines;
+    return message.kind === 'test' ? markAsTest(lines) : lines;
   } catch (error) {
     // A broken custom template must not block the alert.
     const [problem = ''] = messageOf(error).split('\n');
@@ -81,7 +81,7 @@ function linesOf(name: keyof TextTemplates, message: AlertMessage, options: Text
 }
 
 /** Marks a test as such, regardless of the custom template. */
-function saidToBeTest(lines: Line[]): Line[] {
+function markAsTest(lines: Line[]): Line[] {
   const says = lines.some((line) => line.some(({ text }) => /\ba test\b/i.test(text)));
   return says ? lines : [[{ text: 'This is a test:', isBold: true, url: '' }], ...lines];
 }

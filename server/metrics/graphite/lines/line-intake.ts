@@ -3,7 +3,7 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Database } from '@/server/db/database';
 import type { ReceivedCounts } from '../../storage/received-counts';
-import { addRefusals } from '../../storage/sample-intake';
+import { addRejectionCounts } from '../../storage/sample-intake';
 import type { SampleStore } from '../../storage/sample-store';
 import { LineBatch } from './line-batch';
 import { NAMELESS } from './line-name';
@@ -110,12 +110,12 @@ export class LineIntake implements LineListener {
     const lines = batch.size;
     for (;;) {
       try {
-        addRefusals(counts.refused, await resolveLines(batch, this.#deps));
+        addRejectionCounts(counts.refused, await resolveLines(batch, this.#deps));
         const append = store.prepare(batch.frames());
         await database.transaction((sql) => store.journal(sql, append));
         store.apply(append);
         counts.samples += append.samples;
-        addRefusals(counts.refused, append.refused);
+        addRejectionCounts(counts.refused, append.refused);
         return;
       } catch (error) {
         const reason = messageOf(error);

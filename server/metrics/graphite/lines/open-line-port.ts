@@ -41,7 +41,7 @@ export async function openLinePort(at: ListenAddress, deps: LineIntakeDeps): Pro
     for (const socket of sockets.keys()) isFull ? socket.pause() : socket.resume();
   });
   const server = createServer((socket) => {
-    const surplus = surplusOf([...sockets.values()], socket.remoteAddress);
+    const surplus = exceededLimit([...sockets.values()], socket.remoteAddress);
     if (surplus !== undefined) {
       refusedConnections[surplus] += 1;
       socket.destroy();
@@ -71,7 +71,7 @@ export async function openLinePort(at: ListenAddress, deps: LineIntakeDeps): Pro
 }
 
 /** @returns the limit that another connection would exceed, if any */
-function surplusOf(addresses: readonly (string | undefined)[], from: string | undefined) {
+function exceededLimit(addresses: readonly (string | undefined)[], from: string | undefined) {
   if (addresses.length >= CONNECTIONS_MAX) return 'too-many';
   const own = addresses.filter((address) => address === from);
   return own.length >= CONNECTIONS_PER_ADDRESS_MAX ? 'too-many-of-address' : undefined;

@@ -67,7 +67,7 @@ export class AwayZone {
 
   /** The one that tells people now. */
   get tellers(): readonly ZoneAgent[] {
-    return this.agents.filter(({ isUp, alerts }) => isUp && alerts.standing().by === 'self');
+    return this.agents.filter(({ isUp, alerts }) => isUp && alerts.status().by === 'self');
   }
 
   /** Somebody silences something while the server is there. */

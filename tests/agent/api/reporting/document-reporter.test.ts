@@ -43,7 +43,7 @@ beforeEach(() => {
 /** What is told when somebody looks at the checks. */
 function checksTold(): string[] {
   told = [];
-  teller.tell('check');
+  teller.report('check');
   return told.map(({ key, json }) => (key === '*' ? `all: ${json}` : key));
 }
 
@@ -60,15 +60,15 @@ describe('what the agent is set up to is told', () => {
   });
 
   test('as an empty list where there is nothing, so that nothing old stays', () => {
-    teller.tell('detector');
+    teller.report('detector');
     expect(told).toEqual([{ kind: 'detector', key: '*', json: '[]' }]);
   });
 
   test('whole, where it is a single thing', () => {
-    teller.tell('groups');
+    teller.report('groups');
     memberships = [{ group: 'redis', source: 'detected', detector: 'redis.redis', sinceMs: 1 }];
-    teller.tell('groups');
-    teller.tell('groups');
+    teller.report('groups');
+    teller.report('groups');
     expect(told.map(({ key, json }) => [key, JSON.parse(json).memberships.length])).toEqual([
       ['', 0],
       ['', 1],
@@ -111,7 +111,7 @@ describe('what the agent is set up to is told', () => {
     });
     const file = { id: 'site.all', pack: 'site', path: '/all.yaml', summary: '', intervalMs: 1 };
     files = [{ ...file, level: 'local', mode: 'audit', rules }];
-    teller.tell('rules');
+    teller.report('rules');
     expect(told.map(({ key }) => key)).toEqual(['*']);
     expect(log.lines).toMatchObject([{ message: 'failed to report a document' }]);
   });

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Machine, Ran } from '@/common/node/machine';
+import type { CommandResult, Machine } from '@/common/node/machine';
 
 export interface RecordedMachine extends Machine {
   /** The commands that were run, as a person would type them. */
@@ -9,7 +9,7 @@ export interface RecordedMachine extends Machine {
 /** A machine whose files lie in a folder, and whose programs answer what a test says. */
 export function recordedMachine(
   folder: string,
-  answer: (command: string) => Partial<Ran> = () => ({}),
+  answer: (command: string) => Partial<CommandResult> = () => ({}),
 ): RecordedMachine {
   const commands: string[] = [];
   return {

@@ -4,7 +4,7 @@ import {
   claimBytes,
   signedBytes,
 } from '@/agent/cluster/gossip/codec/broadcast-codec';
-import { idBytes, idOf, idStartOf, sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import { idBytes, idOf, idStartOf, senderIdOf } from '@/agent/cluster/gossip/codec/id-bytes';
 import {
   decodePacket,
   encodePacket,
@@ -67,10 +67,10 @@ describe('what is encoded is decoded to the same', () => {
     for (let count = 0; count < 1_000; count++) {
       const id = some.id();
       expect(idOf(idBytes(id))).toBe(id);
-      expect(idStartOf(sealOf(id))).toBe(id.slice(0, 12));
+      expect(idStartOf(senderIdOf(id))).toBe(id.slice(0, 12));
     }
     const id = nodeIdOf(new Uint8Array(32).fill(7));
-    expect(sealOf(id)).toMatch(/^[0-9a-f]{16}$/);
+    expect(senderIdOf(id)).toMatch(/^[0-9a-f]{16}$/);
     expect(idOf(new Uint8Array(17).fill(255))).toBeUndefined();
   });
 });

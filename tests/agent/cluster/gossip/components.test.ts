@@ -4,7 +4,7 @@ import { compareMetadata } from '@/agent/cluster/gossip/broadcast';
 import { metadataChanges } from '@/agent/cluster/gossip/broadcast-merger';
 import { lagAwareTimer } from '@/agent/cluster/gossip/lag-aware-timer';
 import { Member } from '@/agent/cluster/gossip/member';
-import { createMetadata, speaksWith } from '@/agent/cluster/gossip/metadata';
+import { createMetadata, isProtocolCompatible } from '@/agent/cluster/gossip/metadata';
 import { Roster } from '@/agent/cluster/gossip/roster';
 import { RoundTrip } from '@/agent/cluster/gossip/round-trip';
 import { stateDiffTo } from '@/agent/cluster/gossip/state-diff';
@@ -166,7 +166,7 @@ describe('cards', () => {
         [1, 9],
         [2, 9],
       ] as const
-    ).map((protocol) => speaksWith(cardNews('a', { protocol: [...protocol] }).card));
+    ).map((protocol) => isProtocolCompatible(cardNews('a', { protocol: [...protocol] }).card));
     expect(cards).toEqual([true, true, false]);
   });
 

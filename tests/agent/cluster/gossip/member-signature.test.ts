@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { decodePacket, encodePacket } from '@/agent/cluster/gossip/codec/packet-codec';
-import { lineageOf, lineageUpTo, succeeded } from '@/agent/cluster/gossip/key-lineage';
+import { lineageOf, lineageUpTo, withSuccessor } from '@/agent/cluster/gossip/key-lineage';
 import { MemberSignatures, signLeftByMaster } from '@/agent/cluster/gossip/member-signature';
 import type { Broadcast } from '@/agent/cluster/gossip/message';
 import { seededRandom } from '@/common/base/random';
@@ -104,8 +104,8 @@ describe('the master key of a zone', () => {
 
 describe('a key that took the place of another', () => {
   const [first, second, third] = [newKey(), newKey(), newKey()];
-  const lineage = succeeded(
-    succeeded(lineageOf(first.publicKey), first, second.publicKey),
+  const lineage = withSuccessor(
+    withSuccessor(lineageOf(first.publicKey), first, second.publicKey),
     second,
     third.publicKey,
   );
@@ -128,7 +128,7 @@ describe('a key that took the place of another', () => {
 
   test('is nobody without the endorsement of the one before it', () => {
     const thief = newKey();
-    const stolen = succeeded(lineageOf(first.publicKey), thief, thief.publicKey);
+    const stolen = withSuccessor(lineageOf(first.publicKey), thief, thief.publicKey);
     const pretender = new MemberSignatures({ signer: thief, lineage: stolen });
     for (const news of newsOf(pretender)) expect(judge.verify(news, stolen)).toBe(false);
   });

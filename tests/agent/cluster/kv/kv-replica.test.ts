@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { lineageOf, succeeded } from '@/agent/cluster/gossip/key-lineage';
+import { lineageOf, withSuccessor } from '@/agent/cluster/gossip/key-lineage';
 import { MemberSignatures, signerOfText } from '@/agent/cluster/gossip/member-signature';
 import { KnownSignatures } from '@/agent/cluster/kv/known-signatures';
 import { KV_CONTEXT, type KvEntry, writeEntry } from '@/agent/cluster/kv/kv-entry';
@@ -56,7 +56,7 @@ const written = fc.record({
 
 function bookOf(entries: readonly unknown[]): KvReplica {
   const book = emptyBook();
-  for (const entry of entries) book.take(entry);
+  for (const entry of entries) book.merge(entry);
   return book;
 }
 
@@ -115,20 +115,20 @@ describe('of others', () => {
 
   test.each(Object.entries(forged))('%s is refused and counted', (_, entry) => {
     const book = emptyBook();
-    expect(book.take(entry)).toBeUndefined();
+    expect(book.merge(entry)).toBeUndefined();
     expect(book.refusals.forged).toBe(1);
-    expect(book.take(good)).toMatchObject({ key: 'a' });
+    expect(book.merge(good)).toMatchObject({ key: 'a' });
   });
 
   test('what is known is not checked again, and of a letter full of forgeries little is', () => {
     const book = emptyBook();
-    book.take(good);
-    expect(book.take({ ...good, proof: foreign.proof })).toBeUndefined();
+    book.merge(good);
+    expect(book.merge({ ...good, proof: foreign.proof })).toBeUndefined();
     expect(book.refusals.forged).toBe(0);
     const newer = write({ writer: 0, key: 'a', value: 'x', agoMs: 0 }).signed;
-    book.takeAll(Array(200).fill({ ...newer, proof: foreign.proof }), 10);
+    book.mergeAll(Array(200).fill({ ...newer, proof: foreign.proof }), 10);
     expect(book.refusals.forged).toBe(10);
-    expect(book.takeAll([newer], 10)).toHaveLength(1);
+    expect(book.mergeAll([newer], 10)).toHaveLength(1);
   });
 
   test('the keys that a writer has had are checked once', () => {
@@ -143,7 +143,7 @@ describe('of others', () => {
     const [first = signerOfSeed(new Uint8Array(32)), ...later] = signers;
     let [signer, lineage] = [first, lineageOf(first.publicKey)];
     for (const next of later) {
-      lineage = succeeded(lineage, signer, next.publicKey);
+      lineage = withSuccessor(lineage, signer, next.publicKey);
       signer = next;
     }
     const keys = new MemberSignatures({ signer, lineage });
@@ -159,7 +159,7 @@ describe('of others', () => {
     const parts = fc.record({ head: fc.anything(), proof: fc.anything(), value: fc.anything() });
     fc.assert(
       fc.property(fc.oneof(fc.anything(), parts), (entry) => {
-        expect(book.take(entry)).toBeUndefined();
+        expect(book.merge(entry)).toBeUndefined();
       }),
       { seed: 7, numRuns: 500 },
     );
@@ -171,7 +171,7 @@ test('of very many that were deleted the last are known, and they take no room f
   const deleted = Array.from({ length: 8 }, (_, at) =>
     write({ writer: 0, key: `k${at}`, value: null, agoMs: 10_000 - at }),
   );
-  book.takeAll(deleted.map(({ signed }) => signed));
+  book.mergeAll(deleted.map(({ signed }) => signed));
   book.prune();
   expect([book.all().length, book.sizeBytes]).toEqual([5, 0]);
   const isAskedFor = deleted.slice(0, 4).map(({ key, version }) => book.lacks(key, version));

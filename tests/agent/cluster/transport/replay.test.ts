@@ -58,15 +58,15 @@ describe('a guard', () => {
 
   test('takes what is authentic once, and of a sender only its latest run', () => {
     const guard = new ReplayGuard(undefined);
-    expect(guard.judge('datagram', head(5))).toBe('fresh');
-    guard.take('datagram', head(5));
-    expect(guard.judge('datagram', head(5))).toBe('replayed');
-    expect(guard.judge('datagram', head(4))).toBe('fresh');
-    expect(guard.judge('stream', head(5))).toBe('fresh');
-    expect(guard.judge('datagram', head(5, { seal: 'ff'.repeat(8) }))).toBe('fresh');
-    expect(guard.judge('datagram', head(5, { keyId: 8 }))).toBe('fresh');
-    guard.take('datagram', head(0, { epochMs: 1_001 }));
-    expect(guard.judge('datagram', head(6))).toBe('stale');
+    expect(guard.check('datagram', head(5))).toBe('fresh');
+    guard.record('datagram', head(5));
+    expect(guard.check('datagram', head(5))).toBe('replayed');
+    expect(guard.check('datagram', head(4))).toBe('fresh');
+    expect(guard.check('stream', head(5))).toBe('fresh');
+    expect(guard.check('datagram', head(5, { seal: 'ff'.repeat(8) }))).toBe('fresh');
+    expect(guard.check('datagram', head(5, { keyId: 8 }))).toBe('fresh');
+    guard.record('datagram', head(0, { epochMs: 1_001 }));
+    expect(guard.check('datagram', head(6))).toBe('stale');
   });
 
   test('takes nothing after a restart that was recorded before it', () => {
@@ -75,53 +75,53 @@ describe('a guard', () => {
     for (let sender = 0; sender < 100; sender++) {
       const seal = sender.toString(16).padStart(16, '0');
       for (let counter = 0; counter <= sender; counter++) {
-        guard.take('datagram', head(counter, { seal }));
+        guard.record('datagram', head(counter, { seal }));
       }
     }
     // As after kill -9: nothing is closed, and the page cache has it all.
     const later = new ReplayGuard(marks());
     for (let sender = 0; sender < 100; sender++) {
       const seal = sender.toString(16).padStart(16, '0');
-      expect(later.judge('datagram', head(sender, { seal }))).toBe('replayed');
-      expect(later.judge('datagram', head(0, { seal }))).toBe('replayed');
-      expect(later.judge('datagram', head(sender + 1, { seal }))).toBe('fresh');
-      expect(later.judge('datagram', head(9_999, { seal, epochMs: 999 }))).toBe('stale');
+      expect(later.check('datagram', head(sender, { seal }))).toBe('replayed');
+      expect(later.check('datagram', head(0, { seal }))).toBe('replayed');
+      expect(later.check('datagram', head(sender + 1, { seal }))).toBe('fresh');
+      expect(later.check('datagram', head(9_999, { seal, epochMs: 999 }))).toBe('stale');
     }
     first.close();
   });
 
   test('keeps a place a sender: the file does not grow with what is taken', () => {
     const guard = new ReplayGuard(marks());
-    for (let counter = 0; counter < 1_000; counter++) guard.take('datagram', head(counter));
+    for (let counter = 0; counter < 1_000; counter++) guard.record('datagram', head(counter));
     expect(readFileSync(path())).toHaveLength(32);
   });
 
   test('passes over places that a power cut has spoilt', () => {
     const guard = new ReplayGuard(marks());
-    guard.take('datagram', head(1));
-    guard.take('datagram', head(1, { seal: 'aa'.repeat(8) }));
+    guard.record('datagram', head(1));
+    guard.record('datagram', head(1, { seal: 'aa'.repeat(8) }));
     const bytes = readFileSync(path());
     bytes[3] = 0xff;
     writeFileSync(path(), bytes);
     const later = new ReplayGuard(marks());
-    expect(later.judge('datagram', head(1))).toBe('fresh');
-    expect(later.judge('datagram', head(1, { seal: 'aa'.repeat(8) }))).toBe('replayed');
-    later.take('datagram', head(2));
+    expect(later.check('datagram', head(1))).toBe('fresh');
+    expect(later.check('datagram', head(1, { seal: 'aa'.repeat(8) }))).toBe('replayed');
+    later.record('datagram', head(2));
     const last = new ReplayGuard(marks());
-    expect(last.judge('datagram', head(2))).toBe('replayed');
-    expect(last.judge('datagram', head(1, { seal: 'aa'.repeat(8) }))).toBe('replayed');
+    expect(last.check('datagram', head(2))).toBe('replayed');
+    expect(last.check('datagram', head(1, { seal: 'aa'.repeat(8) }))).toBe('replayed');
   });
 
   test('forgets the longest silent of more than 16,384 senders', () => {
     const guard = new ReplayGuard(marks());
     const sealOf = (sender: number) => sender.toString(16).padStart(16, '0');
     for (let sender = 0; sender < 16_384; sender++) {
-      guard.take('datagram', head(1, { seal: sealOf(sender) }));
+      guard.record('datagram', head(1, { seal: sealOf(sender) }));
     }
-    guard.take('datagram', head(2, { seal: sealOf(0) }));
-    guard.take('datagram', head(1, { seal: 'ff'.repeat(8) }));
-    expect(guard.judge('datagram', head(2, { seal: sealOf(0) }))).toBe('replayed');
-    expect(guard.judge('datagram', head(1, { seal: sealOf(1) }))).toBe('fresh');
+    guard.record('datagram', head(2, { seal: sealOf(0) }));
+    guard.record('datagram', head(1, { seal: 'ff'.repeat(8) }));
+    expect(guard.check('datagram', head(2, { seal: sealOf(0) }))).toBe('replayed');
+    expect(guard.check('datagram', head(1, { seal: sealOf(1) }))).toBe('fresh');
     expect(readFileSync(path())).toHaveLength(16_384 * 32);
   });
 });

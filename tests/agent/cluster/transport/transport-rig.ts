@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { sealOf } from '@/agent/cluster/gossip/codec/id-bytes';
+import { senderIdOf } from '@/agent/cluster/gossip/codec/id-bytes';
 import { BootEpoch } from '@/agent/cluster/transport/boot-epoch';
 import { type KeyEntry, Keyring } from '@/agent/cluster/transport/keyring';
 import {
@@ -39,7 +39,7 @@ export class TransportRig {
   }
 
   get seal(): string {
-    return sealOf(this.id);
+    return senderIdOf(this.id);
   }
 
   get open(): OpenTransport {

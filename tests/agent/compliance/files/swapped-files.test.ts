@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { FilesChange } from '@/agent/compliance/change';
-import { holdName } from '@/agent/compliance/files/directory-handle';
+import { openParent } from '@/agent/compliance/files/directory-handle';
 import { openFile } from '@/agent/compliance/files/file-reader';
 import { requireOneName } from '@/agent/compliance/files/preconditions';
 import { directory } from '@/agent/compliance/rule-types/directory';
@@ -18,7 +18,7 @@ afterEach(() => machine.remove());
 
 test('a hard link that is removed once it was opened does not pass for a file with one name', async () => {
   fs.linkSync(machine.at('/etc/passwd'), machine.at('/home/mine'));
-  await using held = await holdName(machine.root, '/home/mine');
+  await using held = await openParent(machine.root, '/home/mine');
   if (held === undefined) throw new Error('/home is missing');
   await using file = await openFile(held);
   fs.unlinkSync(machine.at('/home/mine'));

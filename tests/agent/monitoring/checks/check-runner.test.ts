@@ -295,11 +295,11 @@ describe('a problem whose check goes', () => {
 describe('results that are told', () => {
   test('are the state of a passive check, and of no other', () => {
     const { runner } = new Running();
-    expect(runner.tell('beat', { state: 'warning', output: 'slow' })).toMatchObject({
+    expect(runner.submitResult('beat', { state: 'warning', output: 'slow' })).toMatchObject({
       state: 'warning',
       output: 'slow',
     });
-    expect(() => runner.tell('value', { state: 'ok', output: '' })).toThrow(
+    expect(() => runner.submitResult('value', { state: 'ok', output: '' })).toThrow(
       'Submitting results requires passive',
     );
   });
@@ -307,14 +307,14 @@ describe('results that are told', () => {
   test('are refused where the check is not for this machine', async () => {
     const agent = new Running({ beat: `${FILES.beat}\nif_group: bsd` });
     await agent.clock.advance(60_000);
-    expect(() => agent.runner.tell('beat', { state: 'ok', output: '' })).toThrow(
+    expect(() => agent.runner.submitResult('beat', { state: 'ok', output: '' })).toThrow(
       'Check test.beat does not apply to this node: this node is not in the group bsd.',
     );
   });
 
   test('a heartbeat that does not come is critical, once, until it comes again', async () => {
     const agent = new Running();
-    agent.runner.tell('beat', { state: 'ok', output: 'done' });
+    agent.runner.submitResult('beat', { state: 'ok', output: 'done' });
     agent.clock.jumpWall(86_400_000);
     await agent.clock.advance(11 * 60_000 - 5_000);
     expect(agent.runner.report('beat').state).toBe('ok');
@@ -325,7 +325,7 @@ describe('results that are told', () => {
     });
     await agent.clock.advance(3_600_000);
     expect(agent.runner.history().filter(({ check }) => check === 'test.beat')).toHaveLength(2);
-    expect(agent.runner.tell('beat', { state: 'ok', output: '' }).state).toBe('ok');
+    expect(agent.runner.submitResult('beat', { state: 'ok', output: '' }).state).toBe('ok');
   });
 });
 
@@ -386,13 +386,13 @@ describe('over a restart', () => {
   test('a delay goes on where it was', async () => {
     const files = { told: 'summary: x\npassive: true\ndelay: up 1m' };
     const first = new Running(files);
-    first.runner.tell('told', { state: 'ok', output: '' });
-    first.runner.tell('told', { state: 'critical', output: '' });
+    first.runner.submitResult('told', { state: 'ok', output: '' });
+    first.runner.submitResult('told', { state: 'critical', output: '' });
     await first.clock.advance(50_000);
     first.runner.stop();
 
     const second = new Running(files);
-    const tell = () => second.runner.tell('told', { state: 'critical', output: '' }).state;
+    const tell = () => second.runner.submitResult('told', { state: 'critical', output: '' }).state;
     expect(tell()).toBe('ok');
     await second.clock.advance(10_000);
     expect(tell()).toBe('critical');
@@ -438,7 +438,7 @@ describe('over a restart', () => {
 
   test('a change is on disk within two seconds, without a stop', async () => {
     const agent = new Running();
-    agent.runner.tell('beat', { state: 'critical', output: 'x' });
+    agent.runner.submitResult('beat', { state: 'critical', output: 'x' });
     await agent.clock.advance(2_000);
     expect(new Running().runner.report('beat').state).toBe('critical');
   });
@@ -446,7 +446,7 @@ describe('over a restart', () => {
   test('what is damaged is left out, and nothing else with it', async () => {
     const agent = new Running();
     await agent.clock.advance(5_000);
-    agent.runner.tell('beat', { state: 'critical', output: 'x' });
+    agent.runner.submitResult('beat', { state: 'critical', output: 'x' });
     agent.runner.stop();
     const path = join(directory, 'checks.json');
     const whole = JSON.parse(readFileSync(path, 'utf8'));
@@ -461,17 +461,17 @@ describe('over a restart', () => {
 
   test('packs that are read again keep the states', async () => {
     const agent = new Running();
-    agent.runner.tell('beat', { state: 'critical', output: 'x' });
+    agent.runner.submitResult('beat', { state: 'critical', output: 'x' });
     agent.runner.load([checkPack({ beat: FILES.beat })]);
     expect(agent.runner.reports()).toMatchObject([{ id: 'test.beat', state: 'critical' }]);
   });
 
   test('a check that goes and comes back begins anew, and not as the agent was started with', async () => {
     const first = new Running();
-    first.runner.tell('beat', { state: 'critical', output: 'x' });
+    first.runner.submitResult('beat', { state: 'critical', output: 'x' });
     first.runner.stop();
     const agent = new Running();
-    agent.runner.tell('beat', { state: 'ok', output: 'y' });
+    agent.runner.submitResult('beat', { state: 'ok', output: 'y' });
     agent.runner.load([]);
     agent.runner.load([checkPack(FILES)]);
     expect(agent.runner.report('beat').state).toBe('pending');

@@ -66,7 +66,7 @@ class Running {
     this.checks = checks;
     this.roles.look();
     await this.clock.advance(100);
-    const [card] = this.roles.cards();
+    const [card] = this.roles.descriptors();
     return card;
   }
 }
@@ -96,7 +96,9 @@ describe('a role', () => {
 
   test('is unknown while nobody knows how its checks stand', async () => {
     const agent = new Running([roleFile('shop', SHOP)]);
-    expect(agent.roles.cards()).toMatchObject([{ health: 'unknown', reason: 'not evaluated yet' }]);
+    expect(agent.roles.descriptors()).toMatchObject([
+      { health: 'unknown', reason: 'not evaluated yet' },
+    ]);
     expect(
       await agent.find(report('http', { state: 'pending' }), report('disk', {})),
     ).toMatchObject({
@@ -126,16 +128,16 @@ describe('a role', () => {
 
   test('tells which roles it needs, and which checks it looks at', () => {
     const agent = new Running([roleFile('shop', `${SHOP}\nneeds: db.main`)]);
-    expect(agent.roles.cards()).toMatchObject([
+    expect(agent.roles.descriptors()).toMatchObject([
       { needs: ['db.main'], checks: ['web.http', 'web.disk'] },
     ]);
   });
 
   test('is played by the nodes that it is for', async () => {
     const agent = new Running([roleFile('shop', SHOP)]);
-    expect(agent.roles.cards()).toHaveLength(1);
+    expect(agent.roles.descriptors()).toHaveLength(1);
     agent.groups = new Set(['web', 'spare']);
-    expect(agent.roles.cards()).toEqual([]);
+    expect(agent.roles.descriptors()).toEqual([]);
   });
 
   test('follows its check where the original has a service', async () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { mergeSamples, type Samples, tidySamples } from '@/common/metrics/series/samples';
+import { mergeSamples, normalizeSamples, type Samples } from '@/common/metrics/series/samples';
 
 type Pair = readonly [time: number, value: number];
 
@@ -9,7 +9,7 @@ const arrivals = fc.array(fc.tuple(fc.nat(40), fc.nat(1_000)), { maxLength: 60 }
 test('samples in any order become ascending, and the last to arrive at a time wins', () => {
   fc.assert(
     fc.property(arrivals, (pairs) => {
-      expect(pairsOf(tidySamples(columnsOf(pairs)))).toEqual(naive(pairs));
+      expect(pairsOf(normalizeSamples(columnsOf(pairs)))).toEqual(naive(pairs));
     }),
   );
 });
@@ -17,7 +17,10 @@ test('samples in any order become ascending, and the last to arrive at a time wi
 test('merging equals arriving one after the other', () => {
   fc.assert(
     fc.property(arrivals, arrivals, (older, newer) => {
-      const merged = mergeSamples(tidySamples(columnsOf(older)), tidySamples(columnsOf(newer)));
+      const merged = mergeSamples(
+        normalizeSamples(columnsOf(older)),
+        normalizeSamples(columnsOf(newer)),
+      );
       expect(pairsOf(merged)).toEqual(naive([...older, ...newer]));
     }),
   );

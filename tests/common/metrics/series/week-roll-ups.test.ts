@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { ChunkError } from '@/common/metrics/series/bit-stream';
 import { rollUp } from '@/common/metrics/series/roll-up';
 import {
+  createWeekBuffer,
   firstHourOf,
   NO_ROLL_UPS,
   packRollUps,
@@ -10,7 +11,6 @@ import {
   rollUpsWithin,
   unpackRollUps,
   weekOf,
-  weekRoom,
   withRollUp,
 } from '@/common/metrics/series/week-roll-ups';
 
@@ -46,7 +46,7 @@ test('a week has the last that was said of each hour, in order, to the last bit'
 });
 
 test('weeks that are unpacked into the same memory are what they are alone, cut to the hours asked for', () => {
-  const roomFor = weekRoom();
+  const roomFor = createWeekBuffer();
   const hours = fc.uniqueArray(fc.nat(167), { minLength: 1, maxLength: 168 });
   fc.assert(
     fc.property(hours, fc.nat(168), fc.nat(168), (some, from, length) => {

@@ -122,7 +122,7 @@ test('who may speak for a zone learns how to tell people, and the server goes on
     dispatcherSettings(orders, []),
     NOTHING_SAVED,
   );
-  desk.look(dispatcherSettings(orders, []), {
+  desk.evaluate(dispatcherSettings(orders, []), {
     conditions: [critical(gate.agent.nodeId)],
     gone: [],
   });

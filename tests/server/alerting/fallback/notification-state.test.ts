@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
-import { bytesOf, savedOf } from '@/server/alerting/fallback/notification-state';
+import { bytesOf, notificationStateOf } from '@/server/alerting/fallback/notification-state';
 import { checkOf, START_MS } from '../../../common/alerting/engine/fleet';
 
 /** Each about one check, of which ten channels were told. */
@@ -31,7 +31,7 @@ function savedWith(incidents: number): SavedAlerts {
 }
 
 test('what agents hear of what was told fits into a frame, however many channels there are', () => {
-  const part = savedOf(savedWith(500), ({ nodeId }) => nodeId !== 'node-499', 300_000);
+  const part = notificationStateOf(savedWith(500), ({ nodeId }) => nodeId !== 'node-499', 300_000);
   expect(bytesOf(part)).toBeLessThan(310_000);
   expect(part.incidents.slice(0, 2).map(({ id }) => id)).toEqual(['500', '498']);
   expect(part.told).toHaveLength(10 * part.incidents.length);

@@ -8,7 +8,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { finishSwap, keptName, swapFolders } from '@/server/db/transfer/directory-swap';
+import { archiveName, finishSwap, swapFolders } from '@/server/db/transfer/directory-swap';
 import { testFolder } from './transfer-rig';
 
 const SWAPS = [
@@ -71,7 +71,7 @@ test('a plan that is none stops the start, with what to do', () => {
 
 test('what is kept never takes the name of something else', () => {
   using folder = testFolder();
-  const first = keptName(folder.file('pg'), 'before-restore', 0);
+  const first = archiveName(folder.file('pg'), 'before-restore', 0);
   mkdirSync(folder.file(first));
-  expect(keptName(folder.file('pg'), 'before-restore', 0)).toBe(`${first}-1`);
+  expect(archiveName(folder.file('pg'), 'before-restore', 0)).toBe(`${first}-1`);
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { copyFileWhole } from '@/server/db/transfer/write-backup';
+import { copyFileAtomically } from '@/server/db/transfer/write-backup';
 
 /** Only root may mount a disk as small as this. */
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
@@ -16,7 +16,7 @@ test.skipIf(!canMount)(
     writeFileSync(source, Buffer.alloc(4 * 1024 * 1024, 1));
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', folder]);
     try {
-      await expect(copyFileWhole(source, join(folder, 'fleet.backup'))).rejects.toThrow(
+      await expect(copyFileAtomically(source, join(folder, 'fleet.backup'))).rejects.toThrow(
         ': the disk is full. Free some space',
       );
       expect(readdirSync(folder)).toEqual([]);

@@ -4,7 +4,7 @@ import { nodeState } from '@/common/fleet/node';
 import type { GoneMember } from '@/common/fleet/reported-membership';
 import { createOpinionStore } from '@/server/fleet/membership/opinion-store';
 import { PeerFailureDetector } from '@/server/fleet/membership/peer-failure-detector';
-import { signsOf } from '@/server/fleet/nodes/node-row';
+import { statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { HELD } from '@/server/platform/jobs/claims';
 import { createBus } from '@/server/platform/live/bus';
 import { openRequestModule, type RequestModule } from '@/server/platform/requests/request-service';
@@ -106,7 +106,7 @@ async function looks(durationMs: number): Promise<void> {
 async function states(): Promise<Record<string, string>> {
   const nodes = await database.prisma.node.findMany({ orderBy: { name: 'asc' } });
   return Object.fromEntries(
-    nodes.map((node) => [node.name, nodeState(signsOf(node), clock.wallMs())]),
+    nodes.map((node) => [node.name, nodeState(statusFieldsOf(node), clock.wallMs())]),
   );
 }
 

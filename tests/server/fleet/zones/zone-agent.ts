@@ -1,7 +1,7 @@
 import type { ZoneFollower } from '@/agent/uplink/zone-follower';
 import { systemClock } from '@/common/node/system-clock';
 import { zoneKeyName } from '@/common/node/zone-key-id';
-import { heldKey, type ZoneConfig, zoneConfig } from '@/common/protocol/zone-config';
+import { formatStoredKey, type ZoneConfig, zoneConfig } from '@/common/protocol/zone-config';
 import { admin, type TestServer } from '../../../support/test-server';
 import { Machine } from '../../ingest/enrolment/machine';
 
@@ -64,7 +64,7 @@ export class ZoneAgent implements AsyncDisposable {
         this.orders = orders;
         if (!this.confirms) return undefined;
         const held = orders.rings.flatMap(({ zone, keys }) =>
-          keys.map(({ bytes, state }) => heldKey(zone, zoneKeyName(bytes), state)),
+          keys.map(({ bytes, state }) => formatStoredKey(zone, zoneKeyName(bytes), state)),
         );
         return { held, self: self() };
       },

@@ -29,7 +29,7 @@ test('labels with a sample between them are read, and are no sign of their serie
   const message = [...label(0x61), ...[0x12, 2, 0x10, 7], ...label(0x62)];
   const batch = readWriteRequest(compress(Uint8Array.of(0x0a, message.length, ...message)));
   expect(Object.fromEntries(batch.labelsAt(0))).toEqual({ a: 'x', b: 'x' });
-  expect([batch.times, batch.signAt(0)]).toEqual([[7], undefined]);
+  expect([batch.times, batch.labelBytesAt(0)]).toEqual([[7], undefined]);
 });
 
 test('whatever else is sent is refused in a sentence, or read', () => {

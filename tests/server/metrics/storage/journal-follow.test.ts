@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { Samples } from '@/common/metrics/series/samples';
 import type { Replacement } from '@/server/metrics/storage/journal-replacement';
 import { packFrames, packRow, packSnapshot, SNAPSHOT } from '@/server/metrics/storage/journal-row';
-import { noRefusals } from '@/server/metrics/storage/sample-intake';
+import { emptyRejectionCounts } from '@/server/metrics/storage/sample-intake';
 import { SampleJournal } from '@/server/metrics/storage/sample-journal';
 import type { SeriesFrame } from '@/server/metrics/storage/sample-store';
 import { HELD } from '@/server/platform/jobs/claims';
@@ -68,7 +68,7 @@ class Reader {
     const frame = frameOf(START_MS + second * SECOND_MS, { [SERIES]: second });
     const append = {
       samples: 1,
-      refused: noRefusals(),
+      refused: emptyRejectionCounts(),
       frames: [frame],
       bytes: packFrames([frame]),
     };

@@ -11,7 +11,7 @@ import { findExternalConditions } from '@/server/alerting/external-condition-que
 import { addRuleEvents } from '@/server/compliance/rule-event-store';
 import type { Database } from '@/server/db/database';
 import { RolloutDriver } from '@/server/packs/rollouts/rollout-driver';
-import { revisionFor, undoneBefore } from '@/server/packs/rollouts/rollout-store';
+import { revisionFor, rolledBackBefore } from '@/server/packs/rollouts/rollout-store';
 import { createBus, type LiveEvent } from '@/server/platform/live/bus';
 import { FakeClock } from '../../../support/fake-clock';
 import { QuietLog } from '../../../support/quiet-log';
@@ -137,7 +137,7 @@ test('a server that is killed at any statement has done all of a look or nothing
   expect(await newest()).toBe(revision + 1);
 
   // Agents hear of it, and what they took back of its changes stands with the roll-out.
-  expect(await undoneBefore(server.database, scope, revision + 1)).toEqual([revision]);
+  expect(await rolledBackBefore(server.database, scope, revision + 1)).toEqual([revision]);
   const text = `${rolledBackText(scope, revision)}/etc/motd is as it was`;
   const told = { rules: 'linux.motd', rule: 'text', atMs: clock.wallMs(), changes: [], text };
   await addRuleEvents(server.database, 'n1', [{ ...told, from: 'fixed', to: 'not-eligible' }]);
@@ -377,7 +377,7 @@ test('an unrelated edit is deployed during a rollout and survives its rollback, 
   await pass(LOOK);
   expect(await pathsFor(canary)).toContain(check);
   expect(await pathsFor(canary)).not.toContain(risky);
-  expect(await undoneBefore(server.database, scope, await newest())).toEqual([revision, first]);
+  expect(await rolledBackBefore(server.database, scope, await newest())).toEqual([revision, first]);
   expect(await findExternalConditions(server.database, clock.wallMs())).toMatchObject([
     { check: 'packs.rollback', text: expect.stringContaining('linux.memory is critical') },
   ]);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { BackupRow } from '@/common/admin/backup';
-import { surplusOf } from '@/server/platform/backups/retention';
+import { expiredBackups } from '@/server/platform/backups/retention';
 
 const HOUR_MS = 3_600_000;
 const NOW_MS = Date.UTC(2026, 10, 22, 23);
@@ -13,7 +13,7 @@ function backup(hoursAgo: number, change: Partial<BackupRow> = {}): BackupRow {
 
 const everySixHours = Array.from({ length: 60 }, (_, index) => backup(index * 6));
 const keptOf = (backups: readonly BackupRow[], rule = RULE) => {
-  const gone = new Set(surplusOf(backups, rule, NOW_MS).map(({ name }) => name));
+  const gone = new Set(expiredBackups(backups, rule, NOW_MS).map(({ name }) => name));
   return backups.filter(({ name }) => !gone.has(name)).map(({ name }) => name);
 };
 

@@ -65,7 +65,7 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
         }
       />
       <FormError>{release.error?.message}</FormError>
-      <Held incident={incident} />
+      <SuppressionNotice incident={incident} />
       {actions.dialog}
     </>
   );
@@ -99,7 +99,7 @@ function IncidentState({ incident }: { readonly incident: IncidentDetail }) {
 }
 
 /** Why notifications are suppressed, if they are. */
-function Held({
+function SuppressionNotice({
   incident: { ack, held, standing, closedMs },
 }: Pick<IncidentHeaderProps, 'incident'>) {
   if (closedMs !== null || standing === 'needs-you') return null;

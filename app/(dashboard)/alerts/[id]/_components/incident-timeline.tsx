@@ -21,13 +21,13 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentDetail, IncidentEvent } from '@/common/alerting/incident';
 import { timelineOf } from './prepare-incident';
 
-interface IncidentStoryProps {
+interface IncidentTimelineProps {
   readonly incident: IncidentDetail;
   readonly mayAct: boolean;
 }
 
 /** An incident's events, deliveries and notes. */
-export function IncidentTimeline({ incident, mayAct }: IncidentStoryProps) {
+export function IncidentTimeline({ incident, mayAct }: IncidentTimelineProps) {
   const lines = timelineOf(incident.events, incident.deliveries);
   return (
     <Card flush title="Activity" note="newest first">

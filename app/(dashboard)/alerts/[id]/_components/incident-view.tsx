@@ -1,7 +1,7 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { parseAsString, useQueryState } from 'nuqs';
-import { CheckWhy } from '@/app/_components/check-why';
+import { CheckDiagnosis } from '@/app/_components/check-why';
 import { Card } from '@/app/_components/ui/card';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
@@ -89,7 +89,7 @@ function ExplainedCheck({ member, mayRun }: ExplainedCheckProps) {
   const canRun = data?.definitions.every(({ card }) => card.way !== 'passive') ?? false;
   return (
     <Card title={`Explanation of ${check} on ${nodeName}`}>
-      <CheckWhy nodeId={nodeId} check={check} mayRun={mayRun && canRun} />
+      <CheckDiagnosis nodeId={nodeId} check={check} mayRun={mayRun && canRun} />
     </Card>
   );
 }

@@ -7,7 +7,7 @@ import { Segmented } from '@/app/_components/ui/segmented';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { PastAlerts as Alerts } from '@/common/alerting/incident';
+import type { BacktestSummary as Alerts } from '@/common/alerting/incident';
 import { formatCount, formatDuration } from '@/common/base/format';
 import type { CheckDetail } from '@/common/monitoring/check-view';
 import { BacktestForm } from './backtest-form';
@@ -81,8 +81,10 @@ export function CheckBacktest({ detail, nodeId, mayKeep }: CheckBacktestProps) {
           {error === null && data === undefined && <Skeleton className="h-20" />}
           {error === null && data !== undefined && (
             <>
-              <PastAlerts title="Actual" alerts={data.was} />
-              {data.would !== null && <PastAlerts title="With these values" alerts={data.would} />}
+              <BacktestSummaryView title="Actual" alerts={data.was} />
+              {data.would !== null && (
+                <BacktestSummaryView title="With these values" alerts={data.would} />
+              )}
               {data.notes.map((note) => (
                 <p key={note} className="text-small text-ink-2 [overflow-wrap:anywhere]">
                   {note}.
@@ -96,13 +98,13 @@ export function CheckBacktest({ detail, nodeId, mayKeep }: CheckBacktestProps) {
   );
 }
 
-interface PastAlertsProps {
+interface BacktestSummaryViewProps {
   readonly title: string;
   readonly alerts: Alerts;
 }
 
 /** Actual or simulated alerts: count, timing, recipients and most affected nodes. */
-export function PastAlerts({ title, alerts }: PastAlertsProps) {
+export function BacktestSummaryView({ title, alerts }: BacktestSummaryViewProps) {
   const messages = messageText(alerts);
   return (
     <section aria-label={title} className="flex min-w-0 flex-col gap-1.5">

@@ -2,7 +2,7 @@
 import { useSearchParams } from 'next/navigation';
 import { useQueryStates } from 'nuqs';
 import { AvailabilityCard } from '@/app/_components/availability-card';
-import { CheckWhy } from '@/app/_components/check-why';
+import { CheckDiagnosis } from '@/app/_components/check-why';
 import { ParameterTable } from '@/app/_components/parameter-table';
 import { SubmitResult } from '@/app/_components/submit-result';
 import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
@@ -82,7 +82,12 @@ export function CheckPageView(props: CheckPageViewProps) {
       />
       {nodeId !== undefined && (
         <Card title={`Explanation on ${explained?.nodeName ?? nodeId}`}>
-          <CheckWhy key={nodeId} nodeId={nodeId} check={check} mayRun={mayRun && !isPassive} />
+          <CheckDiagnosis
+            key={nodeId}
+            nodeId={nodeId}
+            check={check}
+            mayRun={mayRun && !isPassive}
+          />
           {isPassive && mayRun && <SubmitResult nodeId={nodeId} check={check} />}
         </Card>
       )}

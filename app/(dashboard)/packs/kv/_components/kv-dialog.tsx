@@ -37,13 +37,13 @@ export function KvDialog({ nodeId, name, mayWrite, onClose }: KvDialogProps) {
       {first !== undefined && mayWrite && (
         <KvForm nodeId={nodeId} name={name} first={first} onClose={onClose} />
       )}
-      {first !== undefined && !mayWrite && <KvShown record={first} />}
+      {first !== undefined && !mayWrite && <KvReadOnlyView record={first} />}
     </Dialog>
   );
 }
 
 /** The read-only view. */
-function KvShown({ record }: { readonly record: KvRecord | null }) {
+function KvReadOnlyView({ record }: { readonly record: KvRecord | null }) {
   return (
     <div className="flex flex-col gap-3 p-4">
       <KvStatus known={record} isBeaten={false} />

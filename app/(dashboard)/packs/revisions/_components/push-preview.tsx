@@ -23,12 +23,12 @@ export function PushPreview({ draft, disabled }: PushPreviewProps) {
         Preview changes
       </Button>
       <FormError>{asking.error?.message}</FormError>
-      {asking.data !== undefined && !isOld && <FleetAnswer preview={asking.data} />}
+      {asking.data !== undefined && !isOld && <FleetPreviewResult preview={asking.data} />}
     </div>
   );
 }
 
-function FleetAnswer({ preview: { answers, silent } }: { readonly preview: FleetPreview }) {
+function FleetPreviewResult({ preview: { answers, silent } }: { readonly preview: FleetPreview }) {
   return (
     <ul aria-label="Change preview" className="flex w-full flex-col gap-3">
       {answers.map(({ nodes, preview }) => (

@@ -1,7 +1,7 @@
 'use client';
 import { useState } from 'react';
 import { Dialog } from '@/app/_components/ui/dialog';
-import { authRequest, refusalOf } from '@/app/_lib/auth-request';
+import { authErrorMessage, authRequest } from '@/app/_lib/auth-request';
 import { BackupCodes } from './backup-codes';
 import { PasswordStep, WRONG_PASSWORD } from './password-step';
 import { textsOf } from './texts-of';
@@ -17,7 +17,7 @@ export function NewCodesDialog({ email, onClose }: NewCodesDialogProps) {
 
   async function make(password: string): Promise<string | undefined> {
     const answer = await authRequest('/two-factor/generate-backup-codes', { password });
-    if (!answer.ok) return refusalOf(answer, WRONG_PASSWORD);
+    if (!answer.ok) return authErrorMessage(answer, WRONG_PASSWORD);
     setCodes(textsOf(answer.data.backupCodes));
     return undefined;
   }

@@ -7,7 +7,7 @@ import { Card } from '@/app/_components/ui/card';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PasswordField } from '@/app/_components/ui/password-field';
 import { Status } from '@/app/_components/ui/status';
-import { authRequest, refusalOf } from '@/app/_lib/auth-request';
+import { authErrorMessage, authRequest } from '@/app/_lib/auth-request';
 import { passwordError } from '@/app/_lib/password-strength';
 
 const REFUSALS = { INVALID_PASSWORD: 'The current password is incorrect.' };
@@ -30,7 +30,7 @@ export function PasswordCard({ email }: { email: string }) {
       newPassword,
     });
     setBusy(false);
-    if (!answer.ok) return setError(refusalOf(answer, REFUSALS));
+    if (!answer.ok) return setError(authErrorMessage(answer, REFUSALS));
     setError(undefined);
     setTimes(times + 1);
   }

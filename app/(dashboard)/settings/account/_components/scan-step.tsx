@@ -6,7 +6,7 @@ import { CodeLine } from '@/app/_components/ui/code-line';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
-import { authRequest, refusalOf } from '@/app/_lib/auth-request';
+import { authErrorMessage, authRequest } from '@/app/_lib/auth-request';
 import { cx } from '@/app/_lib/cx';
 import { qrPath } from './qr-path';
 
@@ -33,7 +33,7 @@ export function ScanStep({ address, onProved, onCancel }: ScanStepProps) {
     const answer = await authRequest('/two-factor/verify-totp', { code });
     if (answer.ok) return onProved();
     setBusy(false);
-    setError(refusalOf(answer, REFUSALS));
+    setError(authErrorMessage(answer, REFUSALS));
   }
 
   return (

@@ -53,7 +53,7 @@ export function SessionList({ first }: { first: readonly SessionRow[] }) {
       <ul className="divide-y divide-line">
         {data.map((session) => (
           <li key={session.id} className="flex items-center gap-3 px-4 py-2.5">
-            <SessionWords session={session} />
+            <SessionSummary session={session} />
             {session.current ? (
               <span className="ml-auto text-small whitespace-nowrap text-ink-3">current</span>
             ) : (
@@ -73,7 +73,7 @@ export function SessionList({ first }: { first: readonly SessionRow[] }) {
   );
 }
 
-function SessionWords({ session }: { session: SessionRow }) {
+function SessionSummary({ session }: { session: SessionRow }) {
   const { userAgent, address, createdMs, lastSeenMs, expiresMs } = session;
   const Icon = isHandheld(userAgent) ? Smartphone : Monitor;
   return (

@@ -4,7 +4,7 @@ import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { FormError } from '@/app/_components/ui/form-error';
 import { requestReauth } from '@/app/_lib/reauth';
-import { leaveForProvider } from '@/app/_lib/sign-in';
+import { redirectToProvider } from '@/app/_lib/sign-in';
 
 interface SingleSignOnProps {
   readonly provider: string;
@@ -16,7 +16,7 @@ export function SingleSignOnCard({ provider, isLinked }: SingleSignOnProps) {
   const [error, setError] = useState<string>();
 
   async function link(): Promise<void> {
-    if (await requestReauth()) setError(await leaveForProvider('/settings/account'));
+    if (await requestReauth()) setError(await redirectToProvider('/settings/account'));
   }
 
   return (

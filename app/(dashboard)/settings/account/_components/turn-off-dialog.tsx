@@ -1,6 +1,6 @@
 'use client';
 import { Dialog } from '@/app/_components/ui/dialog';
-import { authRequest, refusalOf } from '@/app/_lib/auth-request';
+import { authErrorMessage, authRequest } from '@/app/_lib/auth-request';
 import { PasswordStep, WRONG_PASSWORD } from './password-step';
 
 interface TurnOffDialogProps {
@@ -12,7 +12,7 @@ interface TurnOffDialogProps {
 export function TurnOffDialog({ email, onClose }: TurnOffDialogProps) {
   async function turnOff(password: string): Promise<string | undefined> {
     const answer = await authRequest('/two-factor/disable', { password });
-    if (!answer.ok) return refusalOf(answer, WRONG_PASSWORD);
+    if (!answer.ok) return authErrorMessage(answer, WRONG_PASSWORD);
     onClose();
     return undefined;
   }

@@ -1,7 +1,7 @@
 'use client';
 import { useState } from 'react';
 import { Dialog } from '@/app/_components/ui/dialog';
-import { authRequest, refusalOf } from '@/app/_lib/auth-request';
+import { authErrorMessage, authRequest } from '@/app/_lib/auth-request';
 import { BackupCodes } from './backup-codes';
 import { PasswordStep, WRONG_PASSWORD } from './password-step';
 import { ScanStep } from './scan-step';
@@ -24,7 +24,7 @@ export function TurnOnDialog({ email, onClose }: TurnOnDialogProps) {
 
   async function begin(password: string): Promise<string | undefined> {
     const answer = await authRequest('/two-factor/enable', { password });
-    if (!answer.ok) return refusalOf(answer, WRONG_PASSWORD);
+    if (!answer.ok) return authErrorMessage(answer, WRONG_PASSWORD);
     const { totpURI } = answer.data;
     if (typeof totpURI !== 'string') return 'The server did not return an authenticator secret.';
     setSecret({ address: totpURI, backupCodes: textsOf(answer.data.backupCodes) });

@@ -80,12 +80,12 @@ function problemsOf({ kind, values }: ChannelFields, channel: ChannelRow | undef
     return [String(path[1] ?? ''), message] as const;
   });
   return Object.fromEntries(
-    problems.filter(([field]) => !isKept(field, { kind, values }, channel)),
+    problems.filter(([field]) => !isSecretUnchanged(field, { kind, values }, channel)),
   );
 }
 
 /** Whether a stored secret is left unchanged. */
-export function isKept(
+export function isSecretUnchanged(
   field: string,
   { kind, values }: Pick<ChannelFields, 'kind' | 'values'>,
   channel: ChannelRow | undefined,

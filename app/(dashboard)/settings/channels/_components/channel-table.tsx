@@ -39,7 +39,7 @@ export function ChannelTable({ channels, mayChange, onAction }: ChannelTableProp
               <Delivery channel={channel} />
             </Td>
             <Td label="Minimum severity" className="align-top text-ink-2">
-              {TAKES[channel.terms.severity]}
+              {MIN_SEVERITY_LABELS[channel.terms.severity]}
               {!channel.terms.tellsRecovery && ', no resolved notifications'}
             </Td>
             <Td label="Routes" className="align-top text-ink-2">
@@ -78,7 +78,7 @@ export function ChannelTable({ channels, mayChange, onAction }: ChannelTableProp
   );
 }
 
-const TAKES = {
+const MIN_SEVERITY_LABELS = {
   unknown: 'all severities',
   warning: 'warning and above',
   critical: 'critical only',

@@ -4,7 +4,7 @@ import { TextField } from '@/app/_components/ui/text-field';
 import type { ChannelRow } from '@/common/alerting/channel';
 import type { ChannelField } from '@/common/alerting/channels/channel-kind';
 import { CHANNEL_KINDS } from '@/common/alerting/channels/channel-kinds';
-import { type ChannelErrors, type ChannelFields, isKept } from './channel-form';
+import { type ChannelErrors, type ChannelFields, isSecretUnchanged } from './channel-form';
 
 interface KindFieldsProps {
   readonly fields: ChannelFields;
@@ -22,7 +22,7 @@ export function KindFields({ fields, channel, errors, onChange }: KindFieldsProp
           key={`${fields.kind} ${field.name}`}
           field={field}
           value={fields.values[field.name] ?? ''}
-          isKept={isKept(field.name, fields, channel)}
+          isKept={isSecretUnchanged(field.name, fields, channel)}
           error={errors[field.name]}
           onChange={(value) => onChange({ values: { ...fields.values, [field.name]: value } })}
         />

@@ -18,7 +18,7 @@ interface ReportedHost {
   readonly facts: Readonly<Record<string, unknown>>;
 }
 
-const NOT_TOLD = 'not reported';
+const NOT_REPORTED = 'not reported';
 
 export function factsOf(machine: ReportedHost): MachineFact[] {
   const { nodeId, hostname, address, machineId, bootId, facts } = machine;
@@ -35,7 +35,7 @@ export function factsOf(machine: ReportedHost): MachineFact[] {
     { name: 'MAC address', value: textOf(facts.mac) },
     { name: 'Resources', value: sizeOf(facts) },
   ];
-  return lines.map(({ name, value }) => ({ name, value: value || NOT_TOLD }));
+  return lines.map(({ name, value }) => ({ name, value: value || NOT_REPORTED }));
 }
 
 function sizeOf({ cpuCount, memoryBytes }: ReportedHost['facts']): string {
@@ -55,7 +55,7 @@ function textOf(value: unknown): string {
 }
 
 /** One of several hosts with a duplicate identity. */
-interface Twin {
+interface DuplicateHost {
   readonly hostname: string;
   readonly address: string;
   readonly machineId: string;
@@ -63,8 +63,8 @@ interface Twin {
 }
 
 /** A duplicate host's facts, marking those that differ from the others. */
-export function duplicateFacts(twin: Twin, all: readonly Twin[]): MachineFact[] {
-  const compared: readonly (readonly [string, keyof Twin])[] = [
+export function duplicateFacts(twin: DuplicateHost, all: readonly DuplicateHost[]): MachineFact[] {
+  const compared: readonly (readonly [string, keyof DuplicateHost])[] = [
     ['Host name', 'hostname'],
     ['Source address', 'address'],
     ['Machine ID', 'machineId'],
@@ -72,12 +72,12 @@ export function duplicateFacts(twin: Twin, all: readonly Twin[]): MachineFact[] 
   ];
   return compared.map(([name, key]) => ({
     name,
-    value: twin[key] || NOT_TOLD,
+    value: twin[key] || NOT_REPORTED,
     differs: all.some((other) => other[key] !== twin[key]),
   }));
 }
 
 /** Whether the hosts report identical details. */
-export function areSame(all: readonly Twin[]): boolean {
+export function areSame(all: readonly DuplicateHost[]): boolean {
   return all.every((twin) => duplicateFacts(twin, all).every(({ differs }) => differs !== true));
 }

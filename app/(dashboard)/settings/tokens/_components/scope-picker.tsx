@@ -21,7 +21,7 @@ export function ScopePicker({ scopes, chosen, onChange }: ScopePickerProps) {
       <ul className="max-h-64 divide-y divide-line overflow-y-auto rounded-md border border-line">
         {scopeAreas(scopes).map((area) => (
           <li key={area.area} className="flex flex-wrap items-start gap-x-4 px-3 py-1.5">
-            <AreaWords area={area} />
+            <AreaLabel area={area} />
             <span className="ml-auto flex gap-4">
               {[area.read, area.write].map(
                 (scope) =>
@@ -43,7 +43,7 @@ export function ScopePicker({ scopes, chosen, onChange }: ScopePickerProps) {
   );
 }
 
-function AreaWords({ area: { area, read, write } }: { area: ScopeArea }) {
+function AreaLabel({ area: { area, read, write } }: { area: ScopeArea }) {
   return (
     <div className="min-w-0 py-1">
       <p className="font-mono">{area === '*' ? 'everything' : area}</p>

@@ -7,7 +7,7 @@ import type { UserRow } from '@/common/admin/account';
 import { formatPlural } from '@/common/base/format';
 import { OneTimeLink } from '../../_components/one-time-link';
 
-interface UserDoorsProps {
+interface UserCredentialsProps {
   readonly user: UserRow;
   readonly isOwn: boolean;
   readonly onChanged: () => void;
@@ -15,7 +15,7 @@ interface UserDoorsProps {
 }
 
 /** Manages an account's password, second factor, sessions and deletion. */
-export function UserCredentials({ user, isOwn, onChanged, onRemove }: UserDoorsProps) {
+export function UserCredentials({ user, isOwn, onChanged, onRemove }: UserCredentialsProps) {
   const trpc = useTRPC();
   const about = { userId: user.id };
   const reset = useMutation(trpc.users.resetLink.mutationOptions({ onSuccess: onChanged }));

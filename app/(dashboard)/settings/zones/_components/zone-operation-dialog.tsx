@@ -57,14 +57,14 @@ function useVerb(verb: ZoneOperation, name: string, onSuccess: () => void) {
   };
 }
 
-interface VerbWords {
+interface OperationLabels {
   readonly title: string;
   readonly does: string;
   readonly harmless: boolean;
   readonly words: ReactNode;
 }
 
-function wordsOf(verb: ZoneOperation, zone: ZoneRow): VerbWords {
+function wordsOf(verb: ZoneOperation, zone: ZoneRow): OperationLabels {
   const { name } = zone;
   switch (verb) {
     case 'on':

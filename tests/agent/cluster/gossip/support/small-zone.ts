@@ -8,7 +8,7 @@ import type {
   StreamResponse,
 } from '@/agent/cluster/gossip/message';
 import type { StreamFailure } from '@/agent/cluster/gossip/stream-failure';
-import type { Receiver, Transport, Way } from '@/agent/cluster/gossip/transport';
+import type { Receiver, Transport, ZoneTransport } from '@/agent/cluster/gossip/transport';
 import { seededRandom } from '@/common/base/random';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
 import { FakeClock } from '../../../../support/fake-clock';
@@ -122,7 +122,7 @@ export class SmallZone {
   }
 
   #transport(address: string): Transport {
-    const way: Way = {
+    const way: ZoneTransport = {
       send: (to, packet) => this.#send(address, to, packet),
       request: (to, request, timeoutMs, done) =>
         this.#ask(address, to, { request, timeoutMs, done }),

@@ -8,14 +8,14 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { DriftCauses } from '@/common/compliance/drift-cause';
 
-interface DriftCausesShownProps {
+interface DriftCauseListProps {
   readonly nodeId: string;
   readonly rules: string;
   readonly rule: string;
 }
 
 /** Changes on a node just before a rule drifted, fetched on demand. */
-export function DriftCauseList(asked: DriftCausesShownProps) {
+export function DriftCauseList(asked: DriftCauseListProps) {
   const trpc = useTRPC();
   const [isOpen, setOpen] = useState(false);
   const { data, error } = useQuery(

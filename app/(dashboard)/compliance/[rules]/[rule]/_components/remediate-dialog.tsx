@@ -11,7 +11,7 @@ import { formatPlural } from '@/common/base/format';
 import type { EnforcedRules } from '@/common/compliance/reported-plan';
 import { PlannedChanges } from './planned-changes';
 
-interface FixDialogProps {
+interface RemediateDialogProps {
   readonly rules: string;
   readonly nodeId: string;
   readonly nodeName: string;
@@ -20,7 +20,13 @@ interface FixDialogProps {
 }
 
 /** Previews a rule file's changes on a node and offers to apply them now. */
-export function RemediateDialog({ rules, nodeId, nodeName, mayEnforce, onClose }: FixDialogProps) {
+export function RemediateDialog({
+  rules,
+  nodeId,
+  nodeName,
+  mayEnforce,
+  onClose,
+}: RemediateDialogProps) {
   const trpc = useTRPC();
   const input = { nodeId, rules };
   const { data: plan, error } = useQuery(

@@ -2,7 +2,7 @@
 import { ChevronRight } from 'lucide-react';
 import Link from 'next/link';
 import { useId, useState } from 'react';
-import { CheckWhy } from '@/app/_components/check-why';
+import { CheckDiagnosis } from '@/app/_components/check-why';
 import { SubmitResult } from '@/app/_components/submit-result';
 import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
 import { CheckFlags } from '@/app/_components/ui/check-flags';
@@ -80,7 +80,7 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
         <tr id={id}>
           <td colSpan={COLUMNS} className="border-b border-line bg-canvas p-0">
             <div className="flex flex-col gap-3 px-4 py-3 sm:pl-10">
-              <CheckWhy
+              <CheckDiagnosis
                 nodeId={row.nodeId}
                 check={row.check}
                 mayRun={mayRun && row.way !== 'passive'}
