@@ -12,11 +12,14 @@ export function storedExplanation(json: string): Json {
   return Array.isArray(parsed) ? (parsed as readonly Json[]) : null;
 }
 
-/** The maximum nesting depth. Brackets in strings count too. */
+/** The maximum nesting depth, ignoring brackets in strings. */
 function depthOf(json: string): number {
   let depth = 0;
   let deepest = 0;
-  for (const character of json) {
+  let isInString = false;
+  for (const character of json.replace(/\\./gs, '')) {
+    if (character === '"') isInString = !isInString;
+    if (isInString) continue;
     if (character === '[' || character === '{') depth += 1;
     else if (character === ']' || character === '}') depth -= 1;
     deepest = Math.max(deepest, depth);
