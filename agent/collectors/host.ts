@@ -46,6 +46,11 @@ export interface Host {
 
   /** Runs a program with a timeout, without a shell or input. Never rejects. */
   run(words: readonly string[], limits: RunLimits): Promise<PluginExit>;
+  /**
+   * Streams the output of a program, given by its absolute path. Absent on recorded hosts.
+   * @throws {Error} during iteration, if the program cannot start or exits with an error
+   */
+  streamOutput?(words: readonly string[], signal: AbortSignal): AsyncIterable<Uint8Array>;
 
   /** Addresses of every interface, as the kernel lists them. */
   addresses(): readonly InterfaceAddress[];

@@ -16,6 +16,7 @@ import { isWindows } from '@/common/node/is-windows';
 import { type Host, HostFileError, type InterfaceAddress } from './host';
 import { createPortableMachine } from './portable-machine';
 import { createSpaceReader } from './space-reader';
+import { streamOutput } from './stream-output';
 import { windowsHost } from './windows-host';
 
 /** The machine that this process runs on. */
@@ -55,6 +56,7 @@ function nativeHost(clock: Clock): Host {
     sizeBytes: (path) => orElse(undefined, () => statSync(path).size),
     space: (path) => spaces.read(path),
     run: (words, limits) => runPlugin({ words, searchPath: SEARCH_PATH, ...limits }, clock),
+    streamOutput,
     addresses: interfaceAddresses,
   };
 }

@@ -161,7 +161,7 @@ export class Exchange {
     const isSelfLacked = (asTheySee?.incarnation ?? -1) < own.card.incarnation;
     // Refuting a death needs a new incarnation, which only a suspicion triggers.
     if (asTheySee?.state === 'dead' && !isSelfLacked) {
-      own.refute(asTheySee.incarnation, 'member list from an unexpected peer');
+      own.refute(asTheySee.incarnation, 'the member list of a peer');
     }
     const isOwnDue = buckets.length > 0 && own.left === null;
     const isOwnBroadcast = isSelfLacked || asTheySee?.state === 'dead';

@@ -1,10 +1,10 @@
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Host } from '@/agent/collectors/host';
-import { APT_HELPER, decompressWithApt } from './apt-helper';
 import { unpackLz4 } from './lz4-frame';
 
 export const LISTS_FOLDER = '/var/lib/apt/lists';
+const APT_HELPER = '/usr/lib/apt/apt-helper';
 
 /** A list of packages that apt has fetched from one archive. */
 export interface PackageList {
@@ -58,7 +58,9 @@ export function openPackageList(
   { path }: PackageList,
   signal: AbortSignal,
 ): AsyncIterable<Uint8Array> {
-  if (path.endsWith('.lz4') && host.exists(APT_HELPER)) return decompressWithApt(path, signal);
+  // The agent has no optimising compiler, so decoding LZ4 itself costs seconds of CPU time.
+  if (path.endsWith('.lz4') && host.streamOutput !== undefined && host.exists(APT_HELPER))
+    return host.streamOutput([APT_HELPER, 'cat-file', path], signal);
   const pieces = host.stream(path);
   if (path.endsWith('.lz4')) return unpackLz4(pieces);
   if (path.endsWith('.gz')) return unpackGzip(pieces);

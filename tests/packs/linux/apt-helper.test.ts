@@ -3,11 +3,18 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { APT_HELPER, decompressWithApt } from '@/packs/linux/debian/apt-helper';
+import { createSystemHost } from '@/agent/collectors/system-host';
+import { systemClock } from '@/common/node/system-clock';
 import { unpackLz4 } from '@/packs/linux/debian/lz4-frame';
+import { openPackageList } from '@/packs/linux/debian/package-lists';
 
 const LISTS = resolve('tests/fixtures/hosts/debian-12-vm/var/lib/apt/lists');
 const LIST = join(LISTS, readdirSync(LISTS).find((name) => name.endsWith('.lz4')) ?? '');
+
+function decompressWithApt(path: string, signal: AbortSignal) {
+  const list = { path, isSecurity: false, priority: 'normal' } as const;
+  return openPackageList(createSystemHost(systemClock), list, signal);
+}
 
 async function text(chunks: AsyncIterable<Uint8Array>) {
   let result = '';
@@ -15,7 +22,7 @@ async function text(chunks: AsyncIterable<Uint8Array>) {
   return result;
 }
 
-describe.skipIf(!existsSync(APT_HELPER))('apt-helper', () => {
+describe.skipIf(!existsSync('/usr/lib/apt/apt-helper'))('apt-helper', () => {
   test('agrees with the built-in LZ4 decoder', async ({ signal }) => {
     const expected = await text(unpackLz4(Readable.from([readFileSync(LIST)])));
     expect(expected).toContain('Package: ');

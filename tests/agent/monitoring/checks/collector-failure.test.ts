@@ -67,7 +67,12 @@ test('a critical check does not disappear when its collector starts to fail', as
     'summary: RAID\nif: "{{collector.raid.count}} > 0"\ncritical_if: "True"\nattempts: 1',
   );
   source.state = 'ok';
-  source.data = { atMs: clock.wallMs(), samples: [], facts: { count: 1 } };
+  source.data = {
+    atMs: clock.wallMs(),
+    samples: [],
+    facts: { count: 1 },
+    factsJson: '{"count":1}',
+  };
   expect(await runner.run('subject')).toMatchObject({ state: 'critical' });
   source.state = 'error';
   expect(await afterAnHour()).toMatchObject({
