@@ -81,7 +81,7 @@ function importsOf({ path, text }: { path: string; text: string }): Import[] {
   ];
 }
 
-test('the rules below look at the sources, and see what these import', () => {
+test('the source scan finds files and their imports', () => {
   expect(sources.length).toBeGreaterThan(100);
   const text = "import type { A } from '../b/c';\nimport {\n  B,\n} from '@/server/d';\n";
   expect(importsOf({ path: 'app/x/y.ts', text })).toEqual([
@@ -154,7 +154,7 @@ test('client components import only types from the server, and nothing from Node
   expect(matching(/from 'node:/, client)).toEqual([]);
 });
 
-test('zod is imported in the one form of which the agent’s build keeps only what is used', () => {
+test('zod is imported only in the form that the agent build can tree-shake', () => {
   const inAgent = sources.filter(({ path }) => /^(common|agent|packs)\//.test(path));
   const imports = inAgent.flatMap(({ path, text }) =>
     [...text.matchAll(/^import .* from 'zod.*$/gm)].map(([line]) => ({ path, line })),

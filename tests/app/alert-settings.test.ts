@@ -21,21 +21,21 @@ const slack = {
   isOn: true,
 } as unknown as ChannelRow;
 
-describe('the form of a channel', () => {
-  test('keeps a secret that nobody typed over, without knowing it', () => {
+describe('channel form', () => {
+  test('preserves an unedited secret without reading it', () => {
     const { edit, errors } = channelOf(channelFieldsOf(slack), slack);
     expect(errors.values).toEqual({});
     expect(edit?.values).toEqual({ channel: '#alerts' });
   });
 
-  test('asks for the secrets of another kind, and says so under its field', () => {
+  test('requires new secrets when the type changes, with a field error', () => {
     const fields = { ...channelFieldsOf(slack), kind: 'telegram' as const };
     const { edit, errors } = channelOf(fields, slack);
     expect(edit).toBeUndefined();
     expect(Object.keys(errors.values)).toContain('token');
   });
 
-  test('is filled in by the line of another tool; what is none says what is wrong', () => {
+  test('imports a URL from another tool and explains an invalid one', () => {
     expect(readLine('ntfy://ntfy.sh/ops')).toMatchObject({ kind: 'ntfy' });
     expect(readLine('slak://x')).toEqual({ problem: expect.stringContaining('slack://') });
   });
@@ -64,26 +64,26 @@ const route = {
   matching: 2,
 } satisfies RouteRow;
 
-describe('the form of a route', () => {
-  test('sends back what it was given, also what it does not show', () => {
+describe('route form', () => {
+  test('round-trips a route, including hidden fields', () => {
     const { matching: _, ...unchanged } = route;
     expect(routeOf(routeFieldsOf(route), route).edit).toEqual(unchanged);
   });
 
-  test('says at which step nobody is told', () => {
+  test('identifies the step that notifies nobody', () => {
     const fields = { ...routeFieldsOf(undefined), name: 'all' };
     const { edit, errors } = routeOf(fields, undefined);
     expect(edit).toBeUndefined();
     expect(errors.steps).toEqual({ '0': 'Select at least one channel.' });
   });
 
-  test('refuses what is no duration, and takes nothing for never', () => {
+  test('rejects an invalid duration and treats an empty one as never', () => {
     const fields = { ...routeFieldsOf(route), gather: 'soon', repeat: '' };
     expect(Object.keys(routeOf(fields, route).errors).sort()).toEqual(['gather', 'steps']);
   });
 });
 
-test('a route names its steps, and a channel that is gone', () => {
+test('a route summary lists its steps, including a deleted channel', () => {
   expect(stepText(route, [slack])).toEqual([
     { when: 'immediately', channels: 'Ops room' },
     { when: 'after 15 min, if unacknowledged', channels: 'deleted channel' },
@@ -95,7 +95,7 @@ test('a route moves by one place, the others keep their order', () => {
   expect(movedTo(['a', 'b', 'c'], 0, 1)).toEqual(['b', 'a', 'c']);
 });
 
-test('a duration is written as it is read', () => {
+test('durations round-trip through formatting and parsing', () => {
   for (const durationMs of [30_000, 90_000, 5_400_000, 90_061_000]) {
     expect(parseDuration(durationText(durationMs))).toBe(durationMs);
   }

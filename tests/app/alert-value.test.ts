@@ -50,7 +50,7 @@ warning_if: "{{collector.memory.phys_used}} >= {{parameters.warning}}"`);
     ]);
   });
 
-  test('is found through a variable, and reckoned as the check does', async () => {
+  test('is resolved through a variable and computed as in the check', async () => {
     const line = await lineOf(`summary: s
 variables:
   used: "100 - {{collector.cpustats.idle}}"
@@ -60,7 +60,7 @@ critical_if: "{{variables.used}} >= 95"`);
     expect(line?.thresholds).toEqual([{ name: 'critical', value: 95 }]);
   });
 
-  test('takes a second value for what it is now', async () => {
+  test('uses the current value of a second operand', async () => {
     const line = await lineOf(`summary: s
 variables:
   each: "{{collector.loadaverage.load5}} / {{collector.system.cpu_count}}"
@@ -69,7 +69,7 @@ critical_if: "{{variables.each}} >= 2"`);
     expect(line?.of(8)).toBe(2);
   });
 
-  test('is every series that the largest is chosen from', async () => {
+  test('includes every series of a maximum', async () => {
     const line = await lineOf(`summary: s
 critical_if: "max({{collector.diskusage.*.pct_used}}) >= 95"`);
     const rows = ['diskusage./.pct_used', 'diskusage./var.pct_used', 'diskusage./.free'];
@@ -80,12 +80,12 @@ critical_if: "max({{collector.diskusage.*.pct_used}}) >= 95"`);
     expect(found.map(({ path }) => path)).toEqual(rows.slice(0, 2));
   });
 
-  test('is nothing where no number is compared', async () => {
+  test('is undefined without a numeric comparison', async () => {
     expect(await lineOf('summary: s\ncritical_if: "False"')).toBeUndefined();
   });
 });
 
-test('a chart of what is left draws what is used, its highest where least was left', () => {
+test('a chart of free capacity is inverted to show usage, including its extremes', () => {
   const series = { metric: 'cpustats.idle', labels: {}, path: 'cpustats.idle', unit: 'percent' };
   const spec = valueSpecOf(
     'linux.cpu',

@@ -52,22 +52,22 @@ const PARAMS = {
 const incident = (of: Partial<IncidentRow>): IncidentRow =>
   ({ id: '1', check: null, node: null, standing: 'needs-you', ...of }) as IncidentRow;
 
-describe('what an address asks of the alerts', () => {
-  test('is always something that the server accepts', () => {
+describe('alert query from the URL', () => {
+  test('is always valid for the server', () => {
     const long = 'x'.repeat(9_999);
     const wild = { ...PARAMS, q: long, group: long, node: long, check: long, after: long };
     expect(incidentQuery.safeParse(openQueryOf(wild)).success).toBe(true);
     expect(incidentHistoryQuery.safeParse(historyQueryOf(wild)).success).toBe(true);
   });
 
-  test('leaves out what there is not', () => {
+  test('omits unknown values', () => {
     expect(alertParams.severity.parse('critical,fine')).toEqual(['critical']);
     expect(alertParams.standing.parse('held,needs-you')).toEqual(['needs-you', 'held']);
   });
 });
 
 describe('the list', () => {
-  test('begins with what nobody sees to, each part in its own order', () => {
+  test('puts unattended alerts first and preserves the order within each part', () => {
     const rows = [
       incident({ id: '9', standing: 'held' }),
       incident({ id: '8' }),
@@ -78,7 +78,7 @@ describe('the list', () => {
     expect(shown).toEqual([['8', '6'], ['7'], ['9']]);
   });
 
-  test('says how long a channel has failed, and what waits for it', () => {
+  test('shows how long a channel has been failing and its pending notifications', () => {
     const trouble = { sinceMs: NOW_MS - 20 * MINUTE_MS, reason: 'refused' };
     expect(failureText({ name: 'mail', trouble, waiting: 3 }, NOW_MS)).toBe(
       'mail has been failing for 20 min: 3 messages queued.',
@@ -86,23 +86,23 @@ describe('the list', () => {
   });
 });
 
-describe('a silence as people type it', () => {
+describe('silence form', () => {
   const zone = 'Europe/Paris';
   const typed = { ...fieldsFor(undefined, zone), reason: 'upgrade', checks: 'linux.*, ssh.logins' };
 
-  test('begins at once, so that it lasts as long as it says', () => {
+  test('starts immediately and lasts the full duration', () => {
     const { edit } = silenceOf(typed, NOW_MS);
     expect(edit).toMatchObject({ startsMs: NOW_MS, durationMs: 120 * MINUTE_MS });
     expect(edit?.matcher.checks).toEqual(['linux.*', 'ssh.logins']);
   });
 
-  test('begins by the clocks of its own zone, in summer as in winter', () => {
+  test('uses its own time zone, with and without daylight saving time', () => {
     const at = (starts: string) => silenceOf({ ...typed, starts }, NOW_MS).edit?.startsMs;
     expect(at('2026-12-01T02:00')).toBe(Date.UTC(2026, 11, 1, 1));
     expect(at('2026-07-01T02:00')).toBe(Date.UTC(2026, 6, 1, 0));
   });
 
-  test('that comes again does not end by itself', () => {
+  test('gives a recurring silence no end', () => {
     const weekly = { ...typed, repeat: 'weekly', endsWhenWell: true } as const;
     expect(silenceOf(weekly, NOW_MS).edit).toMatchObject({
       recurrence: { rule: 'FREQ=WEEKLY', timeZone: zone },
@@ -110,7 +110,7 @@ describe('a silence as people type it', () => {
     });
   });
 
-  test('cannot come again from an hour on that the clocks leave out', () => {
+  test('rejects a recurrence that starts in a daylight saving gap', () => {
     const gap = { ...typed, starts: '2027-03-28T02:30', timeZone: 'Europe/Paris' };
     expect(silenceOf(gap, NOW_MS).edit?.startsMs).toBe(Date.UTC(2027, 2, 28, 1, 30));
     expect(silenceOf({ ...gap, repeat: 'daily' }, NOW_MS).errors.starts).toContain(
@@ -118,7 +118,7 @@ describe('a silence as people type it', () => {
     );
   });
 
-  test('is told what is wrong by the field, and is not sent', () => {
+  test('reports errors by field and does not submit', () => {
     const wrong = { checks: 'memory!', duration: 'long', ticket: 'OPS-1', reason: ' ' };
     const { edit, errors } = silenceOf({ ...typed, ...wrong }, NOW_MS);
     expect(edit).toBeUndefined();
@@ -133,21 +133,21 @@ describe('a silence for an alert', () => {
   const member = (of: Partial<IncidentMember>): IncidentMember =>
     ({ nodeId: 'a', nodeName: 'alpha', check: 'linux.cpu', severity: 'critical', ...of }) as never;
 
-  test('is about what is still wrong of it', () => {
+  test('matches only what is still failing', () => {
     const members = [member({}), member({ nodeId: 'b', nodeName: 'beta', severity: 'ok' })];
     expect(silenceStartsOf([{ members }])).toEqual([
       { nodes: [{ id: 'a', name: 'alpha' }], checks: ['linux.cpu'] },
     ]);
   });
 
-  test('takes all checks along where the node itself is down', () => {
+  test('covers all checks of a node that is down', () => {
     const members = [member({}), member({ check: null })];
     expect(silenceStartsOf([{ members }])).toEqual([
       { nodes: [{ id: 'a', name: 'alpha' }], checks: [] },
     ]);
   });
 
-  test('is two where some nodes are down and a check is wrong on others', () => {
+  test('is split in two when some nodes are down and others have a failing check', () => {
     const down = [member({ check: null })];
     const wrong = [member({ nodeId: 'b', nodeName: 'beta' })];
     const starts = silenceStartsOf([{ members: down }, { members: wrong }]);
@@ -182,7 +182,7 @@ test('a matcher reads as a sentence', () => {
   );
 });
 
-test('a stretch of time names its day once, and both where it has two', () => {
+test('a time range shows the date once, or twice if it spans two days', () => {
   const startMs = Date.UTC(2026, 10, 22, 22);
   expect(spanText(startMs, startMs + 60 * MINUTE_MS, 'UTC')).toBe('Sun 22 Nov 22:00–23:00');
   expect(spanText(startMs, startMs + 180 * MINUTE_MS, 'UTC')).toBe(
@@ -190,7 +190,7 @@ test('a stretch of time names its day once, and both where it has two', () => {
   );
 });
 
-test('what happened is told once: by the message where it is kept, by the event where not', () => {
+test('history shows each step once, preferring the stored notification to the event', () => {
   const event = (id: string, kind: IncidentEvent['kind'], atMs: number) =>
     ({ id, kind, atMs }) as IncidentEvent;
   const events = [event('1', 'opened', 1), event('2', 'told', 2), event('3', 'told', 9)];
@@ -203,7 +203,7 @@ test('what happened is told once: by the message where it is kept, by the event 
   expect(ids([])).toEqual(['3', '2', '1']);
 });
 
-test('the chart shows the time before an alert, and after it once it is over', () => {
+test('the chart includes time before an alert and after its resolution', () => {
   const openedMs = NOW_MS - 600 * MINUTE_MS;
   expect(timeAround({ openedMs, closedMs: openedMs + 5 * MINUTE_MS }, NOW_MS)).toEqual({
     kind: 'fixed',
@@ -220,7 +220,7 @@ describe('a backtest', () => {
   const parameter = { name: 'memory_warning', type: 'float', isSecret: false, value: '92' };
   const offered = [parameter] as unknown as Parameters<typeof readValues>[1];
 
-  test('takes what stands in the address, and says what is no value', () => {
+  test('reads values from the URL and reports invalid ones', () => {
     const tried = valuesFrom(['memory_warning=95', 'for=5m']);
     expect(readValues(tried, offered)).toEqual({
       request: { parameters: { memory_warning: 95 }, forMs: 5 * MINUTE_MS },
@@ -236,7 +236,7 @@ describe('a backtest', () => {
     });
   });
 
-  test('says how many there were, how long, and who was told', () => {
+  test('summarises the alert count, duration and recipients', () => {
     const messages = [
       { channel: 'Ops room', messages: 6 },
       { channel: 'Pager', messages: 1 },
@@ -251,32 +251,32 @@ describe('a backtest', () => {
   });
 });
 
-describe('what asks for a person on the overview', () => {
+describe('an overview item that needs attention', () => {
   const item = { check: 'linux.cpu', nodeId: 'a', nodes: 1 };
   const node = { id: 'a', name: 'alpha' };
   const taken = incident({ id: '5', check: 'linux.cpu', node, standing: 'acknowledged' });
 
-  test('is marked once somebody sees to it', () => {
+  test('is marked once it is being handled', () => {
     expect(handledBy(item, [taken])?.id).toBe('5');
     expect(handledBy({ ...item, nodeId: 'b' }, [taken])).toBeUndefined();
   });
 
-  test('is not marked while another alert of it waits', () => {
+  test('is not marked while another of its alerts is unattended', () => {
     const waiting = incident({ check: 'linux.cpu', node: { id: 'b', name: 'beta' } });
     expect(handledBy({ ...item, nodes: 2 }, [taken, waiting])).toBeUndefined();
   });
 });
 
-describe('what a silence would do', () => {
+describe('silence preview', () => {
   const windowAt = (startMs: number) => ({ startMs, endMs: startMs + 120 * MINUTE_MS });
   const preview = { nodes: 3, conditions: [], conditionsTotal: 2, windows: [windowAt(NOW_MS)] };
 
-  test('is no claim about now, where it begins later', () => {
+  test('does not describe a future silence as active', () => {
     expect(effectText(preview, NOW_MS)).toBe('Suppresses 2 problems currently firing on 3 nodes:');
     expect(effectText(preview, NOW_MS - MINUTE_MS)).toMatch(/^Starts later; matches 2 prob/);
   });
 
-  test('is said by the clocks that it goes by', () => {
+  test('uses the time zone of the silence', () => {
     const night = { ...preview, windows: [windowAt(Date.UTC(2026, 11, 24, 1))] };
     expect(windowText(night, 'Europe/Paris')).toBe('Active Thu 24 Dec 02:00–04:00 (Europe/Paris)');
     expect(windowText(night, 'Europe/Par')).toMatch(/^Active Thu 24 Dec \d\d:00–\d\d:00$/);

@@ -10,13 +10,13 @@ const edit = {
 } as const;
 const list = { path: 'nodes.list', type: 'query', input: { query: "o'web" } } as const;
 
-test('what was typed into a form reaches a shell as it is, whatever it is', () => {
+test('form input survives shell quoting unchanged', () => {
   const nasty = `it's $(rm -rf /) "\`x\`" \\ !! \n ; #`;
   const said = execFileSync('sh', ['-c', `printf %s ${quoted(nasty)}`], { encoding: 'utf8' });
   expect(said).toBe(nasty);
 });
 
-test('a change is posted, a question is asked with GET', () => {
+test('mutations use POST and queries use GET', () => {
   expect(curlText(target, edit)).toContain(`-d '{"json":{"displayName":"it'\\''s $(rm -rf /)"}}'`);
   expect(curlText(target, list)).toContain(
     `-G --data-urlencode 'input={"json":{"query":"o'\\''web"}}'`,
@@ -24,7 +24,7 @@ test('a change is posted, a question is asked with GET', () => {
   expect(curlText(target, { path: 'health.server', type: 'query' })).not.toMatch(/-d |-G/);
 });
 
-test('a certificate that no authority vouches for is pinned, and only such a one', () => {
+test('only a self-signed certificate is pinned', () => {
   const own = { origin: 'https://ops.example.org', pin: 'AAAA' };
   expect(curlText(own, list)).toContain(`--pinnedpubkey 'sha256//AAAA'`);
   expect(clientText(own, list)).toContain(`  pin: 'AAAA',`);
@@ -32,13 +32,13 @@ test('a certificate that no authority vouches for is pinned, and only such a one
   expect(clientText(target, list)).not.toContain('pin:');
 });
 
-test('the client is called by the procedure’s own verb', () => {
+test('the client snippet uses the method that matches the procedure type', () => {
   expect(clientText(target, list)).toContain('await opsbro.nodes.list.query({\n  "query"');
   expect(clientText(target, edit)).toContain('await opsbro.nodes.edit.mutate({');
   expect(clientText(target, { path: 'auth.me', type: 'query' })).toContain('auth.me.query()');
 });
 
-test('the command of the server’s machine takes the same input', () => {
+test('the server CLI snippet takes the same input', () => {
   expect(commandText(list)).toBe(`opsbro server call nodes.list '{"query":"o'\\''web"}'`);
   expect(commandText({ path: 'health.server', type: 'query' })).toBe(
     'opsbro server call health.server',

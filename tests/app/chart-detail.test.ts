@@ -15,7 +15,7 @@ function rangeOf(mean: readonly (number | null)[], more: Partial<Range> = {}): R
   };
 }
 
-test('the node is asked where its samples did not arrive, and one can see single ones', () => {
+test('missing samples are requested from the node when single samples are visible', () => {
   expect(missingDetail(rangeOf(known), 10, HOUR_MS)).toEqual({ fromMs: 0, toMs: 80 });
   // What is still to come is not missed.
   expect(missingDetail(rangeOf([1, 2, null, null, null, null]), 10, 20)).toBeUndefined();
@@ -25,7 +25,7 @@ test('the node is asked where its samples did not arrive, and one can see single
   expect(missingDetail(rangeOf(known), 10, 25 * HOUR_MS)).toBeUndefined();
 });
 
-test('its samples fill the gaps of their own series, and change nothing that is known', () => {
+test('node samples fill gaps in their series without overwriting values', () => {
   const samples = [
     [5, 99],
     [21, 3],

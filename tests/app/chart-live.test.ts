@@ -19,18 +19,18 @@ function rangeOf(stepMs: number, mean: readonly (number | null)[]): Range {
 
 const at = (atMs: number, value: number, seriesId = 7) => ({ atMs, values: [{ seriesId, value }] });
 
-describe('samples that arrive', () => {
-  test('fill the empty buckets in which they lie, and leave the others as they are', () => {
+describe('live samples', () => {
+  test('fill their empty buckets and leave the others unchanged', () => {
     const merged = mergeLive(rangeOf(10, [1, null, null, null]), [at(11, 5), at(30, 6)], 10);
     expect(merged.series[0]?.mean).toEqual([1, 5, null, 6]);
     expect(merged.series[0]?.max).toEqual([1, 5, null, 6]);
   });
 
-  test('change nothing where the server has told the one sample of the bucket', () => {
+  test('do not change a single-sample bucket that the server already filled', () => {
     expect(mergeLive(rangeOf(10, [1, 2]), [at(12, 99)], 10).series[0]?.mean).toEqual([1, 2]);
   });
 
-  test('count as one of many in a wide bucket, and widen its extremes', () => {
+  test('are weighted into a wide bucket and extend its extremes', () => {
     // The bucket began 30 ms before the sample: three samples of 10 ms are in its mean of 4.
     const [series] = mergeLive(rangeOf(60, [4]), [at(30, 8)], 10).series;
     expect(series?.mean).toEqual([5]);
@@ -43,7 +43,7 @@ describe('samples that arrive', () => {
     expect([series?.mean, series?.min, series?.max]).toEqual([[2], [1], [3]]);
   });
 
-  test('of other series, and from outside of the range, are left out', () => {
+  test('are ignored for other series or outside the range', () => {
     const range = rangeOf(10, [1, null]);
     expect(mergeLive(range, [at(15, 3, 8), at(-1, 3), at(20, 3)], 10).series[0]?.mean).toEqual([
       1,

@@ -23,11 +23,11 @@ function series(key: string, mean: Values, more: Partial<ChartSeries> = {}): Cha
 }
 
 describe('gaps', () => {
-  test('a sample that is a little late breaks no line, one that is missing does', () => {
+  test('a missing sample breaks the line, but a slightly late one does not', () => {
     expect(bridge([1, null, 3, null, null, 6], 2)).toEqual([1, undefined, 3, null, null, 6]);
   });
 
-  test('before the first and after the last sample there is nothing', () => {
+  test('nothing is drawn before the first or after the last sample', () => {
     expect(bridge([null, 1, null], 2)).toEqual([null, 1, null]);
   });
 
@@ -78,7 +78,7 @@ describe('lines', () => {
     ]);
   });
 
-  test('what goes out is drawn below zero', () => {
+  test('outbound values are drawn below zero', () => {
     const plot = preparePlot(range(2, 10), [series('sent', [2, null], { down: true })], {
       stacked: false,
       intervalMs: 10,
@@ -86,7 +86,7 @@ describe('lines', () => {
     expect(plot.lines[0]?.values).toEqual([-2, null]);
   });
 
-  test('a value stands in the middle of its bucket', () => {
+  test('a value is centred in its bucket', () => {
     expect(preparePlot(range(2, 10), [], { stacked: false, intervalMs: 10 }).times).toEqual([
       5, 15,
     ]);
@@ -94,19 +94,19 @@ describe('lines', () => {
 });
 
 describe('the legend', () => {
-  test('tells of what is in sight only, and takes peaks from within the buckets', () => {
+  test('covers only the visible range and uses bucket maxima for peaks', () => {
     const one = series('a', [9, 1, 3, null], { max: [9, 2, 8, null], min: [9, 0, 3, null] });
     const [row] = legendRows([one], range(4, 10), { fromMs: 10, toMs: 40 });
     expect(row?.statistics).toEqual({ last: 3, min: 0, mean: 2, max: 8 });
   });
 
-  test('knows nothing of an empty stretch, and says so', () => {
+  test('reports no data for an empty range', () => {
     const rows = legendRows([series('a', [1, null])], range(2, 10), { fromMs: 10, toMs: 20 });
     expect(rows[0]?.statistics).toEqual({ last: null, min: null, mean: null, max: null });
     expect(summaryOf('Load', 'tasks', rows)).toBe('Load: no data in this range.');
   });
 
-  test('the cross-hair of another range points at nothing here', () => {
+  test('ignores a crosshair outside the range', () => {
     expect(bucketAt(range(2, 10), 19)).toBe(1);
     expect([undefined, -1, 20].map((atMs) => bucketAt(range(2, 10), atMs))).toEqual([
       undefined,
@@ -115,7 +115,7 @@ describe('the legend', () => {
     ]);
   });
 
-  test('is a sentence for those who do not see the chart', () => {
+  test('has a text summary for screen readers', () => {
     const rows = legendRows([series('1 min', [1, 3])], range(2, 10), { fromMs: 0, toMs: 20 });
     expect(summaryOf('Load', 'tasks', rows)).toBe('Load: 1 min 3, from 1 to 3.');
   });

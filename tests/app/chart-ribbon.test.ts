@@ -14,26 +14,26 @@ describe('the ribbon', () => {
     10,
   );
 
-  test('has one mark for what happened together, in the shape of the likeliest cause', () => {
+  test('merges simultaneous events into one marker, shaped by the likeliest cause', () => {
     expect(marks.map(({ atMs, sort, changes }) => [atMs, sort, changes.length])).toEqual([
       [0, 'push', 2],
       [30, 'restart', 1],
     ]);
   });
 
-  test('has a shape of its own for what ran on a node', () => {
+  test('uses a distinct shape for runs on a node', () => {
     const [mark] = changeMarks([change(0, 'group-added'), change(1, 'execution')], 10);
     expect(mark?.sort).toBe('run');
   });
 
-  test('tells of the mark that the pointer is nearest to, and of none far away', () => {
+  test('selects the marker nearest to the pointer and ignores distant ones', () => {
     expect(markAt(marks, 22, 10)?.atMs).toBe(30);
     expect(markAt(marks, 15, 10)).toBeUndefined();
     expect(markAt(marks, undefined, 10)).toBeUndefined();
   });
 });
 
-describe('a chart as a file', () => {
+describe('chart export', () => {
   const range = {
     firstMs: 0,
     stepMs: 60_000,
@@ -49,7 +49,7 @@ describe('a chart as a file', () => {
     ] as const,
   };
 
-  test('has what is in sight, with gaps empty', () => {
+  test('contains the visible range, with gaps left empty', () => {
     expect(chartCsv(shown)).toBe(
       'time,"web, ""a"" (tasks)"\r\n1970-01-01T00:01:00.000Z,\r\n1970-01-01T00:02:00.000Z,3\r\n',
     );
@@ -59,7 +59,7 @@ describe('a chart as a file', () => {
     });
   });
 
-  test('is called after the chart', () => {
+  test('is named after the chart', () => {
     expect(chartFileName('Load, 1 min', 'csv')).toBe('load-1-min.csv');
   });
 });

@@ -14,16 +14,16 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const NONE = { range: null, from: null, to: null };
 
-describe('the range of an address', () => {
+describe('time range in the URL', () => {
   test.each(['15m', '1h', '6h', '24h', '7d', '45m', '90s'])(
-    '%s survives the way there and back',
+    '%s round-trips',
     (range) => {
       const time = parseTimeRange({ ...NONE, range });
       expect(timeRangeParams(time)).toEqual({ ...NONE, range });
     },
   );
 
-  test('two moments survive the way there and back', () => {
+  test('an absolute range round-trips', () => {
     const params = { range: null, from: NOW_MS - HOUR_MS, to: NOW_MS };
     expect(timeRangeParams(parseTimeRange(params))).toEqual(params);
   });
@@ -36,7 +36,7 @@ describe('the range of an address', () => {
     { range: null, from: NOW_MS, to: NOW_MS - 1 },
     { range: null, from: -5, to: NOW_MS },
     { range: null, from: Number.NaN, to: NOW_MS },
-  ])('nonsense such as %j is the last 15 minutes', (params) => {
+  ])('invalid value %j falls back to the last 15 minutes', (params) => {
     expect(presetOf(parseTimeRange(params))).toBe('15m');
   });
 });
@@ -77,10 +77,10 @@ describe('moving', () => {
   });
 });
 
-describe('what is asked of the server', () => {
+describe('range requests', () => {
   const quarter = { kind: 'last', durationMs: 15 * MINUTE_MS } as const;
 
-  test('a sliding chart asks once a minute, and what it asked for covers it until then', () => {
+  test('a sliding chart fetches once a minute, covering the time until the next fetch', () => {
     const asked = new Set<string>();
     for (let nowMs = NOW_MS; nowMs < NOW_MS + 5 * MINUTE_MS; nowMs += 1_000) {
       const request = rangeRequest(quarter, nowMs, 10_000);
@@ -97,7 +97,7 @@ describe('what is asked of the server', () => {
     expect((toMs - fromMs) / (points - 1)).toBeGreaterThanOrEqual(30_000);
   });
 
-  test('a week is asked for in hours, which are kept ready', () => {
+  test('a week is requested in precomputed hourly buckets', () => {
     const week = parseTimeRange({ ...NONE, range: '7d' });
     expect(rangeRequest(week, NOW_MS, 10_000).points).toBeLessThanOrEqual(7 * 24 + 1);
   });

@@ -25,7 +25,7 @@ function frames() {
   };
 }
 
-test('work that takes long is spread over frames, in the order in which it was asked for', () => {
+test('slow renders are spread over frames in request order', () => {
   const { source, spend, draw } = frames();
   const turns = new RenderQueue(source);
   const done: number[] = [];
@@ -40,7 +40,7 @@ test('work that takes long is spread over frames, in the order in which it was a
   expect(done).toEqual([0, 1, 2, 3, 4]);
 });
 
-test('the last that somebody wanted counts, and who left gets nothing', () => {
+test('only the latest render of a caller runs, and cancelled ones are skipped', () => {
   const { source, draw } = frames();
   const turns = new RenderQueue(source);
   const [one, other] = [{}, {}];

@@ -28,14 +28,14 @@ const PARAMS = {
   after: null,
 } as const;
 
-describe('what an address asks of the checks', () => {
-  test('is always something that the server accepts', () => {
+describe('check query from the URL', () => {
+  test('is always valid for the server', () => {
     const long = 'x'.repeat(9_999);
     const wild = { ...PARAMS, q: long, group: long, pack: long, check: long, node: long };
     expect(checkQuery.safeParse(checkQueryOf({ ...wild, after: long })).success).toBe(true);
   });
 
-  test('is what is wrong, unless it names states, or all of them', () => {
+  test('defaults to failing checks unless states are specified', () => {
     const { parse, serialize } = checkParams.state;
     expect(parse('stale,critical,fine')).toEqual(['critical', 'stale']);
     expect(isAll({ state: parse('any') ?? PROBLEM_STATES })).toBe(true);
@@ -45,7 +45,7 @@ describe('what an address asks of the checks', () => {
   });
 });
 
-describe('the bar of a check', () => {
+describe('check history bar', () => {
   const window = { fromMs: 0, toMs: 100, knownUntilMs: 100, ticks: 5 };
   const words = (states: readonly { state: string | null }[]) =>
     states.map(({ state }) => state ?? '-').join(' ');
@@ -59,14 +59,14 @@ describe('the bar of a check', () => {
     expect(words(ticksOf(spans, window))).toBe('ok ok critical ok ok');
   });
 
-  test('leaves open what nobody knows: before the first state, and after the last report', () => {
+  test('is blank before the first state and after the last report', () => {
     const spans = [{ fromMs: 30, state: 'warning' as const }];
     expect(words(ticksOf(spans, window))).toBe('- warning warning warning warning');
     expect(words(ticksOf(spans, { ...window, knownUntilMs: 50 }))).toBe('- warning warning - -');
     expect(words(ticksOf([], window))).toBe('- - - - -');
   });
 
-  test('are drawn in one piece where neighbours say the same, without losing one', () => {
+  test('merges adjacent segments of the same state without losing any', () => {
     const spans = [
       { fromMs: 0, state: 'ok' as const },
       { fromMs: 45, state: 'critical' as const },
@@ -81,7 +81,7 @@ describe('the bar of a check', () => {
     expect(runsOf([])).toEqual([]);
   });
 
-  test('begins with what the check was before its first change, and ends with how it stands', () => {
+  test('starts with the state before the first change and ends with the current state', () => {
     const changes = [{ atMs: 50, from: 'ok' as const, to: 'critical' as const }];
     expect(spansOf(changes, { state: 'critical', sinceMs: 50 }, 10)).toEqual([
       { fromMs: 10, state: 'ok' },
@@ -91,7 +91,7 @@ describe('the bar of a check', () => {
     expect(spansOf([], { state: 'ok', sinceMs: 15 }, 10)).toEqual([{ fromMs: 15, state: 'ok' }]);
   });
 
-  test('has a change that is here before its event', () => {
+  test('includes a state change whose event has not arrived yet', () => {
     const changes = [{ atMs: 50, from: 'ok' as const, to: 'critical' as const }];
     expect(spansOf(changes, { state: 'ok', sinceMs: 80 }, 10).at(-1)).toEqual({
       fromMs: 80,
@@ -100,7 +100,7 @@ describe('the bar of a check', () => {
   });
 });
 
-test('a definition stands there in the words of its file, in their order, without what is not said', () => {
+test('a definition lists its file keys in order and omits unset ones', () => {
   const card = cardOf('linux.memory', {
     group: 'web & !db',
     expressions: [
@@ -127,7 +127,7 @@ test('a definition stands there in the words of its file, in their order, withou
   ]);
 });
 
-test('checks are taken along as CSV, those that do not apply with their reason', () => {
+test('checks export to CSV, with the reason for inapplicable ones', () => {
   const row: CheckRow = {
     nodeId: 'n',
     nodeName: '=web',
@@ -162,7 +162,7 @@ test.each([
     'critical (soft state, attempt 2 of 3 and 40 s of 2 min)',
   ],
   [{ attempt: 5, attempts: null, forMs: null }, 'critical (soft state)'],
-])('results that do not count yet say what they lack: %j', (soft, words) => {
+])('soft results show what is needed to confirm them: %j', (soft, words) => {
   const sinceMs = 1_000_000;
   expect(softText({ state: 'critical', sinceMs, ...soft }, sinceMs + 40_400)).toBe(words);
 });

@@ -41,8 +41,8 @@ const first = accusation('w1', 1, { helpers: ['w3'] });
 const second = accusation('w2', 2, { failure: 'refused' });
 const hearsay = accusation('w3', 0, { failure: 'told' });
 
-describe('why a node is held for gone', () => {
-  test('is each probe once, however many tell of it, the first on top', () => {
+describe('evidence that a node is down', () => {
+  test('deduplicates probes across reporters, earliest first', () => {
     const heldBy = [witness('a', [second, first]), witness('b', [hearsay, first])];
     expect(failedProbes(heldBy)).toEqual([first, second]);
   });
@@ -56,22 +56,22 @@ describe('why a node is held for gone', () => {
     ['1 peer was notified that it left.', [witness('a', [], { state: 'left' })]],
     ['No reporting peer suspects this node.', [witness('a', [first], { reports: false })]],
     ['No peer suspects this node.', []],
-  ])('is said in a sentence: %s', (words, heldBy) => {
+  ])('is summarised in a sentence: %s', (words, heldBy) => {
     expect(verdictOf(evidenceOf(heldBy)).words).toBe(words);
   });
 });
 
-describe('one line about probes', () => {
+describe('probe summary', () => {
   const nameOf = (id: string) => `n-${id}`;
 
-  test('says who was asked to try as well, but not those who tried by themselves', () => {
+  test('names indirect probers, excluding those that also probed directly', () => {
     const told = [accusation('a', 1, { helpers: ['b', 'c'] }), accusation('b', 2)];
     expect(suspicionText(told, nameOf)).toBe(
       'n-a and n-b could not reach it, and indirect probes via n-c failed',
     );
   });
 
-  test('calls as many by name as there is room for', () => {
+  test('lists as many names as fit', () => {
     const of = (count: number) =>
       Array.from({ length: count }, (_, index) => accusation(`${index}`, index));
     expect(suspicionText(of(3), nameOf, 2)).toBe('n-0, n-1 and n-2 could not reach it');

@@ -16,7 +16,7 @@ import {
 } from '@/app/(dashboard)/settings/enrolment/_components/host-facts-text';
 import { groupName } from '@/common/fleet/desired-state';
 
-test('one machine is let in within an hour by default, and never within more than a day', () => {
+test('a single-host token lasts an hour by default and a day at most', () => {
   expect(tokenRequestOf(DEFAULT_JOIN_FIELDS)).toEqual({
     note: '',
     expiresInMs: 3_600_000,
@@ -34,7 +34,7 @@ test('one machine is let in within an hour by default, and never within more tha
   );
 });
 
-test('nothing is asked for while a field is wrong', () => {
+test('no request is made while a field is invalid', () => {
   expect(tokenRequestOf({ ...DEFAULT_JOIN_FIELDS, uses: '0' })).toBeUndefined();
   expect(tokenRequestOf({ ...DEFAULT_JOIN_FIELDS, groups: 'Web' })).toBeUndefined();
   expect(tokenRequestOf({ ...DEFAULT_JOIN_FIELDS, addressRange: '10.0.0.0/33' })).toBeUndefined();
@@ -42,7 +42,7 @@ test('nothing is asked for while a field is wrong', () => {
   expect(zoneError('x'.repeat(65))).toBeDefined();
 });
 
-test('the dialog takes for a group what the server takes for one', () => {
+test('the dialog and the server accept the same group names', () => {
   const words = [
     'web',
     'a:b',
@@ -63,14 +63,14 @@ test('the dialog takes for a group what the server takes for one', () => {
   }
 });
 
-test('an address range is refused only when it clearly is none', () => {
+test('an address range is rejected only when clearly invalid', () => {
   const fine = ['', '10.0.0.7', '10.0.0.0/8', '2001:db8::/32', '::1', '::ffff:10.0.0.1'];
   const wrong = ['10.0.0', '10.0.0.256', '10.0.0.0/33', 'fe80::/129', 'example.org', '1/2/3'];
   expect(fine.map(addressRangeError)).toEqual(fine.map(() => undefined));
   expect(wrong.filter((text) => addressRangeError(text) === undefined)).toEqual([]);
 });
 
-test('a machine that was approved takes the place of the one that waited', () => {
+test('an approved host replaces its pending entry', () => {
   const waiting = { kind: 'pending', nodeId: 'a', name: 'web-1' } as const;
   const here = { kind: 'enrolled', nodeId: 'a', name: 'web-1' } as const;
   const other = { kind: 'enrolled', nodeId: 'b', name: 'web-2' } as const;
@@ -78,7 +78,7 @@ test('a machine that was approved takes the place of the one that waited', () =>
   expect(arrivalsWith(known, here)).toEqual([here, other]);
 });
 
-test('a machine is greeted whoever decided, and no longer shown once it is removed', () => {
+test('a host is shown whoever approved it, and hidden once removed', () => {
   const asks = { kind: 'pending', nodeId: 'n', name: 'web-1' } as const;
   const known = arrivalsWith([], asks);
   expect(arrivalsWith(known, { ...asks, kind: 'settled' })).toEqual([
@@ -89,7 +89,7 @@ test('a machine is greeted whoever decided, and no longer shown once it is remov
   expect(arrivalsWith(known, { ...asks, kind: 'removed' })).toEqual([]);
 });
 
-test('what a machine did not tell is said to be so, not left empty', () => {
+test('missing host facts are labelled instead of left empty', () => {
   const facts = { os: 'Debian 12', addresses: ['10.0.0.7', 7], cpuCount: 4, kernel: { x: 1 } };
   const shown = factsOf({
     nodeId: 'n',
@@ -107,7 +107,7 @@ test('what a machine did not tell is said to be so, not left empty', () => {
   expect(value('Resources')).toBe('4 CPUs');
 });
 
-test('of two machines with one identity, what differs stands out on both', () => {
+test('differences between hosts with a duplicate identity are highlighted on both', () => {
   const first = { hostname: 'db', address: '10.0.0.1', machineId: 'm', bootId: 'b1' };
   const second = { hostname: 'db', address: '10.0.0.2', machineId: 'm', bootId: 'b2' };
   const differing = duplicateFacts(second, [first, second]).filter(({ differs }) => differs);
@@ -116,7 +116,7 @@ test('of two machines with one identity, what differs stands out on both', () =>
   expect(areSame([first, { ...first }])).toBe(true);
 });
 
-test('a clock that is off by more than half a minute is told with what to do', () => {
+test('clock skew over 30 seconds is reported with a remedy', () => {
   expect(clockText(null)).toBe('not measured yet');
   expect(clockText(-300)).toBe('in sync with the server');
   expect(clockText(12_000)).toBe('12 s ahead of the server');

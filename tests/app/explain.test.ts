@@ -57,7 +57,7 @@ async function explainedCheck(text: string, state: CheckState): Promise<string> 
   return wordsOf(renderToStaticMarkup(createElement(CheckExplanationView, { state, parts })));
 }
 
-describe('the sentence of an explanation', () => {
+describe('explanation summary', () => {
   test.each([
     [
       '{{collector.memory.phys_used}} > {{parameters.memory_critical}}',
@@ -87,12 +87,12 @@ describe('the sentence of an explanation', () => {
       "{{collector.memory.swap}} + 'x' > 1",
       "Failed because {{collector.memory.swap}} + 'x' failed: column 1: + is not supported between a number and a string. To insert a value into a string, use '%s' % value.",
     ],
-  ])('of %s names what decided, and where that is from', async (text, sentence) => {
+  ])('of %s names the deciding value and its source', async (text, sentence) => {
     expect((await explained(text)).split(' • ')[0]).toBe(sentence);
   });
 });
 
-test('the tree says value, unit, source, age, pack and level of each leaf, and what was not needed', async () => {
+test('the tree shows value, unit, source, age, pack and level of each leaf, and skipped branches', async () => {
   const text =
     '{{parameters.memory_critical}} > 1 or {{collector.memory.swap}} > {{collector.memory.gone}}';
   const lines = (await explained(text)).split(' • ').slice(1);
@@ -115,14 +115,14 @@ variables: { used: "max([{{collector.memory.phys_used}}, 5])" }
 critical_if: "{{variables.used}} >= {{parameters.memory_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.memory_warning}}"`;
 
-describe('of a check', () => {
-  test('the sentence looks through its variables to the value that was measured', async () => {
+describe('check explanation', () => {
+  test('resolves variables to the measured value', async () => {
     expect(await explainedCheck(MEMORY, 'critical')).toContain(
       'Critical because max([{{collector.memory.phys_used}}, 5]) is 93.2 (pack system), at or above {{parameters.memory_critical}}, which is 90 (pack linux, level core).',
     );
   });
 
-  test('of what a condition computes from a variable alone, it says where that is from', async () => {
+  test('names the source of a value computed only from a variable', async () => {
     const text = `
 summary: Memory
 variables: { used: "{{collector.memory.phys_used}}" }
@@ -132,7 +132,7 @@ critical_if: "2 * {{variables.used}} > {{parameters.memory_critical}}"`;
     );
   });
 
-  test('the sentence is about the condition of its state, and says when that holds no more', async () => {
+  test('describes the condition of the current state and notes when it no longer holds', async () => {
     expect(await explainedCheck(MEMORY, 'warning')).toContain(
       'Warning because max([{{collector.memory.phys_used}}, 5]) is 93.2',
     );
@@ -144,7 +144,7 @@ critical_if: "2 * {{variables.used}} > {{parameters.memory_critical}}"`;
     expect(await explainedCheck(MEMORY, 'ok')).toMatch(/^OK although .*above .*memory_critical/);
   });
 
-  test('an unknown one names the value that is missing, in a variable too', async () => {
+  test('names the missing value of an unknown check, even inside a variable', async () => {
     const text = MEMORY.replace('phys_used', 'gone');
     expect(await explainedCheck(text, 'unknown')).toContain(
       'Unknown because {{collector.memory.gone}} is missing: collector.memory has no value “gone”.',

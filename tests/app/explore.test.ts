@@ -11,12 +11,12 @@ import type { Explored } from '@/common/metrics/explore';
 describe('a target', () => {
   const disk = { words: ['diskusage', { label: 'mount' }, 'pct_used'] };
 
-  test('is a metric on every node, with any label or a certain one', () => {
+  test('selects a metric on every node, with any label or a specific one', () => {
     expect(patternOf(disk)).toBe('*.diskusage.*.pct_used');
     expect(patternOf(disk, { mount: '_var' })).toBe('*.diskusage._var.pct_used');
   });
 
-  test('goes into a function with something in each place that must be filled', () => {
+  test('is wrapped in a function with all required arguments filled in', () => {
     const params = [
       { name: 'seriesList', type: 'seriesList', required: true },
       { name: 'windowSize', type: 'intOrInterval', required: true },
@@ -26,12 +26,12 @@ describe('a target', () => {
   });
 });
 
-describe('names of lines', () => {
-  test('are what tells them apart', () => {
+describe('series names', () => {
+  test('are shortened to the parts that differ', () => {
     expect(shortNames(['web.disk._.used', 'db.disk._var.used'])).toEqual(['web _', 'db _var']);
   });
 
-  test('stay whole where there is one, or where people and functions made them', () => {
+  test('are not shortened for a single series, aliases or function results', () => {
     expect(shortNames(['web.cpu'])).toEqual(['web.cpu']);
     expect(shortNames(['sumSeries(a.b)', 'a.c'])).toEqual(['sumSeries(a.b)', 'a.c']);
   });
@@ -62,13 +62,13 @@ describe('charts', () => {
     ],
   };
 
-  test('are one for each unit, with a threshold as a line to compare with', () => {
+  test('are split by unit, with a threshold as a reference line', () => {
     const looks = exploreDisplays(explored, ['a.*', 'threshold(9, "limit")'], undefined);
     expect(looks.map(({ unit }) => unit)).toEqual(['tasks', 'percent']);
     expect(looks[0]?.prepare(explored).map(({ role }) => role)).toEqual([undefined, 'reference']);
   });
 
-  test('have the time before in the buckets of now, whatever its own buckets are', () => {
+  test('align the previous period to the current buckets', () => {
     const range = {
       ...grid,
       firstMs: 970,

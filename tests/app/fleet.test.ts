@@ -50,7 +50,7 @@ function node(id: string, over: Partial<NodeRow> = {}): NodeRow {
   };
 }
 
-test('a row that comes in takes its place; the others are the very same', () => {
+test('an update replaces its row and preserves the identity of the others', () => {
   const shown = [node('a'), node('b')];
   const update = node('b', { lastReportMs: NOW_MS });
   const merged = mergeRows(shown, [update]);
@@ -58,17 +58,17 @@ test('a row that comes in takes its place; the others are the very same', () => 
   expect(merged[1]).toBe(update);
 });
 
-test('a node that was not there before appears by its name', () => {
+test('a new node is inserted in name order', () => {
   const merged = mergeRows([node('a'), node('c')], [node('b')]);
   expect(merged.map(({ id }) => id)).toEqual(['a', 'b', 'c']);
 });
 
-test('a row from before the one shown, as after a reconnect, changes nothing', () => {
+test('an outdated row, as after a reconnect, is ignored', () => {
   const shown = [node('a', { lastReportMs: NOW_MS })];
   expect(mergeRows(shown, [node('a', { lastReportMs: NOW_MS - 5_000 })])).toEqual(shown);
 });
 
-test('a silent node is stale whatever it last said of its collectors', () => {
+test('a non-reporting node is stale regardless of its collector states', () => {
   const silent = { lastReportMs: NOW_MS - STALE_AFTER_MS - 1, collectorsFailing: 3 };
   expect(nodeKind(node('a', silent), NOW_MS)).toBe('stale');
   expect(nodeKind(node('a', { collectorsFailing: 1 }), NOW_MS)).toBe('warning');
@@ -76,7 +76,7 @@ test('a silent node is stale whatever it last said of its collectors', () => {
   expect(nodeKind(node('a'), NOW_MS)).toBe('ok');
 });
 
-test('a node that reports is as its worst check is, before its collectors', () => {
+test('the worst check of a reporting node takes precedence over its collectors', () => {
   const of = (...counts: number[]) =>
     nodeKind(node('a', { checks: countsOf(counts), collectorsFailing: 1 }), NOW_MS);
   expect([of(1, 2), of(0, 1), of(0, 0, 1, 1), of(0, 0, 0, 1)]).toEqual([
@@ -91,7 +91,7 @@ test('a node that reports is as its worst check is, before its collectors', () =
   expect(checksText(node('a'))).toBe('');
 });
 
-test('a check that is wrong on many nodes is one thing to read, after silent nodes', () => {
+test('a check that fails on many nodes is listed once, after stale nodes', () => {
   const problem = { nodeId: 'a', nodeName: 'a', sinceMs: 5, output: '97 % used' };
   const problems = [
     { ...problem, check: 'linux.memory', state: 'critical' as const, nodes: 300 },
@@ -117,7 +117,7 @@ test('the states of all nodes add up to the fleet', () => {
   });
 });
 
-test('a node stands in each of its groups, and those in none come last', () => {
+test('a node is listed in each of its groups, with ungrouped nodes last', () => {
   const fleet = [node('a', { groups: ['web', 'par'] }), node('b'), node('c', { groups: ['web'] })];
   const groups = byGroup(fleet).map(({ name, nodes }) => [name, nodes.map(({ id }) => id)]);
   expect(groups).toEqual([
@@ -127,11 +127,11 @@ test('a node stands in each of its groups, and those in none come last', () => {
   ]);
 });
 
-test('what is not known of a node is not said to be zero', () => {
+test('unknown node values are not shown as zero', () => {
   expect(vitalsText(node('a'))).toBe('CPU 12%, memory 45%, disk —');
 });
 
-test('a node that falls silent asks for a person as soon as it is counted as silent', () => {
+test('a node needs attention as soon as it is stale', () => {
   const fleet = [node('bad', { collectorsFailing: 2 }), node('a'), node('b', { lastReportMs: 0 })];
   const told = attentionOf(fleet, [], NOW_MS).map(({ kind, nodeId }) => [kind, nodeId]);
   expect(told).toEqual([
@@ -144,7 +144,7 @@ test('a node that falls silent asks for a person as soon as it is counted as sil
   expect(silent.map(({ nodeId }) => nodeId)).toEqual(['b', 'bad', 'a']);
 });
 
-test('a clock that is more than 30 s off asks for a person, as long as its node reports', () => {
+test('clock skew over 30 s needs attention while the node reports', () => {
   const fleet = [
     node('right', { clockSkewMs: -30_000 }),
     node('behind', { clockSkewMs: -31_000 }),
@@ -158,7 +158,7 @@ test('a clock that is more than 30 s off asks for a person, as long as its node 
   ]);
 });
 
-test('nothing is called well while a node has not reported', () => {
+test('the fleet is not shown as healthy while a node has not reported', () => {
   expect(noProblemsText(countStatuses([node('a')], NOW_MS))).toBe(
     'No problems. All nodes are reporting, and no checks or collectors are failing.',
   );
@@ -167,7 +167,7 @@ test('nothing is called well while a node has not reported', () => {
   ).toBe('No problems so far. 1 node has not reported yet.');
 });
 
-test('beside the share of a disk stands what is used, never the share of the whole size', () => {
+test('disk usage shows the used bytes instead of a percentage of the total size', () => {
   const { vitals } = node('a');
   const disk = { ...vitals, diskPercent: 29, diskTotalBytes: 250 * 2 ** 30 };
   expect(diskText({ ...disk, diskUsedBytes: 30 * 2 ** 30 })).toBe('30 GiB used');
@@ -197,7 +197,7 @@ function range(...all: RangeSeries[]): Range {
   return { firstMs: 0, stepMs: 60_000, buckets, resolution: 'samples', series: all };
 }
 
-test('CPU is what is not idle, and a gap stays a gap', () => {
+test('CPU usage is the non-idle share, and gaps are preserved', () => {
   const { cpu, memory } = vitalsHistory(range(series('cpustats.%idle', [90, null, 25])));
   expect(cpu).toEqual([10, null, 75]);
   expect(memory).toEqual([null, null, null]);
@@ -213,7 +213,7 @@ test('traffic is the sum of all interfaces, with a gap only where none has a val
   expect(received).toEqual([11, 2, null]);
 });
 
-test('a node that has just come shows its first minutes, not an empty quarter of an hour', () => {
+test('a new node shows its first minutes instead of an empty 15-minute range', () => {
   const nothing = Array.from({ length: 13 }, () => null);
   const young = vitalsHistory(range(series('memory.phys_used', [...nothing, 5, 6])));
   expect(young.spanMs).toBe(3 * 60_000);

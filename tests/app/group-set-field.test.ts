@@ -11,7 +11,7 @@ const groups = ['db', 'debian', 'web', 'zone::lan'].map((name) => ({ name, nodeC
 const offers = (text: string, caret = text.length) =>
   suggestionsAt(groups, text, caret).map(({ name }) => name);
 
-test('nothing typed is no mistake, and what is one says where', () => {
+test('empty input is valid, and an error includes its position', () => {
   expect(problemOf('  ')).toBeUndefined();
   expect(problemOf('debian & !db')).toBeUndefined();
   expect(problemOf('web db')).toEqual({
@@ -20,27 +20,27 @@ test('nothing typed is no mistake, and what is one says where', () => {
   });
 });
 
-describe('what is offered', () => {
-  test('is for the name at the caret, wherever in the text that is', () => {
+describe('suggestions', () => {
+  test('match the name at the caret, anywhere in the text', () => {
     expect(offers('web & d')).toEqual(['db', 'debian']);
     expect(offers('d & web', 1)).toEqual(['db', 'debian']);
     expect(offers('!(zl')).toEqual(['zone::lan']);
   });
 
-  test('is everything between two names, and nothing once the name is whole', () => {
+  test('include everything between two names and nothing for a complete name', () => {
     expect(offers('web & ')).toHaveLength(4);
     expect(offers('web & debian')).toEqual([]);
     expect(offers('nowhere')).toEqual([]);
   });
 });
 
-test('a choice takes the place of the name at the caret, and leaves the rest', () => {
+test('a selected suggestion replaces only the name at the caret', () => {
   expect(withName('de & !web', 2, 'debian')).toEqual({ text: 'debian & !web', caret: 6 });
   expect(withName('web & ', 6, 'zone::lan')).toEqual({ text: 'web & zone::lan', caret: 15 });
   expect(nameAt('a & zone::lan', 8)).toEqual({ start: 4, end: 13 });
 });
 
-test('the count says how many of how many, and the first few', () => {
+test('the summary shows matched and total counts and the first few names', () => {
   expect(countText({ matches: 12, nodeCount: 300, names: ['a', 'b'] })).toBe(
     'matches 12 of 300 nodes: a, b …',
   );

@@ -9,11 +9,11 @@ test.each([
   ['', ending, { keepTtl: true }],
   ['never', ending, {}],
   [' 1h ', ending, { ttlMs: 3_600_000 }],
-])('%j over %j is written with %j', (span, known, write) => {
+])('expiry input %j for the existing entry %j is written as %j', (span, known, write) => {
   expect(endOf(span, known)).toEqual(write);
   expect(errorOfSpan(span)).toBeUndefined();
 });
 
-test('what is no span is told', () => {
+test('an invalid duration is reported', () => {
   expect(errorOfSpan('soon')).toMatch(/^Expected a duration .*, or never\.$/);
 });

@@ -13,7 +13,7 @@ import { describeFunctions, FUNCTIONS } from '@/common/expression/function-table
 const functions = describeFunctions(FUNCTIONS);
 const writing = (text: string) => completionAt(text, text.length);
 
-describe('what is completed', () => {
+describe('completion context', () => {
   test.each([
     ['{{collector.mem', { is: 'path', text: 'collector.mem' }],
     ['max({{coll', { is: 'path', text: 'coll' }],
@@ -22,11 +22,11 @@ describe('what is completed', () => {
     expect(writing(text)).toMatchObject(expected);
   });
 
-  test.each(['"strin', "'it\\'s strin", '{{a}} > 5 ', ''])('in %j is nothing', (text) => {
+  test.each(['"strin', "'it\\'s strin", '{{a}} > 5 ', ''])('in %j is absent', (text) => {
     expect(writing(text)).toBeUndefined();
   });
 
-  test('is offered by its letters, functions with what they do', () => {
+  test('filters suggestions by the typed letters and describes functions', () => {
     expect(functionSuggestions(functions, 'strup')[0]).toMatchObject({ label: 'string_upper' });
     expect(functionSuggestions(functions, 'strup')[0]?.note).not.toBe('');
     expect(pathSuggestions(['collector.memory.free', 'collector.cpu'], 'collector.memf')).toEqual([
@@ -35,7 +35,7 @@ describe('what is completed', () => {
   });
 });
 
-describe('in a file of a pack', () => {
+describe('in a pack file', () => {
   const inFile = (text: string) => completionInFile(text, text.length);
 
   test.each([
@@ -48,14 +48,14 @@ describe('in a file of a pack', () => {
   });
 
   test.each(['summary: ma', 'critical_if: "1" ma', 'critical_if: "\'ma', ''])(
-    '%j is not',
+    '%j is not completed',
     (text) => {
       expect(inFile(text)).toBeUndefined();
     },
   );
 });
 
-describe('an offer that is taken', () => {
+describe('an accepted suggestion', () => {
   const taken = (text: string, caret: number, label: string) => {
     const at = completionAt(text, caret);
     if (at === undefined) throw new Error('nothing is written there');
@@ -73,17 +73,17 @@ describe('an offer that is taken', () => {
   });
 });
 
-test('the function at the caret is the one whose arguments are written', () => {
+test('the function at the caret is the one whose arguments are being edited', () => {
   const text = 'max(string_upper("a"), 1)';
   expect(functionAt(functions, text, 2)?.name).toBe('max');
   expect(functionAt(functions, text, 18)?.name).toBe('string_upper');
   expect(functionAt(functions, '1 + 2', 3)).toBeUndefined();
 });
 
-describe('what was tried', () => {
+describe('expression history', () => {
   const tried = (expression: string) => ({ expression, pack: '' });
 
-  test('stands there once, the newest first, and not for ever', () => {
+  test('is deduplicated, newest first and bounded', () => {
     const kept = withHistoryEntry([tried('a'), tried('b')], tried('b'));
     expect(kept).toEqual([tried('b'), tried('a')]);
     const many = Array.from({ length: 30 }, (_, index) => tried(String(index)));
@@ -91,7 +91,7 @@ describe('what was tried', () => {
   });
 
   test.each([null, '', '{', '"x"', '[1, {"expression": 2}]'])(
-    '%j in the storage is nothing',
+    'ignores the stored value %j',
     (text) => {
       expect(readHistory(text)).toEqual([]);
     },

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { localPath, loginPath } from '@/app/_lib/local-path';
 
 test.each(['/nodes', '/nodes/n-1?range=1h', '/nodes?q=a%20b&state=live', '/settings/health'])(
-  '%s is a place to come back to',
+  '%s is a valid return path',
   (path) => {
     expect(localPath(path)).toBe(path);
   },
@@ -21,11 +21,11 @@ test.each([
   '/api/auth/sign-out',
   null,
   undefined,
-])('%j is not, and leads to the start page', (path) => {
+])('%j is rejected in favour of the start page', (path) => {
   expect(localPath(path)).toBe('/');
 });
 
-test('whatever is asked for, the browser stays on this site', () => {
+test('no return path redirects off-site', () => {
   fc.assert(
     fc.property(
       fc.oneof(
@@ -40,7 +40,7 @@ test('whatever is asked for, the browser stays on this site', () => {
   );
 });
 
-test('the way to the login page carries the way back', () => {
+test('the login URL includes the return path', () => {
   expect(loginPath('/nodes?state=stale')).toBe('/login?next=%2Fnodes%3Fstate%3Dstale');
   expect(loginPath('/')).toBe('/login');
 });

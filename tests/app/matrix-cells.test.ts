@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { cellPaths, statusAt } from '@/app/(dashboard)/compliance/_components/matrix-cells';
 
-test('a row is one path for each state, with neighbours as one box, and what is wrong is tall', () => {
+test('a row has one path per state, merges adjacent cells and draws failures taller', () => {
   const paths = cellPaths('1177-1');
   expect(paths.map(({ standing }) => standing)).toEqual(['drifted', 'compliant']);
   expect(paths[0]?.d).toBe('M0 0h8v16H0zM20 0h4v16H20z');

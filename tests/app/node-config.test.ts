@@ -32,7 +32,7 @@ const pack = (name: string, over: Partial<PackDescriptor> = {}): PackDescriptor 
   ...over,
 });
 
-test('a filter finds packs by name, and of others the parameters that match', () => {
+test('the filter matches packs by name, or else their parameters', () => {
   const packs = [pack('redis'), pack('linux', { parameters: [parameter('redis_like')] })];
   const found = filterPacks(packs, 'REDIS').map((one) => [one.name, one.parameters.length]);
   expect(found).toEqual([
@@ -53,14 +53,14 @@ test('a parameter is overridden where another level has another value, or a secr
   ).toBe(true);
 });
 
-test('files are counted by kind, those that are off apart', () => {
+test('files are counted by kind, and disabled ones separately', () => {
   const file = (kind: 'checks' | 'collectors', enabled: boolean) =>
     ({ kind, name: 'a', level: 'core', path: '/a', enabled }) as const;
   const files = [file('collectors', true), file('checks', true), file('checks', false)];
   expect(filesText({ files })).toBe('checks 1, collectors 1, 1 disabled');
 });
 
-test('a given group stands as people have it now, whatever the node last told', () => {
+test('assigned groups reflect the current assignment instead of the last report', () => {
   const told = [
     { group: 'web', source: 'given', detector: '', sinceMs: 5 },
     { group: 'gone', source: 'given', detector: '', sinceMs: 5 },

@@ -17,7 +17,7 @@ describe('editing a node', () => {
     });
   });
 
-  test('an empty interval is the pack’s own; others may be written with a unit', () => {
+  test('an empty interval uses the pack default, and others accept a unit', () => {
     const edit = editOf('n', {
       ...fields,
       intervals: { memory: '', iostats: '30', cpustats: '5s', system: '2 min', dmidecode: '1 H' },
@@ -39,7 +39,7 @@ describe('editing a node', () => {
     expect(intervalError('86401')).toBeDefined();
   });
 
-  test('nothing is sent while anything is wrong, and the sentence names what', () => {
+  test('invalid input is not submitted, and the error identifies it', () => {
     expect(groupsError('web Bad!')).toContain('“Bad!”');
     expect(editOf('n', { ...fields, groups: 'Bad!' })).toBeUndefined();
     expect(editOf('n', { ...fields, displayName: 'x'.repeat(129) })).toBeUndefined();

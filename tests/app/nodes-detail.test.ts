@@ -68,7 +68,7 @@ function view(collector: string, more: Partial<CollectorView> = {}): CollectorVi
 }
 
 describe('charts of a node', () => {
-  test('CPU leaves out what never happened, but always tells user and system', () => {
+  test('the CPU chart omits unused modes but always shows user and system', () => {
     const lines = CPU.prepare(
       rangeWith({
         'cpustats.%user': [0, 0],
@@ -82,7 +82,7 @@ describe('charts of a node', () => {
     expect(lines.at(-1)?.mean).toEqual([0, 2]);
   });
 
-  test('memory is used, reclaimable and free, and these add up to what there is', () => {
+  test('used, reclaimable and free memory add up to the total', () => {
     const lines = MEMORY.prepare(
       rangeWith({
         'memory.phys_total': [100, null],
@@ -105,7 +105,7 @@ describe('charts of a node', () => {
     expect(TEMPERATURES.isThere?.([])).toBe(false);
   });
 
-  test('the loopback is no traffic, and idle interfaces are no lines', () => {
+  test('loopback and idle interfaces are omitted', () => {
     const range = rangeWith(
       {
         'networktraffic.recv_bytes/s|lo': [9, 9],
@@ -122,7 +122,7 @@ describe('charts of a node', () => {
     ]);
   });
 
-  test('of many disks the busiest four are drawn, each in one colour for both ways', () => {
+  test('the four busiest disks are drawn, each in one colour for reads and writes', () => {
     const disks = Array.from({ length: 9 }, (_, index) => [
       `iostats.read_bytes/s|sd${index}`,
       [index, index],
@@ -136,7 +136,7 @@ describe('charts of a node', () => {
     ]);
   });
 
-  test('top processes of a shape that this page does not know are left out', () => {
+  test('top processes in an unknown format are omitted', () => {
     const process = { pid: 1, name: 'init', user: 'root', rss_bytes: 5, cpu_percent: null };
     const facts = { by_cpu: ['x'], by_memory: [process, { pid: 'no' }] };
     expect(topProcessesOf([view('processes', { facts })])).toEqual({
@@ -148,7 +148,7 @@ describe('charts of a node', () => {
 });
 
 describe('collectors', () => {
-  test('those that ask for a person come first, those that do not apply last', () => {
+  test('those needing attention come first and inapplicable ones last', () => {
     const sorted = byUrgency([
       view('b'),
       view('none', { state: 'not-eligible' }),
@@ -158,7 +158,7 @@ describe('collectors', () => {
     expect(sorted.map(({ collector }) => collector)).toEqual(['bad', 'a', 'b', 'none']);
   });
 
-  test('cost is told by the minute: a dear one that runs seldom is cheap', () => {
+  test('cost is per minute, so an expensive but infrequent collector is cheap', () => {
     const costs = costsOf([
       view('often', { durationMsMean: 1, intervalMs: 1_000 }),
       view('seldom', { durationMsMean: 60, intervalMs: 60_000 * 60 }),
@@ -183,7 +183,7 @@ describe('collectors', () => {
     expect(filterLines(lines, 'VAR ext4')).toHaveLength(1);
   });
 
-  test('paths that end in numbers come in the order of the numbers', () => {
+  test('paths with numeric suffixes sort numerically', () => {
     const rows = ['load15', 'load1', 'load5'].map((name) => seriesRow(`loadaverage.${name}`, 1));
     expect(treeLines('loadaverage', rows, null).map(({ path }) => path.slice(22))).toEqual([
       'load1',
@@ -192,7 +192,7 @@ describe('collectors', () => {
     ]);
   });
 
-  test('what a file system has used and free add up to what its share is told of', () => {
+  test('used and free space add up to the base of the usage percentage', () => {
     const rows = [
       ['pct_used', 40],
       ['used_bytes', 40],
@@ -209,7 +209,7 @@ describe('collectors', () => {
 });
 
 describe('facts', () => {
-  test('a search keeps a branch whose name matches whole, and of others the leaves that do', () => {
+  test('search keeps a matching branch intact, and otherwise only matching leaves', () => {
     const facts = { os: { name: 'linux', id: 12 }, eth0: { addresses: ['10.0.0.1', 'fe80::1'] } };
     expect(filterFacts(facts, 'OS', 'system')).toEqual({ os: { name: 'linux', id: 12 } });
     expect(filterFacts(facts, '10.0', 'system')).toEqual({ eth0: { addresses: ['10.0.0.1'] } });
@@ -217,7 +217,7 @@ describe('facts', () => {
     expect(filterFacts(facts, 'syst', 'system')).toBe(facts);
   });
 
-  test('things of one kind are a table, whether they are a list or named', () => {
+  test('uniform lists and maps are shown as tables', () => {
     expect(factForm([{ pid: 1 }, { pid: 2, user: 'root' }])).toEqual({
       is: 'table',
       columns: ['pid', 'user'],
@@ -236,7 +236,7 @@ describe('facts', () => {
     });
   });
 
-  test('what is not known is not an empty text', () => {
+  test('an unknown value differs from an empty string', () => {
     expect(factForm(null)).toEqual({ is: 'leaf', text: 'unknown' });
     expect(factForm('')).toEqual({ is: 'leaf', text: 'empty' });
   });

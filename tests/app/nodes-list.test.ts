@@ -43,19 +43,19 @@ function row(id: string, cpuPercent: number | null, more: Partial<NodeRow> = {})
 
 const PARAMS = { q: '', group: null, state: null, sort: 'name', dir: 'asc', page: 0 } as const;
 
-describe('what an address asks for', () => {
-  test('is always something that the server accepts', () => {
+describe('node query from the URL', () => {
+  test('is always valid for the server', () => {
     const wild = { ...PARAMS, q: 'x'.repeat(999), group: 'g'.repeat(999), page: 10 ** 12 };
     expect(nodeQuery.safeParse(nodeQueryOf(wild)).success).toBe(true);
   });
 
-  test('a column begins with what people look for, and turns around at the second press', () => {
+  test('a column sorts in its default direction and reverses on the second click', () => {
     expect(sortedBy('cpu', PARAMS)).toEqual({ sort: 'cpu', dir: 'desc', page: 0 });
     expect(sortedBy('name', PARAMS)).toEqual({ sort: 'name', dir: 'desc', page: 0 });
   });
 });
 
-test('the list can be narrowed to those that are not let in where there are any', () => {
+test('the filter for unadmitted nodes is offered when there are any', () => {
   const usual = ['live', 'stale', 'pending'];
   const none = { down: 0, unreporting: 0, left: 0, waiting: 0, quarantined: 0, revoked: 0 };
   const counts = { live: 1, stale: 0, pending: 0, ...none };
@@ -64,21 +64,21 @@ test('the list can be narrowed to those that are not let in where there are any'
   expect(visibleStatuses(counts, 'quarantined')).toEqual([...usual, 'quarantined']);
 });
 
-describe('rows that keep their place', () => {
+describe('rows with a frozen order', () => {
   const byCpu = { sort: 'cpu', dir: 'desc' } as const;
 
-  test('count as moved when their values say another order', () => {
+  test('count as moved when their values imply another order', () => {
     expect(outOfOrder([row('a', 50), row('b', 40), row('c', 45)], byCpu, NOW_MS)).toBe(2);
     expect(outOfOrder([row('a', 50), row('c', 45), row('b', 40)], byCpu, NOW_MS)).toBe(0);
   });
 
-  test('stay last while nothing is known of them, whichever way the rest is sorted', () => {
+  test('stay last without data, in either sort direction', () => {
     const rows = [row('a', 10), row('b', 20), row('new', null)];
     expect(outOfOrder(rows, { sort: 'cpu', dir: 'asc' }, NOW_MS)).toBe(0);
     expect(outOfOrder([...rows].reverse(), byCpu, NOW_MS)).toBeGreaterThan(0);
   });
 
-  test('stay last while they are not let in, however long ago they reported', () => {
+  test('stay last while unadmitted, regardless of report age', () => {
     const out = row('out', 10, { admission: 'revoked', lastReportMs: 0 });
     const byState = { sort: 'state', dir: 'desc' } as const;
     expect(
@@ -86,7 +86,7 @@ describe('rows that keep their place', () => {
     ).toBe(0);
   });
 
-  test('are in order by checks as the server has them: the first state that differs decides', () => {
+  test('sort by checks like the server, by the first differing state', () => {
     const of = (id: string, ...counts: number[]) => row(id, 1, { checks: countsOf(counts) });
     const rows = [of('a', 1, 0, 9), of('b', 0, 12), of('c', 0, 2, 99), of('d', 0, 0, 0, 0, 0, 7)];
     const byChecks = { sort: 'checks', dir: 'desc' } as const;
@@ -94,13 +94,13 @@ describe('rows that keep their place', () => {
     expect(outOfOrder([...rows].reverse(), byChecks, NOW_MS)).toBeGreaterThan(0);
   });
 
-  test('equal ones are in order as they stand', () => {
+  test('keep their order on ties', () => {
     expect(outOfOrder([row('b', 10), row('a', 10)], byCpu, NOW_MS)).toBe(0);
   });
 });
 
 describe('the list as CSV', () => {
-  test('has a head, and a line for each row with what is not known left empty', () => {
+  test('has a header and a line per row, with unknown values empty', () => {
     const [head, line, end] = nodesAsCsv([row('a', 12.5)]).split('\r\n');
     expect(head?.split(',').slice(0, 4)).toEqual(['id', 'name', 'hostname', 'groups']);
     expect(line).toBe(
@@ -109,7 +109,7 @@ describe('the list as CSV', () => {
     expect(end).toBe('');
   });
 
-  test('quotes what would break it, and disarms what a spreadsheet would run', () => {
+  test('quotes special characters and escapes spreadsheet formulas', () => {
     const csv = nodesAsCsv([row('a', null, { name: '=cmd(), "x"' })]);
     expect(csv).toContain(`"'=cmd(), ""x"""`);
   });

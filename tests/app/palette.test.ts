@@ -12,16 +12,16 @@ const items = [
 ] as const;
 const arranged = (query: string) => arrange(items, query).map(({ label }) => label);
 
-test('nothing typed leaves the groups in their order', () => {
+test('an empty query preserves the group order', () => {
   expect(arranged('')).toEqual(items.map(({ label }) => label));
 });
 
-test('the group with what was meant comes first, whole', () => {
+test('the whole group with the best match comes first', () => {
   expect(arranged('sign out').slice(0, 2)).toEqual(['Add a node', 'Sign out']);
   expect(arranged('linux')[0]).toBe('linux.signout');
 });
 
-test('what reads as an expression can be tried in the Lab; a name is just a name', () => {
+test('the Lab is offered for an expression but not for a plain name', () => {
   const hrefs: string[] = [];
   const offered = labAction('{{collector.a}} > 1', (href) => hrefs.push(href));
   offered[0]?.run();
@@ -29,7 +29,7 @@ test('what reads as an expression can be tried in the Lab; a name is just a name
   expect(labAction('web-1.example.org', () => undefined)).toEqual([]);
 });
 
-test('a link for somebody else shows tomorrow what is shown now', () => {
+test('a shared link pins the current time range', () => {
   const nowMs = 1_700_000_000_000;
   const time = { kind: 'last', durationMs: 60_000 } as const;
   const link = pageLink('https://ops.example.org', '/nodes/a?range=1m&tab=x', time, nowMs);

@@ -4,7 +4,7 @@ import type { DashboardPanel } from '@/common/metrics/dashboard';
 import type { Range, SeriesRow } from '@/common/metrics/range';
 import { upTo } from '../support/up-to';
 
-test('a panel draws all its lines, and begins again with the colours', () => {
+test('a panel draws all its series and cycles the colours', () => {
   const panel = { title: 'Cores', series: [{ metric: 'cpu.usage', labels: {}, name: '' }] };
   const series = upTo(10).map((core) => ({
     metric: 'cpu.usage',

@@ -42,7 +42,7 @@ const health: ServerHealth = {
   servers: { own: 'aaaa1111', others: [] },
 };
 
-test('several servers on one database are named, and one alone is not', () => {
+test('servers are listed only when several share a database', () => {
   expect(serverFacts(health)).toEqual([]);
   const others = [
     { id: 'bbbb2222', address: '10.0.0.2', sinceMs: health.nowMs - 7_200_000 },
@@ -55,11 +55,11 @@ test('several servers on one database are named, and one alone is not', () => {
   ]);
 });
 
-test('a size that nobody knows is a dash', () => {
+test('an unknown size is shown as a dash', () => {
   expect(databaseFacts(health)).toContainEqual({ name: 'Size', value: '—' });
 });
 
-test('a disk that is too full says what that means', () => {
+test('low disk space is shown with its consequences', () => {
   const full = { ...health, database: { ...health.database, full: true } };
   const free = databaseFacts(full).find(({ name }) => name === 'Free space');
   expect(free).toEqual({

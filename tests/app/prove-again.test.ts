@@ -55,7 +55,7 @@ afterEach(() => handleReauth(false));
 
 const needsProof = { reason: 'prove-again', httpStatus: 403 };
 
-test('a call that needs the password again is repeated as it was, once it was given', async () => {
+test('a call is retried unchanged after reauthentication', async () => {
   const server = serverOf(refusal(needsProof), 'done');
   const answered = call(reauthLink(requestReauth), server.next);
   await Promise.resolve();
@@ -65,7 +65,7 @@ test('a call that needs the password again is repeated as it was, once it was gi
   expect(server.asked).toEqual([{ name: 'Bob' }, { name: 'Bob' }]);
 });
 
-test('a person who does not give it gets the server’s refusal, and nothing is repeated', async () => {
+test('cancelled reauthentication returns the server error without a retry', async () => {
   const server = serverOf(refusal(needsProof), 'done');
   const answered = call(reauthLink(requestReauth), server.next);
   await Promise.resolve();
@@ -74,19 +74,19 @@ test('a person who does not give it gets the server’s refusal, and nothing is 
   expect(server.asked).toHaveLength(1);
 });
 
-test('any other refusal asks for nothing', async () => {
+test('other errors do not prompt for the password', async () => {
   const server = serverOf(refusal({ reason: null, httpStatus: 403 }));
   const link = reauthLink(() => Promise.reject(new Error('must not be asked')));
   await expect(call(link, server.next)).rejects.toThrow('no');
 });
 
-test('calls that need it at the same time ask once', async () => {
+test('concurrent calls share one password prompt', async () => {
   const answers = [requestReauth(), requestReauth()];
   handleReauth(true);
   expect(await Promise.all(answers)).toEqual([true, true]);
 });
 
-test('whatever is answered with 401 tells that the session is over, and nothing else does', async () => {
+test('only a 401 response signals an expired session', async () => {
   let told = 0;
   const link = signedOutLink(() => {
     told += 1;
@@ -97,14 +97,14 @@ test('whatever is answered with 401 tells that the session is over, and nothing 
   expect(told).toBe(1);
 });
 
-test('a call that is not answered says so in a sentence, and not in the words of the browser', async () => {
+test('a network failure gets a readable message instead of the browser error', async () => {
   const gone = TRPCClientError.from(new TypeError('Failed to fetch'));
   await expect(call(noResponseLink, serverOf(gone).next)).rejects.toThrow(NO_RESPONSE);
   const proxied = TRPCClientError.from(new SyntaxError('Unexpected token <'));
   await expect(call(noResponseLink, serverOf(proxied).next)).rejects.toThrow(NO_RESPONSE);
 });
 
-test('a call that is answered, or was given up, keeps its own words', async () => {
+test('an answered or aborted call keeps its original message', async () => {
   const refused = refusal({ httpStatus: 403 });
   await expect(call(noResponseLink, serverOf(refused).next)).rejects.toBe(refused);
   const givenUp = TRPCClientError.from(new DOMException('given up', 'AbortError'));

@@ -29,7 +29,7 @@ describe('the reason of a role', () => {
     expect(checksOf(reason)).toEqual([]);
   });
 
-  test('loses no letter of it', () => {
+  test('preserves the full text', () => {
     const reason = 'shop.mem is critical: a; b; shop.up is warning: 1.5 is much';
     expect(
       reasonParts(reason)

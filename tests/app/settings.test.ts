@@ -18,7 +18,7 @@ import {
   scopeAreas,
 } from '@/app/(dashboard)/settings/tokens/_components/prepare-scopes';
 
-test('a viewer is shown the settings that a viewer has a use for, an admin all of them', () => {
+test('viewers see only relevant settings, and admins see all', () => {
   const labels = (role: 'viewer' | 'operator' | 'admin') =>
     settingsPagesOf(role).map(({ label }) => label);
   expect(labels('viewer')).toEqual([
@@ -34,7 +34,7 @@ test('a viewer is shown the settings that a viewer has a use for, an admin all o
   expect(labels('admin')).toHaveLength(11);
 });
 
-test('a change is shown leaf by leaf, with what it was and what it became', () => {
+test('a change shows the old and new value of each leaf', () => {
   const before = { name: 'web', groups: ['a', 'b'], intervals: { cpu: 10, disk: 60 } };
   const after = { name: 'web', groups: ['a'], intervals: { cpu: 30, disk: 60 }, zone: '' };
   expect(changesOf(before, after)).toEqual([
@@ -43,7 +43,7 @@ test('a change is shown leaf by leaf, with what it was and what it became', () =
   ]);
 });
 
-test('what is new has no before, what is gone no after, and nothing changed is nothing to show', () => {
+test('additions have no old value, removals no new value, and no change gives an empty diff', () => {
   expect(changesOf(null, { role: 'viewer' })).toEqual([
     { path: 'role', before: undefined, after: 'viewer' },
   ]);
@@ -57,7 +57,7 @@ test('what is new has no before, what is gone no after, and nothing changed is n
   expect(changesOf({ a: { b: null } }, { a: { b: null } })).toEqual([]);
 });
 
-test('lists of objects are told item by item', () => {
+test('lists of objects are compared item by item', () => {
   const before = { claimants: [{ address: '10.0.0.1' }] };
   const after = { claimants: [{ address: '10.0.0.1' }, { address: '10.0.0.2' }] };
   expect(changesOf(before, after)).toEqual([
@@ -65,7 +65,7 @@ test('lists of objects are told item by item', () => {
   ]);
 });
 
-test('an address that holds anything asks for no more of the audit log than is allowed', () => {
+test('any URL yields an audit query within the limits', () => {
   const nothing = { q: '', action: null, actor: null, target: null, before: null };
   expect(auditQueryOf(nothing)).toEqual({ limit: 50 });
   expect(isAuditFiltered(nothing)).toBe(false);
@@ -79,7 +79,7 @@ test('an address that holds anything asks for no more of the audit log than is a
   });
 });
 
-test('the audit log as CSV keeps its columns whatever stands in a name', () => {
+test('the audit CSV keeps its columns with special characters in names', () => {
   const csv = auditAsCsv([
     {
       seq: '7',
@@ -108,7 +108,7 @@ const EDGE =
 const PHONE =
   'Mozilla/5.0 (iPhone; CPU iPhone OS 18_0 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.0 Mobile/15E148 Safari/604.1';
 
-test('a session is told by the browser and the system that people know', () => {
+test('a session is labelled with its browser and operating system', () => {
   expect(deviceText(FIREFOX)).toBe('Firefox on Linux');
   expect(deviceText(EDGE)).toBe('Edge on Windows');
   expect(deviceText(PHONE)).toBe('Safari on iPhone');
@@ -117,7 +117,7 @@ test('a session is told by the browser and the system that people know', () => {
   expect([FIREFOX, PHONE].map(isHandheld)).toEqual([false, true]);
 });
 
-test('the picture for the app has every dark module once and no light one', () => {
+test('the QR code draws every dark module once and no light module', () => {
   const modules = Array.from({ length: 25 }, (_, y) =>
     Array.from({ length: 25 }, (_, x) => (x * 7 + y * 13) % 3 === 0),
   );
@@ -136,7 +136,7 @@ const scopes = ['nodes:write', 'nodes:read', '*:read', 'audit:read'].map((scope)
   help: `help of ${scope}`,
 }));
 
-test('scopes stand by what they are about, everything first', () => {
+test('scopes are grouped by topic, with the wildcard first', () => {
   expect(scopeAreas(scopes).map(({ area, write }) => [area, write !== undefined])).toEqual([
     ['*', false],
     ['audit', false],
@@ -144,7 +144,7 @@ test('scopes stand by what they are about, everything first', () => {
   ]);
 });
 
-test('a scope that another one covers is not asked for', () => {
+test('a scope covered by another is not requested', () => {
   expect(requestedScopes(new Set(['nodes:read', '*:read', 'nodes:write']))).toEqual([
     '*:read',
     'nodes:write',
@@ -161,7 +161,7 @@ test('the examples call what the token may read, and keep the token out of argum
   expect(curlExample({ ...server, pin: null }, ['*:read'])).not.toContain('pinned');
 });
 
-test('backups that fail or are too old are told as such, whatever was good before', () => {
+test('failing or outdated backups are reported despite earlier successes', () => {
   const day = 86_400_000;
   const now = 10 * day;
   const state = {

@@ -24,7 +24,7 @@ const many = (count: number, zones: number) =>
     node(`n${index}`, { zone: `z${index % zones}`, isRelay: index < zones }),
   );
 
-test('zones come by name, relays first in each, and what is in none last', () => {
+test('zones sort by name with relays first, and nodes without a zone come last', () => {
   const zones = ofNodes([
     node('b', { zone: 'dmz' }),
     node('lost', { digest: '' }),
@@ -38,7 +38,7 @@ test('zones come by name, relays first in each, and what is in none last', () =>
   ]);
 });
 
-test('a zone comes behind the one that it stands in, and says which that is', () => {
+test('a zone follows its parent and names it', () => {
   const zones = zonesOf({
     nodes: ['attic', 'lab', 'paris', 'top'].map((zone) => node(`in ${zone}`, { zone })),
     zones: [
@@ -56,7 +56,7 @@ test('a zone comes behind the one that it stands in, and says which that is', ()
   ]);
 });
 
-test('views are counted of agents that report alone', () => {
+test('only the views of reporting agents are counted', () => {
   const [zone] = ofNodes([
     node('a', { members: 4, gone: 1 }),
     node('b', { members: 4, gone: 1 }),
@@ -70,7 +70,7 @@ test('views are counted of agents that report alone', () => {
   });
 });
 
-test('a zone alone has its own edges, and a node its nearest', () => {
+test('a single zone shows its own edges, and a node its nearest peers', () => {
   const nodes = [node('a'), node('b'), node('c', { zone: 'dmz' })];
   const edges = [
     { from: 'a', to: 'b', ms: 2 },

@@ -31,17 +31,17 @@ const STACK = [
   zone('paris', { parent: 'internet' }),
 ];
 
-test('each zone stands below the one that it is in, whatever the order they come in', () => {
+test('each zone is listed below its parent regardless of input order', () => {
   const shown = linesOf(STACK).map((line) => `${' '.repeat(line.depth)}${line.zone.name}`);
   expect(shown).toEqual(['default', 'internet', ' lyon', '  cabinet', ' paris']);
 });
 
-test('a zone is not offered itself or a part of it to stand in', () => {
+test('a zone is not offered itself or a descendant as its parent', () => {
   expect(parentsFor(STACK, 'lyon')).toEqual(['default', 'internet', 'paris']);
   expect(parentsFor(STACK, 'a-new-one')).toHaveLength(STACK.length);
 });
 
-test('a change of keys says how far it is and who is awaited', () => {
+test('key rotation shows its progress and pending nodes', () => {
   const node = (name: string) => ({ id: name, name });
   const change: ZoneKeyChange = {
     step: 'install',
@@ -62,7 +62,7 @@ test('a change of keys says how far it is and who is awaited', () => {
   });
 });
 
-test('the dialog takes for a name what the server takes for one', () => {
+test('the dialog and the server accept the same zone names', () => {
   for (const name of ['lyon', 'a:b', '-x', 'Ü', '', 'x'.repeat(64), 'x'.repeat(65)]) {
     expect(zoneNameError(name) === undefined).toBe(zoneName.safeParse(name).success);
   }

@@ -49,8 +49,8 @@ async function signIn(page: Page, email: string, password: string): Promise<void
   await page.getByRole('button', { name: 'Sign in', exact: true }).click();
 }
 
-describe('a person who is invited', () => {
-  test('chooses a password, turns two-step on, signs in with it, and uses a token until it is revoked', async () => {
+describe('an invited user', () => {
+  test('sets a password, enables 2FA, signs in with it and uses a token until it is revoked', async () => {
     const link = await invite(grace);
     const { page, faults } = await openPage(browser, launched.url);
     await page.goto(link);
@@ -84,7 +84,7 @@ describe('a person who is invited', () => {
     await page.context().close();
   });
 
-  test('finds that the link works once', async () => {
+  test('can use the link only once', async () => {
     const { page } = await openPage(browser, launched.url);
     await page.goto(`${launched.url}/invite#no-such-code`);
     await page.getByRole('heading', { name: 'This link is no longer valid' }).waitFor();
@@ -135,7 +135,7 @@ async function makeToken(page: Page): Promise<string> {
 }
 
 describe('a session that is ended elsewhere', () => {
-  test('takes its open pages to the sign-in by itself', async () => {
+  test('redirects its open pages to sign-in', async () => {
     const { page: other } = await openPage(browser, launched.url);
     await other.goto(`${launched.url}/login`);
     await signIn(other, ada.email, ada.password);
@@ -151,11 +151,11 @@ describe('a session that is ended elsewhere', () => {
   });
 });
 
-describe("the company's sign-in service", () => {
+describe('single sign-on', () => {
   const press = (page: Page) =>
     page.getByRole('button', { name: `Sign in with ${provider.config.name}` }).click();
 
-  test('signs in by its button, and leads back to the page that was asked for', async () => {
+  test('signs in and returns to the requested page', async () => {
     const { page, faults } = await openPage(browser, launched.url);
     await page.goto(`${launched.url}/settings/about`);
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
@@ -168,7 +168,7 @@ describe("the company's sign-in service", () => {
     await page.context().close();
   });
 
-  test('asks nobody for a password who has none', async () => {
+  test('does not ask a passwordless user for a password', async () => {
     const hedy = { name: 'Hedy Lamarr', email: 'hedy@example.org' };
     await invite(hedy);
     const { person } = provider;
@@ -192,7 +192,7 @@ describe("the company's sign-in service", () => {
     await page.context().close();
   });
 
-  test('opens nothing for somebody without an account, and the page says why', async () => {
+  test('rejects a user without an account and shows why', async () => {
     const { person } = provider;
     provider.person = { ...person, sub: 'p-2', email: 'mallory@example.org' };
     const { page } = await openPage(browser, launched.url);
@@ -208,7 +208,7 @@ describe("the company's sign-in service", () => {
 });
 
 describe('the audit log', () => {
-  test('shows who did what, filters by a press, and proves that nobody altered it', async () => {
+  test('shows actors and actions, filters on click and verifies its integrity', async () => {
     const { page } = await visit({ browser, launched, session }, '/settings/audit');
     await page.getByText('user.sign-in').first().click();
     await page.waitForURL(/action=user\.sign-in/);
@@ -221,7 +221,7 @@ describe('the audit log', () => {
 });
 
 describe('a wrong password', () => {
-  test('again and again is told how long to wait', async () => {
+  test('shows the wait time after repeated attempts', async () => {
     const { page } = await openPage(browser, launched.url);
     await page.goto(`${launched.url}/login`);
     const alert = page.locator('form [role=alert]');

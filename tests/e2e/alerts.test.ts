@@ -82,7 +82,7 @@ async function faultsOf(path: string): Promise<readonly string[]> {
 const WAY_MS_MAX = 240_000;
 
 test(
-  'a channel is tried on a real receiver before it is saved, and a form says what it lacks',
+  'a channel is tested against a real receiver before saving, and missing fields are reported',
   async () => {
     const { page, faults } = await open('/settings/channels');
     const dialog = await openWindow(page, page.getByRole('button', { name: 'New channel' }));
@@ -118,7 +118,7 @@ test(
 );
 
 test(
-  'a route shows what it would take, and who would hear of an alert',
+  'a route previews its matching alerts and recipients',
   async () => {
     const { page, faults } = await open('/settings/routing');
     const dialog = await openWindow(page, page.getByRole('button', { name: 'New route' }));
@@ -153,7 +153,7 @@ test(
 );
 
 test(
-  'an alert opens live, is told, taken and silenced, and is history once it is over',
+  'an alert opens live, notifies, is acknowledged and silenced, and moves to history when resolved',
   async () => {
     const title = `${backup.id} is critical on ${hostname()}`;
     const { page, faults } = await open(`/alerts?check=${backup.id}`);
@@ -200,7 +200,7 @@ test(
 );
 
 test(
-  'each page about alerts is copied as what it asks of the server',
+  'each alert page can be copied as an API call',
   async () => {
     const { page, faults } = await open(`/alerts/history?check=${backup.id}`);
     const link = page.getByRole('link', { name: /own\.backup/ }).first();
@@ -226,7 +226,7 @@ test(
 );
 
 test(
-  'what a killed server could not tell any more is told once after its start, and so is its end',
+  'a notification pending at a server kill is sent once after restart, as is its resolution',
   async () => {
     const about = (titles: readonly string[]) => titles.filter((one) => one.includes(queue.id));
     await queue.tell('critical', '10,000 wait');

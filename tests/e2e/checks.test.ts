@@ -34,7 +34,7 @@ function setParameter(name: string, value: number): void {
 const LIVE_MS_MAX = 180_000;
 
 test(
-  'a check goes red live, its page says which value from where, and it is green again',
+  'a check fails live, its page shows the value and source, and it recovers',
   async () => {
     const { page, faults } = await visit({ browser, launched, session }, '/checks?state=any');
     const row = page.getByRole('row').filter({ hasText: 'linux.memory' });
@@ -76,7 +76,7 @@ test(
 );
 
 test(
-  'the alert of a number shows it on a chart, with the threshold that it crossed',
+  'a numeric alert charts the value and the threshold it crossed',
   async () => {
     const check = `summary: More than nothing
 interval: 5s

@@ -30,7 +30,7 @@ const signedIn = (path: string, look?: Look) =>
   openVisit({ browser, launched, session: first.session }, path, look);
 
 describe('the first visit', () => {
-  test('ends on the real numbers of this machine', () => {
+  test('ends on real metrics from this host', () => {
     console.info(
       `launcher ready after ${launched.startSeconds.toFixed(1)} s, first metric on the page after ${first.firstMetricSeconds.toFixed(1)} s`,
     );
@@ -46,7 +46,7 @@ describe('the first visit', () => {
 });
 
 describe('signing in', () => {
-  test('is asked of everybody, on every page, and leads back to that page', async () => {
+  test('is required on every page and returns to that page', async () => {
     const { page } = await openPage(browser, launched.url);
     await page.goto(`${launched.url}/settings/health`);
     await page.getByLabel('Email').fill(ada.email);
@@ -76,7 +76,7 @@ describe('signing in', () => {
 });
 
 describe('a page', () => {
-  test('that does not exist says so within the shell', async () => {
+  test('that does not exist shows an error inside the app shell', async () => {
     for (const path of ['/nowhere', '/nodes/aaaaaaaaaaaaaaaaaaaaaaaaaa']) {
       const { page } = await signedIn(path);
       await page.getByRole('heading', { name: 'Page not found' }).waitFor();
@@ -90,8 +90,8 @@ describe('a page', () => {
   });
 });
 
-describe('what is shown', () => {
-  test('is what the machine says of itself', async () => {
+describe('displayed data', () => {
+  test('matches what the host reports', async () => {
     const { page } = await signedIn(nodePath);
     const body = await until(
       () => page.locator('main').innerText(),
@@ -104,7 +104,7 @@ describe('what is shown', () => {
     await page.context().close();
   });
 
-  test('moves by itself: the age of the last report starts again', async () => {
+  test('updates live, resetting the age of the last report', async () => {
     const { page } = await signedIn('/nodes');
     const row = page.getByRole('row', { name: new RegExp(hostname()) });
     const ageOf = async () => Number(/(\d+) s\b/.exec(await row.innerText())?.[1] ?? '0');
@@ -113,7 +113,7 @@ describe('what is shown', () => {
     await page.context().close();
   });
 
-  test('is charts with a table twin, and a range that a link carries', async () => {
+  test('has charts with a table view and a linkable time range', async () => {
     const { page } = await signedIn(`${nodePath}?range=1h`);
     await page.locator('canvas').first().waitFor();
     const twin = page.getByRole('button', { name: /as a table/i }).first();
@@ -126,7 +126,7 @@ describe('what is shown', () => {
 });
 
 describe('a chart', () => {
-  test('zooms by a drag, all of them together, and the back button undoes it', async () => {
+  test('zooms all charts on drag, and the back button undoes it', async () => {
     const { page } = await signedIn(nodePath);
     const plot = page.locator('.u-over').first();
     await plot.waitFor();
@@ -145,7 +145,7 @@ describe('a chart', () => {
 });
 
 describe('exploring', () => {
-  test('goes from Explore to an own dashboard, whose charts share a cross-hair and fill a wall', async () => {
+  test('leads to a custom dashboard with a shared crosshair and wall mode', async () => {
     const { page } = await signedIn('/');
     for (const metric of ['load1', 'load5']) {
       await page.goto(`${launched.url}/dashboards/explore?t=*.loadaverage.${metric}&range=15m`);
@@ -216,7 +216,7 @@ describe('the shell', () => {
     await page.context().close();
   });
 
-  test('wears the chosen theme from the first paint on', async () => {
+  test('applies the selected theme from the first paint', async () => {
     const { page } = await signedIn('/', { colorScheme: 'dark' });
     const atOnce = await page.evaluate(() => document.documentElement.dataset.theme);
     expect(atOnce).toBe('dark');
@@ -226,7 +226,7 @@ describe('the shell', () => {
     await light.context().close();
   });
 
-  test('holds still while paused, and catches up', async () => {
+  test('stops updating while paused, then catches up', async () => {
     const { page } = await signedIn('/nodes');
     const row = page.getByRole('row', { name: /GiB/ });
     await row.waitFor();
@@ -245,7 +245,7 @@ describe('the shell', () => {
 });
 
 describe('the list of nodes', () => {
-  test('keeps its filter and order in the address', async () => {
+  test('keeps its filter and sort order in the URL', async () => {
     const { page } = await signedIn('/nodes');
     await page.keyboard.press('/');
     await page.keyboard.type('no-such-node');
@@ -263,7 +263,7 @@ describe('the list of nodes', () => {
 });
 
 describe('configuration', () => {
-  test('goes down to the agent, which runs it without a restart and says so', async () => {
+  test('reaches the agent, which applies and confirms it without a restart', async () => {
     const { page } = await signedIn(nodePath);
     await page.getByRole('button', { name: 'Edit' }).click();
     await page.getByLabel('Display name').fill('the machine here');
@@ -279,7 +279,7 @@ describe('configuration', () => {
 });
 
 describe('when live updates stop', () => {
-  test('the page says so, keeps what it has, and goes on by itself', async () => {
+  test('the page shows a notice, keeps its data and reconnects', async () => {
     const { page } = await signedIn('/');
     await page
       .getByText(/\d %|\d%/)
@@ -299,7 +299,7 @@ describe('when live updates stop', () => {
 });
 
 describe('when the server does not answer', () => {
-  test('a list says so in a sentence, and keeps what it has', async () => {
+  test('a list shows an error and keeps its data', async () => {
     const { page } = await signedIn('/nodes');
     await page.getByRole('row', { name: /GiB/ }).waitFor();
     await page.route('**/api/trpc/**', (route) => route.abort());
@@ -312,7 +312,7 @@ describe('when the server does not answer', () => {
     await page.context().close();
   });
 
-  test('a window whose code cannot be fetched leaves a page that says so, and comes back', async () => {
+  test('a dialog whose code fails to load shows an error page that recovers', async () => {
     const { page } = await signedIn('/settings/users');
     const invite = page.getByRole('button', { name: 'Invite' });
     await invite.waitFor();
@@ -329,8 +329,8 @@ describe('when the server does not answer', () => {
   });
 });
 
-describe('a node that falls silent', () => {
-  test('is shown as such with its last numbers, and comes back by itself', async () => {
+describe('a node that stops reporting', () => {
+  test('is shown as stale with its last values and recovers automatically', async () => {
     const { page } = await signedIn('/nodes');
     const { page: timeline } = await signedIn(`${nodePath}/timeline`);
     const agent = launched.processId('dist/agent/opsbro.mjs');

@@ -24,7 +24,7 @@ const open = (path: string) => visit({ browser, launched, session }, path);
 /** A detector looks every ten seconds, and a page that was opened before follows it. */
 const SOON = { timeout: 60_000 };
 
-test('what the machine is stands among the groups, and the node itself says why', async () => {
+test('detected groups are listed, and the node explains them', async () => {
   const { page, faults } = await open('/nodes/groups');
   await page.getByRole('link', { name: 'linux', exact: true }).click(SOON);
   await page.getByRole('heading', { level: 1, name: 'linux' }).waitFor();
@@ -36,7 +36,7 @@ test('what the machine is stands among the groups, and the node itself says why'
   await page.context().close();
 });
 
-test('a set of groups says while it is typed how many nodes it means, and what is wrong where', async () => {
+test('a group expression shows its node count and error position while typing', async () => {
   const { page } = await open('/nodes');
   const field = page.getByRole('combobox', { name: 'In groups' });
   await field.fill('linux & !nowhere');
@@ -51,7 +51,7 @@ test('a set of groups says while it is typed how many nodes it means, and what i
   await page.context().close();
 });
 
-test('the Lab evaluates on the machine, completes what it has, and marks what is wrong', async () => {
+test('the Lab evaluates on the node, offers completions and marks errors', async () => {
   const { page, faults } = await open('/lab');
   const field = page.getByRole('combobox', { name: 'Expression' });
   await field.pressSequentially('{{collector.memory.phys');
@@ -70,7 +70,7 @@ test('the Lab evaluates on the machine, completes what it has, and marks what is
   await page.context().close();
 });
 
-test('the palette finds a check by some of its letters', async () => {
+test('the palette finds a check by fuzzy match', async () => {
   const { page } = await open('/settings/about');
   await page.getByRole('heading', { level: 1 }).first().waitFor();
   await openPalette(page);
@@ -81,7 +81,7 @@ test('the palette finds a check by some of its letters', async () => {
   await page.context().close();
 });
 
-test('the node says which packs are in force, with their parameters', async () => {
+test('the node shows its active packs and their parameters', async () => {
   const { page } = await open('/nodes');
   const path = await page.getByRole('link', { name: hostname() }).first().getAttribute('href');
   await page.goto(`${launched.url}${path}/config`);

@@ -34,7 +34,7 @@ async function joinStringOf(page: Page, fill: (dialog: Locator) => Promise<void>
 }
 
 describe('the dialog that adds a node', () => {
-  test('greets a real second agent by name as soon as it has joined', async () => {
+  test('shows a real second agent by name as soon as it joins', async () => {
     await using agent = secondAgent('second-machine');
     const { page, faults } = await open('/nodes');
     const joinString = await joinStringOf(page, (dialog) =>
@@ -56,7 +56,7 @@ describe('the dialog that adds a node', () => {
     await page.context().close();
   });
 
-  test('offers to approve a machine that asks, and the same on its own page', async () => {
+  test('offers to approve a pending host, as does the page of that host', async () => {
     await using agent = secondAgent('careful-machine');
     const { page } = await open('/');
     const joinString = await joinStringOf(page, (dialog) =>
@@ -75,8 +75,8 @@ describe('the dialog that adds a node', () => {
   });
 });
 
-describe('a machine that was copied', () => {
-  test('is quarantined with both shown side by side, and goes on once somebody has chosen', async () => {
+describe('a cloned host', () => {
+  test('is quarantined, shown beside the original and resumes once the conflict is resolved', async () => {
     await using agent = secondAgent('cloned-machine');
     const { page } = await open('/nodes');
     await agent.join(await joinStringOf(page, async () => {}));
@@ -113,7 +113,7 @@ describe('a machine that was copied', () => {
 });
 
 describe('a node', () => {
-  test('is removed with its history only by whoever types its name', async () => {
+  test('is removed with its history only after its name is typed', async () => {
     await using agent = secondAgent('short-lived');
     const { page } = await open('/nodes');
     await agent.join(await joinStringOf(page, async () => {}));

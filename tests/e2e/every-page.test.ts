@@ -125,7 +125,7 @@ describe('every page', () => {
   ];
 
   test.each(paths)(
-    '%s is sound, wide and small, light and dark: no fault, nothing serious by axe, no scrolling sideways',
+    '%s has no errors, serious axe violations or horizontal overflow across widths and themes',
     async (path) => {
       const { page, faults } = await visit(
         { browser, launched, session },
@@ -193,7 +193,7 @@ describe('every page', () => {
     expect(found).toEqual([]);
   }, 180_000);
 
-  test('opens menus that a phone shows whole', async () => {
+  test('opens menus that fit a phone', async () => {
     const menus = [
       ['/nodes', 'View'],
       [nodePath, 'Node actions'],
@@ -212,7 +212,7 @@ describe('every page', () => {
   });
 
   test.each(['/login', '/invite', '/invite#no-such-code'])(
-    '%s, before anyone has signed in, is sound as well',
+    '%s passes the same checks when signed out',
     async (path) => {
       const { page, faults } = await openPage(browser, launched.url);
       await page.goto(`${launched.url}${path}`);

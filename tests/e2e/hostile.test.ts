@@ -61,7 +61,7 @@ async function look(page: Page, path: string, faults: readonly string[]): Promis
 }
 
 describe(`${PAYLOADS.length} hostile texts, wherever a machine or a person can put one`, () => {
-  test('are text on every page: nothing runs, nothing is fetched, no policy is broken', async () => {
+  test('render as text on every page, without script execution, requests or CSP violations', async () => {
     const paths = [
       ...['/', '/nodes', '/nodes?page=2', '/nodes?sort=name&density=cards'],
       ...['/settings/users', '/settings/tokens', '/settings/enrolment', '/settings/audit'],
@@ -90,7 +90,7 @@ describe(`${PAYLOADS.length} hostile texts, wherever a machine or a person can p
     expect(found).toEqual([]);
   }, 1_800_000);
 
-  test('are on these pages at all, as they were written', async () => {
+  test('appear verbatim on these pages', async () => {
     const { page } = await openPage(browser, launched.url, { storageState: session });
     const node = `/nodes/${hostile.nodeIds[0]}`;
     const tabs = [node, `${node}/collectors`, `${node}/facts`, `${node}/timeline`];
@@ -107,7 +107,7 @@ describe(`${PAYLOADS.length} hostile texts, wherever a machine or a person can p
   });
 });
 
-describe('a page of another site, with somebody who is signed in', () => {
+describe('a cross-site page with a signed-in user', () => {
   let evil: Server;
   let evilPort: number;
   beforeAll(async () => {
@@ -172,7 +172,7 @@ describe('a page of another site, with somebody who is signed in', () => {
     await page.context().close();
   });
 
-  test('cannot put a page of ours into a frame', async () => {
+  test('cannot frame the dashboard', async () => {
     const { page } = await openPage(browser, launched.url, { storageState: session });
     await page.goto(`http://127.0.0.1:${evilPort}/`);
     await page.evaluate(`document.querySelector('iframe').src = '${launched.url}/nodes'`);

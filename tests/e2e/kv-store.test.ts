@@ -31,7 +31,7 @@ async function allowToEnforce(): Promise<void> {
   await page.context().close();
 }
 
-test('a value is written on the page, and whoever was slower sees both', async () => {
+test('a value is written in the UI, and a conflicting write shows both versions', async () => {
   await allowToEnforce();
   const { page, faults } = await open('/packs/kv?key=');
   const writing = page.getByRole('dialog', { name: 'New value' });

@@ -23,7 +23,7 @@ afterAll(async () => {
 
 const CHECK = 'summary: Ours\ncritical_if: "{{collector.memory.memtotal}} < 0"\n';
 
-test('a file is written on the page, runs on the node, is refused when it is wrong, and is had back', async () => {
+test('a file is edited in the UI, runs on the node, is rejected when invalid and is restored', async () => {
   const { page, faults } = await visit({ browser, launched, session }, '/packs/revisions');
   await page.getByText('Nothing deployed yet').waitFor();
   await page.getByRole('button', { name: 'New file' }).click();
@@ -80,7 +80,7 @@ test('a file is written on the page, runs on the node, is refused when it is wro
   expect(faults).toEqual([]);
 });
 
-test('what is edited here is shown against the folder that it was taken from', async () => {
+test('UI edits are compared with the source folder', async () => {
   const { api } = createConsoleClient(join(launched.data, 'server'), 'ci');
   const scope = 'global';
   const [newest] = await api.packs.history.query({ scope });
@@ -104,7 +104,7 @@ test('what is edited here is shown against the folder that it was taken from', a
   expect(faults).toEqual([]);
 });
 
-test('a parameter is set in a form that knows its type, and is in force on the node', async () => {
+test('a parameter is set in a typed form and applied on the node', async () => {
   const { page, faults } = await visit({ browser, launched, session }, '/packs/linux');
   await page.getByRole('button', { name: 'Set parameters' }).click();
   const dialog = page.getByRole('dialog');
@@ -126,7 +126,7 @@ test('a parameter is set in a form that knows its type, and is in force on the n
   expect(faults).toEqual([]);
 });
 
-test('values that were tried on the past of a check become those of all nodes', async () => {
+test('backtested values are deployed to all nodes', async () => {
   const { page, faults } = await visit({ browser, launched, session }, '/checks/linux.memory');
   await page.getByLabel('memory_warning', { exact: true }).fill('91.5');
   await page.getByRole('button', { name: 'Run backtest' }).click();

@@ -51,7 +51,7 @@ async function previewFix(launched: Launched) {
   return { page, faults, dialog: page.getByRole('dialog', { name: /^Fix/ }) };
 }
 
-test('what a rule would mend is shown as a diff, with why its machine does not allow it', async () => {
+test('a remediation is previewed as a diff, with the reason the host forbids it', async () => {
   const { page, faults, dialog } = await previewFix(launched);
   await dialog.getByText('+hello').waitFor();
   await dialog.getByText(/Not applied: file-line is not allowed/).waitFor();
@@ -63,7 +63,7 @@ test('what a rule would mend is shown as a diff, with why its machine does not a
   expect(readFileSync(join(folder, 'greeting'), 'utf8')).toBe('good bye\n');
 });
 
-test('the fleet is paused from the page, which says who did, why, and who follows', async () => {
+test('pausing the fleet in the UI shows the user, the reason and node confirmations', async () => {
   const { page, faults } = await visit({ browser, launched, session }, '/compliance');
   await page.getByRole('button', { name: 'Pause all changes' }).click();
   await page.getByLabel('Reason').fill('a bad push');
@@ -83,7 +83,7 @@ const A4 = { width: 687, height: 1_016 };
 const VIEWS = ['rules', 'matrix'];
 
 test.each(VIEWS)(
-  'Compliance (%s) prints on white A4, nothing is cut or there to press',
+  'Compliance (%s) prints on white A4 without clipping or controls',
   async (view) => {
     const look = { viewport: A4, colorScheme: 'dark' } as const;
     const path = `/compliance?view=${view}`;
@@ -122,7 +122,7 @@ async function anHourLater(data: string): Promise<void> {
 }
 
 test.runIf(process.getuid?.() === 0)(
-  'a fix is made from the page once the machine allows it and the person has proven who it is',
+  'remediation runs from the UI once the host allows it and the user reauthenticates',
   async () => {
     const file = join(folder, 'greeting');
     await launched.stop();

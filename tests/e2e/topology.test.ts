@@ -35,7 +35,7 @@ const open = (path: string, look = {}) => visit({ browser, launched, session }, 
 
 const VIEWS = ['map', 'table', 'views', 'history'];
 
-test.each(VIEWS)('the topology as %s can be read by all, wide and narrow', async (view) => {
+test.each(VIEWS)('the topology as %s is accessible on wide and narrow screens', async (view) => {
   for (const viewport of [wide, phone]) {
     const { page, faults } = await open(`/nodes/topology?view=${view}`, { viewport });
     await page.getByRole('heading', { level: 1, name: 'Topology' }).waitFor(SOON);
@@ -46,7 +46,7 @@ test.each(VIEWS)('the topology as %s can be read by all, wide and narrow', async
   }
 });
 
-test('what the map shows is said by the table: zones, relays, states', async () => {
+test('the table lists the zones, relays and states of the map', async () => {
   const { page } = await open('/nodes/topology?view=table');
   const lyon = page.getByRole('region', { name: 'Zone lyon' });
   await lyon.getByRole('link').first().waitFor(SOON);
@@ -56,7 +56,7 @@ test('what the map shows is said by the table: zones, relays, states', async () 
   await page.context().close();
 });
 
-test('a cut zone is said to have two views, and agents that do not answer are said so', async () => {
+test('a partitioned zone shows two views, and unresponsive agents are identified', async () => {
   const { page } = await open('/nodes/topology?view=views');
   const paris = page.getByRole('region', { name: 'Zone paris' });
   await paris.getByText('2 views of this zone').waitFor(SOON);
@@ -68,7 +68,7 @@ test('a cut zone is said to have two views, and agents that do not answer are sa
   await page.context().close();
 });
 
-test('a node that is down says who found it so, and by which probes', async () => {
+test('a down node shows which peers detected it and by which probes', async () => {
   const { page, faults } = await open(`/nodes/${down.id}/cluster`);
   await page.getByText('This node is down').waitFor(SOON);
   await page
@@ -84,7 +84,7 @@ test('a node that is down says who found it so, and by which probes', async () =
   await page.context().close();
 });
 
-test('the list of nodes says the same to whoever points at the status', async () => {
+test('the node list shows the failure evidence on hovering over the status', async () => {
   const { page, faults } = await open('/nodes');
   const row = page.getByRole('row').filter({ hasText: down.name });
   const why = page.getByRole('tooltip').getByText(/^dead according to \d+ peers/);
@@ -104,7 +104,7 @@ test('the list of nodes says the same to whoever points at the status', async ()
   await page.context().close();
 });
 
-test('the topology follows what changes while it is open', async () => {
+test('the topology updates live', async () => {
   const { page, faults } = await open('/nodes/topology?view=table');
   await page.getByRole('link', { name: down.name }).first().waitFor(SOON);
   const edit = { nodeId: down.id, displayName: 'renamed', groups: [], collectorIntervalsMs: {} };

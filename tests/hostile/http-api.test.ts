@@ -63,7 +63,7 @@ const INPUTS: readonly (readonly [string, string])[] = [
 ];
 
 describe(`/api/trpc, seed ${SEED}`, () => {
-  test.each(INPUTS)('answers %s with a refusal', async (_, body) => {
+  test.each(INPUTS)('returns an error for %s', async (_, body) => {
     for (const path of ['/api/trpc/auth.setUp', '/api/trpc/auth.acceptInvite?batch=1']) {
       const answer = await rawRequest({ port: victim.port }, requestOf('POST', path, body));
       expect(answer).toMatch(/^HTTP\/1\.1 4\d\d /);
@@ -117,7 +117,7 @@ describe(`/api/trpc, seed ${SEED}`, () => {
   );
 
   test(
-    'survives every bad input at once, again and again',
+    'survives repeated concurrent invalid inputs',
     async () => {
       await survives(victim, async () => {
         for (let round = 0; round < 3 * TIMES; round++) {

@@ -37,7 +37,7 @@ describe(`the console's socket, seed ${SEED}`, () => {
     120_000 * TIMES,
   );
 
-  test('takes no body without end, and no other address', async () => {
+  test('rejects an oversized body and other paths', async () => {
     const path = consolePath(victim.directory);
     const large = `POST /trpc/auth.setUp HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: 2000000\r\n\r\n${'x'.repeat(2_000_000)}`;
     expect(await rawRequest({ path }, large)).toMatch(/^HTTP\/1\.1 4\d\d |^$/);
@@ -46,7 +46,7 @@ describe(`the console's socket, seed ${SEED}`, () => {
   });
 });
 
-test('the channel to the launcher takes nothing but what it knows', async () => {
+test('the launcher channel accepts only known messages', async () => {
   const before = await victim.look();
   const answers: unknown[] = [];
   const listen = (message: unknown) => answers.push(message);
@@ -88,7 +88,7 @@ describe(`the agent's own socket, seed ${SEED}`, () => {
   });
 
   test(
-    'answers after anything that was sent to it',
+    'still responds after arbitrary input',
     async () => {
       const luck = chance();
       const good = [get('/v1/info'), get('/v1/collectors'), get('/', 'Content-Length: 3\r\n')];

@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-test('names that mean something to the language are names like others, wherever a machine has them', async () => {
+test('special JavaScript property names are treated as ordinary keys in host data', async () => {
   const odd = Object.fromEntries(ODD.map((key) => [key, { [key]: key }]));
   const labels = Object.fromEntries(ODD.map((key) => [key, key]));
   const { prisma } = server.database;

@@ -83,28 +83,28 @@ async function letIn(path: string, all: readonly Record<string, string>[]) {
   return found;
 }
 
-describe.each(HOSTS)('to a server that is called %s', (host) => {
+describe.each(HOSTS)('on a server named %s', (host) => {
   const wrong = () =>
     originsFor(host, server.port).map((origin) => ({ origin, host: `${host}:${server.port}` }));
 
-  test('no page of another origin opens a socket, whatever it is called', async () => {
+  test('cross-origin pages cannot open a socket', async () => {
     expect(wrong().length).toBeGreaterThan(200);
     expect(await letIn('/ws', wrong())).toEqual([]);
   });
 
-  test('nor with a token that is good: it is somebody else who holds the browser', async () => {
+  test('cross-origin pages cannot open a socket with a valid token', async () => {
     const authorization = `Bearer ${token}`;
     const some = wrong().filter((_, at) => at % 5 === 0);
     const all = some.map((headers) => ({ ...headers, authorization }));
     expect(await letIn('/ws', all)).toEqual([]);
   });
 
-  test('no page at all is an agent, not even one of ours', async () => {
+  test('no page can connect as an agent, even from the same origin', async () => {
     const own = { origin: `http://${host}:${server.port}`, host: `${host}:${server.port}` };
     expect(await letIn('/agent', [...wrong(), own])).toEqual([]);
   });
 
-  test('a page of ours, a script with a token and an agent come in', async () => {
+  test('same-origin pages, scripts with a token and agents can connect', async () => {
     const name = { host: `${host}:${server.port}` };
     expect(await opens('/ws', { ...name, origin: `http://${name.host}` })).toBe(true);
     expect(await opens('/ws', { ...name, authorization: `Bearer ${token}` })).toBe(true);
@@ -113,7 +113,7 @@ describe.each(HOSTS)('to a server that is called %s', (host) => {
 });
 
 test.each(['evil.example', 'localhost.evil.example', '127.0.0.1@evil.example', 'x\ty'])(
-  'a name that is not ours, such as %j, is answered by no door',
+  'the foreign host name %j is rejected on every endpoint',
   async (host) => {
     const own = { host, origin: `http://${host}` };
     expect(await letIn('/ws', [own])).toEqual([]);
@@ -121,7 +121,7 @@ test.each(['evil.example', 'localhost.evil.example', '127.0.0.1@evil.example', '
   },
 );
 
-describe('a change that a page of another site asks for', () => {
+describe('a cross-site mutation', () => {
   const post = (headers: Record<string, string>, type = 'application/json') =>
     fetch(`${server.url}/api/trpc/auth.setUp`, {
       method: 'POST',
@@ -141,7 +141,7 @@ describe('a change that a page of another site asks for', () => {
   });
 
   test.each(['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data; boundary=x'])(
-    'is refused as %s, which a form can send without being asked',
+    'is rejected as %s, which a form can send without a preflight',
     async (type) => expect([400, 403, 415]).toContain((await post({}, type)).status),
   );
 

@@ -47,7 +47,7 @@ const FILES: readonly (readonly [name: string, path: () => string, bytesMax: () 
 ];
 
 describe.each(FILES)(`%s, seed ${SEED}`, (_name, path, bytesMax) => {
-  test('is sent to whoever asks, in one piece of a known size', async () => {
+  test('is served in full without authentication, with a known size', async () => {
     const { head, sizeBytes } = await exchange(server.port, requestOf(path()), true);
     expect(head).toMatch(/^HTTP\/1\.1 200 /);
     expect(sizeBytes).toBeLessThan(bytesMax());
@@ -75,7 +75,7 @@ describe.each(FILES)(`%s, seed ${SEED}`, (_name, path, bytesMax) => {
   );
 });
 
-test('no other file comes out of the folder of the agent, whatever its name is made to look like', async () => {
+test('crafted paths expose no other file from the agent directory', async () => {
   const names = [
     ...[
       '../server.js',

@@ -120,7 +120,7 @@ test(`no request that is forged, expired or of the wrong person reaches a node (
   expect(rig.machine.text('/wanted')).toBe('ran\n');
 });
 
-test('a request that is sent again, at once or later, runs its command once', async () => {
+test('a repeated request runs its command once, whether immediate or delayed', async () => {
   await Promise.all(Array.from({ length: 8 }, () => ask(mender, 'replayed')));
   expect(await ask(mender, 'replayed')).toBe(200);
   expect(rig.machine.text('/replayed')).toBe('ran\n');
@@ -135,12 +135,12 @@ test('a request for another node does not reach this one', async () => {
   expect(heard).toBe(before);
 });
 
-test('nobody can have a command run that the owner of the machine did not name', async () => {
+test('only commands on the host allowlist can run', async () => {
   expect(await ask(mender, 'unlisted')).toBe(200);
   expect(rig.machine.text('/unlisted')).toBeUndefined();
 });
 
-test('a request whose answer is lost is not put to the node again', async () => {
+test('a request whose response is lost is not resent to the node', async () => {
   afterAnswer = () => agent.cut();
   expect(await ask(mender, 'unguarded')).not.toBe(200);
   afterAnswer = () => {};

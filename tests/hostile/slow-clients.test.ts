@@ -72,7 +72,7 @@ describe.each(['plain', 'encrypted'] as const)('on the %s port', (kind) => {
       '1\r\nx\r\n',
     ],
   ])(
-    'whoever sends %s is cut off',
+    'a client that sends %s is disconnected',
     async (_, start, more) => {
       const socket = open(kind);
       socket.write(start);

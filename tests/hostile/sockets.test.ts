@@ -68,14 +68,14 @@ const BOMBS: readonly (readonly [string, Buffer])[] = [
 ];
 
 describe(`/agent, seed ${SEED}`, () => {
-  test.each(BOMBS)('is not hurt by %s', async (_, bytes) => {
+  test.each(BOMBS)('survives %s', async (_, bytes) => {
     const startMs = performance.now();
     const { heard } = await sendAll(await connected('/agent'), [bytes, bytes], 300);
     expect(heard.join()).not.toContain('node_modules');
     expect(performance.now() - startMs).toBeLessThan(timeLimit(2_000));
   });
 
-  test('text is no frame, and a frame that is too large ends the socket', async () => {
+  test('rejects text frames and closes on an oversized frame', async () => {
     const text = await sendAll(await connected('/agent'), ['{"id":1}'], 300);
     expect(text.heard.join()).toMatch(/PARSE_ERROR/);
     const large = await sendAll(await connected('/agent'), [Buffer.alloc(4_200_000)], 5_000);
@@ -83,7 +83,7 @@ describe(`/agent, seed ${SEED}`, () => {
   });
 
   test(
-    'survives every bomb and mutated calls at once, from many',
+    'survives bombs and mutated calls from many concurrent clients',
     async () => {
       const luck = chance();
       const good = [
@@ -119,7 +119,7 @@ const call = (path: string, input?: unknown) =>
 describe(`/ws, seed ${SEED}`, () => {
   const origin = () => ({ origin: victim.url });
 
-  test('a page that has not signed in is told so and let go', async () => {
+  test('an unauthenticated page gets an error and is disconnected', async () => {
     const { heard, code } = await sendAll(
       await connected('/ws', origin()),
       [call('auth.me')],
@@ -135,7 +135,7 @@ describe(`/ws, seed ${SEED}`, () => {
     expect(performance.now() - startMs).toBeLessThan(9_000);
   });
 
-  test('no more than some hundreds wait for their token', async () => {
+  test('sockets awaiting a token are limited to a few hundred', async () => {
     const all = Array.from({ length: 400 }, () => openSocket(at('/ws?connectionParams=1')));
     const sockets = (await Promise.all(all)).filter((one) => typeof one !== 'number');
     await new Promise((resolve) => setTimeout(resolve, 500));
@@ -159,7 +159,7 @@ describe(`/ws, seed ${SEED}`, () => {
       'a path of the language',
       '{"id":1,"method":"query","params":{"path":"constructor.prototype"}}',
     ],
-  ])('is not hurt by %s, even from somebody who is known', async (_, text) => {
+  ])('survives %s from an authenticated client', async (_, text) => {
     const { heard } = await sendAll(
       await connected('/ws', scripted()),
       [text, call('auth.me')],
@@ -169,13 +169,13 @@ describe(`/ws, seed ${SEED}`, () => {
     expect(heard.join()).not.toContain('node_modules');
   });
 
-  test('bytes are no frame of a page', async () => {
+  test('rejects binary frames from a page', async () => {
     const { heard } = await sendAll(await connected('/ws', scripted()), [Buffer.from('{}')], 300);
     expect(heard.join()).toContain('PARSE_ERROR');
   });
 
   test(
-    'survives mutated calls and streams from many',
+    'survives mutated calls and streams from many clients',
     async () => {
       const luck = chance();
       const good = [

@@ -16,7 +16,7 @@ const plain = {
   paint: (_: string, text: string) => text,
 } as Output;
 
-test.each(PAYLOADS)('%j reaches no terminal as it is', (payload) => {
+test.each(PAYLOADS)('%j is sanitised for the terminal', (payload) => {
   const text = terminalText(payload);
   expect(withoutColours(text).replaceAll('\t', '')).not.toMatch(OBEYED);
   expect(terminalCell(payload)).not.toContain('\n');
@@ -25,7 +25,7 @@ test.each(PAYLOADS)('%j reaches no terminal as it is', (payload) => {
   expect(JSON.parse(json)).toEqual({ payload });
 });
 
-test('ordinary text stays, with the accents, the colours and the lines that it has', () => {
+test('ordinary text keeps its accents, colours and line breaks', () => {
   const text = 'Zürich 東京 👨‍👩‍👧 \u001b[31mred\u001b[0m\n\tnext';
   expect(terminalText(text)).toBe(text);
 });
@@ -33,14 +33,14 @@ test('ordinary text stays, with the accents, the colours and the lines that it h
 describe('a table', () => {
   const rows = PAYLOADS.map((payload) => [payload, 'x']);
 
-  test('of the agent has as many lines as rows, and says nothing to the terminal', () => {
+  test('from the agent has one line per row and no control sequences', () => {
     const columns = [{ title: 'NAME', flexible: true as const }, { title: 'STATE' }];
     const text = renderTable({ columns, rows }, plain);
     expect(withoutColours(text)).not.toMatch(OBEYED);
     expect(text.trimEnd().split('\n')).toHaveLength(rows.length + 1);
   });
 
-  test('of the server likewise', () => {
+  test('from the server is sanitised too', () => {
     let text = '';
     const stream = new Writable({
       write(piece, _, done) {

@@ -59,7 +59,7 @@ async function sayAll(all: readonly Buffer[], staysOpen = false) {
 }
 
 describe(`the encrypted port, seed ${SEED}`, () => {
-  test('answers a request in plain text with the way, and nothing of the server', async () => {
+  test('points a plaintext request to HTTPS without disclosing server details', async () => {
     const paths = ['/', '/nodes', '/install.sh', '/metrics', '/agent', '/api/trpc/nodes.overview'];
     const said = paths.map((path) =>
       Buffer.from(`GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${server.port}\r\n\r\n`),
@@ -93,7 +93,7 @@ describe(`the encrypted port, seed ${SEED}`, () => {
     expect(tookMsMax).toBeLessThan(HANDSHAKE_MS_MAX);
   });
 
-  test('cuts off whoever begins a handshake and does not go on', async () => {
+  test('disconnects a client that stalls during the handshake', async () => {
     const luck = chance();
     const halves = Array.from({ length: MANY }, () =>
       hello.subarray(0, 1 + luck.below(hello.length - 1)),
@@ -108,7 +108,7 @@ describe(`the encrypted port, seed ${SEED}`, () => {
     expect(tookMsMax).toBeLessThan(HANDSHAKE_MS_MAX);
   });
 
-  test('cuts off whoever says nothing at all after a whole first word', async () => {
+  test('disconnects a client that stalls after a complete ClientHello', async () => {
     const said = Array.from({ length: MANY }, () => hello);
     const { sizeBytesMax, tookMsMax } = await sayAll(said, true);
     expect(sizeBytesMax).toBeLessThan(BYTES_MAX);

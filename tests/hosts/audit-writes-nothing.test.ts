@@ -50,7 +50,7 @@ function changesIn(trace: string, own: string): readonly string[] {
 }
 
 test.runIf(canTrace)(
-  'an audit of every type of rule, on this very machine, changes nothing outside the data of the agent',
+  'auditing every rule type on this host writes nothing outside the agent data directory',
   async () => {
     const directory = mkdtempSync(join(tmpdir(), 'opsbro-audit-'));
     try {

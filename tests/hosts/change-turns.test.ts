@@ -47,7 +47,7 @@ async function fixedMs(name: string, sinceMs: number): Promise<number | undefine
 }
 
 test.runIf(isRoot)(
-  'agents that all find the same wrong at once mend it one after the other',
+  'agents that detect the same drift at once remediate one at a time',
   async () => {
     await start('one');
     const { body } = await built.callAt(data('one'), 'GET', '/v1/cluster');

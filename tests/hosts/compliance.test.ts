@@ -34,7 +34,7 @@ describe.skipIf(!canRunHosts)('apt of a real Debian', () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  test('installs, upgrades and removes what rules want, from a repository that they name', async () => {
+  test('installs, upgrades and removes packages from a repository declared in rules', async () => {
     const mend = rulesOn(root, (words, ms) => runProgram(['chroot', root, ...words], ms));
     const source = { name: 'site', url: 'file:///srv/site', suite: './', key: await archive.key() };
     const packages = ['site-tool'];
@@ -105,7 +105,7 @@ describe.skipIf(!canRunHosts).each([
     await network?.[Symbol.asyncDispose]();
   });
 
-  test('run and start with the machine, or do not, as rules want it', async () => {
+  test('are started, stopped, enabled and disabled by rules', async () => {
     for (const is of [true, false, true]) {
       expect(await mend(service, { service: 'demo', running: is, enabled: is })).toEqual([]);
     }

@@ -41,7 +41,7 @@ const STATE = `find /etc /opt /home /var/lib/dpkg /var/lib/apt /var/lib/nfs -pri
 nft --handle list ruleset; ip route; ip -6 route show root fd00::/8; grep ' /mnt ' /proc/1/mountinfo || :
 sysctl net.ipv4.ip_local_port_range; systemctl show -p InvocationID ssh nightly.timer`;
 
-test('no type of rule is left out', () => {
+test('every rule type is covered', () => {
   const rules = makingRules({ key: '', url: '', sha256: '', commit: '', gateway: '' });
   const linuxTypes = RULE_TYPE_NAMES.filter((name) => name !== 'registry');
   expect(new Set(rules.map(([type]) => type))).toEqual(new Set(linuxTypes));
@@ -76,7 +76,7 @@ async function converges(rules: Rules): Promise<void> {
   expect(await sh(STATE)).toBe(mended);
 }
 
-describe.skipIf(!canRunHosts)('on a Debian that systemd has booted', () => {
+describe.skipIf(!canRunHosts)('on Debian with systemd', () => {
   const tar = () => readFileSync(join(host.root, 'srv/site.tar'));
   const web = createServer((_, response) => response.end(tar()));
   let rules: Rules;
@@ -106,13 +106,13 @@ describe.skipIf(!canRunHosts)('on a Debian that systemd has booted', () => {
     await network?.[Symbol.asyncDispose]();
   });
 
-  test('every type of rule mends in one run, and a second one changes nothing', async () => {
+  test('every rule type converges in one run, and a second run changes nothing', async () => {
     await converges(rules);
     expect(await sh('sshd -T')).toContain('maxauthtries 4');
     expect(await sh('sudo -l -U web')).toContain('NOPASSWD: /usr/bin/true');
   });
 
-  test('an audit of what differs leaves all as it is', async () => {
+  test('auditing drift changes nothing', async () => {
     const before = await sh(STATE);
     expect(await keep(UNMAKING_RULES, 'audit')).toEqual(
       UNMAKING_RULES.map(([type]) => `${type} drifted`),
@@ -120,5 +120,5 @@ describe.skipIf(!canRunHosts)('on a Debian that systemd has booted', () => {
     expect(await sh(STATE)).toBe(before);
   });
 
-  test('what rules take away again is gone in one run, too', () => converges(UNMAKING_RULES));
+  test('removal rules also converge in one run', () => converges(UNMAKING_RULES));
 });

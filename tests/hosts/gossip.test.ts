@@ -44,13 +44,13 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     }
   }
 
-  test('they find one another without being told of one another', async () => {
+  test('discover each other without seeds', async () => {
     for (const port of [0, 1, 2]) await lab.at(port).start('--auto-detect');
     const all = { 'host-0': 'alive', 'host-1': 'alive', 'host-2': 'alive' };
     for (const port of [0, 1, 2]) await expect.poll(() => viewOf(port), LASTING).toEqual(all);
   });
 
-  test('where no broadcast gets through they find one another by multicast, without a default route too', async () => {
+  test('fall back to multicast when broadcast is blocked, even without a default route', async () => {
     await lab.switch.tell('mute');
     execFileSync('ip', ['-n', lab.at(1).namespace, 'route', 'del', 'default']);
     for (const port of [0, 1]) await lab.at(port).start();
@@ -58,7 +58,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     expect(output).toContain('host-1');
   });
 
-  test('"gossip detect" joins whom it finds with --auto-join alone, and ends with 2 when there is nobody', async () => {
+  test('"gossip detect" joins only with --auto-join and exits with 2 if it finds no peers', async () => {
     const detect = (...words: string[]) =>
       lab.at(2).run('gossip', 'detect', '--timeout', '2', ...words);
     await lab.at(2).start();
@@ -77,7 +77,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     for (const port of [0, 1, 2]) await expect.poll(() => viewOf(port), SOON).toEqual(all);
   });
 
-  test('whoever says goodbye has left, and whoever is killed is dead', async () => {
+  test('a graceful exit is marked left and a kill is marked dead', async () => {
     await startAll(4);
     expect(await lab.at(3).run('gossip', 'leave')).toMatchObject({ code: 0 });
     for (const port of [0, 1, 2]) {
@@ -96,7 +96,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     expect(await viewOf(0)).toMatchObject({ 'host-3': 'left' });
   });
 
-  test('whoever has another key, or none, does not get in', async () => {
+  test('an agent with a wrong or missing key cannot join', async () => {
     await startAll(2);
     lab.at(2).setKey(KEY + 1);
     await lab.at(2).start();
@@ -109,7 +109,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     expect(await viewOf(2)).toEqual({ 'host-2': 'alive' });
   });
 
-  test('an event comes to those who are there, and to whoever joins later', async () => {
+  test('an event reaches current members and later joiners', async () => {
     await startAll(2);
     expect(await lab.at(0).run('gossip', 'events', 'add', 'deploy')).toMatchObject({ code: 0 });
     await lab.at(2).start('--gossip-seeds', lab.at(1).address);
@@ -121,7 +121,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     expect(waited).toMatchObject({ code: 0 });
   });
 
-  test('two that do not reach one another are suspected by nobody while a third reaches both', async () => {
+  test('two mutually unreachable agents are not suspected while a third reaches both', async () => {
     await startAll(3);
     await lab.switch.tell('cut 0 1');
     await sleep(40_000);
@@ -132,7 +132,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     }
   });
 
-  test('both sides of a cut hold the other for dead, and are one again when it is over', async () => {
+  test('both sides of a partition mark each other dead and merge when it heals', async () => {
     await startAll(4);
     await lab.switch.tell('part 0,1|2,3');
     await expect
@@ -149,7 +149,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     }
   });
 
-  test('all that were down at once find each other at boot, by what they remember', async () => {
+  test('rejoin from stored peers after a full outage', async () => {
     await startAll(3);
     // Kept every few seconds.
     await sleep(7_000);

@@ -9,7 +9,7 @@ import { type Network, openNetwork } from './support/network';
 
 const NODE = '/usr/local/bin/node';
 
-describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', () => {
+describe.skipIf(!canRunHosts)('installation failures', () => {
   let network: Network;
   let server: HostsServer;
   let host: TestHost;
@@ -41,7 +41,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
   const paste = async (change: (line: string) => string = (line) => line) =>
     host.sh(change(pasted(await server.issue())));
 
-  test('a script that is cut off anywhere does nothing', async () => {
+  test('a script truncated at any point does nothing', async () => {
     const { output: counted } = await host.sh(
       `${await fetched()} >/tmp/script; wc -c </tmp/script`,
     );
@@ -57,7 +57,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     expect(await traces()).toBe('');
   });
 
-  test('who is not root is told how', async () => {
+  test('a non-root user gets instructions', async () => {
     const { code, output } = await paste((line) =>
       line.replace(/\| sh$/, '| su nobody -s /bin/sh'),
     );
@@ -66,13 +66,13 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     expect(await traces()).toBe('');
   });
 
-  test('a join string that lost its end is not tried', async () => {
+  test('a truncated join string is rejected before use', async () => {
     const { output } = await paste((line) => line.replace(/@[\d.]+:\d+'/, "'"));
     expect(output).toContain('the join string is incomplete');
     expect(await traces()).toBe('');
   });
 
-  test('where Node is too old the executable is used, and it says why', async () => {
+  test('an outdated Node falls back to the executable, with the reason', async () => {
     const old = `mv ${NODE} ${NODE}.new-enough; printf '#!/bin/sh\\necho 18.20.4\\n' >${NODE}; chmod 755 ${NODE}`;
     await host.sh(old);
     try {
@@ -104,7 +104,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     }
   });
 
-  test('a Node that somebody else may change is not run as root', async () => {
+  test('a Node binary writable by other users is not run as root', async () => {
     await host.sh(`chown 12345 ${NODE}`);
     try {
       expect((await paste()).output).toContain('is writable by a non-root user');
@@ -113,7 +113,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     }
   });
 
-  test('what was changed on its way is not installed', async () => {
+  test('a tampered download is not installed', async () => {
     const { archive } = JSON.parse(readFileSync(join(agentDirectory, 'manifest.json'), 'utf8'));
     const path = join(agentDirectory, archive.name);
     const good = readFileSync(path);
@@ -133,7 +133,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     expect((await paste()).code).toBe(0);
   });
 
-  test('a disk without room is seen before anything is fetched', async () => {
+  test('a full disk is detected before downloading', async () => {
     await host.sh('mkdir -p /usr/local/lib && mount -t tmpfs -o size=1m none /usr/local/lib');
     try {
       const { code, output } = await paste();
@@ -154,7 +154,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     );
   });
 
-  test('killed at any moment it is mended by pasting again', async () => {
+  test('rerunning the installer repairs an installation killed at any point', async () => {
     for (const afterS of ['0.3', '0.7', '1.2', '2', '3']) {
       const line = pasted(await server.issue()).replace(/\| sh$/, '| timeout -s KILL');
       await host.sh(`${line} ${afterS} sh`);
@@ -166,7 +166,7 @@ describe.skipIf(!canRunHosts)('what can go wrong while a machine is installed', 
     }
   });
 
-  test('where curl is missing Node fetches, and holds the server to its key', async () => {
+  test('without curl, Node downloads and verifies the pinned server key', async () => {
     const script = (await host.sh(await fetched())).output;
     const run = async (text: string) => {
       const { joinString } = await server.issue();

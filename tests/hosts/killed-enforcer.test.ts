@@ -59,7 +59,7 @@ function kill({ pid }: ChildProcess): void {
 }
 
 test.runIf(canTrace)(
-  'an agent that is killed after any of its steps leaves a whole file, and the next one does what it left',
+  'an agent killed after any step leaves the file intact, and the next run finishes the change',
   async () => {
     let steps = 0;
     for (let wasKilled = true; wasKilled; ) {

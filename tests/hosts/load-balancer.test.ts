@@ -95,7 +95,7 @@ command: [sh, -c, 'kill -USR2 "$(cat "$0")"', "${pid}"]
     return [...names].sort().join();
   }
 
-  test('its file is written from the live cluster, and a dead backend leaves it by itself', async () => {
+  test('the configuration is generated from the live cluster and drops a dead backend', async () => {
     for (const host of lab.hosts) host.setKey(1);
     const packs = ['--packs', join(folder, 'packs')];
     await lab.at(0).start(...packs);

@@ -7,7 +7,7 @@ import { type Network, openNetwork } from './support/network';
 
 const HOSTS = 5;
 
-describe.skipIf(!canRunHosts)('several machines on a network of their own', () => {
+describe.skipIf(!canRunHosts)('several hosts on an isolated network', () => {
   let network: Network;
   let server: HostsServer;
   const hosts: TestHost[] = [];
@@ -48,7 +48,7 @@ describe.skipIf(!canRunHosts)('several machines on a network of their own', () =
     expect(await server.nodes()).toEqual([]);
   });
 
-  test('a token of another address range lets nobody in, and says so', async () => {
+  test('a token for another address range is rejected with an error', async () => {
     const token = await server.issue({ addressRange: '10.231.99.0/24' });
     const { code, output } = await last().sh(pasted(token));
     expect(code).toBe(1);
@@ -58,7 +58,7 @@ describe.skipIf(!canRunHosts)('several machines on a network of their own', () =
     expect((await last().sh('opsbro agent uninstall --yes')).code).toBe(0);
   });
 
-  test('one token for five lets in five and not a sixth', async () => {
+  test('a five-use token enrols five hosts and rejects a sixth', async () => {
     const token = await server.issue({ usesMax: HOSTS, addressRange: '10.231.220.0/24' });
     const line = pasted(token);
     const joining = hosts.slice(0, HOSTS).map((host) => host.sh(line));
@@ -76,7 +76,7 @@ describe.skipIf(!canRunHosts)('several machines on a network of their own', () =
     for (const { lastReportMs } of nodes) expect(lastReportMs).not.toBeNull();
   });
 
-  test('a machine that has to be approved is installed, waits, and reports once it may', async () => {
+  test('a host that needs approval installs, waits and reports once approved', async () => {
     const token = await server.issue({ needsApproval: true });
     const { code, output } = await last().sh(pasted(token));
     expect(output).toContain('Waiting for approval');

@@ -53,7 +53,7 @@ describe.skipIf(!canRunHosts)('the package managers of other distributions', () 
   }
 
   test.each(['dnf', 'zypper'] as const)(
-    '%s installs, upgrades and removes what rules want, from a signed repository that they name',
+    '%s installs, upgrades and removes packages from a signed repository declared in rules',
     async (name) => {
       const archive = await RpmArchive.open(root);
       await archive.publish('site-base', '1.0');
@@ -66,7 +66,7 @@ describe.skipIf(!canRunHosts)('the package managers of other distributions', () 
     },
   );
 
-  test('pacman installs, upgrades and removes what rules want', async () => {
+  test('pacman installs, upgrades and removes packages according to rules', async () => {
     const archive = new PacmanArchive(root);
     await archive.publish('site-tool', '1.0');
     await packagesAreKept(rulesWith('pacman'), (...of) => archive.publish(...of));

@@ -15,7 +15,7 @@ const BACK_MS_MAX = 60_000;
 const LASTING = { timeout: 90_000, interval: 250 };
 
 /** Five agents that have a server, and a sixth machine for whoever finds an old key. */
-describe.skipIf(lacksSwitch() !== undefined)('the key of a zone changes under loss', () => {
+describe.skipIf(lacksSwitch() !== undefined)('zone key rotation under packet loss', () => {
   let folder: string;
   let lab: GossipHosts;
   let server: HostsServer;
@@ -47,7 +47,7 @@ describe.skipIf(lacksSwitch() !== undefined)('the key of a zone changes under lo
     await expect.poll(change, LASTING).toBe(null);
   }
 
-  test('nobody is lost, one that missed it all is let in again, and an old key opens nothing', async () => {
+  test('loses no member, readmits an offline one and rejects the old key', async () => {
     await expect.poll(views, LASTING).toEqual(members().map(() => allAlive()));
     const away = lab.at(1);
     const others = members().filter((host) => host !== away);

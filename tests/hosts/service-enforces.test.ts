@@ -64,7 +64,7 @@ describe.skipIf(!canRunHosts)('an agent that systemd runs', () => {
     await network?.[Symbol.asyncDispose]();
   });
 
-  test('changes nothing while nobody allows it, and cannot', async () => {
+  test('cannot change anything without an allowlist', async () => {
     await must(`rm -f ${CEILING}`);
     expect(await install()).toContain('audit-only');
     expect(await keep('greeting')).toContain('motd is not allowed');
@@ -92,7 +92,7 @@ describe.skipIf(!canRunHosts)('an agent that systemd runs', () => {
     expect(await must('id deploy')).toContain('deploy');
   });
 
-  test('may be killed while a package goes: that comes to its end', async () => {
+  test('lets a package removal finish after the agent is killed', async () => {
     put(CEILING, 'enforce: [package]\n');
     const removing = keep('package').catch(() => '');
     await must('until [ -e /run/going ]; do sleep 0.1; done');

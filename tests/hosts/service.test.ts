@@ -72,7 +72,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     await network?.[Symbol.asyncDispose]();
   });
 
-  test('the pasted line makes a node within seconds, and that reports', async () => {
+  test('the install command creates a reporting node within seconds', async () => {
     const startedMs = performance.now();
     const seconds = () => (performance.now() - startedMs) / 1_000;
     const installing = host.sh(pasted(await server.issue()));
@@ -91,7 +91,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     expect(appearedS).toBeLessThan(timeLimit(machine.hasNode ? APPEARS_S_MAX : 3 * APPEARS_S_MAX));
   });
 
-  test('the join string stood in no list of processes and no file', async () => {
+  test('the join string appears in no process list or file', async () => {
     const { joinString } = await server.issue();
     const secret = joinString.split('.')[2] ?? '';
     const watch = `(while [ ! -e /tmp/done ]; do cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' '; done >/tmp/seen) &\n`;
@@ -108,7 +108,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     expect(files).toEqual([]);
   });
 
-  test('pasted again it stays the same node', async () => {
+  test('reinstalling preserves the node identity', async () => {
     const { nodeId, pid } = await connectedAgent(host);
     const { code, output } = await host.sh(pasted(await server.issue()));
     expect(output).toContain('is already installed');
@@ -130,7 +130,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     expect((await connectedAgent(host)).uplink.state).toBe('connected');
   });
 
-  test('stopping and starting the service is asked of its manager as of any other', async () => {
+  test('the service manager stops and starts the service', async () => {
     const ask = (verb: string) => host.sh(ASK[machine.kind](verb));
     expect((await ask('stop')).code).toBe(0);
     expect(await infoOf(host)).toBeUndefined();
@@ -140,7 +140,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     await connectedAgent(host);
   });
 
-  test('the service is taken away alone, and put back', async () => {
+  test('the service can be removed and reinstalled separately', async () => {
     expect((await host.sh('opsbro agent service-remove')).output).toContain('Removed /etc/');
     expect(await infoOf(host)).toBeUndefined();
     expect((await host.sh('opsbro agent service-remove')).output).toContain(

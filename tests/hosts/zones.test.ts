@@ -27,7 +27,7 @@ const SPREAD_MS = 3_000;
 
 const NO_FAULTS: readonly string[] = [];
 
-describe.skipIf(lacksSwitch() !== undefined)('zones stacked in one another', () => {
+describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
   let folder: string;
   let network: Switch;
   let zones: StackedZones;
@@ -106,11 +106,11 @@ describe.skipIf(lacksSwitch() !== undefined)('zones stacked in one another', () 
     });
     afterAll(close);
 
-    test('each sees all that is below it and the relays above, two of each zone', async () => {
+    test('each agent sees all descendant zones and two relays per ancestor zone', async () => {
       await expect.poll(() => zones.faults(), LASTING).toEqual(NO_FAULTS);
     });
 
-    test('a relay that is killed has a successor, and is dead to the zones above', async () => {
+    test('a killed relay is replaced and marked dead in ancestor zones', async () => {
       const { killed } = await killRelay();
       for (const above of STACK.paris.above) {
         const view = await zones.of(above)[0]?.view();
@@ -121,7 +121,7 @@ describe.skipIf(lacksSwitch() !== undefined)('zones stacked in one another', () 
     });
   });
 
-  describe('on a network, each with a key of its own from the server', () => {
+  describe('on a network, with per-zone keys from the server', () => {
     let server: HostsServer;
 
     beforeAll(async () => {
@@ -143,14 +143,14 @@ describe.skipIf(lacksSwitch() !== undefined)('zones stacked in one another', () 
       await server?.[Symbol.asyncDispose]();
     });
 
-    test('each sees all that is below it and the relays above, two of each zone', async () => {
+    test('each agent sees all descendant zones and two relays per ancestor zone', async () => {
       await expect.poll(() => zones.faults(), LASTING).toEqual(NO_FAULTS);
       for (const { client } of zones.hosts) {
         expect(await client.cluster()).toMatchObject({ isSealed: true });
       }
     });
 
-    test('nobody is probed from another zone, and brothers exchange nothing at all', async () => {
+    test('no probes cross zones, and sibling zones exchange no traffic', async () => {
       const pairs = await datagramsAtRest();
       const between = pairs.filter(({ source, target }) => source !== target);
       expect(between.filter(({ count }) => count > 0)).toEqual([]);
@@ -160,7 +160,7 @@ describe.skipIf(lacksSwitch() !== undefined)('zones stacked in one another', () 
       expect(between.filter(({ source, target }) => !areNeighbours(source, target))).toEqual([]);
     });
 
-    test('a relay that is killed has a successor, and is dead to the zones above', async () => {
+    test('a killed relay is replaced and marked dead in ancestor zones', async () => {
       const { killed } = await killRelay();
       for (const above of STACK.paris.above) {
         const view = await zones.of(above)[0]?.view();

@@ -114,7 +114,7 @@ const always = async () =>
 const isExplained = (row: { readonly explanation: unknown } | undefined) =>
   row !== undefined && row.explanation !== null;
 
-test('a check that turns red is on the server with why, and so are all packs and checks', async () => {
+test('the server receives a failing check with its explanation, and all packs and checks', async () => {
   await until('it is red, and explained', async () => isExplained(await always()));
   expect(await always()).toMatchObject({ state: 'critical', rank: 0, pack: 'own', applies: true });
   const explanation = (await always())?.explanation;
@@ -132,7 +132,7 @@ test('a check that turns red is on the server with why, and so are all packs and
   );
 });
 
-test('the agent answers whatever it may be asked', async () => {
+test('the agent answers every permitted request', async () => {
   const text = JSON.stringify(
     await ask({ ask: 'evaluate', expression: '{{parameters.limit}} + 1', pack: 'own' }),
   );
@@ -163,7 +163,7 @@ test('the agent answers whatever it may be asked', async () => {
   }
 });
 
-test('the server gives the samples that a node keeps itself, as they were measured', async () => {
+test('the server returns the raw samples stored on a node', async () => {
   const now = server.as(viewer);
   const query = { nodeId, select: [{ metric: 'memory.memtotal' }], fromMs: 0, toMs: 2 ** 48 };
   const [total] = await now.metrics.detail(query);
@@ -173,7 +173,7 @@ test('the server gives the samples that a node keeps itself, as they were measur
   expect(await now.metrics.detail({ ...query, toMs: 1 })).toEqual([]);
 });
 
-test('a result that a person tells through the server is how the check of its node stands', async () => {
+test('a passive result submitted through the server sets the check status on the node', async () => {
   const tell = (check: string, state: 'ok' | 'critical') =>
     server.services.checks.tell(nodeId, check, { state, output: 'the backup of today' });
   await until('the check is known', async () => {

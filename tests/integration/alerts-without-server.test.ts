@@ -105,7 +105,7 @@ async function answersWithoutServer(): Promise<void> {
   expect((await alerts('web-2', 'maintenance')).stdout).toMatch(/new kernel \(web-2\)/);
 }
 
-test('with the server killed one agent of three tells the problem, and its end is told once when that is back', async () => {
+test('one of three agents notifies while the server is down, and the resolution is sent once after it returns', async () => {
   await backup('web-3', 'ok');
   await expect.poll(() => NAMES.every(hasChannel), PATIENCE).toBe(true);
   await server.kill();

@@ -71,7 +71,7 @@ afterAll(async () => {
 });
 
 test(
-  'a waiver reaches its node alone, and the rule mends when it is ended',
+  'a waiver reaches only its node, and the rule remediates when it ends',
   async () => {
     const why = { reason: 'by hand', owner: 'Olga', expiresMs: Date.now() + 3_600_000 };
     const { id } = await api().waive({ rules: 'own.file', nodeId: near.uplink.nodeId, ...why });
@@ -86,7 +86,7 @@ test(
 );
 
 test(
-  'a pause reaches a node that is cut off, which confirms when it is back',
+  'a pause reaches a disconnected node, which confirms after reconnecting',
   async () => {
     cable.silence();
     await server.as(olga).compliance.pause({ reason: 'bad push' });
@@ -105,7 +105,7 @@ test(
 );
 
 test(
-  'a database from before the pause learns of it from the nodes',
+  'a database that predates the pause recovers it from the nodes',
   async () => {
     await database.query('TRUNCATE "FleetSwitch", "NodeSwitch"');
     near.agent.changeKey();
@@ -117,7 +117,7 @@ test(
 );
 
 test(
-  'a pause outlasts the server, and is ended only by who may enforce; all is audited',
+  'a pause outlives the server, needs the enforce permission to end and is audited',
   async () => {
     await server.stop();
     server = await startTestServer({ database, port: server.port });

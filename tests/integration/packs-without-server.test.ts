@@ -43,7 +43,7 @@ async function count(revision: number): Promise<number> {
 }
 
 test(
-  'packs come through a relay where the way is cut, and from another node where no server is left',
+  'packs arrive through a relay without a direct route, and from a peer without a server',
   async () => {
     const names = ['one', 'two', 'far'];
     const members = await Promise.all(

@@ -19,7 +19,7 @@ afterAll(async () => {
 
 const on = { enabled: true, port: 0 };
 
-test('what a program sends to the agent can be charted on the server, at its time, by its tags', async () => {
+test('metrics pushed to the agent are queryable on the server with their timestamps and tags', async () => {
   using counts = listenerBench(statsd, packParameters('statsd', on));
   using lines = listenerBench(graphite, packParameters('graphite', on));
   for (const bench of [counts, lines]) {

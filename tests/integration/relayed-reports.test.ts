@@ -141,7 +141,7 @@ class RelayedMachine {
 }
 
 test(
-  'an agent whose way is cut reports through a relay, and nothing is lost or doubled when that one dies',
+  'a disconnected agent reports through a relay, without loss or duplicates when the relay dies',
   async () => {
     const [one, two] = [new RelayedMachine('relay-1'), new RelayedMachine('relay-2')];
     const agent = new RelayedMachine('far');
@@ -167,7 +167,7 @@ test(
 );
 
 test(
-  'relays stand behind one another, packs come through them, and the server is proven at the far end',
+  'chained relays deliver packs, and the server is authenticated end to end',
   async () => {
     const upper = new RelayedMachine('upper');
     const lower = new RelayedMachine('lower');
@@ -192,7 +192,7 @@ test(
 );
 
 test(
-  'once the server answers by itself, the agent needs nobody, and says so',
+  'the agent returns to a direct connection when the server is reachable, and reports it',
   async () => {
     const relay = new RelayedMachine('relay-1');
     const agent = new RelayedMachine('far', hurried);
@@ -212,7 +212,7 @@ test(
 );
 
 test(
-  'a relay that leads to another server gets no word of the agent, and the next one is asked',
+  'a relay to the wrong server receives no agent data, and the next relay is tried',
   async () => {
     const [liar, honest] = [new RelayedMachine('liar'), new RelayedMachine('relay-1')];
     const agent = new RelayedMachine('far');

@@ -62,7 +62,7 @@ async function settled(): Promise<readonly number[]> {
 }
 
 test(
-  'a good revision comes to everybody, a bad one to one node only, from which it is taken back',
+  'a good revision reaches all nodes, and a bad one is rolled back after one node',
   async () => {
     const good = await rollOut('linux/checks/ours.yaml', check(2 ** 60), 1_000);
     expect(good).toMatchObject({ state: 'done', reason: '', wave: 2 });
@@ -85,7 +85,7 @@ test(
 );
 
 test(
-  'before a push each node says what would change there; nothing of it is applied',
+  'each node previews a push without applying it',
   async () => {
     const { revision: base, files } = await api().packs.files({ scope });
     // What lies in a folder that others may not enter is as secret as the folder.
@@ -146,7 +146,7 @@ test(
 );
 
 test(
-  'while a file is written, a node says what each part of its expressions comes to there',
+  'a node evaluates each subexpression of a draft file',
   async () => {
     const { revision: base } = await api().packs.files({ scope });
     const [node] = await api().packs.nodes({ scope });
@@ -205,7 +205,7 @@ test.each([
     reason: /the rule “tmp” of linux\.ours fails/,
   },
 ])(
-  '$what ends with the first node, and nobody else sees it',
+  '$what stops the rollout at the first node',
   async ({ files, reason }) => {
     const { revision: base } = await api().packs.files({ scope });
     const changes = Object.entries(files).map(([path, text]) => ({ path, text }));
@@ -221,7 +221,7 @@ test.each([
 );
 
 test(
-  'a rule that breaks a service ends with the first node, where the service is mended by itself',
+  'a rule that breaks a service stops at the first node, where the service is restored automatically',
   async () => {
     const file = join(directory, 'service.conf');
     writeFileSync(file, 'good\n');

@@ -103,7 +103,7 @@ async function until<Value>(what: () => Value, expected: Value): Promise<void> {
 }
 
 test(
-  'agents that share a zone on the server find one another under its key, without a word in their files',
+  'agents in a server-defined zone find each other with its key and no local configuration',
   async () => {
     await server.as(admin).zones.create({ name: 'lyon', note: '', parent: null });
     await server.as(admin).zones.switchGossip({ name: 'lyon', isOn: true });
@@ -134,7 +134,7 @@ test(
 );
 
 test(
-  'an agent that changes its key is the same member, by the new key, while it runs',
+  'a running agent remains the same member after rotating its key',
   async () => {
     await server.as(admin).zones.switchGossip({ name: 'default', isOn: true });
     const [one, two] = [new GossipingAgent('one'), new GossipingAgent('two')];
@@ -151,7 +151,7 @@ test(
 );
 
 test(
-  'two relays are elected, and an agent whose way is cut reports through one, then through the other',
+  'two relays are elected, and a disconnected agent fails over between them',
   async () => {
     await server.as(admin).zones.switchGossip({ name: 'default', isOn: true });
     const far = new GossipingAgent('far', { relay: 'never' });

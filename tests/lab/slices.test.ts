@@ -15,22 +15,22 @@ const SMALL = ['--processes', '2', '--agents', '3', '--series', '20'];
 const SLICES: readonly (readonly [goal: string, promise: string, words: readonly string[]])[] = [
   [
     'agent-clock-jumps',
-    'clocks of agents may jump',
+    'agent clock jumps are tolerated',
     ['--hold', '2', '--rounds', '2', '--agents', '3'],
   ],
-  ['process-kills', 'nothing is lost or doubled by kills', ['--kills', '6', ...SMALL]],
+  ['process-kills', 'kills cause no data loss or duplicates', ['--kills', '6', ...SMALL]],
   [
     'server-power-loss',
-    'nothing acknowledged is lost by power cuts',
+    'acknowledged data survives power loss',
     ['--cuts', '2', '--life', '3', ...SMALL],
   ],
   [
     'server-clock-jumps',
-    'the clock of the server may jump',
+    'server clock jumps are tolerated',
     ['--hold', '2', '--rounds', '2', '--agents', '3'],
   ],
-  ['server-disk-full', 'a full disk costs nothing, and is told', ['--hold', '10', ...SMALL]],
-  ['server-pause', 'a stopped server costs nothing', ['--rounds', '2', '--hold', '5', ...SMALL]],
+  ['server-disk-full', 'a full disk is reported and loses no data', ['--hold', '10', ...SMALL]],
+  ['server-pause', 'a paused server loses no data', ['--rounds', '2', '--hold', '5', ...SMALL]],
   [
     'agent-power-loss',
     'an outbox loses no more than its last second',
@@ -38,34 +38,34 @@ const SLICES: readonly (readonly [goal: string, promise: string, words: readonly
   ],
   [
     'reconnect-storm',
-    'a fleet does not come back at once',
+    'fleet reconnects are staggered',
     ['--processes', '2', '--agents', '130', '--hold', '3'],
   ],
   [
     'gossip-packet-loss',
-    'agents agree again after a bad network',
+    'membership converges after network faults',
     ['--agents', '8', '--hold', '25'],
   ],
-  ['rollback', 'a bad change ends with its first wave, and is undone', ['--agents', '3']],
-  ['interrupted-edits', 'an edit that is cut off leaves a whole file', ['--kills', '8']],
-  ['link-races', 'no user leads root to another file', ['--hold', '0.5']],
+  ['rollback', 'a bad change is rolled back after its first wave', ['--agents', '3']],
+  ['interrupted-edits', 'an interrupted edit leaves the file intact', ['--kills', '8']],
+  ['link-races', 'a user cannot redirect root to another file', ['--hold', '0.5']],
   [
     'gossip-replay',
-    'what was said is of no use to who wrote it down',
+    'replayed gossip traffic has no effect',
     ['--hold', '5', '--life', '1'],
   ],
-  ['agent-disk-full', 'agents live on with a full disk', ['--hold', '6', ...SMALL]],
+  ['agent-disk-full', 'agents keep running with a full disk', ['--hold', '6', ...SMALL]],
 ];
 
 /** Alone: they measure processor time, or need much of it, which others on the same core stretch. */
 const ALONE: typeof SLICES = [
-  ['expression-fuzzing', 'no expression gets out or holds up', ['--inputs', '30000']],
+  ['expression-fuzzing', 'no expression escapes the sandbox or hangs', ['--inputs', '30000']],
   [
     'node-status',
-    'the page does not lie about agents that are killed and cut off',
+    'the UI shows the correct status of killed and partitioned agents',
     ['--agents', '8', '--hold', '30'],
   ],
-  ['gossip-fuzzing', 'hostile bytes only raise counters', ['--inputs', '20000', '--hold', '3']],
+  ['gossip-fuzzing', 'malicious packets only increment counters', ['--inputs', '20000', '--hold', '3']],
 ];
 
 describe.concurrent('a short run of', () => {

@@ -16,6 +16,6 @@ test.each([
   [crash, 'ReferenceError: authorities is not defined'],
   ['opsbro: The packs are not there.\n', 'opsbro: The packs are not there'],
   ['', ''],
-])('of %j a person is told %j', (complaint, reason) => {
+])('agent output %j is shown to the user as %j', (complaint, reason) => {
   expect(reasonIn(complaint)).toBe(reason);
 });

@@ -28,7 +28,7 @@ test('names an invalid variable', async () => {
   expect(stderr).toContain('OPSBRO_PORT: expected a port from 0 to 65535, found "http".');
 });
 
-test('help is the usage, and nothing is started', async () => {
+test('help prints the usage and starts nothing', async () => {
   const { code, stdout, stderr } = await new Launched(['--help']).ended();
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(stdout).toMatch(/^Usage: npm start -- \[options\]/);
@@ -44,7 +44,7 @@ test.each(['18.20.1', '20.18.3'])('Node %s is rejected as too old', async (versi
   );
 });
 
-test('a data directory that is a file is refused in one sentence', async () => {
+test('a data directory that is a file is rejected with a short error', async () => {
   const file = join(folder, 'file');
   writeFileSync(file, 'not a directory');
   const { code, stderr } = await new Launched(['--port', '0', '--data', file]).ended();
@@ -54,7 +54,7 @@ test('a data directory that is a file is refused in one sentence', async () => {
   );
 });
 
-test('an address of another machine is refused in one sentence', async () => {
+test('a non-local address is rejected with a short error', async () => {
   const words = ['--port', '0', '--host', '192.0.2.1', '--data', join(folder, 'host')];
   const { code, stderr } = await new Launched(words).ended();
   expect(code).toBe(1);

@@ -13,7 +13,7 @@ const DOCUMENTATION = /^(192\.0\.2|198\.51\.100|203\.0\.113)\.|^2001:db8:|^fe80:
 
 const recordings = readdirSync(HOSTS).filter((name) => existsSync(join(HOSTS, name, 'host.json')));
 
-describe.skipIf(process.platform !== 'linux')('a recording of the machine we run on', () => {
+describe.skipIf(process.platform !== 'linux')('a recording of the current host', () => {
   const folder = mkdtempSync(join(tmpdir(), 'opsbro-record-'));
   const output = join(folder, 'nobodys-machine');
   let texts: readonly { readonly path: string; readonly text: string }[] = [];
@@ -25,7 +25,7 @@ describe.skipIf(process.platform !== 'linux')('a recording of the machine we run
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  test('has its files at their path, and what is no file in host.json', () => {
+  test('stores files at their paths and other facts in host.json', () => {
     expect(readFileSync(join(output, 'proc/stat'), 'utf8')).toMatch(/^cpu {2}\d+ /);
     expect(readFileSync(join(output, 'proc/self/smaps'), 'utf8').split('\n')).toHaveLength(31);
     const facts = JSON.parse(readFileSync(join(output, 'host.json'), 'utf8'));
@@ -37,7 +37,7 @@ describe.skipIf(process.platform !== 'linux')('a recording of the machine we run
     );
   });
 
-  test('names neither the machine, nor its cards, addresses or boot', () => {
+  test('omits the hostname, MAC and IP addresses and boot ID', () => {
     const own = Object.values(networkInterfaces())
       .flatMap((list) => list ?? [])
       .filter(({ internal }) => !internal);
@@ -51,12 +51,12 @@ describe.skipIf(process.platform !== 'linux')('a recording of the machine we run
     expect(readFileSync(join(output, 'etc/hostname'), 'utf8')).toBe('nobodys-machine\n');
   });
 
-  test('leaves out and replaces what it is told to', () => {
+  test('applies the requested exclusions and replacements', () => {
     expect(readFileSync(join(output, 'proc/self/mounts'), 'utf8')).not.toContain('tmpfs');
     expect(readFileSync(join(output, 'proc/version'), 'utf8')).toMatch(/^Fiction \d/);
   });
 
-  test('holds no file that keeps secrets', () => {
+  test('contains no secret files', () => {
     const paths = texts.map(({ path }) => path);
     expect(paths.filter((path) => /environ|cmdline|shadow|_key$|\.pem$/.test(path))).toEqual([]);
     expect(holders(texts, 'PRIVATE KEY')).toEqual([]);
@@ -66,7 +66,7 @@ describe.skipIf(process.platform !== 'linux')('a recording of the machine we run
 describe.each(recordings)('the recorded machine %s', (name) => {
   const texts = filesOf(join(HOSTS, name));
 
-  test('says what it is and how it was made', () => {
+  test('describes the host and how it was recorded', () => {
     const { description } = JSON.parse(readFileSync(join(HOSTS, name, 'host.json'), 'utf8'));
     expect(description).toMatch(/Real: recorded|Written by hand, not recorded/);
   });
@@ -76,7 +76,7 @@ describe.each(recordings)('the recorded machine %s', (name) => {
     expect(texts.reduce((sum, { text }) => sum + text.length, 0)).toBeLessThanOrEqual(300_000);
   });
 
-  test('has network cards from the range for documentation only', () => {
+  test('has only MAC addresses from the documentation range', () => {
     const cards = texts.flatMap(
       ({ text }) => text.match(/\b[0-9a-f]{2}(:[0-9a-f]{2}){5}\b/g) ?? [],
     );

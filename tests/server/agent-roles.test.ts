@@ -43,7 +43,7 @@ test('agents have the procedures that this file lists', () => {
 test.each([
   ['nobody', false],
   ['an agent with a session', true],
-])('%s gets what the table says', async (_who, opened) => {
+])('%s has the access listed in the table', async (_who, opened) => {
   for (const [path] of agentProcedures) {
     const api = caller(agentRouter)({ connection, session: { opened, subscriptions: 0 } });
     const outcome = await outcomeOf(async () => api[path]?.({ nonsense: true }));
@@ -56,7 +56,7 @@ const HANDED: unknown = agentAlertRequest.options.at(-1);
 const FOREIGN = { nodeId: 'b', id: 'b', publicKeyOf: 'b' };
 
 test.each(agentProcedures)(
-  '%s cannot name another node: its session says whose it is',
+  '%s takes the node from the session and cannot target another',
   (path, one) => {
     // There an id is a silence's, and found only if the node made it.
     const { id, ...rest } = FOREIGN;

@@ -7,8 +7,8 @@ import { parseAddressRange } from '@/server/platform/address-range';
 const DAY_MS = 86_400_000;
 const NOTHING = {} as NodeJS.ProcessEnv;
 
-describe('what the environment does not say', () => {
-  test('is a server on this machine alone, with its data beside it', () => {
+describe('an unset environment', () => {
+  test('defaults to a loopback-only server with a local data directory', () => {
     expect(serverConfig(NOTHING)).toEqual({
       host: '127.0.0.1',
       port: 7788,
@@ -29,7 +29,7 @@ describe('what the environment does not say', () => {
     });
   });
 
-  test('is the same as what it says with nothing', () => {
+  test('is equivalent to empty values', () => {
     const nothing = {
       OPSBRO_HOST: '',
       OPSBRO_PORT: '',
@@ -43,7 +43,7 @@ describe('what the environment does not say', () => {
   });
 });
 
-test('what the environment says is taken', () => {
+test('environment variables are applied', () => {
   const config = serverConfig({
     OPSBRO_HOST: '::1',
     OPSBRO_PORT: '0',
@@ -122,7 +122,7 @@ test.each([
   ['OPSBRO_FORWARD_GRAPHITE', 'carbon', 'a host and port'],
   ['OPSBRO_TRUSTED_PROXY', 'proxy', 'addresses or ranges separated by commas'],
   ['OPSBRO_TRUSTED_PROXY', '10/8', 'addresses or ranges separated by commas'],
-])('%s=%j is refused in one sentence that names it and the form expected', (name, value, form) => {
+])('%s=%j is rejected with its name and the expected format', (name, value, form) => {
   const environment = { [name]: value } as unknown as NodeJS.ProcessEnv;
   expect(() => serverConfig(environment)).toThrow(
     new RegExp(
@@ -131,7 +131,7 @@ test.each([
   );
 });
 
-test('a password that stands where it must not is not repeated', () => {
+test('a misplaced password is not echoed in the error', () => {
   const environment = { OPSBRO_FORWARD_WRITE: 'https://me:s3cret@mimir.example.org/push' };
   const reading = () => serverConfig(environment as unknown as NodeJS.ProcessEnv);
   expect(reading).toThrow('found "https://…@mimir.example.org/push".');

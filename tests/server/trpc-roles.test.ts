@@ -357,7 +357,7 @@ function callPath(api: object, path: string): Promise<unknown> {
   return procedure({ nonsense: true });
 }
 
-test('every procedure has a policy, and it is the one that this file says', () => {
+test('every procedure has the policy listed in this file', () => {
   const declared = procedures.map(([path, { _def }]) => {
     const policy = policyOf(_def.meta);
     if (policy === undefined) return [path, 'none'];
@@ -367,14 +367,14 @@ test('every procedure has a policy, and it is the one that this file says', () =
   expect(Object.fromEntries(declared)).toEqual(DEMANDS);
 });
 
-test.each(callers)('$name gets what the table says of each procedure', async (caller) => {
+test.each(callers)('$name has the listed access to each procedure', async (caller) => {
   const wanted = Object.fromEntries(
     procedures.map(([path, { _def }]) => [path, expected(path, _def.type, caller)]),
   );
   expect(await outcomes(caller)).toEqual(wanted);
 });
 
-test('the console, which only the server’s own user can open, is let in everywhere', async () => {
+test('the owner-only console can call every procedure', async () => {
   const user = { id: 'console', name: 'root', email: '', role: 'admin', grants: [] } as const;
   const actor = { user, door: { kind: 'console' }, address: '' } as const;
   const api = createCaller({ actor, address: '', services: behindTheDoor });
@@ -383,7 +383,7 @@ test('the console, which only the server’s own user can open, is let in everyw
   }
 });
 
-test('the matrix has cells of each kind, so that it cannot pass by letting all in or nobody', () => {
+test('the matrix has every outcome, so allowing or denying everything cannot pass', () => {
   const cells = callers.flatMap((caller) =>
     procedures.map(([path, { _def }]) => expected(path, _def.type, caller)),
   );
@@ -402,13 +402,13 @@ describe('over HTTP', () => {
     ['users.list', 'admin', 200],
     ['enrolment.tokens', 'viewer', 403],
     ['audit.list', 'operator', 403],
-  ] as const)('%s answers a %s with %d, and nobody with 401', async (path, role, status) => {
+  ] as const)('%s answers a %s with %d, and an anonymous caller with 401', async (path, role, status) => {
     const query = path === 'audit.list' ? '?input=%7B%22json%22%3A%7B%7D%7D' : '';
     expect((await ask(path, await session(role), query)).status).toBe(status);
     expect((await ask(path, {}, query)).status).toBe(401);
   });
 
-  test('a batch lets in what is allowed and refuses the rest, each by itself', async () => {
+  test('each call in a batch is authorised separately', async () => {
     const batch = '?batch=1&input=%7B%7D';
     const paths = 'nodes.overview,users.list,auth.me,backups.list';
     const answer = await ask(paths, await session('viewer'), batch);
@@ -424,7 +424,7 @@ describe('over HTTP', () => {
     expect(JSON.stringify(parts[1])).not.toContain('@example.org');
   });
 
-  test('a query does not become a mutation by the method, nor the reverse', async () => {
+  test('the HTTP method cannot turn a query into a mutation or the reverse', async () => {
     const headers = await session('admin');
     expect((await ask('account.endOtherSessions', headers)).status).toBe(405);
     const posted = await fetch(`${server.url}/api/trpc/users.list`, {

@@ -12,7 +12,7 @@ test.each([
   [2n],
   [new Date(0)],
   [new Set([1])],
-])('an answer with %s deep in it reaches a client as it was', (value) => {
+])('a response with deeply nested %s reaches the client unchanged', (value) => {
   const answer = { series: [{ values: [1, value], value }] };
   expect(superjson.parse(JSON.stringify(transformer.serialize(answer)))).toStrictEqual(answer);
 });

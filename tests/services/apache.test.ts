@@ -78,7 +78,7 @@ describe.runIf(hasPrograms(SERVER))('apache', () => {
     );
   });
 
-  test('when the only worker has the question itself, none is left', async () => {
+  test('warns when the only worker is busy with the status request', async () => {
     const port = await freePort();
     await using _apache = await startApache(port, 1);
     const url = `http://127.0.0.1:${port}/server-status?auto`;
@@ -87,7 +87,7 @@ describe.runIf(hasPrograms(SERVER))('apache', () => {
     expect(await pack.verdicts.check('workers')).toMatch(/^warning: all 1 workers are busy/);
   });
 
-  test('a page that is not there is asked for in words', async () => {
+  test('a missing status page is reported with setup instructions', async () => {
     const port = await freePort();
     await using _apache = await startApache(port, 25);
     using pack = await packOnMachine('apache', { url: `http://127.0.0.1:${port}/elsewhere?auto` });

@@ -43,7 +43,7 @@ async function startEngine(): Promise<ServiceProgram & { readonly socket: string
 const hasEngine = [ENGINE, CLIENT, BUSYBOX].every((path) => existsSync(path));
 
 describe.runIf(hasEngine && isRoot)('docker', () => {
-  test('containers are told as the engine sees them, from their start to their end', async () => {
+  test('reported containers match the engine from start to exit', async () => {
     await using engine = await startEngine();
     const docker = (...words: string[]) =>
       execFileSync(CLIENT, ['-H', `unix://${engine.socket}`, ...words], { encoding: 'utf8' });

@@ -31,7 +31,7 @@ backend shop
 `;
 
 describe.runIf(hasPrograms(SERVER))('haproxy', () => {
-  test('servers that go down and come back are told as HAProxy sees them', async () => {
+  test('server failures and recoveries match what HAProxy reports', async () => {
     const site = createServer((_, response) => response.end('hello')).listen(0, '127.0.0.1');
     await once(site, 'listening');
     const good = (site.address() as AddressInfo).port;

@@ -37,7 +37,7 @@ async function say(port: number, lines: string): Promise<string> {
 }
 
 describe.runIf(hasPrograms(SERVER))('memcached', () => {
-  test('what the collector tells is what happened, and a crash is critical', async () => {
+  test('metrics match the activity, and a crash is critical', async () => {
     const port = await freePort();
     await using server = await startMemcached(port);
     using pack = await packOnMachine('memcached', { port });
@@ -70,7 +70,7 @@ describe.runIf(hasPrograms(SERVER))('memcached', () => {
     );
   });
 
-  test('a user and a password let the agent in, and are told to nobody', async () => {
+  test('credentials authenticate the agent and are never reported', async () => {
     const port = await freePort();
     await using _server = await startMemcached(port, (directory) => [
       '-Y',

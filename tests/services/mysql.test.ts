@@ -61,7 +61,7 @@ describe.runIf(isReady)('mysql', () => {
 
   afterAll(() => rmSync(empty, { recursive: true, force: true }));
 
-  test('root of the machine needs no password, and hears what the server tells its client', async () => {
+  test('root needs no password, and metrics match the native client', async () => {
     const port = await freePort();
     const { server, socket, sql } = await startMariadb(port, '--max-connections=20');
     await using _server = server;
@@ -94,7 +94,7 @@ describe.runIf(isReady)('mysql', () => {
     expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*connection refused$/);
   });
 
-  test('a user with a password sees all it needs by one grant, and a wrong one is told how to be mended', async () => {
+  test('a password user needs only one grant, and a wrong password is reported with a fix', async () => {
     const port = await freePort();
     const { server, sql } = await startMariadb(port);
     await using _server = server;
@@ -122,7 +122,7 @@ describe.runIf(isReady)('mysql', () => {
     });
   });
 
-  test('a server that hangs is critical within a run, and well again after it', async () => {
+  test('a hung server is critical within one run and then recovers', async () => {
     const port = await freePort();
     const { server, sql } = await startMariadb(port);
     await using _server = server;
@@ -142,7 +142,7 @@ describe.runIf(isReady)('mysql', () => {
     expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*(Too many connections)/);
   });
 
-  test('a replica tells how far it is behind, and that it stands still with the reason', async () => {
+  test('a replica reports its lag and why replication stopped', async () => {
     const [port, replicaPort] = [await freePort(), await freePort()];
     const source = await startMariadb(port, '--log-bin=log', '--server-id=1');
     await using _source = source.server;
@@ -184,7 +184,7 @@ describe.runIf(isReady)('mysql', () => {
     );
   });
 
-  test('over TLS it is believed by its certificate, and by nothing less', async () => {
+  test('TLS requires a trusted certificate', async () => {
     using files = await makeTlsFiles();
     const [plain, port] = [await freePort(), await freePort()];
     const { server: without } = await startMariadb(plain, '--skip-ssl');

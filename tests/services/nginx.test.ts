@@ -69,7 +69,7 @@ describe.runIf(hasPrograms(SERVER))('nginx', () => {
     expect(await pack.verdicts.groups()).toEqual(['nginx']);
   });
 
-  test('without the page the advice is given that makes it', async () => {
+  test('a missing status page is reported with setup instructions', async () => {
     const port = await freePort();
     await using _nginx = await startNginx(port, '');
     using pack = await packOnMachine('nginx', { url: `http://127.0.0.1:${port}/nginx_status` });

@@ -13,7 +13,7 @@ function portsOfSs(): number[] {
 }
 
 test.runIf(SS !== undefined)(
-  'openports sees the ports that ss sees, and who is not expected',
+  'openports matches ss and reports unexpected listeners',
   { retry: 2 },
   async () => {
     await using server = createServer().listen(0, '0.0.0.0');

@@ -67,7 +67,7 @@ function tlsWords(key: string, cert: string): string[] {
 }
 
 describe.runIf(isReady)('postgresql', () => {
-  test("a role of the agent's own name is let in by the socket, and hears what the server tells psql", async () => {
+  test('peer authentication works over the socket, and metrics match psql', async () => {
     const port = await freePort();
     const { server, sql, directory } = await startPostgres({
       port,
@@ -128,7 +128,7 @@ describe.runIf(isReady)('postgresql', () => {
     expect(await allowed.runOf('postgresql_databases')).toMatchObject({ state: 'not-eligible' });
   });
 
-  test('a password over TCP lets the agent in, and is told to nobody', async () => {
+  test('a password authenticates over TCP and is never reported', async () => {
     const port = await freePort();
     const { server, sql } = await startPostgres({
       port,
@@ -215,7 +215,7 @@ describe.runIf(isReady)('postgresql', () => {
     expect(await other.verdicts.check('replication')).toMatch(/^warning: /);
   });
 
-  test('over TLS it is believed by its certificate, and by nothing less', async () => {
+  test('TLS requires a trusted certificate', async () => {
     using files = await makeTlsFiles();
     const [plain, port] = [await freePort(), await freePort()];
     const { server: without } = await startPostgres({ port: plain });

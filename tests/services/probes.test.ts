@@ -12,7 +12,7 @@ const NGINX = '/usr/sbin/nginx';
 const OPENSSL = '/usr/bin/openssl';
 const isRoot = process.getuid?.() === 0;
 
-describe.runIf(hasPrograms(RESOLVER))('the probe of names', () => {
+describe.runIf(hasPrograms(RESOLVER))('the DNS probe', () => {
   const zone = (directory: string, port: number) => `
 server:
   directory: "${directory}"
@@ -32,7 +32,7 @@ server:
   local-data-ptr: "192.0.2.1 shop.example"
 `;
 
-  test('reads what a real resolver answers, of each kind', async () => {
+  test('reads each record type from a real resolver', async () => {
     const port = await freePort();
     await using unbound = await startService({
       user: 'unbound',
@@ -73,8 +73,8 @@ server:
   });
 });
 
-describe.runIf(hasPrograms(SSHD) && isRoot)('the probe of ports', () => {
-  test('hears the greeting of a real SSH server, and that it is gone', async () => {
+describe.runIf(hasPrograms(SSHD) && isRoot)('the TCP probe', () => {
+  test('reads the banner of a real SSH server and detects its shutdown', async () => {
     const port = await freePort();
     await using sshd = await startService({
       user: 'root',
@@ -104,7 +104,7 @@ describe.runIf(hasPrograms(SSHD) && isRoot)('the probe of ports', () => {
   });
 });
 
-describe.runIf(hasPrograms(NGINX, OPENSSL))('the probes of the web', () => {
+describe.runIf(hasPrograms(NGINX, OPENSSL))('the web probes', () => {
   const folder = mkdtempSync(join(tmpdir(), 'opsbro-certificates-'));
   const openssl = (...words: string[]) =>
     execFileSync(OPENSSL, words, { cwd: folder, stdio: 'pipe' });
@@ -118,7 +118,7 @@ describe.runIf(hasPrograms(NGINX, OPENSSL))('the probes of the web', () => {
     openssl('req', ...words, ...subject, '-keyout', `${file}.key`, '-out', `${file}.pem`);
   }
 
-  test('tell real certificates apart: good, soon over, of another name, signed by itself', async () => {
+  test('distinguish valid, expiring, mismatched and self-signed certificates', async () => {
     certificate('good', 'localhost', 90);
     certificate('soon', 'localhost', 8);
     certificate('other', 'shop.example', 90);

@@ -5,7 +5,7 @@ import { freePort, hasPrograms, startService, succeeds } from './support/service
 const EXPORTER = '/usr/bin/prometheus-node-exporter';
 
 describe.runIf(hasPrograms(EXPORTER))('node_exporter', () => {
-  test('is taken whole, and missed when it is gone', async () => {
+  test('is scraped in full and reported when it is down', async () => {
     const port = await freePort();
     const pack = await packOnMachine('prometheus', { targets: [`${port} job=node`] });
     using _ = pack;

@@ -82,7 +82,7 @@ async function api(port: number, path: string, method: string, body: object): Pr
 }
 
 describe.runIf(isReady)('rabbitmq', () => {
-  test('what the collector tells is what happened, a password is told to nobody, and a crash is critical', async () => {
+  test('metrics match the activity, the password is never reported, and a crash is critical', async () => {
     await using rabbit = await startRabbit({ hasManagement: true });
     const { port, ctl } = rabbit;
     using pack = await packOnMachine('rabbitmq', { port });
@@ -174,7 +174,7 @@ describe.runIf(isReady)('rabbitmq', () => {
     await expect.poll(answer, { timeout: 10_000 }).toMatch(/^critical: .*connection refused$/);
   });
 
-  test('without the management plugin the state says how to switch it on', async () => {
+  test('a missing management plugin is reported with setup instructions', async () => {
     await using rabbit = await startRabbit({ hasManagement: false });
     using pack = await packOnMachine('rabbitmq', { port: rabbit.port });
     expect(await pack.run()).toMatchObject({

@@ -30,7 +30,7 @@ function infoOf(port: number, key: string): string | undefined {
 }
 
 describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
-  test('what the collector tells is what Redis tells its own client', async () => {
+  test('metrics match the native Redis client', async () => {
     const port = await freePort();
     await using _redis = await startRedis(port, '--maxmemory', '64mb');
     using pack = await packOnMachine('redis', { port });
@@ -74,7 +74,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     );
   });
 
-  test('full memory is critical, and only where it makes Redis refuse', async () => {
+  test('full memory is critical only if Redis rejects writes', async () => {
     const port = await freePort();
     await using _redis = await startRedis(port, '--maxmemory', '3mb');
     using pack = await packOnMachine('redis', { port });
@@ -89,7 +89,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     expect(await pack.verdicts.check('memory')).toBe('not for this machine');
   });
 
-  test('a password is asked for by the name of its parameter, and is told to nobody', async () => {
+  test('a missing password is reported by parameter name, and its value is never reported', async () => {
     const port = await freePort();
     await using _redis = await startRedis(port, '--requirepass', PASSWORD);
     using without = await packOnMachine('redis', { port });
@@ -111,7 +111,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     expect(await user.run()).toMatchObject({ state: 'ok' });
   });
 
-  test('killed, and hanging, it is critical within a run', async () => {
+  test('a killed or hung server is critical within one run', async () => {
     const port = await freePort();
     await using redis = await startRedis(port);
     using pack = await packOnMachine('redis', { port });
@@ -152,7 +152,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     expect(await replica.verdicts.check('replication')).toMatch(/^critical: the connection to 127/);
   });
 
-  test('over TLS it is believed by its certificate, and by nothing less', async () => {
+  test('TLS requires a trusted certificate', async () => {
     using files = await makeTlsFiles();
     const [plain, port] = [await freePort(), await freePort()];
     const own = ['--tls-port', String(port), '--tls-cert-file', files.cert];

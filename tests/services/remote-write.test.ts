@@ -40,7 +40,7 @@ async function receivingPrometheus(port: number) {
 }
 
 describe.runIf(hasPrograms(PROMETHEUS))('a real Prometheus', () => {
-  test('writes all that it scrapes, and both answer the same', async () => {
+  test('remote-writes all it scrapes, and both return the same results', async () => {
     await using server = await startTestServer();
     const token = await apiToken(server, ['metrics:write', 'metrics:read']);
     const port = await freePort();
@@ -79,7 +79,7 @@ describe.runIf(hasPrograms(PROMETHEUS))('a real Prometheus', () => {
     expect(Math.max(...Object.values(server.services.received.counts.refused))).toBe(0);
   });
 
-  test('takes what is sent on to it', async () => {
+  test('accepts forwarded samples', async () => {
     const port = await freePort();
     await using _ = await receivingPrometheus(port);
     const url = new URL(`http://127.0.0.1:${port}/api/v1/write`);

@@ -10,7 +10,7 @@ const SSHD = '/usr/sbin/sshd';
 const isRoot = process.getuid?.() === 0;
 
 describe.runIf(hasPrograms(SSHD) && isRoot)('sshd', () => {
-  test('what the collector reads from files is what the server itself says it does', async () => {
+  test('the parsed files match the effective configuration of sshd', async () => {
     // Privilege separation wants this directory, which the service makes at its start.
     execFileSync('/bin/mkdir', ['-p', '/run/sshd']);
     const said = execFileSync(SSHD, ['-T'], { encoding: 'utf8' });

@@ -4,18 +4,18 @@ import { hostWith, recordedHost, recordedHostNames } from './recorded-host';
 describe.each(recordedHostNames())('the recorded machine %s', (name) => {
   const host = recordedHost(name);
 
-  test('is a machine with processors and memory', () => {
+  test('has CPUs and memory', () => {
     expect(host.hostname).not.toBe('');
     expect(host.readText('/proc/stat')).toMatch(/^cpu /);
     expect(host.list('/proc')).toEqual(expect.arrayContaining(['meminfo', 'stat']));
   });
 
-  test('does not show the files that describe the record', () => {
+  test('hides the metadata files of the recording', () => {
     expect(host.list('/')).not.toContain('host.json');
   });
 });
 
-describe('a machine made of words', () => {
+describe('a host defined inline', () => {
   const host = hostWith(
     {
       '/sys/devices/pci/net/eth0/mtu': '1500',
@@ -34,7 +34,7 @@ describe('a machine made of words', () => {
     },
   );
 
-  test('links are followed on the way, listed, and told as they are written', () => {
+  test('symlinks are followed, listed and read verbatim', () => {
     expect(host.readText('/sys/class/net/eth0/mtu')).toBe('1500');
     expect(host.list('/sys/class/net')).toEqual(['eth0']);
     expect(host.list('/sys/class/net/eth0')).toEqual(['mtu', 'queues']);
@@ -43,18 +43,18 @@ describe('a machine made of words', () => {
     expect(host.exists('/sys/class/net/eth0/queues')).toBe(true);
   });
 
-  test('a link that leads in a circle, or nowhere, is a missing file', () => {
+  test('a cyclic or dangling symlink is a missing file', () => {
     expect(host.tryText('/loop')).toBeUndefined();
     expect(host.exists('/sys/class/net/eth1')).toBe(false);
   });
 
-  test('what may not be read is there and says why', () => {
+  test('an unreadable file exists and reports its error', () => {
     expect(host.exists('/etc/shadow')).toBe(true);
     expect(() => host.readText('/etc/shadow')).toThrow('permission denied');
     expect(() => host.readText('/etc/passwd')).toThrow('it does not exist');
   });
 
-  test('later is the same machine with changed, new and missing files', async () => {
+  test('later() returns the same host with changed, new and removed files', async () => {
     const later = host.later(10_000, { '/sys/devices/pci/net/eth0/mtu': null, '/new': 'new' });
     expect(later.nowMs() - host.nowMs()).toBe(10_000);
     expect(later.wallMs() - host.wallMs()).toBe(10_000);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Truth } from './truth';
 
-test('how long it takes until a change is shown is measured for everybody who looks', () => {
+test('the delay until a change is shown is measured per observer', () => {
   const truth = new Truth();
   truth.change('a', 'up', 0);
   truth.see('API', 'a', 'live', 100);
@@ -29,7 +29,7 @@ test('a change that is never shown counts for as long as it lasted', () => {
   ]);
 });
 
-test('what is shown wrongly after it was right is a lie, until it is right again or all is over', () => {
+test('a correct status that turns wrong counts as false until it is corrected or the run ends', () => {
   const truth = new Truth();
   truth.change('a', 'up', 0);
   truth.see('API', 'a', 'live', 100);
@@ -44,7 +44,7 @@ test('what is shown wrongly after it was right is a lie, until it is right again
   ]);
 });
 
-test('one that its peers alone can reach may be called live or unreporting, and nothing else', () => {
+test('a node reachable only by peers may be shown only as live or unreporting', () => {
   const truth = new Truth();
   truth.change('a', 'unheard', 0);
   truth.see('API', 'a', 'live', 1_000);
@@ -55,7 +55,7 @@ test('one that its peers alone can reach may be called live or unreporting, and 
   expect(truth.lies).toMatchObject([{ shown: 'down', condition: 'unheard' }]);
 });
 
-test('one that was let go may be called down until it has reached its server, and not after', () => {
+test('a recovering node may be shown as down only until it reaches the server', () => {
   const truth = new Truth();
   truth.change('a', 'returning', 0);
   truth.see('API', 'a', 'live', 500);

@@ -22,7 +22,7 @@ beforeEach(async () => {
   await rig.look();
 });
 
-test('a problem is told once, and its end once', async () => {
+test('a problem and its resolution each notify once', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
   await rig.pass(60_000);
@@ -34,7 +34,7 @@ test('a problem is told once, and its end once', async () => {
   expect(rig.receiver.titles).toEqual([`problem: ${DISKS}`, recovery]);
 });
 
-test('whoever takes over tells nothing twice, and knows what was told', async () => {
+test('a new leader restores the notification log and sends no duplicates', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
   await rig.restart();
@@ -46,7 +46,7 @@ test('whoever takes over tells nothing twice, and knows what was told', async ()
   expect(rig.receiver.messages.map(({ kind }) => kind)).toEqual(['problem', 'recovery']);
 });
 
-test('a second incident of the same cause is reminded of as the first was', async () => {
+test('a second incident with the same cause gets reminders like the first', async () => {
   for (const node of ['db-1', 'db-2']) {
     await rig.check(node, 'linux.disks', 'critical');
     await rig.look();
@@ -59,7 +59,7 @@ test('a second incident of the same cause is reminded of as the first was', asyn
   expect(kinds).toEqual([1, 2].flatMap(() => ['problem', 'reminder', 'recovery']));
 });
 
-test('nobody is down because the server was away, nor while agents find it again', async () => {
+test('nodes are not marked down because of a server outage or while reconnecting', async () => {
   rig.clock.freeze(3_600_000);
   await rig.restart();
   await rig.look();
@@ -72,7 +72,7 @@ test('nobody is down because the server was away, nor while agents find it again
   expect(rig.receiver.titles).toEqual(['problem: db-2 is down']);
 });
 
-test('a node that is removed ends what was told of it', async () => {
+test('removing a node resolves its notified alerts', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
   await rig.database.prisma.node.delete({ where: { id: 'db-1' } });
@@ -80,7 +80,7 @@ test('a node that is removed ends what was told of it', async () => {
   expect(rig.receiver.messages.map(({ kind }) => kind)).toEqual(['problem', 'recovery']);
 });
 
-test('nothing is told of the checks of a node that is removed while it is down, nor is it reminded of', async () => {
+test('a node removed while down causes no check notifications or reminders', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
   // Its look every two seconds, of which nothing was heard.
@@ -100,7 +100,7 @@ test('nothing is told of the checks of a node that is removed while it is down, 
   expect(new Set(kinds)).toEqual(new Set(['recovery']));
 });
 
-test('a channel that was off hears the end of what it was told', async () => {
+test('a channel that was disabled receives resolutions for its earlier notifications', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
   const turn = (isOn: boolean) => rig.database.prisma.alertChannel.updateMany({ data: { isOn } });
@@ -119,7 +119,7 @@ test('a channel that was off hears the end of what it was told', async () => {
   expect(rig.receiver.titles.slice(1)).toEqual(['recovery: linux.disks is OK again on db-1']);
 });
 
-test('an incident has the name that its node has now', async () => {
+test('an incident uses the current node name', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
   await rig.database.prisma.node.update({ where: { id: 'db-1' }, data: { name: 'main-db' } });
@@ -128,7 +128,7 @@ test('an incident has the name that its node has now', async () => {
   expect(incident.title).toBe('linux.disks is critical on main-db');
 });
 
-test('a silence that ended while agents told people is over, but for one of other nodes too', async () => {
+test('a silence ended during fallback alerting is ended, unless it also covers other nodes', async () => {
   const startsMs = rig.clock.wallMs();
   for (const nodeIds of [['db-1'], ['db-1', 'db-2'], []]) {
     const id = `of ${nodeIds.length}`;
@@ -143,7 +143,7 @@ test('a silence that ended while agents told people is over, but for one of othe
   expect(left.map(({ id }) => id).sort()).toEqual(['of 0', 'of 2']);
 });
 
-test('without a route everything is seen, and nothing leaves the machine', async () => {
+test('without a route, alerts are visible but no notification is sent', async () => {
   await rig.database.query('DELETE FROM "AlertRoute"');
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.pass(60_000);
@@ -154,7 +154,7 @@ test('without a route everything is seen, and nothing leaves the machine', async
   expect(rows).toEqual([{ title: DISKS, standing: 'needs-you', hold: { by: 'no-route' } }]);
 });
 
-test('a message says what was changed shortly before', async () => {
+test('a notification lists recent changes', async () => {
   const at = new Date(rig.clock.wallMs());
   await rig.database.prisma.timelineEntry.create({
     data: { at, kind: 'node-edited', nodeId: 'db-1', actor: 'Ada', text: 'groups are now db' },

@@ -20,7 +20,7 @@ async function idsIn(table: string, column = 'incidentId') {
   return rows.map(({ id }) => id);
 }
 
-test('what is long over goes with all that belongs to it, also where an agent gave the number', async () => {
+test('old resolved incidents expire with their related rows, including agent-numbered ones', async () => {
   await rig.addNodes('db-1');
   await rig.addChannel('ops');
   await rig.route('ops');

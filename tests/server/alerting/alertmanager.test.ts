@@ -45,7 +45,7 @@ async function titles(): Promise<readonly string[]> {
   return rows.map(({ title, severity }) => `${severity}: ${title}`);
 }
 
-test('what Alertmanager sends is an alert here until it is resolved, however much it says', async () => {
+test('an Alertmanager alert stays open until resolved, regardless of its size', async () => {
   await addNodes(server, [{ id: 'shop-1' }], Date.now());
   const token = await apiToken(server, ['alertmanager:write']);
   const firing = webhook('firing', 'LABELS = map[…] '.repeat(500));
@@ -63,7 +63,7 @@ test('what Alertmanager sends is an alert here until it is resolved, however muc
 });
 
 test.each(['javascript:alert(1)', 'graph', '', undefined, 7])(
-  'an alert whose page is %j leads nowhere',
+  'an alert with the URL %j has no link',
   (generatorURL) => {
     const [alert] = webhook('firing').alerts;
     const read = alertmanagerMessage.parse({ alerts: [{ ...alert, generatorURL }] });
@@ -71,7 +71,7 @@ test.each(['javascript:alert(1)', 'graph', '', undefined, 7])(
   },
 );
 
-test('nobody is believed without a token for it, and what is wrong is said', async () => {
+test('a scoped token is required, and errors are explained', async () => {
   expect(await send('nothing', webhook('firing'))).toMatchObject({ status: 401 });
   const reader = await apiToken(server, ['*:read']);
   expect(await send(reader, webhook('firing'))).toMatchObject({ status: 403 });

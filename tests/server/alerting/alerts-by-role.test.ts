@@ -25,7 +25,7 @@ afterAll(async () => {
   await rig?.[Symbol.asyncDispose]();
 });
 
-test('routes and silences go by the roles that nodes play', async () => {
+test('routes and silences match node roles', async () => {
   for (const nodeId of ['shop-1', 'db-1']) await rig.check(nodeId, 'linux.disks', 'critical');
   await rig.look();
   const matcher = { roles: ['web.shop'], group: '' };
@@ -41,7 +41,7 @@ test('routes and silences go by the roles that nodes play', async () => {
   expect(await preview(['mail.*'])).toMatchObject({ nodes: 0, conditionsTotal: 0 });
 });
 
-test('the command line puts all nodes that play a role into maintenance', async () => {
+test('the CLI puts all nodes with a role into maintenance', async () => {
   // It begins by the clock of whoever asks, a while before the server looks.
   rig.clock.jumpWall(Date.now() + HOUR / 2 - rig.clock.wallMs());
   const token = await apiToken(server, ['*:read', 'silences:write']);

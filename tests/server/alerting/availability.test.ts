@@ -50,7 +50,7 @@ function spent([day]: readonly Availability[]) {
   return [hours(day?.upMs), hours(day?.downMs), hours(day?.maintenanceMs), hours(day?.unknownMs)];
 }
 
-test('a node was up, down, worked on or not watched; each is told apart, for its checks too', async () => {
+test('availability separates up, down, maintenance and unmonitored time for nodes and checks', async () => {
   const ofWeb = () => server.as(viewer).nodes.availability({ nodeId: 'web' });
   const ofCheck = (nodeId?: string) =>
     server.as(viewer).checks.availability({ check: 'linux.load', ...(nodeId && { nodeId }) });
@@ -92,7 +92,7 @@ test('a node was up, down, worked on or not watched; each is told apart, for its
   );
 });
 
-test('a server that takes over takes nothing back that another one saw', async () => {
+test('a new leader preserves the observations of the previous one', async () => {
   await addNodes(server, [{ id: 'cache' }], clock.wallMs());
   await look('cache');
   // No server for an hour; then two start, of which one looks.
@@ -113,7 +113,7 @@ test.each([
   ['hung', {}],
   ['had no database', { state: 'recovering' }],
   ['had a full disk', { full: true }],
-] as const)('no node was down because the server %s', async (what, trouble) => {
+] as const)('no downtime is recorded because the server %s', async (what, trouble) => {
   const id = what.replaceAll(' ', '-');
   await addNodes(server, [{ id }], clock.wallMs());
   await look(id);
@@ -141,7 +141,7 @@ test.each([
   expect(spent(found)).toEqual([3, 0, 0, 21]);
 });
 
-test('maintenance that comes again is extended from this time on, not in the past', async () => {
+test('extending recurring maintenance does not change past occurrences', async () => {
   await addNodes(server, [{ id: 'mail' }], clock.wallMs());
   const worked = async () => {
     const [, week] = await server.as(viewer).nodes.availability({ nodeId: 'mail' });

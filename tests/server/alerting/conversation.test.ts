@@ -17,7 +17,7 @@ afterAll(async () => {
   await slack[Symbol.asyncDispose]();
 });
 
-test('all of an incident is one thread in Slack, whose worst is seen outside; none where that is locked', async () => {
+test('an incident uses one Slack thread, broadcasts its worst state and bypasses a locked thread', async () => {
   await rig.addNodes('db-1');
   await rig.addChannel('ops', `slack://${slack.botToken.replace('-', ':')}@alerts`);
   await rig.route('ops');

@@ -6,7 +6,7 @@ const HOUR = 3_600_000;
 const SATURDAY = Date.UTC(2026, 0, 3);
 const MONDAY = SATURDAY + 48 * HOUR;
 
-test('a silence of all weekends that is extended by an hour ends an hour later', async () => {
+test('extending a recurring weekend silence by an hour ends it an hour later', async () => {
   const clock = new FakeClock(SATURDAY + 12 * HOUR);
   await using server = await startTestServer({ clock });
   const { silences } = server.as(admin);

@@ -11,7 +11,7 @@ import { openTestDatabase, quietLog } from '../../support/test-database';
 const MINUTE = 60_000;
 const TAKEN = 'HTTP/1.1 200 OK\r\ncontent-length: 0\r\nconnection: close\r\n\r\n';
 
-test('somebody outside is asked every minute, as long as alerts get through', async () => {
+test('the external heartbeat is sent every minute while alert delivery works', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-heartbeat-'));
   await using database = await openTestDatabase();
   await using outside = await smallServer((socket) => socket.on('data', () => socket.end(TAKEN)));

@@ -37,7 +37,7 @@ function takeEvents(): Readonly<Record<string, readonly string[]>> {
   return Object.fromEntries([...actions].map(([action, own]) => [action, keysOf(own).sort()]));
 }
 
-test('whatever ended while PagerDuty could not be reached is resolved there, however much it was', async () => {
+test('all incidents resolved during a PagerDuty outage are resolved there afterwards', async () => {
   const checks = Array.from({ length: 120 }, (_, at) => `app.part-${at}`);
   for (const check of checks) await rig.check('db-1', check, 'critical');
   await rig.look();
@@ -55,7 +55,7 @@ test('whatever ended while PagerDuty could not be reached is resolved there, how
   expect(takeEvents()).toEqual({ resolve: trigger });
 });
 
-test('what somebody took here is taken there, once, whichever server goes on', async () => {
+test('an acknowledgement is forwarded to PagerDuty once, even across failover', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
   const ack = { by: 'ada', atMs: rig.clock.wallMs(), comment: '', untilMs: null, isSticky: true };

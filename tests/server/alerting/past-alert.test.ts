@@ -55,7 +55,7 @@ function form(values: Readonly<Record<string, string>> = {}) {
   });
 }
 
-test('a channel is tried with a past alert as it was, and nobody takes that for news', async () => {
+test('a channel is tested with a past alert, marked as a test', async () => {
   const preview = await server.as(admin).channels.preview(form());
   expect(preview.subject).toBe('a test: linux.disks is critical on db-1');
   expect(preview.text).toContain(OUTPUT);
@@ -71,14 +71,14 @@ test('a channel is tried with a past alert as it was, and nobody takes that for 
   expect(sent?.incidents[0]?.id).not.toBe(incidentId);
 });
 
-test('a template in the form writes the message, which still says that it is a test', async () => {
+test('a draft template renders the notification, which is still marked as a test', async () => {
   const long = '{{ incidents[0].changes[0].text }}';
   const { text, problems } = await server.as(admin).channels.preview(form({ long }));
   expect(text).toBe(`This is a test:\n${OUTPUT}`);
   expect(problems).toEqual({});
 });
 
-test('a template that cannot write it says where; one that is none is refused', async () => {
+test('a render error includes its position, and an invalid template is rejected', async () => {
   const channels = server.as(admin).channels;
   const { problems } = await channels.preview(
     form({ subject: 'a test\n{{ incidents[0].titel }}' }),
@@ -89,7 +89,7 @@ test('a template that cannot write it says where; one that is none is refused', 
   );
 });
 
-test('a route tells before it is saved who would have heard of an alert, and why', async () => {
+test('an unsaved route previews the recipients of an alert, with reasons', async () => {
   const routes = server.as(admin).routes;
   const now = await routes.preview({ incidentId });
   expect(now.channels).toEqual([{ id: 'ops', name: 'ops', afterMs: 0, route: 'all' }]);
@@ -113,7 +113,7 @@ test('a route tells before it is saved who would have heard of an alert, and why
   expect(await routes.preview({ incidentId })).toEqual(now);
 });
 
-test('a route with hours is asked about a moment, and refuses a zone that there is not', async () => {
+test('a scheduled route is evaluated at a given time and rejects an unknown time zone', async () => {
   const routes = server.as(admin).routes;
   const hours = { from: '08:00', until: '18:00', timeZone: 'Europe/Paris' };
   const steps = [{ afterMs: 0, channelIds: ['ops'] }];
@@ -132,7 +132,7 @@ test('a route with hours is asked about a moment, and refuses a zone that there 
   );
 });
 
-test('of an alert that is not there both say so', async () => {
+test('channel tests and route previews reject an unknown alert', async () => {
   const nobody = { ...form(), incidentId: '99' };
   await expect(server.as(admin).channels.preview(nobody)).rejects.toThrow('Incident 99 not found');
   await expect(server.as(admin).routes.preview({ incidentId: '99' })).rejects.toThrow(
@@ -140,7 +140,7 @@ test('of an alert that is not there both say so', async () => {
   );
 });
 
-test('a channel shows what went through it, the newest first', async () => {
+test('a channel lists its deliveries, newest first', async () => {
   const sent = await server.as(admin).channels.deliveries({ id: 'ops' });
   expect(sent.map(({ kind, state }) => [kind, state])).toEqual([
     ['recovery', 'delivered'],

@@ -22,7 +22,7 @@ function cardOf(id: string, checks: string[], needs: string[]): RoleDescriptor {
   };
 }
 
-test('what a needed role explains is told to nobody, and shown with its cause', async () => {
+test('an alert inhibited by a role dependency does not notify and shows its cause', async () => {
   await rig.addNodes('db-1', 'web-1');
   await rig.addChannel('ops');
   await rig.route('ops');

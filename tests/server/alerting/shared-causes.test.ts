@@ -16,7 +16,7 @@ afterAll(async () => {
   await rig?.[Symbol.asyncDispose]();
 });
 
-test('different checks are one alert after a common change, or in one role, and it says so', async () => {
+test('checks that share a change or a role are grouped into one alert, with the reason', async () => {
   await rig.addNodes('a', 'b', 'c', 'd', 'new');
   const enrolledAt = new Date(rig.clock.wallMs() - HOUR);
   await rig.database.prisma.node.updateMany({

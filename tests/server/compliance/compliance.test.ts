@@ -75,14 +75,14 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-test('what a silent node said last is never compliant, and nodes that are shut out do not count', async () => {
+test('stale nodes are never compliant, and blocked nodes are not counted', async () => {
   const { counts, rows, files } = await server.as(viewer).compliance.overview();
   expect(counts).toMatchObject({ drifted: 1, compliant: 3, 'no-report': 2, error: 0 });
   expect(rows.map(({ rule }) => rule)).toEqual(['passwd', 'shadow', 'other']);
   expect(files).toMatchObject([{ id: 'site.files', mode: 'audit' }]);
 });
 
-test('the score is kept by day, over all and for each pack, group and zone', async () => {
+test('the score is stored daily, overall and per pack, group and zone', async () => {
   await recordScores(server.database, AT);
   await recordScores(server.database, AT);
   const api = server.as(viewer);
@@ -97,7 +97,7 @@ test('the score is kept by day, over all and for each pack, group and zone', asy
   expect((await api.compliance.groups({ by: 'pack' }))[0]?.key).toBe('site');
 });
 
-test('the matrix has a letter for each node, the one with most that is wrong first', async () => {
+test('the matrix has a letter per node, ordered by most failures', async () => {
   const { nodes, rows, total } = await server.as(viewer).compliance.matrix();
   expect([nodes.map(({ id }) => id), total]).toEqual([['a', 'b', 'silent'], 3]);
   expect(rows.map(({ rule, cells }) => [rule, cells])).toEqual([
@@ -107,7 +107,7 @@ test('the matrix has a letter for each node, the one with most that is wrong fir
   ]);
 });
 
-test('a rule shows what was found in place of what, and what happened to it', async () => {
+test('a rule shows actual and expected values and its history', async () => {
   const asked = { rules: 'site.files', rule: 'passwd' };
   const page = await server.as(viewer).compliance.rule(asked);
   expect(page).toMatchObject({ why: 'It matters.', type: 'file-rights' });
@@ -126,7 +126,7 @@ test('a rule shows what was found in place of what, and what happened to it', as
   );
 });
 
-test('what was pushed, run or written just before a drift is among its causes', async () => {
+test('pushes, runs and writes just before a drift are listed as causes', async () => {
   const kinds = ['execution', 'generator-wrote', 'configuration-pushed', 'check-state'] as const;
   const entries = kinds.map((kind, at) => {
     return { kind, text: kind, nodeId: 'a', actor: 'Ada', atMs: AT - (at + 1) * MINUTE_MS };
@@ -144,7 +144,7 @@ test('what was pushed, run or written just before a drift is among its causes', 
 
 const expire = () => expireRuleEvents(server.database, AT - 90 * DAY_MS);
 
-test('a waiver for a group is for the nodes that are in it', async () => {
+test('a group waiver applies to the group members', async () => {
   const api = server.as(operator).compliance;
   const why = { reason: 'An old program.', owner: 'ops', expiresMs: AT + DAY_MS };
   const standings: (string | undefined)[] = [];
@@ -158,7 +158,7 @@ test('a waiver for a group is for the nodes that are in it', async () => {
   expect(standings).toEqual(['drifted', 'waived']);
 });
 
-test('a waiver has a reason, an owner and an end, and stands in the audit log', async () => {
+test('a waiver has a reason, owner and expiry, and is audited', async () => {
   const edit = { rules: 'site.files', rule: 'passwd', nodeId: 'a', reason: 'An old program.' };
   const api = server.as(operator).compliance;
   const waive = (expiresMs: number) => api.waive({ ...edit, owner: 'ops', expiresMs });
@@ -181,7 +181,7 @@ test('a waiver has a reason, an owner and an end, and stands in the audit log', 
 
 const RULE = { rules: 'site.files', rule: 'passwd' };
 
-test('a rule that its file does not have any more is gone', async () => {
+test('a rule removed from its file disappears', async () => {
   await tells('b', card({ shadow: 'compliant' }));
   const { rows } = await server.as(viewer).compliance.matrix();
   expect(rows.find(({ rule }) => rule === 'passwd')?.cells.replaceAll('-', '')).toHaveLength(2);

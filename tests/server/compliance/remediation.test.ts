@@ -60,18 +60,18 @@ test('a preview is the diff that the node would make, and changes nothing', asyn
   expect(rig.machine.text('/etc/motd')).toBe('one\n');
 });
 
-test('a text that not everybody on the node may read stays there', async () => {
+test('content that is not world-readable stays on the node', async () => {
   const [rule] = await plan('secret');
   expect(rule?.planned).toMatchObject([{ text: 'write /etc/secret', isPrivate: true, diff: '' }]);
   expect(JSON.stringify(rule)).not.toContain('hidden');
 });
 
-test('who may not enforce is refused before the node hears of it', async () => {
+test('a user without the enforce permission is rejected before the node is contacted', async () => {
   await expect(enforce('motd', { ...mender, grants: [] })).rejects.toThrow('"enforce"');
   expect(rig.machine.text('/etc/motd')).toBe('one\n');
 });
 
-test('rules that only look, a pause and the owner of the machine have the last word', async () => {
+test('audit mode, a pause and the host allowlist each block remediation', async () => {
   await expect(enforce('look')).rejects.toThrow('mode: audit');
   expect(await enforce('home')).toMatchObject([
     { state: 'drifted', reason: expect.stringContaining('changes to /home/motd are not allowed') },
@@ -82,7 +82,7 @@ test('rules that only look, a pause and the owner of the machine have the last w
   expect(rig.machine.text('/etc/motd')).toBe('one\n');
 });
 
-test('a fix is made at once, and who asked for it stands in the audit log with what came of it', async () => {
+test('remediation runs immediately and is audited with its user and outcome', async () => {
   expect(await enforce('motd')).toEqual([{ name: 'file-line', state: 'fixed', reason: '' }]);
   expect(rig.machine.text('/etc/motd')).toBe('one\nfive\n');
   const { rows } = await server.database.query<{ action: string; after: unknown }>(
@@ -92,7 +92,7 @@ test('a fix is made at once, and who asked for it stands in the audit log with w
   expect(JSON.stringify(rows[0]?.after)).toContain('file-line: fixed');
 });
 
-test('what was changed is shown as a diff later, unless its text was private then', async () => {
+test('a past change is shown as a diff unless its content was private', async () => {
   const made = async (name: string, mode: number) => {
     rig.machine.put(`/etc/${name}`, 'one\n', mode);
     const id = (await rig.run(name))[0]?.changes[0] ?? '';

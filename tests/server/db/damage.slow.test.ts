@@ -19,7 +19,7 @@ describe.skipIf(onPostgres)('a damaged file of the embedded database', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   test.each(SEEDS)(
-    'changes nothing, or is told with the way out, and is never read as if it were right (seed %i)',
+    'is harmless or reported with a remedy, never silently misread (seed %i)',
     async (seed) => {
       const { outcome, what } = await damageOnce(whole, right, damageRandom(seed));
       expect(['harmless', 'told'], what).toContain(outcome);

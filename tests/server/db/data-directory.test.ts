@@ -31,7 +31,7 @@ describe('a data directory', () => {
     expect(version.trim()).toBe(POSTGRESQL_MAJOR);
   });
 
-  test('of a newer PostgreSQL is refused with a way out, and not touched', async () => {
+  test('of a newer PostgreSQL is rejected with a remedy and left untouched', async () => {
     const directory = join(folder, 'db');
     mkdirSync(directory);
     writeFileSync(join(directory, 'PG_VERSION'), '19\n');
@@ -55,13 +55,13 @@ describe('a data directory', () => {
     rmSync(`${folder}.lock`, { recursive: true });
   });
 
-  test('that is empty or not there is to be made', () => {
+  test('that is empty or missing needs initialisation', () => {
     mkdirSync(join(folder, 'empty'));
     expect(inspectDataDirectory(join(folder, 'empty'))).toBe('missing');
     expect(inspectDataDirectory(join(folder, 'none'))).toBe('missing');
   });
 
-  test('has one name whichever link leads to it', () => {
+  test('has one canonical path through any symlink', () => {
     mkdirSync(join(folder, 'real'));
     symlinkSync(join(folder, 'real'), join(folder, 'link'));
     expect(resolveDataDirectory(join(folder, 'link'))).toBe(join(folder, 'real'));

@@ -39,7 +39,7 @@ describe('the lock of a data directory', () => {
     await (await lockDirectory(directory)).release();
   });
 
-  test('goes to at most one of many that come at once', async () => {
+  test('is granted to at most one concurrent contender', async () => {
     const directory = join(folder, 'db');
     const comers = Array.from({ length: 20 }, () => lockDirectory(directory));
     const outcomes = await Promise.allSettled(comers);
@@ -47,7 +47,7 @@ describe('the lock of a data directory', () => {
     expect(winners.length).toBeLessThanOrEqual(1);
   });
 
-  test('works where the path is longer than a socket may have', async () => {
+  test('works beyond the socket path length limit', async () => {
     const parent = join(folder, 'a'.repeat(90), 'b'.repeat(90));
     mkdirSync(parent, { recursive: true });
     const directory = join(parent, 'db');

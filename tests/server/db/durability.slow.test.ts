@@ -27,7 +27,7 @@ const wasmFile = join(
 const wasm = new WebAssembly.Module(readFileSync(wasmFile));
 const options = { wasm, onLog: () => undefined };
 
-describe('what was committed', () => {
+describe('committed data', () => {
   test('is on the disk: every commit is followed by fsync', async () => {
     const fileSystem = new DurableNodeFS(directory);
     const pglite = await openPglite(fileSystem, options);
@@ -39,7 +39,7 @@ describe('what was committed', () => {
     await pglite.close();
   });
 
-  test('would not be without the hook, and the self-test says so', async () => {
+  test('is not synced without the hook, which the self-test detects', async () => {
     const pglite = await openPglite(new NodeFS(directory), options);
     await expect(assertDurable(pglite, { syncs: 0 })).rejects.toThrow(
       'self-test: a commit was acknowledged without fsync',

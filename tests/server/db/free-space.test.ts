@@ -6,7 +6,7 @@ import { recordingLog } from './recording-log';
 
 const PERIOD_MS = 10_000;
 
-test('free space under the floor is said once, and that it is back, too', async () => {
+test('low free space and its recovery are each reported once', async () => {
   const clock = new FakeClock();
   const log = recordingLog();
   let free = 1_000;

@@ -76,7 +76,7 @@ describe.skipIf(onPostgres)('maintenance', () => {
     expect(statements()).toEqual([]);
   });
 
-  test('waits with all that writes while the disk has no space for it', async () => {
+  test('defers tasks that write while disk space is low', async () => {
     hasSpace = false;
     await write(1);
     await pass(2 * HOUR_MS);
@@ -86,7 +86,7 @@ describe.skipIf(onPostgres)('maintenance', () => {
     expect(statements()).toContain('CHECKPOINT');
   });
 
-  test('writes a checkpoint at the next look when much was written', async () => {
+  test('writes a checkpoint at the next poll after heavy writes', async () => {
     await pass(MINUTE_MS / 2);
     expect(statements()).toEqual([]);
     walBytes = 64 * 1024 * 1024;
@@ -133,7 +133,7 @@ describe.skipIf(onPostgres)('maintenance', () => {
     ]);
   });
 
-  test('lets those who wait go first, but not for ever', async () => {
+  test('yields to waiting queries for a bounded time', async () => {
     await write(1);
     waiting = 3;
     await clock.advance(5 * MINUTE_MS);
@@ -144,7 +144,7 @@ describe.skipIf(onPostgres)('maintenance', () => {
     expect(clock.nowMs() - 5 * MINUTE_MS).toBeGreaterThanOrEqual(5_000);
   });
 
-  test('survives a database that refuses, and tries again', async () => {
+  test('retries after a database error', async () => {
     await write(1);
     const query = vi.spyOn(database, 'query').mockRejectedValueOnce(new Error('recovering'));
     await pass(MINUTE_MS / 2);

@@ -68,7 +68,7 @@ describe('migrations', { timeout: 60_000 }, () => {
     ]);
   });
 
-  test('that fail leave nothing behind, and work once they are right', async () => {
+  test('roll back on failure and apply once fixed', async () => {
     write('0100_a', 'CREATE TABLE more (a int); SELECT 1/0;');
     await expect(open()).rejects.toMatchObject({
       code: 'INVALID',
@@ -78,7 +78,7 @@ describe('migrations', { timeout: 60_000 }, () => {
     await within((database) => database.query('SELECT * FROM more'));
   });
 
-  test('that were changed, that are unknown, that never ended are refused', async () => {
+  test('are rejected if modified, unknown or unfinished', async () => {
     write('0100_a', 'CREATE TABLE more (a int);');
     await within(async () => undefined);
 

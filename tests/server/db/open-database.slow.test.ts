@@ -16,7 +16,7 @@ describe('raw SQL', () => {
   beforeEach(() => database.reset());
   afterAll(() => database.close());
 
-  test('takes and gives every type that it promises', async () => {
+  test('round-trips every supported type', async () => {
     const at = new Date('2026-02-03T04:05:06.789Z');
     const values = [
       2n ** 62n,
@@ -70,7 +70,7 @@ describe('raw SQL', () => {
     ]);
   });
 
-  test('refuses with the SQLSTATE of PostgreSQL, and an empty text too', async () => {
+  test('fails with the PostgreSQL SQLSTATE and rejects an empty statement', async () => {
     await expect(database.query('SELECT 1/0')).rejects.toMatchObject({ code: '22012' });
     await expect(database.query('  ')).rejects.toThrow('the statement is empty, expected SQL');
     await expect(database.query('SELECT $1::bool', ['perhaps'])).rejects.toThrow('boolean');
@@ -87,7 +87,7 @@ describe('raw SQL', () => {
     expect(delay.max / 1e6).toBeLessThan(100);
   });
 
-  test('says what the database is', () => {
+  test('describes the database', () => {
     expect(database.health()).toMatchObject({
       state: 'open',
       version: expect.stringMatching(

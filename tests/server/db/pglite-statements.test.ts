@@ -19,7 +19,7 @@ async function runsOf(text: string): Promise<readonly unknown[]> {
 }
 
 describe.skipIf(onPostgres)('statements of the embedded database', () => {
-  test('are prepared once, and go on after one was refused', async () => {
+  test('are prepared once and remain usable after an error', async () => {
     const text = 'SELECT 6 / $1::int4 AS part';
     await database.query(text, [1]);
     await database.query(text, [2]);
@@ -30,7 +30,7 @@ describe.skipIf(onPostgres)('statements of the embedded database', () => {
     expect((await database.query(text, [3])).rows).toEqual([{ part: 2 }]);
   });
 
-  test('are planned anew for each list', async () => {
+  test('are replanned for each list', async () => {
     const text = 'SELECT cardinality($1::int4[]) AS length';
     expect((await database.query(text, [[1, 2]])).rows).toEqual([{ length: 2 }]);
     expect(await runsOf(text)).toEqual([0]);
@@ -43,7 +43,7 @@ describe.skipIf(onPostgres)('statements of the embedded database', () => {
     expect((await database.query('SELECT * FROM grown')).rows).toEqual([{ a: 1, b: 2 }]);
   });
 
-  test('do not pile up, and those in use stay', async () => {
+  test('are evicted unless in use', async () => {
     for (let number = 0; number < 500; number++) {
       await database.query(`SELECT ${number}`);
       await database.query(`SELECT 'in use'`);

@@ -11,7 +11,7 @@ import {
   type TestPostgres,
 } from '../../support/test-postgres';
 
-describe.skipIf(!onPostgres)('what servers tell one another', () => {
+describe.skipIf(!onPostgres)('an inter-server message', () => {
   let place: TestPostgres;
   let one: Database;
   let two: Database;
@@ -40,7 +40,7 @@ describe.skipIf(!onPostgres)('what servers tell one another', () => {
     return { heard, missed, stop };
   }
 
-  test('is heard by the others in order, by nobody twice, and not by who said it', async () => {
+  test('reaches the other servers once and in order, but not the sender', async () => {
     const own = listen(one, 'a');
     const other = listen(two, 'a');
     const stranger = listen(two, 'b');
@@ -57,7 +57,7 @@ describe.skipIf(!onPostgres)('what servers tell one another', () => {
     expect(other.heard).toHaveLength(500);
   });
 
-  test('is told of each other by name, by which key, from where and since when', async () => {
+  test('identifies each server by name, key, address and start time', async () => {
     const [first, second] = [one.channel, two.channel];
     await second.showKey('key-of-two');
     const isKnown = () => first.others.some(({ keyId }) => keyId !== '');
@@ -69,7 +69,7 @@ describe.skipIf(!onPostgres)('what servers tell one another', () => {
     expect(Math.abs(Date.now() - (second.others[0]?.sinceMs ?? 0))).toBeLessThan(600_000);
   });
 
-  test('within a transaction is heard when it commits, or never', async () => {
+  test('in a transaction is delivered only on commit', async () => {
     const { heard } = listen(two, 'tx');
     const undone = one.transaction(async (sql) => {
       await one.channel.publishWithin(sql, 'tx', 'undone');
@@ -86,11 +86,11 @@ describe.skipIf(!onPostgres)('what servers tell one another', () => {
     expect(heard).toEqual(['before', 'done']);
   });
 
-  test('that does not fit is an error of the program', () => {
+  test('that is too large is a programming error', () => {
     expect(() => one.channel.tell('a', 'x'.repeat(8_000))).toThrow(RangeError);
   });
 
-  test('may have been missed when a connection was cut: both sides are told to look', async () => {
+  test('may be lost on a disconnect, so both sides are told to resync', async () => {
     const first = listen(one, 'a');
     const second = listen(two, 'a');
     await asAdmin((admin) =>
@@ -105,7 +105,7 @@ describe.skipIf(!onPostgres)('what servers tell one another', () => {
     await until('news are back', () => second.heard.length === 1);
   });
 
-  test('may have been missed when a server is gone, which the others notice', async () => {
+  test('may be lost when a server dies, which the others detect', async () => {
     const { missed } = listen(one, 'a');
     const three = await open();
     await until('it is seen', async () => (await seen()) === 3);

@@ -73,7 +73,7 @@ class Road {
   }
 }
 
-describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
+describe.skipIf(!onPostgres)('a PostgreSQL database', () => {
   let place: TestPostgres;
   beforeAll(async () => {
     place = await createTestPostgres();
@@ -104,7 +104,7 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
       return rows.map(({ id }) => id);
     };
 
-    test('is recovering while it is away, refuses with BUSY, and comes back by itself', async () => {
+    test('reports recovering and returns BUSY while unreachable, then reconnects', async () => {
       await database.query('INSERT INTO written VALUES (1)');
       road.close();
       await expect(database.query('SELECT 1')).rejects.toMatchObject({ code: 'BUSY' });
@@ -117,7 +117,7 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
       expect(log.messages('info')).toContain('database connection restored');
     });
 
-    test('makes those wait who ask during a moment without it', async () => {
+    test('queues queries during a brief outage', async () => {
       road.close();
       await until('it is noticed', () => database.health().state === 'recovering');
       const asked = ids();
@@ -125,7 +125,7 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
       expect(await asked).toEqual([]);
     });
 
-    test('does not say that something was committed when the answer to COMMIT never came', async () => {
+    test('does not report success when the COMMIT response is lost', async () => {
       const lost = database.transaction(async (sql) => {
         await sql.query('INSERT INTO written VALUES (7)');
         road.swallowsAnswers = true;
@@ -138,7 +138,7 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
       expect(await ids()).toEqual([7]);
     });
 
-    test('undoes a transaction whose connection is cut in the middle, and says so to the rest', async () => {
+    test('rolls back a disconnected transaction and fails its remaining statements', async () => {
       const cut = database.transaction(async (sql) => {
         await sql.query('INSERT INTO written VALUES (8)');
         road.cut();
@@ -150,7 +150,7 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
       expect(await ids()).toEqual([]);
     });
 
-    test('ends a statement that takes too long, and says so', async () => {
+    test('cancels a slow statement with an error', async () => {
       await expect(database.query('SELECT pg_sleep(60)')).rejects.toMatchObject({
         code: 'BUSY',
         message: 'a statement took longer than 2 s and was cancelled; try again',
@@ -158,7 +158,7 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
       expect(database.health()).toMatchObject({ state: 'open', restarts: 0 });
     });
 
-    test('gives a connection up that is silent', async () => {
+    test('drops an unresponsive connection', async () => {
       road.swallowsAnswers = true;
       await expect(database.query('SELECT 1')).rejects.toMatchObject({ code: 'BUSY' });
       road.swallowsAnswers = false;
@@ -168,7 +168,7 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
     });
   });
 
-  describe('is refused with a sentence', () => {
+  describe('is rejected with a readable error', () => {
     const opening = (url: string) => openDatabase({ ...base, url });
 
     test.each([
@@ -207,14 +207,14 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
       });
     });
 
-    test('where it cannot hold every character', async () => {
+    test('if its encoding cannot store every character', async () => {
       await using other = await createDatabase(
         `ENCODING 'LATIN1' LC_COLLATE 'C' LC_CTYPE 'C' TEMPLATE template0`,
       );
       await expect(opening(other.url)).rejects.toThrow('uses encoding LATIN1');
     });
 
-    test('where it may not make tables', async () => {
+    test('without permission to create tables', async () => {
       await using other = await createDatabase();
       const role = `opsbro_guest_${process.pid}`;
       await asAdmin((admin) => admin.query(`CREATE ROLE ${role} LOGIN PASSWORD '${PASSWORD}'`));
@@ -245,7 +245,7 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
     expect(applied.length).toBeGreaterThan(0);
   });
 
-  test('sees what others have written as soon as it has their lock, whatever it is set to', async () => {
+  test('sees the writes of the previous lock holder, regardless of server settings', async () => {
     await using other = await createTestPostgres();
     const name = new URL(other.url).pathname.slice(1);
     await asAdmin((admin) =>
@@ -264,7 +264,7 @@ describe.skipIf(!onPostgres)('a database of PostgreSQL', () => {
     expect(appended.filter(({ status }) => status === 'rejected')).toEqual([]);
   });
 
-  test('keeps times in UTC whatever it is set to', async () => {
+  test('uses UTC regardless of server settings', async () => {
     await using other = await createTestPostgres();
     const name = new URL(other.url).pathname.slice(1);
     await asAdmin(async (admin) => {

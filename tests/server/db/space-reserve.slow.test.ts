@@ -39,7 +39,7 @@ function fillDisk(): void {
 }
 
 test.skipIf(!canMount || onPostgres)(
-  'what is reserved is given up before the database ends, so that little things can be written',
+  'reserved space is released before the database fails, allowing small writes',
   async () => {
     const clock = new FakeClock();
     const directory = join(folder, 'pg');
@@ -65,7 +65,7 @@ test.skipIf(!canMount || onPostgres)(
 );
 
 test.skipIf(!canMount || onPostgres)(
-  'a database that ended because its disk is full comes back with the space it had reserved',
+  'a database that crashed on a full disk recovers using its reserved space',
   async () => {
     const log = recordingLog();
     const directory = join(folder, 'pg');

@@ -20,7 +20,7 @@ async function ids(): Promise<number[]> {
 }
 
 describe('a transaction', () => {
-  test('does all or nothing', async () => {
+  test('is atomic', async () => {
     const result = await database.transaction(async (sql) => {
       await sql.query('INSERT INTO item VALUES (1)');
       return (await sql.query('INSERT INTO item VALUES (2), (3)')).affected;
@@ -34,7 +34,7 @@ describe('a transaction', () => {
     expect(await ids()).toEqual([1, 2, 3]);
   });
 
-  test('is seen by nobody before its end', async () => {
+  test('is invisible to others until it commits', async () => {
     const others = new Promise((resolve) => setTimeout(resolve, 50));
     const inside = database.transaction(async (sql) => {
       await sql.query('INSERT INTO item VALUES (1)');
@@ -63,7 +63,7 @@ describe('a transaction', () => {
     expect(await ids()).toEqual([]);
   });
 
-  test('raises when it overlooked that a statement failed, which undid everything', async () => {
+  test('throws when an ignored statement error rolled it back', async () => {
     const overlooked = database.transaction(async (sql) => {
       await sql.query('INSERT INTO item VALUES (1)');
       await sql.query('INSERT INTO item VALUES (1)').catch(() => undefined);
@@ -91,7 +91,7 @@ describe('a transaction', () => {
     expect(await ids()).toEqual([]);
   });
 
-  test('may leave work behind that asks later, on its own', async () => {
+  test('may start background work that later queries outside it', async () => {
     let later: Promise<number[]> | undefined;
     await database.transaction(async (sql) => {
       await sql.query('INSERT INTO item VALUES (1)');
@@ -100,7 +100,7 @@ describe('a transaction', () => {
     expect(await later).toEqual([1]);
   });
 
-  test('takes no statement after its end', async () => {
+  test('rejects statements after it ends', async () => {
     let kept: ((text: string) => Promise<unknown>) | undefined;
     await database.transaction(async (sql) => {
       kept = (text) => sql.query(text);
@@ -111,7 +111,7 @@ describe('a transaction', () => {
     expect(await ids()).toEqual([]);
   });
 
-  test('that nobody ends is rolled back after its limit, and others go on', async () => {
+  test('is rolled back on timeout, unblocking others', async () => {
     let inserted: () => void = () => undefined;
     const isInserted = new Promise<void>((resolve) => {
       inserted = resolve;
@@ -145,7 +145,7 @@ test('closing does not wait for ever for a transaction that never ends', async (
 });
 
 describe("Prisma's transactions", () => {
-  test('commit, roll back, and give their turn back', async () => {
+  test('commit, roll back and release the connection', async () => {
     const node = { name: 'n', hostname: 'n' };
     await database.prisma.$transaction(async (tx) => {
       await tx.node.create({ data: { ...node, id: 'a', publicKey: new Uint8Array([1]) } });
@@ -169,7 +169,7 @@ describe("Prisma's transactions", () => {
 
   // On PostgreSQL nobody waits for the one connection.
   test.skipIf(onPostgres)(
-    'that wait too long for their turn do not keep it when it comes',
+    'that time out in the queue release the connection when they get it',
     async () => {
       let release: () => void = () => undefined;
       const held = database.transaction(

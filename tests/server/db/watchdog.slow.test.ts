@@ -28,7 +28,7 @@ async function limitRuns(clock: FakeClock, idle: number): Promise<void> {
 
 /** PostgreSQL ends long statements itself, see `postgres-database.test.ts`. */
 describe.skipIf(onPostgres)('the watchdog', { timeout: 60_000 }, () => {
-  test('ends a statement that takes too long, and those behind it go on', async () => {
+  test('cancels a slow statement and lets queued ones continue', async () => {
     const clock = new FakeClock();
     const log = recordingLog();
     await using database = await openTestDatabase({ clock, log, statementLimitMs: 30_000 });
@@ -53,7 +53,7 @@ describe.skipIf(onPostgres)('the watchdog', { timeout: 60_000 }, () => {
     expect(log.messages('warn')).toEqual(['database thread exited, reopening']);
   });
 
-  test('undoes the transaction whose statement it ended, and says so to the rest of it', async () => {
+  test('rolls back the transaction of a cancelled statement and fails its remaining statements', async () => {
     const clock = new FakeClock();
     await using database = await openTestDatabase({ clock });
     await database.query('CREATE TABLE written (id int)');
@@ -78,7 +78,7 @@ describe.skipIf(onPostgres)('the watchdog', { timeout: 60_000 }, () => {
     expect(await countOf(database)).toEqual({ count: 0 });
   });
 
-  test('sees a crash that PGlite swallows, and answers nothing from what is left', async () => {
+  test('detects a crash that PGlite swallows and serves nothing from the crashed instance', async () => {
     await using database = await openTestDatabase();
     await database.query(DIG);
     await database.query('CREATE TABLE written (id int)');
@@ -90,7 +90,7 @@ describe.skipIf(onPostgres)('the watchdog', { timeout: 60_000 }, () => {
     expect(database.health().restarts).toBe(1);
   });
 
-  test('gives up when it happens again and again, and says so once', async () => {
+  test('gives up after repeated failures and reports it once', async () => {
     const fatal: AppError[] = [];
     const clock = new FakeClock();
     const onFatal = (error: AppError) => fatal.push(error);

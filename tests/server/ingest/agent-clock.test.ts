@@ -27,7 +27,7 @@ const timesOf = ({ atMs, frames, events }: Report) => [
 ];
 
 test.each([HOUR_MS, -HOUR_MS, YEAR_MS, -YEAR_MS, 12 * YEAR_MS])(
-  'what a clock that is %i ms off has dated just now gets the server’s time, moment by moment',
+  'fresh timestamps from a clock skewed by %i ms are each corrected to server time',
   (skewMs) => {
     const server = new FakeClock();
     const clock = createAgentClock(server, skewMs);
@@ -37,13 +37,13 @@ test.each([HOUR_MS, -HOUR_MS, YEAR_MS, -YEAR_MS, 12 * YEAR_MS])(
   },
 );
 
-test('a clock that is less than ten minutes off is taken as it is', () => {
+test('skew under ten minutes is not corrected', () => {
   const server = new FakeClock();
   const report = reportAt(server.wallMs() + 9 * MINUTE_MS);
   expect(createAgentClock(server, 9 * MINUTE_MS).redated(report)).toBe(report);
 });
 
-test('the backlog of an outage stays where it was, whatever the clock says now', () => {
+test('an outage backlog keeps its timestamps regardless of current skew', () => {
   const server = new FakeClock();
   const backlog = reportAt(server.wallMs() - 3 * HOUR_MS);
   for (const skewMs of [0, HOUR_MS, -HOUR_MS, -YEAR_MS]) {
@@ -51,7 +51,7 @@ test('the backlog of an outage stays where it was, whatever the clock says now',
   }
 });
 
-test('the backlog of a clock that is ahead keeps its distances', () => {
+test('a backlog from a clock that is ahead keeps its intervals', () => {
   const server = new FakeClock();
   const clock = createAgentClock(server, 5 * HOUR_MS);
   const nowMs = server.wallMs();
@@ -59,7 +59,7 @@ test('the backlog of a clock that is ahead keeps its distances', () => {
   expect(report.atMs).toBe(nowMs - 2 * HOUR_MS);
 });
 
-test('the server’s own clock may be set meanwhile: agents that are right stay where they are', async () => {
+test('a server clock step does not shift agents with correct clocks', async () => {
   const server = new FakeClock();
   const clock = createAgentClock(server, 0);
   await server.advance(MINUTE_MS);
@@ -70,7 +70,7 @@ test('the server’s own clock may be set meanwhile: agents that are right stay 
 });
 
 test.each([YEAR_MS, -YEAR_MS])(
-  'what a report holds of the moment before the clock was set by %i ms lies just before the rest',
+  'data from before a clock step of %i ms is placed just before the rest of the report',
   (jumpMs) => {
     const server = new FakeClock();
     const nowMs = server.wallMs();
@@ -81,7 +81,7 @@ test.each([YEAR_MS, -YEAR_MS])(
   },
 );
 
-test('a clock that was set by an hour dates only what came after', () => {
+test('a one-hour clock step affects only later timestamps', () => {
   const server = new FakeClock();
   const nowMs = server.wallMs();
   const frames = [packFrame(nowMs - 500, [0], [1]), packFrame(nowMs + HOUR_MS, [0], [2])];
@@ -90,7 +90,7 @@ test('a clock that was set by an hour dates only what came after', () => {
   expect(right.frames.map(({ atMs }) => atMs)).toEqual([nowMs - 500, nowMs]);
 });
 
-test('how checks stand, and what happened, gets the server’s time too', () => {
+test('check statuses and events are also corrected to server time', () => {
   const server = new FakeClock();
   const nowMs = server.wallMs();
   const closedMs = nowMs + YEAR_MS;
@@ -103,7 +103,7 @@ test('how checks stand, and what happened, gets the server’s time too', () => 
   expect(right.checkEvents).toMatchObject([{ atMs: nowMs }]);
 });
 
-test('a check may stand as it does for longer than samples are kept', () => {
+test('a check status may be older than the sample retention', () => {
   const server = new FakeClock();
   const nowMs = server.wallMs();
   const sinceMs = nowMs - 30 * 24 * HOUR_MS;

@@ -27,7 +27,7 @@ function saidOn(topic: keyof typeof WANTED): unknown[] {
   return WANTED[topic] === true ? [topic] : [topic, WANTED[topic]];
 }
 
-test('orders are told on every topic that is wanted', async () => {
+test('configuration is pushed on every requested topic', async () => {
   const heard: unknown[] = [];
   for await (const order of await callerOfSession().orders(WANTED)) {
     if (heard.push(order) === TOPICS.length) break;
@@ -35,14 +35,14 @@ test('orders are told on every topic that is wanted', async () => {
   expect(heard).toEqual(expect.arrayContaining(TOPICS.map((topic) => [topic, saidOn(topic)])));
 });
 
-test.each(TOPICS)('an agent before protocol 8 follows %s by itself', async (topic) => {
+test.each(TOPICS)('an agent before protocol 8 subscribes to %s separately', async (topic) => {
   const input = WANTED[topic] === true ? undefined : WANTED[topic];
   const orders = await callerOfSession()[topic](input as never);
   const { value } = await orders[Symbol.asyncIterator]().next();
   expect(value).toEqual(saidOn(topic));
 });
 
-test('a connection cannot subscribe without end', async () => {
+test('subscriptions per connection are limited', async () => {
   const caller = callerOfSession();
   for (let count = 0; count < 12; count++) await caller.orders(WANTED);
   await expect(caller.orders(WANTED)).rejects.toThrow('Limit of 12 subscriptions');

@@ -48,11 +48,11 @@ async function batchesOf(report: Report, count: number): Promise<readonly number
   return lengths.slice(1);
 }
 
-test('reports of samples go together by the hundred', async () => {
+test('sample reports are committed in batches of hundreds', async () => {
   expect(await batchesOf(plain, 300)).toEqual([256, 44]);
 });
 
-test('of a long queue half goes at once, and its length alone keeps nobody out', async () => {
+test('half of a long queue is committed at once, and queue length alone rejects nobody', async () => {
   const lengths: number[] = [];
   const committer = committerOf(new FakeClock(), lengths);
   const sent = Array.from({ length: 1 + 1_600 }, () => committer.commit(checkedOf('n', plain)));
@@ -61,7 +61,7 @@ test('of a long queue half goes at once, and its length alone keeps nobody out',
   expect(lengths).toEqual([1, 800, 400, 256, 144]);
 });
 
-test('it is behind while a report has waited for seconds, or half of the room is taken', async () => {
+test('the committer is behind when a report has waited seconds or the queue is half full', async () => {
   const clock = new FakeClock();
   const committer = createCommitter({
     commit: (batch) => new Promise((resolve) => clock.after(5_000, () => resolve(batch))),
@@ -86,7 +86,7 @@ test.each([
   ['that tell more', 2_000, withEvent, 0],
   ['that are full of samples', 2_000, plain, 19_000],
 ])(
-  'of reports %s there is room for %i, and again when they are written',
+  'the capacity for reports %s is %i and is freed on commit',
   async (_, room, report, samples) => {
     const committer = committerOf(new FakeClock(), []);
     const checked = { ...checkedOf('n', report), append: { samples } } as CheckedReport;
@@ -97,7 +97,7 @@ test.each([
   },
 );
 
-test('of those that tell more a few go at once, so that pages come in between', async () => {
+test('reports with more than samples use small batches, so page queries can interleave', async () => {
   expect(await batchesOf(withEvent, 40)).toEqual([16, 16, 8]);
 });
 
@@ -126,7 +126,7 @@ test('a batch that fails once is written with two more transactions', async () =
   expect(await afterFailures((_, tries) => tries === 1)).toEqual({ refused: [], tries: 3 });
 });
 
-test('a report that is never taken is found by halves, and takes no other with it', async () => {
+test('a permanently failing report is isolated by bisection without failing others', async () => {
   const found = await afterFailures((nodeIds) => nodeIds.includes('n100'));
   expect(found).toEqual({ refused: [100], tries: 17 });
 });
@@ -150,7 +150,7 @@ test('in a small fleet no report waits for others', async () => {
   expect(lengths).toEqual([1]);
 });
 
-test('in a large one samples wait for others, until there are enough or 0.4 s are over', async () => {
+test('in a large fleet samples wait for a full batch or 0.4 s', async () => {
   const { clock, lengths, send } = await afterReportsOf(30);
   const sent = Array.from({ length: 70 }, (_, node) => send(node));
   await clock.advance(399);
@@ -163,7 +163,7 @@ test('in a large one samples wait for others, until there are enough or 0.4 s ar
 test.each([
   ['news', { events: withEvent.events }],
   ['a backlog', { atMs: 0 }],
-])('%s never waits, and takes along what does', async (_, report) => {
+])('%s is committed immediately, along with waiting reports', async (_, report) => {
   const { lengths, send } = await afterReportsOf(30);
   await Promise.all([send(0), send(1, report)]);
   expect(lengths).toEqual([2]);

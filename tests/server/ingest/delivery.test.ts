@@ -67,7 +67,7 @@ function cutOnce(agent: TestAgent): void {
 }
 
 describe('a connection that breaks between commit and acknowledgement', () => {
-  test('makes nothing twice: the server says what it has', async () => {
+  test('causes no duplicates, because the server reports what it received', async () => {
     await using agent = await startTestAgent(server);
     cutOnce(agent);
     agent.sample(count, 1);
@@ -80,7 +80,7 @@ describe('a connection that breaks between commit and acknowledgement', () => {
     expect(await told(agent)).toEqual(['one', 'two']);
   });
 
-  test('makes nothing twice when the agent repeats itself all the same', async () => {
+  test('causes no duplicates even if the agent resends', async () => {
     await using agent = await startTestAgent(server);
     agent.tamper = (link) => ({
       open: async (proof) => ({ ...(await link.open(proof)), received: [] }),
@@ -97,8 +97,8 @@ describe('a connection that breaks between commit and acknowledgement', () => {
   });
 });
 
-describe('text that a database cannot hold', () => {
-  test('is kept with its other characters, and holds up nothing', async () => {
+describe('text with characters that the database cannot store', () => {
+  test('keeps its other characters and does not block ingest', async () => {
     await using agent = await startTestAgent(server);
     agent.uplink.sink.facts('system', { kernel: 'a\0b', [`half${'\ud800'}`]: ['\udfff'] });
     agent.uplink.sink.status(statusOf('disk', { state: 'error', reason: 'found a\0b' }));
@@ -117,7 +117,7 @@ describe('text that a database cannot hold', () => {
   });
 });
 
-describe('what the database refuses', () => {
+describe('a report that the database rejects', () => {
   beforeAll(async () => {
     await server.database.query(`CREATE FUNCTION refuse_poison() RETURNS trigger LANGUAGE plpgsql AS $$
       BEGIN
@@ -128,7 +128,7 @@ describe('what the database refuses', () => {
       FOR EACH ROW EXECUTE FUNCTION refuse_poison()`);
   });
 
-  test('is given up once and holds up nothing behind it', async () => {
+  test('is dropped once and does not block later reports', async () => {
     await using agent = await startTestAgent(server);
     agent.event('poison');
     await agent.close();
@@ -140,7 +140,7 @@ describe('what the database refuses', () => {
     expect(agent.uplink.status().state).toBe('connected');
   });
 
-  test('takes no other report of its batch with it', async () => {
+  test('does not fail the rest of its batch', async () => {
     await using one = await startTestAgent(server, 'one');
     await using bad = await startTestAgent(server, 'bad');
     await using two = await startTestAgent(server, 'two');
@@ -174,7 +174,7 @@ describe('what the database refuses', () => {
 
 // The disk of a PostgreSQL is elsewhere: what it refuses is BUSY, see postgres-failure.ts.
 test.skipIf(onPostgres)(
-  'a full disk costs nothing: the agent keeps its reports and delivers them when there is room',
+  'the agent buffers reports while the disk is full and delivers them afterwards',
   async () => {
     await using agent = await startTestAgent(server);
     freeBytes = 1_000;

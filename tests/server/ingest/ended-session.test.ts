@@ -32,7 +32,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test('a session whose beginning failed half-way is forgotten when its connection ends', async () => {
+test('a half-opened session is cleaned up when its connection ends', async () => {
   const { nodeId, publicKey, sign } = openIdentity(directory);
   await wired.services.nodes.enrol({ id: nodeId, hostname: 'box', publicKey });
   // Its clock is an hour off, and of that the timeline cannot be told.

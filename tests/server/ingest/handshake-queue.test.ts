@@ -14,7 +14,7 @@ function ask(queue: HandshakeQueue): number | undefined {
   }
 }
 
-test('fifty come in at once, the others are spread over the time that follows', () => {
+test('fifty handshakes are admitted at once, and the rest are staggered', () => {
   const queue = createHandshakeQueue(new FakeClock());
   const waits = Array.from({ length: 2_000 }, () => ask(queue));
   expect(waits.filter((wait) => wait === undefined)).toHaveLength(50);
@@ -25,7 +25,7 @@ test('fifty come in at once, the others are spread over the time that follows', 
   }
 });
 
-test('who comes back when it was told to is let in, and 2,000 agents are all in after 10 s, 200 a second', async () => {
+test('agents that honour the retry delay are admitted, 2,000 in 10 s at 200 per second', async () => {
   const clock = new FakeClock();
   const queue = createHandshakeQueue(clock);
   const perSecond = new Map<number, number>();
@@ -48,7 +48,7 @@ test('who comes back when it was told to is let in, and 2,000 agents are all in 
   expect(again).toBe(1_950);
 });
 
-test('an hour of quiet lets in no more at once', async () => {
+test('an idle hour does not increase the burst size', async () => {
   const clock = new FakeClock();
   const queue = createHandshakeQueue(clock);
   await clock.advance(3_600_000);
@@ -56,7 +56,7 @@ test('an hour of quiet lets in no more at once', async () => {
   expect(waits.filter((wait) => wait === undefined)).toHaveLength(50);
 });
 
-test('while the database is behind nobody else is let in, and 400 agents are told to come within ten seconds', async () => {
+test('a lagging database pauses admission, and 400 agents are told to retry within ten seconds', async () => {
   const clock = new FakeClock();
   let waiting = 51;
   const queue = createHandshakeQueue(clock, () => waiting);
@@ -68,7 +68,7 @@ test('while the database is behind nobody else is let in, and 400 agents are tol
   expect(ask(queue)).toBeUndefined();
 });
 
-test('nor while the reports of those that are in wait for their commit', () => {
+test('a commit backlog also pauses admission', () => {
   let isBehind = true;
   const queue = createHandshakeQueue(
     new FakeClock(),

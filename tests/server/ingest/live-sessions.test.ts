@@ -33,7 +33,7 @@ function rig() {
   return { clock, bus, stored, closed, live, open };
 }
 
-test('a session of a node that was shut out is ended within fifteen seconds, told or not', async () => {
+test('the session of a revoked node ends within fifteen seconds, even without an event', async () => {
   const { clock, stored, closed, open } = rig();
   open('a', 'one', 1);
   open('b', 'two', 2);
@@ -42,7 +42,7 @@ test('a session of a node that was shut out is ended within fifteen seconds, tol
   expect(closed).toEqual(['one: the node is now revoked']);
 });
 
-test('after news may have been missed, all sessions are looked at right away', async () => {
+test('all sessions are rechecked immediately after possible event loss', async () => {
   const { clock, bus, stored, closed, open } = rig();
   open('removed', 'one', 1);
   open('approved', 'two', 2, 'pending');
@@ -62,7 +62,7 @@ test('of two sessions of one node the one with the older ticket ends', async () 
   expect(closed).toEqual(['older: replaced by a newer connection from this node']);
 });
 
-test('nothing is looked at while no session is open', async () => {
+test('nothing is polled without open sessions', async () => {
   const { clock, live, open } = rig();
   open('a', 'one', 1);
   live.remove({ nodeId: 'a', sessionId: 'one' });

@@ -21,7 +21,7 @@ async function deafen({ database }: TestServer): Promise<void> {
   );
 }
 
-test('nothing is written of a node after it was shut out, whatever its connection was told', async () => {
+test('no data is written for a revoked node, even if its connection missed the revocation', async () => {
   // Its time stands still, so that only the report itself can find it out.
   await using server = await startTestServer({ clock: new FakeClock(Date.now()) });
   await using agent = await startTestAgent(server, 'box');
@@ -40,7 +40,7 @@ test('nothing is written of a node after it was shut out, whatever its connectio
 });
 
 test.skipIf(!onPostgres)(
-  'a node that is shut out on one server is away from another one that did not hear it',
+  'a node revoked on one server is disconnected by another that missed the event',
   async () => {
     await using postgres = await createTestPostgres();
     const databases = [await openAt(postgres.url), await openAt(postgres.url)] as const;

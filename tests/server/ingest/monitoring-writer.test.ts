@@ -65,7 +65,7 @@ async function memberOf(): Promise<readonly string[]> {
 }
 
 describe('documents', () => {
-  test('are kept whole, each node’s own, and the newest of a report counts', async () => {
+  test('are stored whole per node, and the newest in a report wins', async () => {
     await arrives(1, {
       documents: [
         checkDocument('linux.cpu', { summary: 'old' }),
@@ -79,7 +79,7 @@ describe('documents', () => {
     expect(await documents.find('b', 'check', 'linux.cpu')).toBeUndefined();
   });
 
-  test('that are older stay out, whichever run they are of', async () => {
+  test('are ignored when outdated, from any run', async () => {
     await arrives(10, { documents: [checkDocument('linux.cpu', { summary: '10' })] });
     await arrives(9, { documents: [checkDocument('linux.cpu', { summary: '9' })] });
     const left = { epoch: EARLIER_RUN, currentEpoch: RUN };
@@ -90,7 +90,7 @@ describe('documents', () => {
     expect(await cards()).toEqual(['linux.cpu: now']);
   });
 
-  test('that the list of keys does not name are gone, with how the checks stood', async () => {
+  test('missing from the key list are deleted with their check statuses', async () => {
     await arrives(1, {
       documents: [checkDocument('linux.cpu'), checkDocument('linux.disk')],
       checks: [standingOf('linux.cpu'), standingOf('linux.disk')],
@@ -102,7 +102,7 @@ describe('documents', () => {
     expect([await cards(), await states()]).toEqual([[], []]);
   });
 
-  test('stand added up in the row of their node, by state, those that apply', async () => {
+  test('of applicable checks are counted by state in the node row', async () => {
     const counts = async () =>
       (await database.prisma.node.findMany({ orderBy: { id: 'asc' } })).map(
         ({ checkCounts }) => checkCounts,
@@ -121,7 +121,7 @@ describe('documents', () => {
     expect(await counts()).toEqual([[0, 0, 0, 0, 0, 1], []]);
   });
 
-  test('that are gone do not come back with a report that is late', async () => {
+  test('that were deleted are not restored by a late report', async () => {
     await arrives(5, { documents: [keysOf('check', ['linux.disk'])] });
     await arrives(4, {
       documents: [checkDocument('linux.cpu'), checkDocument('linux.disk')],
@@ -131,7 +131,7 @@ describe('documents', () => {
     expect(await states()).toEqual(['linux.disk ok']);
   });
 
-  test('that are newer than a list which is late stay, and so does the newer list', async () => {
+  test('survive a late key list, as does the newer list', async () => {
     await arrives(9, { documents: [keysOf('check', ['linux.cpu', 'linux.disk'])] });
     await arrives(8, {
       documents: [checkDocument('linux.cpu')],
@@ -142,7 +142,7 @@ describe('documents', () => {
     expect(await states()).toEqual(['linux.cpu ok']);
   });
 
-  test('of several nodes come together, and each node’s own run and list count', async () => {
+  test('of several nodes are batched, each with its own run and key list', async () => {
     await arrives(5, {
       documents: [keysOf('check', ['linux.cpu'])],
       checks: [standingOf('linux.cpu')],
@@ -172,7 +172,7 @@ describe('documents', () => {
     expect(await all()).toEqual([...ofA, 'b linux.cpu ok', 'b linux.disk ok']);
   });
 
-  test('of another kind do not go with a list', async () => {
+  test('of another kind are unaffected by a key list', async () => {
     await arrives(1, { documents: [checkDocument('linux.cpu'), groupsDocument({ group: 'x' })] });
     await arrives(2, { documents: [keysOf('detector', []), keysOf('pack', [])] });
     expect(await cards()).toEqual(['linux.cpu: A check of a test.']);
@@ -187,7 +187,7 @@ describe('documents', () => {
     ['keys that are no list', { kind: 'check', key: '*', json: '{"linux.good":1}' }],
     ['keys that are no texts', { kind: 'check', key: '*', json: '[1,[]]' }],
     ['a prototype', { kind: 'check', key: 'linux.bad', json: '{"__proto__":{"id":"linux.bad"}}' }],
-  ] as const)('with %s are left out and counted, and the rest is taken', async (_, bad) => {
+  ] as const)('with %s are skipped and counted, and the rest are stored', async (_, bad) => {
     await arrives(1, {
       documents: [bad, checkDocument('linux.fine')],
       checks: [standingOf('x.y')],
@@ -199,15 +199,15 @@ describe('documents', () => {
     ]);
   });
 
-  test('with what no database can hold are kept with a replacement for it', async () => {
+  test('have unstorable characters replaced', async () => {
     const summary = 'a\0b \ud800';
     await arrives(1, { documents: [checkDocument('linux.cpu', { summary })] });
     expect(await cards()).toEqual(['linux.cpu: a\ufffdb \ufffd']);
   });
 });
 
-describe('how checks stand', () => {
-  test('is kept with its rank, the worst first', async () => {
+describe('check status', () => {
+  test('is stored with its rank, worst first', async () => {
     await arrives(1, {
       checks: [
         standingOf('linux.cpu', { state: 'critical', soft: { state: 'ok', attempt: 2 } }),
@@ -222,7 +222,7 @@ describe('how checks stand', () => {
     ]);
   });
 
-  test('knows since when results are bad that do not count yet, and forgets it with them', async () => {
+  test('records when a soft failure began and clears that when it ends', async () => {
     const soft = (attempt: number) => ({ state: 'critical' as const, attempt });
     const since = async () => (await standings())[0]?.softSince?.getTime();
     await arrives(1, { checks: [standingOf('linux.cpu', { soft: soft(1), lastResultMs: 1_000 })] });
@@ -256,12 +256,12 @@ describe('how checks stand', () => {
     ['a whole one of that sort', { explanationJson: `${'['.repeat(8_000)}${']'.repeat(8_000)}` }],
     ['an escaped NUL', { explanationJson: '["\\u0000"]', output: '\ufffd' }],
     ['the end of time', { sinceMs: 253_402_300_799_999, lastResultMs: 0 }],
-  ] as const)('with %s is taken all the same', async (_, change) => {
+  ] as const)('with %s is still accepted', async (_, change) => {
     await arrives(1, { checks: [standingOf('linux.cpu', { state: 'critical', ...change })] });
     expect(await states()).toEqual(['linux.cpu critical']);
   });
 
-  test('has the explanation of a problem, and loses it with the problem', async () => {
+  test('keeps the explanation only while the problem lasts', async () => {
     const explanationJson = '[{"key":"critical_if"}]';
     await arrives(1, { checks: [standingOf('linux.cpu', { state: 'critical', explanationJson })] });
     expect(await standings()).toMatchObject([{ explanation: [{ key: 'critical_if' }] }]);
@@ -269,7 +269,7 @@ describe('how checks stand', () => {
     expect(await standings()).toMatchObject([{ explanation: null }]);
   });
 
-  test('keeps the explanation of a problem that is told again without one, as after a restart', async () => {
+  test('keeps the explanation when a problem is reported again without one, as after a restart', async () => {
     const critical = { state: 'critical', sinceMs: 1_000 } as const;
     const explanationJson = '[{"key":"critical_if"}]';
     await arrives(1, { checks: [standingOf('linux.cpu', { ...critical, explanationJson })] });
@@ -281,13 +281,13 @@ describe('how checks stand', () => {
   });
 });
 
-describe('what happened to checks', () => {
+describe('check history', () => {
   const happened = async () => {
     const rows = await database.prisma.checkEvent.findMany({ orderBy: { id: 'asc' } });
     return rows.map(({ check, kind, from, to }) => `${check} ${kind} ${from}>${to}`);
   };
 
-  test('is kept in its order, without attempts', async () => {
+  test('is stored in order, without soft attempts', async () => {
     const moment = { check: 'linux.cpu', atMs: 5_000, output: '' };
     await arrives(1, {
       checkEvents: [
@@ -306,7 +306,7 @@ describe('what happened to checks', () => {
     ]);
   });
 
-  test('is forgotten when it is old enough, and not before', async () => {
+  test('expires only after its retention period', async () => {
     const events = Array.from({ length: 4_500 }, (_, index) => {
       return { ...changeOf('linux.cpu', 'ok', 'critical'), atMs: index * 1_000 };
     });
@@ -317,7 +317,7 @@ describe('what happened to checks', () => {
 });
 
 describe('the groups of a node', () => {
-  test('are those that people gave and those that it told, each once, in order', async () => {
+  test('are the sorted union of assigned and reported groups', async () => {
     await arrives(1, {
       documents: [
         groupsDocument(
@@ -331,7 +331,7 @@ describe('the groups of a node', () => {
     expect(await memberOf()).toEqual(['Cloud', 'given', 'redis']);
   });
 
-  test('are not those that it repeats of what people said: they may have said otherwise since', async () => {
+  test('exclude assignments echoed by the node, which may be outdated', async () => {
     await arrives(1, { documents: [groupsDocument({ group: 'gone', source: 'given' })] });
     expect(await memberOf()).toEqual(['given']);
   });

@@ -33,7 +33,7 @@ async function told(): Promise<string[]> {
 }
 
 describe('a report', () => {
-  test('brings samples that can be read by series and over time', async () => {
+  test('stores samples that can be queried by series and time', async () => {
     const fromMs = agent.clock.wallMs();
     for (const value of [1, 2, 3]) {
       agent.sample(load, value);
@@ -51,7 +51,7 @@ describe('a report', () => {
     expect(series[0]?.max.filter((value) => value !== null)).toEqual([1, 2, 3]);
   });
 
-  test('brings states, facts and events', async () => {
+  test('stores states, facts and events', async () => {
     const failing = { state: 'error', reason: 'no such file', fix: 'make it' } as const;
     agent.uplink.sink.status(statusOf('disk', failing));
     agent.uplink.sink.facts('disk', { devices: ['sda'] });
@@ -70,7 +70,7 @@ describe('a report', () => {
     expect(await node()).toMatchObject({ collectorsFailing: 0 });
   });
 
-  test('brings the vitals of the node, its fullest disk and what machine it is', async () => {
+  test('stores the vitals, fullest disk and host facts of the node', async () => {
     agent.uplink.sink.samples(agent.clock.wallMs(), [
       { series: seriesOf('cpustats.%idle', { cpu: 'cpu_all' }), value: 75 },
       { series: seriesOf('cpustats.%idle', { cpu: 'cpu_0' }), value: 1 },
@@ -114,7 +114,7 @@ describe('a report', () => {
     });
   });
 
-  test('of a node with as many series as it may have goes on, without those beyond', async () => {
+  test('from a node at its series limit is accepted without the excess series', async () => {
     await server.database.query(
       `INSERT INTO "Series" ("nodeId", key, metric, labels, path, unit, kind, help)
        SELECT $1, 'k' || n, 'many.' || n, '{}', 'many.' || n, 'count', 'gauge', ''
@@ -134,7 +134,7 @@ describe('a report', () => {
     expect(entries.filter(({ kind }) => kind === 'samples-lost')).toHaveLength(1);
   });
 
-  test('of an agent says nothing of another, and neither hears what is wanted of the other', async () => {
+  test('affects only its own node, and agents receive only their own configuration', async () => {
     await using other = await startTestAgent(server, 'other');
     const heard: string[] = [];
     agent.uplink.onDesired(({ displayName }) => heard.push(`agent ${displayName}`));
@@ -158,7 +158,7 @@ describe('a report', () => {
   });
 });
 
-describe('a report that came late', () => {
+describe('a late report', () => {
   /** What the first run told waits until `release`; a second run has told something newer. */
   async function tellLateAndNew(early: () => void, late: () => void): Promise<() => void> {
     let release = () => {};
@@ -182,7 +182,7 @@ describe('a report that came late', () => {
     return release;
   }
 
-  test('does not replace states, facts and vitals that are newer, and is there all the same', async () => {
+  test('is stored without overwriting newer states, facts and vitals', async () => {
     const release = await tellLateAndNew(
       () => {
         agent.sample(load, 1);
@@ -217,7 +217,7 @@ describe('a report that came late', () => {
     expect(range.series[0]?.max.filter((value) => value !== null)).toEqual([1, 2]);
   });
 
-  test('tells what machine it is, if nothing newer did', async () => {
+  test('sets the host facts if no newer report did', async () => {
     const release = await tellLateAndNew(
       () => agent.uplink.sink.facts('system', { kernel: '6.1.0' }),
       () => agent.event('newer'),
@@ -229,7 +229,7 @@ describe('a report that came late', () => {
   });
 });
 
-test('the last word of a node counts, even after its clock went back', async () => {
+test('the latest report wins even after the node clock steps back', async () => {
   agent.uplink.sink.status(statusOf('disk', { state: 'error', reason: 'before' }));
   agent.uplink.sink.facts('disk', { age: 'before' });
   await agent.deliver();

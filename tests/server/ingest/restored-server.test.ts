@@ -4,7 +4,7 @@ import { seriesOf, startTestAgent } from './test-agent';
 
 vi.setConfig({ testTimeout: 60_000 });
 
-test('an agent goes on with a server that was put back to a backup, and says what is missing there', async () => {
+test('an agent continues with a server restored from backup and reports the missing data', async () => {
   await using server = await startTestServer();
   await using agent = await startTestAgent(server);
   const load = seriesOf('load');

@@ -24,7 +24,7 @@ async function refusal(): Promise<string> {
   return agent.uplink.status().reason;
 }
 
-test('a node is called what its agent says, until a person names it', async () => {
+test('a node uses the name from its agent until a user renames it', async () => {
   const { nodeId } = agent;
   const run = async (name: string | undefined) => {
     agent.start(name === undefined ? {} : { name });
@@ -47,7 +47,7 @@ test('a node is called what its agent says, until a person names it', async () =
 });
 
 describe('an agent is refused', () => {
-  test('while nobody enrolled its key, in a sentence, and let in when somebody did', async () => {
+  test('with a readable error until its key is enrolled', async () => {
     agent.start();
     agent.event('before');
     expect(await refusal()).toBe(
@@ -71,7 +71,7 @@ describe('an agent is refused', () => {
     expect(node.agentVersion).toBe('');
   });
 
-  test('when it speaks another protocol, with what to install', async () => {
+  test('when its protocol is incompatible, with install instructions', async () => {
     await agent.enrol(server);
     agent.tamper = (link) => ({ open: (proof) => link.open({ ...proof, protocol: 99 }) });
     agent.start();
@@ -80,7 +80,7 @@ describe('an agent is refused', () => {
     );
   });
 
-  test('when it asks for anything before it has proven who it is', async () => {
+  test('when it makes a request before authenticating', async () => {
     await agent.enrol(server);
     agent.tamper = (link) => ({
       open: async () => {
@@ -92,7 +92,7 @@ describe('an agent is refused', () => {
     expect(await refusal()).toBe('Open a session first: sign the challenge and call "open".');
   });
 
-  test('a proof of one connection is none on another', async () => {
+  test('when it replays a proof from another connection', async () => {
     await agent.enrol(server);
     let first: SessionProof | undefined;
     agent.tamper = (link) => ({
@@ -108,7 +108,7 @@ describe('an agent is refused', () => {
   });
 });
 
-test('a report with a slot that was never announced is refused for good and holds up no other', async () => {
+test('a report with an unannounced slot is rejected permanently without blocking others', async () => {
   await agent.enrol(server);
   let isForgetful = true;
   agent.tamper = (link) => ({
@@ -133,14 +133,14 @@ test('a report with a slot that was never announced is refused for good and hold
   expect(rows).toMatchObject([{ metric: 'test.lost', lastValue: 2 }]);
 });
 
-describe('what people want of a node', () => {
+describe('desired node configuration', () => {
   const wanted = {
     displayName: 'Front door',
     groups: ['web', 'prod'],
     collectorIntervalsMs: { disk: 60_000 },
   };
 
-  test('reaches the agent at once, and the page hears what the agent runs', async () => {
+  test('reaches the agent immediately, and the UI receives the applied configuration', async () => {
     await using other = await startTestAgent(server, 'wanted');
     const edited = await server.as(admin).nodes.edit({ nodeId: other.nodeId, ...wanted });
     expect(edited).toMatchObject({ desiredRevision: 1, appliedRevision: 0 });
@@ -151,7 +151,7 @@ describe('what people want of a node', () => {
     expect(node).toMatchObject({ name: 'Front door', desiredRevision: 1, appliedRevision: 1 });
   });
 
-  test('waits for an agent that is not there', async () => {
+  test('is kept for an offline agent', async () => {
     await agent.enrol(server);
     await server.as(admin).nodes.edit({ nodeId: agent.nodeId, ...wanted });
     await server.as(admin).nodes.edit({ nodeId: agent.nodeId, ...wanted, groups: [] });
@@ -160,7 +160,7 @@ describe('what people want of a node', () => {
     expect(agent.uplink.desired.groups).toEqual([]);
   });
 
-  test('keeps the display name when the agent says another host name', async () => {
+  test('keeps the display name when the agent reports another hostname', async () => {
     await agent.enrol(server);
     const nodeId = agent.nodeId;
     await server.as(admin).nodes.edit({ nodeId, ...wanted });

@@ -15,7 +15,7 @@ function rig() {
 
 const ROOM = 2_000;
 
-test('a connection that says nothing is closed after ten seconds, one that spoke has thirty', async () => {
+test('an idle connection is closed after ten seconds, or thirty if it has sent data', async () => {
   const { clock, closed, enter } = rig();
   enter('192.0.2.1', 'silent');
   enter('192.0.2.2', 'slow').spoke();
@@ -32,20 +32,20 @@ test('a connection that says nothing is closed after ten seconds, one that spoke
   expect(closed).toHaveLength(2);
 });
 
-test('a fleet of two thousand comes in from one address at once', () => {
+test('2,000 agents can connect from one address at once', () => {
   const { closed, enter } = rig();
   for (let index = 0; index < ROOM; index++) enter('203.0.113.9');
   expect(closed).toEqual([]);
 });
 
-test('one address that fills the room keeps out nobody but itself', () => {
+test('an address that fills the pool blocks only itself', () => {
   const { closed, enter } = rig();
   for (let index = 0; index < ROOM; index++) enter('203.0.113.9', `flood ${index}`);
   for (let index = 0; index < 500; index++) enter(`10.0.${index >> 8}.${index & 255}`).spoke();
   expect(closed).toEqual(Array.from({ length: 500 }, (_, index) => `flood ${index}`));
 });
 
-test('of one network those that have said nothing go first, the oldest of them', () => {
+test('within a network, the oldest idle connections are evicted first', () => {
   const { closed, enter } = rig();
   for (let index = 0; index < ROOM; index++) {
     const waiting = enter('203.0.113.9', `agent ${index}`);
@@ -56,14 +56,14 @@ test('of one network those that have said nothing go first, the oldest of them',
   expect(closed).toEqual(['agent 7', 'agent 9', 'three']);
 });
 
-test('addresses of one IPv6 network are one, since somebody is given them all', () => {
+test('addresses in one IPv6 network count as one client', () => {
   const { closed, enter } = rig();
   for (let index = 0; index < ROOM; index++) enter(`2001:db8::${index.toString(16)}`, 'flood');
   for (let index = 0; index < 3; index++) enter(`2001:db8:0:${index + 1}::1`);
   expect(closed).toEqual(['flood', 'flood', 'flood']);
 });
 
-test('who has left makes room', () => {
+test('a closed connection frees its slot', () => {
   const { closed, enter } = rig();
   const waiting = Array.from({ length: ROOM }, () => enter('203.0.113.9'));
   for (const one of waiting) one.leave();

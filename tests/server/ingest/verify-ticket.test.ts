@@ -80,7 +80,7 @@ class Agent {
 const EVERY_SEED = Array.from({ length: SEEDS }, (_, seed) => seed);
 
 test.each(EVERY_SEED)(
-  'one agent is never taken for a copy, killed between any two steps and its calls delayed (seed %i)',
+  'an agent is never mistaken for a clone despite kills and delayed calls (seed %i)',
   (seed) => {
     const random = seededRandom(seed);
     const model = new Model();
@@ -98,7 +98,7 @@ test.each(EVERY_SEED)(
 );
 
 test.each(EVERY_SEED)(
-  'two that go on from the same moment are found when each of them has connected twice (seed %i)',
+  'clones are detected once each has connected twice (seed %i)',
   (seed) => {
     const random = seededRandom(seed);
     const model = new Model();
@@ -114,7 +114,7 @@ test.each(EVERY_SEED)(
   },
 );
 
-test('an agent whose server was restored from a backup is ahead of it, and is let in', () => {
+test('an agent that is ahead of a restored server is admitted', () => {
   const model = new Model();
   let disk: Uint8Array = NONE;
   const sessions = (count: number) => {
@@ -132,7 +132,7 @@ test('an agent whose server was restored from a backup is ahead of it, and is le
   sessions(3);
 });
 
-test('a ticket of tomorrow is one that no server gave out', () => {
+test('a future-dated ticket is treated as forged', () => {
   const model = new Model();
   model.confirm(model.open(NONE, model.tick.next()).given ?? NONE);
   const startedMs = model.tick.next();
@@ -140,7 +140,7 @@ test('a ticket of tomorrow is one that no server gave out', () => {
   expect(model.open(forged, startedMs).verdict).toBe('copy');
 });
 
-test('the tick goes on when the clock is set back, and past what others gave out', () => {
+test('the tick increases despite a clock step back and exceeds those of other servers', () => {
   const clock = new FakeClock();
   const tick = createTick(clock);
   const first = tick.next();

@@ -28,7 +28,7 @@ beforeAll(async () => {
 afterAll(() => database.close());
 
 describe('watching a node', () => {
-  test('gives the selected series as they arrive, from the call on', async () => {
+  test('yields new samples of the selected series', async () => {
     const { service, watch } = begin();
     const samples = watch(SELECT);
     const [first = 0, second = 0] = ids;
@@ -42,7 +42,7 @@ describe('watching a node', () => {
     ]);
   });
 
-  test('slowly loses the oldest and keeps the newest', async () => {
+  test('drops the oldest samples for a slow consumer', async () => {
     const { service, watch } = begin();
     const samples = watch(SELECT);
     const [first = 0] = ids;
@@ -77,7 +77,7 @@ describe('watching a node', () => {
     ]);
   });
 
-  test('ends with its signal, also while it waits', async () => {
+  test('ends on abort, even while waiting', async () => {
     const { watch, end } = begin();
     const next = watch(SELECT).next();
     end();

@@ -7,7 +7,7 @@ import { changeOf } from './reported';
 const texts = (told: Partial<Report>) =>
   monitoringEntries({ ...EMPTY_REPORT, ...told }).map(({ text }) => text);
 
-test('the timeline tells what begins or ends a problem, and leaves the rest to the history', () => {
+test('the timeline records only the start and end of a problem', () => {
   const moment = { check: 'a.b', atMs: 1, output: '' };
   const checkEvents = [
     changeOf('linux.memory', 'pending', 'ok', 'fine'),
@@ -27,7 +27,7 @@ test('the timeline tells what begins or ends a problem, and leaves the rest to t
   ]);
 });
 
-test('the timeline tells who comes into a group or leaves it, and why', () => {
+test('the timeline records group joins and leaves with their reason', () => {
   const change = { atMs: 1, change: 'added', group: 'redis', source: 'detected' } as const;
   const groupChanges = [
     { ...change, detector: 'redis.redis' },
@@ -41,7 +41,7 @@ test('the timeline tells who comes into a group or leaves it, and why', () => {
   ]);
 });
 
-test('the timeline tells generators from rules', () => {
+test('the timeline distinguishes generators from rules', () => {
   const wrong = { rule: 'x', atMs: 1, from: 'compliant', to: 'drifted', text: '' } as const;
   const ruleEvents = ['haproxy.haproxy', 'linux.passwd'].map((rules) => {
     return { ...wrong, rules, changes: [] };
@@ -53,7 +53,7 @@ test('the timeline tells generators from rules', () => {
   ]);
 });
 
-test('what a rule or a generator changed on the machine is told apart from how it stands', () => {
+test('host changes by a rule or generator are recorded separately from its status', () => {
   const fixed = { rule: 'x', atMs: 1, from: 'drifted', to: 'fixed', text: '' } as const;
   const ruleEvents = ['haproxy.haproxy', 'linux.passwd'].map((rules) => {
     return { ...fixed, rules, changes: ['one'] };

@@ -19,7 +19,7 @@ const texts = async () =>
     .filter(({ actor }) => actor === 'agent')
     .map(({ kind, text }) => `${kind}: ${text}`);
 
-test('what an agent tells of its checks and groups is there, and so is what it tells later', async () => {
+test('reported checks and groups are stored and updated by later reports', async () => {
   const { sink } = agent.uplink;
   sink.add('documents', checkDocument('linux.memory'));
   sink.add('documents', keysOf('check', ['linux.memory']));
@@ -49,7 +49,7 @@ test('what an agent tells of its checks and groups is there, and so is what it t
   ]);
 });
 
-test('a node that is removed takes with it what was known of its checks', async () => {
+test('removing a node deletes its check data', async () => {
   agent.uplink.sink.add('documents', checkDocument('linux.memory'));
   agent.uplink.sink.add('checkEvents', changeOf('linux.memory', 'ok', 'critical'));
   agent.uplink.sink.add('checks', standingOf('linux.memory'));

@@ -11,7 +11,7 @@ function push(path: string, provenMs: number): () => void {
   return () => authoriseRules([{ path }], { user, door, address: '' }, HOUR, new Set(['web']));
 }
 
-test('what may change machines is pushed by who has just given the password', () => {
+test('pushing files that can change hosts requires recent authentication', () => {
   for (const path of [
     'linux/compliance/ssh.yaml',
     'web/generators/site.yaml',

@@ -26,7 +26,7 @@ async function overload() {
   return { scope, base, changes: [{ path, text }], follows: [...follows], reason: 'Sooner' };
 }
 
-test('a file is laid over the shipped one, and merged with a newer one later', async () => {
+test('a file overrides the built-in one and is later merged with a newer version', async () => {
   expect(await linux()).toMatchObject({ levels: [], version: expect.stringMatching(/^\d/) });
   await api().push(await overload());
   expect((await linux())?.levels).toEqual([{ scope, files: [{ path, lineage: 'current' }] }]);
@@ -46,7 +46,7 @@ test('a file is laid over the shipped one, and merged with a newer one later', a
   expect(changes[0]?.text).toContain('attempts: 5');
 });
 
-test('parameters are set by a form that knows their types, and left to the levels below again', async () => {
+test('parameters are set through a typed form and reset to inherited values', async () => {
   const fields = (of: string) => api().parameters({ scope: of, pack: 'linux' });
   const [first] = (await fields(scope)).filter(({ type }) => type === 'float');
   if (first === undefined) throw new Error('linux has no number');
@@ -71,7 +71,7 @@ test('parameters are set by a form that knows their types, and left to the level
   expect((await fields(scope)).find((field) => field.name === name)).toEqual(first);
 });
 
-test('of two who edit at the same time the second is told, and nothing of either is lost', async () => {
+test('a concurrent edit reports a conflict to the second user and loses no changes', async () => {
   const edit = { does: 'overload', pack: 'linux', file: 'checks/disks.yaml' } as const;
   const [one, other] = [await api().edit({ scope, edit }), await api().edit({ scope, edit })];
   const push = ({ base, changes }: typeof one) =>
@@ -81,7 +81,7 @@ test('of two who edit at the same time the second is told, and nothing of either
   await expect(api().edit({ scope, edit })).rejects.toThrow('already exists');
 });
 
-test('what a zone has is given to all nodes, and taken away again', async () => {
+test('zone files are promoted to all nodes and removed again', async () => {
   const zone = 'zone:lyon';
   const file = { path: 'linux/parameters.yaml', text: 'disk_warning: 70\n' };
   await api().push({ scope: zone, base: 0, changes: [file], reason: 'Small disks' });
@@ -97,7 +97,7 @@ test('what a zone has is given to all nodes, and taken away again', async () => 
   );
 });
 
-test('a revision is newer than what nodes run, as far as that can be believed', async () => {
+test('a new revision exceeds those that nodes report, unless these are implausible', async () => {
   const { revision: base } = await api().files({ scope });
   const push = async (said: number, from: number) => {
     await server.database.query(
@@ -116,7 +116,7 @@ test('a revision is newer than what nodes run, as far as that can be believed', 
   expect(await push(2 ** 31 - 1, base + 41)).toBe(base + 42);
 });
 
-test('values that are set are posted: no address holds them', async () => {
+test('parameter values are sent by POST and never in a URL', async () => {
   const edit = { does: 'set', pack: 'linux', values: ['memory_warning=91'] };
   const input = encodeURIComponent(JSON.stringify({ json: { scope, edit } }));
   const { status } = await fetch(`${server.url}/api/trpc/packs.edit?input=${input}`);

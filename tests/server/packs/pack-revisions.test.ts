@@ -54,7 +54,7 @@ const hasOurs = () => onNode().some(({ name }) => name === 'ours');
 const standing = async () => (await api().nodes({ scope }))[0];
 
 test(
-  'what is pushed is in force on the node, and what is restored is so again',
+  'pushed and restored revisions are applied on the node',
   async () => {
     const push = { scope, reason: 'We want it' };
     const path = 'linux/checks/ours.yaml';
@@ -86,7 +86,7 @@ test(
 );
 
 test(
-  'packs as large as they may be arrive',
+  'packs of the maximum size are delivered',
   async () => {
     const { revision: base } = await api().files({ scope });
     const large = Array.from({ length: 15 }, (_, at) => `${at}${'ä'.repeat(130_000)}`);
@@ -105,7 +105,7 @@ test(
 );
 
 test(
-  'what a node refuses is told with its reason, and the revision before runs on',
+  'a node that rejects a revision reports why and keeps the previous one',
   async () => {
     const { revision: base } = await api().files({ scope });
     const text = CHECK.replace('< 0', '<');
@@ -120,7 +120,7 @@ test(
   PATIENCE_MS,
 );
 
-test('of two who change the same revision the later one is told', async () => {
+test('the second change to the same base revision gets a conflict', async () => {
   const { revision: base } = await api().files({ scope: 'zone:default' });
   const push = (text: string) =>
     api().push({
@@ -133,7 +133,7 @@ test('of two who change the same revision the later one is told', async () => {
   expect(String(refused?.reason)).toMatch(/are now at revision 1,/);
 });
 
-test('rules need the right to enforce; no YAML, no such zone and no change are said', async () => {
+test('rules need the enforce permission; invalid YAML, unknown zones and empty changes are reported', async () => {
   const push = (given: object) =>
     api().push({ scope: 'zone:default', base: 1, reason: 'So', changes: [], ...given });
   const change = (path: string, text: string) => ({ changes: [{ path, text }] });

@@ -14,7 +14,7 @@ function request(socket: string, forwarded?: string): IncomingMessage {
   return { headers, socket: { remoteAddress: socket } } as unknown as IncomingMessage;
 }
 
-describe('who asks', () => {
+describe('the client address', () => {
   const behindProxy = createClientAddress([range('127.0.0.1'), range('10.0.0.0/24')]);
 
   test.each([
@@ -32,11 +32,11 @@ describe('who asks', () => {
     ['our proxy forwards nothing', '127.0.0.1', '', '127.0.0.1'],
     ['IPv4 comes within IPv6', '::ffff:127.0.0.1', '::ffff:203.0.113.9', '203.0.113.9'],
     ['IPv6 comes with a zone', 'fe80::1%eth0', undefined, 'fe80::1'],
-  ])('is known when %s', (_when, socket, forwarded, address) => {
+  ])('is resolved when %s', (_when, socket, forwarded, address) => {
     expect(behindProxy(request(socket, forwarded))).toBe(address);
   });
 
-  test('is whoever the socket names where no proxy is trusted', () => {
+  test('is the socket address when no proxy is trusted', () => {
     const alone = createClientAddress([]);
     expect(alone(request('127.0.0.1', '203.0.113.9'))).toBe('127.0.0.1');
   });
@@ -70,5 +70,5 @@ describe('a range', () => {
     '0x7f000001',
     '1.2.3.4.5',
     'example.org',
-  ])('%j is none', (text) => expect(parseAddressRange(text)).toBeUndefined());
+  ])('%j is invalid', (text) => expect(parseAddressRange(text)).toBeUndefined());
 });

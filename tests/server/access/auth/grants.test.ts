@@ -32,7 +32,7 @@ const token = (...scopes: string[]): ActorSource => ({
   scopes,
 });
 
-test('what needs an extra permission is done by whoever has the role and the permission', async () => {
+test('a procedure with an extra permission requires both the role and the permission', async () => {
   expect(await callAs('operator', ['exec'], page())).toBe('ran');
   await expect(callAs('admin', [], page())).rejects.toThrow('the "exec" permission');
   await expect(callAs('admin', ['enforce'], page())).rejects.toThrow('"exec"');
@@ -49,13 +49,13 @@ test('a token carries an extra permission only when its scopes name it', async (
   await expect(callAs(...owner, token('exec'))).rejects.toThrow('lacks the scope desk:write');
 });
 
-test('a token cannot have what its owner was not given', async () => {
+test('a token cannot have a permission that its owner lacks', async () => {
   await expect(callAs('operator', [], token('*:write', 'exec'))).rejects.toThrow(
     'the "exec" permission',
   );
 });
 
-test('the scope of a permission is offered where something asks for it', () => {
+test('a permission scope is offered when a procedure requires it', () => {
   const scopes = scopesOf(desk._def.procedures).map(({ scope }) => scope);
   expect(scopes).toEqual(['*:read', '*:write', 'exec', 'desk:write']);
 });

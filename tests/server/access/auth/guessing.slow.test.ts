@@ -19,7 +19,7 @@ beforeEach(async () => {
 const WRONG = 'wrong horse battery';
 
 test.each(['ada@example.org', 'nobody@example.org'])(
-  'ten tries at %s are answered, and the next ones with the wait in words, however they come',
+  'attempts on %s are limited to ten, then rejected with the wait time',
   async (email) => {
     await addUser(server, 'Ada', 'admin');
     const tries = Array.from({ length: 13 }, () => new Browser(server).signIn(email, WRONG));
@@ -76,14 +76,14 @@ async function signInTimes(dear: TestServer, rounds: number) {
   return times;
 }
 
-test('the test above would see a difference of a tenth', () => {
+test('the timing test detects a 10 percent difference', () => {
   const known = Array.from({ length: 10 }, (_, index) => 250 + ((index * 7) % 10));
   const unknown = known.map((ms) => ms * 1.1);
   expect(rankTest(known, unknown)).toBeLessThan(0.01);
   expect(rankTest(known, [...known].reverse())).toBeGreaterThan(0.9);
 });
 
-test('whoever shows the right password starts anew', async () => {
+test('a correct password resets the attempt counter', async () => {
   const { user } = await signedIn(server, 'Ada', 'admin');
   for (let time = 0; time < 2; time++) {
     for (let guess = 0; guess < 6; guess++) await new Browser(server).signIn(user.email, WRONG);
@@ -91,7 +91,7 @@ test('whoever shows the right password starts anew', async () => {
   }
 });
 
-test('guesses at the present password count like those at signing in', async () => {
+test('guesses of the current password count like sign-in attempts', async () => {
   const { user, browser } = await signedIn(server, 'Ada', 'admin');
   const answers: number[] = [];
   for (let guess = 0; guess < 4; guess++) {
@@ -106,7 +106,7 @@ test('guesses at the present password count like those at signing in', async () 
   expect((await new Browser(server).signIn(user.email)).status).toBe(429);
 });
 
-test('an admin lets in again whoever is locked out, and the console always can', async () => {
+test('an admin or the console can unlock an account', async () => {
   const user = await addUser(server, 'Ada', 'admin');
   for (let guess = 0; guess < 11; guess++) {
     await new Browser(server).signIn(user.email, WRONG);
@@ -118,7 +118,7 @@ test('an admin lets in again whoever is locked out, and the console always can',
   expect((await new Browser(server).signIn(user.email)).status).toBe(200);
 });
 
-test('one address is stopped after sixty tries at sixty accounts', async () => {
+test('an IP address is blocked after sixty attempts on sixty accounts', async () => {
   await server.database.query(`INSERT INTO "LoginTry" VALUES ('address:127.0.0.1', 60, $1)`, [
     BigInt(Date.now() + 600_000),
   ]);
@@ -129,7 +129,7 @@ test('one address is stopped after sixty tries at sixty accounts', async () => {
   });
 });
 
-test('whoever tried too often is told when to try again in the header too', async () => {
+test('a rate-limited response includes the retry time in a header', async () => {
   await server.database.query(`INSERT INTO "LoginTry" VALUES ('address:127.0.0.1', 60, $1)`, [
     BigInt(Date.now() + 600_000),
   ]);
@@ -145,14 +145,14 @@ test('whoever tried too often is told when to try again in the header too', asyn
   expect(waitS).toBeLessThanOrEqual(600);
 });
 
-test('what was typed as an address is not kept', async () => {
+test('the submitted email address is not stored', async () => {
   await new Browser(server).signIn('secret-typed-here@example.org', WRONG);
   const { rows } = await server.database.query('SELECT key FROM "LoginTry"');
   expect(rows.length).toBe(3);
   expect(JSON.stringify(rows)).not.toContain('secret-typed-here');
 });
 
-test('the audit log keeps the first and the last refused try at an account, and none at nothing', async () => {
+test('the audit log records the first and last failed attempt, and none for unknown accounts', async () => {
   const user = await addUser(server, 'Ada', 'admin');
   for (let guess = 0; guess < 12; guess++) {
     await new Browser(server).signIn(user.email, WRONG);
@@ -169,7 +169,7 @@ test('the audit log keeps the first and the last refused try at an account, and 
   expect(JSON.stringify(all)).not.toContain('nobody@example.org');
 });
 
-test('two passwords are hashed at a time, twenty wait, and the rest is told to come again', async () => {
+test('password hashing runs two at a time, queues twenty and asks the rest to retry', async () => {
   const inTurn = createWorkQueue({ runningMax: 2, waitingMax: 20, refusal: 'Come back later.' });
   let running = 0;
   let runningMax = 0;

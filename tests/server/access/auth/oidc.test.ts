@@ -8,7 +8,7 @@ import { startTestServer, type TestServer } from '../../../support/test-server';
 import { addUser, Browser, PASSWORD } from './browser';
 import { OidcProvider } from './oidc-provider';
 
-describe("the company's sign-in service", () => {
+describe('the OIDC provider', () => {
   let provider: OidcProvider;
   let server: TestServer;
   beforeAll(async () => {
@@ -42,7 +42,7 @@ describe("the company's sign-in service", () => {
 
   const me = async (browser: Browser) => (await browser.query('auth.me')).data;
 
-  test('is asked for nothing before somebody chooses it', async () => {
+  test('is not contacted until a user selects it', async () => {
     expect(provider.requests).toEqual([]);
     const browser = new Browser(server);
     expect((await browser.query('auth.methods')).data).toEqual({
@@ -52,7 +52,7 @@ describe("the company's sign-in service", () => {
     expect(provider.requests).toEqual([]);
   });
 
-  test('opens the account that an admin made for the verified address, with its role', async () => {
+  test('signs in to the account created for the verified email, with its role', async () => {
     const user = await addUser(server, 'Ada', 'operator');
     const browser = new Browser(server);
     expect(await signIn(browser)).toBe('/nodes');
@@ -62,7 +62,7 @@ describe("the company's sign-in service", () => {
     expect(entries[0]).toMatchObject({ action: 'user.sign-in', after: { by: 'provider' } });
   });
 
-  test('leaves whoever never chose a password without one, and the account says so', async () => {
+  test('leaves a passwordless account without a password, which the account reports', async () => {
     await server.database.prisma.user.create({
       data: { id: 'u-1', name: 'Ada', email: 'ada@example.org', role: 'viewer' },
     });
@@ -90,7 +90,7 @@ describe("the company's sign-in service", () => {
     expect(url.searchParams.get('scope')).toContain('openid');
   });
 
-  test('is asked to have the person prove it again', async () => {
+  test('is asked to reauthenticate the user', async () => {
     const { searchParams } = new URL(await start(new Browser(server)));
     expect(searchParams.get('prompt')).toBe('login');
     expect(searchParams.get('max_age')).toBe('0');
@@ -99,7 +99,7 @@ describe("the company's sign-in service", () => {
   test.each([
     ['an hour ago', 3_600],
     ['it does not say when', null],
-  ])('opens nothing for who proved it %s, the first time and later', async (_when, authAgeS) => {
+  ])('rejects a user who authenticated %s, on first and later sign-ins', async (_when, authAgeS) => {
     await addUser(server, 'Ada', 'admin');
     provider.faults = { authAgeS };
     const first = new Browser(server);
@@ -113,7 +113,7 @@ describe("the company's sign-in service", () => {
     expect(await me(later)).toBeNull();
   });
 
-  test('is believed without asking again where it cannot, and the operator said so', async () => {
+  test('is trusted without reauthentication if the operator configures that', async () => {
     const config = { ...provider.config, askAgain: false };
     await using lenient = await startTestServer({ oidc: config });
     await addUser(lenient, 'Ada', 'viewer');
@@ -127,14 +127,14 @@ describe("the company's sign-in service", () => {
     expect(await me(browser)).toMatchObject({ name: 'Ada' });
   });
 
-  test('makes no account for somebody whom nobody has invited', async () => {
+  test('creates no account for an uninvited user', async () => {
     const browser = new Browser(server);
     expect(await signIn(browser)).toContain('/login?error=signup_disabled');
     expect(await me(browser)).toBeNull();
     expect(await server.database.prisma.user.count()).toBe(0);
   });
 
-  test('opens nothing for an address that it has not verified', async () => {
+  test('rejects an unverified email address', async () => {
     await addUser(server, 'Ada', 'admin');
     provider.person.email_verified = false;
     const browser = new Browser(server);
@@ -185,7 +185,7 @@ describe("the company's sign-in service", () => {
     expect(await me(browser)).toMatchObject({ name: 'Ada' });
   });
 
-  test('opens no account that is disabled', async () => {
+  test('rejects a disabled account', async () => {
     const { id } = await addUser(server, 'Ada', 'admin');
     await server.database.prisma.user.update({ where: { id }, data: { disabledAt: new Date() } });
     const browser = new Browser(server);
@@ -200,7 +200,7 @@ describe("the company's sign-in service", () => {
     ['issuer', { issuer: 'https://id.example.net' }],
     ['signature', { signWith: stranger }],
     ['time', { expired: true }],
-  ])('is not believed with a wrong %s in its token', async (_what, faults) => {
+  ])('is rejected with a wrong %s in its token', async (_what, faults) => {
     await addUser(server, 'Ada', 'admin');
     provider.faults = faults;
     const browser = new Browser(server);
@@ -211,14 +211,14 @@ describe("the company's sign-in service", () => {
   test.each([
     ['made up', (back: URL) => back.searchParams.set('state', 'x'.repeat(32))],
     ['missing', (back: URL) => back.searchParams.delete('state')],
-  ])('is not believed with a state that is %s', async (_what, change) => {
+  ])('is rejected with a state that is %s', async (_what, change) => {
     await addUser(server, 'Ada', 'admin');
     const browser = new Browser(server);
     expect(await signIn(browser, change)).toContain('/login?error=');
     expect(await me(browser)).toBeNull();
   });
 
-  test('signs in the browser that began, and not one that was sent the link', async () => {
+  test('signs in only the browser that started the flow', async () => {
     await addUser(server, 'Ada', 'admin');
     const back = provider.authorise(await start(new Browser(server)));
     const victim = new Browser(server);
@@ -228,7 +228,7 @@ describe("the company's sign-in service", () => {
   });
 
   test.each(['https://evil.example', '//evil.example', '/\\evil.example', 'javascript:alert(1)'])(
-    'leads back to a page of ours, whatever was asked for: %s',
+    'always redirects to a local page: %s',
     async (callbackURL) => {
       await addUser(server, 'Ada', 'admin');
       const browser = new Browser(server);
@@ -239,7 +239,7 @@ describe("the company's sign-in service", () => {
   );
 });
 
-test('one that does not answer is said so, is asked again, and holds up no password', async () => {
+test('an unreachable provider is reported and retried, and does not block password sign-in', async () => {
   const gone = await OidcProvider.start();
   const { config } = gone;
   await gone[Symbol.asyncDispose]();
@@ -251,14 +251,14 @@ test('one that does not answer is said so, is asked again, and holds up no passw
   expect((await browser.signIn(email)).status).toBe(200);
 });
 
-test('where none is configured there is none', async () => {
+test('OIDC is unavailable unless configured', async () => {
   await using server = await startTestServer();
   const browser = new Browser(server);
   expect((await browser.query('auth.methods')).data).toMatchObject({ oidc: null });
   expect((await browser.post('/sign-in/oauth2', { callbackURL: '/' })).status).toBe(404);
 });
 
-test('of the library nothing can be reached that is not listed', async () => {
+test('only allowlisted routes of the auth library are reachable', async () => {
   await using server = await startTestServer();
   const browser = new Browser(server);
   for (const path of [
@@ -281,7 +281,7 @@ test('of the library nothing can be reached that is not listed', async () => {
   expect((await browser.fetch('/api/auth/sign-out')).status).toBe(400);
 });
 
-describe('its settings', () => {
+describe('OIDC settings', () => {
   const file = join(mkdtempSync(join(tmpdir(), 'opsbro-oidc-')), 'secret');
   writeFileSync(file, 'hush\n');
   const good = {
@@ -292,7 +292,7 @@ describe('its settings', () => {
     askAgain: true,
   };
 
-  test('are a config, named after the host where no name is given', () => {
+  test('are parsed, with the host as the default name', () => {
     const { issuer, clientId } = good;
     const config = { issuer, clientId, clientSecret: 'hush', name: 'id.example.org' };
     expect(openOidc(good)).toEqual({ ...config, askAgain: true });
@@ -306,7 +306,7 @@ describe('its settings', () => {
     [{ clientId: '' }, 'CLIENT_ID'],
     [{ clientSecretFile: '' }, 'CLIENT_SECRET_FILE'],
     [{ clientSecretFile: '/nowhere/secret' }, 'ENOENT'],
-  ])('with %j are refused by name', (change, word) => {
+  ])('with %j are rejected, naming the setting', (change, word) => {
     expect(() => openOidc({ ...good, ...change })).toThrow(word);
   });
 });

@@ -35,7 +35,7 @@ function rig() {
   return { clock, bus, connections, allowed, closed, enter, asked: () => asked };
 }
 
-test('a session that runs out is closed on time', async () => {
+test('an expiring session is closed on time', async () => {
   const { clock, closed, enter } = rig();
   enter('one', session('s1'), clock.wallMs() + 10_000);
   await clock.advance(9_999);
@@ -44,7 +44,7 @@ test('a session that runs out is closed on time', async () => {
   expect(closed).toEqual(['one']);
 });
 
-test("what another server's lost word should have closed is found within fifteen seconds", async () => {
+test('a missed revocation from another server is detected within fifteen seconds', async () => {
   const { clock, allowed, closed, enter } = rig();
   const [gone, stays] = [session('s1'), session('s2')];
   enter('gone', gone);
@@ -54,7 +54,7 @@ test("what another server's lost word should have closed is found within fifteen
   expect(closed).toEqual(['gone']);
 });
 
-test('after words may have been lost, everybody is looked at right away', async () => {
+test('all connections are rechecked immediately after possible message loss', async () => {
   const { clock, bus, allowed, closed, enter } = rig();
   const gone = session('s1');
   enter('gone', gone);
@@ -64,7 +64,7 @@ test('after words may have been lost, everybody is looked at right away', async 
   expect(closed).toEqual(['gone']);
 });
 
-test('whoever was recognised before somebody lost rights is to be recognised again', async () => {
+test('an authentication that predates a revocation must be repeated', async () => {
   const { clock, bus, connections, closed } = rig();
   const before = connections.changes;
   bus.publish({ kind: 'access', userId: 'u1' });
@@ -75,7 +75,7 @@ test('whoever was recognised before somebody lost rights is to be recognised aga
   expect(closed).toEqual([]);
 });
 
-test('a word about one session closes that one, a word about a person all of theirs', async () => {
+test('a session revocation closes that session, and a user revocation closes all of theirs', async () => {
   const { clock, bus, closed, enter } = rig();
   enter('first', session('s1'));
   enter('second', session('s2'));
@@ -90,7 +90,7 @@ test('a word about one session closes that one, a word about a person all of the
   expect(closed).toEqual(['second', 'first']);
 });
 
-test('nothing is looked at while nobody is there, and stopping leaves nothing behind', async () => {
+test('nothing is polled without connections, and stopping cleans up', async () => {
   const { clock, bus, connections, enter, asked } = rig();
   const leave = enter('one', session('s1'));
   leave?.();

@@ -34,7 +34,7 @@ describe('a password is refused', () => {
 });
 
 describe('a hash', () => {
-  test('fits its password and no other, and is another one each time', async () => {
+  test('matches only its password and differs each time', async () => {
     const { hash, verify, isOutdated } = createPasswordHash();
     const kept = await hash('correct horse battery');
     expect(kept).toMatch(/^scrypt\$15\$8\$3\$/);
@@ -44,7 +44,7 @@ describe('a hash', () => {
     expect(isOutdated(kept)).toBe(false);
   });
 
-  test('that the library made before still fits, and is known to be weak', async () => {
+  test('in the legacy library format still verifies and is flagged as weak', async () => {
     const { verify, isOutdated } = createPasswordHash();
     const kept = await oldHash('correct horse battery');
     expect(await verify(kept, 'correct horse battery')).toBe(true);
@@ -53,7 +53,7 @@ describe('a hash', () => {
   });
 });
 
-describe('codes of a second factor', () => {
+describe('TOTP codes', () => {
   const secret = Buffer.from('12345678901234567890');
 
   // RFC 6238, appendix B, SHA-1; the last six of the eight digits.
@@ -68,7 +68,7 @@ describe('codes of a second factor', () => {
     expect(totpCode(secret, seconds * 1_000)).toBe(code);
   });
 
-  test('are right half a minute before and after, and not longer', () => {
+  test('are valid only within 30 seconds either way', () => {
     const atMs = 1_234_567_890_000;
     const code = totpCode(secret, atMs);
     expect(isTotpCode(secret, code, atMs + 30_000)).toBe(true);

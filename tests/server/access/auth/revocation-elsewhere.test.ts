@@ -12,7 +12,7 @@ const openAt = (url: string) =>
   openDatabase({ directory: '', url, clock: systemClock, log: quietLog });
 
 test.skipIf(!onPostgres)(
-  'rights that end on one server close what is open on another at once',
+  'a revocation on one server immediately closes connections on another',
   async () => {
     await using postgres = await createTestPostgres();
     const databases = [await openAt(postgres.url), await openAt(postgres.url)] as const;

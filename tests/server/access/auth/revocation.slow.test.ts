@@ -54,7 +54,7 @@ async function expectClosed(sockets: readonly PageSocket[], change: () => Promis
   expect(JSON.stringify(sockets.map(({ messages }) => messages))).not.toContain('a secret');
 }
 
-test('an ended session takes its sockets along, and leaves those of another session alone', async () => {
+test('ending a session closes only its own sockets', async () => {
   const { user, browser } = await signedIn(server, 'Vic', 'viewer');
   const sockets = await listenAs(browser);
   const { user: other, browser: elsewhere } = await signedIn(server, 'Ann', 'viewer');
@@ -69,12 +69,12 @@ test('an ended session takes its sockets along, and leaves those of another sess
   expect(bystander?.closedAtMs).toBeUndefined();
 });
 
-test('signing out closes what was open', async () => {
+test('signing out closes open sockets', async () => {
   const { browser } = await signedIn(server, 'Vic', 'viewer');
   await expectClosed(await listenAs(browser), () => browser.post('/sign-out', {}));
 });
 
-test('a changed password closes what was open under the old one, here and elsewhere', async () => {
+test('a password change closes the sockets of all earlier sessions', async () => {
   const { user, browser } = await signedIn(server, 'Vic', 'viewer');
   const sockets = await listenAs(browser);
   const change = { currentPassword: PASSWORD, newPassword: 'another horse battery' };
@@ -91,7 +91,7 @@ test.each([
   ['a grant more', { role: 'operator', grants: ['exec'], disabled: false }],
   ['a disabled account', { role: 'operator', grants: [], disabled: true }],
 ] as const)(
-  '%s closes what was open',
+  '%s closes open sockets',
   async (_what, change) => {
     const { user, browser } = await signedIn(server, 'Ope', 'operator');
     const sockets = await listenAs(browser);
@@ -104,7 +104,7 @@ test.each([
   40_000,
 );
 
-test('a removed account closes what was open', async () => {
+test('removing an account closes its sockets', async () => {
   const { user, browser } = await signedIn(server, 'Vic', 'viewer');
   const sockets = await listenAs(browser);
   await expectClosed(sockets, () => server.services.users.remove(chief, user.id));
@@ -117,20 +117,20 @@ async function tokenFor(name: string) {
   return { by, id, headers: { authorization: `Bearer ${token}` } };
 }
 
-test('a revoked token closes what was open with it', async () => {
+test('revoking a token closes its sockets', async () => {
   const { by, id, headers } = await tokenFor('Tom');
   const sockets = await listen(headers);
   await expectClosed(sockets, () => server.services.tokens.revoke(by, id));
 });
 
-test('a disabled owner closes what was open with the token', async () => {
+test('disabling the owner of a token closes its sockets', async () => {
   const { by, headers } = await tokenFor('Tom');
   const sockets = await listen(headers);
   const edit = { userId: by.user.id, role: 'viewer' as const, grants: [], disabled: true };
   await expectClosed(sockets, () => server.services.users.edit(chief, edit));
 });
 
-test('a token that expires closes what was open with it', async () => {
+test('token expiry closes its sockets', async () => {
   const { id, headers } = await tokenFor('Tom');
   const expiresAt = new Date(Date.now() + 4_000);
   await server.database.prisma.apiToken.update({ where: { id }, data: { expiresAt } });
@@ -140,7 +140,7 @@ test('a token that expires closes what was open with it', async () => {
   });
 });
 
-test('an answer that streams over HTTP ends with its session too', async () => {
+test('an HTTP stream ends with its session', async () => {
   const { user, browser } = await signedIn(server, 'Vic', 'viewer');
   const input = encodeURIComponent(JSON.stringify({ json: {} }));
   const answer = await browser.fetch(`/api/trpc/timeline.watch?input=${input}`, {

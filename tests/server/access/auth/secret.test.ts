@@ -12,7 +12,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 const fileOf = () => join(directory, 'keys/session.secret');
 
-test('is made once, for its owner alone, and found again', () => {
+test('the secret is created once with owner-only access and reused', () => {
   const secret = openSecret(directory);
   expect(secret.length).toBeGreaterThanOrEqual(43);
   expect(openSecret(directory)).toBe(secret);
@@ -20,7 +20,7 @@ test('is made once, for its owner alone, and found again', () => {
   expect(statSync(join(directory, 'keys')).mode & 0o777).toBe(0o700);
 });
 
-test('is taken over from where earlier versions kept it, so that nobody is signed out', () => {
+test('the secret is migrated from its legacy location to preserve sessions', () => {
   const old = join(directory, 'session.secret');
   writeFileSync(old, `${'s'.repeat(43)}\n`);
   expect(openSecret(directory)).toBe('s'.repeat(43));
@@ -28,7 +28,7 @@ test('is taken over from where earlier versions kept it, so that nobody is signe
   expect(readFileSync(fileOf(), 'utf8').trim()).toBe('s'.repeat(43));
 });
 
-test('is refused when it is too short to be one', () => {
+test('a short secret is rejected', () => {
   openSecret(directory);
   writeFileSync(fileOf(), 'short\n');
   expect(() => openSecret(directory)).toThrow('at least 32 characters');

@@ -20,7 +20,7 @@ describe('the first account', () => {
   });
   afterAll(() => server[Symbol.asyncDispose]());
 
-  test('needs the code from the console, whole and right', async () => {
+  test('requires the exact setup code from the console', async () => {
     const nobody = server.as(undefined);
     expect(await nobody.auth.setUpState()).toEqual({ needed: true });
     const code = await server.services.setUp.issueCode();
@@ -32,7 +32,7 @@ describe('the first account', () => {
     expect(await nobody.auth.setUpState()).toEqual({ needed: true });
   });
 
-  test('is not made by a code that has expired', async () => {
+  test('cannot be created with an expired code', async () => {
     const code = String(await server.services.setUp.issueCode());
     await clock.advance(60 * 60_000 + 1);
     await expect(server.as(undefined).auth.setUp({ ...account, code })).rejects.toMatchObject({
@@ -40,7 +40,7 @@ describe('the first account', () => {
     });
   });
 
-  test('is not made by guessing: ten wrong codes use the right one up', async () => {
+  test('has its setup code invalidated by ten wrong guesses', async () => {
     const code = String(await server.services.setUp.issueCode());
     const nobody = server.as(undefined);
     for (let guess = 0; guess < 10; guess++) {
@@ -55,13 +55,13 @@ describe('the first account', () => {
     [{ password: 'short' }, 'At least 12 characters'],
     [{ email: 'no address' }, 'Enter a valid email address'],
     [{ name: '  ' }, 'Enter your name'],
-  ])('refuses %j with a sentence', async (change, sentence) => {
+  ])('rejects %j with a readable error', async (change, sentence) => {
     const code = String(await server.services.setUp.issueCode());
     const wanted = { ...account, ...change, code };
     await expect(server.as(undefined).auth.setUp(wanted)).rejects.toThrow(sentence);
   });
 
-  test('is made once, however many ask at the same time, and is an admin', async () => {
+  test('is created once under concurrent requests and is an admin', async () => {
     const code = String(await server.services.setUp.issueCode());
     const tries = await Promise.allSettled(
       Array.from({ length: 8 }, (_, index) =>
@@ -85,7 +85,7 @@ describe('signing in', () => {
   });
   afterAll(() => server[Symbol.asyncDispose]());
 
-  test('gives a cookie that scripts cannot read, and the cookie says who one is', async () => {
+  test('sets an HttpOnly cookie that identifies the user', async () => {
     const answer = await signIn(server, 'ada@example.org', account.password);
     expect(answer.status).toBe(200);
     const cookie = answer.headers.get('set-cookie') ?? '';
@@ -100,7 +100,7 @@ describe('signing in', () => {
     });
   });
 
-  test('says the same of a wrong password and of an unknown address', async () => {
+  test('returns the same error for a wrong password and an unknown email', async () => {
     const wrong = await signIn(server, 'ada@example.org', 'wrong horse battery');
     const unknown = await signIn(server, 'bob@example.org', 'wrong horse battery');
     expect(wrong.status).toBe(401);
@@ -108,7 +108,7 @@ describe('signing in', () => {
     expect(await wrong.json()).toEqual(await unknown.json());
   });
 
-  test('is slowed down for whoever guesses', async () => {
+  test('is rate-limited after failed attempts', async () => {
     const statuses: number[] = [];
     for (let guess = 0; guess < 12; guess++) {
       statuses.push((await signIn(server, 'ada@example.org', `guess number ${guess}`)).status);
@@ -116,7 +116,7 @@ describe('signing in', () => {
     expect(statuses).toContain(429);
   });
 
-  test('does not come from a cookie that was made up', async () => {
+  test('rejects a forged cookie', async () => {
     const headers = { cookie: 'opsbro.session_token=aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.bbbb' };
     const me = await fetch(`${server.url}/api/trpc/auth.me`, { headers });
     expect(await me.json()).toMatchObject({ result: { data: { json: null } } });

@@ -47,7 +47,7 @@ async function withTwoFactor() {
 
 const sessionsOf = (userId: string) => server.database.prisma.session.count({ where: { userId } });
 
-test('the right password alone opens no session once a second factor is on; the code does', async () => {
+test('with 2FA enabled, a session requires the code as well as the password', async () => {
   const { user, secret } = await withTwoFactor();
   await server.database.query('DELETE FROM "Session"');
   const browser = new Browser(server);
@@ -64,7 +64,7 @@ test('the right password alone opens no session once a second factor is on; the 
   expect((await browser.query('auth.me')).data).toMatchObject({ name: 'Ada', role: 'admin' });
 });
 
-test('a code is taken once, by one of those who send it at the same time', async () => {
+test('a code is accepted once under concurrent use', async () => {
   const { user, secret } = await withTwoFactor();
   const browsers = [new Browser(server), new Browser(server), new Browser(server)];
   for (const browser of browsers) await browser.signIn(user.email);
@@ -89,7 +89,7 @@ test('a backup code opens a session once', async () => {
   expect(statuses).toEqual([200, 401]);
 });
 
-test('wrong codes are ten tries and then a wait, with the password right each time', async () => {
+test('wrong codes are rate-limited after ten attempts, even with the correct password', async () => {
   const { user } = await withTwoFactor();
   await server.database.query('DELETE FROM "LoginTry"');
   const answers: number[] = [];
@@ -106,7 +106,7 @@ test('wrong codes are ten tries and then a wait, with the password right each ti
   expect(answers.slice(11).every((status) => status !== 200)).toBe(true);
 });
 
-test('the first wrong code and the last one there is stand in the audit log', async () => {
+test('the first and last permitted wrong codes are audited', async () => {
   const { user } = await withTwoFactor();
   await server.database.query('DELETE FROM "LoginTry"');
   for (let guess = 0; guess < 5; guess++) {
@@ -124,7 +124,7 @@ test('the first wrong code and the last one there is stand in the audit log', as
   ]);
 });
 
-test('no device is trusted to go without its code', async () => {
+test('trusted devices cannot skip the code', async () => {
   const { user, secret } = await withTwoFactor();
   const browser = new Browser(server);
   await browser.signIn(user.email);
@@ -134,7 +134,7 @@ test('no device is trusted to go without its code', async () => {
   expect((await browser.signIn(user.email)).body).toMatchObject({ twoFactorRedirect: true });
 });
 
-test('neither secret nor backup codes stand in the database as they are', async () => {
+test('the secret and backup codes are not stored in plaintext', async () => {
   const { secret, backupCodes } = await withTwoFactor();
   const [row] = await server.database.prisma.twoFactor.findMany();
   const stored = JSON.stringify(row);
@@ -142,7 +142,7 @@ test('neither secret nor backup codes stand in the database as they are', async 
   for (const code of backupCodes) expect(stored).not.toContain(code);
 });
 
-test('it is turned off with the password only, and both are in the audit log', async () => {
+test('disabling 2FA requires the password, and enabling and disabling are audited', async () => {
   const { user, browser } = await withTwoFactor();
   const wrong = await browser.post('/two-factor/disable', { password: 'not my password at all' });
   expect(wrong.status).toBe(400);
@@ -155,7 +155,7 @@ test('it is turned off with the password only, and both are in the audit log', a
   expect(actions).toContain('two-factor.off');
 });
 
-test('proving who one is asks for the code as well, once it is on', async () => {
+test('reauthentication requires the code once 2FA is enabled', async () => {
   const { browser, secret } = await withTwoFactor();
   const bare = await browser.mutate('account.prove', { password: PASSWORD });
   expect(bare).toMatchObject({ status: 403, message: expect.stringContaining('code') });

@@ -5,7 +5,7 @@ import { addUser, Browser } from './browser';
 
 afterEach(() => vi.restoreAllMocks());
 
-test('a failure that nobody expected at signing in is in the log, without what was typed', async () => {
+test('an unexpected sign-in error is logged without the submitted input', async () => {
   const stderr = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   const log = new QuietLog();
   await using server = await startTestServer({ log });

@@ -45,28 +45,28 @@ function open(where = directory, on: Database = database): Promise<ServerIdentit
   });
 }
 
-test('a server has the same key at each start, and the database knows it', async () => {
+test('the server key persists across restarts and is recorded in the database', async () => {
   const { fingerprint } = await open();
   const again = await open();
   expect(again.fingerprint).toBe(fingerprint);
   expect((await again.keys()).map(({ id }) => id)).toEqual([fingerprint]);
 });
 
-test('a server with another key than its database knows says which folder to copy', async () => {
+test('a key that does not match the database gives an error naming the folder to copy', async () => {
   await open();
   const other = mkdtempSync(join(tmpdir(), 'opsbro-keys-'));
   await expect(open(other)).rejects.toThrow('Copy the folder "server/keys"');
   rmSync(other, { recursive: true });
 });
 
-test('a change that was cut short before the database knew the key is forgotten', async () => {
+test('a rotation interrupted before the key was recorded is discarded', async () => {
   const { fingerprint } = await open();
   createServerKeyFile(directory).makeNext();
   expect((await open()).fingerprint).toBe(fingerprint);
   expect(existsSync(join(directory, 'keys/identity.next.key'))).toBe(false);
 });
 
-test('a change that was cut short after the database knew the key is finished', async () => {
+test('a rotation interrupted after the key was recorded is completed', async () => {
   const first = await open();
   const before = first.fingerprint;
   await first.rotate(by);
@@ -78,7 +78,7 @@ test('a change that was cut short after the database knew the key is finished', 
   expect(after).not.toBe(before);
 });
 
-test('a database from before the last change takes the new key from the old one', async () => {
+test('a database that predates the last rotation accepts the new key through the old one', async () => {
   const identity = await open();
   const { rows } = await database.query<{ id: string }>(`SELECT id FROM "ServerKey"`);
   await identity.rotate(by);
@@ -88,7 +88,7 @@ test('a database from before the last change takes the new key from the old one'
   expect(await restored.keys()).toHaveLength(2);
 });
 
-test('two changes at once are made one after the other, and each key is kept or known', async () => {
+test('concurrent rotations are serialised without losing a key', async () => {
   const identity = await open();
   const first = identity.fingerprint;
   await Promise.all([identity.rotate(by), identity.rotate(by)]);
@@ -106,7 +106,7 @@ test('two changes at once are made one after the other, and each key is kept or 
   expect(files.next()).toBeUndefined();
 });
 
-test('a change whose commit was never heard of is finished by the next', async () => {
+test('a rotation with an unacknowledged commit is completed by the next', async () => {
   let isLost = false;
   const identity = await open(directory, {
     ...database,
@@ -125,7 +125,7 @@ test('a change whose commit was never heard of is finished by the next', async (
   expect(keys).toContain(identity.fingerprint);
 });
 
-test('the key that signs cannot be retired, another can, once', async () => {
+test('the signing key cannot be retired, and another key only once', async () => {
   const identity = await open();
   const old = identity.fingerprint;
   await expect(identity.retire(old, by)).rejects.toThrow('Rotate it first');
@@ -164,7 +164,7 @@ test.skipIf(!onPostgres)(
   },
 );
 
-test('agents follow a change of the key, those that were away too, and drop what was retired', async () => {
+test('agents follow a key rotation, even after being offline, and drop retired keys', async () => {
   await using server: TestServer = await startTestServer();
   const machines = [new Machine({ hostname: 'here' }), new Machine({ hostname: 'away' })];
   for (const machine of machines) {

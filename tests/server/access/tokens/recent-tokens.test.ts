@@ -26,13 +26,13 @@ async function usedToken(): Promise<string> {
   return token;
 }
 
-test('a token that is revoked reads nothing from that moment on', async () => {
+test('a revoked token loses read access immediately', async () => {
   const token = await usedToken();
   await server.as(admin).tokens.revoke({ tokenId: token.split('_')[1] ?? '' });
   expect(await statusOf(token)).toBe(401);
 });
 
-test('where the news of that is lost it writes nothing, and reads for a second', async () => {
+test('after a missed revocation event, a token cannot write and can read for one second', async () => {
   const token = await usedToken();
   await server.database.query(REVOKE);
   expect(await statusOf(token, 'write', 'POST')).toBe(401);
@@ -41,12 +41,12 @@ test('where the news of that is lost it writes nothing, and reads for a second',
   expect(await statusOf(token)).toBe(401);
 });
 
-test('its id with another secret is not taken for it', async () => {
+test('a cached token ID with a wrong secret is rejected', async () => {
   const token = await usedToken();
   expect(await statusOf(`${token.slice(0, -3)}---`)).toBe(401);
 });
 
-test('it ends with its time, also within the second', async () => {
+test('a cached token expires on time', async () => {
   const token = await usedToken();
   vi.spyOn(clock, 'wallMs').mockReturnValue(clock.wallMs() + 2 * 86_400_000);
   expect(await statusOf(token)).toBe(401);

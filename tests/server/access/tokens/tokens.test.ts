@@ -56,7 +56,7 @@ describe('a token', () => {
     expect((await call('users.list', bearer(made))).status).toBe(403);
   });
 
-  test('may do what its scopes say and no more, and nothing dangerous', async () => {
+  test('is limited to its scopes and cannot call sensitive procedures', async () => {
     const { browser } = await signedIn(server, 'Ada', 'admin');
     const reads = await create(browser, { scopes: ['nodes:read'] });
     expect((await call('nodes.overview', bearer(reads))).status).toBe(200);
@@ -77,7 +77,7 @@ describe('a token', () => {
     ['expired', `"expiresAt" = now() - interval '1 second'`],
     ['another range', `"addressRange" = '10.0.0.0/8'`],
     ['a broken range', `"addressRange" = 'nonsense'`],
-  ])('that is %s opens nothing, not even beside a good cookie', async (_what, change) => {
+  ])('that is %s is rejected, even with a valid cookie', async (_what, change) => {
     const { browser } = await signedIn(server, 'Ada', 'admin');
     const made = await create(browser);
     await server.database.query(`UPDATE "ApiToken" SET ${change}`);
@@ -86,14 +86,14 @@ describe('a token', () => {
     expect((await call('nodes.overview', bearer(made), { headers })).status).toBe(401);
   });
 
-  test('of a disabled owner opens nothing', async () => {
+  test('of a disabled owner is rejected', async () => {
     const { browser } = await signedIn(server, 'Ada', 'admin');
     const made = await create(browser);
     await server.database.query('UPDATE "User" SET "disabledAt" = now()');
     expect((await call('nodes.overview', bearer(made))).status).toBe(401);
   });
 
-  test('opens from within its range', async () => {
+  test('is accepted from its address range', async () => {
     const { browser } = await signedIn(server, 'Ada', 'admin');
     const made = await create(browser, { addressRange: '127.0.0.0/8' });
     expect((await call('nodes.overview', bearer(made))).status).toBe(200);
@@ -106,13 +106,13 @@ describe('a token', () => {
     ['as a password', (token: string) => `Basic ${token}`],
     ['alone', (token: string) => token],
     ['empty', () => 'Bearer '],
-  ])('%s is nobody’s', async (_what, change) => {
+  ])('%s authenticates no user', async (_what, change) => {
     const { browser } = await signedIn(server, 'Ada', 'admin');
     const { token } = await create(browser);
     expect((await call('nodes.overview', change(token))).status).toBe(401);
   });
 
-  test('is not looked for in an address', async () => {
+  test('is not read from the URL', async () => {
     const { browser } = await signedIn(server, 'Ada', 'admin');
     const { token } = await create(browser);
     const params = encodeURIComponent(JSON.stringify({ authorization: `Bearer ${token}` }));
@@ -122,7 +122,7 @@ describe('a token', () => {
     }
   });
 
-  test('that nobody knows is refused with a wait after sixty tries from an address', async () => {
+  test('that is unknown is rate-limited after sixty attempts from one address', async () => {
     const unknown = `Bearer opsk_${'0'.repeat(16)}_${'A'.repeat(43)}`;
     for (let time = 0; time < 60; time++) {
       expect((await call('nodes.overview', unknown)).status).toBe(401);
@@ -139,7 +139,7 @@ describe('a token', () => {
     expect((await call('nodes.overview', bearer(made))).status).toBe(200);
   });
 
-  test('has its last use written down once a minute', async () => {
+  test('has its last use recorded once a minute', async () => {
     const { browser } = await signedIn(server, 'Ada', 'admin');
     const made = await create(browser);
     await call('nodes.overview', bearer(made));
@@ -156,14 +156,14 @@ describe('a token', () => {
     [{ expiresInDays: 366 }, '365'],
     [{ addressRange: '10.0.0.0/33' }, '10.0.0.0/33'],
     [{ addressRange: 'example.org' }, 'address range'],
-  ])('is not made with %j', async (change, word) => {
+  ])('cannot be created with %j', async (change, word) => {
     const { browser } = await signedIn(server, 'Ada', 'admin');
     const answer = await browser.mutate('tokens.create', { ...wanted, ...change });
     expect(answer).toMatchObject({ status: 400, message: expect.stringContaining(word) });
   });
 });
 
-test('others’ tokens are seen and revoked by admins, and by nobody else', async () => {
+test('only admins can list and revoke the tokens of other users', async () => {
   const owner = actorFor(await addUser(server, 'Tom', 'viewer'), systemClock);
   const { id, token } = await server.services.tokens.create(owner, wanted);
   const { browser: viewer } = await signedIn(server, 'Vic', 'viewer');
@@ -178,7 +178,7 @@ test('others’ tokens are seen and revoked by admins, and by nobody else', asyn
   expect((await call('auth.me', `Bearer ${token}`)).status).toBe(401);
 });
 
-test('the scopes are those of the router, without what no token may do', async () => {
+test('scopes match the router, excluding procedures forbidden to tokens', async () => {
   const { browser } = await signedIn(server, 'Vic', 'viewer');
   const { data } = await browser.query('tokens.scopes');
   const scopes = (data as { scope: string; help: string }[]).map(({ scope }) => scope);
@@ -194,7 +194,7 @@ describe('a socket without an origin', () => {
     return { browser, authorization: bearer(await create(browser)) };
   };
 
-  test('is let in with a token in its header', async () => {
+  test('is accepted with a token in its header', async () => {
     const socket = new PageSocket(server, { authorization: (await authorization()).authorization });
     expect(await socket.query('auth.me')).toMatchObject({
       result: { data: { json: { name: 'Ada' } } },
@@ -202,7 +202,7 @@ describe('a socket without an origin', () => {
     socket.socket.terminate();
   });
 
-  test('is let in with a token in its first message', async () => {
+  test('is accepted with a token in its first message', async () => {
     const socket = new PageSocket(server, {}, '?connectionParams=1');
     await socket.opened();
     const data = { authorization: (await authorization()).authorization };
@@ -213,7 +213,7 @@ describe('a socket without an origin', () => {
     socket.socket.terminate();
   });
 
-  test('is not let in with somebody’s cookie', async () => {
+  test('is rejected with only a cookie', async () => {
     const { browser } = await authorization();
     const bare = new PageSocket(server, { cookie: browser.cookie });
     await bare.closed();
@@ -227,14 +227,14 @@ describe('a socket without an origin', () => {
     await announced.closed();
   });
 
-  test('is closed when its token does not count', async () => {
+  test('is closed when its token is invalid', async () => {
     const unknown = `Bearer opsk_${'0'.repeat(16)}_${'A'.repeat(43)}`;
     const socket = new PageSocket(server, { authorization: unknown });
     await socket.closed();
     expect(JSON.stringify(socket.messages)).toContain('Unknown token.');
   });
 
-  test('is closed when its token does not come', async () => {
+  test('is closed when no token arrives', async () => {
     const socket = new PageSocket(server, {}, '?connectionParams=1');
     await socket.opened();
     await socket.closed();
@@ -242,7 +242,7 @@ describe('a socket without an origin', () => {
   });
 });
 
-test('a page of another site opens no socket, with a token or without', async () => {
+test('a cross-site page cannot open a socket, with or without a token', async () => {
   const { browser } = await signedIn(server, 'Ada', 'admin');
   const authorization = bearer(await create(browser));
   for (const query of ['', '?connectionParams=1']) {

@@ -37,7 +37,7 @@ describe('an invitation', () => {
     expect(JSON.stringify(rows)).not.toContain(code);
   });
 
-  test('greets whom it is for, lets them choose a password, and works once', async () => {
+  test('identifies the invitee, sets a password and works once', async () => {
     const { code } = await invited();
     const browser = new Browser(server);
     expect((await browser.query('auth.inviteState', { code })).data).toEqual({
@@ -58,7 +58,7 @@ describe('an invitation', () => {
     expect(await actionsOf(me.id)).toEqual(['user.sign-in', 'user.accept', 'user.invite']);
   });
 
-  test('takes no password that is too easy, and is still good afterwards', async () => {
+  test('rejects a weak password and remains valid', async () => {
     const { code } = await invited();
     const browser = new Browser(server);
     const weak = await browser.mutate('auth.acceptInvite', {
@@ -76,7 +76,7 @@ describe('an invitation', () => {
     expect(again).toMatchObject({ status: 409 });
   });
 
-  test('runs out', async () => {
+  test('expires', async () => {
     const { code } = await invited();
     await server.database.query(`UPDATE "Verification" SET "expiresAt" = now()`);
     const browser = new Browser(server);
@@ -106,7 +106,7 @@ test('a reset link replaces the password and the link before it, and ends the se
 describe('the last admin', () => {
   const conflict = { status: 409, message: expect.stringContaining('last admin') };
 
-  test('cannot be made less, disabled or removed, not even by himself', async () => {
+  test('cannot be demoted, disabled or removed, even by themselves', async () => {
     const { user, browser } = await signedIn(server, 'Ada', 'admin');
     // One who was invited and never came cannot look after anything.
     await browser.mutate('users.invite', { name: 'Eve', email: 'eve@x.org', role: 'admin' });
@@ -133,7 +133,7 @@ describe('the last admin', () => {
   });
 });
 
-test('an edit tells the audit log what changed and nothing else, and holds at once', async () => {
+test('an edit audits only the changed fields and applies immediately', async () => {
   const { browser: admin } = await signedIn(server, 'Ada', 'admin');
   const { user, browser } = await signedIn(server, 'Bob', 'viewer');
   const edit = { userId: user.id, role: 'viewer', grants: ['exec'], disabled: false };
@@ -150,7 +150,7 @@ test('an edit tells the audit log what changed and nothing else, and holds at on
   expect(Object.keys(entries[0]?.after ?? {})).toEqual(['grants']);
 });
 
-test('the list says who is there, since when, and how many sessions they have', async () => {
+test('the list shows users with their last sign-in and session count', async () => {
   const { user, browser } = await signedIn(server, 'Ada', 'admin');
   await addUser(server, 'Bob', 'viewer');
   const { data } = await browser.query('users.list');
@@ -163,7 +163,7 @@ test('the list says who is there, since when, and how many sessions they have', 
   );
 });
 
-describe('an account of one’s own', () => {
+describe('the current account', () => {
   test('lists its sessions, and ends one or all the others', async () => {
     const { user, browser } = await signedIn(server, 'Bob', 'viewer');
     const others = [new Browser(server), new Browser(server), new Browser(server)];
@@ -182,7 +182,7 @@ describe('an account of one’s own', () => {
     for (const other of others) expect((await other.query('auth.me')).data).toBeNull();
   });
 
-  test('ends nobody else’s session', async () => {
+  test('cannot end the session of another user', async () => {
     const { user } = await signedIn(server, 'Ada', 'admin');
     const { browser } = await signedIn(server, 'Bob', 'viewer');
     const session = await server.database.prisma.session.findFirstOrThrow({
@@ -193,14 +193,14 @@ describe('an account of one’s own', () => {
     expect(await server.database.prisma.session.count({ where: { userId: user.id } })).toBe(1);
   });
 
-  test('gets another session with each sign-in, and the cookie before it does not change', async () => {
+  test('gets a new session per sign-in without changing the previous cookie', async () => {
     const { user, browser } = await signedIn(server, 'Bob', 'viewer');
     const before = browser.cookie;
     await browser.signIn(user.email);
     expect(browser.cookie).not.toBe(before);
   });
 
-  test('takes no new password that is too easy', async () => {
+  test('rejects a weak new password', async () => {
     const { browser } = await signedIn(server, 'Bob', 'viewer');
     const change = { currentPassword: PASSWORD, newPassword: 'bob bob bob bob' };
     const answer = await browser.post('/change-password', change);
@@ -210,7 +210,7 @@ describe('an account of one’s own', () => {
     });
   });
 
-  test('must be proven again after five minutes for what is dangerous, and says so to machines', async () => {
+  test('needs reauthentication for sensitive actions after five minutes, with a machine-readable error', async () => {
     const { user, browser } = await signedIn(server, 'Ada', 'admin');
     await server.database.query(
       `UPDATE "Session" SET "provenAt" = now() - interval '6 minutes' WHERE "userId" = $1`,
@@ -254,7 +254,7 @@ describe('a session', () => {
     expect(await me(browser)).toBeNull();
   });
 
-  test('is used when it is used: the time is written down once a minute', async () => {
+  test('has its last use recorded once a minute', async () => {
     const browser = await age('"updatedAt"', '2 hours');
     await me(browser);
     const { updatedAt } = await server.database.prisma.session.findFirstOrThrow();

@@ -67,7 +67,7 @@ async function memoryOfADay() {
   await measure(rig, { nodeId: 'db-1', ...span, series });
 }
 
-test('a shipped check is tried with other values on what is stored, beside what it did', async () => {
+test('a built-in check is backtested with new values and compared with its history', async () => {
   await memoryOfADay();
   const check = 'linux.memory';
   const asItWas = await backtest({ check });
@@ -102,7 +102,7 @@ test('a shipped check is tried with other values on what is stored, beside what 
   });
 });
 
-test('how long a problem must last is tried too, longer and shorter', async () => {
+test('longer and shorter pending durations can be backtested', async () => {
   await memoryOfADay();
   const check = 'linux.memory';
   const longer = await backtest({ check, forMs: 30 * MINUTE });
@@ -141,7 +141,7 @@ test('a check over several series and collectors is evaluated as on its node', a
   expect((await backtest(calm)).would).toMatchObject({ problems: 0 });
 });
 
-test('what is not stored is named, and no answer is made up', async () => {
+test('missing data is named instead of producing a result', async () => {
   await happened('db-1', 'linux.memory', [
     [nowMs - 2 * HOUR, 'critical'],
     [nowMs - HOUR, 'ok'],
@@ -157,7 +157,7 @@ test('what is not stored is named, and no answer is made up', async () => {
   expect(longer).toMatchObject({ would: { problems: 0 }, notes: [] });
 });
 
-test('of older times there is one value an hour, and the answer says so', async () => {
+test('older periods use hourly values, which the result notes', async () => {
   await memoryOfADay();
   rig.clock.freeze(8 * DAY);
   const request = { check: 'linux.memory', days: 14, parameters: { memory_warning: 92 } };
@@ -166,7 +166,7 @@ test('of older times there is one value an hour, and the answer says so', async 
   expect(notes).toEqual([expect.stringContaining('stored as hourly means')]);
 });
 
-test('a value that its parameter cannot have is refused in words', async () => {
+test('an invalid parameter value is rejected with a readable error', async () => {
   await memoryOfADay();
   const check = 'linux.memory';
   await expect(backtest({ check, parameters: { memory_warning: true } })).rejects.toThrow(

@@ -24,7 +24,7 @@ async function deliveries() {
   return rows;
 }
 
-test('what was not taken comes again under the same id, later and later', async () => {
+test('a failed delivery is retried with the same ID and backoff', async () => {
   rig.receiver.status = 503;
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
@@ -39,7 +39,7 @@ test('what was not taken comes again under the same id, later and later', async 
   expect(rows).toEqual(rig.receiver.messages.map(({ id }) => ({ id })));
 });
 
-test('after an outage one message says how everything stands, and what was wrong meanwhile', async () => {
+test('after an outage, one notification summarises current and interim problems', async () => {
   rig.receiver.status = 0;
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
@@ -79,7 +79,7 @@ test.each([
   ['with reminders', 4 * HOUR],
   ['without reminders', 0],
 ])(
-  'after 30 hours without a network one message tells all, then nothing twice, %s',
+  'after 30 hours offline, one summary is sent without later duplicates, %s',
   async (_, repeatMs) => {
     const route = `jsonb_set(route, '{repeatMs}', '${repeatMs}')`;
     await rig.database.query(`UPDATE "AlertRoute" SET route = ${route}`);
@@ -103,7 +103,7 @@ test.each([
   60_000,
 );
 
-test('nobody hears of the end alone, however long the channel was away and reminders are off', async () => {
+test('a resolution is never sent without its problem, even after a long outage without reminders', async () => {
   await rig.database.query(`UPDATE "AlertRoute" SET route = jsonb_set(route, '{repeatMs}', '0')`);
   rig.receiver.status = 503;
   await rig.check('db-1', 'linux.disks', 'critical');
@@ -120,7 +120,7 @@ test('nobody hears of the end alone, however long the channel was away and remin
   ]);
 });
 
-test('who hears of no end is not told late that what is over goes on', async () => {
+test('a channel without resolved notifications gets no late alert for a resolved incident', async () => {
   const terms = `jsonb_set(terms, '{tellsRecovery}', 'false')`;
   await rig.database.query(`UPDATE "AlertChannel" SET terms = ${terms}`);
   rig.receiver.status = 0;
@@ -134,7 +134,7 @@ test('who hears of no end is not told late that what is over goes on', async () 
   expect(rig.receiver.titles).toEqual(['recovery: linux.disks was critical on db-1']);
 });
 
-test('what is over for a week is given up, and stays to be seen', async () => {
+test('a delivery is abandoned a week after resolution and remains visible', async () => {
   rig.receiver.status = 503;
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
@@ -148,7 +148,7 @@ test.each([
   ['goes on', 'critical', 'problem: linux.disks is critical on db-1'],
   ['resolved', 'ok', 'recovery: linux.disks is OK again on db-1'],
 ] as const)(
-  'what waits while somebody has switched the channel off is told then, if it %s',
+  'a notification queued for a disabled channel is sent on re-enabling, if it %s',
   async (_, state, told) => {
     const turn = (isOn: boolean) =>
       rig.database.query('UPDATE "AlertChannel" SET "isOn" = $1', [isOn]);
@@ -166,7 +166,7 @@ test.each([
   },
 );
 
-test('what a channel refused for its token is told once that is mended', async () => {
+test('a notification rejected for a bad token is delivered once the token is fixed', async () => {
   rig.receiver.status = 401;
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
@@ -177,7 +177,7 @@ test('what a channel refused for its token is told once that is mended', async (
   expect(rig.receiver.titles).toEqual(['problem: linux.disks is critical on db-1']);
 });
 
-test('a channel that refuses holds up no other, and the others hear of it', async () => {
+test('a failing channel does not block the others, which are notified of the failure', async () => {
   await rig.addChannel('broken', `webhook+${rig.receiver.url.replace('/alerts', '/nowhere')}`);
   await rig.route('broken', 'ops');
   rig.receiver.refusals.set('/nowhere', 404);

@@ -41,7 +41,7 @@ async function startAgent(hostname: string, mayRelay: boolean) {
   return { agent, book };
 }
 
-test('what a node silenced before it went down is believed of those that speak for its zone, once', async () => {
+test('a silence from a node that went down is accepted once from the notifiers of its zone', async () => {
   const gate = await startAgent('gate-2', true);
   const plain = await startAgent('plain-2', false);
   await using _gate = gate.agent;
@@ -96,7 +96,7 @@ function critical(nodeId: string): Condition {
   };
 }
 
-test('who may speak for a zone learns how to tell people, and the server goes on from what he told', async () => {
+test('zone notifiers receive the fallback configuration, and the server resumes from their log', async () => {
   const { id } = await saveChannel('ops');
   const gate = await startAgent('gate', true);
   const plain = await startAgent('plain', false);
@@ -139,7 +139,7 @@ test('who may speak for a zone learns how to tell people, and the server goes on
   expect(JSON.stringify(incident)).toContain('ops was notified by gate');
 }, 180_000);
 
-test('who gossips with nobody learns how to tell people of itself', async () => {
+test('a standalone agent receives a fallback configuration for its own alerts', async () => {
   const { id } = await saveChannel('pager');
   await using agent = new TestAgent(server, 'lone');
   await agent.enrol(server);
@@ -152,7 +152,7 @@ test('who gossips with nobody learns how to tell people of itself', async () => 
   await agent.until('it has channels', hasChannel);
 }, 60_000);
 
-test('a channel runs the programs that the server’s own machine allows, and no others', async () => {
+test('a channel runs only programs allowed on the server host', async () => {
   const terms = channelTerms.parse({});
   const run = (command: string) =>
     server.as(admin).channels.test({ name: 'siren', kind: 'exec', values: { command }, terms });
@@ -164,7 +164,7 @@ test('a channel runs the programs that the server’s own machine allows, and no
   );
 });
 
-test('who may not change a channel learns only roughly where it leads', async () => {
+test('a user who cannot edit a channel sees a redacted destination', async () => {
   const terms = channelTerms.parse({});
   const values = { topic: 'ops-7f3k2m', server: 'https://ntfy.sh' };
   await server.as(admin).channels.save({ name: 'phones', kind: 'ntfy', values, terms });

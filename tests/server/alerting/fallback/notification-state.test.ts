@@ -30,7 +30,7 @@ function savedWith(incidents: number): SavedAlerts {
   };
 }
 
-test('what agents hear of what was told fits into a frame, however many channels there are', () => {
+test('the notification state sent to agents fits in a frame even with many channels', () => {
   const part = notificationStateOf(savedWith(500), ({ nodeId }) => nodeId !== 'node-499', 300_000);
   expect(bytesOf(part)).toBeLessThan(310_000);
   expect(part.incidents.slice(0, 2).map(({ id }) => id)).toEqual(['500', '498']);

@@ -19,11 +19,11 @@ const startAfter = (awayMs: number) => {
   return new NotifierReturn(rig.database, rig.clock);
 };
 
-test('after a restart of a moment nobody is waited for', async () => {
+test('a brief restart does not wait for fallback notifiers', async () => {
   expect(await startAfter(4_000).isOver()).toBe(true);
 });
 
-test('after an absence all who may have told people are heard first', async () => {
+test('after an outage, the server first waits for all fallback notifiers', async () => {
   const tellers = startAfter(100_000);
   expect(await tellers.isOver()).toBe(false);
   rig.clock.freeze(2_000);
@@ -36,7 +36,7 @@ test('after an absence all who may have told people are heard first', async () =
   expect(await tellers.isOver()).toBe(true);
 });
 
-test('one that does not come back holds up nobody for long, and one that was gone before not at all', async () => {
+test('the wait for a missing notifier is bounded, and skipped if it was already offline', async () => {
   rig.clock.freeze(100_000);
   await rig.report('web-1');
   const tellers = startAfter(100_000);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { findNotifiers } from '@/server/alerting/fallback/notifier-store';
 import { newPublicKey, startTestServer } from '../../../support/test-server';
 
-test('of a zone that gossips five learn the secrets of channels, whatever nodes say of themselves', async () => {
+test('five nodes per gossip zone receive channel secrets, regardless of what nodes claim', async () => {
   await using server = await startTestServer();
   const { prisma } = server.database;
   await prisma.zone.createMany({ data: [{ name: 'lan', hasGossip: true }, { name: 'islands' }] });

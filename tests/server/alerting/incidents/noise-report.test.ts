@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => rig[Symbol.asyncDispose](), 60_000);
 
-test('what comes and goes is told with how long to wait before it counts', async () => {
+test('a flapping check is reported with a suggested pending duration', async () => {
   await rig.addNodes('web-1');
   const events = Array.from({ length: 12 }, (_, at) => ({
     ...{ nodeId: 'web-1', check: 'http.answers', kind: 'state', output: '' },
@@ -23,7 +23,7 @@ test('what comes and goes is told with how long to wait before it counts', async
   expect(flappers).toMatchObject([{ check: 'http.answers', changes: 12, advice }]);
 });
 
-test('an incident counts once, on however many nodes it was', async () => {
+test('an incident counts once regardless of its node count', async () => {
   const nodes = ['db-1', 'db-2', 'db-3'];
   await rig.addNodes(...nodes);
   await rig.look();

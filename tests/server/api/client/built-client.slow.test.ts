@@ -36,8 +36,8 @@ function compile(name: string, text: string, options: object = {}) {
   return run(process.execPath, [tsc, '-p', config]);
 }
 
-describe('a project elsewhere', () => {
-  test('compiles against the types, which need no other package, and no wrong call', async () => {
+describe('an external project', () => {
+  test('compiles against self-contained types that reject invalid calls', async () => {
     const text = `
       import { createClient, OpsbroError, type ClientOptions } from 'opsbro/client';
       const options: ClientOptions = { url: 'http://localhost:1', token: '' };
@@ -53,7 +53,7 @@ describe('a project elsewhere', () => {
     await expect(compile('elsewhere', text)).resolves.toMatchObject({ stdout: '' });
   });
 
-  test('has the very types that the router has', async () => {
+  test('gets exactly the types of the router', async () => {
     const text = `
       import type { ClientApi as Published } from '${client}/client-api.mjs';
       import type { ClientApi } from '${root}/server/api/client/client-api';

@@ -21,7 +21,7 @@ const clientOf = (over: object = {}) => createClient({ url: server.url, token, .
 const edit = { displayName: '', groups: [], collectorIntervalsMs: {} };
 
 describe('a call', () => {
-  test('asks, changes, and gives back what the server says, with its types', async () => {
+  test('runs queries and mutations and returns typed results', async () => {
     const client = clientOf();
     const edited = await client.nodes.edit.mutate({ nodeId: 'a', ...edit, displayName: 'Anna' });
     expectTypeOf(edited).toEqualTypeOf<NodeDetail>();
@@ -31,7 +31,7 @@ describe('a call', () => {
     expect(await client.auth.me.query()).toMatchObject({ id: 'u1' });
   });
 
-  test('that does not fit does not compile', () => {
+  test('with wrong types does not compile', () => {
     const { nodes, audit } = clientOf();
     const wrong = [
       // @ts-expect-error a node is named by text
@@ -55,13 +55,13 @@ describe('a call', () => {
     ['BAD_REQUEST', () => clientOf().nodes.find.query({ nodeId: '' }), /nodeId/],
     ['FORBIDDEN', () => clientOf().tokens.revoke.mutate({ tokenId: 'x' }), /tokens:write/],
     ['UNAUTHORIZED', () => clientOf({ token: 'opsk_wrong' }).nodes.overview.query(), /token/],
-  ])('that is refused throws one class, with the code %s', async (code, call, message) => {
+  ])('that is rejected throws the common error class with code %s', async (code, call, message) => {
     const error: unknown = await call().catch((caught: unknown) => caught);
     expect(error).toBeInstanceOf(OpsbroError);
     expect(error).toMatchObject({ code, message: expect.stringMatching(message) });
   });
 
-  test('hands out packs of almost four megabytes; all else is as small as it should be', async () => {
+  test('deploys packs of almost 4 MB, while other requests keep their size limit', async () => {
     const text = '"a line"\n'.repeat(25_000);
     const changes = Array.from({ length: 18 }, (_, at) => ({ path: `shop/notes-${at}.md`, text }));
     const push = { scope: 'global', base: 0, reason: 'All of it', changes };
@@ -71,13 +71,13 @@ describe('a call', () => {
     await expect(long).rejects.toMatchObject({ code: 'PAYLOAD_TOO_LARGE' });
   });
 
-  test('to where nobody listens is UNREACHABLE, and says where', async () => {
+  test('to a closed port throws UNREACHABLE with the address', async () => {
     const call = clientOf({ url: 'http://127.0.0.1:1' }).nodes.overview.query();
     const message = expect.stringContaining('Cannot reach http://127.0.0.1:1');
     await expect(call).rejects.toMatchObject({ code: 'UNREACHABLE', message });
   });
 
-  test('can be given up', async () => {
+  test('can be aborted', async () => {
     const silent = createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => silent.once('listening', resolve));
     const address = silent.address();
@@ -92,12 +92,12 @@ describe('a call', () => {
 });
 
 test.each(['ops.example.org', 'http://ops.example.org', 'ftp://localhost', ''])(
-  'a token is not sent to %j, which is no safe address',
+  'a token is not sent to the insecure URL %j',
   (url) => expect(() => clientOf({ url })).toThrow(/^Expected an https:\/\/ server address/),
 );
 
 describe('a subscription', () => {
-  test('gives what happens from now on, until the loop is left', async () => {
+  test('yields new events until the loop exits', async () => {
     const client = clientOf();
     const rows = client.nodes.watch.subscribe({})[Symbol.asyncIterator]();
     const first = rows.next();
@@ -108,7 +108,7 @@ describe('a subscription', () => {
     await rows.return?.();
   });
 
-  test('of a wrong token throws instead of trying for ever', async () => {
+  test('with an invalid token throws instead of retrying forever', async () => {
     const rows = clientOf({ token: 'opsk_wrong' }).nodes.watch.subscribe({});
     await expect(rows[Symbol.asyncIterator]().next()).rejects.toMatchObject({
       code: 'UNAUTHORIZED',
@@ -127,7 +127,7 @@ describe('a subscription', () => {
   });
 });
 
-test('a script that has asked and listened ends by itself', async () => {
+test('a script exits on its own after a query and a subscription', async () => {
   const script = `
     import { createClient } from 'opsbro/client';
     const client = createClient({ url: '${server.url}', token: process.env.TOKEN ?? '' });

@@ -40,15 +40,15 @@ afterAll(() => {
 const other = Buffer.alloc(32, 7).toString('base64');
 const clientOf = (over: object) => createClient({ url, token: 'opsk_secret', ...over });
 
-describe('a server with a certificate of its own', () => {
-  test.each(['', 'sha256//'])('is known by its pin, written %j', async (prefix) => {
+describe('a server with a self-signed certificate', () => {
+  test.each(['', 'sha256//'])('is trusted by a pin written as %j', async (prefix) => {
     const client = clientOf({ pin: prefix + certificate.spkiPin });
     expect(await client.auth.me.query()).toEqual({ name: 'Ada' });
     expect(heard[0]?.headers.authorization).toBe('Bearer opsk_secret');
     client.close();
   });
 
-  test('is known by the file that vouches for it', async () => {
+  test('is trusted through a CA file', async () => {
     const caFile = join(directory, 'ca.pem');
     writeFileSync(caFile, certificate.cert);
     const client = clientOf({ caFile });
@@ -59,7 +59,7 @@ describe('a server with a certificate of its own', () => {
   test.each([
     ['with another pin', { pin: other }, /does not match the pin/],
     ['when nothing vouches for it', {}, /self-signed certificate|unable to verify/],
-  ])('gets no token and not a byte of HTTP %s', async (_, options, reason) => {
+  ])('receives no token or HTTP data %s', async (_, options, reason) => {
     const client = clientOf(options);
     const message = expect.stringMatching(reason);
     const refused = { code: 'UNREACHABLE', message };
@@ -79,7 +79,7 @@ describe('a server with a certificate of its own', () => {
   });
 });
 
-test('a pin that is none, or a file that is not there, is told at once', () => {
+test('an invalid pin or a missing file fails immediately', () => {
   expect(() => clientOf({ pin: 'abc' })).toThrow(/SHA-256 of a public key in base64.*"abc"/);
   expect(() => clientOf({ caFile: '/nowhere/ca.pem' })).toThrow(/\/nowhere\/ca\.pem/);
 });

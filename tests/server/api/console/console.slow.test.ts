@@ -78,7 +78,7 @@ test('a second server does not take the socket of the first', async () => {
   expect((await run('status', '--data', data)).code).toBe(0);
 });
 
-test('whoever sits at the machine is an admin, by name in the audit log', async () => {
+test('the console user is an admin and is named in the audit log', async () => {
   const { code, said } = await run('join-token', 'create', '--note', 'web', '--data', data);
   expect(code).toBe(0);
   expect(said).toEqual([expect.stringMatching(/^ops1\./)]);
@@ -91,7 +91,7 @@ test('whoever sits at the machine is an admin, by name in the audit log', async 
   expect(entries[0]).toMatchObject({ actorName: 'root', door: 'console' });
 });
 
-test('every listing can be had as JSON', async () => {
+test('every list command supports JSON output', async () => {
   for (const words of [
     ['status'],
     ['users', 'list'],
@@ -106,7 +106,7 @@ test('every listing can be had as JSON', async () => {
   }
 });
 
-test('a folder of packs is handed out, told apart from what was, and taken back', async () => {
+test('a pack folder is deployed, diffed and rolled back', async () => {
   const folder = join(data, 'packs');
   mkdirSync(join(folder, 'linux/checks'), { recursive: true });
   mkdirSync(join(folder, '.git'));
@@ -140,7 +140,7 @@ test('a folder of packs is handed out, told apart from what was, and taken back'
   expect(readFileSync(join(copy, 'linux/checks/ours.yaml'), 'utf8')).toContain('passive');
 });
 
-test('what was edited on the server is not put back by the next push of its folder, unless it is asked for', async () => {
+test('pushing a folder overwrites server-side edits only on request', async () => {
   const folder = join(data, 'repository');
   mkdirSync(join(folder, 'linux'), { recursive: true });
   const git = (...words: string[]) =>
@@ -196,7 +196,7 @@ test('rule files in Windows encodings are decoded, and a skipped link is reporte
   expect(files.map((file) => file.text)).toEqual([text, text]);
 });
 
-test('of a repository what cannot be pushed is left out, and named', async () => {
+test('unsupported files in a repository are skipped and listed', async () => {
   const folder = join(data, 'whole');
   mkdirSync(join(folder, 'linux/collectors'), { recursive: true });
   writeFileSync(join(folder, 'linux/notes.md'), 'A whole pack.');
@@ -216,7 +216,7 @@ test('of a repository what cannot be pushed is left out, and named', async () =>
   ]);
 });
 
-test('a folder goes out in waves, which are told, paused, changed and taken back', async () => {
+test('a rollout in waves can be shown, paused, changed and rolled back', async () => {
   const folder = join(data, 'in-waves');
   mkdirSync(join(folder, 'linux'), { recursive: true });
   writeFileSync(join(folder, 'linux/notes.md'), 'In waves.');
@@ -267,7 +267,7 @@ test.each([
   [['call', 'nodes.list', '{query'], /^Expected JSON such as/],
   [['call', 'nodes.frob'], /No procedure found on path "nodes.frob"/],
   [['call', 'nodes.list', '{"pageSize":0}'], /^pageSize: /],
-])('a call that makes no sense says so: %j', async (words, complaint) => {
+])('an invalid call reports an error: %j', async (words, complaint) => {
   const { code, complaints } = await run(...words, '--data', data);
   expect(code).toBe(1);
   expect(complaints.join()).toMatch(complaint);
@@ -282,7 +282,7 @@ test('the fleet is paused and resumed from the command line', async () => {
   expect((await run('compliance', 'resume', '--data', data)).code).toBe(1);
 });
 
-test('what cannot be done is told in a sentence, with the exit code for it', async () => {
+test('a failed command prints a readable error and sets its exit code', async () => {
   expect(await run('users', 'unlock', 'nobody@example.org', '--data', data)).toMatchObject({
     code: 1,
     complaints: [expect.stringMatching(/^User nobody@example.org not found/)],

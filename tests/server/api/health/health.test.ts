@@ -30,7 +30,7 @@ async function exposed(name: string): Promise<number> {
 }
 
 describe('the health of a server', () => {
-  test('counts what its agents bring, the same for pages and for Prometheus', async () => {
+  test('reports the same ingest counts to the UI and Prometheus', async () => {
     await using agent = await startTestAgent(server);
     for (const value of [1, 2, 3]) {
       agent.sample(seriesOf('test.count'), value);
@@ -83,7 +83,7 @@ describe('the health of a server', () => {
     ],
     [{ state: 'recovering' }, CALM, 'failing', ['The database is recovering.']],
     [{ state: 'closed' }, CALM, 'failing', ['The database is closed.']],
-  ] as const)('with %j and turns of %j is told in sentences', (trouble, delay, state, problems) => {
+  ] as const)('with %j and event loop delay %j reports its state and problems', (trouble, delay, state, problems) => {
     const service = createHealthService({
       database: { ...real, health: () => ({ ...real.health(), ...trouble }) },
       samples: createSampleStore({ database: real, clock, log: quietLog }),
@@ -102,7 +102,7 @@ describe('the health of a server', () => {
     [{ state: 'open', full: true }, 200, 1, 1],
     [{ state: 'recovering', full: false }, 503, 0, 0],
     [{ state: 'closed', full: false }, 503, 0, 0],
-  ] as const)('with a database of %j is told to probes', async (trouble, status, ready, full) => {
+  ] as const)('with database state %j is reflected in the probes', async (trouble, status, ready, full) => {
     change = trouble;
     expect((await fetch(`${server.url}/readyz`)).status).toBe(status);
     expect((await fetch(`${server.url}/healthz`)).status).toBe(200);

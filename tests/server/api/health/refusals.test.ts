@@ -36,7 +36,7 @@ async function openPort(): Promise<LinePort> {
   );
 }
 
-test('samples that are refused are counted by why, however they came', async () => {
+test('rejected samples are counted by reason on every ingest path', async () => {
   const sample = (name: string, atMs: number) => ({
     labels: [['__name__', name]] as const,
     ...{ times: [atMs], values: [1] },
@@ -57,7 +57,7 @@ test('samples that are refused are counted by why, however they came', async () 
   });
 });
 
-test('one address has only its share of connections, and all that are ended are counted', async () => {
+test('connections are limited per address, and dropped ones are counted', async () => {
   const port = await openPort();
   const open = () => connect(port.port, '127.0.0.1').resume();
   for (const text of ['\0\0\x01\x02(lp0', 'x'.repeat(5_000)]) await once(open().end(text), 'close');

@@ -82,8 +82,8 @@ const partOf = (parts: readonly PartDifference[], wanted: SnapshotPart) =>
 
 const rowsOf = async () => (await database.query('SELECT 1 FROM "NodePast"')).rows.length;
 
-describe('the fleet at a moment', () => {
-  test('is as it was then, whatever became of it', async () => {
+describe('a fleet snapshot', () => {
+  test('is unaffected by later changes', async () => {
     const wellMs = await check('ok');
     const badMs = await check('critical');
     await database.prisma.node.update({ where: { id: 'a' }, data: { memberOf: ['web'] } });
@@ -98,12 +98,12 @@ describe('the fleet at a moment', () => {
     expect((await past.fleet(clock.wallMs())).nodes[0]?.groups).toEqual(['web']);
   });
 
-  test('says since when anything is known, and nothing of the time before', async () => {
+  test('reports when history starts and has no earlier data', async () => {
     const firstMs = await check('ok');
     expect(await past.fleet(START_MS)).toEqual({ atMs: START_MS, sinceMs: firstMs, nodes: [] });
   });
 
-  test('has how a node stood, to the moment', async () => {
+  test('has the node status at the exact time', async () => {
     await looked();
     const silentMs = clock.wallMs() + 1;
     const event = { nodeId: 'a', at: new Date(silentMs), state: 'down' };
@@ -113,8 +113,8 @@ describe('the fleet at a moment', () => {
   });
 });
 
-describe('what is written down', () => {
-  test('is only what differs, and nothing while nothing does', async () => {
+describe('recorded history', () => {
+  test('contains only changes', async () => {
     await check('ok');
     const before = await rowsOf();
     await looked();
@@ -124,7 +124,7 @@ describe('what is written down', () => {
     expect(await rowsOf()).toBe(before + 1);
   });
 
-  test('can be read at every moment of a long history, by few rows', async () => {
+  test('can be read at any point of a long history from few rows', async () => {
     const initial = Array.from({ length: 30 }, (_, key): [string, string] => [`${key}`, '']);
     const news: NewSnapshot[] = [];
     let before: Recorded | undefined;
@@ -148,7 +148,7 @@ describe('what is written down', () => {
     expect((await findSnapshots(database, 'facts', START_MS + 1_000)).get('a')).toEqual(before);
   });
 
-  test('goes on after a restart as if there was none', async () => {
+  test('continues seamlessly after a restart', async () => {
     const wellMs = await check('ok');
     const before = await rowsOf();
     await recorder.stop();
@@ -159,7 +159,7 @@ describe('what is written down', () => {
     expect((await past.fleet(wellMs)).nodes[0]?.checks.ok).toBe(1);
   });
 
-  test('stays known for 400 days, and what held at their beginning too', async () => {
+  test('is retained for 400 days, including the state at the cutoff', async () => {
     await check('ok');
     const laterMs = await check('critical');
     for (const name of ['linux.a', 'linux.b', 'linux.c']) await check('ok', name);
@@ -175,7 +175,7 @@ describe('what is written down', () => {
 });
 
 describe('a comparison', () => {
-  test('of two nodes tells facts, packages and files by their names', async () => {
+  test('of two nodes lists facts, packages and files by name', async () => {
     await facts('system', { os: { name: 'linux' }, virtual: false });
     await facts('packages', { installed: ['nginx 1.22', 'zsh 5.9'] });
     await facts('configuration_files', { files: ['/etc/hosts abc'] });
@@ -194,7 +194,7 @@ describe('a comparison', () => {
     expect(partOf(parts, 'groups')).toMatchObject({ total: 0, same: 1 });
   });
 
-  test('of a node with its past tells what changed since', async () => {
+  test('of a node with its snapshot lists the changes', async () => {
     const wellMs = await check('ok');
     await check('critical');
     const parts = await past.compare({ nodeId: 'a', atMs: wellMs }, { nodeId: 'a' });
@@ -203,17 +203,17 @@ describe('a comparison', () => {
     ]);
   });
 
-  test('with a time of which nothing is known says that, and not that all was gone', async () => {
+  test('with a time without history reports no data instead of removals', async () => {
     await check('ok');
     const parts = await past.compare({ nodeId: 'a', atMs: START_MS }, { nodeId: 'a' });
     expect(partOf(parts, 'checks')?.isKnown).toEqual([false, true]);
   });
 
-  test('with a node that there is not is refused', async () => {
+  test('with an unknown node is rejected', async () => {
     await expect(past.compare({ nodeId: 'a' }, { nodeId: 'x' })).rejects.toSatisfy(AppError.is);
   });
 
-  test('of the fleet at two moments names the nodes, and what became of them', async () => {
+  test('of the fleet at two times lists the nodes and their changes', async () => {
     const wellMs = await check('ok');
     const badMs = await check('critical');
     await check('ok');
@@ -231,7 +231,7 @@ describe('a comparison', () => {
   });
 });
 
-test('rules stand as they did then: waived while somebody answered, and silent ones not kept', async () => {
+test('historical rule status respects waivers and does not count stale nodes as compliant', async () => {
   const rule = { rules: 'linux.passwd', rule: 'its rights', since: new Date(0) };
   await database.prisma.nodeRule.createMany({
     data: [

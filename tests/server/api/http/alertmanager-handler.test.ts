@@ -33,7 +33,7 @@ async function send(body: string, given = token, method = 'POST') {
   return { status: response.status, body: await response.json() };
 }
 
-test('what Alertmanager’s webhook sends is taken in', async () => {
+test('an Alertmanager webhook is ingested', async () => {
   expect((await send(JSON.stringify(message))).status).toBe(200);
 });
 
@@ -42,11 +42,11 @@ test.each<[string, { body: string; given?: string }, number, RegExp]>([
   ['no JSON', { body: '{' }, 400, /./],
   ['another message', { body: '{"alerts":[{"status":"odd"}]}' }, 400, /status/],
   ['more than anybody has alerts', { body: ' '.repeat(16 * 1024 ** 2 + 1) }, 400, /at most 16 MiB/],
-])('%s is refused in a sentence', async (_, { body, given }, status, sentence) => {
+])('%s is rejected with a readable error', async (_, { body, given }, status, sentence) => {
   const answer = await send(body, given);
   expect(answer).toMatchObject({ status, body: { error: expect.stringMatching(sentence) } });
 });
 
-test('nothing but POST is answered', async () => {
+test('only POST is accepted', async () => {
   expect((await send('', token, 'GET')).status).toBe(405);
 });

@@ -50,7 +50,7 @@ function upgrade(path: string, headers: Record<string, string>): Promise<number>
 }
 
 test.each(['/checks/%E0%A4%A', '/nodes/%', '/settings/%zz', '//nodes'])(
-  '%s is no path, and said to be none',
+  '%s is rejected as an invalid path',
   async (path) => {
     expect(await send(path)).toMatchObject({
       status: 400,
@@ -60,7 +60,7 @@ test.each(['/checks/%E0%A4%A', '/nodes/%', '/settings/%zz', '//nodes'])(
 );
 
 describe('probes', () => {
-  test('/healthz says that the process lives, /readyz that it can work', async () => {
+  test('/healthz reports liveness and /readyz readiness', async () => {
     expect(await send('/healthz')).toMatchObject({ status: 200, body: 'ok\n' });
     const ready = await send('/readyz');
     expect(ready.status).toBe(200);
@@ -78,7 +78,7 @@ describe('probes', () => {
   });
 });
 
-describe('every answer', () => {
+describe('every response', () => {
   test.each(['/', '/nodes', '/healthz', '/api/trpc/auth.me', '/nowhere'])(
     'of %s carries the security headers',
     async (path) => {
@@ -90,22 +90,22 @@ describe('every answer', () => {
     },
   );
 
-  test('has a nonce of its own', async () => {
+  test('has a unique nonce', async () => {
     const [one, two] = await Promise.all([send('/'), send('/')]);
     expect(one.headers['content-security-policy']).not.toBe(two.headers['content-security-policy']);
   });
 
-  test('is refused to a name that is not the server’s', async () => {
+  test('is an error for a foreign host name', async () => {
     const { status, body } = await send('/', { host: 'evil.example' });
     expect(status).toBe(421);
     expect(body).toContain('Host name "evil.example" is not allowed');
   });
 });
 
-describe('a page of another site', () => {
+describe('a cross-site page', () => {
   const foreign = { origin: 'http://evil.example', 'content-type': 'application/json' };
 
-  test('can call no procedure that changes something', async () => {
+  test('cannot call mutations', async () => {
     const { status } = await send('/api/trpc/auth.setUp', foreign, 'POST', '{"json":{}}');
     expect(status).toBe(403);
   });
@@ -116,19 +116,19 @@ describe('a page of another site', () => {
     }
   });
 
-  test('cannot open the socket of pages', async () => {
+  test('cannot open the dashboard socket', async () => {
     expect(await upgrade('/ws', { origin: 'http://evil.example' })).toBe(403);
     expect(await upgrade('/ws', {})).toBe(403);
     expect(await upgrade('/ws', { origin: server.url })).toBe(101);
   });
 
-  test('cannot be an agent', async () => {
+  test('cannot connect as an agent', async () => {
     expect(await upgrade('/agent', { origin: server.url })).toBe(403);
     expect(await upgrade('/agent', {})).toBe(101);
   });
 });
 
-describe('what is not there', () => {
+describe('unsupported requests', () => {
   test.each(['/', '/_next/webpack-hmr', '/api/trpc', '/ws/', '/agents'])(
     'no socket opens at %s',
     async (path) => {
@@ -136,13 +136,13 @@ describe('what is not there', () => {
     },
   );
 
-  test('a page takes no POST, so that no server action is ever reached', async () => {
+  test('pages reject POST, so server actions are unreachable', async () => {
     const headers = { origin: server.url, 'next-action': 'x' };
     expect((await send('/', headers, 'POST', 'x')).status).toBe(405);
   });
 
   test.each(['/api/auth/sign-up/email', '/api/auth/update-user', '/api/anything'])(
-    '%s is no way in',
+    '%s is not exposed',
     async (path) => {
       const headers = { origin: server.url, 'content-type': 'application/json' };
       expect((await send(path, headers, 'POST', '{}')).status).toBe(404);

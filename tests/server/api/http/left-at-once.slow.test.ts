@@ -26,7 +26,7 @@ async function keptInTheEnd(): Promise<number> {
   return server.services.connections.open.size;
 }
 
-test('nothing is kept of sockets that are gone before it is known whose they were', async () => {
+test('sockets closed before authentication completes do not leak', async () => {
   const headers = { authorization: `Bearer ${token}` };
   const gone = Array.from({ length: MANY }, () => {
     const socket = new WebSocket(`${server.url.replace('http', 'ws')}/ws`, { headers });
@@ -40,7 +40,7 @@ test('nothing is kept of sockets that are gone before it is known whose they wer
   expect(await keptInTheEnd()).toBe(0);
 });
 
-test('nor of streams over HTTP', async () => {
+test('HTTP streams closed before authentication completes do not leak', async () => {
   const gone = Array.from({ length: MANY }, () => {
     const socket = connect(server.port, '127.0.0.1');
     return new Promise<void>((resolve) => {

@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { expect, test } from 'vitest';
 import { listen, listenLocally } from '@/server/api/http/listen';
 
-test('a taken port is told with the process that has it', async () => {
+test('a port in use is reported with the owning process', async () => {
   const holder = createServer();
   const port = await listen(holder, '127.0.0.1', 0);
   await expect(listen(createServer(), '127.0.0.1', port)).rejects.toThrow(
@@ -12,7 +12,7 @@ test('a taken port is told with the process that has it', async () => {
   holder.close();
 });
 
-test('an address of another machine is told as such', async () => {
+test('a non-local address is reported', async () => {
   await expect(listen(createServer(), '203.0.113.7', 0)).rejects.toThrow(
     '203.0.113.7 is not an address of this host.',
   );
@@ -23,7 +23,7 @@ const address = Object.values(networkInterfaces())
   .find((one) => one?.family === 'IPv4' && !one.internal)?.address;
 
 test.skipIf(address === undefined)(
-  'a server on another address answers the agent of its own machine on 127.0.0.1',
+  'a server bound to another address also serves the local agent on 127.0.0.1',
   async () => {
     const server = createServer((_, response) => response.end('here'));
     const port = await listen(server, address ?? '', 0);
@@ -37,6 +37,6 @@ test.skipIf(address === undefined)(
 );
 
 test.each(['127.0.0.1', 'localhost', '0.0.0.0', '::'])(
-  'one that listens on %s answers there already',
+  'a server bound to %s needs no extra loopback listener',
   async (host) => expect(await listenLocally(createServer(), host, 1)).toBeUndefined(),
 );

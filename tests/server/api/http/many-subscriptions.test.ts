@@ -17,7 +17,7 @@ const watch = (id: number) => ({
   params: { path: 'timeline.watch', input: { json: {} } },
 });
 
-test('a socket has so many subscriptions and no more, and another for each that it stops', async () => {
+test('subscriptions are limited per socket, and stopping one frees a slot', async () => {
   const page = await new PageSocket(server, { authorization }).opened();
   const count = (type: string) =>
     page.messages.filter(({ result }) => result?.type === type).length;

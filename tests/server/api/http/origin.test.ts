@@ -3,7 +3,7 @@ import { TLSSocket } from 'node:tls';
 import { describe, expect, test } from 'vitest';
 import { createHostRule, isSameOrigin } from '@/server/api/http/origin';
 
-describe('the names a server answers to', () => {
+describe('allowed host names', () => {
   const hosts = createHostRule(['Ops.example.org']);
 
   test.each([
@@ -24,25 +24,25 @@ describe('the names a server answers to', () => {
     'ops.example.org.evil',
     'a b',
     'localhost/x',
-  ])('do not include %j, which may be another site whose name was made to resolve here', (host) =>
+  ])('exclude %j, which could be DNS rebinding', (host) =>
     expect(hosts.allows(host)).toBe(false),
   );
 });
 
-describe('a request of our own page', () => {
+describe('a same-origin request', () => {
   const host = '127.0.0.1:7788';
 
-  test('names the very scheme, host and port that it was sent to', () => {
+  test('matches the scheme, host and port exactly', () => {
     expect(isSameOrigin('http://127.0.0.1:7788', host, 'http:')).toBe(true);
     expect(isSameOrigin('https://ops.example.org', 'ops.example.org', 'https:')).toBe(true);
   });
 
-  test('is none in plain text of a server that is encrypted, nor the other way round', () => {
+  test('cannot mix HTTP and HTTPS', () => {
     expect(isSameOrigin('http://ops.example.org', 'ops.example.org', 'https:')).toBe(false);
     expect(isSameOrigin('https://ops.example.org', 'ops.example.org', 'http:')).toBe(false);
   });
 
-  test('has the scheme of the door, or of the proxy before it when that was named', () => {
+  test('uses the scheme of the listener or of a configured proxy', () => {
     const plain = new Socket();
     const encrypted = new TLSSocket(new Socket());
     const asks = (origin: string, socket: Socket) => ({
@@ -76,5 +76,5 @@ describe('a request of our own page', () => {
     'ws://127.0.0.1:7788',
     'http://127.0.0.1:7788/path',
     ' http://127.0.0.1:7788',
-  ])('is none that names %j', (origin) => expect(isSameOrigin(origin, host, 'http:')).toBe(false));
+  ])('cannot have the origin %j', (origin) => expect(isSameOrigin(origin, host, 'http:')).toBe(false));
 });

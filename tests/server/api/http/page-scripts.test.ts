@@ -35,7 +35,7 @@ function ask(path: string, encoding: string) {
 }
 
 test.each(['gzip, deflate, br, zstd', 'br;q=0.5'])(
-  'a browser that says %s gets a script as the build compressed it, once and for all',
+  'a browser that accepts %s gets a precompressed, immutable script',
   async (encoding) => {
     const { headers, body } = await ask('/_next/static/chunks/one.js?v=1', encoding);
     expect(brotliDecompressSync(body).toString()).toBe(SCRIPT);
@@ -54,6 +54,6 @@ test.each([
   ['/_next/static/chunks/two.js', 'br'],
   ['/_next/static/chunks/../../secret', 'br'],
   ['/', 'br'],
-])('%s for who takes %s is for Next', async (path, encoding) => {
+])('%s with accepted encoding %s is passed to Next', async (path, encoding) => {
   expect((await ask(path, encoding)).body.toString()).toBe('by Next');
 });

@@ -23,13 +23,13 @@ describe('plain text', () => {
     ['by a proxy that got it in plain text', '10.0.0.5', { 'x-forwarded-proto': 'http' }, false],
     ['by two, of which one', '10.0.0.5', { 'x-forwarded-proto': 'https, http' }, false],
     ['by a proxy that does not say how', '10.0.0.5', { 'x-forwarded-for': '192.0.2.7' }, false],
-  ])('%s is judged by its peer and what a trusted one says', (_how, peer, headers, allowed) => {
+  ])('%s is evaluated by peer address and trusted proxy headers', (_how, peer, headers, allowed) => {
     const request = { headers, socket: { remoteAddress: peer } } as unknown as IncomingMessage;
     expect(isPrivate(request)).toBe(allowed);
   });
 });
 
-describe('an agent that comes to a plain port', () => {
+describe('an agent on a plaintext port', () => {
   let alone: TestServer;
   let proxied: TestServer;
   beforeAll(async () => {
@@ -58,13 +58,13 @@ describe('an agent that comes to a plain port', () => {
   const overHttp = { 'x-forwarded-for': '203.0.113.9', 'x-forwarded-proto': 'http' };
   const overHttps = { ...overHttp, 'x-forwarded-proto': 'https' };
 
-  test('is let in from the machine itself, whatever it says', async () => {
+  test('is accepted from localhost regardless of headers', async () => {
     expect(await comes(alone, {})).toBe('is let in');
     expect(await comes(alone, overHttp)).toBe('is let in');
     expect(await comes(proxied, {})).toBe('is let in');
   });
 
-  test('is let in through a trusted proxy that got it encrypted, and else refused', async () => {
+  test('is accepted through a trusted proxy only if the proxy terminated TLS', async () => {
     expect(await comes(proxied, overHttps)).toBe('is let in');
     expect(await comes(proxied, overHttp)).toBe('gets 403');
   });

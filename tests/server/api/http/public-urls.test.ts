@@ -9,7 +9,7 @@ const outward = Object.values(networkInterfaces())
   .find((one) => one?.family === 'IPv4' && !one.internal)?.address;
 
 test.skipIf(outward === undefined)(
-  'links of a server that listens everywhere lead other machines to it, not to themselves',
+  'a server on a wildcard address generates links that work from other hosts',
   () => {
     expect(publicUrlsOf({ ...given, host: '0.0.0.0' }).url).toBe(`https://${outward}:7788`);
     expect(publicUrlsOf({ ...given, host: '::' }).url).toBe(`https://${outward}:7788`);
@@ -27,6 +27,6 @@ test.each([
   expect(publicUrlsOf({ ...given, ...options }).url).toBe(url);
 });
 
-test('the agent beside it needs no name and no network', () => {
+test('the local agent needs no DNS or network', () => {
   expect(publicUrlsOf({ ...given, host: '0.0.0.0' }).agentUrl).toBe('wss://127.0.0.1:7788');
 });

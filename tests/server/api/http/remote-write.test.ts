@@ -36,7 +36,7 @@ async function query(text: string, atSeconds: number) {
 
 const nowMs = () => Math.floor(Date.now() / 1_000) * 1_000;
 
-test('what a Prometheus writes is found by its own names, once, however often it is sent', async () => {
+test('remote write series keep their names, and resends are deduplicated', async () => {
   const atMs = nowMs();
   const labels = [
     ['__name__', 'node_load1'],
@@ -68,7 +68,7 @@ test('what a Prometheus writes is found by its own names, once, however often it
 
 const fine = { labels: [['__name__', 'fine']] as const, times: [nowMs()], values: [1] };
 
-test('one series that cannot be kept is told, and the others are', async () => {
+test('an invalid series is reported while the others are stored', async () => {
   const long = { ...fine, labels: [['__name__', 'x'.repeat(300)]] as const };
   expect(await send(packWriteRequest([long, fine]))).toEqual({
     status: 400,
@@ -91,10 +91,10 @@ test.each<[string, Parameters<typeof send>, number, RegExp]>([
     415,
     /remote write 1.0/,
   ],
-])('%s is refused in a sentence', async (_, request, status, sentence) => {
+])('%s is rejected with a readable error', async (_, request, status, sentence) => {
   expect(await send(...request)).toEqual({ status, text: expect.stringMatching(sentence) });
 });
 
-test('who may only read may not write', async () => {
+test('read-only access cannot write', async () => {
   expect(await send(packWriteRequest([fine]), reader)).toMatchObject({ status: 403 });
 });

@@ -58,7 +58,7 @@ function send(id: number, method: string, path: string): void {
   client.send(JSON.stringify({ id, method, params: { path, input: PADDING } }));
 }
 
-test('whoever asks faster than he is answered is not read on, and is answered in the end', async () => {
+test('a fast client gets backpressure and is eventually answered', async () => {
   const answered = new Set<number>();
   client.on('message', (data) => answered.add(JSON.parse(String(data)).id));
   for (let id = 1; id <= CALLS; id++) send(id, 'mutation', 'work');
@@ -69,7 +69,7 @@ test('whoever asks faster than he is answered is not read on, and is answered in
   await until('all are answered', () => answered.size === CALLS);
 });
 
-test('subscriptions that go on are no calls under way', async () => {
+test('open subscriptions do not count as in-flight calls', async () => {
   let firsts = 0;
   client.on('message', (data) => {
     if (String(data).includes('"first"')) firsts += 1;

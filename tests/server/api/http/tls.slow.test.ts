@@ -26,10 +26,10 @@ const DAY_MS = 86_400_000;
 const folder = mkdtempSync(join(tmpdir(), 'opsbro-tls-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe('a certificate of the server’s own making', () => {
+describe('a self-signed certificate', () => {
   const directory = join(folder, 'own');
 
-  test('is made out to what the machine is called, by a key that OpenSSL takes, and stays', async () => {
+  test('covers the host names, has a key that OpenSSL accepts and persists', async () => {
     const made = await openSelfSignedCertificate(directory, ['ops.example.org'], Date.now());
     expect(made.names).toEqual(
       expect.arrayContaining(['localhost', '127.0.0.1', 'ops.example.org']),
@@ -43,7 +43,7 @@ describe('a certificate of the server’s own making', () => {
     expect(again.cert).toBe(made.cert);
   });
 
-  test('is renewed before it ends, and when a name is new, with the same key and pin', async () => {
+  test('is renewed before expiry or for a new name, with the same key and pin', async () => {
     const first = await openSelfSignedCertificate(directory, ['ops.example.org'], Date.now());
     const nowMs = first.notAfterMs - 30 * DAY_MS;
     const renewed = await openSelfSignedCertificate(directory, ['ops.example.org'], nowMs);
@@ -54,14 +54,14 @@ describe('a certificate of the server’s own making', () => {
     expect(named.spkiPin).toBe(first.spkiPin);
   });
 
-  test('that is damaged is made anew', async () => {
+  test('is regenerated when corrupt', async () => {
     const { spkiPin } = await openSelfSignedCertificate(directory, [], Date.now());
     writeFileSync(join(directory, 'keys/tls.crt'), 'damaged');
     expect((await openSelfSignedCertificate(directory, [], Date.now())).spkiPin).toBe(spkiPin);
   });
 });
 
-describe('a certificate that was given', () => {
+describe('a supplied certificate', () => {
   const certFile = join(folder, 'given.crt');
   const keyFile = join(folder, 'given.key');
   const files = { certFile, keyFile };
@@ -87,7 +87,7 @@ describe('a certificate that was given', () => {
     checkCertificate({ mode: 'given', cert, key, ...files });
   const given = () => [readFileSync(certFile, 'utf8'), readFileSync(keyFile, 'utf8')] as const;
 
-  test('is refused in words when something is wrong with it', async () => {
+  test('is rejected with a readable error when invalid', async () => {
     const [cert, key] = given();
     const { cert: foreign } = await openSelfSignedCertificate(
       join(folder, 'other'),
@@ -102,7 +102,7 @@ describe('a certificate that was given', () => {
     await expect(openTls({ ...deps, given: missing })).rejects.toThrow('cannot be read');
   });
 
-  test('is shown when it is over, and that is said in the log and by the server’s health', async () => {
+  test('is still served when expired, with a warning in the log and health status', async () => {
     const { notAfterMs } = check(...given());
     const log = recordingLog();
     const clock = new FakeClock(notAfterMs - 30 * DAY_MS);
@@ -128,7 +128,7 @@ describe('a certificate that was given', () => {
     expect(problems).toEqual(expect.arrayContaining(told));
   });
 
-  test('that ends within a week is told of', async () => {
+  test('causes a warning within a week of expiry', async () => {
     const { notAfterMs } = check(...given());
     const tell = (nowMs: number) => tlsProblems({ mode: 'given', notAfterMs }, nowMs);
     expect(tell(notAfterMs - 8 * DAY_MS)).toEqual([]);
@@ -138,7 +138,7 @@ describe('a certificate that was given', () => {
     expect(tlsProblems({ mode: 'own', notAfterMs }, notAfterMs)).toEqual([]);
   });
 
-  test('that is over does not take the place of one that is not', async () => {
+  test('that has expired does not replace a valid one', async () => {
     const { notAfterMs } = check(...given());
     const clock = new FakeClock(notAfterMs - 10 * DAY_MS);
     const log = recordingLog();
@@ -152,7 +152,7 @@ describe('a certificate that was given', () => {
     make('one.example.org');
   });
 
-  test('is taken up when its files change; what cannot be used leaves the former one', async () => {
+  test('is reloaded when its files change, unless the new files are unusable', async () => {
     const clock = new FakeClock(Date.now());
     const deps = { directory: folder, names: [], clock, log: quietLog };
     const tls = await openTls({ ...deps, given: files });
@@ -226,7 +226,7 @@ describe('a server that is reached from other machines', () => {
   });
 
   test.each(['another certificate', 'a certificate that looks the same'])(
-    'somebody in between with %s learns nothing and changes nothing',
+    'a man in the middle with %s learns and changes nothing',
     async (which) => {
       const names = which === 'another certificate' ? ['evil.example.org'] : [];
       const { key, cert } = await openSelfSignedCertificate(join(folder, which), names, Date.now());
@@ -245,7 +245,7 @@ describe('a server that is reached from other machines', () => {
     },
   );
 
-  test('somebody in between who allows only older TLS is refused before a word is said', async () => {
+  test('a TLS downgrade is rejected before any data is sent', async () => {
     const { key, cert } = await openSelfSignedCertificate(join(folder, 'old'), [], Date.now());
     const seen: Buffer[] = [];
     const port = await interceptor({ key, cert, maxVersion: 'TLSv1.2' }, seen);
@@ -256,7 +256,7 @@ describe('a server that is reached from other machines', () => {
     expect(Buffer.concat(seen).toString('latin1')).not.toContain('secretive');
   });
 
-  test('an agent that was talked out of the binding is refused by the server', async () => {
+  test('an agent whose channel binding was stripped is rejected', async () => {
     await using machine = new Machine();
     machine.connect = (url, clock) => {
       const link = connectServer(url, clock);
@@ -267,7 +267,7 @@ describe('a server that is reached from other machines', () => {
     );
   });
 
-  test('a whole enrolment that was recorded cannot be played again', async () => {
+  test('a recorded enrolment cannot be replayed', async () => {
     const joinString = await newJoinString();
     await using machine = new Machine();
     type Link = ReturnType<typeof connectServer>;
@@ -287,7 +287,7 @@ describe('a server that is reached from other machines', () => {
     await expect(machine.join(joinString)).rejects.toThrow('The signature does not match the key');
   });
 
-  test('a server that merely knows the public keys is found out', async () => {
+  test('an impostor server with only the public keys is detected', async () => {
     await using machine = new Machine();
     const thief = signerOfSeed(new Uint8Array(32));
     machine.connect = (url, clock) => {
@@ -318,7 +318,7 @@ describe('a server that is reached from other machines', () => {
     });
   }
 
-  test('shows whoever comes in plain text the way, but not an agent', async () => {
+  test('points plaintext clients to HTTPS, except agents', async () => {
     const host = `127.0.0.1:${server.port}`;
     expect(await plain('/nodes?x=1')).toEqual({
       status: 308,
@@ -330,7 +330,7 @@ describe('a server that is reached from other machines', () => {
     expect(await plain('/agent', upgrade)).toMatchObject({ status: 426 });
   });
 
-  test('answers browsers over TLS, without telling them never to come in plain text', async () => {
+  test('serves browsers over TLS without HSTS', async () => {
     const answered = await new Promise<Record<string, unknown>>((resolve, reject) => {
       const options = { port: server.port, host: '127.0.0.1', rejectUnauthorized: false };
       request({ ...options, path: '/healthz' }, (answer) => {
@@ -349,7 +349,7 @@ describe('a server that is reached from other machines', () => {
     ['a byte', '\x16'],
     ['garbage behind the first byte of TLS', `\x16${'x'.repeat(400)}`],
     ['garbage', '\x00\x01\x02\x03'],
-  ])('outlives a connection that says %s', async (_, text) => {
+  ])('survives a connection that sends %s', async (_, text) => {
     const socket = connectTcp(server.port, '127.0.0.1');
     socket.on('error', () => undefined);
     socket.end(Buffer.from(text, 'latin1'));

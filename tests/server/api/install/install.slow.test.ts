@@ -51,14 +51,14 @@ function write(version: string, atS: number): void {
   utimesSync(join(directory, 'manifest.json'), atS, atS);
 }
 
-describe('what a new machine fetches', () => {
-  test('the script knows the build, the way in and the key, and nothing of who asks', async () => {
+describe('installer downloads', () => {
+  test('the script contains the build, server URL and key, and no request data', async () => {
     const answer = await fetch(`${url}/install.sh`, { headers: { host: 'evil.example' } });
     expect(await answer.text()).toBe(`v='1.2.3' s='https' p='${PIN}'\n`);
     expect(answer.headers.get('content-type')).toContain('text/x-shellscript');
   });
 
-  test('a file is whole, is what its checksum says, and is kept for ever by who has it', async () => {
+  test('a file is complete, matches its checksum and is cached as immutable', async () => {
     const answer = await fetch(`${url}/agent/agent-1.tar.gz`);
     expect(Buffer.from(await answer.arrayBuffer()).equals(archive)).toBe(true);
     expect(answer.headers.get('etag')).toBe(`"${sha256}"`);
@@ -66,7 +66,7 @@ describe('what a new machine fetches', () => {
   });
 
   test.each(['/install.sh', '/agent/manifest.json', '/agent/agent-1.tar.gz'])(
-    '%s is not sent to who has it',
+    '%s is not resent to a client that has it cached',
     async (path) => {
       const etag = (await fetch(url + path)).headers.get('etag') ?? '';
       const again = await fetch(url + path, { headers: { 'if-none-match': etag } });
@@ -77,7 +77,7 @@ describe('what a new machine fetches', () => {
     },
   );
 
-  test('nothing is sent but what the manifest names', async () => {
+  test('only files in the manifest are served', async () => {
     const paths = ['secret.txt', 'install.sh', '..%2fmanifest.json', '%2e%2e/secret.txt', ''];
     for (const path of paths) {
       const { status, headers } = await fetch(`${url}/agent/${path}`);
@@ -86,12 +86,12 @@ describe('what a new machine fetches', () => {
     }
   });
 
-  test('a build that replaces another one under a running server is the one that is sent', async () => {
+  test('a new build is served without a restart', async () => {
     write('1.3.0', 2_000);
     expect(await (await fetch(`${url}/install.sh`)).text()).toContain("v='1.3.0'");
   });
 
-  test('a server whose agent was not built says so', async () => {
+  test('a missing agent build is reported', async () => {
     rmSync(join(directory, 'manifest.json'));
     const answer = await fetch(`${url}/install.sh`);
     expect(answer.status).toBe(503);
@@ -102,18 +102,18 @@ describe('what a new machine fetches', () => {
 describe('the script', () => {
   const door = { isEncrypted: true, spkiPin: PIN };
 
-  test('has a value for each of its names', () => {
+  test('has a value for every placeholder', () => {
     expect(() => installScript("x='@nothing@'", manifest as never, door)).toThrow('@nothing@');
   });
 
-  test('takes no value that a shell would not take as plain text', () => {
+  test('rejects values with shell metacharacters', () => {
     for (const version of ["1'; id; '", '$(id)', '`id`', '"']) {
       const hostile = { ...manifest, version } as never;
       expect(() => installScript("v='@version@'", hostile, door)).toThrow('@version@');
     }
   });
 
-  test('is whole where all of it stands in its functions: without its last line nothing happens', () => {
+  test('only defines functions, so nothing runs without its last line', () => {
     const { status, stdout, stderr } = spawnSync('/bin/sh', ['agent/cli/service/install.sh'], {
       encoding: 'utf8',
     });

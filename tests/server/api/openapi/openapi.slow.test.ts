@@ -9,7 +9,7 @@ import { apiToken } from '../../../support/api-token';
 import { startTestServer, type TestServer } from '../../../support/test-server';
 import { addNodes } from '../../fleet/nodes/fleet';
 
-test('the committed document is the router as it is: no change goes unannounced', () => {
+test('the committed document matches the router', () => {
   const committed = readFileSync('server/api/openapi/openapi.json', 'utf8');
   expect(openApiText(process.cwd()), 'npm run openapi writes it anew').toBe(committed);
 });
@@ -24,7 +24,7 @@ test('every procedure is in it, under its own name', () => {
   expect(described.sort()).toEqual(Object.keys(appRouter._def.procedures).sort());
 });
 
-describe('a script that has read nothing but the document', () => {
+describe('a client based only on the document', () => {
   let server: TestServer;
   let token: string;
   beforeAll(async () => {
@@ -65,7 +65,7 @@ describe('a script that has read nothing but the document', () => {
     ['/api/trpc/health.server', undefined],
     ['/api/trpc/auth.me', undefined],
     ['/api/trpc/metrics.rows', { nodeId: 'a' }],
-  ])('asks for %s and gets what is described', async (path, input) => {
+  ])('queries %s and gets the documented response', async (path, input) => {
     expect(await call(path, input)).toMatchObject({ status: 200, body: { result: {} } });
   });
 
@@ -83,12 +83,12 @@ describe('a script that has read nothing but the document', () => {
     expect(await call(path, input)).toMatchObject({ status, body: { error: {} } });
   });
 
-  test('is told that a token is wrong', async () => {
+  test('gets an error for an invalid token', async () => {
     const { status } = await call('/api/trpc/nodes.overview', undefined, `Bearer ${token}x`);
     expect(status).toBe(401);
   });
 
-  test('finds the document at the server itself', async () => {
+  test('can fetch the document from the server', async () => {
     const response = await fetch(`${server.url}/api/openapi.json`);
     expect(response.headers.get('content-type')).toContain('application/json');
     expect(await response.json()).toEqual(document);

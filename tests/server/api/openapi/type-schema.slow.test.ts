@@ -58,11 +58,11 @@ test.each<[string, unknown]>([
   ],
   ['unknown', {}],
   ['AsyncIterable<string>', { type: 'string' }],
-])('%s is told as it comes', (type, schema) => {
+])('%s is described in its serialised form', (type, schema) => {
   expect(read(type).procedure?.output).toEqual(schema);
 });
 
-test('a named type is described once, with what is said of it, also when it holds itself', () => {
+test('a named type is described once with its comment, even if recursive', () => {
   const { procedure, schemas } = read(
     'readonly Tree[]',
     '/** A tree. */\ninterface Tree {\n  /** What hangs on it. */\n  readonly branches: Tree[];\n}',
@@ -81,7 +81,7 @@ test('a named type is described once, with what is said of it, also when it hold
   });
 });
 
-describe('what scripts could not read as JSON is refused, with its place', () => {
+describe('types that JSON cannot represent are rejected with their location', () => {
   test.each(['Date', 'Uint8Array', 'bigint', 'Map<string, string>', '() => void', 'symbol'])(
     '%s',
     (type) => {

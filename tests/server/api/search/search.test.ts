@@ -43,7 +43,7 @@ const find = (query: string, limit?: number): Promise<SearchHit[]> =>
   server.as(viewer).search.find({ query, ...(limit === undefined ? {} : { limit }) });
 const named = async (query: string) => (await find(query)).map(({ kind, key }) => `${kind} ${key}`);
 
-test('a check is found once, with what it is about and how many nodes have it', async () => {
+test('a check is found once, with its summary and node count', async () => {
   expect(await find('linux.memory')).toEqual([
     {
       kind: 'check',
@@ -62,11 +62,11 @@ test('one query finds nodes, checks, groups, roles and packs', async () => {
   expect(await named('deb')).toEqual(['group debian']);
 });
 
-test('letters are enough, with others between', async () => {
+test('search matches non-adjacent letters', async () => {
   expect(await named('rdsmem')).toEqual(['check redis.memory']);
 });
 
-test('a node is found by its host name too, and says how it stands', async () => {
+test('a node is also found by hostname, with its status', async () => {
   expect(await find('web-1')).toEqual([
     {
       kind: 'node',
@@ -86,11 +86,11 @@ test.each([
   ['\\', []],
   ["'; DROP", []],
   ['*', []],
-])('signs of SQL and of patterns are themselves: %j finds %j', async (query, hits) => {
+])('SQL and pattern characters are literal: %j finds %j', async (query, hits) => {
   expect(await named(query)).toEqual(hits);
 });
 
-test('nothing is found for nothing, and never more of a kind than asked for', async () => {
+test('an empty query finds nothing, and results are limited per kind', async () => {
   expect(await find('  ')).toEqual([]);
   expect(await find('plain', 3)).toHaveLength(3);
 });

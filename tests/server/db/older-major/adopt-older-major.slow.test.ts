@@ -27,7 +27,7 @@ afterAll(() => folder[Symbol.dispose]());
 
 const majorOf = (directory: string) => readFileSync(join(directory, 'PG_VERSION'), 'utf8').trim();
 
-test('a server takes over a database of PostgreSQL 17 with every row, and keeps the old one', async () => {
+test('a PostgreSQL 17 database is upgraded with every row, and the original is kept', async () => {
   using own = testFolder();
   const directory = own.file('pg');
   cpSync(source, directory, { recursive: true });
@@ -49,7 +49,7 @@ test('a server takes over a database of PostgreSQL 17 with every row, and keeps 
   expect(majorOf(own.file(names[1] ?? ''))).toBe('17');
 });
 
-test('killed at any moment, the take-over leaves the old database or the new one, whole', async () => {
+test('an upgrade killed at any point leaves the old or the new database intact', async () => {
   using own = testFolder();
   const directory = own.file('pg');
   cpSync(source, directory, { recursive: true });
@@ -74,7 +74,7 @@ test('killed at any moment, the take-over leaves the old database or the new one
   await session.close();
 });
 
-test('a database of a major that nothing here reads is left alone, in words', async () => {
+test('an unsupported major version is reported and left untouched', async () => {
   using own = testFolder();
   const directory = own.file('pg');
   cpSync(source, directory, { recursive: true });

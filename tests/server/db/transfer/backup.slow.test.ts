@@ -34,7 +34,7 @@ async function restore(from: string, directory: string) {
 }
 
 describe('a backup', () => {
-  test('says what it holds, and only its owner can read it', async () => {
+  test('describes its contents and is readable only by its owner', async () => {
     const { header, tables, rows } = await checkBackup(file);
     expect(header.migrations.map(({ name }) => name)).toContain('0001_init');
     expect(tables).toEqual(digests);
@@ -42,7 +42,7 @@ describe('a backup', () => {
     expect(statSync(file).mode & 0o777).toBe(0o600);
   });
 
-  test('that lost its end is refused', async () => {
+  test('is rejected when truncated', async () => {
     const cut = folder.file('cut.gz');
     for (const share of [0.2, 0.6, 0.99]) {
       writeFileSync(cut, readFileSync(file));
@@ -51,7 +51,7 @@ describe('a backup', () => {
     }
   });
 
-  test('whose rows or lines were changed is refused, even when it was compressed anew', async () => {
+  test('is rejected when modified, even if recompressed', async () => {
     const text = gunzipSync(readFileSync(file)).toString();
     const lines = text.split('\n');
     const rowAt = lines.findIndex((line) => line.startsWith('["'));
@@ -71,7 +71,7 @@ describe('a backup', () => {
     }
   });
 
-  test('of a later format, and a file of another kind, are told apart from a damaged one', async () => {
+  test('in a newer or foreign format is distinguished from a corrupt one', async () => {
     const other = folder.file('other.gz');
     writeFileSync(other, gzipSync('{"kind":"opsbro-backup","format":2}\n'));
     await expect(checkBackup(other)).rejects.toThrow(/uses format 2.*reads 1/);
@@ -81,7 +81,7 @@ describe('a backup', () => {
 });
 
 describe('a restore', () => {
-  test('gives back every row of every table, and the next number of each', async () => {
+  test('recovers every row and sequence of every table', async () => {
     const directory = folder.file('restored');
     const { rows, kept } = await restore(file, directory);
     expect(rows).toBe(7 * digests.size);
@@ -102,7 +102,7 @@ describe('a restore', () => {
     expect(next).toEqual([['4713']]);
   });
 
-  test('of a database that was migrated less far goes through the migrations that follow', async () => {
+  test('of an older schema applies the remaining migrations', async () => {
     const session = await openFreshDatabase(folder.file('old-level'));
     await migrate(session, MIGRATIONS_DIRECTORY, () => undefined, '0001_init');
     await fillEveryTable(session, 2);

@@ -30,7 +30,7 @@ function folders(root: string): void {
 
 const contentOf = (root: string, name: string) => readFileSync(join(root, name, 'content'), 'utf8');
 
-test('new folders take their places and the old ones are kept', () => {
+test('new folders are swapped in and the old ones are kept', () => {
   using folder = testFolder();
   folders(folder.path);
   swapFolders(folder.file('pg'), SWAPS);
@@ -40,7 +40,7 @@ test('new folders take their places and the old ones are kept', () => {
 });
 
 test.each([0, 1, 2, 3, 4])(
-  'a swap that ended after %i of its renames is brought to its end',
+  'a swap interrupted after %i renames is completed',
   (done) => {
     using folder = testFolder();
     folders(folder.path);
@@ -61,7 +61,7 @@ test.each([0, 1, 2, 3, 4])(
   },
 );
 
-test('a plan that is none stops the start, with what to do', () => {
+test('an invalid swap plan aborts startup with a remedy', () => {
   using folder = testFolder();
   writeFileSync(folder.file('pg.swap'), '[{"fresh":"../x","place":"pg","kept":"y"}]');
   expect(() => finishSwap(folder.file('pg'))).toThrow(
@@ -69,7 +69,7 @@ test('a plan that is none stops the start, with what to do', () => {
   );
 });
 
-test('what is kept never takes the name of something else', () => {
+test('a retained folder never overwrites an existing name', () => {
   using folder = testFolder();
   const first = archiveName(folder.file('pg'), 'before-restore', 0);
   mkdirSync(folder.file(first));

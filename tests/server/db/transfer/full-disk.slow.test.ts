@@ -9,7 +9,7 @@ import { copyFileAtomically } from '@/server/db/transfer/write-backup';
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
 
 test.skipIf(!canMount)(
-  'a backup for a full disk is told as that, and leaves nothing there',
+  'a backup to a full disk reports the cause and leaves no file',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'opsbro-full-disk-'));
     const source = `${folder}.source`;

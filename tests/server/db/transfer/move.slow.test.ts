@@ -95,7 +95,7 @@ describe.skipIf(!onPostgres)('with a PostgreSQL (set OPSBRO_TEST_DATABASE_URL)',
     await session.close();
   });
 
-  test('is refused while a server has nothing open but the channel to the others', async () => {
+  test('is refused while a server has only its inter-server channel open', async () => {
     await using postgres = await createDatabase();
     const session = await openPostgresTransfer(postgres.url);
     const deps = { clock: new FakeClock(), log: quietLog };

@@ -34,7 +34,7 @@ async function found(session: TransferSession, folder: string) {
 const whole = (entries: number) => ({ ok: true, headMatches: true, entries });
 const byConsole = { actorId: 'console', actorName: 'root', door: 'console', target: 'server' };
 
-test('a restore is the last entry of the log, which reaches just as far as is written down', async () => {
+test('a restore is the last audit entry and matches the recorded log head', async () => {
   using folder = testFolder();
   const template = await findTestTemplate();
   const directory = folder.file('pg');
@@ -61,7 +61,7 @@ test('a restore is the last entry of the log, which reaches just as far as is wr
   expect(kept).toEqual([expect.stringContaining('before-transfer')]);
 });
 
-test('no API token of a backup is good after a restore, and the log says how many there were', async () => {
+test('a restore revokes all API tokens and audits their count', async () => {
   using folder = testFolder();
   const directory = folder.file('pg');
   const file = folder.file('backup.gz');
@@ -84,7 +84,7 @@ test('no API token of a backup is good after a restore, and the log says how man
   expect(newest?.after).toMatchObject({ apiTokensRevoked: 1 });
 });
 
-test('a move is the last entry of the log of what was moved, and of that alone', async () => {
+test('a move is the last audit entry of the destination only', async () => {
   using there = testFolder();
   using here = testFolder();
   const source = await openEmbedded(there.file('pg'));

@@ -89,7 +89,7 @@ const list = () => server.as(viewer).groups.list();
 const get = (group: string, page = 0) => server.as(viewer).groups.get({ group, page });
 const count = (expression: string) => server.as(viewer).groups.count({ expression });
 
-test('every group is listed with how many nodes are in it, for each reason once', async () => {
+test('every group is listed with its node count per membership source', async () => {
   const { groups, total, nodeCount } = await list();
   expect([total, nodeCount]).toEqual([5, 4]);
   const none = { given: 0, configured: 0, detected: 0, hosting: 0 };
@@ -112,7 +112,7 @@ test('every group is listed with how many nodes are in it, for each reason once'
   ]);
 });
 
-test('names alone are there for whoever types one', async () => {
+test('group names are available for completion', async () => {
   const names = await server.as(viewer).groups.names();
   expect(names.map(({ name, nodeCount }) => `${name} ${nodeCount}`)).toEqual([
     'cloud 1',
@@ -150,13 +150,13 @@ describe('a group', () => {
     ]);
   });
 
-  test('that people gave just now says so, though the node has not told it yet', async () => {
+  test('shows a new assignment before the node reports it', async () => {
     const [member] = (await get('fresh')).members;
     expect(member?.reasons).toEqual([{ source: 'given', detector: '', sinceMs: null }]);
     expect((await get('web')).members[0]?.reasons[0]?.sinceMs).toBe(SINCE);
   });
 
-  test('knows the detectors behind it, each form of one for itself, and where it does not match', async () => {
+  test('lists each variant of its detectors and where it does not match', async () => {
     const { detectors } = await get('linux');
     expect(detectors).toMatchObject([
       { id: 'linux.os', level: 'core', gives: 2, states: { matched: 2, 'not-matched': 1 } },
@@ -169,7 +169,7 @@ describe('a group', () => {
     expect((await get('linux', 1)).nodeCount).toBe(3);
   });
 
-  test('that there is not has no members', async () => {
+  test('that does not exist has no members', async () => {
     expect(await get('nowhere')).toMatchObject({
       nodeCount: 0,
       members: [],
@@ -178,7 +178,7 @@ describe('a group', () => {
     });
   });
 
-  test('tells who came and who left, and not of a group whose name only begins so', async () => {
+  test('lists joins and leaves, excluding groups that only share its prefix', async () => {
     const by = { source: 'detected', detector: 'a.b' } as const;
     const changed: GroupChange[] = [
       { ...by, change: 'added', group: 'zone', atMs: SINCE },
@@ -208,15 +208,15 @@ test.each([
   ['!(debian | linux)', 1],
   ['*', 4],
   ['nowhere', 0],
-])('the expression %j means %i nodes', async (expression, matches) => {
+])('the expression %j matches %i nodes', async (expression, matches) => {
   expect(await count(expression)).toMatchObject({ matches, nodeCount: 4 });
 });
 
-test('the first few are named, in the order of the list of nodes', async () => {
+test('the first few matches are named in node list order', async () => {
   expect((await count('*')).names).toEqual(['alpha', 'Beta', 'delta', 'gamma']);
 });
 
-test('an expression that is none says where and what was expected', async () => {
+test('an invalid expression reports the position and what was expected', async () => {
   await expect(count('web and db')).rejects.toMatchObject({
     code: 'BAD_REQUEST',
     message: expect.stringMatching(/^column 5: expected & or \| after web, found and/),

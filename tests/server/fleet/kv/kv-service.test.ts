@@ -42,7 +42,7 @@ afterAll(async () => {
 
 const at = (key: string) => ({ nodeId: agent.nodeId, key });
 
-test('people write where an agent of the zone keeps it, and the log has what was there before', async () => {
+test('writes go to an agent of the zone and are audited with the previous value', async () => {
   const { kv } = server.as(operator);
   expect(await kv.get(at('web/weight'))).toBeNull();
   const first = await kv.put({ ...at('web/weight'), value: '10', version: 'none' });
@@ -64,7 +64,7 @@ test('people write where an agent of the zone keeps it, and the log has what was
   ]);
 });
 
-test('a list has the start of long values, and says how many it leaves out', async () => {
+test('a list truncates long values and counts omitted entries', async () => {
   for (let number = 0; number < 160; number++) member.store.put(`many/${number}`, 'x'.repeat(300));
   const list = await server.as(viewer).kv.list({ nodeId: agent.nodeId, prefix: 'many/' });
   expect(list).toMatchObject({ zone: 'default', more: 10 });
@@ -73,7 +73,7 @@ test('a list has the start of long values, and says how many it leaves out', asy
   expect(whole?.value).toHaveLength(300);
 });
 
-test('who writes what files are generated from needs the right to enforce, and the password', async () => {
+test('writing generator inputs requires the enforce permission and reauthentication', async () => {
   const { clock, kv } = server.services;
   const write = { key: 'ruled', value: 'x' };
   const by = actorFor(operator, clock);
@@ -85,7 +85,7 @@ test('who writes what files are generated from needs the right to enforce, and t
   expect(member.store.get('ruled')).toBeUndefined();
 });
 
-test('a value as long as it may be comes through, also from a page', async () => {
+test('a value of the maximum size is accepted, including from the UI', async () => {
   const user = await addUser(server, 'Olga', 'operator');
   await server.database.query(`UPDATE "User" SET grants = '{enforce}' WHERE id = $1`, [user.id]);
   const browser = new Browser(server);

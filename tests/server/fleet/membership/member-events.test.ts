@@ -45,8 +45,8 @@ async function timeline(): Promise<string[]> {
   return entries.map(({ nodeName, text }) => `${nodeName ?? '-'} ${text}`);
 }
 
-describe('what happened to a member', () => {
-  test('stands on the timeline once, however many tell it, with all who saw it', async () => {
+describe('a member event', () => {
+  test('appears once on the timeline, with all witnesses', async () => {
     await tell('web-1', diedBy('web-1', { helpers: [idOf('db-1')] }));
     expect(await timeline()).toEqual([
       'db-2 died: web-1 could not reach it, and indirect probes via db-1 failed',
@@ -66,7 +66,7 @@ describe('what happened to a member', () => {
     ]);
   });
 
-  test('says how probes failed, and gives up counting names', async () => {
+  test('describes the failed probes and truncates the list of names', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     await addMembers(database, Object.fromEntries(names.map((name) => [name, 0])), 0);
     const accusations = [
@@ -78,7 +78,7 @@ describe('what happened to a member', () => {
     ]);
   });
 
-  test('of another life is another event', async () => {
+  test('of another incarnation is a separate event', async () => {
     await tell('web-1', changeOf('db-2', 'died'));
     await tell('web-1', changeOf('db-2', 'returned', { incarnation: 2 }));
     await tell('web-1', changeOf('db-2', 'died', { incarnation: 2 }));
@@ -89,7 +89,7 @@ describe('what happened to a member', () => {
     ]);
   });
 
-  test('as somebody sees it who has just started, is no news: all were there already', async () => {
+  test('from the initial view of a newly started agent is ignored', async () => {
     await tell('web-1', changeOf('db-2', 'joined'));
     expect(await tell('web-2', changeOf('db-2', 'joined', { incarnation: 7 }))).toEqual([]);
     expect(await tell('web-2', changeOf('db-2', 'returned', { incarnation: 8 }))).toEqual([]);
@@ -98,18 +98,18 @@ describe('what happened to a member', () => {
     expect(await tell('web-3', changeOf('db-2', 'joined', { incarnation: 9 }))).toHaveLength(1);
   });
 
-  test('told twice in one report counts once', async () => {
+  test('repeated in one report counts once', async () => {
     const change = changeOf('db-2', 'left');
     expect(await tell('web-1', change, change)).toEqual(['db-2 left the cluster']);
   });
 
-  test('that is no node here is told with its name', async () => {
+  test('about an unenrolled member is reported by name', async () => {
     expect(await tell('web-1', changeOf('stranger', 'left'))).toEqual([
       '- stranger left the cluster',
     ]);
   });
 
-  test('and was refuted stays off the timeline, and in its history', async () => {
+  test('that was refuted appears in the history but not on the timeline', async () => {
     const change = changeOf('db-2', 'suspected', { accusations: [accusationOf('db-2', 'web-1')] });
     expect(await tell('web-1', change, changeOf('db-2', 'refuted', { incarnation: 2 }))).toEqual(
       [],
@@ -118,7 +118,7 @@ describe('what happened to a member', () => {
     expect(events.map(({ change: what }) => what)).toEqual(['refuted', 'suspected']);
   });
 
-  test('is forgotten when it is old enough, and not before', async () => {
+  test('expires only after its retention period', async () => {
     await tell('web-1', changeOf('db-2', 'left', { atMs: 1 }), changeOf('db-1', 'left'));
     await expireMemberEvents(database, 5_000);
     expect((await listMemberEvents(database, { limit: 9 })).map(({ name }) => name)).toEqual([

@@ -77,7 +77,7 @@ describe('the map', () => {
     ]);
   });
 
-  test('has the nearest of each node, each way once, and all between relays', async () => {
+  test('has deduplicated edges to the nearest peers and all edges between relays', async () => {
     const names = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'r1', 'r2'];
     await addMembers(database, Object.fromEntries(names.map((name) => [name, 0])), clock.wallMs());
     const far = { n1: 90, n2: 91, n3: 92, n4: 93, n5: 94, n6: 95 };
@@ -96,7 +96,7 @@ describe('the map', () => {
   });
 });
 
-test('the map says which zone stands in which', async () => {
+test('the map includes the zone hierarchy', async () => {
   const places = [
     { name: 'top', parent: null },
     { name: 'paris', parent: 'top' },
@@ -106,7 +106,7 @@ test('the map says which zone stands in which', async () => {
 });
 
 describe('the evidence about a node', () => {
-  test('is who holds it for gone and by which probes, and who reaches it', async () => {
+  test('lists the peers that consider it down, their probes and the peers that reach it', async () => {
     await addMembers(database, THREE, clock.wallMs());
     await tells(database, 'web-1', membershipOf([goneOf('db')]));
     await tells(database, 'web-2', membershipOf(), { db: 0.5 });
@@ -132,7 +132,7 @@ describe('the evidence about a node', () => {
   });
 });
 
-describe('the agents of a zone, asked for what they see', () => {
+describe('agents queried for their membership view', () => {
   test('agree where one answers for all', async () => {
     await addMembers(database, THREE, clock.wallMs());
     for (const name of ['web-1', 'web-2']) await tells(database, name, membershipOf());
@@ -143,7 +143,7 @@ describe('the agents of a zone, asked for what they see', () => {
     });
   });
 
-  test('disagree in whom they hold for what, view by view', async () => {
+  test('are grouped by view when they disagree on member states', async () => {
     await addMembers(database, THREE, clock.wallMs());
     await tells(database, 'web-1', membershipOf([], { digest: 'a1' }));
     await tells(database, 'web-2', membershipOf([], { digest: 'b2' }));
@@ -158,7 +158,7 @@ describe('the agents of a zone, asked for what they see', () => {
     ]);
   });
 
-  test('that do not answer are said so, and disagree with nobody', async () => {
+  test('are listed as unresponsive, not as disagreeing, if they do not answer', async () => {
     await addMembers(database, THREE, clock.wallMs());
     await tells(database, 'web-1', membershipOf([], { digest: 'a1' }));
     await tells(database, 'web-2', membershipOf([], { digest: 'b2' }));

@@ -110,8 +110,8 @@ async function states(): Promise<Record<string, string>> {
   );
 }
 
-describe('a node that its peers hold for dead', () => {
-  test('is down at once when it does not answer, long before its silence would be noticed', async () => {
+describe('a node that its peers declare dead', () => {
+  test('is marked down as soon as it fails to respond, before it becomes stale', async () => {
     await addMembers(database, { 'web-1': 1_000, 'web-2': 2_000, db: 3_000 }, clock.wallMs());
     await tells(database, 'web-1', membershipOf([goneOf('db')]));
     await tells(database, 'web-2', membershipOf([goneOf('db')]));
@@ -119,7 +119,7 @@ describe('a node that its peers hold for dead', () => {
     expect(await states()).toEqual({ 'web-1': 'live', 'web-2': 'live', db: 'down' });
   });
 
-  test('does not wait for its turn because another one was being asked when it died', async () => {
+  test('is not queued behind the probe of another node', async () => {
     await addWitnessed('db', 'app');
     await listens('db', true);
     await witnessesTell(goneOf('db'));
@@ -131,7 +131,7 @@ describe('a node that its peers hold for dead', () => {
     expect((await states()).db).toBe('down');
   });
 
-  test('has had its time to answer while it was suspected', async () => {
+  test('has its time as a suspect counted towards the response timeout', async () => {
     await addWitnessed('db');
     await listens('db', true);
     await witnessesTell(goneOf('db', 'suspect'));
@@ -142,7 +142,7 @@ describe('a node that its peers hold for dead', () => {
     expect([asked, (await states()).db]).toEqual([['db'], 'down']);
   });
 
-  test('is asked anew where it answered as a suspect', async () => {
+  test('is probed again if it responded while suspected', async () => {
     await addWitnessed('db');
     await listens('db');
     await witnessesTell(goneOf('db', 'suspect'));
@@ -153,7 +153,7 @@ describe('a node that its peers hold for dead', () => {
     expect([asked, (await states()).db]).toEqual([['db'], 'down']);
   });
 
-  test('is asked anew where it has reported since it was silent as a suspect', async () => {
+  test('is probed again if it has reported since failing to respond as a suspect', async () => {
     await addWitnessed('db');
     await witnessesTell(goneOf('db', 'suspect'));
     await passes(0);
@@ -165,7 +165,7 @@ describe('a node that its peers hold for dead', () => {
     expect([asked, (await states()).db]).toEqual([['db'], 'live']);
   });
 
-  test('is up while it answers the server: only its peers do not reach it', async () => {
+  test('stays up while it responds to the server', async () => {
     await addMembers(database, { 'web-1': 1_000, 'web-2': 2_000, db: 3_000 }, clock.wallMs());
     await tells(database, 'web-1', membershipOf([goneOf('db')]));
     await tells(database, 'web-2', membershipOf([goneOf('db')]));
@@ -176,7 +176,7 @@ describe('a node that its peers hold for dead', () => {
     expect(asked).toEqual(['db']);
   });
 
-  test('is asked again once a report of it is overdue', async () => {
+  test('is probed again once its report is overdue', async () => {
     await addMembers(database, { 'web-1': 1_000, db: 3_000 }, clock.wallMs());
     await tells(database, 'web-1', membershipOf([goneOf('db')]));
     await listens('db');
@@ -187,7 +187,7 @@ describe('a node that its peers hold for dead', () => {
     expect((await states()).db).toBe('down');
   });
 
-  test('is up again with its next report, whatever others still say', async () => {
+  test('is up again after its next report, regardless of its peers', async () => {
     await addMembers(database, { 'web-1': 1_000, db: 3_000 }, clock.wallMs());
     await tells(database, 'web-1', membershipOf([goneOf('db')]));
     await isLookedAt();
@@ -198,7 +198,7 @@ describe('a node that its peers hold for dead', () => {
     expect((await states()).db).toBe('live');
   });
 
-  test('stays down when all who said so are silent by now', async () => {
+  test('stays down after all witnesses become stale', async () => {
     await addMembers(database, { 'web-1': 1_000, db: 3_000 }, clock.wallMs());
     await tells(database, 'web-1', membershipOf([goneOf('db')]));
     await isLookedAt();
@@ -206,7 +206,7 @@ describe('a node that its peers hold for dead', () => {
     expect(await states()).toEqual({ 'web-1': 'stale', db: 'down' });
   });
 
-  test('is not taken for dead on the word of one that is cut off itself', async () => {
+  test('is not marked down by a witness that is itself isolated', async () => {
     await addMembers(
       database,
       { lonely: 1_000, 'web-1': 1_000, 'web-2': 2_000, db: 3_000 },
@@ -223,7 +223,7 @@ describe('a node that its peers hold for dead', () => {
     expect(asked).toEqual(['lonely']);
   });
 
-  test('said by nobody but itself is not heard', async () => {
+  test('is not marked down if it is its own only witness', async () => {
     await addMembers(database, { db: 3_000 }, clock.wallMs());
     await tells(database, 'db', membershipOf([goneOf('db')]));
     await isLookedAt();
@@ -232,14 +232,14 @@ describe('a node that its peers hold for dead', () => {
 });
 
 describe('a node that does not report', () => {
-  test('is up for the page while peers that report reach it', async () => {
+  test('is shown as up while reporting peers reach it', async () => {
     await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
     await tells(database, 'web-1', membershipOf(), { db: 0.4 });
     await isLookedAt();
     expect(await states()).toEqual({ 'web-1': 'live', db: 'unreporting' });
   });
 
-  test('stays up through a suspicion, until they hold it for dead', async () => {
+  test('stays up while suspected, until peers declare it dead', async () => {
     await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
     const seen = [];
     for (const gone of [[], [goneOf('db', 'suspect')], [goneOf('db')]]) {
@@ -250,14 +250,14 @@ describe('a node that does not report', () => {
     expect(seen).toEqual(['unreporting', 'unreporting', 'down']);
   });
 
-  test('is stale when those who reached it do not report either', async () => {
+  test('is stale when the peers that reached it also stop reporting', async () => {
     await addMembers(database, { 'web-1': 40_000, db: 40_000 }, clock.wallMs());
     await tells(database, 'web-1', membershipOf(), { db: 0.4 });
     await isLookedAt();
     expect(await states()).toEqual({ 'web-1': 'stale', db: 'stale' });
   });
 
-  test('and left by itself has left, without a question', async () => {
+  test('is marked left without a probe after leaving gracefully', async () => {
     await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
     await tells(database, 'web-1', membershipOf([goneOf('db', 'left')]));
     await listens('db', true);
@@ -266,7 +266,7 @@ describe('a node that does not report', () => {
   });
 });
 
-describe('a silent node that said goodbye in the zone lan', () => {
+describe('a stale node that left the zone lan gracefully', () => {
   const off = { gossip: 'off' } as const;
   const inLyon = membershipOf([], { zone: 'lyon' });
 

@@ -8,7 +8,7 @@ import {
 const machine = { address: '10.0.0.1', hostname: 'box', bootId: 'boot' };
 const ticket = (at: number) => new Uint8Array([at]);
 
-test('a copy that shows one ticket after another pushes nobody out who was there before', () => {
+test('a clone that floods tickets does not evict earlier duplicates', () => {
   const holder = newDuplicate({ ...machine, machineId: 'holder' }, [ticket(1)], 0);
   let claimants: readonly DuplicateIdentity[] = [holder];
   const show = (machineId: string, at: number) => {

@@ -45,7 +45,7 @@ test(`the database means the same nodes as the predicate does (seed ${SEED})`, a
   }
 });
 
-test('the names of groups are parameters, and the index of groups can answer', async () => {
+test('group names are bound as parameters, and the query can use the group index', async () => {
   const parameters: SqlValue[] = [];
   const condition = groupSetSql(readGroupSet('linux & (web | zone::lan)'), parameters);
   expect(condition).toBe(

@@ -35,7 +35,7 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-test('the overview of a large fleet counts all, and shows what is wrong wherever its name stands', async () => {
+test('the overview of a large fleet counts all nodes and shows problems regardless of name order', async () => {
   const { nodes, attention, ...numbers } = await server.as(viewer).nodes.overview();
   expect(numbers).toMatchObject({
     leftOut: 400,
@@ -46,13 +46,13 @@ test('the overview of a large fleet counts all, and shows what is wrong wherever
   expect(attention.map(({ nodeId }) => nodeId)).toEqual(['z', 'y']);
 });
 
-test('who is silent for maintenance takes the place of nobody that needs a look', async () => {
+test('nodes in maintenance do not displace nodes that need attention', async () => {
   const maintenanceOf = () => ({ untilMs: Number.MAX_SAFE_INTEGER, by: 'Ada', reason: 'kernel' });
   const wanted = { count: 2, nowMs: clock.wallMs(), maintenanceOf };
   expect(await findWorstNodes(server.database, wanted)).toEqual(['x', 'y']);
 });
 
-test('nodes of a large fleet that connect one after another share one reading of alert orders', async () => {
+test('nodes that connect in sequence share one read of the fallback configuration', async () => {
   const own = new FakeClock(Date.now());
   const { database } = server;
   const deps = { database, clock: own, log: new QuietLog(), sourceName: 'here' };
@@ -69,7 +69,7 @@ test('nodes of a large fleet that connect one after another share one reading of
   expect(given.has(first)).toBe(false);
 });
 
-test('one listens for all who follow alert orders, and reads again what could not be read', async () => {
+test('fallback configuration subscribers share one listener, and a failed read is retried', async () => {
   const [own, bus, log] = [new FakeClock(Date.now()), createBus(), new QuietLog()];
   const database = { ...server.database };
   const deps = { database, bus, clock: own, log, sourceName: 'here', seal: undefined as never };

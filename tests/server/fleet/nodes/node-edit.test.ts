@@ -24,7 +24,7 @@ const membership = (group: string, source: string) => {
 };
 
 describe('an edit', () => {
-  test('is kept, sorted and without doubles, and grows the revision', async () => {
+  test('is stored sorted and deduplicated, and increments the revision', async () => {
     const edited = await server.as(admin).nodes.edit({
       nodeId: 'a',
       displayName: '  Front door ',
@@ -44,7 +44,7 @@ describe('an edit', () => {
     expect(plain).toMatchObject({ name: 'a', displayName: '', groups: [], desiredRevision: 2 });
   });
 
-  test('of its groups holds at once, beside those that the node found itself', async () => {
+  test('of groups applies immediately, alongside detected groups', async () => {
     const json = { memberships: [membership('redis', 'detected'), membership('old', 'given')] };
     await server.database.prisma.nodeDocument.create({
       data: { nodeId: 'd', kind: 'groups', key: '', json, at: new Date(), epoch: 'e', sequence: 1 },
@@ -57,7 +57,7 @@ describe('an edit', () => {
     expect(await memberOf()).toEqual(['redis']);
   });
 
-  test('stands in the timeline with what changed and by whom', async () => {
+  test('appears on the timeline with the change and its author', async () => {
     await server.as(admin).nodes.edit({
       nodeId: 'b',
       displayName: 'Bee',
@@ -75,7 +75,7 @@ describe('an edit', () => {
     expect(entries[0]).toMatchObject({ kind: 'node-edited', nodeId: 'b', nodeName: 'b' });
   });
 
-  test('of a node that is not there is NOT_FOUND, as is a look at it', async () => {
+  test('of an unknown node returns NOT_FOUND, as does a read', async () => {
     const missing = { code: 'NOT_FOUND', message: 'Node zzz not found.' };
     const edit = server.as(admin).nodes.edit({ nodeId: 'zzz', ...nothing });
     await expect(edit).rejects.toMatchObject(missing);
@@ -92,7 +92,7 @@ describe('an edit', () => {
     [{ collectorIntervalsMs: { disk: 10 } }],
     [{ collectorIntervalsMs: { disk: 1e12 } }],
     [{ collectorIntervalsMs: { 'no collector': 1_000 } }],
-  ])('that makes no sense is refused: %j', async (change) => {
+  ])('is rejected when invalid: %j', async (change) => {
     const edit = server.as(admin).nodes.edit({ nodeId: 'c', ...nothing, ...change });
     await expect(edit).rejects.toMatchObject({ code: 'BAD_REQUEST' });
     expect(await server.as(viewer).nodes.find({ nodeId: 'c' })).toMatchObject({
@@ -100,7 +100,7 @@ describe('an edit', () => {
     });
   });
 
-  test('by many at the same time loses no revision', async () => {
+  test('loses no revision under concurrency', async () => {
     const edits = Array.from({ length: 8 }, (_, index) =>
       server.as(admin).nodes.edit({ nodeId: 'c', ...nothing, displayName: `name ${index}` }),
     );
@@ -111,7 +111,7 @@ describe('an edit', () => {
   });
 });
 
-test('enrolling a key again is no second node and no second event', async () => {
+test('re-enrolling a key creates no duplicate node or event', async () => {
   const node = { id: 'again', hostname: 'again', publicKey: new Uint8Array(32).fill(7) };
   for (let time = 0; time < 3; time++) await server.services.nodes.enrol(node);
   const { total } = await server.as(viewer).nodes.list({ query: 'again' });
@@ -140,12 +140,12 @@ describe('watching nodes', () => {
     return value;
   }
 
-  test('gives the row that changed, and ends with its signal', async () => {
+  test('yields the changed row and ends on abort', async () => {
     const row = await firstOf(undefined, () => edit('a', 'Anna'));
     expect(row).toMatchObject({ id: 'a', name: 'Anna' });
   });
 
-  test('gives none but those that were asked for', async () => {
+  test('yields only the requested nodes', async () => {
     const row = await firstOf(['b'], async () => {
       await edit('a', 'Anton');
       await clock.advance(1_000);
@@ -155,7 +155,7 @@ describe('watching nodes', () => {
     expect(row).toMatchObject({ id: 'b', name: 'Berta' });
   });
 
-  test('gathers: many changes of a node are one row, as it is now', async () => {
+  test('coalesces changes to a node into its current row', async () => {
     const ended = new AbortController();
     const rows = server.services.nodes.watch(['a'], ended.signal)[Symbol.asyncIterator]();
     const first = rows.next();

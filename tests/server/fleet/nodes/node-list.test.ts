@@ -96,20 +96,20 @@ describe('a search', () => {
     ['host-29', Array.from({ length: 10 }, (_, index) => `plain${290 + index}`)],
     ['nowhere', []],
   ])(
-    'for %j finds parts of names, systems and groups in any case, and no more',
+    'for %j matches only substrings of names, systems and groups, ignoring case',
     async (query, ids) => {
       expect((await idsOf({ query })).sort()).toEqual(ids);
     },
   );
 
-  test('counts what it found over all its pages, and the states of the whole fleet', async () => {
+  test('counts matches across all pages and states across the fleet', async () => {
     const page = await list({ query: 'host-', page: 2, pageSize: 100 });
     expect(page.total).toBe(300);
     expect(page.rows).toHaveLength(100);
     expect(page.counts).toEqual(COUNTS);
   });
 
-  test('past its last page finds nothing and still says how many there are', async () => {
+  test('past the last page is empty but still has the total', async () => {
     expect(await list({ query: 'host-', page: 7 })).toMatchObject({ rows: [], total: 300 });
   });
 });
@@ -129,14 +129,14 @@ test.each([
   expect((await idsOf(filter)).sort()).toEqual(ids);
 });
 
-test('a group set that is none says where', async () => {
+test('an invalid group expression reports the error position', async () => {
   await expect(list({ group: 'web & ' })).rejects.toMatchObject({
     code: 'BAD_REQUEST',
     message: expect.stringMatching(/^column 7: expected a group name after &, found the end/),
   });
 });
 
-describe('an order', () => {
+describe('sorting', () => {
   /** The order of the special nodes among all 304; the others know nothing that is sorted by. */
   async function order(sort: NodeQuery['sort'], descending: boolean): Promise<string[]> {
     const ids: string[] = [];
@@ -156,13 +156,13 @@ describe('an order', () => {
     ['age', ['amber', 'blue', 'coral'], ['coral', 'blue', 'amber']],
     ['state', ['amber', 'blue', 'coral'], ['coral', 'blue', 'amber']],
     ['version', ['coral', 'amber', 'blue'], ['blue', 'amber', 'coral']],
-  ] as const)('by %s goes both ways, and unknown comes last', async (sort, up, down) => {
+  ] as const)('by %s works in both directions, with unknown values last', async (sort, up, down) => {
     const unknown = sort === 'name' ? [] : ['dust'];
     expect(await order(sort, false)).toEqual([...up, ...unknown]);
     expect(await order(sort, true)).toEqual([...down, ...unknown]);
   });
 
-  test('of equals is the same on every page: nobody is shown twice or left out', async () => {
+  test('is stable across pages, without duplicates or omissions', async () => {
     const seen: string[] = [];
     for (let page = 0; page < 7; page++) {
       seen.push(...(await idsOf({ group: 'bulk', sort: 'cpu', page, pageSize: 50 })));
@@ -179,7 +179,7 @@ describe('the overview', () => {
     expect(counts).toEqual(COUNTS);
   });
 
-  test('names who is silent, the longest first, and then whose collectors fail', async () => {
+  test('lists stale nodes, longest first, then nodes with failing collectors', async () => {
     const { attention } = await server.as(viewer).nodes.overview();
     expect(attention).toHaveLength(303);
     expect(attention[0]).toEqual({

@@ -30,7 +30,7 @@ async function inMaintenance(): Promise<readonly string[]> {
   return rows.filter(({ maintenance }) => maintenance !== null).map(({ id }) => id);
 }
 
-test('a node is in maintenance while such a silence holds for the node itself', async () => {
+test('a node is in maintenance while a maintenance silence matches the node itself', async () => {
   await silence({ nodeIds: ['b'] }, { kind: 'silence' });
   await silence({ nodeIds: ['b'], checks: ['linux.*'] });
   await silence({ nodeIds: ['b'] }, { startsMs: clock.wallMs() + 2 * HOUR });
@@ -46,7 +46,7 @@ test('a node is in maintenance while such a silence holds for the node itself', 
   expect(await inMaintenance()).toEqual(['b']);
 });
 
-test('a node that is down for expected work asks for nobody', async () => {
+test('a node that is down for maintenance needs no attention', async () => {
   clock.freeze(24 * HOUR);
   await silence({ nodeIds: ['c'] });
   const { attention } = await server.as(viewer).nodes.overview();

@@ -36,7 +36,7 @@ afterAll(() => server[Symbol.asyncDispose]());
 const NONE = { down: 0, unreporting: 0, left: 0 };
 const COUNTS = { live: 1, stale: 2, pending: 1, waiting: 1, quarantined: 1, revoked: 1, ...NONE };
 
-test('a node that is not let in is counted as that, and neither as up nor as silent', async () => {
+test('an unadmitted node is counted separately from up and stale nodes', async () => {
   expect((await server.as(viewer).nodes.list({})).counts).toEqual(COUNTS);
   expect((await server.as(viewer).nodes.overview()).counts).toEqual(COUNTS);
 });
@@ -48,19 +48,19 @@ describe('the list', () => {
     ['waiting', ['waits']],
     ['quarantined', ['copied']],
     ['revoked', ['shut-out']],
-  ] as const)('narrowed down to %s shows these alone', async (state, ids) => {
+  ] as const)('filtered by %s shows only those nodes', async (state, ids) => {
     const { rows } = await server.as(viewer).nodes.list({ state });
     expect(rows.map(({ id }) => id)).toEqual(ids);
   });
 
-  test('by state begins with who is silent, not with who was shut out long ago', async () => {
+  test('sorted by state puts stale nodes before long-blocked ones', async () => {
     const { rows } = await server.as(viewer).nodes.list({ sort: 'state', descending: true });
     const ids = rows.map(({ id }) => id);
     expect(ids.slice(0, 3)).toEqual(['let-in-again', 'silent', 'live']);
   });
 });
 
-test('nobody is told that a node which is shut out, or was just let in, is silent', async () => {
+test('blocked and newly admitted nodes are not reported as stale', async () => {
   const { database } = server;
   const entries = createTimelineStore(database);
   const startedMs = clock.wallMs();

@@ -7,7 +7,7 @@ import { onPostgres } from '../../../support/test-postgres';
 import { addNode } from '../../metrics/storage/store-fixture';
 
 test.skipIf(!onPostgres)(
-  'a node whose report is being written is left for the next look',
+  'a node whose report is being written is skipped until the next poll',
   async () => {
     await using database = await openTestDatabase();
     for (const id of ['busy', 'free']) await addNode(database, id);
@@ -33,7 +33,7 @@ test.skipIf(!onPostgres)(
 );
 
 test.skipIf(!onPostgres)(
-  'an outage is written down for all nodes, in whatever order their reports are written',
+  'an outage is recorded for all nodes regardless of report write order',
   async () => {
     await using database = await openTestDatabase();
     for (const id of ['first', 'second']) await addNode(database, id);

@@ -38,7 +38,7 @@ async function toldTo(
   return told;
 }
 
-test('a node that is shut out while its orders are put together does not get the key that is made because of it', async () => {
+test('a node revoked while its configuration is being built does not get the rotated key', async () => {
   await using server = await startTestServer();
   await using machine = new Machine();
   await server.as(admin).zones.switchGossip({ name: 'default', isOn: true });

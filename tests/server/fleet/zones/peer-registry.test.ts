@@ -35,7 +35,7 @@ async function peersOf(nodeId: string): Promise<string[]> {
   return peers.map(({ id }) => id);
 }
 
-test('each is named to as many as any other, and never to itself', async () => {
+test('peers are distributed evenly, and no node is its own peer', async () => {
   const ids = await addGossipers(0, 40);
   const told = await Promise.all(ids.map(peersOf));
   for (const [place, id] of ids.entries()) {
@@ -44,14 +44,14 @@ test('each is named to as many as any other, and never to itself', async () => {
   }
 });
 
-test('in a small fleet a newcomer is named at once, and nobody twice', async () => {
+test('a small fleet lists a new node immediately, without duplicates', async () => {
   await addGossipers(0, 2);
   expect(await peersOf('n001')).toEqual(['n000']);
   await addGossipers(2, 1);
   expect(await peersOf('n001')).toEqual(['n002', 'n000']);
 });
 
-test('a large fleet shares one list, which is never older than the question', async () => {
+test('a large fleet shares one peer query that is no older than the request', async () => {
   const ids = await addGossipers(0, 200);
   await peersOf('n199');
   await addGossipers(200, 1);

@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-test('of more keys than an agent takes the newest are given out', () => {
+test('the newest keys are sent when there are more than an agent accepts', () => {
   const secret = openZoneSecret(directory);
   secret.makeIfMissing();
   const keys = Array.from({ length: KEYS_MAX + 2 }, (_, index): StoredKey => {

@@ -57,8 +57,8 @@ async function until(isSo: () => Promise<boolean> | boolean): Promise<void> {
   await expect.poll(isSo).toBe(true);
 }
 
-describe('an agent gets over its session', () => {
-  test('the keys of its own zone, of those directly below when it may relay, and never of another', async () => {
+describe('an agent session delivers', () => {
+  test('only the keys of its zone, plus those of child zones if it may relay', async () => {
     await stack();
     const member = await startAgent('member', { zone: 'lyon' });
     const relay = await startAgent('relay', { zone: 'lyon', mayRelay: true });
@@ -72,7 +72,7 @@ describe('an agent gets over its session', () => {
     expect(member.rings.lyon).toEqual(top.rings.lyon);
   });
 
-  test('no key where nobody switched gossip on, and none any more when it is switched off', async () => {
+  test('no keys before gossip is enabled or after it is disabled', async () => {
     const agent = await startAgent('lone');
     await until(() => agent.orders !== undefined);
     expect(agent.orders).toEqual({
@@ -87,7 +87,7 @@ describe('an agent gets over its session', () => {
     await until(() => agent.rings.default === undefined);
   });
 
-  test('the keys of another zone when it is moved there, and loses the former ones', async () => {
+  test('the keys of the new zone instead of the old ones after a move', async () => {
     await stack();
     const agent = await startAgent('mover', { zone: 'paris' });
     await until(() => agent.rings.paris !== undefined);
@@ -100,7 +100,7 @@ describe('an agent gets over its session', () => {
     expect(told.map(({ text }) => text)).toContain('was moved from zone paris to cabinet');
   });
 
-  test('addresses of others that report, of its zone and of those above that may relay', async () => {
+  test('addresses of reporting peers in its zone and of relay candidates above it', async () => {
     await stack();
     await startAgent('one', { zone: 'lyon', addresses: ['192.0.2.1:6768'] });
     await startAgent('stranger', { zone: 'paris', addresses: ['192.0.2.2:6768'] });
@@ -117,8 +117,8 @@ describe('an agent gets over its session', () => {
   });
 });
 
-describe('a key is changed', () => {
-  test('when all who report have the new one, then when all use it; who was away fetches it', async () => {
+describe('key rotation', () => {
+  test('advances when all reporting nodes have and then use the key, and offline nodes catch up', async () => {
     await zones().switchGossip({ name: 'default', isOn: true });
     const [first, second] = [await startAgent('first'), await startAgent('second')];
     const away = await startAgent('away');
@@ -156,7 +156,7 @@ describe('a key is changed', () => {
     await until(() => away.rings.default?.[0] === `${newKey?.id} use`);
   });
 
-  test('not without one that peers reach though it does not report, and without one that is gone', async () => {
+  test('waits for an unreporting node that peers reach, but not for a dead one', async () => {
     await zones().switchGossip({ name: 'default', isOn: true });
     const [silent, gone] = [await startAgent('silent'), await startAgent('gone')];
     await until(async () => (await confirmations()) === 2);
@@ -179,7 +179,7 @@ describe('a key is changed', () => {
   });
 
   test.each(['revoke', 'remove'] as const)(
-    'when a node is shut out (%s), which gets no new one',
+    'starts when a node is blocked (%s) and excludes that node',
     async (how) => {
       await stack();
       const shutOut = await startAgent('shut-out', { zone: 'lyon', mayRelay: true });
@@ -209,7 +209,7 @@ describe('a key is changed', () => {
     },
   );
 
-  describe('while a node is away that reaches the server through relays alone', () => {
+  describe('while a relay-only node is offline', () => {
     let away: ZoneAgent;
     let oldKey: string | undefined;
 
@@ -237,7 +237,7 @@ describe('a key is changed', () => {
 
     const steps = async () => (await zone('default')).keys.map(({ step }) => step);
 
-    test('the key that it has is taken until it is back, and none of those in between', async () => {
+    test('its key stays valid until it returns, but intermediate keys do not', async () => {
       await leaveBehind(HOUR_MS);
       await removeAnother('old');
       const awaited = async () => (await zone('default')).change?.awaitedNodes ?? [];
@@ -252,7 +252,7 @@ describe('a key is changed', () => {
       await until(() => away.rings.default?.join() === `${used?.id} use`);
     });
 
-    test('it is not waited for when somebody says so', async () => {
+    test('the wait can be skipped on request', async () => {
       await leaveBehind(HOUR_MS);
       await removeAnother('old');
       await until(async () => (await zone('default')).change?.awaited === 1);
@@ -260,14 +260,14 @@ describe('a key is changed', () => {
       expect(await steps()).toEqual(['used']);
     });
 
-    test('it is not waited for after days of silence', async () => {
+    test('the wait ends after days without reports', async () => {
       await leaveBehind(4 * 24 * HOUR_MS);
       await removeAnother('old');
       await until(async () => (await steps()).join() === 'used');
     });
   });
 
-  test('also of the zone that a node was moved out of before it is shut out', async () => {
+  test('includes the zone that a node left before it was blocked', async () => {
     await stack();
     const suspect = await startAgent('suspect', { zone: 'paris' });
     await until(() => suspect.rings.paris !== undefined);
@@ -284,7 +284,7 @@ describe('a key is changed', () => {
     expect((await zone('internet')).keys).toEqual([internet]);
   });
 
-  test('once at a time, and without those who never answer when somebody says so', async () => {
+  test('runs one at a time and can skip unresponsive nodes on request', async () => {
     await zones().switchGossip({ name: 'default', isOn: true });
     await expect(zones().forceKey({ name: 'default' })).rejects.toThrow(
       'No key rotation is in progress',
@@ -302,7 +302,7 @@ describe('a key is changed', () => {
 });
 
 describe('a zone', () => {
-  test('stands in another one, never in itself or in a part of it', async () => {
+  test('can be nested, but not in itself or a descendant', async () => {
     await stack();
     const edit = (name: string, parent: string | null) => zones().edit({ name, note: '', parent });
     await expect(edit('internet', 'cabinet')).rejects.toThrow('under its own subzone cabinet');
@@ -312,7 +312,7 @@ describe('a zone', () => {
     expect(await zone('cabinet')).toMatchObject({ parent: 'paris' });
   });
 
-  test('goes when it is empty, and not before', async () => {
+  test('can be deleted only when empty', async () => {
     await stack();
     await startAgent('member', { zone: 'cabinet' });
     const remove = (name: string) => zones().remove({ name });
@@ -324,14 +324,14 @@ describe('a zone', () => {
     expect(names).toEqual(['cabinet', 'default', 'internet', 'lyon']);
   });
 
-  test('is there once a token names it', async () => {
+  test('is created when a token names it', async () => {
     await server.as(admin).enrolment.create({ zone: 'new' });
     expect(await zone('new')).toMatchObject({ parent: null, hasGossip: false, nodes: 0 });
   });
 });
 
 describe('keys', () => {
-  test('stand in no row, no answer and no audit entry', async () => {
+  test('are not exposed in rows, responses or audit entries', async () => {
     await stack();
     await zones().rotateKey({ name: 'lyon' });
     const secret = openZoneSecret(server.directory);
@@ -360,7 +360,7 @@ describe('keys', () => {
     expect(actions).toContain('zone.key-rotate');
   });
 
-  test('are given out by no server that has not their secret, which says what to copy', async () => {
+  test('are not served without their secret, and the error says what to copy', async () => {
     await zones().switchGossip({ name: 'default', isOn: true });
     const agent = await startAgent('steady');
     await until(() => agent.rings.default?.length === 1);

@@ -30,7 +30,7 @@ async function rowsOf(action: string): Promise<number> {
 }
 
 describe('two agents on copies of one data directory', () => {
-  test('are found within 30 s and both shut out; one is chosen, the other becomes a node of its own', async () => {
+  test('are quarantined within 30 s; one is chosen and the other becomes a new node', async () => {
     await machine.startConnected(server.url);
     await using copy = machine.copy({ hostname: 'copy', machineId: 'second' });
     const startedMs = performance.now();
@@ -64,7 +64,7 @@ describe('two agents on copies of one data directory', () => {
     expect(await rowsOf('node.quarantine')).toBe(1);
   });
 
-  test('are found on one machine too, where nothing but the ticket tells them apart', async () => {
+  test('are detected on the same host, where only the ticket differs', async () => {
     await machine.startConnected(server.url);
     await using copy = machine.copy();
     copy.start(server.url);
@@ -73,7 +73,7 @@ describe('two agents on copies of one data directory', () => {
   });
 });
 
-test('an old image that is started while the machine is gone is shut out, and may be chosen', async () => {
+test('an old image started while the original is offline is quarantined and can be chosen', async () => {
   const { zones } = server.as(admin);
   await zones.switchGossip({ name: 'default', isOn: true });
   const zoneKeys = async () => (await zones.list()).flatMap(({ keys }) => keys.map(({ id }) => id));
@@ -125,7 +125,7 @@ function killed(): AppError {
 }
 
 test.each(KILLS)(
-  'an agent that is killed %s is let in again, as often as it happens',
+  'an agent that is repeatedly killed %s is always readmitted',
   async (_, tamper) => {
     for (let time = 0; time < 3; time++) {
       machine.connect = (url, clock) => {
@@ -143,7 +143,7 @@ test.each(KILLS)(
   },
 );
 
-test('a ticket that was written in half is the one before it', async () => {
+test('a partially written ticket falls back to the previous one', async () => {
   await machine.startConnected(server.url);
   await machine.stop();
   writeFileSync(join(machine.directory, 'identity/ticket.new'), 'half');
@@ -151,7 +151,7 @@ test('a ticket that was written in half is the one before it', async () => {
   expect((await find()).admission).toBe('active');
 });
 
-test('an agent whose disk takes no ticket goes on with the one that it has', async () => {
+test('an agent that cannot store a ticket continues with its current one', async () => {
   await machine.startConnected(server.url);
   await machine.stop();
   const obstacle = join(machine.directory, 'identity/ticket.new');
@@ -169,8 +169,8 @@ test('an agent whose disk takes no ticket goes on with the one that it has', asy
   expect((await find()).admission).toBe('active');
 });
 
-describe('a new key of the same node', () => {
-  test('is asked for on its page, and the old one is worth nothing after its first session', async () => {
+describe('node key rotation', () => {
+  test('is requested in the UI and invalidates the old key after the first new session', async () => {
     await machine.startConnected(server.url);
     await using former = machine.copy();
     await server.as(admin).enrolment.askNewKey({ nodeId });
@@ -184,7 +184,7 @@ describe('a new key of the same node', () => {
     expect(former.uplink.status().reason).toMatch(/^Unknown node/);
   });
 
-  test('that was asked for twice, before the first one was used, is not lost', async () => {
+  test('loses no key when requested twice before first use', async () => {
     await machine.startConnected(server.url);
     let isHeldUp = false;
     machine.connect = (url, clock) => {
@@ -207,7 +207,7 @@ describe('a new key of the same node', () => {
     expect((await find()).admission).toBe('active');
   });
 
-  test('survives a database that was restored from before it', async () => {
+  test('survives a restore of an older database', async () => {
     await machine.startConnected(server.url);
     const { prisma } = server.database;
     const before = await prisma.node.findUniqueOrThrow({ where: { id: nodeId } });
@@ -238,7 +238,7 @@ describe('a new key of the same node', () => {
     ],
   ];
 
-  test.each(STEPS)('an agent that is killed %s has one good key', async (_, tamper) => {
+  test.each(STEPS)('leaves an agent that is killed %s with one valid key', async (_, tamper) => {
     machine.connect = (url, clock) => {
       const link = connectServer(url, clock);
       return { ...link, ...tamper(link) };

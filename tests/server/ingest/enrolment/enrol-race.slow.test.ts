@@ -86,7 +86,7 @@ test(
   30_000 * ROUNDS,
 );
 
-test('a flood of refusals is one row for each of the first 300 of a minute, and one with their count', async () => {
+test('a flood of rejections logs the first 300 per minute and one summary row', async () => {
   await clock.advance(60_000);
   const { joinString, tokenId } = await server.as(admin).enrolment.create({});
   await server.as(admin).enrolment.revokeToken({ tokenId });
@@ -103,7 +103,7 @@ test('a flood of refusals is one row for each of the first 300 of a minute, and 
   expect(told?.after).toEqual({ refusedWithoutARow: 20 });
 });
 
-test('strangers with tokens that they made up are a count a minute, whatever they send', async () => {
+test('attempts with forged tokens are logged as one count per minute', async () => {
   await clock.advance(60_000);
   const { joinString } = await server.as(admin).enrolment.create({});
   const { prisma } = server.database;

@@ -45,7 +45,7 @@ beforeEach(async () => {
   return () => machine[Symbol.asyncDispose]();
 });
 
-test('pages hear whatever is decided about a machine, each once and in order', async () => {
+test('subscribers receive each enrolment decision once and in order', async () => {
   await using all = new Listener(server, {});
   await using node = new Listener(server, { nodeId });
   await using other = new Listener(server, { nodeId: 'another' });
@@ -63,7 +63,7 @@ test('pages hear whatever is decided about a machine, each once and in order', a
   expect(other.heard).toEqual([]);
 });
 
-test('pages hear of a refusal, and of a choice between two machines', async () => {
+test('subscribers receive rejections and identity conflict resolutions', async () => {
   await using refused = new Listener(server, { nodeId });
   await server.as(admin).enrolment.refuse({ nodeId });
   await expect.poll(() => refused.heard).toEqual(['refused']);
@@ -84,7 +84,7 @@ test('pages hear of a refusal, and of a choice between two machines', async () =
   await expect.poll(() => refused.heard).toEqual(['refused', 'settled']);
 });
 
-test('who waits for the machine of a token hears of it however late it begins to listen', async () => {
+test('a late subscriber to a token still learns of its host', async () => {
   {
     await using page = new Listener(server, { tokenId });
     await expect.poll(() => page.heard).toEqual(['pending']);
@@ -95,7 +95,7 @@ test('who waits for the machine of a token hears of it however late it begins to
   await expect.poll(() => again.heard).toEqual(['enrolled']);
 });
 
-test.skipIf(!onPostgres)('what is decided on one server is heard on another', async () => {
+test.skipIf(!onPostgres)('an enrolment decision on one server reaches subscribers on another', async () => {
   await using postgres = await createTestPostgres();
   const open = () =>
     openDatabase({ directory: '', url: postgres.url, clock: systemClock, log: quietLog });

@@ -53,7 +53,7 @@ async function connected(): Promise<WebSocket> {
   return socket;
 }
 
-test('a stranger who asks to join five hundred times costs the database three looks', async () => {
+test('500 join requests from an unauthenticated client cause three database lookups', async () => {
   const socket = await connected();
   const answers = await flood(socket, FRAMES);
   const looked = answers.filter(({ error }) => error.message.includes('unknown token'));
@@ -64,7 +64,7 @@ test('a stranger who asks to join five hundred times costs the database three lo
   socket.terminate();
 });
 
-test('one who waits for each answer is heard three times', async () => {
+test('a client that awaits each response gets three attempts', async () => {
   const socket = await connected();
   const words: string[] = [];
   for (let round = 0; round < 4; round++) {

@@ -25,7 +25,7 @@ async function actionsOf(target: string): Promise<string[]> {
 }
 
 test.each(['localhost:7788', '127.0.0.1:7788', '[::1]:7788'])(
-  'whoever asks from %s gets a line that is good on other machines all the same',
+  'an install command requested from %s still works on other hosts',
   async (reachedAt) => {
     const { url } = server;
     const here = await token({ reachedAt });
@@ -36,7 +36,7 @@ test.each(['localhost:7788', '127.0.0.1:7788', '[::1]:7788'])(
   },
 );
 
-test('a join string lets one machine in, with its groups and zone, and is used up then', async () => {
+test('a join string enrols one host with its groups and zone, and is then used up', async () => {
   const { joinString, tokenId } = await token({
     groups: ['web', 'prod'],
     zone: 'lab',
@@ -63,7 +63,7 @@ test('a join string lets one machine in, with its groups and zone, and is used u
   ]);
 });
 
-test('the same machine may say the same join string again, and uses nothing up', async () => {
+test('the same host can repeat a join string without consuming a use', async () => {
   const { joinString, tokenId } = await token({ usesMax: 2 });
   await using machine = new Machine();
   const first = await machine.join(joinString);
@@ -72,15 +72,15 @@ test('the same machine may say the same join string again, and uses nothing up',
   expect(tokens.find(({ id }) => id === tokenId)).toMatchObject({ uses: 1, state: 'open' });
 });
 
-describe('nobody comes in', () => {
-  test('by a join string with another secret', async () => {
+describe('enrolment is rejected', () => {
+  test('with a wrong secret', async () => {
     const join = parseJoinString((await token()).joinString);
     const forged = formatJoinString({ ...join, seed: signerOfSeed(join.seed).publicKey });
     await using machine = new Machine();
     await expect(machine.join(forged)).rejects.toThrow('incorrect secret');
   });
 
-  test('by a join string of another server, which hears nothing of the machine', async () => {
+  test('with the join string of another server, without disclosing host data', async () => {
     const join = parseJoinString((await token()).joinString);
     const other = formatJoinString({ ...join, fingerprint: 'x'.repeat(22) });
     await using machine = new Machine({ hostname: 'secretive' });
@@ -89,14 +89,14 @@ describe('nobody comes in', () => {
     expect(rows.some(({ targetName }) => targetName === 'secretive')).toBe(false);
   });
 
-  test('by one that was revoked', async () => {
+  test('with a revoked join string', async () => {
     const { joinString, tokenId } = await token();
     await server.as(admin).enrolment.revokeToken({ tokenId });
     await using machine = new Machine();
     await expect(machine.join(joinString)).rejects.toThrow('it was revoked');
   });
 
-  test('by one that has expired', async () => {
+  test('with an expired join string', async () => {
     const { joinString, tokenId } = await token();
     await server.database.prisma.enrolmentToken.update({
       where: { id: tokenId },
@@ -106,7 +106,7 @@ describe('nobody comes in', () => {
     await expect(machine.join(joinString)).rejects.toThrow('it has expired');
   });
 
-  test('from an address outside of its range', async () => {
+  test('from outside the allowed address range', async () => {
     const { joinString } = await token({ addressRange: '10.0.0.0/8' });
     await using machine = new Machine();
     await expect(machine.join(joinString)).rejects.toThrow(
@@ -115,7 +115,7 @@ describe('nobody comes in', () => {
   });
 });
 
-test('a token for one machine is good for a day at most, and its range must be one', async () => {
+test('a single-host token lasts at most a day and needs a valid address range', async () => {
   await expect(token({ expiresInMs: 3 * 86_400_000 })).rejects.toThrow('at most one day');
   await expect(token({ addressRange: 'here' })).rejects.toThrow('Invalid address range');
   expect((await token({ expiresInMs: 3 * 86_400_000, usesMax: 2 })).tokenId).not.toBe('');
@@ -132,7 +132,7 @@ test('the secret of a token is stored nowhere', async () => {
   expect(stored).not.toContain(Buffer.from(seed).toString('base64url'));
 });
 
-test('a machine that needs approval waits with all that it has, and is in when somebody approves', async () => {
+test('a host pending approval keeps its data and is admitted once approved', async () => {
   const { joinString } = await token({ needsApproval: true, note: 'guests' });
   await using machine = new Machine({ hostname: 'guest', machineId: 'guest-machine' });
   const { nodeId } = await machine.join(joinString);
@@ -157,7 +157,7 @@ test('a machine that needs approval waits with all that it has, and is in when s
   await expect(server.as(admin).enrolment.approve({ nodeId })).rejects.toThrow('is now active');
 });
 
-test('a machine that was refused is told so, and cannot come back by another join string', async () => {
+test('a rejected host is informed and cannot rejoin with another join string', async () => {
   await using machine = new Machine();
   const { nodeId } = await machine.join((await token({ needsApproval: true })).joinString);
   machine.start(server.url);
@@ -168,7 +168,7 @@ test('a machine that was refused is told so, and cannot come back by another joi
   await expect(machine.join((await token()).joinString)).rejects.toThrow('opsbro agent rekey');
 });
 
-test('a node that is shut out loses its session at once, and stays out', async () => {
+test('a revoked node loses its session immediately and cannot reconnect', async () => {
   await using machine = new Machine();
   const { nodeId } = await machine.join((await token()).joinString);
   await machine.startConnected(server.url);
@@ -181,7 +181,7 @@ test('a node that is shut out loses its session at once, and stays out', async (
   expect(await server.as(viewer).nodes.find({ nodeId })).toMatchObject({ admission: 'revoked' });
 });
 
-test('a node that is removed is gone with all that was known of it, and its agent is a stranger', async () => {
+test('removing a node deletes its data, and its agent is no longer recognised', async () => {
   await using machine = new Machine({ hostname: 'goner' });
   const { nodeId } = await machine.join((await token()).joinString);
   await machine.startConnected(server.url);
@@ -199,7 +199,7 @@ test('a node that is removed is gone with all that was known of it, and its agen
   expect(await actionsOf(`node:${nodeId}`)).toEqual(['node.enrol', 'node.remove']);
 });
 
-test('pages that watch a token hear of its machine and of no other', async () => {
+test('token subscribers receive events only for the host of that token', async () => {
   const mine = await token();
   const other = await token();
   const news: string[] = [];

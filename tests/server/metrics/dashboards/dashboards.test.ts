@@ -45,7 +45,7 @@ beforeAll(async () => {
 afterAll(() => server[Symbol.asyncDispose]());
 
 describe('dashboards of packs', () => {
-  test('are listed once, with the nodes that they are for', async () => {
+  test('are listed once, with their matching nodes', async () => {
     const { dashboards } = await server.as(viewer).dashboards.list();
     expect(dashboards.map(({ id, nodeCount }) => [id, nodeCount])).toEqual([
       ['redis.redis', 1],
@@ -53,14 +53,14 @@ describe('dashboards of packs', () => {
     ]);
   });
 
-  test('are shown on a node whose group they are for', async () => {
+  test('are shown on nodes in their group', async () => {
     const idsOn = async (nodeId: string) =>
       (await server.as(viewer).dashboards.ofNode({ nodeId })).map(({ id }) => id);
     expect(await idsOn('a')).toEqual(['redis.redis', 'system.system']);
     expect(await idsOn('b')).toEqual(['system.system']);
   });
 
-  test('open on the node among these that reported last', async () => {
+  test('open on the matching node that reported last', async () => {
     const { dashboards } = server.as(viewer);
     expect(await dashboards.get({ id: 'redis.redis' })).toMatchObject({ nodeId: 'a', text: null });
     expect(await dashboards.get({ id: 'system.system' })).toMatchObject({ nodeId: 'b' });
@@ -68,10 +68,10 @@ describe('dashboards of packs', () => {
   });
 });
 
-describe('own dashboards', () => {
+describe('custom dashboards', () => {
   const fileOf = (name: string) => join(server.directory, 'dashboards', `${name}.yaml`);
 
-  test('are files: made by a first panel, added to with their comments kept, and removed', async () => {
+  test('are files that are created with a panel, extended without losing comments and deleted', async () => {
     const { dashboards } = server.as(admin);
     await dashboards.addPanel({ name: 'shop', panel: PANEL });
     writeFileSync(fileOf('shop'), `# ours\n${readFileSync(fileOf('shop'), 'utf8')}`);
@@ -83,7 +83,7 @@ describe('own dashboards', () => {
     expect(existsSync(fileOf('shop'))).toBe(false);
   });
 
-  test('are refused with the line that is wrong, and what was there stays', async () => {
+  test('reject invalid content with its line and keep the previous version', async () => {
     const { dashboards } = server.as(admin);
     const good = 'title: Good\npanels:\n  - title: One\n    series: [{ metric: memory.used }]\n';
     await dashboards.save({ name: 'good', text: good });
@@ -94,7 +94,7 @@ describe('own dashboards', () => {
     expect((await dashboards.get({ id: 'good' })).text).toBe(good);
   });
 
-  test('that somebody broke in an editor are told as such, and can be mended', async () => {
+  test('report errors from external edits and can be fixed', async () => {
     const { dashboards } = server.as(admin);
     await dashboards.save({ name: 'broken', text: 'title: T\npanels: []\n' });
     writeFileSync(fileOf('broken'), 'panels: 1\n');
@@ -107,7 +107,7 @@ describe('own dashboards', () => {
     });
   });
 
-  test('have names that are no paths', async () => {
+  test('cannot have a path as their name', async () => {
     const text = 'title: T\npanels: []\n';
     await expect(server.as(admin).dashboards.save({ name: '../x', text })).rejects.toThrow();
   });

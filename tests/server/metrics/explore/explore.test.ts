@@ -54,7 +54,7 @@ function chart(targets: readonly string[], more: Partial<ExploreQuery> = {}) {
 }
 
 describe('the catalogue', () => {
-  test('has each metric once, with what its labels say and where they stand in its name', async () => {
+  test('lists each metric once, with its label values and their positions in the name', async () => {
     const { metrics, nodes } = await service.catalogue({ group: '', nodeId: '' });
     expect(nodes).toBe(2);
     expect(metrics).toEqual([
@@ -75,13 +75,13 @@ describe('the catalogue', () => {
     ]);
   });
 
-  test('is that of the nodes of a group set', async () => {
+  test('can be filtered by a group expression', async () => {
     const { metrics } = await service.catalogue({ group: 'shop', nodeId: '' });
     expect(metrics.map(({ nodes }) => nodes)).toEqual([1, 1]);
     await expect(service.catalogue({ group: 'shop &', nodeId: '' })).rejects.toThrow('expected');
   });
 
-  test('leaves out what has been over since the time that is looked at, unless asked', async () => {
+  test('omits series that ended before the range, unless requested', async () => {
     const metrics = async (more: Partial<CatalogueQuery>) =>
       (await service.catalogue({ group: '', nodeId: 'db', ...more })).metrics.map(
         ({ metric, series }) => `${metric} ${series}`,
@@ -120,14 +120,14 @@ describe('a chart', () => {
     expect([first?.mean[0], first?.min[0], first?.max[0]]).toEqual([2, 1, 3]);
   });
 
-  test('is of the nodes that are meant alone', async () => {
+  test('includes only the selected nodes', async () => {
     const names = async (more: Partial<ExploreQuery>) =>
       (await chart(['*.loadaverage.load1'], more)).series.map(({ metric }) => metric);
     expect(await names({ group: '!shop' })).toEqual(['db.loadaverage.load1']);
     expect(await names({ nodeId: 'web' })).toEqual(['web.loadaverage.load1']);
   });
 
-  test('says what is wrong with one target and draws the others', async () => {
+  test('reports an invalid target and draws the others', async () => {
     const { targets, targetOf, series } = await chart([
       'averageSeris(*.loadaverage.load1)',
       'averageSeries(*.loadaverage.load1)',

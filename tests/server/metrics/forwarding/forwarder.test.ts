@@ -37,7 +37,7 @@ function forwarding(answers: ForwardEnd[], waitingMax?: number) {
 
 const later: ForwardEnd = { is: 'later', reason: 'connection refused' };
 
-test('samples gather, and go in their order', async () => {
+test('samples are batched and sent in order', async () => {
   const { clock, forwarder, taken, take } = forwarding([]);
   take(1, 2);
   take(3);
@@ -48,7 +48,7 @@ test('samples gather, and go in their order', async () => {
   expect(forwarder.stats()).toEqual({ sent: 3, refused: 0, dropped: 0, waiting: 0 });
 });
 
-test('what a store cannot take now is kept, and people hear of it when that lasts', async () => {
+test('samples are buffered on temporary failure, and a lasting failure is reported', async () => {
   const { clock, log, forwarder, taken, take } = forwarding(Array.from({ length: 9 }, () => later));
   take(1);
   await clock.advance(60 * SECOND_MS);
@@ -66,7 +66,7 @@ test('what a store cannot take now is kept, and people hear of it when that last
   ).toHaveLength(1);
 });
 
-test('what a store will never take is counted, and the rest goes on', async () => {
+test('permanently rejected samples are counted, and forwarding continues', async () => {
   const { clock, forwarder, taken, take } = forwarding([{ is: 'refused', reason: 'out of order' }]);
   take(1, 2);
   await clock.advance(5 * SECOND_MS);
@@ -76,7 +76,7 @@ test('what a store will never take is counted, and the rest goes on', async () =
   expect(forwarder.stats()).toMatchObject({ sent: 1, refused: 2 });
 });
 
-test('while too much waits the oldest is given up', async () => {
+test('a full buffer drops the oldest samples', async () => {
   const { clock, forwarder, taken, take } = forwarding([later], 3);
   take(1, 2);
   await clock.advance(5 * SECOND_MS);

@@ -29,7 +29,7 @@ afterAll(() => database.close());
 
 const frames = () => [frameOf(START_MS, { [id]: 1.5 }), frameOf(START_MS + 1_000, { [id]: 2 })];
 
-test('Graphite gets lines, also after it was away', async () => {
+test('Graphite receives lines, including after an outage', async () => {
   let heard = '';
   const carbon = createServer((socket) => socket.on('data', (piece) => (heard += piece)));
   carbon.listen(0, '127.0.0.1');
@@ -63,7 +63,7 @@ test('Graphite gets lines, also after it was away', async () => {
   carbon.close();
 });
 
-test('remote write gets series with labels, and the authorisation of the file', async () => {
+test('remote write receives labelled series and the authorisation from the file', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-forward-'));
   const authorizationFile = join(directory, 'authorization');
   writeFileSync(authorizationFile, 'Bearer wrong\n');

@@ -72,7 +72,7 @@ describe('Grafana’s Graphite source', () => {
     ]);
   });
 
-  test('finds metrics word by word, in both forms of its requests', async () => {
+  test('finds metrics segment by segment, in both request formats', async () => {
     const find = async (query: string) => {
       const found = await (
         await ask(`metrics/find?from=${NOW - 60}&until=${NOW}`, `query=${query}`)
@@ -185,7 +185,7 @@ describe('Grafana’s Graphite source', () => {
   });
 });
 
-describe('what is not supported is refused with its name and place', () => {
+describe('unsupported input is rejected with its name and position', () => {
   test.each([
     [
       'render',
@@ -209,14 +209,14 @@ describe('what is not supported is refused with its name and place', () => {
     expect(await response.text()).toContain(sentence);
   });
 
-  test('and what is not there is not found', async () => {
+  test('an unknown resource is not found', async () => {
     const response = await ask('events/get_data?from=-1h');
     expect(response.status).toBe(404);
   });
 });
 
 describe('a token is needed', () => {
-  test('as Bearer or as password, and it must be one that may read metrics', async () => {
+  test('as a bearer token or password, with permission to read metrics', async () => {
     const url = `${server.url}/api/graphite/metrics/find?query=*`;
     expect((await fetch(url)).status).toBe(401);
     expect((await ask('functions', undefined, 'guess')).status).toBe(401);
@@ -259,7 +259,7 @@ describe('Grafana’s Graphite source with tags', () => {
     expect(datapoints[0]).toEqual([2, NOW - 50]);
   });
 
-  test('is told what is wrong with a tag', async () => {
+  test('gets an error that explains an invalid tag', async () => {
     const target = expr(`seriesByTag('node!=web')`);
     const response = await ask('render', `target=${target}&format=json`);
     expect([response.status, await response.text()]).toEqual([
@@ -269,7 +269,7 @@ describe('Grafana’s Graphite source with tags', () => {
   });
 });
 
-test('an image for a mail or a wiki is an SVG', async () => {
+test('images are rendered as SVG', async () => {
   const response = await ask('render?target=web.cpu.*&from=-1min&format=svg&width=600&title=CPU');
   expect(response.headers.get('content-type')).toBe('image/svg+xml');
   const svg = await response.text();

@@ -56,7 +56,7 @@ async function found(pattern: string): Promise<Record<string, number[]>> {
   );
 }
 
-test('lines keep their names, whoever sends them, and those that are none are counted', async () => {
+test('lines keep their names regardless of sender, and invalid lines are counted', async () => {
   const first = await send(
     `web1.cpu.user 1.5 ${START}\nweb1.cpu.user 2.5 ${START + 10}\nweb2.cpu.user -3 ${START}\n`,
     `web1.cpu.user 4e1 -1\r\n\tuptime  7\n\nweb1.cpu.user one ${START}\nweb1..cpu 1 ${START}`,
@@ -71,27 +71,27 @@ test('lines keep their names, whoever sends them, and those that are none are co
   expect(await found('web2.cpu.*')).toEqual({ 'web2.cpu.user': [-3, 5] });
 });
 
-test('tags are the labels of PromQL', async () => {
+test('tags become PromQL labels', async () => {
   const line = (value: number) => `disk.used;mount=/var;host=a ${value} ${START + value}\n`;
   expect(await send(line(1) + line(2))).toMatchObject({ samples: 2, refused: 0 });
   const { rows } = await database.query(`SELECT labels FROM "Series" WHERE labels ? 'mount'`);
   expect(rows).toEqual([{ labels: { host: 'a', mount: '/var' } }]);
 });
 
-test('a name that the store cannot take as it is holds up no other line', async () => {
+test('an unstorable name does not block other lines', async () => {
   const cutInHalf = `m;a=${'x'.repeat(256)};b=${'x'.repeat(77)}😀`;
   const crowded = ['m', ...crowdedLabels().map((tag) => tag.join('='))].join(';');
   expect(await send(`${cutInHalf} 1\nweb3.up 1\n`)).toMatchObject({ samples: 2, refused: 0 });
   expect(await send(`${crowded} 1\nweb4.up 1\n`)).toMatchObject({ samples: 1, refused: 1 });
 });
 
-test('pickle is refused with what to do instead, and what never ends is not heard out', async () => {
+test('pickle is rejected with an alternative, and an endless line is cut off', async () => {
   const { answer } = await send('\0\0\x01\x02(lp0');
   expect(answer).toMatch(/^The pickle protocol is not supported\. Send lines/);
   expect(await send('x'.repeat(100_000))).toMatchObject({ samples: 0, answer: '' });
 });
 
-test('a line is the same in however many pieces it comes, and its value the nearest double', () => {
+test('parsing is independent of chunking and yields the nearest double', () => {
   const value = fc.oneof(fc.double({ noNaN: true, noDefaultInfinity: true }), fc.integer());
   const lines = fc.array(fc.tuple(fc.stringMatching(/^[a-z]{1,9}(\.[a-z]{1,9})*$/), value), {
     minLength: 1,

@@ -31,17 +31,17 @@ async function find(pattern: string, sinceMs = clock.wallMs()): Promise<string[]
   return found.map(({ name, source }) => (source === undefined ? `${name}.` : name));
 }
 
-test('of two nodes with one name the older has it alone; one without metrics is not there', async () => {
+test('the older of two same-named nodes keeps the plain name, and nodes without metrics are omitted', async () => {
   expect(await find('*')).toEqual(['web.', 'web_aaaaaaaa.']);
   expect(await find('web.load.*')).toEqual(['web.load.load1']);
   expect(await find('web*.load.load1')).toEqual(['web.load.load1', 'web_aaaaaaaa.load.load1']);
 });
 
-test('a word may be a metric and a branch', async () => {
+test('a segment can be both a metric and a branch', async () => {
   expect(await find('web.*')).toEqual(['web.load', 'web.load.']);
 });
 
-test('series that are new are found at once, and two that come out alike stay apart', async () => {
+test('new series are found immediately, and colliding names stay distinct', async () => {
   expect(await find('web.disk.*')).toEqual([]);
   const disks = ['/srv/a b', '/srv/a_b'].map((mount) =>
     gauge(`disk.${mount}`, { metric: 'disk', labels: { mount } }),
@@ -59,7 +59,7 @@ test('a node that is deleted is gone', async () => {
   expect(await find('gone.load.*')).toEqual([]);
 });
 
-test('what has been over since the time that is asked for is not listed, and neither are its branches', async () => {
+test('series that ended before the range are omitted with their branches', async () => {
   await addNamedNode(database, { id: 'dddd', name: 'shop' });
   await store.resolve(database, 'dddd', [gauge('old.jobs'), gauge('cpu.user')]);
   const startMs = clock.wallMs();
@@ -70,7 +70,7 @@ test('what has been over since the time that is asked for is not listed, and nei
   expect(await find('shop.*', 0)).toEqual(['shop.cpu.', 'shop.old.']);
 });
 
-test('more than an answer may have is refused', async () => {
+test('a result over the size limit is rejected', async () => {
   await expect(names.find('*.load.*', { sinceMs: 0, countMax: 1 })).rejects.toThrow(
     '*.load.* matches more than 1 metrics',
   );

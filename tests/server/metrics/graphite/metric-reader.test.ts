@@ -45,7 +45,7 @@ function read(from: number, until: number, isCounter = false) {
 }
 
 describe('samples', () => {
-  test('come in the steps in which they were collected, and one without any in those of others', async () => {
+  test('use their collection interval as the step, and an empty series uses that of the others', async () => {
     const fleet = { store, database };
     await collect(fleet, id, START_MS, [1, 2, null, 4, 5]);
     expect(await read(START - 10, START + 40)).toEqual(
@@ -56,7 +56,7 @@ describe('samples', () => {
     );
   });
 
-  test('that waver around the edge of a step make neither gaps nor averages', async () => {
+  test('with jitter around a step boundary cause neither gaps nor averaging', async () => {
     const frames = Array.from({ length: 30 }, (_, index) =>
       frameOf(START_MS + index * 10_000 + (index % 2 === 0 ? 9_990 : 10_010), { [id]: index }),
     );
@@ -66,7 +66,7 @@ describe('samples', () => {
     expect(steps?.values).toEqual([0, 1, 2, 3, 4, 5].map((index) => Number(first) + index));
   });
 
-  test('of longer than two days come as averages of five minutes, a counter as its last value', async () => {
+  test('over more than two days are five-minute averages, or the last value for counters', async () => {
     await clock.advance(3 * DAY_MS);
     await collect(
       { store, database },
@@ -83,7 +83,7 @@ describe('samples', () => {
   });
 });
 
-test('what is older than samples are kept comes by the hour, with the hours not yet sealed', async () => {
+test('ranges beyond the sample retention are hourly and include unsealed hours', async () => {
   await ingest(
     store,
     database,
@@ -103,7 +103,7 @@ test('what is older than samples are kept comes by the hour, with the hours not 
   ]);
 });
 
-test('more than one request may have is refused, over all of its targets', async () => {
+test('the request limit applies across all targets', async () => {
   const reader = new MetricReader({ database, store, clock });
   const sources = Array(400).fill({ seriesId: id, isCounter: false });
   const range = { fromSeconds: START - 47 * 3_600, untilSeconds: START };

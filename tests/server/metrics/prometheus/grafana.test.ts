@@ -159,14 +159,14 @@ describe('Grafana’s Prometheus source', () => {
     ],
     ['a{b=~"("}', 'Invalid pattern'],
     ['', 'Invalid PromQL syntax'],
-  ])('is told what is wrong with %s, and where', async (query, error) => {
+  ])('gets an error with a position for %s', async (query, error) => {
     const { status, body } = await ask('query', { query });
     expect(status).toBe(400);
     expect(body).toMatchObject({ status: 'error', errorType: 'bad_data' });
     expect(body.error).toContain(error);
   });
 
-  test('gets nothing of a metric that there is not, however long the time is', async () => {
+  test('gets an empty result for an unknown metric over any range', async () => {
     const { body } = await ask('query_range', {
       query: 'no_such_metric',
       start: '0',
@@ -176,7 +176,7 @@ describe('Grafana’s Prometheus source', () => {
     expect(body.data).toEqual({ resultType: 'matrix', result: [] });
   });
 
-  test('is refused more steps than any chart has, and without a token', async () => {
+  test('is rejected with too many steps or without a token', async () => {
     const { body } = await ask('query_range', {
       query: 'a',
       start: '0',

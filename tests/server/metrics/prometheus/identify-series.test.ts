@@ -7,7 +7,7 @@ import { NOT_STORED } from '@/server/metrics/storage/series-index';
 import { openTestDatabase } from '../../../support/test-database';
 import { crowdedLabels, openStore } from '../storage/store-fixture';
 
-test('labels are read once, and again when the ids may be others', async () => {
+test('labels are parsed once, and again when series IDs may have changed', async () => {
   await using database = await openTestDatabase();
   const store = await openStore(database);
   await database.query(`INSERT INTO "SampleSource" (id, name) VALUES ('s', 'script')`);
@@ -24,7 +24,7 @@ test('labels are read once, and again when the ids may be others', async () => {
   await store.close();
 });
 
-test('labels that are too long together are a problem of their series alone', async () => {
+test('an oversized label set fails only its own series', async () => {
   await using database = await openTestDatabase();
   const store = await openStore(database);
   await database.query(`INSERT INTO "SampleSource" (id, name) VALUES ('s', 'script')`);

@@ -35,7 +35,7 @@ async function found(selector: string, sinceMs = clock.wallMs()) {
   );
 }
 
-test('a series is found as soon as its node tells of it, and soon by the node’s new name', async () => {
+test('a series is found once announced, and by the new node name soon after a rename', async () => {
   await store.resolve(database, 'a1', [disk('/'), disk('/var')]);
   await store.resolve(database, 'b2', [disk('/')]);
   expect(await found('disk_free')).toEqual(['db /', 'web /', 'web /var']);
@@ -48,7 +48,7 @@ test('a series is found as soon as its node tells of it, and soon by the node’
   expect(await found('disk_free{mount="/srv"}')).toEqual(['files /srv']);
 });
 
-test('a series that is back after days is found at once when it is told of, else with the next round', async () => {
+test('a series that returns after days is found immediately if announced, or else on the next refresh', async () => {
   await addNamedNode(database, { id: 'd4', name: 'lab' });
   const of = (mount: string) => gauge(`nap.${mount}`, { metric: 'nap', labels: { mount } });
   const [, quiet = 0] = await store.resolve(database, 'd4', [of('/told'), of('/quiet')]);
@@ -62,7 +62,7 @@ test('a series that is back after days is found at once when it is told of, else
   expect(await found('nap')).toEqual(['lab /quiet', 'lab /told']);
 });
 
-test('a series that has been over since the time that is asked for is not found, nor its labels', async () => {
+test('a series that ended before the range is omitted with its labels', async () => {
   await addNamedNode(database, { id: 'c3', name: 'shop' });
   const of = (mount: string, label: string) =>
     gauge(`job.${mount}`, { metric: 'job.seconds', labels: { mount, [label]: 'x' } });

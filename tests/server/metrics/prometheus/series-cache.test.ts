@@ -9,7 +9,7 @@ beforeAll(async () => {
 });
 afterAll(() => database.close());
 
-test('beyond its room the nodes go that were asked for longest ago', async () => {
+test('a full cache evicts the least recently used nodes', async () => {
   const clock = new FakeClock();
   const held = new SeriesCache({ database, clock, store: { seriesVersion: () => 0 } });
   const query = vi.spyOn(database, 'query');

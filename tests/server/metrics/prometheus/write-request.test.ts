@@ -11,7 +11,7 @@ const series = fc.record({
   samples: fc.array(fc.tuple(fc.nat(2 ** 45), fc.double()), { maxLength: 5 }),
 });
 
-test('what is packed is read', () => {
+test('a write request round-trips', () => {
   fc.assert(
     fc.property(fc.array(series, { maxLength: 5 }), (drafts) => {
       const sent = drafts.map(({ labels, samples }) => ({
@@ -24,7 +24,7 @@ test('what is packed is read', () => {
   );
 });
 
-test('labels with a sample between them are read, and are no sign of their series', () => {
+test('labels interleaved with a sample are parsed but yield no series cache key', () => {
   const label = (name: number) => [0x0a, 6, 0x0a, 1, name, 0x12, 1, 0x78];
   const message = [...label(0x61), ...[0x12, 2, 0x10, 7], ...label(0x62)];
   const batch = readWriteRequest(compress(Uint8Array.of(0x0a, message.length, ...message)));
@@ -32,7 +32,7 @@ test('labels with a sample between them are read, and are no sign of their serie
   expect([batch.times, batch.labelBytesAt(0)]).toEqual([[7], undefined]);
 });
 
-test('whatever else is sent is refused in a sentence, or read', () => {
+test('arbitrary input is either parsed or rejected with a readable error', () => {
   const good = packWriteRequest([{ labels: [['__name__', 'up']], times: [1], values: [1] }]);
   const bent = fc.tuple(fc.nat(good.length - 1), fc.nat(255)).map(([at, byte]) => {
     const bytes = good.slice();
@@ -58,7 +58,7 @@ test('a small body that claims to be huge is not unpacked', () => {
   expect(() => readWriteRequest(compress(empty))).toThrow(/at most 100000 series/);
 });
 
-test('lengths that lead in a circle, or far beyond what was declared, end at once', () => {
+test('cyclic or out-of-bounds lengths fail immediately', () => {
   const circle = Uint8Array.of(5, 0xfc, 0xfa, 0xff, 0xff, 0xff, 0, 0, 0, 0);
   expect(() => readWriteRequest(circle)).toThrow(/not compressed with snappy: it is truncated/);
   const copies = new Uint8Array(3_000_003).fill(0xfe);

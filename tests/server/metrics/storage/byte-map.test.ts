@@ -9,7 +9,7 @@ function spanOf(key: Uint8Array, start: number): Span {
   return { view: new DataView(bytes.buffer, 1), start, end: start + key.length };
 }
 
-test('it answers as a Map does', () => {
+test('behaves like a Map', () => {
   // Few different bytes, so that keys come again and begin alike.
   const key = fc.uint8Array({ max: 1, maxLength: 9 });
   const step = fc.tuple(key, fc.nat(7), fc.option(fc.nat(2 ** 32 - 1)));
@@ -34,14 +34,14 @@ function keptOf(keys: readonly Span[]): number {
   return keys.filter((key) => map.get(key) !== undefined).length;
 }
 
-test('of a hundred thousand keys that differ in a few digits hardly any is lost', () => {
+test('retains nearly all of 100,000 similar keys', () => {
   const keys = Array.from({ length: 100_000 }, (_, number) =>
     spanOf(Buffer.from(`cpu_user{host="h${number}"}`), 0),
   );
   expect(keptOf(keys)).toBeGreaterThan(99_990);
 });
 
-test('keys that were made to collide are not kept, so that none is compared with all', () => {
+test('drops crafted colliding keys to bound the lookup cost', () => {
   const keys = Array.from({ length: 4_096 }, (_, number) => {
     // The second word of a pair undoes what the first does to the hash.
     const words = Array.from({ length: 12 }, (_, bit) =>

@@ -133,7 +133,7 @@ test('rows of another server are read once, and memory is kept', async () => {
   expect(follower.reads).toBe(1);
 });
 
-test('a snapshot that is told, and whose rows are all here, is not read', async () => {
+test('an announced snapshot is not read if all its rows are already applied', async () => {
   const { writer, follower } = await pair(1, 2);
   const told = await writer.replace();
   expect(await follower.journal.follow(told)).toBe('same');
@@ -147,7 +147,7 @@ test.each([
   ['one of whose rows never came here', 'told', [1, 2]],
   ['of rows that are all here', 'not told', []],
   ['one of whose rows never came here', 'not told', [1, 2]],
-] as const)('a snapshot %s, and that was %s, outdates memory', async (_, how, late) => {
+] as const)('a snapshot %s (%s) invalidates the in-memory state', async (_, how, late) => {
   const { writer, follower } = await pair(5, 6);
   for (const second of late) await writer.write(second);
   const told = await writer.replace();
@@ -157,7 +157,7 @@ test.each([
   expect(await follower.journal.follow(undefined)).toBe('same');
 });
 
-test('a snapshot none of whose rows were here outdates memory, which would hold nothing of it', async () => {
+test('a snapshot of entirely unseen rows invalidates the in-memory state', async () => {
   const writer = new Reader();
   const follower = new Reader();
   await writer.write(1);
@@ -167,7 +167,7 @@ test('a snapshot none of whose rows were here outdates memory, which would hold 
   expect(follower.seconds).toEqual([1]);
 });
 
-test('news of a snapshot that the next one has replaced outdate memory', async () => {
+test('the announcement of a superseded snapshot invalidates the in-memory state', async () => {
   const { writer, follower } = await pair(1, 2);
   const told = await writer.replace();
   await writer.write(3);
@@ -177,7 +177,7 @@ test('news of a snapshot that the next one has replaced outdate memory', async (
   expect(follower.seconds).toEqual([1, 2, 3]);
 });
 
-test('rows that were sealed, and replaced by nothing, outdate memory unless that is told', async () => {
+test('sealed rows removed without a snapshot invalidate the in-memory state unless announced', async () => {
   const { writer, follower } = await pair(1, 2);
   const removed = writer.journal.appliedIds();
   const deaf = new Reader();
@@ -191,7 +191,7 @@ test('rows that were sealed, and replaced by nothing, outdate memory unless that
   expect(deaf.seconds).toEqual([]);
 });
 
-test('a store makes its memory anew when it is outdated, and only then', async () => {
+test('a store rebuilds its in-memory state only when it is outdated', async () => {
   const told: string[] = [];
   const log = { ...quietLog, info: (message: string) => void told.push(message) };
   const one = await openStore(database);

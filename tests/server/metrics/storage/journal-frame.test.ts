@@ -44,7 +44,7 @@ const frame = fc
     }),
   );
 
-test('every frame comes back from the journal as it was, to the last bit', () => {
+test('every frame round-trips bit for bit', () => {
   fc.assert(
     fc.property(fc.array(frame, { maxLength: 4 }), (frames) => {
       expect(readBack(frames)).toEqual(frames);
@@ -52,14 +52,14 @@ test('every frame comes back from the journal as it was, to the last bit', () =>
   );
 });
 
-test('what machines usually measure takes a quarter of its plain size', () => {
+test('typical samples compress to a quarter of their raw size', () => {
   const seriesIds = Uint32Array.from({ length: 100 }, (_, index) => 1_000 + index);
   const values = Float64Array.from({ length: 100 }, (_, index) => (index * 37) / 100);
   const [plainBytes, bytes] = [12 + 100 * 12, packFrames([{ atMs: 1, seriesIds, values }]).length];
   expect(bytes).toBeLessThan(plainBytes / 4);
 });
 
-test('a damaged row is refused, whatever it says', () => {
+test('a corrupt row is rejected', () => {
   const row = packRow(FRAMES, [
     packFrames([
       { atMs: 5, seriesIds: Uint32Array.of(7, 8, 3), values: Float64Array.of(1, 2, 0.1) },

@@ -5,7 +5,7 @@ import { openTestDatabase, quietLog } from '../../../support/test-database';
 
 const MB = 1_000_000;
 
-test('snapshots go first, then the oldest frames, two megabytes at a time', () => {
+test('snapshots are deleted first, then the oldest frames, 2 MB at a time', () => {
   const ids = [5, 1, 4, 2, 3];
   const held = new Map(ids.map((id) => [id, { sizeBytes: MB, isSnapshot: id === 4 }]));
   expect(deletionSteps(ids, held)).toEqual([
@@ -15,7 +15,7 @@ test('snapshots go first, then the oldest frames, two megabytes at a time', () =
   ]);
 });
 
-test('the journal is vacuumed each time that much has changed, and a small one never', async () => {
+test('the journal is vacuumed after large changes, but never when small', async () => {
   await using database = await openTestDatabase();
   let statements = 0;
   const query: Database['query'] = (text, values) => {
@@ -29,7 +29,7 @@ test('the journal is vacuumed each time that much has changed, and a small one n
   expect(statements).toBe(2);
 });
 
-test('a vacuum that fails is told, and ends no checkpoint', async () => {
+test('a failed vacuum is reported and does not abort the checkpoint', async () => {
   const told: string[] = [];
   const query = () => Promise.reject(new Error('it took too long'));
   const log = { ...quietLog, warn: (message: string) => told.push(message) };

@@ -34,12 +34,12 @@ test.each([
   [[GROUPS, GROUPS + 1], 4, 1_000_000, [`${GROUPS}/4`]],
   [[7], 3, 1, []],
   [[], 1, 4, []],
-])('of the ids %j from %i to %i there are %j', async (ids, first, last, keys) => {
+])('the IDs %j from %i to %i yield %j', async (ids, first, last, keys) => {
   const { rows } = await database.query<{ group: number; hour: number }>(QUERY, [ids, first, last]);
   expect(rows.map(({ group, hour }) => `${group}/${hour}`)).toEqual(keys);
 });
 
-test('some rows of an hour that the statistics do not know are found without reading all of it', async () => {
+test('rows of an hour without planner statistics are found without scanning the hour', async () => {
   const { rows } = await database.query<{ 'QUERY PLAN': [{ Plan: Plan }] }>(
     `EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${QUERY}`,
     [[7, 8, 9], 4, 4],

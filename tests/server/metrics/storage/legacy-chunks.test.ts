@@ -41,7 +41,7 @@ function both(): SeriesFrame[] {
   );
 }
 
-test('what was sealed before there were groups and weeks reads as ever, also while it moves', async () => {
+test('legacy chunks remain readable, including during migration', async () => {
   const clock = new FakeClock(START_MS + 2 * HOUR_MS);
   const frames = both();
   await sealAlone(ledgerOf(frames));
@@ -63,7 +63,7 @@ test('what was sealed before there were groups and weeks reads as ever, also whi
   ]);
 });
 
-test('samples from before there were groups go when their retention is over, the roll-ups last', async () => {
+test('legacy samples expire with their retention, rollups last', async () => {
   const clock = new FakeClock(START_MS + 2 * DAY_MS);
   await sealAlone(ledgerOf(both()));
   const retention = { samples: { ageMsMax: DAY_MS }, rollUps: { ageMsMax: 10 * DAY_MS } };

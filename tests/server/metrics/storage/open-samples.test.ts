@@ -16,7 +16,7 @@ const anyValue = fc.oneof(
   fc.constantFrom(0, -0, 2 ** 30, -(2 ** 30), 2 ** 32, 0.1 + 0.2),
 );
 
-test('an open chunk gives back every bit, in the order of arrival', () => {
+test('an open chunk returns exact values in arrival order', () => {
   const samples = fc.array(fc.tuple(fc.nat(HOUR_MS - 1), anyValue), {
     maxLength: 300,
     size: 'max',
@@ -32,7 +32,7 @@ test('an open chunk gives back every bit, in the order of arrival', () => {
   );
 });
 
-test('hours that come and are let go in any order leave the others as they are', () => {
+test('adding and releasing hours in any order does not affect other hours', () => {
   const ids = [1, 2, 5_000];
   const step = fc.record({
     ...{ id: fc.constantFrom(...ids), hour: fc.nat(3), offsetMs: fc.nat(40), value: anyValue },
@@ -64,7 +64,7 @@ test('hours that come and are let go in any order leave the others as they are',
   );
 });
 
-test('an hour of what a machine measures takes three bytes a sample, and none once it is sealed', () => {
+test('an hour of typical data uses three bytes per sample and is freed once sealed', () => {
   const open = new OpenSamples();
   const walks = new Walks();
   const seriesIds = Uint32Array.from({ length: 100 }, (_, index) => index + 1);
@@ -77,7 +77,7 @@ test('an hour of what a machine measures takes three bytes a sample, and none on
   expect(open.capacityBytes).toBe(0);
 });
 
-test('blocks that were given back are taken before new ones', () => {
+test('freed blocks are reused before new ones are allocated', () => {
   const pool = new BlockPool();
   const chain = () => {
     const blocks: number[] = [];

@@ -38,7 +38,7 @@ beforeEach(async () => {
 });
 
 describe('a range', () => {
-  test('has mean, minimum and maximum of each bucket, and null where nothing was', async () => {
+  test('has the mean, minimum and maximum of each bucket, and null for empty ones', async () => {
     await put(0, 1);
     await put(4, 3);
     await put(20, 8);
@@ -52,7 +52,7 @@ describe('a range', () => {
     });
   });
 
-  test('begins at a multiple of its step, not where it was asked to', async () => {
+  test('is aligned to a multiple of its step', async () => {
     await put(0, 1);
     const range = await read({
       fromMs: START_MS + 7_300,
@@ -62,7 +62,7 @@ describe('a range', () => {
     expect(range).toMatchObject({ firstMs: START_MS, stepMs: 10_000, buckets: 7 });
   });
 
-  test('of hours comes from roll-ups, together with what is still open', async () => {
+  test('with hourly steps combines rollups and open samples', async () => {
     for (const hour of [0, 1, 2]) {
       await put(hour * 3_600, 10 * hour);
       await clock.advance(hour === 2 ? 5 * MINUTE_MS : HOUR_MS);
@@ -86,13 +86,13 @@ describe('a range', () => {
     expect(range.series[0]?.mean[0]).toBe(4);
   });
 
-  test('from before the fine samples has steps of an hour at least', async () => {
+  test('older than the raw samples has steps of at least an hour', async () => {
     await clock.advance(30 * DAY_MS);
     const range = await read({ toMs: START_MS + 2 * HOUR_MS, points: 600 });
     expect(range).toMatchObject({ stepMs: HOUR_MS, resolution: 'hours', buckets: 2 });
   });
 
-  test('as long as time itself is answered in no more buckets than asked for', async () => {
+  test('of extreme length stays within the requested bucket count', async () => {
     const range = await read({ fromMs: 0, toMs: 1e300, points: 100 });
     expect(range.buckets).toBeLessThanOrEqual(100);
   });
@@ -107,7 +107,7 @@ describe('a range', () => {
     expect(range.series).toHaveLength(count);
   });
 
-  test('names a series once although two selectors do', async () => {
+  test('returns a series once when two selectors match it', async () => {
     const select = [
       { metric: 'cpu.usage', labels: { core: '0' } },
       { metric: 'cpu.usage', labels: {} },
@@ -150,7 +150,7 @@ describe('rows', () => {
     expect(await last()).toEqual([START_MS + HOUR_MS - 1, 2]);
   });
 
-  test('of series without any sample say so', async () => {
+  test('indicate when a series has no samples', async () => {
     const rows = await store.rows(NODE);
     expect(rows).toHaveLength(3);
     expect(rows[0]).toMatchObject({

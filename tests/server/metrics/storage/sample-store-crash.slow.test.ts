@@ -75,7 +75,7 @@ function frame(second: number, value: number): SeriesFrame {
 }
 
 describe.each<Moment>(['before', 'after'])('a process that dies %s any of its steps', (moment) => {
-  test('loses nothing acknowledged, doubles nothing, and rolls hours up rightly', async () => {
+  test('loses no acknowledged samples, creates no duplicates and computes correct rollups', async () => {
     let died = true;
     for (let step = 1; died; step++) {
       await clearSamples(database);
@@ -116,7 +116,7 @@ async function firstValuesAfterStart() {
   return ids.map((id) => found.get(id)?.values[0]);
 }
 
-test('a snapshot that replaced nothing does not bring back what was corrected since', async () => {
+test('a snapshot that replaced nothing does not restore overwritten values', async () => {
   let failure: Error | undefined;
   const transaction: Database['transaction'] = (work) =>
     failure === undefined ? database.transaction(work) : Promise.reject(failure);
@@ -130,7 +130,7 @@ test('a snapshot that replaced nothing does not bring back what was corrected si
   expect(await firstValuesAfterStart()).toEqual([2, 2.1]);
 });
 
-test('a long journal that was deleted in part brings back nothing that was corrected', async () => {
+test('a partially deleted journal does not restore overwritten values', async () => {
   const CORRECTIONS = 150;
   for (let steps = 1, isDone = false; !isDone; steps++) {
     await clearSamples(database);
@@ -151,7 +151,7 @@ test('a long journal that was deleted in part brings back nothing that was corre
   }
 });
 
-test('nor does a snapshot whose answer was lost', async () => {
+test('a snapshot whose response was lost does not restore overwritten values', async () => {
   let isDeaf = false;
   const query: Database['query'] = async <Row>(...asked: Parameters<Database['query']>) => {
     const answer = await database.query<Row>(...asked);
@@ -168,7 +168,7 @@ test('nor does a snapshot whose answer was lost', async () => {
   expect(await firstValuesAfterStart()).toEqual([2, 2.1]);
 });
 
-test('what checkpoints that were cut off leave twice takes no room from four samples a second', async () => {
+test('duplicates from interrupted checkpoints do not count against four samples per second', async () => {
   const [id = 0] = ids;
   const clock = new FakeClock(START_MS + HOUR_MS);
   const frames = Array.from({ length: 14_400 }, (_, at) =>
@@ -185,7 +185,7 @@ test('what checkpoints that were cut off leave twice takes no room from four sam
   expect(found.get(id)?.values).toEqual(Float64Array.from(frames.keys()));
 });
 
-test('a seal and a checkpoint that are ended lose nothing', async () => {
+test('an aborted seal or checkpoint loses nothing', async () => {
   const clock = new FakeClock(START_MS + 2 * HOUR_MS);
   const store = await openStore(database, { clock });
   await ingest(store, database, frame(0, 1));

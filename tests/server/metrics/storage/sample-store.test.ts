@@ -28,7 +28,7 @@ afterAll(() => database.close());
 beforeEach(() => clearSamples(database));
 
 describe('samples', () => {
-  test('are there after a restart that nobody announced', async () => {
+  test('survive an unclean restart', async () => {
     const store = await openStore(database);
     const frames = [frameOf(START_MS, all(1)), frameOf(START_MS + 10 * SECOND_MS, all(2))];
     await ingest(store, database, ...frames);
@@ -72,7 +72,7 @@ describe('samples', () => {
     expect(() => store.apply(append)).toThrow(/applied once/);
   });
 
-  test('that are not finite, too old or of no time are refused and counted', async () => {
+  test('that are non-finite, too old or have an invalid timestamp are rejected and counted', async () => {
     const store = await openStore(database);
     const [a = 0, b = 0, c = 0] = ids;
     await ingest(
@@ -93,7 +93,7 @@ describe('samples', () => {
     });
   });
 
-  test('from further ahead than ten minutes are kept at the time of the server', async () => {
+  test('more than ten minutes in the future are stored at server time', async () => {
     const store = await openStore(database);
     await ingest(store, database, frameOf(START_MS + DAY_MS, all(9)));
     expect(store.last(ids[0] as number)).toEqual({ atMs: START_MS, value: 9 });
@@ -115,7 +115,7 @@ describe('samples', () => {
     expect(store.stats()).toMatchObject({ openSamples: 16_384, refused: { 'too-many': 3_616 } });
   });
 
-  test('committed by a process that never heard so are taken up by the next checkpoint', async () => {
+  test('whose commit response was lost are picked up by the next checkpoint', async () => {
     const store = await openStore(database);
     const lost = store.prepare([frameOf(START_MS, all(3))]);
     await database.transaction((sql) => store.journal(sql, lost));
@@ -125,7 +125,7 @@ describe('samples', () => {
     expect(restarted.last(ids[0] as number)).toEqual({ atMs: START_MS, value: 3 });
   });
 
-  test('in a damaged journal row stay there, and the others are read', async () => {
+  test('in a corrupt journal row are left in place, and other rows are read', async () => {
     const store = await openStore(database);
     await ingest(store, database, frameOf(START_MS, all(1)));
     await database.query('INSERT INTO "SampleJournal" (data) VALUES ($1)', [

@@ -35,7 +35,7 @@ function workplace() {
 type Hold = Promise<void> | undefined;
 
 describe('the sealer', () => {
-  test('seals each minute, shortens the journal every ten, expires each hour', async () => {
+  test('seals every minute, compacts the journal every ten and expires data hourly', async () => {
     const { clock, store, log, claim, minutesOf } = workplace();
     startSealer({ store, clock, log, claim });
     await clock.advance(HOUR_MS + 5 * MINUTE_MS);
@@ -44,7 +44,7 @@ describe('the sealer', () => {
     expect(minutesOf('expire')).toEqual([1, 61]);
   });
 
-  test('shortens a journal that has grown long at once', async () => {
+  test('compacts a long journal immediately', async () => {
     const { clock, store, log, claim, state, minutesOf } = workplace();
     startSealer({ store, clock, log, claim });
     state.journalBytes = 100_000_000;
@@ -52,7 +52,7 @@ describe('the sealer', () => {
     expect(minutesOf('checkpoint')).toEqual([1]);
   });
 
-  test('a snapshot that is large by itself is not written again each minute', async () => {
+  test('does not rewrite a large snapshot every minute', async () => {
     const { clock, store, log, claim, state, minutesOf } = workplace();
     startSealer({ store, clock, log, claim });
     state.journalBytes = 100_000_000;
@@ -107,7 +107,7 @@ describe('the sealer', () => {
   test.each([
     [366 * 24 * HOUR_MS, 'ahead'],
     [-366 * 24 * HOUR_MS, 'back'],
-  ])('deletes nothing for a day after the clock was set by %i ms, %s', async (jumpMs) => {
+  ])('deletes nothing for a day after a clock step of %i ms, %s', async (jumpMs) => {
     const { clock, store, log, claim, minutesOf } = workplace();
     startSealer({ store, clock, log, claim });
     await clock.advance(30 * MINUTE_MS);
@@ -118,7 +118,7 @@ describe('the sealer', () => {
     expect(minutesOf('expire')).toHaveLength(2);
   });
 
-  test('a stop ends the work under way, and leaves a long journal as it is', async () => {
+  test('aborts running work on stop and leaves a long journal uncompacted', async () => {
     const { clock, store, log, claim, state, errors, minutesOf } = workplace();
     const seal = async (signal?: AbortSignal) => {
       await once(signal ?? new EventTarget(), 'abort');

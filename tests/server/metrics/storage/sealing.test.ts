@@ -40,12 +40,12 @@ afterAll(() => database.close());
 beforeEach(() => clearSamples(database));
 
 describe('sealing', () => {
-  test('at any moments of a stream with repeats, gaps and back-fill reads as if it never happened', async () => {
+  test('at any point in a stream with repeats, gaps and backfill does not change query results', async () => {
     const runs = fc.asyncProperty(fc.nat(), fc.array(fc.nat(29), { maxLength: 6 }), checkStream);
     await fc.assert(runs, { numRuns: 15 });
   });
 
-  test('shows what was sealed late, though its hour was read before', async () => {
+  test('exposes late samples even if their hour was read before', async () => {
     const clock = new FakeClock(START_MS);
     const store = await openStore(database, { clock });
     const [first = 0, second = 0] = ids;
@@ -220,7 +220,7 @@ describe('retention', () => {
   });
 });
 
-test('what takes more than its space goes, the oldest first, and is still known by the hour', async () => {
+test('the size limit evicts the oldest samples first and keeps their hourly rollups', async () => {
   const clock = new FakeClock(START_MS);
   const retention = (sizeBytesMax: number) => ({
     samples: { ageMsMax: 7 * DAY_MS, sizeBytesMax },
@@ -250,7 +250,7 @@ test('what takes more than its space goes, the oldest first, and is still known 
   expect(await countOf(database, 'SampleGroup')).toBe(1);
 });
 
-test('late samples of an hour that went for its space leave its roll-up as it is', async () => {
+test('late samples for an evicted hour leave its rollup unchanged', async () => {
   const clock = new FakeClock(START_MS + 3 * HOUR_MS);
   const retention = {
     samples: { ageMsMax: 7 * DAY_MS, sizeBytesMax: 1 },

@@ -19,7 +19,7 @@ beforeEach(async () => {
 });
 
 describe('series', () => {
-  test('get the same ids again, now, in a transaction, and after a restart', async () => {
+  test('keep their IDs on repeated lookup, in a transaction and after a restart', async () => {
     const ids = await store.resolve(database, NODE, cores(3));
     expect(new Set(ids).size).toBe(3);
     expect(await store.resolve(database, NODE, cores(3).reverse())).toEqual(ids.toReversed());
@@ -38,12 +38,12 @@ describe('series', () => {
     expect(await store.rows(NODE)).toHaveLength(1);
   });
 
-  test('named twice in one announcement are one', async () => {
+  test('are deduplicated within an announcement', async () => {
     const [first, second] = await store.resolve(database, NODE, [...cores(1), ...cores(1)]);
     expect(first).toBe(second);
   });
 
-  test('of several nodes are made together, neighbours with neighbouring ids, and found again', async () => {
+  test('of several nodes are created in one batch with adjacent IDs and found again', async () => {
     await addNode(database, 'node-2');
     const both = [NODE, 'node-2'].map((nodeId) => ({ nodeId, descriptions: cores(1_500) }));
     const ids = await store.resolveAll(database, both);
@@ -65,7 +65,7 @@ describe('series', () => {
     expect((await store.rows(NODE))[0]).toMatchObject({ unit: 'ratio', help: 'Another help.' });
   });
 
-  test('beyond ten thousand of a node are not kept, and the others go on', async () => {
+  test('beyond 10,000 per node are dropped without affecting the others', async () => {
     const most = cores(10_000);
     for (let start = 0; start < most.length; start += 2_000) {
       await store.resolve(database, NODE, most.slice(start, start + 2_000));
@@ -85,7 +85,7 @@ describe('series', () => {
     },
   );
 
-  test('with more labels than an index takes are not kept, and the others go on', async () => {
+  test('with labels too large to index are dropped without affecting the others', async () => {
     const labels = Object.fromEntries(crowdedLabels());
     const crowded = cores(1).map((series) => ({ ...series, labels }));
     const [first, second] = await store.resolve(database, NODE, [...crowded, ...cores(1)]);
@@ -107,7 +107,7 @@ describe('series', () => {
   });
 });
 
-test('the series of one node are written without a look at all the others', async () => {
+test('writing the series of one node does not scan the others', async () => {
   await database.query(
     `INSERT INTO "Node" (id, "publicKey", hostname, name)
      SELECT 'other-' || n, int4send(n), n, n FROM generate_series(1, 2000) AS n`,

@@ -32,7 +32,7 @@ beforeEach(async () => {
   await addNode(database);
 });
 
-test('series that come and go take nobody’s place, and get their ids again when they come back', async () => {
+test('series churn does not displace other series, and returning series keep their IDs', async () => {
   const clock = new FakeClock(START_MS);
   const store = await openStore(database, { clock });
   const wave = (day: number) =>
@@ -61,7 +61,7 @@ test('a series that has samples stays alive, however long ago it was announced',
   );
 });
 
-test('what is older than anything that is kept goes, with its description', async () => {
+test('a series past all retention periods is deleted with its metadata', async () => {
   const clock = new FakeClock(START_MS);
   const retention = { samples: { ageMsMax: DAY_MS }, rollUps: { ageMsMax: 10 * DAY_MS } };
   const store = await openStore(database, { clock, retention });
@@ -101,7 +101,7 @@ test('all samples of a node that was removed are deleted, and none of others', a
   expect([...left.values()].filter(({ times }) => times.length > 0)).toHaveLength(1);
 });
 
-test('a first word of lines goes with its last series, and other sources stay', async () => {
+test('a Graphite prefix source is deleted with its last series, and other sources remain', async () => {
   const clock = new FakeClock(START_MS);
   const retention = { samples: { ageMsMax: DAY_MS }, rollUps: { ageMsMax: DAY_MS } };
   const store = await openStore(database, { clock, retention });

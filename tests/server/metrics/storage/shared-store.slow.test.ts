@@ -86,7 +86,7 @@ describe.skipIf(!onPostgres)('samples of two servers on one PostgreSQL', () => {
   const endMs = () => clock.wallMs() + HOUR_MS;
   const found = (store: SampleStore) => readLedger(store, START_MS, endMs()).then(plain);
 
-  test('are readable on the other one at once, without being looked for', async () => {
+  test('are readable on the other server immediately, without polling', async () => {
     await take(0, [1, 2]);
     await take(1, [3]);
     for (const { store } of servers) {
@@ -96,7 +96,7 @@ describe.skipIf(!onPostgres)('samples of two servers on one PostgreSQL', () => {
     }
   });
 
-  test('are let go of by the one as soon as the other has sealed them', async () => {
+  test('are released by one server once the other has sealed them', async () => {
     await take(0, [1, 2]);
     await take(1, [3]);
     await at(0).store.catchUp();
@@ -126,7 +126,7 @@ describe.skipIf(!onPostgres)('samples of two servers on one PostgreSQL', () => {
     expect(await storedHours(database)).toEqual(naiveHours(ledger));
   });
 
-  test('are not read again when the other one replaced rows that are all here', async () => {
+  test('are not reread when the other server compacts rows that are already applied', async () => {
     await take(0, [1, 2]);
     await take(1, [3]);
     for (const { store } of servers) await store.catchUp();
@@ -136,7 +136,7 @@ describe.skipIf(!onPostgres)('samples of two servers on one PostgreSQL', () => {
     expect(await found((await restart(1)).store)).toEqual(plain(ledger));
   });
 
-  test('cannot be sealed by a server whose claim was taken over, even unheard', async () => {
+  test('cannot be sealed by a server that lost its claim, even unknowingly', async () => {
     await take(0, [1]);
     await clock.advance(HOUR_MS + 5 * MINUTE_MS);
     await takeClaim(1);
@@ -148,7 +148,7 @@ describe.skipIf(!onPostgres)('samples of two servers on one PostgreSQL', () => {
     expect(await storedHours(database)).toEqual(naiveHours(ledger));
   });
 
-  test('of series that the other one made, and of nodes that it deleted, are known', async () => {
+  test('reflect series created and nodes deleted by the other server', async () => {
     const version = at(1).store.seriesVersion(NODE);
     const more = await at(0).store.resolve(at(0).database, NODE, cores(5));
     await until('it heard', () => at(1).store.seriesVersion(NODE) > version);
@@ -220,7 +220,7 @@ describe.skipIf(!onPostgres)('samples of two servers on one PostgreSQL', () => {
   }
 
   test.each(SEEDS)(
-    'are a naive model of them on both, whatever happens (seed %i)',
+    'match a reference model on both servers under random operations (seed %i)',
     async (seed) => {
       const random = seededRandom(seed);
       for (let step = 1; step <= STEPS; step++) {

@@ -47,8 +47,8 @@ const away = () => {
   throw new AppError('UNREACHABLE', 'The node a is not connected.');
 };
 
-describe('why a check is as it is', () => {
-  test('is asked of its node, which evaluates it now', async () => {
+describe('a check explanation', () => {
+  test('is evaluated live on the node', async () => {
     const asked: AgentRequest[] = [];
     const found = await service((question) => {
       asked.push(question);
@@ -65,7 +65,7 @@ describe('why a check is as it is', () => {
     });
   });
 
-  test('is what was kept when it became a problem, where the node does not answer', async () => {
+  test('falls back to the one stored at failure time if the node does not respond', async () => {
     expect(await service(away).explain('a', 'linux.memory')).toMatchObject({
       state: 'critical',
       parts,
@@ -93,17 +93,17 @@ describe('why a check is as it is', () => {
         parts: [{ key: 'x', explanation: { text: '', outcome: value, root: nested } }],
       },
     ],
-  ])('is what was kept, where a node answers %s', async (_, answer) => {
+  ])('falls back to the stored one if the node returns %s', async (_, answer) => {
     const found = await service(() => answer).explain('a', 'linux.memory');
     expect(found).toMatchObject({ state: 'critical', parts, isLive: false });
     expect(found.note).toMatch(/invalid response/);
   });
 
-  test('has no parts, where what was kept is of another form', async () => {
+  test('has no parts if the stored format is unknown', async () => {
     expect(await service(away).explain('a', 'linux.cpu')).toMatchObject({ parts: [] });
   });
 
-  test('is not asked of what there is not, and a fault of ours is not hidden', async () => {
+  test('is not requested for an unknown check, and internal errors propagate', async () => {
     await expect(service(away).explain('a', 'linux.none')).rejects.toThrow(
       /Check .* not found on node/,
     );
@@ -115,7 +115,7 @@ describe('why a check is as it is', () => {
 });
 
 describe('running a check now', () => {
-  test('answers with what it came to', async () => {
+  test('returns the result', async () => {
     const run = service(({ ask }) => ({ state: 'ok', output: ask, runs: 3 })).run;
     expect(await run('a', 'linux.memory')).toEqual({ state: 'ok', output: 'run-check' });
   });
@@ -129,10 +129,10 @@ describe('running a check now', () => {
   });
 });
 
-describe('a result that somebody tells', () => {
+describe('a submitted passive result', () => {
   const result = { state: 'critical', output: 'no backup since Monday' } as const;
 
-  test('goes to the agent of its node, whose answer is how the check stands then', async () => {
+  test('is forwarded to the agent, which returns the new check status', async () => {
     const asked: AgentRequest[] = [];
     const { tell } = service((question) => {
       asked.push(question);
@@ -142,7 +142,7 @@ describe('a result that somebody tells', () => {
     expect(asked).toEqual([{ ask: 'tell-check', check: 'linux.cpu', ...result }]);
   });
 
-  test('is refused in clear words while the node is away, or lets nobody ask', async () => {
+  test('is rejected with a clear error if the node is offline or has requests disabled', async () => {
     await expect(service(away).tell('a', 'linux.cpu', result)).rejects.toThrow('is not connected');
     await expect(service(() => 5).tell('a', 'no.such', result)).rejects.toThrow(
       /Check .* not found on node/,

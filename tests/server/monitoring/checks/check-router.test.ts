@@ -61,7 +61,7 @@ const namesOf = async (query: Query) =>
 const PROBLEMS: CheckState[] = ['critical', 'warning', 'unknown', 'stale'];
 
 describe('the list', () => {
-  test('has the worst first, of these the newest, and only what applies', async () => {
+  test('has only applicable checks, worst first and then newest first', async () => {
     expect(await namesOf({ states: PROBLEMS })).toEqual([
       'blue linux.memory',
       'amber linux.memory',
@@ -76,7 +76,7 @@ describe('the list', () => {
     ]);
   });
 
-  test('counts those of nodes that do not report, or are shut out, apart', async () => {
+  test('counts checks of stale or blocked nodes separately', async () => {
     const { counts, silent, total } = await list({ states: PROBLEMS });
     expect(counts).toEqual({ ok: 1, warning: 1, critical: 2, unknown: 0, pending: 1, stale: 1 });
     expect(silent).toEqual({ ...NO_CHECKS, ok: 1, unknown: 1, critical: 1 });
@@ -105,18 +105,18 @@ describe('the list', () => {
     [{ query: 'w_1' }, 1],
     [{ query: '%' }, 1],
     [{ group: 'linux', pack: 'linux', query: 'e', states: ['critical' as const] }, 2],
-  ])('for %j finds them and counts as many, whichever way it counts', async (query, total) => {
+  ])('for %j returns the matching rows and consistent counts', async (query, total) => {
     const page = await list(query);
     expect(page.rows).toHaveLength(total);
     expect(page.total).toBe(total);
   });
 
-  test('says where in a group set expression it is wrong', async () => {
+  test('reports the error position in a group expression', async () => {
     await expect(list({ group: 'web & ' })).rejects.toThrow(/column 7/);
   });
 
   test.each(['worst', 'since', 'check', 'node'] as const)(
-    'goes on by %s from row to row, over all of them, each once',
+    'paginates by %s over every row exactly once',
     async (sort) => {
       const whole = await namesOf({ sort });
       expect(new Set(whole).size).toBe(9);
@@ -132,13 +132,13 @@ describe('the list', () => {
   );
 
   test.each(['', '[]', '[1,2,3,4,5]', '["a",1,"b","c"]', '[1,-1,"b","c"]', '{"a":1}'])(
-    'refuses %j for a place',
+    'rejects the cursor %j',
     async (after) => {
       await expect(list({ after })).rejects.toThrow(/after: expected/);
     },
   );
 
-  test('asks for what is allowed only', () => {
+  test('rejects queries beyond the limits', () => {
     expect(checkQuery.safeParse({ states: [...CHECK_STATES, 'ok'] }).success).toBe(false);
     expect(checkQuery.safeParse({ limit: 201 }).success).toBe(false);
     expect(checkQuery.safeParse({ group: 'x'.repeat(1_025) }).success).toBe(false);
@@ -151,7 +151,7 @@ describe('groups', () => {
       [label, counts.critical, counts.warning, counts.ok, silent.unknown].join(' '),
     );
 
-  test('are added up by node, group, check and pack, worst first', async () => {
+  test('are aggregated by node, group, check and pack, worst first', async () => {
     expect(await brief('node')).toEqual([
       'amber 1 1 1 0',
       'blue 1 0 0 0',
@@ -168,7 +168,7 @@ describe('groups', () => {
     expect(await brief('pack')).toEqual(['linux 2 0 1 1', 'web 0 1 0 0', 'db 0 0 0 0']);
   });
 
-  test('say the same where the checks are read and where the numbers in the nodes are', async () => {
+  test('have the same totals from check rows as from node counters', async () => {
     for (const by of ['node', 'group'] as const) {
       const read = await checks().groups({ by, query: '.' });
       expect(read).toEqual(await checks().groups({ by }));
@@ -177,7 +177,7 @@ describe('groups', () => {
   });
 });
 
-test('what is wrong is one row a check, with the worst and latest of its nodes', async () => {
+test('problems have one row per check, with its worst and latest node', async () => {
   expect(await checks().problems()).toEqual([
     {
       check: 'linux.memory',
@@ -193,7 +193,7 @@ test('what is wrong is one row a check, with the worst and latest of its nodes',
   ]);
 });
 
-test('a check is shown with each of its definitions and the parameters in force, by nodes', async () => {
+test('a check lists each of its definitions and effective parameters by node', async () => {
   const parameter = {
     name: 'memory_critical',
     type: 'float' as const,
@@ -248,7 +248,7 @@ test('a check is shown with each of its definitions and the parameters in force,
   });
 });
 
-describe('the past of a check', () => {
+describe('check history', () => {
   const HOUR_MS = 3_600_000;
   beforeAll(async () => {
     const change = (agoMs: number, from: string, to: string) => ({
@@ -271,7 +271,7 @@ describe('the past of a check', () => {
     });
   });
 
-  test('is told newest first, of one check or one node, a page after the other', async () => {
+  test('is paginated newest first, per check or per node', async () => {
     const first = await checks().history({ check: 'linux.memory', limit: 3 });
     expect(first.map(({ to }) => to)).toEqual(['critical', 'ok', 'warning']);
     const before = first.at(-1)?.id ?? '';
@@ -281,7 +281,7 @@ describe('the past of a check', () => {
     expect(flapping).toMatchObject([{ kind: 'flapping-started', from: null, to: null }]);
   });
 
-  test('gives the spans of the last day, from what it was at its beginning', async () => {
+  test('returns the spans of the last day, starting from the initial state', async () => {
     const [spans, none, unchanged] = await checks().spans({
       check: 'linux.memory',
       nodeIds: ['amber', 'dust', 'blue'],
@@ -296,7 +296,7 @@ describe('the past of a check', () => {
     expect(unchanged).toEqual([{ fromMs: nowMs - 1_000, state: 'critical' }]);
   });
 
-  test('stands with every check of a node, those that do not apply at the end', async () => {
+  test('is included for every check of a node, with inapplicable checks last', async () => {
     const rows = await checks().onNode({ nodeId: 'amber' });
     expect(rows.map(({ check, summary, spans }) => [check, summary, spans.length])).toEqual([
       ['linux.memory', 'The check memory', 4],

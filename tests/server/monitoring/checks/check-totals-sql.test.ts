@@ -44,7 +44,7 @@ afterAll(() => database.close());
 
 const filterOf = (change: Partial<CheckFilter>) => checkFilter.parse(change);
 
-describe.each(['check', 'pack'] as const)('what is added up by %s', (by) => {
+describe.each(['check', 'pack'] as const)('totals by %s', (by) => {
   test.each([
     {},
     { group: 'web' },
@@ -52,7 +52,7 @@ describe.each(['check', 'pack'] as const)('what is added up by %s', (by) => {
     { silent: 'none' },
     { nodeId: 'n7' },
   ] as const)(
-    'from nodes taken together is what a count of every check says: %j',
+    'from node aggregates match a count of all checks: %j',
     async (change) => {
       const alike = await groupChecks(database, by, filterOf(change), NOW_MS);
       // A text that is in the name of every node asks of each check by itself.
@@ -63,7 +63,7 @@ describe.each(['check', 'pack'] as const)('what is added up by %s', (by) => {
   );
 });
 
-test('a database from before gets the same numbers by its migration', async () => {
+test('the migration computes the same totals for an existing database', async () => {
   await database.query(
     `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)
      VALUES ('n1', 'groups', '', $1::jsonb, now(), 'run', 1)`,

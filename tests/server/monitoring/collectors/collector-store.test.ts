@@ -33,7 +33,7 @@ const said = (sequence: number) => from({ sequence });
 const list = (nodeId = 'a') => store.list(nodeId);
 
 describe('states', () => {
-  test('are listed by name, each node’s own, the last of a report for each collector', async () => {
+  test('are listed by name per node, and the last one per collector in a report wins', async () => {
     await store.saveStatuses(database, from(), [
       statusOf('disk', { runs: 1 }),
       statusOf('cpu'),
@@ -43,7 +43,7 @@ describe('states', () => {
     expect(await list('b')).toEqual([]);
   });
 
-  test('that are older stay out, by number and not by a clock that somebody may set', async () => {
+  test('are ignored when older by sequence number, regardless of timestamps', async () => {
     await store.saveStatuses(database, said(10), [statusOf('disk', { runs: 10 })]);
     await store.saveStatuses(database, from({ sequence: 9, atMs: 99_000 }), [
       statusOf('disk', { runs: 9 }),
@@ -55,7 +55,7 @@ describe('states', () => {
     expect(await list()).toMatchObject([{ runs: 11 }]);
   });
 
-  test('of an earlier run stay out, even when the clock was set back between the runs', async () => {
+  test('of an earlier run are ignored, even if the clock stepped back between runs', async () => {
     const now = from({ epoch: EARLIER_RUN, currentEpoch: EARLIER_RUN, sequence: 1, atMs: 1_000 });
     const left = from({ epoch: RUN, currentEpoch: EARLIER_RUN, sequence: 500, atMs: 99_000 });
     await store.saveStatuses(database, now, [statusOf('disk', { runs: 1 })]);
@@ -63,7 +63,7 @@ describe('states', () => {
     expect(await list()).toMatchObject([{ runs: 1 }]);
   });
 
-  test('of the run that speaks now replace those of any other', async () => {
+  test('of the current run replace those of any other', async () => {
     await store.saveStatuses(database, said(500), [statusOf('disk', { runs: 500 })]);
     await store.saveStatuses(
       database,
@@ -93,7 +93,7 @@ describe('facts', () => {
     expect(await list()).toMatchObject([{ state: 'ok', facts: { a: [1, null] } }]);
   });
 
-  test('that are older stay out and are not said to be taken', async () => {
+  test('that are outdated are ignored and not reported as applied', async () => {
     await store.saveStatuses(database, from(), [statusOf('disk')]);
     expect(await store.saveFacts(database, said(8), facts('1'))).toEqual(facts('1'));
     expect(await store.saveFacts(database, from(), facts('2'))).toEqual(facts('2'));
@@ -101,7 +101,7 @@ describe('facts', () => {
     expect(await list()).toMatchObject([{ facts: 2 }]);
   });
 
-  test('that are gone are null, and stay gone when older ones come late', async () => {
+  test('that were removed stay null when older ones arrive late', async () => {
     await store.saveStatuses(database, from(), [statusOf('disk')]);
     await store.saveFacts(database, from(), facts('{"a":1}'));
     await store.saveFacts(database, said(12), facts(''));
@@ -110,7 +110,7 @@ describe('facts', () => {
   });
 });
 
-test('watching gives all collectors of the node again when one of them said something', async () => {
+test('watching yields all collectors of a node when one of them reports', async () => {
   const bus = createBus();
   const service = createCollectorService({
     collectors: store,

@@ -26,13 +26,13 @@ function labOf(answer: (question: AgentRequest) => Json) {
   return { clock, asked, lab: createLabService({ clock, ask }) };
 }
 
-test('an expression goes to the node as it was typed, and its explanation comes back', async () => {
+test('an expression is sent to the node verbatim and returns its explanation', async () => {
   const { asked, lab, clock } = labOf(() => explanation);
   expect(await lab.evaluate(question, 'ada')).toEqual({ explanation, atMs: clock.wallMs() });
   expect(asked).toEqual([{ ask: 'evaluate', expression: '1 < 2', pack: '' }]);
 });
 
-test('what the agent refuses is told in its own words', async () => {
+test('an agent error is returned with its original message', async () => {
   const { lab } = labOf(() => {
     throw new AppError('INVALID', 'column 3: expected an operator');
   });
@@ -46,7 +46,7 @@ test.each([
   ['no object', 'lies'],
   ['an explanation of something else', { text: 1 }],
   ['a tree that has no end', deep(500)],
-])('an answer that is %s is refused, and reaches no page', async (_, answer) => {
+])('a response that is %s is rejected before it reaches the UI', async (_, answer) => {
   const { lab } = labOf(() => answer);
   await expect(lab.evaluate(question, 'ada')).rejects.toMatchObject({
     code: 'UNREACHABLE',
@@ -60,14 +60,14 @@ function deep(levels: number): Json {
   return { ...explanation, root };
 }
 
-test('completions are texts, and nothing else', async () => {
+test('completions must be strings', async () => {
   expect(await labOf(() => ['collector.cpu']).lab.complete('a', 'coll', '')).toEqual([
     'collector.cpu',
   ]);
   await expect(labOf(() => [{}]).lab.complete('a', 'coll', '')).rejects.toThrow(/invalid response/);
 });
 
-test('the functions that packs of a node add come as the language describes its own', async () => {
+test('pack functions are described in the same format as built-in ones', async () => {
   const [within] = describeFunctions(FUNCTIONS.slice(0, 1));
   const { asked, lab } = labOf(() => JSON.parse(JSON.stringify([within])));
   expect(await lab.functions('a')).toEqual([within]);
@@ -82,13 +82,13 @@ test('the functions that packs of a node add come as the language describes its 
   }
 });
 
-describe('the turns of a person', () => {
+describe('the rate limit', () => {
   const limitOf = () => {
     const clock = new FakeClock(1_700_000_000_000);
     return { clock, limit: createRateLimit(clock, { turns: 3, windowMs: 60_000 }) };
   };
 
-  test('are as many as allowed, and told when there are more again', async () => {
+  test('allows the configured number of requests and reports when to retry', async () => {
     const { clock, limit } = limitOf();
     for (let turn = 0; turn < 3; turn++) {
       limit.take('ada');
@@ -102,7 +102,7 @@ describe('the turns of a person', () => {
     expect(() => limit.take('ada')).toThrow(/Try again in 10 s/);
   });
 
-  test('are nobody else’s', () => {
+  test('applies per user', () => {
     const { limit } = limitOf();
     for (let turn = 0; turn < 3; turn++) limit.take('ada');
     expect(() => limit.take('bob')).not.toThrow();

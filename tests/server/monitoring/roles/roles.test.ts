@@ -55,7 +55,7 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-test('roles that fail come first, and what silent nodes said is counted apart', async () => {
+test('failing roles come first, and stale nodes are counted separately', async () => {
   const [first, second] = await server.as(viewer).roles.list();
   expect(first).toEqual({
     id: 'web.shop',
@@ -70,7 +70,7 @@ test('roles that fail come first, and what silent nodes said is counted apart', 
   expect(second).toMatchObject({ id: 'db.main', passing: 1, failing: 0, failingSinceMs: null });
 });
 
-test('a role shows who fails first, then who cannot tell, and silent nodes last', async () => {
+test('a role lists failing members first, then unknown ones, and stale nodes last', async () => {
   const page = await server.as(viewer).roles.get({ role: 'web.shop' });
   expect(page.members.map(({ nodeId, health }) => [nodeId, health])).toEqual([
     ['b', 'failing'],
@@ -92,7 +92,7 @@ test('a role shows who fails first, then who cannot tell, and silent nodes last'
   expect(page).toMatchObject({ passing: 1, failing: 1, unknown: 1, silent: 2 });
 });
 
-test('where nodes define it differently each definition says on how many', async () => {
+test('differing role definitions are listed with their node counts', async () => {
   const { definitions } = await server.as(viewer).roles.get({ role: 'web.shop' });
   expect(definitions.map(({ level, nodeCount }) => [level, nodeCount])).toEqual([
     ['global', 4],
@@ -104,7 +104,7 @@ test('members are paged', async () => {
   expect((await server.as(viewer).roles.get({ role: 'web.shop', page: 1 })).members).toEqual([]);
 });
 
-test.each(['web.nothing', 'odd.form', '*'])('%s is no role, in a sentence', async (id) => {
+test.each(['web.nothing', 'odd.form', '*'])('%s is rejected as a role with a readable error', async (id) => {
   await expect(server.as(viewer).roles.get({ role: id })).rejects.toMatchObject({
     code: 'NOT_FOUND',
     message: `No node has role ${id}.`,

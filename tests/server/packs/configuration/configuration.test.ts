@@ -39,7 +39,7 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 const of = (nodeId: string) => server.as(viewer).configuration.onNode({ nodeId });
 
-test('a node’s own packs are told by name, with what is wrong and why it is in its groups', async () => {
+test('the packs of a node are listed by name, with errors and group membership reasons', async () => {
   const { packs, faults, memberships, toldMs } = await of('a');
   expect(packs.map(({ name }) => name)).toEqual(['linux', 'redis']);
   expect(faults.map(({ message }) => message)).toEqual(['/l:3:1: no']);
@@ -47,7 +47,7 @@ test('a node’s own packs are told by name, with what is wrong and why it is in
   expect(toldMs).toBeGreaterThan(0);
 });
 
-test('a node that has told nothing says so', async () => {
+test('a node that has not reported is marked as such', async () => {
   expect(await of('c')).toEqual({
     packs: [],
     faults: [],
@@ -58,7 +58,7 @@ test('a node that has told nothing says so', async () => {
   });
 });
 
-test('a pack is told over all nodes: its forms, its values in force, and what is wrong with it', async () => {
+test('a pack is summarised across nodes with its variants, effective values and errors', async () => {
   const parameter = {
     name: 'limit',
     type: 'int',
@@ -93,7 +93,7 @@ test('a pack is told over all nodes: its forms, its values in force, and what is
   await expect(none).rejects.toMatchObject({ code: 'NOT_FOUND' });
 });
 
-test('the list of packs has each once, with how many nodes have it, and no list of keys', async () => {
+test('each pack is listed once with its node count, excluding key lists', async () => {
   const packs = await server.as(viewer).configuration.packs();
   expect(packs.map(({ name }) => name)).toEqual(['haproxy', 'linux', 'nginx', 'odd', 'redis']);
   expect(packs[0]).toEqual({ name: 'haproxy', summary: 'About haproxy.', nodes: 3 });

@@ -96,7 +96,7 @@ async function turnRed(nodeId: string, check = 'linux.memory'): Promise<void> {
   );
 }
 
-test('a node is handed the new revision once its turn has come, and the one before until then', async () => {
+test('a node keeps the previous revision until its wave starts', async () => {
   const base = await newest();
   const revision = await push();
   expect(await revisionFor(server.database, scope, 'n1')).toMatchObject({ revision: base });
@@ -114,7 +114,7 @@ test('a node is handed the new revision once its turn has come, and the one befo
   expect(await revisionFor(server.database, scope, 'new')).toMatchObject({ revision: revision });
 });
 
-test('a server that is killed at any statement has done all of a look or nothing of it', async () => {
+test('a rollout step is atomic when the server is killed at any statement', async () => {
   const revision = await push();
   await pass(3 * LOOK);
   const [first] = (await last())?.nodes ?? [];
@@ -149,7 +149,7 @@ test('a server that is killed at any statement has done all of a look or nothing
   ]);
 });
 
-test('who does not take it is told again: the server that was to tell may have ended before', async () => {
+test('a node that has not applied the revision is notified again, in case a server died', async () => {
   await push();
   await pass(LOOK);
   const bus = createBus();
@@ -185,7 +185,7 @@ function dyingAt(database: Database, statement: number): Database {
   };
 }
 
-test('it is paused, goes on, gets other waves, and is taken back; meanwhile nothing else is pushed', async () => {
+test('a rollout can be paused, resumed, replanned and rolled back, and blocks other pushes', async () => {
   const revision = await push();
   await pass(LOOK);
   await expect(push(null)).rejects.toThrow(/is being rolled out\. Wait for it to finish/);
@@ -208,7 +208,7 @@ test('it is paused, goes on, gets other waves, and is taken back; meanwhile noth
   );
 });
 
-test('where a second person has to agree, nobody gets anything before, and not by oneself', async () => {
+test('required approval blocks deployment until a second user approves', async () => {
   await server.as(admin).rollouts.setPolicy({ needsApproval: true });
   await expect(push(null)).rejects.toThrow(/require approval by a second user/);
   const seen = await push();
@@ -263,7 +263,7 @@ async function pushAndDrift(reason: string): Promise<void> {
   );
 }
 
-test('a rule that is waived neither holds a wave nor takes it back', async () => {
+test('a waived rule neither blocks nor rolls back a wave', async () => {
   await pushAndDrift(`${IS_WAIVED} until then`);
   await pass(HOLD + 3 * LOOK);
   expect(await last()).toMatchObject({ state: 'running', wave: 2 });
@@ -271,7 +271,7 @@ test('a rule that is waived neither holds a wave nor takes it back', async () =>
 
 const AHEAD = [WAITS_FOR_TURN, LEGACY_WAITS_FOR_TURN, `${FLEET_IS_PAUSED} by Olga`];
 
-test.each(AHEAD)('a rule that has yet to mend holds the wave, and is no fault: %s', async (why) => {
+test.each(AHEAD)('a rule awaiting remediation delays the wave without failing it: %s', async (why) => {
   await pushAndDrift(why);
   await pass(3 * HOLD);
   expect(await last()).toMatchObject({
@@ -285,7 +285,7 @@ test.each(AHEAD)('a rule that has yet to mend holds the wave, and is no fault: %
   expect((await last())?.wave).toBe(2);
 });
 
-test('of two who change the policy at once the later one is told', async () => {
+test('the second of two concurrent policy changes gets a conflict', async () => {
   const before = await server.as(viewer).rollouts.policy();
   const { setPolicy } = server.as(admin).rollouts;
   await setPolicy({ before, needsApproval: true });
@@ -293,7 +293,7 @@ test('of two who change the policy at once the later one is told', async () => {
   expect(await server.as(viewer).rollouts.policy()).toMatchObject({ needsApproval: true });
 });
 
-test('a node that leaves the zone is waited for no longer, whatever is wrong with other packs', async () => {
+test('a node that leaves the zone is no longer awaited, despite errors in other packs', async () => {
   const zone = 'zone:lyon';
   await server.as(admin).zones.create({ name: 'lyon', note: '', parent: null });
   await server.database.query(`UPDATE "Node" SET zone = 'lyon' WHERE id IN ('n1', 'n2')`);
@@ -316,7 +316,7 @@ test('a node that leaves the zone is waited for no longer, whatever is wrong wit
   expect(await ofZone()).toMatchObject({ state: 'done' });
 });
 
-test('in a freeze no wave begins, and nothing new is pushed to all; what was there may come back', async () => {
+test('a freeze blocks new waves and immediate pushes but allows restores', async () => {
   const former = await push(null);
   await push(null);
   const freeze = {

@@ -48,7 +48,7 @@ const ALTERATIONS: { [Field in keyof ChainedRow]: (row: ChainedRow) => ChainedRo
   hash: ({ hash }) => flip(hash),
 };
 
-test('1,000 rows as they were written are found right', () => {
+test('1,000 unmodified rows verify', () => {
   expect(rows.map((row, index) => errorOf(linkBefore(index), row))).toEqual(
     rows.map(() => undefined),
   );
@@ -65,7 +65,7 @@ test.each(Object.keys(ALTERATIONS) as (keyof ChainedRow)[])(
   },
 );
 
-test('a deleted, doubled, swapped or foreign row is found at each of 1,000 places', () => {
+test('a deleted, duplicated, swapped or foreign row is detected at each of 1,000 positions', () => {
   for (let index = 0; index < ROWS - 1; index++) {
     const link = linkBefore(index);
     const [row, next] = [rowAt(index), rowAt(index + 1)];
@@ -79,7 +79,7 @@ test('a deleted, doubled, swapped or foreign row is found at each of 1,000 place
   }
 });
 
-test('text cannot move from one field into its neighbour, nor a value change its kind', () => {
+test('the hash covers field boundaries and value types', () => {
   const row = rowAt(0);
   const other = (change: Partial<ChainedRow>) =>
     hashOf(row.prev, { ...row, ...change }).toString('hex');

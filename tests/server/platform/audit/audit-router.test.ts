@@ -9,7 +9,7 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-test('an edited node is in the log with what was changed, and nothing else', async () => {
+test('a node edit is audited with only the changed fields', async () => {
   const edit = { nodeId: 'a', displayName: 'Front', groups: ['web'], collectorIntervalsMs: {} };
   await server.as(admin).nodes.edit(edit);
   await server.as(admin).nodes.edit({ ...edit, groups: [] });
@@ -34,7 +34,7 @@ test('an edit that fails leaves no row', async () => {
   expect(await server.as(admin).audit.list({})).toEqual(before);
 });
 
-test('the log is for admins alone', async () => {
+test('only admins can read the log', async () => {
   await expect(server.as(viewer).audit.list({})).rejects.toMatchObject({ code: 'FORBIDDEN' });
   await expect(server.as(viewer).audit.verify()).rejects.toMatchObject({ code: 'FORBIDDEN' });
 });

@@ -52,7 +52,7 @@ async function writeRows(count: number): Promise<void> {
 const head = () => JSON.parse(readFileSync(join(directory, 'audit.head'), 'utf8'));
 
 describe('a row', () => {
-  test('says who changed what, through which door, from where, and how it was before', async () => {
+  test('records the actor, change, source, address and previous value', async () => {
     await audit.recordAlone(
       change({ targetName: 'web-1', before: { groups: [] }, after: { groups: ['web'] } }),
     );
@@ -85,7 +85,7 @@ describe('a row', () => {
     expect((await audit.list({ limit: 1 })).entries[0]).toMatchObject(expected);
   });
 
-  test('falls with the transaction of its change', async () => {
+  test('is rolled back with the transaction of its change', async () => {
     const failing = database.transaction(async (sql) => {
       await audit.record(sql, change());
       throw new Error('the change failed');
@@ -97,7 +97,7 @@ describe('a row', () => {
     expect(await audit.verify()).toMatchObject({ entries: 1, fault: null });
   });
 
-  test('whatever is in it, comes back such that its hash is right', async () => {
+  test('keeps a valid hash after storage, whatever it contains', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.string({ unit: 'binary' }),
@@ -123,7 +123,7 @@ describe('a row', () => {
 });
 
 describe('the list', () => {
-  test('goes back page by page, newest first', async () => {
+  test('is paginated newest first', async () => {
     await writeRows(7);
     const first = await audit.list({ limit: 4 });
     expect(first.entries.map(({ seq }) => seq)).toEqual(['7', '6', '5', '4']);
@@ -132,7 +132,7 @@ describe('the list', () => {
     expect(second.next).toBeNull();
   });
 
-  test('finds by person, action, target, and by any text, as it is written', async () => {
+  test('filters by user, action, target and literal text', async () => {
     await writeRows(3);
     await audit.recordAlone(
       change({
@@ -238,8 +238,8 @@ describe('1,000 rows in the database', () => {
   );
 });
 
-describe('the end of the log', () => {
-  test('is written down outside of the database soon after a change, never before it', async () => {
+describe('the log head', () => {
+  test('is recorded outside the database soon after a change, never before it', async () => {
     expect(head().seq).toBe('0');
     await database.transaction(async (sql) => {
       await audit.record(sql, change());
@@ -249,7 +249,7 @@ describe('the end of the log', () => {
     await expect.poll(() => head().seq).toBe('1');
   });
 
-  test('is noticed when it was cut off: by a check, and by the next start', async () => {
+  test('reveals truncation during verification and at the next start', async () => {
     await writeRows(5);
     await audit.close();
     await database.query('DELETE FROM "AuditEntry" WHERE seq > 3');
@@ -264,14 +264,14 @@ describe('the end of the log', () => {
     expect(errors).toEqual(['audit log verification failed']);
   });
 
-  test('is noticed when all of it was cut off', async () => {
+  test('reveals deletion of the whole log', async () => {
     await writeRows(5);
     await audit.close();
     await database.query('TRUNCATE "AuditEntry"');
     expect(await audit.verify()).toMatchObject({ ok: false, fault: { seq: '1' } });
   });
 
-  test('is noticed when the whole chain was made anew, with every hash right', async () => {
+  test('reveals a rebuilt chain with valid hashes', async () => {
     await writeRows(5);
     await audit.close();
     await database.query('TRUNCATE "AuditEntry"');
@@ -296,7 +296,7 @@ describe('the end of the log', () => {
     expect(await audit.verify()).toMatchObject({ ok: true });
   });
 
-  test('of a file that somebody took away is a fault, until a start takes the log as it is', async () => {
+  test('is reported as an error if its file is missing, until a restart accepts the log', async () => {
     await writeRows(3);
     await audit.close();
     rmSync(join(directory, 'audit.head'));
@@ -305,7 +305,7 @@ describe('the end of the log', () => {
     expect(await audit.verify()).toMatchObject({ ok: true });
   });
 
-  test('of a file that somebody wrote into is told, and the server starts all the same', async () => {
+  test('is reported if its file was modified, and the server still starts', async () => {
     writeFileSync(join(directory, 'audit.head'), '{"seq": "x"}');
     audit = await openAudit();
     expect(errors).toHaveLength(1);
@@ -314,7 +314,7 @@ describe('the end of the log', () => {
   });
 });
 
-test('two servers on one database add to one chain, and each follows to its end', async () => {
+test('two servers on one database append to one chain, and both track its head', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'opsbro-test-audit-'));
   const other = await openAuditService({ database, clock, log, directory: folder });
   const changes = Array.from({ length: 40 }, (_, index) =>

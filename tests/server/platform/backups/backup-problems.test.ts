@@ -28,7 +28,7 @@ function open(claim: { readonly isHeld: boolean }): BackupService {
   return new BackupService({ ...parts, intervalMs: 6 * 3_600_000, keep: 8 });
 }
 
-test('the server that makes backups says when none has succeeded for two days', async () => {
+test('the backup server reports two days without a successful backup', async () => {
   const backups = open({ isHeld: true });
   await clock.advance(2 * DAY_MS - 1);
   expect(backups.problems()).toEqual([]);
@@ -36,13 +36,13 @@ test('the server that makes backups says when none has succeeded for two days', 
   expect(backups.problems()).toEqual(OVERDUE);
 });
 
-test('another server, whose folder stays empty, has nothing to say', async () => {
+test('another server with an empty backup folder reports no problem', async () => {
   const backups = open({ isHeld: false });
   await clock.advance(30 * DAY_MS);
   expect(backups.problems()).toEqual([]);
 });
 
-test('one that takes over has two days of its own', async () => {
+test('a server that takes over gets a new two-day grace period', async () => {
   const claim = { isHeld: false };
   const backups = open(claim);
   await clock.advance(30 * DAY_MS);

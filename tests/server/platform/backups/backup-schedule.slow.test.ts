@@ -38,7 +38,7 @@ async function pass(clock: FakeClock, hours: number): Promise<void> {
   for (let minute = 0; minute < hours * 60; minute++) await clock.advance(60_000);
 }
 
-test('a backup comes every six hours, and those that had their time go', async () => {
+test('a backup runs every six hours, and expired ones are deleted', async () => {
   using folder = testFolder();
   const { clock, files, schedule, tries } = startSchedule(folder.path);
   await pass(clock, 31);
@@ -47,7 +47,7 @@ test('a backup comes every six hours, and those that had their time go', async (
   await schedule.stop();
 });
 
-test('a server that starts anew waits for the time of the last one', async () => {
+test('a restarted server schedules from the time of the last backup', async () => {
   using folder = testFolder();
   writeFileSync(folder.file('opsbro-20261121T230000Z-rolling.backup'), '');
   const { clock, schedule, tries } = startSchedule(folder.path);
@@ -58,7 +58,7 @@ test('a server that starts anew waits for the time of the last one', async () =>
   await schedule.stop();
 });
 
-test('one that fails is tried again after a quarter of an hour', async () => {
+test('a failed backup is retried after 15 minutes', async () => {
   using folder = testFolder();
   const { clock, schedule, tries } = startSchedule(folder.path, { fails: true });
   await pass(clock, 2);
@@ -67,7 +67,7 @@ test('one that fails is tried again after a quarter of an hour', async () => {
   await schedule.stop();
 });
 
-test('a server that does not hold the job makes none', async () => {
+test('a server that does not hold the job makes no backups', async () => {
   using folder = testFolder();
   const { clock, schedule, tries } = startSchedule(folder.path, { isHeld: false });
   await pass(clock, 13);

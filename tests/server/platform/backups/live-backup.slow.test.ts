@@ -10,7 +10,7 @@ import { testFolder } from '../../db/transfer/transfer-rig';
 vi.setConfig({ testTimeout: 300_000 });
 
 test.skipIf(onPostgres)(
-  'a copy taken while rows are committed holds all that was committed before it, and is whole',
+  'a backup under concurrent writes is consistent and includes all earlier commits',
   async () => {
     using folder = testFolder();
     await using database = await openTestDatabase();
@@ -56,7 +56,7 @@ test.skipIf(onPostgres)(
   },
 );
 
-test('an admin makes a backup of a server that goes on, and sees that it was restored for a test', async () => {
+test('an admin backs up a running server and sees the result of the test restore', async () => {
   await using server = await startTestServer();
   const { backups } = server.as(admin);
   await server.as(admin).enrolment.create({});

@@ -24,7 +24,7 @@ test('the newest eight stay, and the newest of each of seven days', () => {
   ]);
 });
 
-test('what a person asked for is never removed, and takes no place', () => {
+test('manual backups are never removed and do not count towards the limit', () => {
   const manual = backup(5_000, { kind: 'manual', name: 'mine' });
   const kept = keptOf([...everySixHours, manual]);
   expect(kept).toContain('mine');

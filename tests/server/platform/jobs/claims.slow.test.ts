@@ -20,7 +20,7 @@ function claimsOf(one: Database): Claims {
   return new Claims({ database: one, clock: systemClock, log: quietLog });
 }
 
-test('a server alone does its jobs at once, and only those that it takes part in', async () => {
+test('a single server immediately runs only the jobs it registered for', async () => {
   const claims = claimsOf(database);
   const sealing = claims.claim('samples');
   await claims.start();
@@ -32,7 +32,7 @@ test('a server alone does its jobs at once, and only those that it takes part in
   await claims.stop();
 });
 
-describe.skipIf(!onPostgres)('of several servers', () => {
+describe.skipIf(!onPostgres)('with several servers', () => {
   let others: Database[];
   beforeAll(async () => {
     const options = { ...database.place, clock: systemClock, log: quietLog };
@@ -51,7 +51,7 @@ describe.skipIf(!onPostgres)('of several servers', () => {
 
   const holders = (claims: readonly Claim[]) => claims.filter(({ isHeld }) => isHeld).length;
 
-  test('one does a job, and hands it over at once when it stops', async () => {
+  test('one runs a job and hands it over immediately on shutdown', async () => {
     const { all, samples } = await contend();
     expect(holders(samples)).toBe(1);
     const first = samples.findIndex(({ isHeld }) => isHeld);
@@ -62,7 +62,7 @@ describe.skipIf(!onPostgres)('of several servers', () => {
     expect(rows).toEqual([]);
   });
 
-  test('nobody takes over in the middle of what another does under its claim', async () => {
+  test('a claim cannot be taken over while work under it is in progress', async () => {
     const { all, samples } = await contend();
     const mine = samples.find(({ isHeld }) => isHeld);
     const place = mine === undefined ? -1 : samples.indexOf(mine);
@@ -79,7 +79,7 @@ describe.skipIf(!onPostgres)('of several servers', () => {
     for (const claims of all) await claims.stop();
   });
 
-  test('one whose claim was taken over unheard cannot finish its work', async () => {
+  test('a server that unknowingly lost its claim cannot finish its work', async () => {
     const { all, samples } = await contend();
     const place = samples.findIndex(({ isHeld }) => isHeld);
     await database.query(`UPDATE "JobClaim" SET holder = 'somebody'`);

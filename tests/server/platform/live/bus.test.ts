@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { createBus } from '@/server/platform/live/bus';
 
-describe('following the bus', () => {
-  test('gives events of one kind from that moment on, the newest of each node', async () => {
+describe('a bus subscription', () => {
+  test('yields new events of one kind, keeping the newest per node', async () => {
     const bus = createBus();
     bus.publish({ kind: 'node', nodeId: 'before' });
     const ended = new AbortController();
@@ -17,7 +17,7 @@ describe('following the bus', () => {
     ended.abort();
   });
 
-  test('reaches all who follow', async () => {
+  test('delivers to every subscriber', async () => {
     const bus = createBus();
     using one = bus.follow('desired', undefined);
     using two = bus.follow('desired', undefined);
@@ -28,7 +28,7 @@ describe('following the bus', () => {
     }
   });
 
-  test('gives only what its reader wants', async () => {
+  test('yields only events that match its filter', async () => {
     const bus = createBus();
     using own = bus.follow('desired', undefined, ({ nodeId }) => nodeId === 'b');
     for (const nodeId of ['a', 'b', 'c']) bus.publish({ kind: 'desired', nodeId });
@@ -36,7 +36,7 @@ describe('following the bus', () => {
     expect(value).toEqual([{ kind: 'desired', nodeId: 'b' }]);
   });
 
-  test('ends with its signal, while it waits and before its first event', async () => {
+  test('ends on abort, while waiting or before the first event', async () => {
     const bus = createBus();
     const ended = new AbortController();
     const waiting = bus.follow('node', ended.signal)[Symbol.asyncIterator]().next();

@@ -36,8 +36,8 @@ function two(signal = new AbortController().signal) {
   return { a, b, all, first: all.next() };
 }
 
-describe('sources that are interleaved', () => {
-  test('are heard as they speak, each in its order, and a silent one holds up nobody', async () => {
+describe('interleaved sources', () => {
+  test('yield in their own order, and an idle one blocks no other', async () => {
     const { a, b, all, first } = two();
     for (const word of ['1', '2', '3']) b.say(word);
     const heard = [(await first).value, (await all.next()).value, (await all.next()).value];
@@ -46,14 +46,14 @@ describe('sources that are interleaved', () => {
     expect(heard.map(String)).toEqual(['b,1', 'b,2', 'b,3', 'a,4']);
   });
 
-  test('take turns when both have much to say', async () => {
+  test('alternate when both have a backlog', async () => {
     const { a, b, all, first } = two();
     for (let word = 0; word < 100; word++) a.say(`${word}`);
     b.say('urgent');
     expect([(await first).value, (await all.next()).value]).toContainEqual(['b', 'urgent']);
   });
 
-  test('all end when one fails, which is thrown', async () => {
+  test('all end when one fails, and the error propagates', async () => {
     const { a, b, first } = two();
     a.say(new Error('the database is away'));
     await expect(first).rejects.toThrow('the database is away');
@@ -69,7 +69,7 @@ describe('sources that are interleaved', () => {
     expect(b.isEnded).toBe(true);
   });
 
-  test('end with the signal, also the one whose value nobody took', async () => {
+  test('end on abort, including one with an unconsumed value', async () => {
     const ended = new AbortController();
     const { a, b, first } = two(ended.signal);
     a.say('1');
@@ -79,7 +79,7 @@ describe('sources that are interleaved', () => {
     expect([a.isEnded, b.isEnded]).toEqual([true, true]);
   });
 
-  test('end when another cannot even begin', async () => {
+  test('end when another fails to start', async () => {
     const a = new Speaker();
     const refuse = () => {
       throw new Error('this session is over');

@@ -30,7 +30,7 @@ describe('a mailbox', () => {
     expect((await mailbox.next()).value).toEqual([33, 4, 5]);
   });
 
-  test('gives nothing once its signal has ended, whether somebody waits or not', async () => {
+  test('yields nothing after abort, with or without a waiting reader', async () => {
     const ended = new AbortController();
     const mailbox = new Mailbox<string>(ended.signal);
     const waiting = mailbox.next();
@@ -42,7 +42,7 @@ describe('a mailbox', () => {
     expect(await new Mailbox<string>(AbortSignal.abort()).next()).toEqual(DONE);
   });
 
-  test('that its reader left says so once, and is not kept by a signal that lasts', async () => {
+  test('reports once that its reader left and is not retained by a long-lived signal', async () => {
     const { signal } = new AbortController();
     let closings = 0;
     {

@@ -78,7 +78,7 @@ describe.skipIf(!onPostgres)('the bus of several servers', () => {
     );
   }
 
-  test('carries what one publishes to the pages of all, once', async () => {
+  test('delivers an event once to the subscribers on every server', async () => {
     one.bus.publish({ kind: 'node', nodeId: 'a' });
     one.bus.publish({ kind: 'access', sessionId: 's' });
     await record(one, 'was renamed “ü”');
@@ -90,7 +90,7 @@ describe.skipIf(!onPostgres)('the bus of several servers', () => {
     }
   });
 
-  test('leaves no page stale when news were missed', async () => {
+  test('refreshes subscribers after missed events', async () => {
     await one.database.query(
       `INSERT INTO "Node" (id, "publicKey", hostname, name) VALUES ('n', '\\x01', 'n', 'n')`,
     );

@@ -46,8 +46,8 @@ async function listens(of = agent, at = server): Promise<void> {
   });
 }
 
-describe('an agent that is asked', () => {
-  test('answers what it was asked, several things at a time', async () => {
+describe('a request to an agent', () => {
+  test('gets its own response among concurrent requests', async () => {
     await listens();
     answering({
       evaluate: async ({ expression }) => {
@@ -64,7 +64,7 @@ describe('an agent that is asked', () => {
     expect(answers).toEqual([{ said: 'slow' }, { said: 'quick' }, ['coll']]);
   });
 
-  test('refuses in its own words, with what sort of refusal it is', async () => {
+  test('fails with the error message and kind from the agent', async () => {
     await listens();
     answering({});
     await expect(ask({ ask: 'explain-role', role: 'a.b' })).rejects.toMatchObject({
@@ -87,7 +87,7 @@ describe('an agent that is asked', () => {
     });
   });
 
-  test('but does not answer is waited for so long and no longer', async () => {
+  test('times out without a response', async () => {
     await listens();
     lying(() => undefined);
     await expect(ask(evaluate('1'), 300)).rejects.toMatchObject({
@@ -96,7 +96,7 @@ describe('an agent that is asked', () => {
     });
   });
 
-  test('and goes away is not waited for', async () => {
+  test('fails without waiting when the agent disconnects', async () => {
     await listens();
     lying(() => {
       agent.cut();
@@ -110,7 +110,7 @@ describe('an agent that is asked', () => {
     expect(performance.now() - begunMs).toBeLessThan(10_000);
   });
 
-  test('too much at a time is spared the rest', async () => {
+  test('is rejected beyond the concurrency limit', async () => {
     await listens();
     lying(() => undefined);
     const asked = Array.from({ length: 20 }, () =>
@@ -123,8 +123,8 @@ describe('an agent that is asked', () => {
   });
 });
 
-describe('an agent that lies', () => {
-  test('answers for no other node', async () => {
+describe('a malicious agent', () => {
+  test('cannot respond for another node', async () => {
     await using other = await startTestAgent(server, 'other');
     await listens();
     await listens(other);
@@ -149,20 +149,20 @@ describe('an agent that lies', () => {
   test.each([
     ['no JSON', '{', 'box returned an invalid response.'],
     ['more than it may', `"${'x'.repeat(262_144)}"`, 'The agent did not respond within 500 ms.'],
-  ])('with %s is not believed', async (_, json, message) => {
+  ])('has a response with %s rejected', async (_, json, message) => {
     await listens();
     lying((id) => ({ id, answer: { is: 'json', json } }));
     await expect(ask(evaluate('1'), 500)).rejects.toMatchObject({ code: 'UNREACHABLE', message });
   });
 
-  test('with nesting without end harms nobody', async () => {
+  test('causes no harm with unbounded nesting', async () => {
     await listens();
     const json = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
     lying((id) => ({ id, answer: { is: 'json', json } }));
     expect(Array.isArray(await ask(evaluate('1')))).toBe(true);
   });
 
-  test('twice is heard once', async () => {
+  test('has its duplicate response ignored', async () => {
     await listens();
     const refusals: unknown[] = [];
     agent.tamper = (link) => ({
@@ -180,7 +180,7 @@ describe('an agent that lies', () => {
 });
 
 describe('a node that is not connected', () => {
-  test('is said to be so at once, with since when', async () => {
+  test('is reported as offline immediately, with the time', async () => {
     await agent.stop();
     const { prisma } = server.database;
     const where = { id: agent.nodeId };
@@ -196,13 +196,13 @@ describe('a node that is not connected', () => {
     agent.start();
   });
 
-  test('or not known at all, is not found', async () => {
+  test('is not found if it is unknown', async () => {
     await expect(ask(evaluate('1'), 100, 'nobody')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 });
 
 describe.skipIf(!onPostgres)('an agent that is connected to another server', () => {
-  test('is asked through the database, and leaves nothing there', async () => {
+  test('is reached through the database, leaving no rows behind', async () => {
     await using postgres = await createTestPostgres();
     const open = () =>
       openDatabase({ directory: '', url: postgres.url, clock: systemClock, log: quietLog });

@@ -52,12 +52,12 @@ const record = (text: string, nodeId: string | null = 'a') =>
 const textsOf = (entries: readonly TimelineEntry[]) => entries.map(({ text }) => text);
 
 describe('the list', () => {
-  test('is newest first by the time it happened, whenever it was told', async () => {
+  test('is newest first by event time, regardless of report time', async () => {
     await write([2_000, 1_000, 3_000]);
     expect(textsOf(await service.list({ limit: 10 }))).toEqual(['3000 2', '2000 0', '1000 1']);
   });
 
-  test('names the node as it is called now, and has entries without one', async () => {
+  test('uses the current node name and includes entries without a node', async () => {
     await write([1_000], null);
     await write([2_000], 'b');
     await database.prisma.node.update({ where: { id: 'b' }, data: { name: 'renamed' } });
@@ -68,7 +68,7 @@ describe('the list', () => {
     expect(await service.list({ limit: 10, nodeId: 'a' })).toEqual([]);
   });
 
-  test('turns its pages without gap or double, also where many happened at the same time', async () => {
+  test('paginates without gaps or duplicates, even with equal timestamps', async () => {
     await write([1_000, ...Array.from({ length: 20 }, () => 2_000), 3_000]);
     await write(
       Array.from({ length: 5 }, () => 2_000, 'b'),
@@ -87,7 +87,7 @@ describe('the list', () => {
     expect(seen).toEqual(whole.map(({ id }) => id));
   });
 
-  test('after an entry that is not there is empty', async () => {
+  test('is empty after an unknown cursor', async () => {
     await write([1_000]);
     expect(await service.list({ limit: 10, before: '999999999999999999' })).toEqual([]);
   });
@@ -123,13 +123,13 @@ describe('a filter', () => {
     expect(textsOf(await service.list({ ...filter, limit: 10 }))).toEqual(texts);
   });
 
-  test('that cannot be read says where it is wrong', async () => {
+  test('that is invalid reports the error position', async () => {
     await expect(service.list({ group: 'web &', limit: 10 })).rejects.toMatchObject({
       code: 'INVALID',
     });
   });
 
-  test('holds for what arrives as well', async () => {
+  test('also applies to live entries', async () => {
     const ended = new AbortController();
     const entries = service.watch({ zone: 'lan', topics: ['push'] }, null, ended.signal);
     const next = entries[Symbol.asyncIterator]().next();
@@ -141,7 +141,7 @@ describe('a filter', () => {
   });
 });
 
-test('charts are told what ran on a node, and of the one push among hundreds of runs', async () => {
+test('chart annotations include runs on a node and a single push among hundreds of runs', async () => {
   const entries = createTimelineStore(database);
   const about = { nodeId: 'a', actor: 'agent' };
   const runs = Array.from({ length: 250 }, (_, at) => {
@@ -154,13 +154,13 @@ test('charts are told what ran on a node, and of the one push among hundreds of 
   expect([told[0], told[1], told.at(-1), told.length]).toEqual(['push', 'run 50', 'run 249', 201]);
 });
 
-test('what is too old is deleted, however much it is', async () => {
+test('expired entries are deleted regardless of their number', async () => {
   await write([...Array.from({ length: 2_100 }, () => 1_000), 5_000]);
   await expireEntries(database, 5_000);
   expect(await service.list({ limit: 10 })).toHaveLength(1);
 });
 
-test('every kind stands in one topic', () => {
+test('every kind belongs to one topic', () => {
   const told = kindsOf(TIMELINE_TOPICS);
   expect([...told].sort()).toEqual([...TIMELINE_KINDS].sort());
 });
@@ -191,7 +191,7 @@ describe('watching', () => {
 
   const lastId = async () => (await service.list({ limit: 1 }))[0]?.id ?? '';
 
-  test('gives entries as they are written, of one node or of all', async () => {
+  test('yields new entries for one node or all nodes', async () => {
     await record('before');
     expect(await watched(2, null, () => Promise.all([record('one'), record('two', 'b')]))).toEqual([
       'one',
@@ -205,7 +205,7 @@ describe('watching', () => {
     expect(await watched(1, null, ofNode, 'a')).toEqual(['of a']);
   });
 
-  test('goes on after the last entry that the page had, without gap or double', async () => {
+  test('resumes after the last received entry without gaps or duplicates', async () => {
     await record('had');
     const had = await lastId();
     await record('missed 1');
@@ -217,7 +217,7 @@ describe('watching', () => {
     expect(await watched(4, had, during)).toEqual(['missed 1', 'missed 2', 'live 1', 'live 2']);
   });
 
-  test('goes on without gap after a night in which very much happened', async () => {
+  test('resumes without gaps after a large backlog', async () => {
     await record('had');
     const had = await lastId();
     await write(Array.from({ length: 1_300 }, (_, index) => 10_000 + index));
@@ -229,7 +229,7 @@ describe('watching', () => {
   });
 
   test.each(['', 'x', '-1', '1e3', "1'; DROP TABLE", '9'.repeat(40), ' 1'])(
-    'takes %j for no entry at all, and begins now',
+    'ignores the cursor %j and starts from now',
     async (garbage) => {
       await record('before');
       expect(await watched(1, garbage, () => record('now'))).toEqual(['now']);
