@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix, sep } from 'node:path';
 import { describe, expect, test } from 'vitest';
 
-/** Who may import whom. Arrows point down only; what is not written here is forbidden. */
+/** Allowed imports. Dependencies only point down, and anything unlisted is forbidden. */
 const MAY_IMPORT: Record<string, readonly string[]> = {
   common: [],
   agent: ['common'],
@@ -12,7 +12,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   app: ['common', 'server'],
 };
 
-/** The one upward arrow: a tRPC client needs the type of the router that it calls. */
+/** The only upward dependency: a tRPC client needs the type of its router. */
 const MAY_IMPORT_TYPE: Record<string, string> = {
   'agent/uplink/connection.ts': 'server/ingest/agent-router',
 };
@@ -36,11 +36,11 @@ function isCode(path: string): boolean {
   return /^(common|agent|packs|server|app)\/.*\.(tsx?|mjs)$/.test(path);
 }
 
-/** Without what is ignored; `undefined` where there is no git, or no repository, as in a tarball. */
+/** Excludes ignored files; `undefined` without git or a repository, as in a tarball. */
 function filesOfGit(): string[] | undefined {
   const words = ['ls-files', '--cached', '--others', '--exclude-standard'];
   const { status, stdout } = spawnSync('git', words, { encoding: 'utf8' });
-  // A tarball may be unpacked inside of somebody's repository, which then knows none of its files.
+  // A tarball may be unpacked inside another repository that tracks none of its files.
   const paths = status === 0 ? stdout.split('\n').filter((path) => existsSync(path)) : [];
   return paths.length === 0 ? undefined : paths;
 }
@@ -61,7 +61,7 @@ interface Import {
   readonly target: string;
 }
 
-/** What a file imports of this project, as paths from its root. */
+/** A file's project imports, as paths from the project root. */
 function importsOf({ path, text }: { path: string; text: string }): Import[] {
   const found = text.matchAll(
     /^(?:import|export)\s+(type\s)?[^;]*?\sfrom\s+'(@\/|\.{1,2}\/)([^']+)'/gm,
@@ -165,32 +165,32 @@ test('zod is imported only in the form that the agent build can tree-shake', () 
 });
 
 test('the clock and randomness are injected everywhere but at the edges', () => {
-  /** Where the real clock, timers and chance come from, or where a program begins and ends. */
+  /** Sources of the real clock, timers and randomness, and program entry points. */
   const EDGES = new Set([
     'common/node/system-clock.ts',
     'common/node/system-random.ts',
-    // Waits for what other processes do with the file system.
+    // Waits for file system changes by other processes.
     'common/node/socket-claim.ts',
     'server/main.ts',
     // Holds the text of a script that runs in the browser.
     'server/api/http/waiting-page.ts',
-    // The browser's clock: what pages tell time by, and when a page was paused or cut off.
+    // The browser clock: the current time, and when a page was paused or disconnected.
     'app/_lib/now.tsx',
     'app/_lib/live-store.ts',
-    // In place of a timer of the query library.
+    // Replaces a timer of the query library.
     'app/_lib/use-refetch.ts',
-    // Where a page's socket gets the chance that spreads its tries, and its patience.
+    // Supplies reconnect jitter and timeouts to the page's socket.
     'app/_lib/api-client.ts',
     'app/_lib/page-socket.ts',
-    // The server's clock, for all that a page renders.
+    // The server clock for page rendering.
     'app/layout.tsx',
-    // Frames, and how much of one is left.
+    // Animation frames and their remaining time budget.
     'app/_components/chart/use-queued-render.ts',
-    // Say when they came into view: by then nothing that would hand them a clock may be left.
+    // Error views show when they appeared, and no clock provider may be mounted by then.
     'app/_components/failure.tsx',
     'app/(dashboard)/_components/waiting-for-agent.tsx',
     'app/(dashboard)/_components/add-node/awaited-nodes.tsx',
-    // Timers of what a person does: the mark behind a copy, the pause between two keys.
+    // Interaction timers: the copy confirmation and the key sequence timeout.
     'app/_components/ui/copy-button.tsx',
     'app/_components/ui/query-field.tsx',
     'app/(dashboard)/packs/revisions/_components/draft-errors.tsx',

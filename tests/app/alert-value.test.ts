@@ -26,7 +26,7 @@ const collector = plain({
 });
 const parameters = plain({ critical: 95, warning: 90 });
 
-/** Through the agent's own explanation, as it is told to the page. */
+/** Uses the agent's real explanation, in the form that the UI receives. */
 async function lineOf(text: string): Promise<ValueLine | undefined> {
   const check = compileCheck(checkFile('memory', text), language);
   const report = { state: 'warning' } as CheckReport;

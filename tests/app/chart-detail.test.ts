@@ -17,7 +17,7 @@ function rangeOf(mean: readonly (number | null)[], more: Partial<Range> = {}): R
 
 test('missing samples are requested from the node when single samples are visible', () => {
   expect(missingDetail(rangeOf(known), 10, HOUR_MS)).toEqual({ fromMs: 0, toMs: 80 });
-  // What is still to come is not missed.
+  // Future samples do not count as missing.
   expect(missingDetail(rangeOf([1, 2, null, null, null, null]), 10, 20)).toBeUndefined();
   expect(missingDetail(rangeOf([1, null, null, 4]), 10, HOUR_MS)).toBeUndefined();
   expect(missingDetail(rangeOf(known), 5, HOUR_MS)).toBeUndefined();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { RenderQueue } from '@/app/_components/chart/render-queue';
 
-/** Frames that are drawn when a test says so, on a clock that moves by what work takes. */
+/** Manually triggered animation frames, on a clock that advances by the duration of the work. */
 function frames() {
   let nowMs = 0;
   let next: (() => void) | undefined;
@@ -15,7 +15,7 @@ function frames() {
     spend: (ms: number) => {
       nowMs += ms;
     },
-    /** @returns whether anybody waited for it */
+    /** @returns whether a frame was requested */
     draw(): boolean {
       const draw = next;
       next = undefined;

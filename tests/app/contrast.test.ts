@@ -11,7 +11,7 @@ const TOPICS = ['discovery', 'detection', 'monitoring', 'metrology', 'automation
 const SURFACES = ['canvas', 'surface', 'raised'];
 const CHARTS = Array.from({ length: 8 }, (_, index) => `chart-${index + 1}`);
 
-/** Words, and what they are written on. WCAG 2.2, 1.4.3: 4.5 to 1. */
+/** Text and background pairs. WCAG 2.2, 1.4.3: 4.5 to 1. */
 const WORDS = [
   ...pairs(['ink', 'ink-2', 'ink-3', 'accent', ...STATUSES, ...TOPICS], SURFACES),
   ...pairs(['ink', 'ink-2', 'ink-3', ...STATUSES], ['hover']),
@@ -22,7 +22,7 @@ const WORDS = [
   ['accent-ink', 'accent-hover'],
 ] as const;
 
-/** What is looked at, not read. WCAG 2.2, 1.4.11: 3 to 1. */
+/** Non-text elements. WCAG 2.2, 1.4.11: 3 to 1. */
 const SHAPES = [
   ...pairs(CHARTS, ['surface']),
   ...pairs(['meter'], ['surface', 'meter-track']),

@@ -35,7 +35,7 @@ const around = (roots: Readonly<Record<string, RootScope>> = {}): EvaluationCont
   scope: scopeOf({ collector, parameters, ...roots }),
 });
 
-/** As a reader sees it: the words without the marks between them. */
+/** The visible text, without markup. */
 const wordsOf = (markup: string) =>
   markup
     .replace(/<li[^>]*>/g, ' • ')

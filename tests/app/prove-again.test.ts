@@ -26,7 +26,7 @@ function refusal(data: object): TRPCClientError<AppRouter> {
   });
 }
 
-/** A server that answers each call with the next of these; what it was asked stands in `asked`. */
+/** A server that returns these responses in order and records the requests in `asked`. */
 function serverOf(...answers: (string | Error)[]) {
   const asked: unknown[] = [];
   const next = (op: Operation) =>

@@ -1,7 +1,7 @@
 /**
- * How long it takes until people are told: from the moment in which an agent learns that a check is
- * wrong to the request at a webhook, through the built server. Then a switch dies: every check of 500
- * nodes changes within a second, while somebody looks at the pages.
+ * Notification latency from an agent detecting a failing check to the webhook request, through the
+ * built server. Then simulates a switch failure: every check on 500 nodes changes within a second
+ * while pages are being loaded.
  *
  *     npm run bench -- alert-news [nodes] [changes]
  */
@@ -66,7 +66,7 @@ async function addChannel({ client, receiver }: Scene): Promise<string> {
   return id;
 }
 
-/** Everything goes to this channel, once it has gathered for so long. */
+/** Routes all alerts to this channel with the given group wait. */
 async function gather({ client }: Scene, channelId: string, gatherMs: number): Promise<void> {
   const [before] = await client.routes.list.query();
   const steps = [{ afterMs: 0, channelIds: [channelId] }];
@@ -75,7 +75,7 @@ async function gather({ client }: Scene, channelId: string, gatherMs: number): P
   await client.routes.save.mutate(before === undefined ? route : { ...route, id: before.id });
 }
 
-/** One check after the other, each another one: of what belongs together no more is told for a while. */
+/** Fails a different check each time, because notifications for one group are throttled. */
 async function measureOne(scene: Scene, channel: string, changes: number): Promise<void> {
   const { nodes, receiver } = scene;
   await gather(scene, channel, 0);
@@ -87,7 +87,7 @@ async function measureOne(scene: Scene, channel: string, changes: number): Promi
     const startMs = performance.now();
     node?.tell('critical', [`bench.alone-${at}`]);
     await until('it was told', () => receiver.messages.length > known);
-    // The first one finds everything cold.
+    // Discard the warm-up run.
     if (at > 0) tookMs.push(performance.now() - startMs);
     await sleep(300 + 61 * (at % 11));
   }
@@ -101,7 +101,7 @@ async function measureStorm(scene: Scene, channel: string): Promise<void> {
   const { nodes, receiver, server } = scene;
   await gather(scene, channel, GATHER_MS);
   await sleep(5_000);
-  // A page that nobody has opened since the start is read from the disk first.
+  // The first request for a page loads it from disk.
   for (const path of PAGES) await answerOf(scene, path);
   receiver.messages.length = 0;
   const cpuBefore = cpuSeconds(server.pid);

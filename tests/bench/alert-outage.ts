@@ -1,7 +1,6 @@
 /**
- * A day without network: what the queue of messages takes while no channel can be reached, and until
- * everything is told once they can be. The server's own desk, queue and embedded database, and a real
- * receiver, in simulated time.
+ * Cost of the notification queue during a day with no reachable channel, and until it drains
+ * afterwards. Uses the real dispatcher, queue, embedded database and receiver in simulated time.
  *
  *     npm run bench -- alert-outage [nodes] [changes]
  */
@@ -13,13 +12,13 @@ const NODES = Number(process.argv[2] ?? 50);
 const CHANGES = Number(process.argv[3] ?? 2_000);
 const CHANNELS = ['ops', 'team', 'pager'];
 const MINUTE = 60_000;
-/** Tries are a quarter of an hour apart before long. */
+/** Retries soon back off to 15 minutes. */
 const STEP = 5 * MINUTE;
 const DAY_STEPS = 288;
-/** So many checks are wrong at any time. */
+/** Number of failing checks at any time. */
 const WRONG = 100;
 
-/** Seconds of a processor that all of this process takes: desk, queue, database, receiver. */
+/** CPU seconds of the whole process: dispatcher, queue, database and receiver. */
 async function cpuSecondsOf(work: () => Promise<void>): Promise<number> {
   const begun = process.cpuUsage();
   await work();
@@ -44,7 +43,7 @@ async function queue({ database }: AlertRig) {
   return { messages, waiting, tableMb: (table?.bytes ?? 0) / 1e6 };
 }
 
-/** Every other change breaks a check; those between mend the one that has been wrong for longest. */
+/** Alternates between failing a check and recovering the longest-failing one. */
 async function change(rig: AlertRig, at: number): Promise<void> {
   const isBad = at % 2 === 0;
   const which = Math.floor(at / 2) - (isBad ? 0 : WRONG);

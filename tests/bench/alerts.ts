@@ -1,6 +1,5 @@
 /**
- * What the alert engine takes on a server with many checks: those that are well, those that are wrong,
- * and many changes at once.
+ * Cost of the alert engine with many checks: healthy, failing and changing all at once.
  *
  *     npm run bench -- alerts [checks]
  */
@@ -12,7 +11,7 @@ import { checkOf, START_MS, settingsOf, silenceOf } from '../common/alerting/eng
 const CHECKS = Number(process.argv[2] ?? 200_000);
 const CHECKS_EACH = 20;
 
-/** As they come out of a database: each row with strings of its own. */
+/** Each row has its own strings, like rows read from a database. */
 function fleetOf(checks: number, severityOf: (at: number) => 'ok' | 'critical') {
   const groups = ['linux', 'web'];
   return Array.from({ length: checks }, (_, at) => {
@@ -27,7 +26,7 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-/** Processor milliseconds, since other work on the machine is no cost of ours. */
+/** CPU milliseconds, so that other load on the host is excluded. */
 function cpuMsOf(work: () => void): number {
   const begun = process.cpuUsage();
   work();
@@ -45,7 +44,7 @@ function measure(what: string, percentWrong: number) {
   const observeMs = cpuMsOf(() => engine.observe(conditions, nowMs));
   const advanceMs = cpuMsOf(() => engine.advance(nowMs));
   const againMs = cpuMsOf(() => engine.observe(conditions, nowMs));
-  // What the engine does not hold is let go.
+  // Release everything that the engine does not retain.
   conditions = [];
   const idleMs = cpuMsOf(() => engine.advance(++nowMs));
   nowMs += 60_000;

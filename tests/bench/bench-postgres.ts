@@ -16,9 +16,9 @@ const VERSIONS = '/usr/lib/postgresql';
 const PORT = 21_760;
 
 /**
- * A PostgreSQL of Debian's for one run, in a temporary directory and with fsync, reached by a
- * socket. It does not run as root: then it runs as the user that the package made.
- * @param folder in which that directory is made
+ * Starts Debian's PostgreSQL in a temporary directory, with fsync, on a Unix socket. It cannot run
+ * as root, so root runs it as the package's user.
+ * @param folder parent of the temporary directory
  */
 export function startBenchPostgres(folder = tmpdir()) {
   const directory = mkdtempSync(join(folder, 'opsbro-bench-pg-'));
@@ -51,7 +51,7 @@ export function startBenchPostgres(folder = tmpdir()) {
     url: (name: string) =>
       `postgresql://bench@localhost:${PORT}/${name}?host=${encodeURIComponent(directory)}`,
     create,
-    /** Without a checkpoint, and without a look at its disk, which may be gone. */
+    /** Stops without a checkpoint or any access to the disk, which may be gone. */
     async crash() {
       spawnSync('kill', ['-QUIT', String(pid)]);
       await until('PostgreSQL has ended', () => !existsSync(`/proc/${pid}`), 60_000);

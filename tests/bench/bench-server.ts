@@ -7,18 +7,18 @@ import mallocSettings from '@/server/malloc-settings.json' with { type: 'json' }
 export interface BenchServer {
   readonly url: string;
   readonly pid: number;
-  /** Fingerprint of its key, which an agent has to know. */
+  /** Server key fingerprint, which agents need. */
   readonly serverKey: string;
   /** A link for the first account. */
   readonly setUpLink: string;
-  /** Admits the agent of a data directory, whose key is made when there is none. */
+  /** Enrols the agent of a data directory, creating its key if needed. */
   enrol(agentDirectory: string): Promise<void>;
   /** @param publicKey raw Ed25519, 32 bytes */
   admit(publicKey: Uint8Array, hostname: string): Promise<void>;
   admitAll(nodes: readonly NewNode[]): Promise<void>;
-  /** Restarts it, so that its counters begin at nothing. */
+  /** Restarts the server to reset its counters. */
   readonly forget: () => Promise<void>;
-  /** Once more, after `stop`. */
+  /** Starts again after `stop`. */
   start(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -30,15 +30,15 @@ interface NewNode {
 }
 
 interface BenchServerOptions {
-  /** Besides port and directory. */
+  /** Variables in addition to the port and directory. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Of Node. */
+  /** Node.js flags. */
   readonly flags?: readonly string[];
   /** A built checkout. Default: the current one. */
   readonly checkout?: string;
 }
 
-/** The built server in a process of its own, on a port and a directory of its own. */
+/** Starts the built server with its own process, port and directory. */
 export async function startBenchServer(
   directory: string,
   { environment = {}, flags: moreFlags = [], checkout = '.' }: BenchServerOptions = {},
@@ -113,10 +113,10 @@ export async function startBenchServer(
   };
 }
 
-/** Of thousands some would wait too long for a connection to PostgreSQL. */
+/** With thousands at once, some would time out waiting for a PostgreSQL connection. */
 const ADMITTED_AT_ONCE = 100;
 
-/** @throws {Error} with what the server said of one that it did not let in */
+/** @throws {Error} with the server's message if a node is rejected */
 async function admitTogether(child: ChildProcess, nodes: readonly NewNode[]): Promise<void> {
   const answers = on(child, 'message');
   for (const { publicKey, hostname } of nodes) {

@@ -1,7 +1,6 @@
 /**
- * How fluent a page of fifty charts is: frames a second in Chromium while samples arrive, with nobody at
- * it, with the pointer over a chart, and while it is scrolled. Each chart shows four hours of a series that
- * has a sample every ten seconds: 1,440 of them.
+ * Frame rate in Chromium of a page with fifty live charts: idle, hovered and scrolling. Each chart
+ * shows four hours at one sample every ten seconds, or 1,440 samples.
  *
  *     npm run bench -- charts [seconds]
  */
@@ -29,7 +28,7 @@ const SAMPLES = 1_440;
 const FRAMES_PER_REPORT = 240;
 const SLOTS = Array.from({ length: SERIES_PER_AGENT }, (_, slot) => slot);
 
-/** A window as people have it, and a wall on which all charts are in sight. */
+/** A typical window, and a wall display on which all charts are visible. */
 const WINDOWS = {
   'a window': { width: 1920, height: 1080 },
   'all fifty in sight': { width: 1920, height: 5_400 },
@@ -102,7 +101,7 @@ async function report(server: BenchServer, machine: SimulatedLink): Promise<void
   again();
 }
 
-/** Charts begin to live when they are first in sight. */
+/** Charts start updating when they first become visible. */
 async function seeAll(page: Page): Promise<void> {
   const last = page.getByRole('figure', { name: `Metric ${SLOTS.length - 1}`, exact: true });
   await last.waitFor();
@@ -113,7 +112,10 @@ async function seeAll(page: Page): Promise<void> {
   await page.evaluate(() => scrollTo(0, 0));
 }
 
-/** To and fro over the first chart. @param at from 0 to 1 */
+/**
+ * Moves the pointer back and forth over the first chart.
+ * @param at from 0 to 1
+ */
 function point(page: Page, at: number): Promise<void> {
   return page.mouse.move(300 + 500 * Math.abs(1 - ((at * 4) % 2)), 320);
 }

@@ -1,6 +1,5 @@
 /**
- * What the checks of a large fleet cost the server: the questions of the page, and the page itself
- * over HTTP.
+ * Server cost of listing the checks of a large fleet: the queries, and the page over HTTP.
  *
  *     npm run bench -- check-list [nodes] [checks of each]
  */
@@ -20,7 +19,7 @@ import { firstAccount } from './first-account';
 import { seedFleet } from './seed-fleet';
 import { type Times, timed } from './timed';
 
-/** A server that starts looks through all checks for what people must be told. */
+/** At startup the server scans all checks for alerts. */
 const FIRST_LOOK_MS = 15_000;
 
 const QUERIES: Readonly<Record<string, Partial<CheckQuery>>> = {

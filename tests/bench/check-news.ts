@@ -1,6 +1,5 @@
 /**
- * How long it takes until a page that is open shows what happened to a check: from the moment in
- * which the agent of a machine is told a result to the word in the table, in Chromium.
+ * Latency from submitting a check result to an agent until an open page in Chromium shows it.
  *
  *     npm run bench -- check-news [changes]
  */
@@ -30,7 +29,7 @@ async function main(): Promise<void> {
       const toldMs = performance.now();
       await check.tell(state);
       await shown;
-      // The first one finds everything cold.
+      // Discard the warm-up run.
       if (at > 0) tookMs.push(performance.now() - toldMs);
       await page.waitForTimeout(700 + 61 * (at % 11));
     }

@@ -1,6 +1,7 @@
 /**
- * What checks cost one agent: evaluated ones through the whole runner (schedule, values, expressions,
- * output, state, history), and plugins as processes, beside Nagios Core with the same plugin.
+ * Cost of checks on one agent: expression checks through the whole runner (schedule, values,
+ * expressions, output, state, history), and plugin processes compared with Nagios Core running the
+ * same plugin.
  *
  *     npm run bench -- checks [checks] [rounds]
  */
@@ -26,7 +27,7 @@ import { cpuSeconds } from './process-meter';
 const INTERVAL_MS = 10_000;
 const PLUGINS = 200;
 
-/** As the shipped check of memory, with numbers of its own. */
+/** Like the built-in memory check, with distinct thresholds. */
 function definition(at: number): string {
   return `
 summary: Memory ${at}
@@ -39,7 +40,7 @@ ok_output: "{{variables.shown}} % of memory is used"
 attempts: 3`;
 }
 
-/** A collector of one number, whose data are always of now. */
+/** A single-value collector whose data is always fresh. */
 function memory(clock: FakeClock, read: () => number) {
   const series = {
     metric: 'memory.phys_used',
@@ -100,7 +101,7 @@ function createRunner(clock: FakeClock, checks: number, directory: string): Chec
   return runner;
 }
 
-/** Processor milliseconds of this process that a piece of work takes. */
+/** CPU milliseconds that this process spends on the work. */
 async function cpuMsOf(work: () => Promise<void>): Promise<number> {
   const begun = process.cpuUsage();
   await work();
@@ -131,7 +132,7 @@ async function evaluated(checks: number, rounds: number, directory: string) {
   };
 }
 
-/** Nothing, where the machine has no such plugin, and one of monitoring-plugins where it has. */
+/** From monitoring-plugins, which may not be installed. */
 const PLUGIN = '/usr/lib/nagios/plugins/check_load';
 const PLUGIN_WORDS = existsSync(PLUGIN)
   ? [PLUGIN, '-w', '100,100,100', '-c', '200,200,200']

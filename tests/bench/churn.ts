@@ -1,6 +1,6 @@
 /**
- * Series that come and go, as those of containers do: ten nodes have 5,000 new ones each, every day of a clock
- * that is moved by hand. What the store holds in memory, and what a day costs, must not grow with them.
+ * Series churn, as with containers: ten nodes each create 5,000 series per simulated day. The
+ * store's memory and the cost per day must not grow.
  *
  *     npm run bench -- churn [series]
  */

@@ -1,7 +1,7 @@
 /**
- * What it takes to keep 80 rules, beside CFEngine, Puppet and Ansible as Debian has them: an audit with 25
- * files drifted, mending them, and an audit of what is as it shall be. With `agent` in place of a number:
- * what rules take of an agent that runs already. As root; all of it happens in a root of its own.
+ * Cost of 80 rules, compared with Debian's CFEngine, Puppet and Ansible: an audit with 25 drifted
+ * files, their remediation and an audit of the compliant host. `agent` instead of a number measures
+ * rules in a running agent. Needs root and runs in a separate root file system.
  *
  *     npm run bench -- compliance [repeats]
  *     npm run bench -- compliance agent
@@ -25,7 +25,7 @@ import {
 import { percentile } from './percentile';
 
 const INSIDE = 'inside';
-/** Over what debootstrap made, in memory, and seen by this process and its children alone. */
+/** An in-memory overlay on the debootstrap root, visible only to this process and its children. */
 const MOUNTS = `set -e
 mount -t tmpfs tmpfs /mnt
 mkdir /mnt/upper /mnt/work /mnt/root
@@ -136,7 +136,7 @@ const AGENT_RULES = 500;
 const AGENT_RUNS = 6;
 const AGENT_PAUSE_MS = 5_000;
 
-/** An agent that is there anyway looks once in a while, with caches that others have used since. */
+/** A running agent audits periodically, after other processes have evicted its caches. */
 function measureAgent(): void {
   drift();
   for (const file of FILES) chmodSync(join(ROOT, file), 0o640);
@@ -174,7 +174,7 @@ function run(words: readonly string[]) {
   return { wallSeconds, cpuSeconds: childSeconds() - before, said: stdout };
 }
 
-/** Of all children that have ended, with theirs, see proc_pid_stat(5). */
+/** CPU time of all exited children and their descendants, see proc_pid_stat(5). */
 function childSeconds(): number {
   const stat = readFileSync('/proc/self/stat', 'utf8');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -1,7 +1,6 @@
 /**
- * How long it takes until a page that is open shows that a machine has drifted: from the moment in which a
- * file is written that a rule looks at to the word in the table, in Chromium. The rule runs once an hour by
- * itself.
+ * Latency from writing a file that a rule watches until an open page in Chromium shows the drift.
+ * The rule's own interval is one hour.
  *
  *     npm run bench -- drift-news [changes]
  */
@@ -15,7 +14,7 @@ import { visit } from '../e2e/support/visitor';
 import { percentile } from './percentile';
 
 const WAIT_MS = 60_000;
-/** A file that is written all the time is looked at no more often than every 5 s. */
+/** A frequently written file is audited at most every 5 s. */
 const PAUSE_MS = 5_500;
 
 async function main(): Promise<void> {
@@ -46,7 +45,7 @@ async function main(): Promise<void> {
       const writtenMs = performance.now();
       writeFileSync(file, isWrong ? wrong : right);
       await shown;
-      // The first one finds everything cold.
+      // Discard the warm-up run.
       if (at > 0) tookMs.push(performance.now() - writtenMs);
       await page.waitForTimeout(PAUSE_MS + 61 * (at % 11));
     }

@@ -1,6 +1,6 @@
 /**
- * How often an expression is evaluated in a second on one core, beside a plain JavaScript function
- * that does the same with the same look-up: the limit of what an interpreter can reach here.
+ * Expression evaluations per second on one core. A plain JavaScript function with the same logic
+ * and lookups gives the upper bound for an interpreter.
  *
  *     npm run bench -- expression [seconds]
  */
@@ -27,7 +27,7 @@ const data = {
   ),
 };
 
-/** As the agent has it: a number is found by its whole path. */
+/** As in the agent, a value is looked up by its full path. */
 function agentScope(): Scope {
   const numbers = new Map<string, number>([
     ['memory.phys_used', 94.2],
@@ -81,7 +81,7 @@ function compileEach(
   return () => createProgram(text, language).evaluate(around);
 }
 
-/** Evaluations in a second of processor time: other processes of the machine do not count. */
+/** Evaluations per CPU second, so that other processes do not affect the result. */
 function perSecond(run: () => unknown, seconds: number): number {
   const start = process.cpuUsage();
   let count = 0;

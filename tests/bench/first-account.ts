@@ -4,7 +4,10 @@ import type { BenchServer } from './bench-server';
 
 const ada = { name: 'Ada', email: 'ada@example.org', password: 'correct horse battery' };
 
-/** Makes the first account and signs in, as the page does. @returns its cookies, as a header has them */
+/**
+ * Creates the first account and signs in, like the UI.
+ * @returns the Cookie header value
+ */
 export async function firstAccount({ url, setUpLink }: BenchServer): Promise<string> {
   const headers = { origin: url, 'content-type': 'application/json' };
   const ask = async (path: string, body: string) => {
@@ -19,7 +22,7 @@ export async function firstAccount({ url, setUpLink }: BenchServer): Promise<str
   return cookies.map((cookie) => cookie.split(';', 1)[0]).join('; ');
 }
 
-/** A token for everything, of whom these cookies belong to. */
+/** Creates a token with all scopes for the signed-in user. */
 export async function tokenOf({ url }: BenchServer, cookie: string): Promise<string> {
   const wanted = {
     name: 'bench',
@@ -37,7 +40,7 @@ export async function tokenOf({ url }: BenchServer, cookie: string): Promise<str
   return superjson.deserialize<{ token: string }>(told.result.data).token;
 }
 
-/** A script's view of the server, with such a token. */
+/** An API client with a token for all scopes. */
 export async function clientOf(server: BenchServer, cookie: string): Promise<Client> {
   return createClient({ url: server.url, token: await tokenOf(server, cookie) });
 }

@@ -1,15 +1,16 @@
 /**
- * A fleet on one server: real connections and reports of simulated machines, 50 series each, every ten
- * seconds. While it runs pages are opened; in the end every acknowledged sample is read back and compared.
+ * A simulated fleet on one server, with real connections and reports of 50 series per host every
+ * ten seconds. Pages are loaded during the run, and every acknowledged sample is verified at the
+ * end.
  *
  *     npm run bench:fleet -- --agents 5000 --minutes 30
  *
- * The same as `npm run bench -- fleet`. `--postgres` uses Debian's PostgreSQL instead of the embedded
- * database, `--profile` leaves a profile of the server's processor time in a folder. It ends with 1 when an
+ * Equivalent to `npm run bench -- fleet`. `--postgres` uses Debian's PostgreSQL instead of the
+ * embedded database, and `--profile` writes a server CPU profile to a folder. Exits with 1 if an
  * acknowledged sample is missing.
  *
- * The server holds the running hour in memory. With `--past` each machine begins with what it measured since
- * that began: a run that starts at twenty to the hour sees the most that a server ever holds, and its sealing.
+ * The server holds the current hour in memory. With `--past`, each host first backfills that hour,
+ * so a run that starts at twenty to the hour covers peak memory and sealing.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
@@ -40,7 +41,7 @@ const { values } = parseArgs({
 });
 
 const LOOK_EVERY_MS = 10_000;
-/** A longer run is summed up in parts, so that one that grows slower shows. */
+/** Long runs are summarised in intervals to reveal a slowdown. */
 const SUMMARY_MINUTES = 30;
 const CONNECT_MS_MAX = 1_200_000;
 const MIB = 1024 * 1024;
@@ -89,7 +90,7 @@ async function admitAll(server: BenchServer, { publicKeys }: FleetProcess): Prom
   say(`${publicKeys.length} nodes let in after ${seconds(startedMs)} s`);
 }
 
-/** Waits until all are connected, then measures for so many minutes. */
+/** Waits until all agents are connected, then measures for the configured duration. */
 async function run(server: BenchServer, fleet: FleetProcess, cookie: string): Promise<void> {
   const { publicKeys } = fleet;
   const startedMs = performance.now();
@@ -104,7 +105,7 @@ async function run(server: BenchServer, fleet: FleetProcess, cookie: string): Pr
     await sleep(250);
   }
   say(`all connected after ${seconds(startedMs)} s`);
-  // The last to come send their past within an interval.
+  // The last agents to connect send their backlog within one interval.
   await sleep(2 * REPORT_EVERY_MS);
   await fleet.look();
   for (let left = Number(values.minutes); left > 0; left -= SUMMARY_MINUTES) {
@@ -122,7 +123,10 @@ async function measure(server: BenchServer, fleet: FleetProcess, cookie: string,
   console.table(pageMs);
 }
 
-/** A line for each look: memory over time is what a leak shows in. @returns how long reports took */
+/**
+ * Prints a line per poll, since leaks show as memory growth.
+ * @returns report latencies
+ */
 async function watch(
   { pid }: BenchServer,
   fleet: FleetProcess,

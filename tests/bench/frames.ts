@@ -1,12 +1,12 @@
 import type { Page } from 'playwright-core';
 
-/** How fluent a page was for a while. */
+/** Frame statistics for a measurement period. */
 export interface Frames {
   readonly 'frames/s': number;
-  /** Of a hundred frames the longest five took at least so long; 17 ms is one of 60 a second. */
+  /** 95th percentile of the frame time; 17 ms is 60 frames per second. */
   readonly 'p95 ms': number;
   readonly 'longest ms': number;
-  /** Share of the time in which scripts kept the page from answering, each for over 50 ms. */
+  /** Share of time in which the page was blocked by tasks over 50 ms. */
   readonly 'blocked %': number;
 }
 
@@ -14,7 +14,7 @@ const ACT_EVERY_MS = 16;
 
 /**
  * Counts the frames that a page draws.
- * @param act what a person does meanwhile, over and over; told how much of the time is over, from 0 to 1
+ * @param act a repeated user action; receives the progress from 0 to 1
  */
 export async function measureFrames(
   page: Page,
@@ -39,7 +39,7 @@ export async function measureFrames(
   };
 }
 
-/** Runs in the page, so that it can use nothing from here. */
+/** Runs in the page, so it cannot reference this module. */
 async function countFrames(lastsMs: number): Promise<{ took: number[]; blockedMs: number }> {
   const took: number[] = [];
   let blockedMs = 0;

@@ -1,13 +1,13 @@
 /**
- * Gossip beside serf, as processes on one machine, in the same run.
+ * Compares gossip with Serf, as processes on one host in the same run.
  *
  *     npm run bench -- gossip --agents 3,10,30,50
  *
- * Some 80 seconds for each kind and number, once all know all. Ours is gossip alone, built and started as
- * the agent is, sealed and signed; serf as Debian ships it, unsealed. One after the other, in a network
- * namespace of its own; needs root and iproute2. Of all figures less is better. `--plain` adds SWIM
- * without Lifeguard, `--only opsbro` leaves out all others. It ends with 1 when something did not come
- * to pass in time, and says what.
+ * Takes about 80 seconds per implementation and size after convergence. OpsBro runs only gossip,
+ * built and started like the agent, encrypted and signed. Serf is Debian's build, unencrypted. They
+ * run in sequence in a private network namespace, which needs root and iproute2. Lower is better
+ * for all figures. `--plain` adds SWIM without Lifeguard, and `--only opsbro` skips the others. A
+ * timeout is reported and gives exit code 1.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -73,13 +73,13 @@ function figureText(figure: number | undefined): string {
   return figure === Number.POSITIVE_INFINITY ? 'never' : figure.toFixed(3);
 }
 
-/** Of the medians; nothing where there is none to compare. */
+/** Ratio of the medians; blank if there is nothing to compare. */
 function ratio(ours: readonly number[], theirs: readonly number[]): string {
   const share = (atShare(ours, 0.5) ?? Number.NaN) / (atShare(theirs, 0.5) ?? Number.NaN);
   return Number.isFinite(share) ? share.toFixed(2) : '';
 }
 
-/** Between two figures their share of the way: of two kills the median is neither. */
+/** Interpolates linearly, so the median of two kills lies between them. */
 function atShare(found: readonly number[], share: number): number | undefined {
   const sorted = [...found].sort((one, other) => one - other);
   const place = (sorted.length - 1) * share;
@@ -89,7 +89,7 @@ function atShare(found: readonly number[], share: number): number | undefined {
   return below + (above - below) * (place % 1);
 }
 
-/** @returns how much did not come to pass in time */
+/** @returns the number of timeouts */
 async function compare(kinds: readonly Kind[], count: number): Promise<number> {
   const [load = 0] = loadavg();
   say(`${count} agents, ${new Date().toISOString()}, load ${load.toFixed(1)} of ${cpus().length}`);
@@ -126,7 +126,7 @@ async function main(): Promise<number> {
   }
 }
 
-/** The same again in a network namespace of its own: nobody else's packets, and ports that are free. */
+/** Reruns in a private network namespace, with free ports and no unrelated traffic. */
 function inNamespace(): number {
   const words = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--inside'];
   const script = 'ip link set lo up && exec "$@"';

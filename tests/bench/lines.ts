@@ -1,6 +1,6 @@
 /**
- * Lines of Graphite beside carbon and VictoriaMetrics: 1,000 hosts with 100 series each over two connections, as
- * fast as they are taken, one store after another in the same run.
+ * Graphite line ingestion compared with carbon and VictoriaMetrics: 1,000 hosts with 100 series
+ * each over two connections at full speed, one store at a time in the same run.
  *
  *     npm run bench -- lines [rounds] [hosts]
  */
@@ -21,7 +21,10 @@ const hosts = Number(process.argv[3] ?? 1_000);
 const SERIES = 100;
 const PORT = 22_003;
 const CONNECTIONS = 2;
-/** What is read has to be written too: until a store rests for a second, or so long, for carbon goes on for minutes. */
+/**
+ * Received data must also be written. Wait until the store is idle for a second, up to this limit,
+ * because carbon continues for minutes.
+ */
 const SETTLE_MS_MAX = 60_000;
 const RESTING_SHARE = 0.05;
 
@@ -96,7 +99,7 @@ WHISPER_FALLOCATE_CREATE = True
 `;
 }
 
-/** By connection, a piece for each round: half of the hosts each. */
+/** One buffer per connection and round. Each connection carries half of the hosts. */
 function piecesOf(): readonly (readonly Buffer[])[] {
   const walks = new Walks();
   const firstMs = Math.floor(Date.now() / STEP_MS) * STEP_MS - rounds * STEP_MS;
@@ -116,7 +119,7 @@ function piecesOf(): readonly (readonly Buffer[])[] {
   );
 }
 
-/** Until all of it was read. */
+/** Resolves when the store has read everything. */
 async function send(pieces: readonly Buffer[]): Promise<void> {
   const socket = connect(PORT, '127.0.0.1');
   await once(socket, 'connect');
@@ -131,7 +134,7 @@ async function measure(store: Store, directory: string) {
   const running = await store.start(directory);
   try {
     await listening();
-    // New series cost more than what comes after them, and are told apart.
+    // Creating series costs more than appending, so it is measured separately.
     const [making, flood] = [piecesOf(), piecesOf()];
     const first = await timed(running.pid, () =>
       Promise.all(making.map((pieces) => send(pieces.slice(0, 1)))),

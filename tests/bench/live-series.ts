@@ -1,6 +1,6 @@
 /**
- * What series cost that are alive: memory of our server and of its peers with 100,000 and 1,000,000 of them,
- * each with three samples, sent by remote write.
+ * Memory of OpsBro and its peers with 100,000 and 1,000,000 active series, each with three samples
+ * sent by remote write.
  *
  *     npm run bench -- live-series [series...]
  */
@@ -16,7 +16,7 @@ import { type Load, STEP_MS, samplesOf, writeRequests } from './series/load';
 import { installedStores } from './series/stores';
 
 const SERIES_PER_HOST = 100;
-/** Of one token; a source of ours has no more series. */
+/** Hosts per token, bounded by the series limit per source. */
 const HOSTS_AT_ONCE = 1_000;
 const ROUNDS = 3;
 const REST_MS = 5_000;

@@ -19,15 +19,15 @@ export interface NagiosLoad {
 
 export interface NagiosCost {
   readonly runsPerSecond: number;
-  /** Of Nagios and of the plugins, in milliseconds of processor. */
+  /** CPU milliseconds of Nagios and its plugins. */
   readonly cpuMsPerRun: number;
   readonly rssBytes: number;
 }
 
 /**
- * What Nagios Core takes to run one plugin for many services: without notifications, flap detection
- * or kept states, so that its work is that of the scheduler alone.
- * @returns `undefined` where Debian's nagios4-core is not installed
+ * Measures Nagios Core running one plugin for many services. Notifications, flap detection and
+ * state retention are off, to isolate the scheduler.
+ * @returns `undefined` if Debian's nagios4-core is not installed
  */
 export async function measureNagios(load: NagiosLoad): Promise<NagiosCost | undefined> {
   if (!existsSync(NAGIOS)) return undefined;
@@ -54,7 +54,7 @@ export async function measureNagios(load: NagiosLoad): Promise<NagiosCost | unde
   }
 }
 
-/** As its status file counts them. */
+/** Read from the Nagios status file. */
 function runsOfLastMinute(directory: string): number {
   const status = readFileSync(join(directory, 'status'), 'utf8');
   return Number(/active_scheduled_service_check_stats=(\d+)/.exec(status)?.[1] ?? 0);

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** USER_HZ, see time(7): 100 on every Linux of today. */
+/** USER_HZ, see time(7): 100 on current Linux systems. */
 const TICKS_PER_SECOND = 100;
 
 /** CPU seconds that a process and its living and dead descendants have used, see proc_pid_stat(5). */
@@ -14,7 +14,7 @@ export function cpuSeconds(pid: number): number {
   );
 }
 
-/** CPU seconds of one process alone, to the microsecond: what its threads ran, see sched(7). */
+/** CPU seconds of the threads of one process, with microsecond precision, see sched(7). */
 export function runSeconds(pid: number): number {
   const nanoseconds = threadsOf(pid).map((thread) => {
     return Number(read(`/proc/${pid}/task/${thread}/schedstat`).split(' ', 1)[0]);
@@ -22,7 +22,7 @@ export function runSeconds(pid: number): number {
   return nanoseconds.reduce((sum, spent) => sum + spent, 0) / 1e9;
 }
 
-/** Resident memory of a process and its descendants, in bytes; `pss` shares what is shared. */
+/** Resident bytes of a process and its descendants; `pss` counts shared pages proportionally. */
 export function memoryBytes(pid: number): { readonly rss: number; readonly pss: number } {
   let rss = 0;
   let pss = 0;

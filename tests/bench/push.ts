@@ -1,7 +1,7 @@
 /**
- * Packs pushed to a fleet of simulated machines that check, fetch and confirm as agents do, up to their
- * disks: to all at once and in waves, from the push to the last confirmation; a preview on all of them; and
- * a history of many revisions.
+ * Deploys packs to simulated hosts that verify, fetch and confirm like agents, without disk writes.
+ * Measures the time from push to last confirmation, at once and in waves; a fleet-wide preview; and
+ * a long revision history.
  *
  *     npm run bench -- push --agents 1000 --revisions 10000
  */
@@ -35,7 +35,7 @@ const CONNECT_MS_MAX = 300_000;
 const PUSH_MS_MAX = 300_000;
 const HOLD_MS = 1_000;
 const MIB = 1_048_576;
-/** Of the many revisions, those at either end that are compared. */
+/** Number of first and last revisions to compare. */
 const ENDS = 200;
 
 async function main(): Promise<void> {
@@ -81,7 +81,7 @@ async function pushToFleet(server: BenchServer, api: Api): Promise<void> {
         `  ${Math.round(bytes / Math.max(1, orders) / 1_024)} KiB an agent; signature ${each(verifyMs)} ms, hashes ${each(hashMs)} ms`,
       );
     }
-    // The last wave is watched for a while, in which nothing else is pushed.
+    // Other pushes are blocked while the last wave is observed.
     const isOver = async () => (await api.rollouts.list.query({ scope }))[0]?.state === 'done';
     await until('the roll-out is over', isOver, PUSH_MS_MAX);
     await measured(server, 'preview', async () => {
@@ -96,7 +96,7 @@ async function pushToFleet(server: BenchServer, api: Api): Promise<void> {
   }
 }
 
-/** One file after the other changes, as in years of work. */
+/** Changes one file at a time, to simulate years of edits. */
 async function pushMany(server: BenchServer, api: Api): Promise<void> {
   const tookMs: number[] = [];
   let { revision: base } = await api.packs.files.query({ scope });

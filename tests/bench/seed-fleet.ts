@@ -1,18 +1,18 @@
 import type { Database } from '@/server/db/database';
 import { refreshCheckCounts } from '@/server/monitoring/checks/check-status-store';
 
-/** What a fleet of a benchmark is made of. */
+/** Size of a benchmark fleet. */
 export interface SeededFleet {
   readonly nodes: number;
-  /** Of each node. */
+  /** Checks per node. */
   readonly checks: number;
 }
 
 const PACKS = ['linux', 'redis', 'nginx', 'postgresql', 'openports'];
 
 /**
- * Nodes in some of twenty groups, each with the same checks: of a hundred one is critical, two warn
- * and one cannot be told. They report for an hour from now on, all but one in fifty.
+ * Seeds nodes across twenty groups, all with the same checks: 1% critical, 2% warning and 1%
+ * unknown. All but one in fifty count as reporting for the next hour.
  */
 export async function seedFleet(
   database: Database,
@@ -58,7 +58,7 @@ export async function seedFleet(
   await database.query('VACUUM (ANALYZE) "NodeDocument"');
 }
 
-/** A fleet's groups are detected: by ten detectors, which every node tells with what they give. */
+/** Seeds the ten group detectors and their results, as every node reports them. */
 async function seedGroupDocuments(database: Database, nowMs: number): Promise<void> {
   await database.query(
     `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)

@@ -19,12 +19,12 @@ interface Habit {
   readonly part: SnapshotPart;
   readonly keys: number;
   readonly texts: readonly string[];
-  /** How often something of it changes, and how many keys then. */
+  /** Change frequency, and the number of keys per change. */
   readonly perDay: number;
   readonly changed: number;
 }
 
-/** What a busy server does: four changes of checks a day, updates once a week. */
+/** A busy server: four check changes a day and weekly updates. */
 const HABITS: readonly Habit[] = [
   { part: 'node', keys: 8, texts: ['Debian 12', 'Debian 13'], perDay: 1 / 90, changed: 1 },
   { part: 'groups', keys: 12, texts: ['given', 'detected'], perDay: 1 / 30, changed: 1 },
@@ -35,7 +35,10 @@ const HABITS: readonly Habit[] = [
   { part: 'facts', keys: 300, texts: ['one', 'two', 'three'], perDay: 2, changed: 3 },
 ];
 
-/** The past of every node, as the recorder would have written it. @returns how many rows */
+/**
+ * Seeds the history of every node, as the recorder would write it.
+ * @returns the row count
+ */
 export async function seedPast(database: Database, days: number, nowMs: number): Promise<number> {
   const random = seededRandom(7);
   const { rows: nodes } = await database.query<{ id: string }>('SELECT id FROM "Node"');
@@ -93,7 +96,7 @@ function next(
   return entries;
 }
 
-/** How nodes stood, once a day, and what the timeline tells: ten entries a day. */
+/** Seeds a daily node status and ten timeline entries a day. */
 async function seedEvents(database: Database, days: number, nowMs: number): Promise<void> {
   const moment = `to_timestamp($1::float8 / 1000) - interval '1 day' * day`;
   await database.query(

@@ -10,12 +10,15 @@ import type { Database } from '@/server/db/database';
 import { joinBytes } from '@/server/metrics/storage/joined-bytes';
 import { fleetValue, SERIES_PER_AGENT, seriesOf } from './fleet/fleet-values';
 
-/** Nodes that measured the same: to make up a year of each of a hundred takes minutes. */
+/** Nodes that share the same data, since generating a year for each of a hundred takes minutes. */
 const ALIKE = 20;
-/** Of an agent that reports every ten seconds. */
+/** For an agent that reports every ten seconds. */
 const SAMPLES_PER_HOUR = 360;
 
-/** What is left of a year of fifty series of each node, up to now. @returns how many hours of series */
+/**
+ * Seeds the retained data of the past year for fifty series per node.
+ * @returns the number of series-hours
+ */
 export async function seedYear(database: Database, nowMs: number): Promise<number> {
   const series = Array.from({ length: SERIES_PER_AGENT }, (_, slot) => seriesOf(slot));
   await database.query(

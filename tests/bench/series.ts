@@ -1,7 +1,8 @@
 /**
- * Our store of series beside VictoriaMetrics, Prometheus and InfluxDB, one after another in the same run:
- * a flood of 1,000 hosts with 100 series each, the size of an hour on the disk, and three questions.
- * All are sent the same requests of remote write; ours also gets them as reports of 1,000 agents.
+ * Compares the series store with VictoriaMetrics, Prometheus and InfluxDB, one at a time in the
+ * same run: a flood from 1,000 hosts with 100 series each, disk usage per hour and three queries.
+ * All receive the same remote write requests; OpsBro also receives the data as reports from 1,000
+ * agents.
  *
  *     npm run bench -- series [rounds of the flood] [hosts] [stores, such as VictoriaMetrics,Prometheus]
  */
@@ -35,9 +36,9 @@ const DAY: readonly Load[] = [
 const CROWD: Load = { hosts: [0, hosts], series: 100, rounds, fromMs: endMs + STEP_MS };
 
 /**
- * The flood is of the running hour, as the samples of a fleet are. In one that is over ours would seal it
- * meanwhile, at four times the cost, and the figure would tell the time of day.
- * @returns the start of an hour of which the flood's minutes are past, and the run's still to come
+ * The flood uses the current hour, like live samples. OpsBro would seal a past hour during the run
+ * at four times the cost, making the result depend on the time of day.
+ * @returns the start of an hour with enough elapsed time for the flood and enough left for the run
  */
 async function hourWithRoom(): Promise<number> {
   const startMs = Math.floor((Date.now() + RUN_MS) / HOUR_MS) * HOUR_MS;
@@ -105,7 +106,7 @@ function sizeOf(directory: string): number {
   return Number(execFileSync('du', ['-sb', directory], { encoding: 'utf8' }).split('\t', 1)[0]);
 }
 
-/** What VictoriaMetrics takes is 1: more samples are better, less of all else. */
+/** Normalised to VictoriaMetrics = 1. Higher is better for samples, lower for everything else. */
 function print(found: ReadonlyMap<string, Found>): void {
   const beside = found.get('VictoriaMetrics');
   const rows: Record<string, Record<string, string>> = {};

@@ -1,6 +1,6 @@
 /**
- * What the server takes: memory with the dashboard open, on the first start and on a later one;
- * time to the first answer; weight of the pages.
+ * Server footprint: memory with the dashboard open on the first and a later start, time to first
+ * response and page weight.
  *
  *     npm run bench -- server [seconds]
  */
@@ -71,7 +71,7 @@ async function setUp(browser: Browser, server: BenchServer, file: string): Promi
   return file;
 }
 
-/** Bytes as they cross the wire on a first visit, by kind. */
+/** Transferred bytes on a first visit, by resource type. */
 async function weights(browser: Browser, server: BenchServer, session: string) {
   const rows = [];
   for (const path of ['/login', '/', '/nodes', await nodePath(browser, server, session)]) {

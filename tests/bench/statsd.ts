@@ -1,6 +1,6 @@
 /**
- * Packets a second that a statsd takes in without loss: our listener beside etsy's, each in a process of its
- * own, one metric a packet, at paces that rise until more than a thousandth is lost.
+ * Lossless StatsD packet rate, compared with Etsy's statsd. Each runs in its own process with one
+ * metric per packet, and the rate rises until loss exceeds 0.1%.
  *
  *     npm run bench -- statsd [seconds of each pace]
  */
@@ -22,7 +22,7 @@ const seconds = Number(process.argv[2] ?? 3);
 const program = fileURLToPath(new URL('./statsd/sender-program.ts', import.meta.url));
 
 interface Taken {
-  /** Packets a second, the most of which none were lost. */
+  /** Highest packet rate without loss. */
   readonly perSecond: number;
   readonly cpuMicroseconds: number;
 }
@@ -59,7 +59,7 @@ async function climb(listener: ChildProcess, kind: string): Promise<Taken> {
   for (const pace of PACES) {
     const [before, cpuBefore] = [taken, runSeconds(listener.pid ?? 0)];
     const sent = await send(kind, pace);
-    // Two flushes later all that came is counted.
+    // After two flushes, all received packets are counted.
     await sleep(2_500);
     const got = taken - before;
     const cpu = runSeconds(listener.pid ?? 0) - cpuBefore;

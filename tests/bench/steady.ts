@@ -1,8 +1,8 @@
 /**
- * What stores cost that are not flooded: 1,000 hosts with 100 series each, every ten seconds, and then nothing
- * at all. One server of ours hears from a thousand agents; another one and its peers by remote write, in requests
- * of 5,000 samples; all at once. The first has a thousand nodes to alert of in the end, the others are idle.
- * As the limit, a tRPC server that does nothing with them gets as many reports.
+ * Store cost under steady load, 1,000 hosts with 100 series every ten seconds, and then without
+ * load. One OpsBro server receives agent reports; another and the peers receive remote write
+ * requests of 5,000 samples. All run concurrently. At the end, the first alerts on a thousand nodes
+ * while the others idle. The baseline is a tRPC server that discards the same number of reports.
  *
  *     npm run bench -- steady [minutes of samples] [minutes of rest]
  */
@@ -21,7 +21,7 @@ import { installedStores } from './series/stores';
 
 const MINUTE_MS = 60_000;
 const [minutes = 10, restMinutes = 60] = process.argv.slice(2).map(Number);
-/** In which series are made, and later in which it is noticed that all are gone. */
+/** Time to create the series, and later to detect that all nodes are stale. */
 const SETTLE_MINUTES = 2;
 const FLEET = { hosts: [0, 1_000], series: 100 } as const;
 const rounds = ((SETTLE_MINUTES + minutes) * MINUTE_MS) / STEP_MS;
@@ -75,7 +75,7 @@ async function compare(server: BenchServer, peers: ReadonlyMap<string, Written>)
   await measure('at rest', restMinutes, stores);
 }
 
-/** Evenly over all rounds, none waiting for the answer to another. */
+/** Sends evenly over all rounds, without waiting for responses. */
 async function spread<Item>(items: readonly Item[], send: (item: Item) => Promise<unknown>) {
   const startedMs = performance.now();
   const sent: Promise<unknown>[] = [];

@@ -1,6 +1,6 @@
 /**
- * What it costs to show how a fleet was: the questions, and the pages over HTTP, at moments all over
- * the history. The aim is 300 ms for a page (p95).
+ * Cost of fleet snapshots across the history: the queries, and the pages over HTTP. The target is
+ * 300 ms per page (p95).
  *
  *     npm run bench -- time-machine [nodes] [days]
  */
@@ -26,7 +26,7 @@ const days = Number(process.argv[3] ?? 365);
 const nowMs = systemClock.wallMs();
 const random = seededRandom(3);
 
-/** Another one each time, so that nothing is answered from what was read before. */
+/** A different time for each request, to avoid cache hits. */
 const someMoment = () => Math.round(nowMs - (0.01 + 0.98 * random.next()) * days * DAY_MS);
 const someNode = () => `n${1 + Math.floor(random.next() * nodes)}`;
 

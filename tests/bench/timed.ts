@@ -1,6 +1,6 @@
 const RUNS = 40;
 
-/** In milliseconds, of forty runs after one that does not count. */
+/** Milliseconds over forty runs, after one warm-up run. */
 export interface Times {
   readonly 'p50 ms': number;
   readonly 'p95 ms': number;

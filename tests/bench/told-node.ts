@@ -9,7 +9,7 @@ import { systemRandom } from '@/common/node/system-random';
 import { QuietLog } from '../support/quiet-log';
 import type { BenchServer } from './bench-server';
 
-/** An agent's real uplink, whose checks stand as they are told: hundreds of them fit into one process. */
+/** A real agent uplink with scripted check states. Hundreds fit in one process. */
 export class ToldNode {
   readonly name: string;
   readonly #uplink: Uplink;
@@ -34,7 +34,7 @@ export class ToldNode {
     return new ToldNode(name, uplink);
   }
 
-  /** These checks are so from now on. */
+  /** Sets the state of these checks. */
   tell(state: CheckState, checks: readonly string[]): void {
     const atMs = systemClock.wallMs();
     for (const check of checks) {

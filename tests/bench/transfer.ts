@@ -1,6 +1,5 @@
 /**
- * What backup, restore and move take beside PostgreSQL's own pg_dump and pg_restore, on the same
- * rows in the same run.
+ * Compares backup, restore and move with pg_dump and pg_restore on the same rows in the same run.
  *
  *     npm run bench -- transfer [thousands of rows]
  */
@@ -107,7 +106,7 @@ async function embedded(postgres: Postgres, work: string): Promise<Measured[]> {
   ];
 }
 
-/** Nodes, their series, and samples and roll-ups in the proportion of a server of a year. */
+/** Nodes, series, samples and rollups in the proportions of a one-year-old server. */
 async function fill(url: string, rowsThousand: number) {
   const session = await openPostgresTransfer(url);
   await migrate(session, MIGRATIONS_DIRECTORY, () => undefined);
@@ -133,7 +132,7 @@ async function fill(url: string, rowsThousand: number) {
   return { rows: Number(rows[0].rows), dataBytes: Number(rows[0].bytes) };
 }
 
-/** An expression for bytes that no packing makes smaller, so many times 64, others for each `row`. */
+/** SQL for `times` × 64 incompressible bytes that differ per `row`. */
 function noise(times: number, row: string): string {
   return `(SELECT string_agg(sha512((${row} || i)::text::bytea), '') FROM generate_series(1, ${times}) i)`;
 }

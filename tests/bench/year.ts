@@ -1,7 +1,7 @@
 /**
- * How long a page takes that shows a year: charts of a hundred nodes whose history is full, in Chromium, from
- * the click on "365d", and from the address, to the last chart. The same pages with a month say how much of it
- * is the page itself.
+ * Load time in Chromium of one-year charts for a hundred nodes with full history, from clicking
+ * "365d" or opening the URL to the last chart. The same pages with one month show the page
+ * overhead.
  *
  *     npm run bench -- year [nodes]
  */
@@ -24,7 +24,7 @@ import { seedYear } from './seed-year';
 const nodes = Number(process.argv[2] ?? 100);
 const RUNS = 7;
 const CHARTS = 10;
-/** A person looks at a chart before the next. */
+/** Simulated think time between charts. */
 const LOOK_MS = 700;
 
 async function main(): Promise<void> {
@@ -87,7 +87,7 @@ async function measure({ url }: BenchServer, cookie: string): Promise<void> {
     await context.addInitScript(STOPWATCH);
     const page = await context.newPage();
     for (const [name, pathOf] of Object.entries(pages)) {
-      // The first one has the browser fetch the scripts.
+      // The first visit loads the scripts.
       await open(page, `${url}${pathOf(0)}&range=30d`);
       const [month, click, year] = [[], [], []] as [number[], number[], number[]];
       for (let run = 0; run < RUNS; run += 1) {
@@ -111,8 +111,8 @@ async function measure({ url }: BenchServer, cookie: string): Promise<void> {
 }
 
 /**
- * Within the page, since a driver that looks from outside does so in growing pauses, and on the same cores.
- * `drawn` is the time until the frame is over in which every chart has a canvas, and another caption than before.
+ * Measured inside the page, because the driver polls with backoff and shares the CPU. `drawn` is
+ * the time to the end of the frame in which every chart has a canvas and a new caption.
  */
 const STOPWATCH = `{
   const figures = () => [...document.querySelectorAll('figure')];

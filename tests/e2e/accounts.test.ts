@@ -65,7 +65,7 @@ describe('an invited user', () => {
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
     await signIn(page, grace.email, grace.password);
     await page.getByRole('heading', { name: 'Confirm your identity' }).waitFor();
-    // Each code is taken once: this is the one after that with which it was turned on.
+    // Codes are single-use, so use the one after the code that enabled 2FA.
     await page.getByLabel('Authentication code').fill(totpOf(secret, Date.now() + 30_000));
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     await page.getByRole('heading', { name: 'Overview' }).waitFor();
@@ -104,7 +104,7 @@ async function invite({ name, email }: { name: string; email: string }): Promise
   return link;
 }
 
-/** @returns the secret that the app was given, in base 32 */
+/** @returns the TOTP secret in base 32 */
 async function turnTwoStepOn(page: Page): Promise<string> {
   await page.goto(`${launched.url}/settings/account`);
   await page.getByRole('button', { name: 'Turn on' }).click();

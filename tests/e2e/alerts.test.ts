@@ -16,7 +16,7 @@ let backup: PassiveCheck;
 let queue: PassiveCheck;
 let receiver: Awaited<ReturnType<typeof startReceiver>>;
 let mailbox: Mailbox;
-/** The same server and agent once more, after a kill. */
+/** The same server and agent, restarted after a kill. */
 let again: Launched | undefined;
 
 beforeAll(async () => {
@@ -41,7 +41,7 @@ afterAll(async () => {
 
 const open = (path: string) => visit({ browser, launched, session }, path);
 
-/** What the receiver was sent, in its order: `alert.problem own.backup is critical on box`. */
+/** Received notifications in order: `alert.problem own.backup is critical on box`. */
 function told(): readonly string[] {
   return received().map(({ type, data }) => `${type} ${data.subject}`);
 }
@@ -54,7 +54,7 @@ async function openWindow(page: Page, button: Locator): Promise<Locator> {
   const dialog = page.getByRole('dialog');
   await until(
     async () => {
-      // It may open while the next press is under way, and is in its way then.
+      // The dialog may open during the next click and intercept it.
       if (!(await dialog.isVisible()))
         await button.click({ timeout: 2_000 }).catch(() => undefined);
       return dialog.isVisible();
@@ -64,7 +64,7 @@ async function openWindow(page: Page, button: Locator): Promise<Locator> {
   return dialog;
 }
 
-/** What keeps some people from reading a page, on a screen and on a phone. */
+/** Accessibility problems of a page on desktop and phone. */
 async function faultsOf(path: string): Promise<readonly string[]> {
   const found: string[] = [];
   for (const look of [{ viewport: wide }, { viewport: phone, colorScheme: 'dark' as const }]) {
@@ -78,7 +78,7 @@ async function faultsOf(path: string): Promise<readonly string[]> {
   return found;
 }
 
-/** Everything of this file on two busy processors. */
+/** Enough for this whole file on two busy CPUs. */
 const WAY_MS_MAX = 240_000;
 
 test(
@@ -99,7 +99,7 @@ test(
     expect(told()).toEqual([expect.stringMatching(/^alert\.test /)]);
     await dialog.getByRole('button', { name: 'Save' }).click();
     await page.getByRole('row', { name: /Ops room/ }).waitFor();
-    // The next window is another one, and opens once this is closed.
+    // The next dialog opens only after this one has closed.
     await dialog.waitFor({ state: 'hidden' });
 
     await openWindow(page, page.getByRole('button', { name: 'New channel' }));

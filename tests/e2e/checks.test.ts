@@ -23,14 +23,14 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
-/** As a person changes a threshold on the machine, in its local level. */
+/** Changes a threshold at the local level of the host, as a user would. */
 function setParameter(name: string, value: number): void {
   const words = ['packs', 'parameters', 'set', 'linux', name, String(value)];
   const data = ['--data', join(launched.data, 'agent')];
   execFileSync(process.execPath, ['dist/agent/opsbro.mjs', ...words, ...data]);
 }
 
-/** It counts after three attempts, half a minute apart. */
+/** A failure is confirmed after three attempts, 30 seconds apart. */
 const LIVE_MS_MAX = 180_000;
 
 test(

@@ -232,7 +232,7 @@ describe('the shell', () => {
     await row.waitFor();
     await page.getByRole('button', { name: 'Live', exact: true }).click();
     const held = await row.innerText();
-    // Longer than an agent goes without a report.
+    // Longer than the report interval.
     await page.waitForTimeout(12_000);
     expect(await row.innerText()).toBe(held);
     await page.getByRole('button', { name: /^Paused/ }).click();

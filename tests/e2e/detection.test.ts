@@ -21,7 +21,7 @@ afterAll(async () => {
 });
 
 const open = (path: string) => visit({ browser, launched, session }, path);
-/** A detector looks every ten seconds, and a page that was opened before follows it. */
+/** Detectors run every ten seconds, and an open page updates afterwards. */
 const SOON = { timeout: 60_000 };
 
 test('detected groups are listed, and the node explains them', async () => {

@@ -22,7 +22,7 @@ afterAll(async () => {
 
 const open = (path: string) => visit({ browser, launched, session }, path);
 
-/** Fills the dialog in as asked, and reads the join string off it. */
+/** Fills in the dialog and returns its join string. */
 async function joinStringOf(page: Page, fill: (dialog: Locator) => Promise<void>): Promise<string> {
   await page.getByRole('button', { name: 'Add a node' }).first().click();
   await page.getByLabel('Number of hosts').waitFor();
@@ -119,7 +119,7 @@ describe('a node', () => {
     await agent.join(await joinStringOf(page, async () => {}));
     agent.start();
     await page.getByRole('link', { name: /^Open / }).click();
-    // It is called after its host until its first session says how it is called.
+    // The node uses its hostname until its first session reports a name.
     const name = await until(
       () => page.getByRole('heading', { level: 1 }).innerText(),
       (text) => text === agent.name,

@@ -26,22 +26,22 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
-/** Charts are drawn anew, and colours have come to rest. */
+/** Time for charts to redraw and colour transitions to finish. */
 const SETTLED_MS = 400;
 
-/** Each width and each colour scheme once: what is too wide does not depend on colours. */
+/** Each width and colour scheme once, since overflow does not depend on colours. */
 const looks = [
   { name: 'wide and light', viewport: wide, colorScheme: 'light' as const },
   { name: '375 pixels and dark', viewport: phone, colorScheme: 'dark' as const },
 ];
 
-/** What is wrong with an open page, with the look in which it is. */
+/** Problems on an open page, each with its width and colour scheme. */
 async function faultsInEveryLook(page: Page): Promise<string[]> {
   const found: string[] = [];
   for (const { name, viewport, colorScheme } of looks) {
     await page.setViewportSize(viewport);
     await page.emulateMedia({ colorScheme });
-    // Colours change softly, and half of the way has no contrast.
+    // Contrast is too low in the middle of a colour transition.
     await page.waitForTimeout(SETTLED_MS);
     const overflow = await overflowPx(page);
     const all = await seriousFaults(page);
@@ -51,7 +51,7 @@ async function faultsInEveryLook(page: Page): Promise<string[]> {
   return found;
 }
 
-/** A press that comes before the page is alive is lost. */
+/** A click before hydration is lost. */
 async function opened(button: Locator, what: Locator): Promise<void> {
   await until(
     async () => {
@@ -63,7 +63,7 @@ async function opened(button: Locator, what: Locator): Promise<void> {
 }
 
 describe('every page', () => {
-  /** Where a node is meant it is the one that runs the test. */
+  /** Node pages use the host that runs the test. */
   const paths = [
     '/',
     '/nodes',
@@ -173,7 +173,7 @@ describe('every page', () => {
       const button = page.getByRole('button', { name, exact: true }).first();
       const dialog = page.getByRole('dialog');
       await opened(button, dialog);
-      // It arrives from a little below.
+      // Wait for the slide-in animation.
       await page.waitForTimeout(500);
       const box = await dialog.evaluate((element) => {
         const { left, top, right, bottom } = element.getBoundingClientRect();

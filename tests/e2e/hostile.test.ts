@@ -13,13 +13,13 @@ import { type HostileMachines, openHostileMachines } from './support/hostile-mac
 import { type Launched, launch } from './support/launched';
 import { personApi } from './support/person-api';
 
-/** One payload in so many is also searched for, as a part of an address. */
+/** Every nth payload is also used as a search term in the URL. */
 const SEARCHED_EACH = Math.max(20, Math.ceil(PAYLOADS.length / 6));
 
-/** Open at once, since a page mostly waits. */
+/** Concurrent windows, since a page mostly waits. */
 const WINDOWS = 2;
 
-/** Stands in what only those may read who have signed in. */
+/** Marks data that only signed-in users may read. */
 const CANARY = 'canary-4f1c9e';
 
 let launched: Launched;

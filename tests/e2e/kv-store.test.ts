@@ -20,7 +20,7 @@ afterAll(async () => {
 
 const open = (path: string) => visit({ browser, launched, session }, path);
 
-/** Values may change machines, by the files that are generated from them. */
+/** KV values can change hosts through generated files. */
 async function allowToEnforce(): Promise<void> {
   const { page } = await open('/settings/users');
   await page.getByRole('button', { name: ada.name }).last().click();
@@ -58,6 +58,6 @@ test('a value is written in the UI, and a conflicting write shows both versions'
   expect(await overflowPx(page)).toBeLessThanOrEqual(0);
   await dialog.getByRole('button', { name: 'Overwrite' }).click();
   await page.getByRole('cell', { name: '30', exact: true }).waitFor();
-  // The browser tells of the refusal too.
+  // The browser also logs the conflict response.
   expect(faults.filter((fault) => !fault.includes('409'))).toEqual([]);
 });

@@ -38,7 +38,7 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
 
   await page.getByRole('button', { name: 'Edit' }).click();
   await dialog.getByLabel('Content').fill(CHECK.replace('< 0', '<'));
-  // Said while it is written, and by the node once more.
+  // The error is reported while typing, and again by the node.
   await dialog.getByText(/^linux\/checks\/ours\.yaml:2:/).waitFor();
   await dialog.getByLabel('Reason').fill('A slip');
   await dialog.getByLabel('Waves').fill('');
@@ -137,7 +137,7 @@ test('backtested values are deployed to all nodes', async () => {
   await dialog.getByLabel('Waves').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await dialog.waitFor({ state: 'detached' });
-  // The node has them within seconds, and tells them.
+  // The node applies and reports them within seconds.
   const rows = async () => {
     await page.reload();
     return page.getByRole('row', { name: /^memory_warning.*91\.5/ }).count();

@@ -21,7 +21,7 @@ beforeAll(async () => {
   const pack = join(launched.data, 'agent/packs/local/own');
   mkdirSync(join(pack, 'compliance'), { recursive: true });
   writeFileSync(join(pack, 'pack.yaml'), 'name: own\nversion: 1.0.0\nsummary: Ours\n');
-  // What lies in a directory that is not for everybody is not shown.
+  // Content is hidden unless its directory is world-readable.
   folder = mkdtempSync(join(tmpdir(), 'opsbro-greeting-'));
   chmodSync(folder, 0o755);
   writeFileSync(join(folder, 'greeting'), 'good bye\n');
@@ -39,7 +39,7 @@ afterAll(async () => {
 
 const FIRST_RUN_MS = 75_000;
 
-/** The page of the rule, with what would mend it. */
+/** Opens the rule page with the remediation preview. */
 async function previewFix(launched: Launched) {
   const { page, faults } = await visit({ browser, launched, session }, '/compliance');
   const link = page.getByRole('link', { name: 'greeting' }).first();
@@ -113,7 +113,7 @@ test.each(VIEWS)(
   },
 );
 
-/** An hour after the last password, and with the permission that an admin gives. */
+/** Ages the last authentication by an hour and adds the permission that an admin grants. */
 async function anHourLater(data: string): Promise<void> {
   const database = await openPgliteSession(join(data, 'server/pg'));
   await database.script(`UPDATE "Session" SET "provenAt" = now() - interval '1 hour';
@@ -133,7 +133,7 @@ test.runIf(process.getuid?.() === 0)(
     await using allowed = await launch({ data: launched.data, port, through });
     const { page, dialog } = await previewFix(allowed);
     const make = dialog.getByRole('button', { name: 'Apply 1 change' });
-    // The agent has just started: it may have yet to connect, and mends by itself in half a minute.
+    // The agent has just started. It may not be connected yet, and remediates on its own in 30 s.
     const isOffered = async () => {
       const isThere = await make.waitFor({ timeout: 3_000 }).then(
         () => true,

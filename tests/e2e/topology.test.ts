@@ -88,7 +88,7 @@ test('the node list shows the failure evidence on hovering over the status', asy
   const { page, faults } = await open('/nodes');
   const row = page.getByRole('row').filter({ hasText: down.name });
   const why = page.getByRole('tooltip').getByText(/^dead according to \d+ peers/);
-  // A pointer that was there before the page was alive has to come again.
+  // A hover before hydration must be repeated.
   await until(
     async () => {
       await page.mouse.move(0, 0);

@@ -24,7 +24,7 @@ const input = (json: unknown, meta?: unknown) =>
   JSON.stringify({ json, ...(meta ? { meta } : {}) });
 const setUp = { code: 'x', name: 'x', email: 'x@example.org', password: 'x'.repeat(20) };
 
-/** Inputs that a transformer may stumble over; the procedure is open to everybody. */
+/** Inputs that may break the transformer. The procedure is public. */
 const INPUTS: readonly (readonly [string, string])[] = [
   ['no JSON', '{"json":'],
   ['nothing', ''],

@@ -13,7 +13,7 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 const HOSTS = ['127.0.0.1', 'localhost', '[::1]', 'ops.example.org'] as const;
 
-/** Some 300 ways to be nearly, or not at all, a page of this server. */
+/** About 300 look-alike and unrelated origins. */
 function originsFor(host: string, port: number): string[] {
   const address = `${host}:${port}`;
   const names = [
@@ -59,7 +59,7 @@ function originsFor(host: string, port: number): string[] {
   const all = [...schemes.flatMap((scheme) => names.map((name) => scheme + name)), ...odd];
   // A header cannot carry more than Latin-1, and a client trims its ends.
   const sendable = all.map((one) => Buffer.from(one, 'utf8').toString('latin1'));
-  // Of a server in plain text; the same in https is somebody else's page, and among the wrong ones.
+  // The server uses HTTP, so the HTTPS variant is one of the foreign origins.
   const right = `http://${address}`;
   const named = [...sendable, `https://${address}`];
   return [...new Set(named)].filter((one) => one.trim().toLowerCase() !== right);
@@ -72,7 +72,7 @@ async function opens(path: string, headers: Record<string, string>): Promise<boo
   return true;
 }
 
-/** Ten at a time; those that were let in. */
+/** Tries ten at a time and returns those that were accepted. */
 async function letIn(path: string, all: readonly Record<string, string>[]) {
   const found: string[] = [];
   for (let start = 0; start < all.length; start += 10) {

@@ -7,7 +7,7 @@ import { type Exchange, exchange } from './support/exchange';
 const KIB = 1024;
 const MANY = 40 * TIMES;
 const AT_ONCE = 10;
-/** What nobody has to sign in for must not be a way to keep the server busy. */
+/** Unauthenticated downloads must not allow a denial of service. */
 const WAIT_MS_MAX = timeLimit(2_000);
 
 let server: TestServer;
@@ -62,7 +62,7 @@ describe.each(FILES)(`%s, seed ${SEED}`, (_name, path, bytesMax) => {
         mutated(requestOf(path(), luck.pick(HEADERS)), luck),
       );
       const answers = await askAll(requests);
-      // Two requests may have been made of one.
+      // One request may have been split into two.
       const sizes = answers.map(({ sizeBytes }) => sizeBytes);
       expect(Math.max(...sizes)).toBeLessThan(2 * bytesMax());
       expect(Math.max(...answers.map(({ tookMs }) => tookMs))).toBeLessThan(WAIT_MS_MAX);

@@ -16,15 +16,17 @@ let server: TestServer;
 let agent: TestAgent;
 let rig: ComplianceRig;
 let mender: Credentials;
-/** Questions that reached the node. */
+/** Requests that reached the node. */
 let heard = 0;
 let afterAnswer = () => {};
 let people = 0;
 
 const GRANT = `UPDATE "User" SET grants = '{enforce}' WHERE id = $1`;
-/** A long run outlasts the five minutes of a proof, after which any request would be refused. */
+/**
+ * A long run exceeds the five-minute reauthentication window, after which all requests would fail.
+ */
 const STAYS_PROVEN = `UPDATE "Session" SET "provenAt" = now() + interval '1 day' WHERE "userId" = $1`;
-/** What makes a session worthless that would have done. */
+/** Ways to invalidate an otherwise sufficient session. */
 const ENDS = [
   `UPDATE "User" SET grants = '{exec}' WHERE id = $1`,
   `UPDATE "User" SET role = 'viewer' WHERE id = $1`,
@@ -41,7 +43,7 @@ async function session(role: Role, ...changes: string[]): Promise<Credentials> {
   return { cookie: browser.cookie };
 }
 
-/** @returns the status of HTTP */
+/** @returns the HTTP status */
 async function ask(credentials: Credentials, rules: string, nodeId = agent.nodeId) {
   const answer = await fetch(`${server.url}/api/trpc/compliance.enforce`, {
     method: 'POST',

@@ -40,7 +40,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-/** The same limits, sooner; they are looked at as often as the server itself says. */
+/** Shortens the timeouts but keeps the server's own check interval. */
 function hurried(http: HttpServer): HttpServer {
   expect(http.server.headersTimeout).toBeLessThanOrEqual(15_000);
   expect(http.server.requestTimeout).toBeLessThanOrEqual(60_000);

@@ -22,7 +22,7 @@ async function connected(path: string, options = {}): Promise<WebSocket> {
   return socket;
 }
 
-/** A frame of MessagePack by its bytes: type, length in four bytes. */
+/** A raw MessagePack frame: the type and a four-byte length. */
 const long = (type: number, length: number, ...rest: number[]) =>
   Buffer.from([type, ...Buffer.from(Uint32Array.of(length).buffer).reverse(), ...rest]);
 

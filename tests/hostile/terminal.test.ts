@@ -6,9 +6,9 @@ import { terminalCell, terminalJson, terminalText } from '@/common/base/terminal
 import { createCliOutput } from '@/server/cli/cli-output';
 import { PAYLOADS } from './support/payloads';
 
-/** What a terminal would obey, or read in another order than it is written. */
+/** Control characters and bidirectional overrides. */
 const OBEYED = /(?!\n)[\p{Cc}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/u;
-/** Colours of our own are let through, since our own lines have them. */
+/** Colour codes that OpsBro itself prints are allowed. */
 const withoutColours = (text: string) =>
   text.replaceAll(new RegExp(`${String.fromCharCode(27)}\\[(0|1|2|3[1236])m`, 'g'), '');
 const plain = {

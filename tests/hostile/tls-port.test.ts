@@ -10,7 +10,7 @@ import { exchange } from './support/exchange';
 
 const MANY = 40 * TIMES;
 const BYTES_MAX = 4_096;
-/** Ten seconds for a handshake, and a busy machine. */
+/** The ten-second handshake timeout, plus a margin for load. */
 const HANDSHAKE_MS_MAX = 20_000;
 const WAIT_MS_MAX = timeLimit(2_000);
 
@@ -23,7 +23,7 @@ beforeAll(async () => {
 afterAll(() => server[Symbol.asyncDispose]());
 afterEach(async () => expect(await statusOverTls()).toBe(200));
 
-/** What a client of TLS says first. */
+/** Captures a TLS ClientHello. */
 async function clientHello(): Promise<Buffer> {
   const listener = createServer().listen(0, '127.0.0.1');
   await once(listener, 'listening');
@@ -98,7 +98,7 @@ describe(`the encrypted port, seed ${SEED}`, () => {
     const halves = Array.from({ length: MANY }, () =>
       hello.subarray(0, 1 + luck.below(hello.length - 1)),
     );
-    // Beside them who means well is let in.
+    // A legitimate client is still served.
     const [{ sizeBytesMax, tookMsMax }, status] = await Promise.all([
       sayAll(halves, true),
       statusOverTls(),

@@ -10,7 +10,7 @@ import { must } from './support/run';
 
 const canTrace = process.getuid?.() === 0 && existsSync('/usr/bin/strace');
 
-/** All that makes another of files or of the kernel; what is opened is judged by how. */
+/** System calls that modify files or the kernel. Opens are classified by their flags. */
 const CALLS = [
   ...[
     'open',
@@ -38,10 +38,10 @@ const CALLS = [
   ],
 ];
 const OPENED_TO_READ = /\bopen(?:at2?)?\((?!.*O_(?:WRONLY|RDWR|CREAT|TRUNC|APPEND))/;
-/** What is written there is kept nowhere. */
+/** Writes to these devices are not persisted. */
 const NOWHERE = /"\/dev\/(?:null|tty|pts\/\d+)"/;
 
-/** Lines of calls that change something, without those that name a path below `own`. */
+/** Trace lines of modifying calls, excluding paths below `own`. */
 function changesIn(trace: string, own: string): readonly string[] {
   const calls = trace.split('\n').filter((line) => /^\d+ +[a-z0-9_]+\(/.test(line));
   return calls.filter(
@@ -58,7 +58,7 @@ test.runIf(canTrace)(
       const [trace, data] = [join(directory, 'trace'), join(directory, 'data')];
       const strace = ['strace', '-fA', '-o', trace, `--trace=${CALLS.join()}`, process.execPath];
       let { rules } = parse(DRIFTED.replace('user: me', 'user: root')) as { rules: unknown[] };
-      // What comes after a rule that fails on this machine is not looked at, and gets a run of its own.
+      // Rules after one that fails on this host are skipped, so they get another run.
       while (rules.length > 0) {
         const file = JSON.stringify({ summary: 'x', mode: 'audit', rules });
         const found: RuleResult[] = JSON.parse(
@@ -70,7 +70,7 @@ test.runIf(canTrace)(
         rules = rules.filter((_, at) => found[at]?.state === 'unknown');
       }
       const text = readFileSync(trace, 'utf8');
-      // It did look, and this would see a change.
+      // Verify that the audit ran and that the trace would reveal a change.
       expect(text).toContain('/swappiness"');
       expect(changesIn('1 unlink("/etc/motd") = 0\n', data)).toHaveLength(1);
       expect(changesIn(text, data)).toEqual([]);

@@ -9,9 +9,9 @@ import { allowedByOwner } from '../support/allowed-by-owner';
 const isRoot = process.getuid?.() === 0;
 const NAMES = ['one', 'two', 'three'];
 const TURN_MS = 30_000;
-/** All of them have been at it, after an agent that has just started has waited for the others. */
+/** Time for every agent's turn, including the initial wait for peers. */
 const ALL_MS = (NAMES.length + 2) * TURN_MS;
-/** Of the loopback network, and nobody else's. */
+/** A random loopback address, to avoid collisions. */
 const HOST = `127.${randomInt(1, 255)}.${randomInt(1, 255)}.${randomInt(1, 255)}`;
 
 let built: BuiltAgent;
@@ -24,7 +24,7 @@ beforeAll(() => {
 });
 afterAll(() => built?.end());
 
-/** An agent whose own pack wants a file that is not there. */
+/** Starts an agent whose local pack requires a missing file. */
 async function start(name: string, ...words: string[]): Promise<void> {
   const pack = join(data(name), 'packs/local/site');
   mkdirSync(join(pack, 'compliance'), { recursive: true });
@@ -36,11 +36,11 @@ async function start(name: string, ...words: string[]): Promise<void> {
   await built.startAt(data(name), '--name', name, ...easy, ...words);
 }
 
-/** When it mended its file last, if that was since then. */
+/** Time of the last remediation, if after `sinceMs`. */
 async function fixedMs(name: string, sinceMs: number): Promise<number | undefined> {
   const words = ['compliance', 'history', '--json', '--data', data(name)];
   const { code, stdout } = await built.run(words);
-  // An agent that has no time to answer is asked again.
+  // A busy agent is polled again.
   if (code !== 0) return undefined;
   const events: readonly RuleEvent[] = JSON.parse(stdout);
   return events.findLast(({ to, atMs }) => to === 'fixed' && atMs > sinceMs)?.atMs;

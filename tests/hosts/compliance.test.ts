@@ -23,7 +23,7 @@ describe.skipIf(!canRunHosts)('apt of a real Debian', () => {
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'opsbro-apt-'));
     root = await mountRoot(directory, await debianRoot('systemd'));
-    // There is no way to Debian's own archive from here.
+    // The Debian archive is unreachable from here.
     writeFileSync(join(root, 'etc/apt/sources.list'), '');
     archive = await PackageArchive.open(join(root, 'srv/site'), join(directory, 'gpg'));
     await archive.publish('site-tool', '1.0');
@@ -51,7 +51,7 @@ describe.skipIf(!canRunHosts)('apt of a real Debian', () => {
 });
 
 const SLEEP = '/bin/sleep 1000';
-/** A service as each of them has it. */
+/** A service definition for each init system. */
 const SERVICES: Record<RootKind, readonly [path: string, text: string]> = {
   systemd: [
     'etc/systemd/system/demo.service',

@@ -36,7 +36,7 @@ tar -cf /srv/site.tar -C /etc skel
 cp -r /etc/skel /srv/origin; cd /srv/origin; git init -q -b main; git add .
 git -c user.name=a -c user.email=a@example.org commit -qm one`;
 
-/** By other eyes than those of the rules. A file that is written anew, even the same, has another ctime. */
+/** Inspects the host independently of the rules. The ctime reveals even an identical rewrite. */
 const STATE = `find /etc /opt /home /var/lib/dpkg /var/lib/apt /var/lib/nfs -printf '%p %i %C@\\n'
 nft --handle list ruleset; ip route; ip -6 route show root fd00::/8; grep ' /mnt ' /proc/1/mountinfo || :
 sysctl net.ipv4.ip_local_port_range; systemctl show -p InvocationID ssh nightly.timer`;
@@ -56,7 +56,10 @@ async function sh(script: string): Promise<string> {
   return output;
 }
 
-/** By a new agent each time. @returns a line for each rule */
+/**
+ * Runs the rules with a fresh agent.
+ * @returns a line for each rule
+ */
 async function keep(rules: Rules, mode = 'enforce'): Promise<string[]> {
   const file = { summary: 'x', mode, rules: rules.map(([type, wanted]) => ({ [type]: wanted })) };
   writeFileSync(join(host.root, 'srv/rules.yaml'), JSON.stringify(file));
@@ -84,7 +87,7 @@ describe.skipIf(!canRunHosts)('on Debian with systemd', () => {
   beforeAll(async () => {
     network = await openNetwork(239);
     host = await startHost({ network, name: 'converging' });
-    // From outside: the host has no way to Debian's archive.
+    // Install from outside, since the host cannot reach the Debian archive.
     await must('chroot', host.root, 'sh', '-c', INSTALL);
     await sh(PREPARE);
     await buildRuleKeeper(join(host.root, 'srv'));

@@ -11,7 +11,7 @@ const HOSTS = 4;
 const KEY = 1;
 const SOON = { timeout: 20_000, interval: 100 };
 
-/** What may take a round of searching, or of asking the dead. */
+/** Allows for a round of discovery or of probing dead members. */
 const LASTING = { timeout: 60_000, interval: 250 };
 
 describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
@@ -151,7 +151,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
 
   test('rejoin from stored peers after a full outage', async () => {
     await startAll(3);
-    // Kept every few seconds.
+    // Peers are persisted every few seconds.
     await sleep(7_000);
     for (const port of [0, 1, 2]) await lab.at(port).kill('SIGKILL');
     for (const port of [2, 1, 0]) await lab.at(port).start();

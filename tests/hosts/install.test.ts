@@ -34,7 +34,7 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
     expect(await traces()).toBe('');
   });
 
-  /** What is on the machine of an agent. */
+  /** Lists the agent's files on the host. */
   const traces = async () =>
     (await host.sh('find / -xdev -path /proc -prune -o -name "*opsbro*" -print')).output;
   const fetched = async () => (await server.issue()).oneLiner.replace(/ && echo .*/, ')');

@@ -9,16 +9,16 @@ import { keepOnce } from './support/keep-once';
 
 const canTrace = process.getuid?.() === 0 && existsSync('/usr/bin/strace');
 
-/** What changes files but for their content, which is in a file beside the old one meanwhile. */
+/** Calls that modify files, except content writes, which go to a temporary file. */
 const STEPS = 'fsync,fdatasync,rename,unlink,fchmod,chmod,fchown,chown,mkdir,symlink,ftruncate';
-/** Each of them waits, so that the end comes before the next one. */
+/** Delays each call, so that the kill arrives before the next one. */
 const SLOW = `--inject=${STEPS}:delay_enter=15000`;
 
 const FILE = '/etc/site.conf';
 /** Too long for one write. */
 const LINES = 'as it was\n'.repeat(50_000);
 const [OLD, NEW] = [`${LINES}old\n`, `${LINES}new\n`];
-/** A copy stands for the service that reads the file anew. */
+/** A copy simulates a service that reloads the file. */
 const rules = () => `summary: x
 mode: enforce
 rule:
@@ -35,7 +35,7 @@ beforeAll(async () => {
 });
 afterAll(() => machine?.remove());
 
-/** @returns whether it was killed, and had not ended before */
+/** @returns whether it was killed before it finished */
 async function enforce(killAfterSteps: number): Promise<boolean> {
   const words = ['-f', '-qq', `--trace=${STEPS}`, SLOW, process.execPath];
   const child = spawn('strace', [...words, program, machine.root, machine.at('/data'), rules()], {
@@ -53,7 +53,7 @@ async function enforce(killAfterSteps: number): Promise<boolean> {
   return code !== 0;
 }
 
-/** With all that it runs, as when the power goes. */
+/** Kills its children too, as a power loss would. */
 function kill({ pid }: ChildProcess): void {
   if (pid !== undefined) process.kill(-pid, 'SIGKILL');
 }
@@ -69,7 +69,7 @@ test.runIf(canTrace)(
       wasKilled = await enforce(steps);
       expect([OLD, NEW].includes(machine.text(FILE) ?? '')).toBe(true);
       expect(machine.mode(FILE)).toBe(0o640);
-      // A command of the one that was killed may still run, and is not begun again until it has ended.
+      // A command of the killed agent may still be running, and is not restarted until it exits.
       const next = async () =>
         (await keepOnce(machine.root, machine.at('/data'), rules()))[0]?.reason;
       await expect.poll(next, { timeout: 30_000 }).toBe('');
@@ -77,7 +77,7 @@ test.runIf(canTrace)(
       expect(machine.text('/read') === NEW).toBe(true);
       expect(machine.names('/etc')).toEqual(['group', 'passwd', 'site.conf']);
     }
-    // The journal before it, the file, its folder, the journal behind it.
+    // The steps cover the journal, the file, its directory and the journal again.
     expect(steps).toBeGreaterThan(8);
   },
 );

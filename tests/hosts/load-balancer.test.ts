@@ -9,7 +9,7 @@ import { must, run } from './support/run';
 
 const canBalance = lacksSwitch() === undefined && existsSync('/usr/sbin/haproxy');
 const LASTING = { timeout: 90_000, interval: 250 };
-/** Where an agent looks for the word of whoever owns the machine. */
+/** Location of the enforcement allowlist. */
 const OWNER = '/etc/opsbro';
 
 const PLAIN = `defaults
@@ -62,7 +62,7 @@ check: [haproxy, -c, -q, -f, "{file}"]
 command: [sh, -c, 'kill -USR2 "$(cat "$0")"', "${pid}"]
 `,
     );
-    // Only the balancer is allowed to be changed: below /etc/netns each host has its own /etc.
+    // Only the balancer allows changes. Each host has its own /etc under /etc/netns.
     const [balancer] = lab.hosts;
     put(
       `/etc/netns/${balancer?.namespace}/opsbro/ceiling.yaml`,
@@ -85,7 +85,7 @@ command: [sh, -c, 'kill -USR2 "$(cat "$0")"', "${pid}"]
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** Who answers through the balancer, over some requests. */
+  /** The backends that respond through the balancer over several requests. */
   async function answering(): Promise<string> {
     const names = new Set<string>();
     for (let request = 0; request < 4; request++) {

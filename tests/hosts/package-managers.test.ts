@@ -29,7 +29,7 @@ describe.skipIf(!canRunHosts)('the package managers of other distributions', () 
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** The machine has this one alone. */
+  /** Makes this the only package manager on the host. */
   function rulesWith(name: (typeof MANAGERS)[number]) {
     for (const other of MANAGERS) {
       if (other !== name) rmSync(join(root, 'usr/bin', other));

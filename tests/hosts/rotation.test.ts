@@ -10,11 +10,11 @@ import { startJoined } from './support/start-joined';
 const HOSTS = 6;
 const LOSS = 0.25;
 const CHANGES = 3;
-/** Whoever was away is let in again within this. */
+/** Maximum time for an offline member to rejoin. */
 const BACK_MS_MAX = 60_000;
 const LASTING = { timeout: 90_000, interval: 250 };
 
-/** Five agents that have a server, and a sixth machine for whoever finds an old key. */
+/** Five enrolled agents, and a sixth host for an attacker with an old key. */
 describe.skipIf(lacksSwitch() !== undefined)('zone key rotation under packet loss', () => {
   let folder: string;
   let lab: GossipHosts;

@@ -9,7 +9,7 @@ const OPSBRO = 'node /opt/opsbro/opsbro.mjs';
 const DATA = '--data /var/lib/opsbro';
 const CEILING = '/etc/opsbro/ceiling.yaml';
 
-/** It may have had its turn before it was asked. */
+/** A scheduled run may already have remediated it. */
 const MENDED = /^(?:fixed|compliant): $/;
 
 const RULES = {
@@ -18,7 +18,7 @@ const RULES = {
   account: 'rule:\n  user: {name: deploy}\n',
 };
 
-/** A package that goes when it is let, and tells with which rights it made its last file. */
+/** A package whose removal blocks until released, and that reports the mode of its last file. */
 const PACKAGE = `set -e
 mkdir -p /tmp/site/DEBIAN
 printf 'Package: site\\nVersion: 1\\nArchitecture: all\\nMaintainer: x <x@example.org>\\nDescription: x\\n' >/tmp/site/DEBIAN/control
@@ -41,7 +41,7 @@ describe.skipIf(!canRunHosts)('an agent that systemd runs', () => {
     return output;
   };
   const install = () => must(`${OPSBRO} agent service-install ${DATA} --wait 60s`);
-  /** How a rule stands after it had its chance, and why. */
+  /** Runs a rule and returns its status and reason. */
   const keep = async (name: keyof typeof RULES) => {
     const { output } = await host.sh(`${OPSBRO} compliance launch site.${name} --json ${DATA}`);
     const { rules } = JSON.parse(output) as { rules: { state: string; reason: string }[] };

@@ -9,7 +9,7 @@ import { type HostsServer, pasted, startHostsServer } from './support/hosts-serv
 import { type Network, openNetwork } from './support/network';
 
 const APPEARS_S_MAX = 10;
-/** Figures, for whoever runs this to write them down. */
+/** Prints measurements for the record. */
 const say = (text: string) => void process.stdout.write(`${text}\n`);
 
 interface Machine {
@@ -30,7 +30,7 @@ const ASK: Record<RootKind, (verb: string) => string> = {
   init: (verb) => `/etc/init.d/opsbro-agent ${verb}`,
 };
 
-/** What the agent says of itself, asked on its machine; `undefined` while it does not answer. */
+/** The agent's status, queried on its host; `undefined` while it does not respond. */
 async function infoOf(host: TestHost) {
   const { code, output } = await host.sh('opsbro agent info --json');
   return code === 0
@@ -103,7 +103,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     );
     const [seenJoin, seenSecret, ...files] = output.trim().split('\n');
     expect(Number(seenJoin)).toBeGreaterThan(0);
-    // The shell that reads this very script has it in no argument either.
+    // Even the shell that runs the script does not have it in its arguments.
     expect(Number(seenSecret)).toBe(0);
     expect(files).toEqual([]);
   });

@@ -18,11 +18,11 @@ import {
 } from './support/stacked-zones';
 import { startJoined } from './support/start-joined';
 
-/** A relay is missed, another elected, and every zone has heard of it. */
+/** Time to detect a relay failure, elect another and propagate that to every zone. */
 const LASTING = { timeout: 90_000, interval: 500 };
 const WATCHED_MS = 20_000;
 const WATCHES_MAX = 5;
-/** Until all that may know a new card have it. */
+/** Propagation time of member metadata. */
 const SPREAD_MS = 3_000;
 
 const NO_FAULTS: readonly string[] = [];
@@ -56,7 +56,7 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
     rmSync(folder, { recursive: true, force: true });
   }
 
-  /** One of the two that speak for paris, and what comes of it when it is killed. */
+  /** Kills one of the two paris relays and returns the outcome. */
   async function killRelay(): Promise<{ readonly killed: string; readonly before: string[] }> {
     const before = await zones.relays('paris');
     const [killed = ''] = before;
@@ -67,8 +67,8 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
   }
 
   /**
-   * What is sent while no card changes. Relays tell other zones of a new one at once, and in its first minute
-   * each agent has one for the first results of its checks.
+   * Traffic while member metadata is stable. Relays forward updates to other zones immediately, and
+   * each agent sends one in its first minute for its first check results.
    */
   async function datagramsAtRest() {
     for (let watch = 0; watch < WATCHES_MAX; watch += 1) {
@@ -86,7 +86,7 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
   describe('on one machine, without a key', () => {
     const addressOf = (index: number) => `127.0.0.${index + 11}`;
 
-    /** Its zone, and one of the zone above, to begin with. */
+    /** Arguments for its zone and a seed in the parent zone. */
     function wordsFor(name: string): string[] {
       const zone = zoneOf(name);
       const near = [zone, ...STACK[zone].above.slice(0, 1)].map((each) => `${each}-1`);
@@ -156,7 +156,7 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
       expect(between.filter(({ count }) => count > 0)).toEqual([]);
       const count = pairs.reduce((sum, pair) => sum + pair.count, 0);
       expect(count).toBeGreaterThan((STACKED_NAMES.length * WATCHED_MS) / 1_000);
-      // The switch lists whoever sent anything since the start, news too.
+      // The switch lists all traffic since startup, including broadcasts.
       expect(between.filter(({ source, target }) => !areNeighbours(source, target))).toEqual([]);
     });
 
@@ -195,7 +195,7 @@ function areNeighbours(one: StackedZone, other: StackedZone): boolean {
   return STACK[one].above[0] === other || STACK[other].above[0] === one;
 }
 
-/** @returns datagrams from one agent to another between two answers of the switch, with the zones of both */
+/** @returns datagrams between agents from one switch reading to the next, with both zones */
 function datagramsSince(before: string, after: string) {
   const earlier: Record<string, number> = JSON.parse(before);
   return Object.entries<number>(JSON.parse(after)).flatMap(([ports, count]) => {

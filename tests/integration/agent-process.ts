@@ -13,7 +13,7 @@ export interface ServerPlace {
   readonly serverKey: string;
 }
 
-/** The built agent as a process that a test may kill, over one directory. */
+/** The built agent as a killable process with a persistent directory. */
 export class AgentProcess {
   readonly directory: string;
   readonly #flags: readonly string[];
@@ -25,7 +25,7 @@ export class AgentProcess {
     this.#flags = flags;
   }
 
-  /** Makes its key, the first time. */
+  /** Creates the key on first use. */
   async publicKey(): Promise<string> {
     return (await this.ask('agent', 'print', 'public-key')).trim();
   }
@@ -40,7 +40,7 @@ export class AgentProcess {
     });
   }
 
-  /** @returns what a command prints about it */
+  /** @returns the output of a CLI command */
   async ask(...words: readonly string[]): Promise<string> {
     const all = [AGENT, ...words, '--data', this.directory];
     const options = { cwd: PROJECT, env: bareEnvironment() };
@@ -51,7 +51,7 @@ export class AgentProcess {
     return endProcess(this.#child, 'SIGKILL');
   }
 
-  /** As a person would. */
+  /** Stops gracefully. */
   stop(): Promise<void> {
     return endProcess(this.#child, 'SIGTERM');
   }

@@ -107,7 +107,7 @@ async function createAgent(config: AgentConfig, identity: ReturnType<typeof open
 const ask = (question: Parameters<TestServer['services']['questions']['ask']>[1]) =>
   server.services.questions.ask(nodeId, question);
 
-/** The check that is always bad, as the server knows it. */
+/** The server's view of the check that always fails. */
 const always = async () =>
   (await server.database.prisma.nodeCheck.findMany({ where: { nodeId, check: 'own.always' } }))[0];
 

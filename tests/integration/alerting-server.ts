@@ -8,8 +8,8 @@ import { findTestTemplate, quietLog } from '../support/test-database';
 import { admin, startTestServer } from '../support/test-server';
 
 /**
- * A program: a server that tells a webhook of everything, until it is killed. The first time it is
- * given the keys of its nodes; started again on the same folder and port it is the same server.
+ * Runs a server that sends all alerts to a webhook until it is killed. The first start receives the
+ * node keys; a restart with the same folder and port resumes the same server.
  */
 const [folder = '', port = '', address = '', ...publicKeys] = process.argv.slice(2);
 const directory = join(folder, 'db');

@@ -12,7 +12,7 @@ import { OtherProcess } from '../server/db/other-process';
 const NAMES = ['web-1', 'web-2', 'web-3'] as const;
 const PATIENCE = { timeout: 90_000, interval: 250 };
 const PROGRAM = new URL('./alerting-server.ts', import.meta.url);
-/** Of the loopback network, and nobody else's. */
+/** A random loopback address, to avoid collisions. */
 const HOST = `127.${randomInt(1, 255)}.${randomInt(1, 255)}.${randomInt(1, 255)}`;
 
 const folder = mkdtempSync(join(tmpdir(), 'opsbro-alone-'));
@@ -44,7 +44,7 @@ async function addressOf(name: string): Promise<string> {
     .address;
 }
 
-/** Who tells people, as each agent sees it. */
+/** The notifier according to each agent. */
 async function tellers(): Promise<readonly string[]> {
   const infos = NAMES.map(
     async (name) => (await built.callAt(data(name), 'GET', '/v1/agent')).body,
@@ -52,14 +52,14 @@ async function tellers(): Promise<readonly string[]> {
   return ((await Promise.all(infos)) as AgentInfo[]).map(({ alerts }) => alerts.by).sort();
 }
 
-/** Somebody's script says how the backup of a machine went. */
+/** Submits a passive result for the backup check of a host. */
 async function backup(name: string, state: 'ok' | 'critical'): Promise<void> {
   const body = JSON.stringify({ state, output: `the backup is ${state}` });
   const answer = await built.callAt(data(name), 'POST', '/v1/checks/test.backup/result', body);
   expect(answer).toMatchObject({ status: 200 });
 }
 
-/** Whether it knows where to tell people, from its server. */
+/** Whether the agent has received a notification channel from the server. */
 function hasChannel(name: string): boolean {
   try {
     const orders = JSON.parse(readFileSync(join(data(name), 'alerts/orders.json'), 'utf8'));
@@ -89,7 +89,7 @@ function alerts(name: string, ...words: string[]) {
   return built.run(['alerts', ...words, '--data', data(name)]);
 }
 
-/** Somebody at a node sees what is wrong, takes it, and silences another one. */
+/** From a node, lists alerts, acknowledges one and silences another. */
 async function answersWithoutServer(): Promise<void> {
   const listed = await alerts('web-3', 'list');
   expect(listed).toMatchObject({
@@ -122,10 +122,10 @@ test('one of three agents notifies while the server is down, and the resolution 
 
   await startServer();
   await expect.poll(tellers, PATIENCE).toEqual(['server', 'server', 'server']);
-  // Longer than anybody waits between two messages.
+  // Longer than any interval between notifications.
   await sleep(12_000);
   expect(receiver.titles).toEqual(['problem: test.backup is critical on web-3']);
-  // What people decided at the nodes meanwhile is the server's by now.
+  // Actions taken on the nodes have now been synced to the server.
   const maintenance = async () => (await alerts('web-2', 'maintenance')).stdout;
   await expect.poll(maintenance, PATIENCE).toMatch(/new kernel \(web-2\)/);
   const open = async () => JSON.parse((await alerts('web-3', 'list', '--json')).stdout)[0];

@@ -9,7 +9,7 @@ const PATIENCE_MS = 60_000;
 
 type Told = { kind: string; url?: string; serverKey?: string; message?: string };
 
-/** The built server and the built agent as processes that a test may kill, over one directory. */
+/** The built server and agent as killable processes with a persistent directory. */
 export class FleetOfOne {
   readonly #folder: string;
   #port = 0;
@@ -47,7 +47,7 @@ export class FleetOfOne {
     this.#port = Number(new URL(url).port);
   }
 
-  /** Has the agent make its key, and the server admit it. */
+  /** Creates the agent key and enrols it. */
   async enrol(): Promise<void> {
     const publicKey = await this.#agent.publicKey();
     const server = this.#server;
@@ -69,7 +69,7 @@ export class FleetOfOne {
     return this.#agent.kill();
   }
 
-  /** Reports that the agent keeps because nobody acknowledged them; undefined while it starts. */
+  /** Unacknowledged reports in the outbox; undefined during startup. */
   async waitingReports(): Promise<number | undefined> {
     try {
       const { state, outbox } = JSON.parse(await this.#agent.ask('agent', 'info', '--json')).uplink;
@@ -79,7 +79,7 @@ export class FleetOfOne {
     }
   }
 
-  /** Ends both as a person would, the agent first. */
+  /** Stops both gracefully, the agent first. */
   async stop(): Promise<void> {
     await this.#agent.stop();
     await endProcess(this.#server, 'SIGTERM');

@@ -26,7 +26,7 @@ const reasonOn = ({ agent }: Member) => agent.monitoring.enforcement.pause.reaso
 const confirmedBy = (count: number) =>
   until(`${count} confirm`, async () => (await api().killSwitch()).confirmed === count);
 
-/** With one rule, which wants a file. */
+/** Joins an agent with one rule that requires a file. */
 function joinWithRule(name: string, url: string): Promise<Member> {
   const packsDirectory = join(fleet.owner, name, 'packs');
   const pack = join(packsDirectory, 'own');

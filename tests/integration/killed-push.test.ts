@@ -13,7 +13,7 @@ import { AgentProcess } from './agent-process';
 
 const SEED = Number(process.env.OPSBRO_TEST_SEED ?? 20_261_224);
 const KILLS = Number(process.env.OPSBRO_TEST_KILLS ?? 5);
-/** Within this a push has come to all, on a machine that does nothing else. */
+/** Time for a push to reach all agents on an idle host. */
 const PUSH_MS = 500;
 const FILES = 20;
 const PATIENCE_MS = 120_000;
@@ -47,7 +47,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** All files of a revision say the same, so that a mixture of two shows. */
+/** All files of a revision share a marker, which reveals mixed revisions. */
 async function push(word: string): Promise<void> {
   const { revision: base } = await api.packs.files.query({ scope });
   const changes = Array.from({ length: FILES }, (_, at) => {
@@ -56,7 +56,7 @@ async function push(word: string): Promise<void> {
   await api.packs.push.mutate({ scope, base, reason: word, changes });
 }
 
-/** What an agent has in force, as it lies on its disk. */
+/** The agent's active packs, read from disk. */
 function onDisk({ directory }: AgentProcess) {
   const root = pushedDirectory(directory);
   const order = JSON.parse(readFileSync(join(root, scope, 'order.json'), 'utf8'));
@@ -72,7 +72,7 @@ test(
   async () => {
     const random = seededRandom(SEED);
     for (let kill = 1; kill <= KILLS; kill++) {
-      // One that its server did not live to answer was made or was not; the next one tells.
+      // An interrupted push may or may not have committed; the next push reveals which.
       const pushing = push(`push ${kill}`).catch(() => undefined);
       await sleep(random.next() * PUSH_MS);
       const victim = Math.floor(random.next() * (agents.length + 2));

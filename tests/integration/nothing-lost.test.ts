@@ -18,7 +18,7 @@ const SEED = Number(process.env.OPSBRO_TEST_SEED ?? 20_261_122);
 const KILLS_OF_EACH = 3;
 const LIFE_MS_MIN = 300;
 const LIFE_MS_MAX = 2_000;
-/** A collector that runs each second on a machine that does nothing else. */
+/** Maximum gap for a one-second collector on an idle host. */
 const HOLE_MS_MAX = 3_000;
 
 const folder = mkdtempSync(join(tmpdir(), 'opsbro-lost-'));
@@ -64,7 +64,7 @@ function victims(random: Random): readonly ('server' | 'agent')[] {
   });
 }
 
-/** Times of every sample of the steady series that lies in the database, doubles and all. */
+/** Timestamps of all stored samples of the steady series, including duplicates. */
 async function sampleTimes(): Promise<number[]> {
   const series = await database.prisma.series.findFirstOrThrow({
     where: { metric: 'loadaverage.load1' },
@@ -80,7 +80,7 @@ async function sampleTimes(): Promise<number[]> {
       },
     });
   }
-  // Those of an hour that ended while the test ran.
+  // Include samples of an hour that ended during the test.
   for (const { data } of await database.prisma.sampleChunk.findMany({
     where: { seriesId: series.id },
   })) {

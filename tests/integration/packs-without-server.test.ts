@@ -36,7 +36,7 @@ async function push(text: string): Promise<number> {
   return (await packs.push({ scope, base, reason: text, changes })).revision;
 }
 
-/** How many nodes say that they run it. */
+/** Number of nodes that report this revision. */
 async function count(revision: number): Promise<number> {
   const nodes = await server.as(viewer).packs.nodes({ scope });
   return nodes.filter((node) => node.revision === revision).length;
@@ -63,7 +63,7 @@ test(
     await until('all run it', async () => (await count(first)) === names.length, PATIENCE_MS);
     expect(far.uplink.status().through).not.toBeNull();
 
-    // It is away while the next one comes, and when it is back there is no server.
+    // The node misses the next revision and returns when the server is down.
     await fleet.end(far);
     const second = await push('from another node');
     await until('the others run it', async () => (await count(second)) === 2, PATIENCE_MS);

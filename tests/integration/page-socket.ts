@@ -16,7 +16,7 @@ export async function setUpAccount({ ready: { url, setUpLink = '' } }: ServerPro
   if (!answer.ok) throw new Error(`no account was made: ${await answer.text()}`);
 }
 
-/** A page that somebody has open: which nodes it was told of, and when for the last time. */
+/** Simulates an open page and records the last update of each node. */
 export class PageSocket implements Disposable {
   readonly toldMs = new Map<string, number>();
   readonly #rows = new Map<string, NodeRow>();
@@ -60,17 +60,17 @@ export class PageSocket implements Disposable {
     this.#close = () => void socket.close();
   }
 
-  /** Whether it was told of a node since a moment of `performance.now()`. */
+  /** Whether a node update arrived since the given `performance.now()` time. */
   knows(nodeId: string, sinceMs: number): boolean {
     return (this.toldMs.get(nodeId) ?? Number.NEGATIVE_INFINITY) > sinceMs;
   }
 
-  /** A node as the page was told of it last. */
+  /** The last received row of a node. */
   row(nodeId: string): NodeRow | undefined {
     return this.#rows.get(nodeId);
   }
 
-  /** Resolves when it was told that a node has this name. */
+  /** Resolves when an update with this node name arrives. */
   async named(nodeId: string, name: string): Promise<void> {
     await until(`the page has the name ${name}`, () => this.row(nodeId)?.name === name);
   }

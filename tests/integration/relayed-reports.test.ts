@@ -18,7 +18,7 @@ import { QuietLog } from '../support/quiet-log';
 import { admin, startTestServer, type TestServer, viewer } from '../support/test-server';
 import { upTo } from '../support/up-to';
 
-/** Six times as fast as the real one, for what waits a minute. */
+/** Runs at six times real speed, to shorten one-minute waits. */
 const hurried: Clock = {
   ...systemClock,
   after: (delayMs, callback) => systemClock.after(delayMs / 6, callback),
@@ -39,13 +39,13 @@ afterEach(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-/** A machine with its agent's uplink, whose tunnels others may use. */
+/** A host with an agent uplink that can relay for others. */
 class RelayedMachine {
   readonly machine: Machine;
   readonly wire = new OpenTunnelWire();
-  /** Whether the server's address leads there. */
+  /** Whether the direct route to the server is cut. */
   isCut = false;
-  /** Takes what the server hands out. */
+  /** Applies packs deployed by the server. */
   packs: PushedPacks | undefined;
   #door: TunnelEndpoint | undefined;
 
@@ -118,12 +118,12 @@ class RelayedMachine {
     });
   }
 
-  /** Its tunnels, as if its process were gone. */
+  /** Closes its tunnels as if the process had died. */
   die(): void {
     this.wire.die();
   }
 
-  /** Something for the timeline, in a report of its own. */
+  /** Sends a timeline event in its own report. */
   event(text: string): void {
     const atMs = systemClock.wallMs();
     this.machine.uplink.sink.event({ kind: 'agent-started', atMs, text });

@@ -68,7 +68,7 @@ export class ServerProcess {
   }
 }
 
-/** A built agent that may be told another server each time it starts. */
+/** A built agent that can use a different server at each start. */
 export class AgentProcess {
   readonly name: string;
   nodeId = '';
@@ -99,7 +99,7 @@ export class AgentProcess {
     return (await this.#ask('agent', 'print', 'public-key')).trim();
   }
 
-  /** Reports that nobody acknowledged yet; undefined while it has no server. */
+  /** Unacknowledged reports; undefined while it has no server. */
   async waitingReports(): Promise<number | undefined> {
     try {
       const { state, outbox } = JSON.parse(await this.#ask('agent', 'info', '--json')).uplink;

@@ -34,29 +34,29 @@ interface Member {
 }
 
 interface Joining {
-  /** Its way to the server. */
+  /** The URL through which it reaches the server. */
   readonly url?: string;
-  /** Of an agent that ran before. */
+  /** The data directory of an earlier agent. */
   readonly directory?: string;
-  /** In place of the packs that are shipped. */
+  /** Replaces the built-in packs. */
   readonly packsDirectory?: string;
   readonly log?: Log;
 }
 
-/** Without its services, as in another process, only agents join that are enrolled already. */
+/** Without services, as for a server in another process, only enrolled agents can join. */
 type FleetServer = Pick<TestServer, 'url' | 'fingerprint'> & Partial<Pick<TestServer, 'services'>>;
 
-/** Ten times as fast as the real one, for what waits half a minute. */
+/** Runs at ten times real speed, to shorten 30-second waits. */
 const hurried: Clock = {
   ...systemClock,
   nowMs: () => systemClock.nowMs() * 10,
   after: (delayMs, callback) => systemClock.after(delayMs / 10, callback),
 };
 
-/** Whole agents with a directory each, in one process, which take packs from a server. */
+/** Full agents in one process, each with its own directory, that receive packs from a server. */
 export class SmallFleet implements AsyncDisposable {
   readonly log = new QuietLog();
-  /** Where the owner of all of them says what may be changed. */
+  /** Directory of the shared enforcement allowlist. */
   readonly owner = mkdtempSync(join(tmpdir(), 'opsbro-owner-'));
   readonly #server: FleetServer;
   readonly #members: Member[] = [];
@@ -83,7 +83,7 @@ export class SmallFleet implements AsyncDisposable {
     const { packsDirectory = join(process.cwd(), 'packs') } = before;
     const places = { dataDirectory: directory, packsDirectory };
     const usual = resolveConfig([], places);
-    // With the key of a zone it would listen everywhere.
+    // With a zone key it would otherwise listen on all interfaces.
     const config = {
       ...usual,
       gossip: { ...usual.gossip, listen: { host: '127.0.0.1', port: null } },
@@ -134,7 +134,7 @@ export class SmallFleet implements AsyncDisposable {
     return member;
   }
 
-  /** Its directory stays. */
+  /** Stops the agent and keeps its directory. */
   async end(member: Member): Promise<void> {
     member.store.stop();
     member.peers.stop();
@@ -150,7 +150,7 @@ export class SmallFleet implements AsyncDisposable {
   }
 }
 
-/** What is shipped judges the machine that runs the tests, which may be busy or full. */
+/** Built-in checks would evaluate the test host, which may be busy or full. */
 function switchOff(directory: string): void {
   const shipped = join(process.cwd(), 'packs');
   const isDefinition = /^[^/]+\/(?:checks|compliance)\/.+\.yaml$/;

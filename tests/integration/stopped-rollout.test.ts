@@ -37,7 +37,7 @@ afterAll(async () => {
 
 const api = () => server.as(operator);
 
-/** A check that is critical where more memory is there than that. */
+/** A check that is critical if the host has more memory than this. */
 const check = (bytes: number) =>
   `summary: Ours\ncritical_if: "{{collector.memory.memtotal}} > ${bytes}"\ninterval: 1s\nattempts: 1\n`;
 
@@ -51,7 +51,7 @@ async function rollOut(path: string, text: string, holdMs: number): Promise<Roll
   return (await last()) as RolloutView;
 }
 
-/** What each node runs; once none is behind. */
+/** The revision of each node, once none is behind. */
 async function settled(): Promise<readonly number[]> {
   const [newest] = await api().packs.history({ scope });
   const running = async () => (await api().packs.nodes({ scope })).map(({ revision }) => revision);
@@ -68,7 +68,7 @@ test(
     expect(good).toMatchObject({ state: 'done', reason: '', wave: 2 });
     expect(await settled()).toEqual([1, 1, 1, 1]);
 
-    // So long that only a check that turned red can end it.
+    // The hold is so long that only a failing check can end it.
     const red = await rollOut('linux/checks/ours.yaml', check(1), 3_600_000);
     expect(red).toMatchObject({ state: 'undone', wave: 1, nodes: [{ state: 'failed' }] });
     expect(red.reason).toMatch(/^web-\d: linux\.ours is critical/);
@@ -88,7 +88,7 @@ test(
   'each node previews a push without applying it',
   async () => {
     const { revision: base, files } = await api().packs.files({ scope });
-    // What lies in a folder that others may not enter is as secret as the folder.
+    // A file in a private directory is treated as private.
     chmodSync(directory, 0o755);
     const secret = join(directory, 'secret');
     const open = join(directory, 'open');
@@ -99,7 +99,7 @@ test(
     const draft = {
       ...{ scope, base },
       changes: [
-        // As checks are shipped: the kind of system is known without a look at the machine.
+        // As in built-in checks: the OS is known without inspecting the host.
         { path: 'linux/checks/ours.yaml', text: `${check(1)}if: "system_get_os() != 'none'"\n` },
         { path: 'linux/checks/told.yaml', text: 'summary: Told\npassive: true\n' },
         {

@@ -30,7 +30,7 @@ describe.skipIf(!onPostgres)('two servers on one PostgreSQL', () => {
     two = new ServerProcess(join(folder, 'two'), one);
     await two.start(database.url);
     await setUpAccount(one);
-    // Each agent is let in by one server and reports to the other.
+    // Each agent enrols with one server and reports to the other.
     await one.enrol(left);
     await two.enrol(right);
     left.start(two);
@@ -71,7 +71,7 @@ describe.skipIf(!onPostgres)('two servers on one PostgreSQL', () => {
     await expectWhole();
   });
 
-  /** Every report is here once, and every moment of the steady series has its sample. */
+  /** Asserts that each report is stored once and the steady series has no gaps. */
   async function expectWhole(): Promise<void> {
     const options = { directory: '', url: database.url, clock: systemClock, log: quietLog };
     const open = await openDatabase(options);

@@ -27,13 +27,13 @@ afterEach(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-/** An agent's session, gossip and what is between them, over real sockets of this machine. */
+/** An agent's session and gossip, wired together over real local sockets. */
 class GossipingAgent {
   readonly machine: Machine;
   readonly cluster: Cluster;
   readonly #choice: ResolvedGossipSettings;
   #between: ClusterUplink | undefined;
-  /** Whether the server's address leads there. */
+  /** Whether the direct route to the server is cut. */
   isCut = false;
 
   constructor(name: string, choice: Partial<ResolvedGossipSettings> = {}) {
@@ -75,7 +75,7 @@ class GossipingAgent {
     this.#between.start();
   }
 
-  /** Those that it holds alive, itself too, by name. */
+  /** Names of the members it considers alive, including itself. */
   get alive(): string[] {
     const members = this.cluster.membership?.members() ?? [];
     return members.filter(({ state }) => state === 'alive').map(({ card }) => card.name);
@@ -86,7 +86,7 @@ class GossipingAgent {
     return members.filter(({ card }) => card.isRelay).map(({ card }) => card.name);
   }
 
-  /** As if its process were gone. */
+  /** Simulates a crash. */
   async die(): Promise<void> {
     this.#between?.stop();
     await Promise.all([this.cluster.stop(), this.machine.stop()]);

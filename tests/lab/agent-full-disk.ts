@@ -12,8 +12,8 @@ const ALARM_MS_MAX = 10_000;
 const RESUME_MS_MAX = 30_000;
 
 /**
- * The agents' disk is filled to the last byte while the server is there, then the
- * server goes away as well for half of the time, so that reports have nowhere to go but memory.
+ * Fills the agents' disk, then also stops the server for half of the time, so that reports can only
+ * be buffered in memory.
  */
 export async function runAgentFullDisk(options: FullDiskOptions): Promise<Finding[]> {
   const disk = new SmallDisk(options.folder, DISK_BYTES);

@@ -17,26 +17,26 @@ export interface AgentPowerCutOptions extends GoalOptions {
 }
 
 const DISK_BYTES = 2 ** 30;
-/** Nobody listens there: the port of "discard", which the lab's machine does not serve. */
+/** The discard port, on which the lab host does not listen. */
 const NO_SERVER = 'http://127.0.0.1:9';
-/** What an outbox may lose: it is synced a second after a report, and the sync takes its time. */
+/** Allowed loss: the outbox syncs a second after a report, and the sync itself takes time. */
 const SAMPLES_AGE_MS_MAX = 1_000;
-/** A report with an event is synced at once, beside the event loop: no older one may be lost. */
+/** A report with an event is synced immediately, off the event loop. No older one may be lost. */
 const EVENTS_AGE_MS_MAX = 250;
 
 type Accepted = Extract<LedgerEntry, { kind: 'accepted' }>;
 
-/** What the cuts have taken, by how long before the cut the outbox had taken it. */
+/** Lost reports, by their age in the outbox at the power cut. */
 interface Losses {
   readonly samplesAgeMs: number[];
   readonly eventsAgeMs: number[];
-  /** Reports that had outlived a cut, and were gone after a later one. */
+  /** Reports that survived one cut and were lost in a later one. */
   later: number;
 }
 
 /**
- * Outboxes of agents without a server lie on a disk whose power is cut. The
- * ledger lies on another. Each life of the agents opens what the lives before it have left.
+ * Cuts power to the outbox disk of agents without a server. The ledger is on another disk. Each
+ * restart opens the data left by earlier runs.
  */
 export async function runAgentPowerCuts(options: AgentPowerCutOptions): Promise<Finding[]> {
   const disk = new LoopDisk(options.folder, DISK_BYTES);
@@ -91,7 +91,7 @@ function isAccepted(entry: LedgerEntry): entry is Accepted {
   return entry.kind === 'accepted';
 }
 
-/** Every whole record in every segment. */
+/** All complete records in all segments. */
 function storedReports(load: LoadProcess, nodes: ReadonlyMap<number, string>): Set<string> {
   const stored = new Set<string>();
   for (const [agent, nodeId] of nodes) {

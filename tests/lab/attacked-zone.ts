@@ -14,10 +14,13 @@ import { ZONE, zoneRing } from './support/zone-sealing';
 const PEERS = ['peer-1', 'peer-2'];
 const JOIN_MS_MAX = 30_000;
 const PROBED_EVERY_MS = 20;
-/** For the answers to the last probes. */
+/** Time for the last probe responses to arrive. */
 const LINGER_MS = 300;
 
-/** Three real members: the victim in a process of its own, with the agent's flags of V8, and two here. */
+/**
+ * Three real members: the victim in a separate process with the agent's V8 flags, and two in this
+ * one.
+ */
 export class AttackedZone {
   readonly #peers: RealGossip[] = [];
   readonly #prober = new TransportRig(zoneRing(), 72);
@@ -25,7 +28,7 @@ export class AttackedZone {
   #changes = 0;
   #sequence = 0;
 
-  /** Settles when all know all. */
+  /** Resolves when membership has converged. */
   async open(folder: string): Promise<void> {
     await this.#prober.start({ zone: ZONE });
     for (const name of PEERS) {
@@ -46,14 +49,14 @@ export class AttackedZone {
     await this.#untilAllKnowAll();
   }
 
-  /** The victim's, with the changes that the others saw besides. */
+  /** The victim's status, plus the changes that its peers observed. */
   async status(): Promise<VictimStatus> {
     if (this.#victim === undefined) throw new Error('not opened');
     const status = await answerOf<VictimStatus>(this.#victim, 'status');
     return { ...status, changes: status.changes + this.#changes };
   }
 
-  /** Pings the victim while something is done. A ping that is never acknowledged took for ever. */
+  /** Pings the victim during an action. An unacknowledged ping has infinite latency. */
   async probedDuring<Done>(act: () => Promise<Done>): Promise<[Done, roundTripsMs: number[]]> {
     const { id, port } = await this.status();
     const { transport } = this.#prober.open;
@@ -94,7 +97,7 @@ export class AttackedZone {
   }
 }
 
-/** One file, as the agent is: a loader of TypeScript would count as its memory. */
+/** Bundled like the agent, since a TypeScript loader would inflate its memory. */
 async function builtVictim(folder: string): Promise<string> {
   const outfile = join(folder, 'victim.mjs');
   const entryPoints = [join(import.meta.dirname, 'gossip-victim-program.ts')];

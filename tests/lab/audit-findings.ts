@@ -1,7 +1,7 @@
 import type { AuditResult } from './audit';
 import { type Finding, none, noted } from './goal';
 
-/** The lines that every goal with a ledger has. */
+/** Findings common to all scenarios with a ledger. */
 export function auditFindings(result: AuditResult): Finding[] {
   const { acceptedReports, acknowledgedReports, storedSamples, events } = result;
   return [

@@ -12,11 +12,11 @@ export interface AuditedAgent {
 
 export interface AuditOptions {
   readonly databaseDirectory: string;
-  /** Of a PostgreSQL, in place of that directory. */
+  /** A PostgreSQL URL to use instead of the directory. */
   readonly databaseUrl?: string | undefined;
   readonly ledgers: readonly string[];
   readonly agents: readonly AuditedAgent[];
-  /** Of each agent. */
+  /** Series per agent. */
   readonly series: number;
 }
 
@@ -26,24 +26,24 @@ export interface AuditResult {
   readonly acceptedSamples: number;
   readonly storedSamples: number;
   readonly events: number;
-  /** Reports that the server said it had and does not. */
+  /** Acknowledged reports that the server does not have. */
   readonly lostAcknowledged: number;
-  /** Reports that an outbox took and that never arrived. */
+  /** Reports accepted by an outbox that never arrived. */
   readonly lostAccepted: number;
   /** Samples of accepted reports that are in no chunk and no journal row. */
   readonly lostSamples: number;
   readonly lostEvents: number;
-  /** Samples stored at a second time, and events that the timeline tells twice. */
+  /** Samples stored under a second timestamp, and duplicate timeline events. */
   readonly duplicates: number;
   /** Samples in a series that they do not belong to. */
   readonly strangers: number;
-  /** Losses that agents admitted themselves, on the timeline. */
+  /** Losses that agents reported on the timeline. */
   readonly lossesTold: number;
-  /** Clocks that were found wrong, or right again, on the timeline. */
+  /** Timeline entries for clock skew and its recovery. */
   readonly clocksTold: number;
 }
 
-/** Compares what was promised with what lies in the database of a server that has ended. */
+/** Compares the ledgers with the database of a stopped server. */
 export async function auditLedgers(options: AuditOptions): Promise<AuditResult> {
   const { databaseDirectory: directory, databaseUrl: url } = options;
   const database = await openDatabase({ directory, url, clock: systemClock, log: quietLog });
@@ -118,7 +118,7 @@ async function receivedReports(database: Database): Promise<Set<Key>> {
   return keys;
 }
 
-/** How often the timeline tells each event of the load. */
+/** Counts the timeline entries of each generated event. */
 async function countEvents(database: Database): Promise<Map<string, number>> {
   const { rows } = await database.query<{ key: string; count: number }>(
     `SELECT "nodeId" || ' ' || substr(text, 11) AS key, count(*)::int4 AS count

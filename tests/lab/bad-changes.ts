@@ -18,16 +18,16 @@ type Texts = Readonly<Record<string, string>>;
 interface BadChange {
   readonly what: string;
   readonly files: Texts;
-  /** Why it is taken back, in the server's words. */
+  /** The expected rollback reason from the server. */
   readonly reason: RegExp;
 }
 
 const scope = 'global';
 const PATIENCE_MS = 600_000;
-/** Of each node at least: what the demo plays with, the memory and the site. */
+/** Minimum checks per node: the demo check, memory and the site. */
 const CHECKS = 3;
 
-/** Why there can be no sites, or nobody who may change them. */
+/** Why sites cannot be served or changed here. */
 export function lacksSites(): string | undefined {
   if (process.getuid?.() !== 0) return 'needs root';
   return existsSync(NGINX) ? undefined : `needs ${NGINX}`;
@@ -37,17 +37,17 @@ const check = (what: string) =>
   `summary: Ours\ncritical_if: ${JSON.stringify(what)}\ninterval: 1s\nattempts: 1\n`;
 const generator = 'summary: Ours\npath: /nowhere/ours\ntemplate: ours.tpl\n';
 
-/** Of a site that its rule keeps at an address. */
+/** A rule that configures a site at an address. */
 function siteRule(address: string, reload: readonly string[]): string {
   const file = { file: '{{parameters.site_file}}', content: siteText(address) };
   const rule = { name: 'address', 'file-content': file, post_commands: [reload] };
   return JSON.stringify({ summary: 'The site', mode: 'enforce', interval: '1s', rules: [rule] });
 }
 
-/** What everybody runs before: all is well with it. */
+/** The healthy baseline revision. */
 function goodFiles(reload: readonly string[]): Texts {
   const shipped = ['cpu', 'disks', 'load-average', 'memory'].map((name) => {
-    // They judge the machine that runs all of this, which may be busy.
+    // These would evaluate the lab host, which may be busy.
     return [`linux/checks/${name}.yaml`, 'enabled: false\n'] as const;
   });
   return {
@@ -92,8 +92,8 @@ function badChanges(reload: readonly string[]): readonly BadChange[] {
 }
 
 /**
- * Bad changes are pushed to the demo fleet as people push, with nothing said of waves. Each has to end
- * with the first wave, and to be undone while nobody does anything.
+ * Pushes bad changes to the demo fleet without specifying waves. Each must stop at the first wave
+ * and be rolled back automatically.
  */
 export async function runBadChanges(options: BadChangesOptions): Promise<Finding[]> {
   const { folder, agents, say } = options;
@@ -181,7 +181,7 @@ class Pushing {
     return (await packs.push.mutate({ scope, base, reason, changes, ...how })).revision;
   }
 
-  /** Until every node runs the newest revision. */
+  /** Waits until every node runs the newest revision. */
   async #settled(): Promise<void> {
     const { packs } = this.#api;
     await until(
@@ -201,7 +201,7 @@ class Pushing {
     return JSON.stringify(files.map(({ path, text }) => [path, text]));
   }
 
-  /** Whether a revision was ever in force on a node, as its own log has it. */
+  /** Whether a node ever applied a revision, according to its log. */
   #ran(name: string, revision: number): boolean {
     const log = readFileSync(join(this.#folder, 'demo', name, 'log/packs.log'), 'utf8');
     return log

@@ -10,9 +10,9 @@ import { SteadyAgent } from './steady-agent';
 export interface ClockJumpOptions extends GoalOptions {
   /** Whose clock jumps. */
   readonly victim: 'agents' | 'server';
-  /** How long each clock holds. */
+  /** Duration of each clock offset. */
   readonly holdMs: number;
-  /** Steps of ten seconds back, one after the other. */
+  /** Number of consecutive ten-second steps back. */
   readonly stepsBack: number;
   readonly agentsPerProcess: number;
   readonly series: number;
@@ -22,12 +22,12 @@ const LIBRARY = '/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1';
 const HOUR_S = 3_600;
 const YEAR_S = 365 * 24 * HOUR_S;
 const BACK_STEP_S = 10;
-/** Of a busy machine: half of the time that a challenge took. */
+/** Measurement error on a busy host: half of the challenge round trip. */
 const SKEW_ERROR_MS_MAX = 5_000;
 const SEEN_MS_MAX = 30_000;
 const CADENCE_PERCENT_MAX = 1;
 
-/** A clock that a file says, for one process and its threads; monotonic time stays true. */
+/** A file-controlled wall clock for one process and its threads. Monotonic time is unaffected. */
 class FakeTime {
   readonly #file: string;
 
@@ -51,7 +51,7 @@ class FakeTime {
   }
 }
 
-/** The wall clock of the agents, or of the server, is set to and fro by hours and years. */
+/** Steps the wall clock of the agents or the server back and forth by hours and years. */
 export async function runClockJumps(options: ClockJumpOptions): Promise<Finding[]> {
   const time = new FakeTime(options.folder, options.victim);
   const isOfAgents = options.victim === 'agents';
@@ -91,7 +91,7 @@ export async function runClockJumps(options: ClockJumpOptions): Promise<Finding[
   }
 }
 
-/** Odd milliseconds, so that a step back does not land on the samples that are there by itself. */
+/** Odd milliseconds keep a step back from systematically landing on existing samples. */
 function offsetsOf({ random, stepsBack }: ClockJumpOptions): number[] {
   const odd = () => between(random, 0, 1);
   const in2038 = Date.UTC(2038, 0, 20) / 1_000 - Date.now() / 1_000;
@@ -99,7 +99,7 @@ function offsetsOf({ random, stepsBack }: ClockJumpOptions): number[] {
   return [HOUR_S, -HOUR_S, YEAR_S, -YEAR_S, in2038, ...steps].map((s) => s + odd()).concat(0);
 }
 
-/** @returns how long until every agent has measured how far it is off */
+/** @returns the time until every agent has measured its skew */
 async function timeUntilSeen(fleet: LabFleet, offset: number): Promise<number> {
   const startedMs = performance.now();
   await fleet.settled(`a skew of ${offset} s is measured`, ({ skewMs }) => {
@@ -116,7 +116,7 @@ function skewFindings(seenMs: readonly number[], told: number): Finding[] {
   ];
 }
 
-/** A series has one sample at one time: where a clock went back, the second takes the place. */
+/** A series has one sample per timestamp, so a clock step back can overwrite samples. */
 function overwrittenSamples({ loads }: LabFleet, series: number): number {
   const seen = new Set<string>();
   let repeated = 0;
@@ -131,7 +131,7 @@ function overwrittenSamples({ loads }: LabFleet, series: number): number {
   return repeated;
 }
 
-/** Why no clock can be made to jump here. */
+/** Why clock jumps cannot be simulated here. */
 export function lacksFakeTime(): string | undefined {
   return existsSync(LIBRARY) ? undefined : 'needs libfaketime (apt install libfaketime)';
 }

@@ -25,15 +25,15 @@ export interface DatabaseDamageOptions extends GoalOptions {
 }
 
 /**
- * What came of a damage. `harmless`: everything reads as it was written; `told`: the database does
- * not open, or a read fails, with a sentence about backups; `silent`: something else is read.
+ * Outcome of a corruption. `harmless`: all data is intact; `told`: opening or reading fails with
+ * advice about backups; `silent`: wrong data is returned.
  */
 export type DamageOutcome = 'harmless' | 'told' | 'untold' | 'silent';
 
 const SERIES = 20;
 const SEALED_MINUTES = 130;
 const OPEN_MINUTES = 20;
-/** Neighbouring seeds begin alike: this takes them apart. */
+/** Spreads adjacent seeds, whose sequences start similarly. */
 const SEED_FACTOR = 2_654_435_761;
 
 /** Flips bits in the files of a closed database, and truncates them. */
@@ -62,7 +62,10 @@ export function damageRandom(seed: number): Random {
   return seededRandom((seed * SEED_FACTOR) % 2 ** 32);
 }
 
-/** Makes a database with sealed and open samples. @returns the digest of all that is in it */
+/**
+ * Creates a database with sealed and open samples.
+ * @returns the digest of its contents
+ */
 export async function makeDatabase(directory: string): Promise<string> {
   cpSync(await findTestTemplate(), directory, { recursive: true });
   const database = await open(directory);
@@ -87,7 +90,10 @@ export async function makeDatabase(directory: string): Promise<string> {
   return digest;
 }
 
-/** Damages a copy. @returns what was damaged, and what came of it */
+/**
+ * Corrupts a copy.
+ * @returns the damage and its outcome
+ */
 export async function damageOnce(
   whole: string,
   right: string,

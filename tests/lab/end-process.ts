@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
-/** Resolves when it is gone; at once when it is already. */
+/** Resolves when the process has exited, or immediately if it already has. */
 export async function endProcess(
   child: ChildProcess | undefined,
   how: NodeJS.Signals,

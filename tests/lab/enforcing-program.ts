@@ -1,4 +1,4 @@
-/** Whole agents in one process, each of which writes a file of its own again and again. */
+/** Full agents in one process, each repeatedly writing its own file. */
 
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -51,7 +51,7 @@ function writePack(directory: string): void {
   mkdirSync(join(directory, 'written'), { recursive: true });
 }
 
-/** The first that gossips is the seed of its cluster, in whatever process they are. */
+/** The first agent to gossip is the seed of its cluster, across processes. */
 function meet(cluster: Cluster, number: number): void {
   const path = join(folder, `seed-${number}`);
   const [own] = cluster.membership?.self.card.addresses ?? [];
@@ -67,7 +67,7 @@ for (const { name, url, cluster } of agents) {
     ...NO_LOG,
     part: () => log,
     info(message: string, { id, to }: Record<string, unknown> = {}) {
-      // The number of a change begins with when it was begun.
+      // A change ID begins with its start time.
       if (message === 'change applied') tell('changed', Number.parseInt(String(id), 36));
       if (message.startsWith('fleet kill switch changed')) tell(to === 'resumed' ? to : 'paused');
     },

@@ -25,7 +25,7 @@ import { sealed, sealingOf, ZONE, zoneRing } from './support/zone-sealing';
 export interface FuzzTarget {
   readonly name: string;
   readonly corpus: readonly Uint8Array[];
-  /** @returns `READ`, or why not; throws when it takes what nobody sealed */
+  /** @returns `READ` or the rejection reason; throws if it accepts a forged frame */
   readonly decode: (bytes: Buffer) => string;
 }
 
@@ -33,11 +33,11 @@ export const READ = 'read';
 const CORPUS_SIZE = 300;
 const SENDER_SEAL = Buffer.alloc(8, 1);
 const RECEIVER_SEAL = Buffer.alloc(8, 2);
-/** In a record, behind its length. */
+/** Offset in a record, after the length. */
 const KEY_AT = 4 + 3;
 const SENDER_AT = 4 + 7;
 
-/** Every decoder that bytes from the ports of gossip reach, from the outside in. */
+/** Every decoder reachable from the gossip ports, outermost first. */
 export function fuzzTargets(some: GossipSamples): FuzzTarget[] {
   return [
     datagrams(some),
@@ -55,7 +55,7 @@ function plain(name: string, read: (bytes: Buffer) => unknown, make: () => Uint8
   return { name, corpus: Array.from({ length: CORPUS_SIZE }, make), decode };
 }
 
-/** Under a key and, as members of one machine have them, without. */
+/** Encrypted datagrams, and plaintext ones as used between members on one host. */
 function datagrams(some: GossipSamples): FuzzTarget {
   const { sender, receiver, guard } = twoEnds();
   const corpus = Array.from({ length: CORPUS_SIZE }, (_, place) => {
@@ -72,7 +72,9 @@ function datagrams(some: GossipSamples): FuzzTarget {
   return { name: 'UDP frames', corpus, decode };
 }
 
-/** As the listener reads questions, with and without a key, and as whoever asked reads the answer. */
+/**
+ * Decodes requests as the listener does, with and without a key, and responses as the caller does.
+ */
 function records(some: GossipSamples): FuzzTarget {
   const { sender, receiver, guard } = twoEnds();
   const asked = sealed(sender.sealQuestion(bodyOf(some), ZONE));
@@ -86,7 +88,7 @@ function records(some: GossipSamples): FuzzTarget {
   const vouch = voucherOf(frames);
   const decode = (bytes: Buffer) => {
     const pieces = piecesOf(bytes, some);
-    // Mostly to the reader that it was meant for, by the first byte of its key and of its sender.
+    // Usually routed to the intended reader, by the first byte of its key and sender.
     const isAstray = some.below(8) === 0;
     if ((bytes[KEY_AT] === 0) !== isAstray) return readQuestion(nullCipher, pieces);
     const isAnswer = bytes[SENDER_AT] === RECEIVER_SEAL[0] && some.below(8) > 0;
@@ -96,7 +98,7 @@ function records(some: GossipSamples): FuzzTarget {
   return { name: 'TCP records', corpus: frames.map(recordBytes), decode };
 }
 
-/** Cut anywhere, within the length too, and where the record says that it ends. */
+/** Splits anywhere, including inside the length and at the declared end of the record. */
 function piecesOf(bytes: Buffer, some: GossipSamples): Buffer[] {
   const first = some.below(some.below(2) === 0 ? 60 : bytes.length);
   const second = Math.max(first, bytes.length < 4 ? 0 : 4 + bytes.readUInt32BE());
@@ -133,7 +135,7 @@ function readAnswer(
   return 'unfinished';
 }
 
-/** Harm may undo harm, so some frames are whole; no other may open. */
+/** Mutations can cancel out, leaving some frames intact. No other frame may decrypt. */
 function voucherOf(frames: readonly Buffer[]): (frame: Buffer) => string {
   const genuine = new Set(frames.map((frame) => frame.toString('latin1')));
   return (frame) => {
@@ -148,11 +150,11 @@ function twoEnds() {
   return { sender: sealingOf(SENDER_SEAL), receiver, guard };
 }
 
-/** Learns nothing once the fuzzing began: else all would soon be replays, which nobody unseals. */
+/** Frozen once fuzzing starts, or all inputs would soon be dropped as replays before decryption. */
 class SettledGuard extends ReplayGuard {
   #isSettled = false;
 
-  /** The first fifth of the frames was taken before. */
+  /** Marks the first fifth of the frames as already received. */
   hear(frames: readonly Buffer[], open: (frame: Buffer) => unknown): void {
     for (const frame of frames.slice(0, frames.length / 5)) open(frame);
     this.#isSettled = true;

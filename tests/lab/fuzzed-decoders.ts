@@ -4,7 +4,7 @@ import { type FuzzTarget, fuzzTargets, READ } from './fuzz-targets';
 import { type Finding, type GoalOptions, none, noted } from './goal';
 import { StackedMutations } from './support/stacked-mutations';
 
-/** Between two turns of the event loop, without which zlib lets go of nothing that failed. */
+/** Inputs per event loop turn. zlib frees failed streams only between turns. */
 const BATCH = 1_000;
 const THREW = 'threw';
 
@@ -55,7 +55,7 @@ async function fuzz(target: FuzzTarget, inputs: number, options: GoalOptions): P
   return outcomes;
 }
 
-/** Decoders refuse by errors that they catch themselves, whose stacks would take most of the time. */
+/** Decoders throw and catch errors internally, and stack traces would dominate the run time. */
 function withoutStacks(act: () => void): void {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;

@@ -1,21 +1,21 @@
 import { type Random, seededRandom } from '@/common/base/random';
 import { timeLimit } from '../support/time-limit';
 
-/** What a run of a goal is asked for. */
+/** Options for a scenario run. */
 export interface GoalOptions {
-  /** Where everything of this run lies; made and emptied by the caller. */
+  /** Working directory, created and emptied by the caller. */
   readonly folder: string;
   readonly seed: number;
   readonly random: Random;
-  /** A line of progress for whoever watches. */
+  /** Prints a progress line. */
   readonly say: (line: string) => void;
   /** 0 lets the kernel choose. */
   readonly port: number;
-  /** Time to come to an end, and to look at what there is by then. */
+  /** Whether to stop and evaluate the results so far. */
   readonly isOver: () => boolean;
 }
 
-/** One line of the table at the end. */
+/** A row of the results table. */
 export interface Finding {
   readonly what: string;
   readonly figure: string;
@@ -23,7 +23,7 @@ export interface Finding {
   readonly met: boolean;
 }
 
-/** Of a run that nobody ends early. */
+/** Options for a run without an early stop. */
 export function goalOptions(folder: string, seed: number): GoalOptions {
   return {
     folder,
@@ -35,7 +35,7 @@ export function goalOptions(folder: string, seed: number): GoalOptions {
   };
 }
 
-/** One that counts faults, of which there must be none. */
+/** A finding whose count must be zero. */
 export function none(what: string, count: number): Finding {
   return { what, figure: String(count), threshold: '0', met: count === 0 };
 }
@@ -50,7 +50,7 @@ export function atMost(what: string, value: number, max: number, unit: string): 
   return { what, figure, threshold: `≤ ${max} ${unit}`, met: value <= max };
 }
 
-/** For the record, without a threshold. */
+/** An informational finding without a threshold. */
 export function noted(what: string, figure: string): Finding {
   return { what, figure, threshold: '', met: true };
 }
@@ -59,7 +59,7 @@ export function between(random: Random, least: number, most: number): number {
   return least + random.next() * (most - least);
 }
 
-/** Mostly short, sometimes long: of equal chance on a logarithmic scale. */
+/** Log-uniform distribution: mostly short, sometimes long. */
 export function spread(random: Random, least: number, most: number): number {
   return least * (most / least) ** random.next();
 }

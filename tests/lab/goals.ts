@@ -27,11 +27,11 @@ import { lacksTmpfs } from './tmpfs';
 
 export interface Goal {
   readonly summary: string;
-  /** What it has to itself, since it changes it. */
+  /** The private namespace that the scenario needs, because it modifies it. */
   readonly own?: Namespace;
   /** Why it cannot run here. */
   lacks(): string | undefined;
-  /** @param numberOf what the command line says for a name, or else the given number */
+  /** @param numberOf returns a numeric command-line option or the given default */
   run(
     options: GoalOptions,
     numberOf: (name: string, otherwise: number) => number,

@@ -6,23 +6,23 @@ import { sayByStream } from './support/one-stream';
 
 export type JunkOrder = { readonly holdMs: number } & (
   | { readonly kind: 'datagrams'; readonly perSecond: number }
-  /** As fast as they are taken, until all are sent or the time is over. */
+  /** Sent as fast as they are accepted, until done or timed out. */
   | { readonly kind: 'streams'; readonly count: number }
 );
 
 export interface JunkReport {
   readonly sent: number;
   readonly elapsedMs: number;
-  /** What came back. */
+  /** Bytes received in response. */
   readonly answerBytes: number;
 }
 
-/** Sends junk to a member as its parent orders, and ends with it: port, seed. */
+/** Sends junk to a member on request and exits with its parent. Arguments: port, seed. */
 const [port = 0, seed = 1] = process.argv.slice(2).map(Number);
 const TICK_MS = 5;
-/** Made before the first is sent: sending is to be the only work. */
+/** Generated in advance, so that sending is the only work. */
 const KINDS = 4_000;
-/** More than are read of one address at a time, so that some wait for their turn. */
+/** Above the concurrency limit per address, so that some streams queue. */
 const STREAMS_AT_ONCE = 8;
 
 const junk = new JunkFrames(seededRandom(seed));
@@ -48,7 +48,7 @@ async function sendDatagrams(perSecond: number, holdMs: number): Promise<number>
   return sent;
 }
 
-/** Each is made anew: of the insider's, one that came twice would be dropped before it is read. */
+/** Each stream is fresh, since a repeated insider stream would be dropped before decoding. */
 async function sendStreams(count: number, holdMs: number): Promise<number> {
   const endMs = performance.now() + holdMs;
   let sent = 0;

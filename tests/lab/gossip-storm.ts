@@ -25,15 +25,15 @@ const STOPPED_SHARE = 0.2;
 const STOPPED_MS = { min: 1_000, max: 30_000 };
 const REST_MS = 60_000;
 const REST_MS_MAX = 300_000;
-/** Settled by then, and of code that was loaded. */
+/** Time for memory to settle after code has loaded. */
 const SETTLED_MS = 30_000;
 const IDLE_MS = 30_000;
 
 export interface GossipStormOptions extends GoalOptions {
   readonly agents: number;
-  /** How long it lasts, from when all know all. */
+  /** Duration, counted from membership convergence. */
   readonly stormMs: number;
-  /** Loss and duplication in parts of one; latency one way. */
+  /** Loss and duplication as fractions; one-way latency. */
   readonly weather: {
     readonly loss: number;
     readonly delayMs: number;
@@ -42,7 +42,10 @@ export interface GossipStormOptions extends GoalOptions {
   };
 }
 
-/** Real agents under loss, delay and doubling, a fifth of them stopped at random, one killed a minute. */
+/**
+ * Real agents under packet loss, delay and duplication. A fifth are paused at random, and one is
+ * killed per minute.
+ */
 export async function runGossipStorm(options: GossipStormOptions): Promise<Finding[]> {
   const { agents, folder, say } = options;
   await using lab = await GossipHosts.open({
@@ -60,7 +63,7 @@ export async function runGossipStorm(options: GossipStormOptions): Promise<Findi
   const restedMs = await storm.rest();
   const again = restedMs === undefined ? Number.POSITIVE_INFINITY : restedMs - calmMs;
   const grownAtOnceMb = storm.memoryGrowthMb();
-  // As long a rest as before the storm, or garbage that was not collected yet would count as growth.
+  // Idle as long as before the storm, or uncollected garbage would count as growth.
   await sleep(SETTLED_MS + IDLE_MS);
   const grownMb = storm.memoryGrowthMb();
   const agreed = 'all see the same again after the last fault';
@@ -81,10 +84,10 @@ class Storm {
   readonly #lab: GossipHosts;
   readonly #random: Random;
   readonly #memoryBefore = new Map<number, number>();
-  /** And not up again yet. */
+  /** Killed and not yet restarted. */
   readonly #killed = new Set<GossipHost>();
   readonly #noPacks: string;
-  /** Of one core, the mean of all while nothing happened. */
+  /** Mean idle CPU usage, as a percentage of one core. */
   idlePercent = 0;
   #isOver = false;
   kills = 0;
@@ -123,7 +126,7 @@ class Storm {
       { length: Math.ceil(this.#options.agents * STOPPED_SHARE) },
       (_, place) => this.#stopAgain(place),
     );
-    // By the clock: on a loaded machine a start takes longer than there is between two kills.
+    // Kills follow a fixed schedule, since on a loaded host a restart outlasts the interval.
     const killing: Promise<void>[] = [];
     for (let dueMs = performance.now(); dueMs < endMs && !isOver(); dueMs += KILL_EVERY_MS) {
       killing.push(this.#killOne().catch((error: unknown) => say(messageOf(error))));
@@ -144,7 +147,7 @@ class Storm {
     this.idlePercent = (100 * spent) / (IDLE_MS / 1_000);
   }
 
-  /** @returns when all saw the same */
+  /** @returns when the views converged */
   rest(): Promise<number | undefined> {
     return this.#agreed(REST_MS_MAX);
   }
@@ -153,7 +156,7 @@ class Storm {
     return this.#lab.hosts.filter(({ hasEnded }) => hasEnded).length;
   }
 
-  /** Of each agent that was never killed. */
+  /** Covers only agents that were never killed. */
   memoryGrowthMb(): number[] {
     return this.#lab.hosts.flatMap(({ pid }) => {
       const before = pid === undefined ? undefined : this.#memoryBefore.get(pid);
@@ -163,8 +166,8 @@ class Storm {
 
   async #start(host: GossipHost): Promise<void> {
     const seeds = this.#lab.hosts.slice(0, SEEDS).map(({ address }) => address);
-    // With what packs collect, or the pace of one site, a hundred agents would need more processors
-    // than a lab has: then they hold each other for dead because they starve, not for what it does.
+    // With collectors or LAN timing, a hundred agents would overload the lab host. They would
+    // declare each other dead from CPU starvation instead of the injected faults.
     const sparing = ['--packs', this.#noPacks, '--gossip-profile', 'wan'];
     await host.start('--gossip-seeds', seeds.join(','), ...sparing);
   }
@@ -179,7 +182,7 @@ class Storm {
     this.#killed.delete(host);
   }
 
-  /** Of one fifth after the other somebody stands still, for as long as it lasts. */
+  /** Pauses agents of each fifth in turn until the storm ends. */
   async #stopAgain(place: number): Promise<void> {
     const share = Math.floor(1 / STOPPED_SHARE);
     while (!this.#isOver) {
@@ -207,7 +210,7 @@ class Storm {
     return undefined;
   }
 
-  /** One after the other, up to the first that sees it otherwise: to ask all of them is work for them. */
+  /** Queries agents in sequence and stops at the first disagreement, to limit their load. */
   async #isAgreed(): Promise<boolean> {
     for (const host of this.#lab.hosts) {
       const view = await host.view().catch(() => ({}));

@@ -6,27 +6,30 @@ import { trimHeap } from '@/agent/platform/heap-trimmer';
 import { systemClock } from '@/common/node/system-clock';
 import { openRealGossip } from '../support/real-gossip';
 
-/** What a member under attack tells of itself when it is asked. */
+/** Status reported by the member under attack. */
 export interface VictimStatus {
   readonly id: string;
   readonly port: number;
   readonly dropped: Readonly<Record<string, number>>;
   readonly streamsIn: number;
-  /** Messages that reached the protocol, and were not of its friends. */
+  /** Messages from unknown senders that reached the protocol. */
   readonly others: number;
-  /** Changes of members, events, and accusations of itself. */
+  /** Membership changes, events and suspicions of this member. */
   readonly changes: number;
   readonly aliveCount: number;
   readonly rssBytes: number;
   readonly cpuMs: number;
 }
 
-/** A real member in a process of its own; ends with its parent: folder, the seals of its friends. */
+/**
+ * A real member in a separate process that exits with its parent. Arguments: folder, sender IDs of
+ * its peers.
+ */
 const [folder = '', ...friends] = process.argv.slice(2);
 let others = 0;
 let changes = 0;
 
-// The protocol counts what reaches it, but not of whom.
+// The protocol counts messages, but not by sender.
 const { packet, request } = PacketReceiver.prototype;
 PacketReceiver.prototype.packet = function (from, said) {
   note(from);

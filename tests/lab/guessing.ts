@@ -10,7 +10,7 @@ import { LabServer } from './lab-server';
 import { ACCOUNT, Person } from './person';
 
 export interface GuessingOptions extends GoalOptions {
-  /** From one address, and once more from many. */
+  /** Attempts from one address, repeated from many. */
   readonly tries: number;
   readonly addresses: number;
 }
@@ -18,18 +18,18 @@ export interface GuessingOptions extends GoalOptions {
 const ACCOUNT_TRIES_MAX = 10;
 const ADDRESS_TRIES_MAX = 60;
 const PARALLEL = 16;
-/** Of guesses at accounts; one of them is there. */
+/** Number of targeted accounts, of which one exists. */
 const ACCOUNTS = 20;
 const TIMED = 10;
-/** By chance one pair of samples in a hundred looks that different. */
+/** Significance level: one pair of samples in a hundred differs this much by chance. */
 const CHANCE_MIN = 0.01;
-/** Two hashes of 32 MiB, and what requests leave to the collector of garbage. */
+/** Two 32 MiB hashes, plus garbage from requests. */
 const GROWTH_MIB_MAX = 256;
 const MIB = 1024 * 1024;
 
-/** What came of guesses. */
+/** Outcomes of the guesses. */
 class Guesses {
-  /** Answers that a password was looked at for, by account. */
+  /** Attempts whose password was verified, by account. */
   readonly looked = new Map<string, number>();
   readonly answerMs: number[] = [];
   refused = 0;
@@ -42,7 +42,7 @@ class Guesses {
   }
 }
 
-/** Passwords are guessed over HTTP, at an account that is there and at others that are not. */
+/** Guesses passwords over HTTP for one existing and several unknown accounts. */
 export async function runGuessing(options: GuessingOptions): Promise<Finding[]> {
   const { addresses, say } = options;
   const folder = join(options.folder, 'server');
@@ -118,15 +118,15 @@ async function guess(
 }
 
 /**
- * All of 127.0.0.0/8 is this machine, on Linux. Each guess has a connection of its own: the server
- * closes those that idle, and one of many addresses idles until its turn comes again.
+ * On Linux, all of 127.0.0.0/8 is local. Each guess uses a new connection, because the server
+ * closes connections that idle between turns.
  */
 function agentAt(place: number): Agent {
   const localAddress = `127.7.${Math.floor(place / 250)}.${1 + (place % 250)}`;
   return new Agent({ localAddress, maxSockets: PARALLEL });
 }
 
-/** Interleaved, so that whatever else the machine does falls on both alike. */
+/** Interleaved, so that background load affects both equally. */
 async function timeBoth(server: LabServer): Promise<number> {
   const times: Record<'known' | 'unknown', number[]> = { known: [], unknown: [] };
   const agent = agentAt(10_000);
@@ -143,7 +143,7 @@ async function timeBoth(server: LabServer): Promise<number> {
   return rankTest(times.known, times.unknown);
 }
 
-/** @returns the status of the answer */
+/** @returns the HTTP status */
 async function signIn(server: LabServer, email: string, agent: Agent | undefined): Promise<number> {
   const body = JSON.stringify({ email, password: 'wrong horse battery' });
   const headers = { 'content-type': 'application/json', origin: server.url };
@@ -157,7 +157,7 @@ async function signIn(server: LabServer, email: string, agent: Agent | undefined
   return answer.statusCode ?? 0;
 }
 
-/** As somebody at the machine's console does. */
+/** Unlocks the account through the console. */
 async function unlock(folder: string): Promise<void> {
   const words = ['dist/server/cli.mjs', 'users', 'unlock', ACCOUNT.email, '--data', folder];
   const options = { cwd: PROJECT, env: bareEnvironment() };

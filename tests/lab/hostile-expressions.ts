@@ -5,11 +5,17 @@ import { atMost, type Finding, type GoalOptions, none, noted } from './goal';
 
 const BATCH = 10_000;
 const MS_MAX = 50;
-/** Fewer inputs are a slice: it looks for escapes, and for what is slow on any machine, such as CI's. */
+/**
+ * A run with fewer inputs only checks for escapes and for inputs that are slow on any host,
+ * including CI.
+ */
 const SLICE_INPUTS_MAX = 100_000;
 const SLICE_MS_MAX = 2 * MS_MAX;
 
-/** Expressions that want out, or want a machine busy: each is evaluated, and what it did looked at. */
+/**
+ * Evaluates expressions that attempt sandbox escapes or resource exhaustion, and checks their
+ * effects.
+ */
 export async function runHostileExpressions({
   seed,
   inputs,
@@ -35,7 +41,7 @@ export async function runHostileExpressions({
   while (done < inputs && !isOver()) {
     look(Array.from({ length: BATCH }, () => randomInput(luck)));
     if (done % 500_000 < BATCH) say(`${done.toLocaleString('en')} inputs`);
-    // Ctrl-C and what others want get their turn.
+    // Yield to Ctrl-C and other pending events.
     await new Promise((resolve) => setImmediate(resolve));
   }
   return [

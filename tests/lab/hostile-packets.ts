@@ -18,7 +18,7 @@ import type { VictimStatus } from './gossip-victim-program';
 import { answerOf } from './support/program';
 
 export interface HostilePacketsOptions extends GoalOptions {
-  /** For each decoder. */
+  /** Inputs per decoder. */
   readonly inputs: number;
   readonly streams: number;
   readonly junkPerSecond: number;
@@ -26,17 +26,17 @@ export interface HostilePacketsOptions extends GoalOptions {
 }
 
 const PROBE_MS_MAX = 100;
-/** Of fewer, one stall of the machine loses a hundredth: their p99 is of those that were answered. */
+/** With fewer probes, one host stall loses 1%, so their p99 covers only answered probes. */
 const PROBES_MIN = 1_000;
 const FEW_LOST_PERCENT_MAX = 75;
 const GROWTH_MIB_MAX = 20;
-/** An agent trims its heap after 15 s at rest, and looks every 15 s. */
+/** An agent trims its heap after 15 s idle, and checks every 15 s. */
 const REST_MS_MAX = 35_000;
-/** A million take half of that. */
+/** A million streams take half of this. */
 const STREAMS_MS_MAX = 900_000;
 const MIB = 1024 * 1024;
 
-/** Nothing that strangers or insiders send does more than raise a counter. */
+/** Verifies that junk from outsiders or insiders only increments counters. */
 export async function runHostilePackets(options: HostilePacketsOptions): Promise<Finding[]> {
   return [...(await fuzzDecoders(options, options.inputs)), ...(await floodMember(options))];
 }
@@ -86,7 +86,7 @@ async function flood(
   const dropped = droppedSince(before, after);
   const total = dropped.reduce((sum, [, count]) => sum + count, 0);
   const causes = dropped.map((entry) => entry.join(' ')).join(', ');
-  // Only what is sealed with the zone's key can be malformed.
+  // Only frames encrypted with the zone key can count as malformed.
   if (!causes.includes('malformed')) throw new Error(`no ${kind} were opened: ${causes}`);
   const busyPercent = Math.round(((after.cpuMs - before.cpuMs) / elapsedMs) * 100);
   const unheard = Math.max(0, sent - (after.streamsIn - before.streamsIn));
@@ -115,7 +115,7 @@ function probeFindings(tripsMs: readonly number[]): Finding[] {
   ];
 }
 
-/** Its collector of garbage takes a while to give back what the flood cost, if it does. */
+/** Garbage collection needs time to release the memory used by the flood, if it does at all. */
 async function restedStatus(zone: AttackedZone, rssBytesBefore: number): Promise<VictimStatus> {
   const endMs = performance.now() + REST_MS_MAX;
   let status = await zone.status();

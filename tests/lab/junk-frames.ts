@@ -10,14 +10,14 @@ import { GossipSamples } from '../support/gossip-samples';
 import { mutated } from '../support/mutate';
 import { sealed, sealingOf, ZONE, zoneRing } from './support/zone-sealing';
 
-/** How much of the junk is sealed with the right key, by somebody who went bad. */
+/** Share of junk encrypted with the valid key, as by a compromised member. */
 const INSIDER_SHARE = 0.1;
 /** Each is inflated to 8 MiB, which takes as long as fifty other streams. */
 const BOMB_SHARE = 0.002;
 const OTHER_KEY_BYTE = 120;
 const KINDS = 200;
 
-/** What is thrown at a member: noise, damaged and foreign frames, and nonsense under the right key. */
+/** Attack traffic: noise, corrupt and foreign frames, and invalid content under the valid key. */
 export class JunkFrames {
   readonly #random: Random;
   readonly #samples: GossipSamples;
@@ -33,11 +33,11 @@ export class JunkFrames {
     const some = this.#samples;
     this.#insider = sealingOf(some.bytes(8));
     this.#stranger = sealingOf(some.bytes(8), zoneRing(OTHER_KEY_BYTE));
-    // No buffers: `mutated` would harm them in place, since their slices are no copies.
+    // Avoid Buffers: their slices share memory, so `mutated` would modify them in place.
     const many = (make: () => Uint8Array) =>
       Array.from({ length: KINDS }, () => new Uint8Array(make()));
     this.#requests = many(() => encodeRequest(some.request()));
-    // Sealed with the right key and never sent: a change of any bit makes them forgeries.
+    // Encrypted with the valid key and never sent. Changing any bit makes them forgeries.
     this.#recorded = many(() => this.#genuine(sealingOf(some.bytes(8))));
     this.#asked = many(() => frameOf(sealingOf(some.bytes(8)), this.#goodBody()));
   }
@@ -56,7 +56,7 @@ export class JunkFrames {
     }
   }
 
-  /** A stream to its last byte, or what is left out of it. */
+  /** A complete or truncated stream. */
   stream(): Uint8Array {
     const chance = this.#random.next();
     if (chance < BOMB_SHARE) return recordBytes(frameOf(this.#insider, bomb));
@@ -84,7 +84,7 @@ export class JunkFrames {
   #damagedBody(): Uint8Array {
     const bytes = this.#oneOf(this.#requests);
     const harmed = Buffer.concat([mutated(bytes, bytes, this.#random), Buffer.of(0xff)]);
-    // A damage may make another good question, to which whoever has the key gets an answer.
+    // A mutation may produce another valid request, which a key holder would get a response to.
     if (decodeRequest(harmed) !== undefined) return this.#damagedBody();
     return encodeBody({ purpose: 'question', bytes: harmed });
   }
@@ -101,12 +101,12 @@ export class JunkFrames {
     return all[this.#samples.below(all.length)] ?? bomb;
   }
 
-  /** By somebody who listens: with the head of a run that the member knows, and a counter still to come. */
+  /** An eavesdropper's forgery: the header of a known run with a future counter. */
   #ofKnownRun(): Uint8Array {
     return this.#genuine(this.#insider).fill(1, HEAD_BYTES - 5, HEAD_BYTES - 4);
   }
 
-  /** Counts of millions, kinds that there are not, packets that go on behind their end. */
+  /** Counts in the millions, unknown kinds and trailing bytes. */
   #nonsense(): Uint8Array {
     const packet = encodePacket(this.#samples.packet()).subarray(0, 1_300);
     const starts = [[0], [9], [5, 1, 0xff, 0xff, 0xff, 0xff, 0x0f], [3, 0, 0, 0, 0, 9]];

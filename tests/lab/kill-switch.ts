@@ -24,15 +24,18 @@ interface KillSwitchOptions extends GoalOptions {
   readonly rounds: number;
 }
 
-/** 200 that join one cluster at once, with a hundredth of a core each, never end suspecting one another. */
+/**
+ * 200 agents joining one cluster at once, with 1% of a core each, never stop suspecting each other.
+ */
 const CLUSTER_MAX = 30;
 const PATIENCE_MS = 600_000;
-/** What the joins left to be told is told by then. */
+/** Time for the join broadcasts to drain. */
 const SETTLE_MS = 20_000;
 
 /**
- * A fleet that is changing its files is paused. A tenth of it has no way to the server, and no
- * relay either, since the link is plain. In the first round those still believe that they are connected.
+ * Pauses a fleet that is changing files. A tenth of it cannot reach the server, and has no relay
+ * because the link is plaintext. In the first round, those agents have not yet noticed the
+ * disconnect.
  */
 export async function runKillSwitch(options: KillSwitchOptions): Promise<Finding[]> {
   await using server = await startTestServer();
@@ -57,7 +60,7 @@ export async function runKillSwitch(options: KillSwitchOptions): Promise<Finding
       (fleet.connected.includes(name) ? connectedMs : cutMs).push(atMs - pressedMs);
     }
     await until('the connected have confirmed', isConfirmed, PATIENCE_MS);
-    // Every generator has wanted to write by then.
+    // By then every generator has attempted a write.
     await sleep(1.1 * fleet.intervalMs);
     confirmed.push((await api.killSwitch()).confirmed);
     const changes = fleet.events.filter(({ is }) => is === 'changed');
@@ -91,7 +94,7 @@ class EnforcingFleet implements AsyncDisposable {
   constructor(options: KillSwitchOptions, server: TestServer, cable: CutCable) {
     this.#options = options;
     this.#server = server;
-    // Within the budget of an agent, and seven changes a second for the one machine that has them all.
+    // Stays within each agent's change budget, and at seven changes a second on the shared host.
     this.intervalMs = 1_000 * Math.max(7, Math.ceil(options.agents / 7));
     this.#agents = Array.from({ length: options.agents }, (_, at) => {
       const url = at < options.agents / 10 ? cable.url : server.url;
@@ -133,7 +136,10 @@ class EnforcingFleet implements AsyncDisposable {
     await this.all(awaited, startedMs);
   }
 
-  /** Waits until it has happened to each agent since then. @returns when it first did, by name */
+  /**
+   * Waits for the event on every agent since `sinceMs`.
+   * @returns its first time, by agent name
+   */
   async all(is: EnforcingEvent['is'], sinceMs: number): Promise<Map<string, number>> {
     const times = () => {
       const since = this.events.filter((event) => event.is === is && event.atMs >= sinceMs);

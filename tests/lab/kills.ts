@@ -13,7 +13,7 @@ import { LabFleet } from './lab-fleet';
 import type { LoadProcess } from './load-process';
 
 export interface KillOptions extends GoalOptions {
-  /** Half of them of the server, half of agents' processes. */
+  /** Split evenly between the server and agent processes. */
   readonly kills: number;
   readonly processes: number;
   readonly agentsPerProcess: number;
@@ -25,8 +25,8 @@ const PAUSE_MS_MAX = 2_000;
 const BACK_MS_MAX = 5_000;
 
 /**
- * Server and agents are killed as the kernel would, at random moments under load, the agents
- * also while the server starts. The server is ready again when it says so to its parent.
+ * Kills the server and agents at random times under load, including agents during server startup.
+ * The server is ready when it notifies its parent.
  */
 export async function runKills(options: KillOptions): Promise<Finding[]> {
   const fleet = new LabFleet({ ...options, intervalMs: 1_000, eventEvery: 20, isHasty: true });
@@ -73,7 +73,7 @@ async function killServer(
   }
 }
 
-/** Spread over the time that the server's kills take. */
+/** Spread over the duration of the server kills. */
 async function killAgents(
   { loads }: LabFleet,
   kills: number,

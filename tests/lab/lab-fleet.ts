@@ -7,7 +7,7 @@ import { LabServer } from './lab-server';
 import { buildLoadProgram, LoadProcess } from './load-process';
 
 export interface FleetOptions {
-  /** Everything lies in it, unless said otherwise. */
+  /** Default location of all files. */
   readonly folder: string;
   readonly processes: number;
   readonly agentsPerProcess: number;
@@ -25,7 +25,7 @@ export interface FleetOptions {
 
 const PATIENCE_MS = 300_000;
 
-/** A server and a load of agents, each process of which may be killed; and the audit at the end. */
+/** A server and load agents as killable processes, with a final audit. */
 export class LabFleet {
   readonly server: LabServer;
   readonly loads: LoadProcess[] = [];
@@ -38,7 +38,7 @@ export class LabFleet {
     this.server = new LabServer(serverFolder ?? join(folder, 'server'), port, serverEnvironment);
   }
 
-  /** Starts the server, has it admit every agent, and starts these. */
+  /** Starts the server, then enrols and starts every agent. */
   async start(): Promise<void> {
     const { folder, processes } = this.#options;
     mkdirSync(folder, { recursive: true });
@@ -55,7 +55,7 @@ export class LabFleet {
     });
   }
 
-  /** Resolves when it is so of every process of the load. */
+  /** Resolves when the condition holds for every load process. */
   async settled(
     what: string,
     isSo: (status: Awaited<ReturnType<LoadProcess['ask']>>, load: LoadProcess) => boolean,
@@ -66,7 +66,7 @@ export class LabFleet {
     }
   }
 
-  /** Ends the load, waits until everything is delivered, ends the server, and looks. */
+  /** Stops the load, waits for delivery, stops the server and audits the data. */
   async audit(): Promise<AuditResult> {
     for (const load of this.loads) await load.ask('quiet');
     await this.settled('all is delivered', ({ waiting }) => waiting === 0);
@@ -75,7 +75,7 @@ export class LabFleet {
     return this.auditStored();
   }
 
-  /** Of a server that has been stopped. */
+  /** Audits a stopped server. */
   auditStored(): Promise<AuditResult> {
     return auditLedgers({
       databaseDirectory: this.server.databaseDirectory,

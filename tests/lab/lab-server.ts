@@ -18,10 +18,10 @@ const PATIENCE_MS = 300_000;
 export class LabServer {
   readonly #folder: string;
   readonly #environment: Record<string, string>;
-  /** Times that the process ended without having been told to. */
+  /** Number of unexpected exits. */
   deaths = 0;
   setUpLink = '';
-  /** By which agents know that it is this server. */
+  /** Identifies the server to agents. */
   serverKey = '';
   #port: number;
   #child: ChildProcess | undefined;
@@ -90,7 +90,7 @@ export class LabServer {
     return endProcess(this.#child, 'SIGKILL');
   }
 
-  /** As a person would. */
+  /** Stops gracefully. */
   async stop(): Promise<void> {
     const { deaths } = this;
     await endProcess(this.#child, 'SIGTERM');
@@ -98,7 +98,7 @@ export class LabServer {
   }
 }
 
-/** @throws {Error} with the server's own words when it fails, or ends, before it says so */
+/** @throws {Error} with the server's message if it fails or exits first */
 function told(child: ChildProcess, kind: string): Promise<Told> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(

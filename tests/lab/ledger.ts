@@ -6,23 +6,23 @@ import { tickOf } from './load-values';
 const SYNC_INTERVAL_MS = 200;
 const EVENT_TEXT = /^lab event (\d+)$/;
 
-/** The outbox took a report: from here on nothing but the limits of the outbox may lose it. */
+/** The outbox accepted a report. From now on, only the outbox limits may drop it. */
 interface Accepted {
   readonly kind: 'accepted';
   readonly nodeId: string;
   readonly epoch: string;
   readonly sequence: number;
-  /** When, by the clock of the machine that runs the lab. */
+  /** Time on the lab host's clock. */
   readonly atMs: number;
-  /** Moments of which the report holds a sample of every series, see `load-values.ts`. */
+  /** Ticks for which the report has a sample of every series, see `load-values.ts`. */
   readonly ticks: readonly number[];
-  /** The same moments by the agent's wall clock. */
+  /** The same ticks on the agent's wall clock. */
   readonly times: readonly number[];
-  /** Moments of which it holds an event. */
+  /** Ticks for which it has an event. */
   readonly events: readonly number[];
 }
 
-/** The server said that it has these reports, in an answer or when a session was opened. */
+/** The server acknowledged these reports, in a response or when opening a session. */
 interface Acknowledged {
   readonly kind: 'acknowledged';
   readonly nodeId: string;
@@ -34,8 +34,8 @@ interface Acknowledged {
 export type LedgerEntry = Accepted | Acknowledged;
 
 /**
- * What the load generator knows of its reports, a line for each, written before anything else
- * happens: a line outlives the process that wrote it, and 200 ms later also the machine.
+ * The load generator's write-ahead log, one line per report. A line survives a process crash
+ * immediately, and a host crash after 200 ms.
  */
 export class LedgerWriter {
   readonly #fd: number;
@@ -80,7 +80,7 @@ export class LedgerWriter {
   }
 }
 
-/** Leaves out a last line that a kill cut short: what it would have told is then not claimed. */
+/** Ignores a last line truncated by a kill, so nothing is asserted about it. */
 export function readLedger(path: string): LedgerEntry[] {
   const lines = readFileSync(path, 'utf8').split('\n').slice(0, -1);
   return lines.map(parseLine);

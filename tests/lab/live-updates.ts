@@ -16,13 +16,13 @@ import {
 } from './goal';
 
 export interface LiveUpdateOptions extends GoalOptions {
-  /** How often a node is given another name. */
+  /** Number of node renames. */
   readonly rounds: number;
 }
 
 const LIVE_MS_MAX = 2_000;
 const CLONE_MS_MAX = 30_000;
-/** A page is told of a node once a second at most: changes come at any moment of that second. */
+/** Node updates are throttled to one per second, and changes fall anywhere within that second. */
 const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 2_000;
 
@@ -90,7 +90,7 @@ async function timesOfChanges(
   return took;
 }
 
-/** @returns how long after the copy was started */
+/** @returns the time since the clone started */
 async function timeUntilNoticed(
   copy: AgentProcess,
   server: ServerProcess,

@@ -11,18 +11,18 @@ export interface LoadOptions {
   readonly server: string;
   /** Fingerprint of its key. */
   readonly serverKey: string;
-  /** Data directories of the agents lie in it. */
+  /** Parent of the agents' data directories. */
   readonly directory: string;
   readonly ledger: string;
   /** Numbers of the agents in this process. */
   readonly agents: readonly number[];
   readonly series: number;
   readonly intervalMs: number;
-  /** One tick in so many brings an event. */
+  /** Every nth tick has an event. */
   readonly eventEvery: number;
   /**
-   * Comes back within 1.2 s, however often it failed, where a real agent waits up to a minute:
-   * so that a server that is killed every few seconds has a load at all.
+   * Reconnects within 1.2 s instead of backing off for up to a minute, so that a server killed
+   * every few seconds still receives load.
    */
   readonly isHasty: boolean;
 }
@@ -39,14 +39,17 @@ export interface LoadStatus {
 
 export type LoadReply = LoadStatus | { readonly kind: 'started' };
 
-/** `quiet`: no more samples; `status`: how things stand. Both are answered with the status. */
+/** `quiet` stops sampling; `status` only queries. Both return the status. */
 export interface LoadRequest {
   readonly kind: 'quiet' | 'status';
 }
 
 const ANSWER_MS_MAX = 120_000;
 
-/** Bundles the load generator; Node alone runs it then, in a tenth of the time. @returns its path */
+/**
+ * Bundles the load generator, which plain Node runs in a tenth of the time.
+ * @returns its path
+ */
 export async function buildLoadProgram(folder: string): Promise<string> {
   const outfile = join(folder, 'load-program.mjs');
   await build({

@@ -17,9 +17,9 @@ import type { LoadOptions, LoadReply, LoadRequest } from './load-process';
 import { currentTick, labValue, metricOf } from './load-values';
 
 /**
- * A few agents in one process: the real uplink, outbox and session, fed with values that say where
- * they belong instead of what collectors find. Everything that the outbox takes and the server
- * acknowledges goes into a ledger. The argument is `LoadOptions` as JSON.
+ * Several agents in one process, with the real uplink, outbox and session, and self-identifying
+ * values instead of collectors. Accepted and acknowledged reports go to a ledger. The argument is
+ * `LoadOptions` as JSON.
  */
 const options = JSON.parse(argv[2] ?? '') as LoadOptions;
 const ledger = new LedgerWriter(options.ledger);
@@ -47,7 +47,7 @@ function logOf(part: string): Log {
   };
 }
 
-/** The real connection, whose answers are also written down. */
+/** The real connection, with its responses recorded. */
 function tapped(nodeId: string): Connect {
   return (url, clock) => {
     const link = connectServer(url, clock);
@@ -97,7 +97,7 @@ function startAgent(agent: number): Uplink {
   return uplink;
 }
 
-/** All jitter is full jitter: less chance is less waiting. */
+/** Backoff uses full jitter, so smaller random values mean shorter waits. */
 function hasty(random: Random): Random {
   return { next: () => random.next() * HASTE };
 }

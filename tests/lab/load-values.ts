@@ -1,6 +1,6 @@
 /**
- * Values that say where they belong, so that a sample in the database needs no second copy to be
- * compared with: agent, moment and series are bits of one whole number below 2⁵³.
+ * Self-identifying values, so that stored samples can be verified without a copy. Agent, tick and
+ * series are bit fields of one integer below 2⁵³.
  */
 const SLOTS = 128;
 const TICKS = 2 ** 33;
@@ -22,7 +22,7 @@ export function slotOf(value: number): number {
   return value % SLOTS;
 }
 
-/** Milliseconds since the machine started: no clock that anybody sets has a part in it. */
+/** Milliseconds since boot, unaffected by the wall clock. */
 export function currentTick(): number {
   return Number(process.hrtime.bigint() / 1_000_000n);
 }

@@ -11,13 +11,13 @@ fcntl.ioctl(disk, 0x8004587D, struct.pack('I', 2))
 `;
 const TRIES_MAX = 100;
 
-/** An ext4 in a file, whose power can be cut: what was not synced by then is gone. Needs root. */
+/** A file-backed ext4 whose simulated power loss discards unsynced data. Needs root. */
 export class LoopDisk {
   readonly mountPoint: string;
   readonly #image: string;
   #device = '';
 
-  /** @param folder holds the image and the mount point; an image from before is gone on with */
+  /** @param folder holds the image and the mount point; an existing image is reused */
   constructor(folder: string, sizeBytes: number) {
     this.mountPoint = `${folder}/disk`;
     this.#image = `${folder}/disk.img`;
@@ -28,21 +28,21 @@ export class LoopDisk {
     run('mkfs.ext4', '-q', '-F', this.#image);
   }
 
-  /** Replays the journal of the file system, as a machine that starts again. */
+  /** Replays the file system journal, as after a reboot. */
   mount(): void {
     this.#device = run('losetup', '-f', '--show', this.#image).trim();
     run('mount', this.#device, this.mountPoint);
   }
 
   /**
-   * From here on the disk takes nothing, and what it had not yet is lost.
-   * @returns a moment just before, by the wall clock
+   * Rejects further writes and discards unsynced ones.
+   * @returns the wall time just before the cut
    */
   cutPower(): number {
     return Number(run('python3', '-c', POWER_CUT, this.mountPoint));
   }
 
-  /** Waits for whoever is still in there. */
+  /** Waits until the mount is no longer busy. */
   async unmount(): Promise<void> {
     if (this.#device === '') return;
     for (let tries = 1; ; tries++) {
@@ -60,9 +60,9 @@ export class LoopDisk {
   }
 
   /**
-   * Somebody whose mount namespace was copied from ours meanwhile would hold the old file system,
-   * and both would write to the one image: the lab runs in a namespace of its own.
-   * @throws {Error} when that happened: no later figure would be true
+   * A copy of this mount namespace would keep the old file system alive, and both would write to
+   * one image. The lab therefore uses a private namespace.
+   * @throws {Error} if that happened, since later results would be invalid
    */
   async #detached(): Promise<void> {
     for (let tries = 1; run('losetup', '-j', this.#image) !== ''; tries++) {
@@ -72,7 +72,7 @@ export class LoopDisk {
   }
 }
 
-/** Why there can be no loop disk here. */
+/** Why a loop disk is unavailable. */
 export function lacksLoopDisk(): string | undefined {
   if (process.getuid?.() !== 0) return 'needs root for a loop device';
   try {

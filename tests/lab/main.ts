@@ -4,7 +4,7 @@
  *     npm run lab -- process-kills --kills 1000
  *     npm run lab -- process-kills --kills 20 --seed 7 --port 21150 --folder /tmp/lab
  *
- * `--seconds`, or Ctrl-C once, brings a run to its end: what was done by then is looked at.
+ * `--seconds` or a single Ctrl-C stops the run and evaluates the results so far.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

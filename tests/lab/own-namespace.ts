@@ -1,9 +1,9 @@
-/** Set where a goal of the lab has a namespace of its own already. */
+/** Set when the scenario already runs in its private namespace. */
 const OWN = 'OPSBRO_LAB_OWN_NAMESPACE';
 
 /**
- * `mounts`: nobody else sees what is mounted, and nobody's copy of the mounts keeps a file system
- * alive whose power was cut. `network`: a loopback that may be cut, and nothing else.
+ * `mounts`: private mounts, so that no copy keeps a file system alive after a power cut. `network`:
+ * only a loopback interface, which may be partitioned.
  */
 export type Namespace = 'mounts' | 'network';
 

@@ -8,26 +8,26 @@ import { type Delay, type Lie, Truth } from './support/truth';
 
 export interface PageTruthOptions extends GoalOptions {
   readonly agents: number;
-  /** How long things happen to them. */
+  /** Duration of fault injection. */
   readonly troubleMs: number;
 }
 
 const LOOK_MS = 1_000;
 const START_MS_MAX = 240_000;
 const GONE_KNOWN_MS = 10_000;
-/** A process starts again, or an agent waits before it tries again. */
+/** Allows for a process restart or reconnect backoff. */
 const RETURN_MS = 30_000;
 const RETURN_KNOWN_MS = 5_000;
 const LIE_MS = 5_000;
 const EXAMINED_MAX = 4;
-/** To one agent in so many something happens at a time. */
+/** One in this many agents has a fault at any time. */
 const TROUBLED_SHARE = 5;
-/** Clocks are one, but what happened is written down a moment before or after it does. */
+/** The clock is shared, but an event is recorded slightly before or after it happens. */
 const SLACK_MS = 1_500;
 
 /**
- * The demo fleet is killed, stopped and cut at random, while a script asks the API and a browser shows
- * the list of nodes: each second both are compared with what was done to the agents.
+ * Randomly kills, pauses and partitions the demo fleet. Every second, the API and the node list in
+ * a browser are compared with the injected faults.
  */
 export async function runPageTruth(options: PageTruthOptions): Promise<Finding[]> {
   const { folder, agents, say, troubleMs, isOver } = options;
@@ -100,13 +100,13 @@ async function settled(fleet: PlayedFleet, onlookers: Onlookers): Promise<number
   }
 }
 
-/** Looks each second, and says what is not true as soon as it is seen. */
+/** Polls every second and reports a wrong status immediately. */
 class Watch {
   readonly #fleet: PlayedFleet;
   readonly #onlookers: Onlookers;
   readonly #truth: Truth;
   readonly #say: (line: string) => void;
-  /** How often it was asked why a node is down. */
+  /** Number of evidence requests per down node. */
   readonly #examined = new Map<string, number>();
   falseWitnesses = 0;
   withoutWitness = 0;
@@ -140,7 +140,7 @@ class Watch {
     }
   }
 
-  /** Of each that is newly shown as down: whether those who say so exist, and were there. */
+  /** For each node newly shown as down, verifies that its witnesses exist and were running. */
   async #examine(seen: Seen): Promise<void> {
     for (const [nodeId, state] of seen) {
       if (state === 'down') await this.#ask(nodeId);
@@ -148,7 +148,7 @@ class Watch {
     }
   }
 
-  /** Whoever said so may have taken it back a moment ago: then the next look is another. */
+  /** A witness may just have retracted its claim, in which case the next poll differs. */
   async #ask(nodeId: string): Promise<void> {
     const times = (this.#examined.get(nodeId) ?? 0) + 1;
     if (times > EXAMINED_MAX) return;

@@ -7,7 +7,7 @@ export const ACCOUNT = {
   password: 'correct horse battery staple',
 };
 
-/** Somebody who signs in and looks at the server's health, over HTTP. */
+/** A user who signs in and reads the server health over HTTP. */
 export class Person {
   readonly #server: LabServer;
   #cookie = '';
@@ -35,7 +35,7 @@ export class Person {
     return answer.ok;
   }
 
-  /** @returns the server's problems in words; `undefined` when it gives no answer */
+  /** @returns the server's problem messages; `undefined` if it does not respond */
   async problems(): Promise<readonly string[] | undefined> {
     try {
       const answer = await fetch(`${this.#server.url}/api/trpc/health.server`, {

@@ -12,7 +12,7 @@ import { sayByStream } from './support/one-stream';
 import { type Plug, Wire, type Written, type WrittenStream } from './support/wire';
 
 export interface ReplayedGossipOptions extends GoalOptions {
-  /** So long everything is written down. */
+  /** Duration of the recording. */
   readonly recordMs: number;
   readonly pauseMs: number;
   readonly members: number;
@@ -25,10 +25,10 @@ const TELL_MS = 1_000;
 const JOIN_MS_MAX = 60_000;
 const SETTLE_MS = 5_000;
 const DAY_MS = 86_400_000;
-/** A record whose frame says nothing; every answer is longer. */
+/** Size of a record with an empty frame; every response is longer. */
 const CHALLENGE_BYTES = 4 + HEAD_BYTES + TAG_BYTES;
 
-/** Whoever wrote down what members said to one another can do nothing with it. */
+/** Verifies that replaying recorded gossip has no effect. */
 export async function runReplayedGossip(options: ReplayedGossipOptions): Promise<Finding[]> {
   const zone = new RecordedZone(options);
   try {
@@ -77,7 +77,7 @@ class RecordedZone {
     await this.#untilAllKnowAll();
   }
 
-  /** Somebody says something and compares lists each second: a zone at rest hears little but probes. */
+  /** Broadcasts and syncs member lists every second, since an idle zone sends little but probes. */
   async live(): Promise<void> {
     const { isOver, random, recordMs, say } = this.#options;
     const endMs = performance.now() + recordMs;
@@ -94,7 +94,7 @@ class RecordedZone {
     await sleep(SETTLE_MS);
   }
 
-  /** The first member; it keeps its disk. */
+  /** Restarts the first member with its data intact. */
   async restart(clock: Clock): Promise<void> {
     const [victim] = this.#members;
     victim?.gossip.stop();
@@ -104,7 +104,7 @@ class RecordedZone {
     await sleep(SETTLE_MS);
   }
 
-  /** Everything again, in any order, each three times. */
+  /** Replays everything three times in random order. */
   async replay(when: string): Promise<Finding[]> {
     this.#changes = [];
     this.#events = 0;
@@ -127,7 +127,10 @@ class RecordedZone {
     return [none(`of ${again.length} datagrams ${when}, not dropped`, again.length - dropped)];
   }
 
-  /** Past the wire: so the protocol may be asked as often as a stream passes it, and no more. */
+  /**
+   * Bypasses the recorder, so the protocol may see only as many requests as streams pass through
+   * it.
+   */
   async #replayStreams(when: string): Promise<Finding[]> {
     const again = this.#again(this.#recordedStreams);
     const before = this.#counts();
@@ -200,7 +203,7 @@ class RecordedZone {
     }
   }
 
-  /** So many at a time as a socket's buffer holds on a busy machine. */
+  /** Batches are sized to fit a socket buffer on a busy host. */
   async #pass(batch: readonly Written[]): Promise<void> {
     const wanted = this.#counts().dropped + batch.length;
     const endMs = performance.now() + BATCH_MS_MAX;

@@ -74,7 +74,7 @@ async function fillAndHold({ fleet, disk, person }: Scene, { holdMs, say }: Full
   for (let look = 0; performance.now() - filledMs < holdMs; look += 1) {
     await sleep(2_000);
     if ((await person.problems()) === undefined) readable.failed += 1;
-    // Sixty tries in a quarter of an hour are all that an address has.
+    // An address is limited to sixty attempts in 15 minutes.
     if (look % 5 === 0 && !(await person.signIn())) signedIn.failed += 1;
   }
   const acknowledged = acknowledgements(fleet) - before;

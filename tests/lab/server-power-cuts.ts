@@ -21,9 +21,8 @@ export interface ServerPowerCutOptions extends GoalOptions {
 const DISK_BYTES = 4 * 2 ** 30;
 
 /**
- * The server's data is on a disk whose power is cut under load. Agents
- * and their ledgers lie on another disk and live on, so whatever was acknowledged and is not there
- * afterwards is gone for good: nobody sends it again.
+ * Cuts power to the server's disk under load. Agents and ledgers survive on another disk.
+ * Acknowledged data is never resent, so anything missing afterwards is permanently lost.
  */
 export async function runServerPowerCuts(options: ServerPowerCutOptions): Promise<Finding[]> {
   const disk = new LoopDisk(options.folder, DISK_BYTES);
@@ -64,7 +63,7 @@ interface Storage {
   readonly postgres: ReturnType<typeof startBenchPostgres> | undefined;
 }
 
-/** @throws {Error} when the database does not open: there is nothing to go on with then */
+/** @throws {Error} if the database does not open, since the run cannot continue */
 async function cutOnce(
   { server }: LabFleet,
   { disk, postgres }: Storage,

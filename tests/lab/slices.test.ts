@@ -9,8 +9,8 @@ import { unshared } from './own-namespace';
 const SMALL = ['--processes', '2', '--agents', '3', '--series', '20'];
 
 /**
- * Goal, what it promises, and how little of it is run here. Those that work beside those that
- * mostly wait, since two run at a time.
+ * Scenario, guarantee and arguments for a short run. Two run at a time, so CPU-heavy scenarios
+ * alternate with mostly idle ones.
  */
 const SLICES: readonly (readonly [goal: string, promise: string, words: readonly string[]])[] = [
   [
@@ -57,7 +57,7 @@ const SLICES: readonly (readonly [goal: string, promise: string, words: readonly
   ['agent-disk-full', 'agents keep running with a full disk', ['--hold', '6', ...SMALL]],
 ];
 
-/** Alone: they measure processor time, or need much of it, which others on the same core stretch. */
+/** Run serially, because they measure or need CPU time and contention would distort it. */
 const ALONE: typeof SLICES = [
   ['expression-fuzzing', 'no expression escapes the sandbox or hangs', ['--inputs', '30000']],
   [
@@ -86,7 +86,7 @@ async function passes(name: string, words: readonly string[], context: TestConte
   expect(said).toContain(`${name}, seed ${TEST_SEED}`);
 }
 
-/** What it printed stands in the failure, with its seed. */
+/** Captures the output, including the seed, for the failure message. */
 async function run(goal: Goal, words: readonly string[]): Promise<{ code: number; said: string }> {
   const all = ['--import', 'tsx', 'tests/lab/main.ts', ...words];
   const plain = { command: process.execPath, words: all, env: process.env };

@@ -12,20 +12,20 @@ const COLLECTOR = 'loadaverage';
 const INTERVAL_MS = 1_000;
 
 /**
- * A run comes late on a busy machine, and never early: of so many in a row the one that was least
- * late tells the beat. So the error of a measurement is that of `until`, 50 ms or 0.2 % of 25 s, where
- * a count between two moments may be off by a whole run, 4 % of them.
+ * Runs can be late but never early, so the least delayed of this many gives the phase. The error is
+ * then that of `until`: 50 ms, or 0.2% of 25 s. Counting runs between two times could be off by a
+ * whole run, or 4%.
  */
 const RUNS_LOOKED_AT = 5;
 
-/** A run of the collector, as it was seen from outside. */
+/** An observed collector run. */
 interface Beat {
-  /** How many there had been with this one. */
+  /** Run count, including this one. */
   readonly runs: number;
   readonly atMs: number;
 }
 
-/** The built agent with one collector that runs each second, and how well it keeps to that. */
+/** Measures how well the built agent keeps a one-second collector interval. */
 export class SteadyAgent {
   readonly #folder: string;
   readonly #environment: Record<string, string>;
@@ -53,7 +53,7 @@ export class SteadyAgent {
     this.#first = await this.#beat();
   }
 
-  /** How much more often than asked for the collector ran since the start, in percent. */
+  /** Excess of actual over scheduled runs since startup, in percent. */
   async cadencePercent(): Promise<number> {
     const last = await this.#beat();
     const expected = (last.atMs - this.#first.atMs) / INTERVAL_MS;
@@ -81,7 +81,7 @@ export class SteadyAgent {
     return { runs, atMs: performance.now() };
   }
 
-  /** 0 while the agent gives no answer. */
+  /** 0 while the agent does not respond. */
   async #runs(): Promise<number> {
     try {
       const all = await this.#local.collectors();

@@ -15,8 +15,8 @@ const MIB = 1024 * 1024;
 const GROWTH_MIB_MAX = 32;
 
 /**
- * The server is stopped in its tracks, sockets and all, and goes on later. Agents wait as they
- * really do, so that what is measured of their coming back is true.
+ * Freezes the server with its sockets open, then resumes it. Agents use their real backoff, so the
+ * measured recovery is realistic.
  */
 export async function runStoppedServer(options: StoppedServerOptions): Promise<Finding[]> {
   const fleet = new LabFleet({ ...options, intervalMs: 1_000, eventEvery: 20, isHasty: false });
@@ -61,12 +61,12 @@ async function memory({ loads }: LabFleet): Promise<readonly number[]> {
   return all.map(({ rssBytes }) => rssBytes);
 }
 
-/** The most that any process has grown by. */
+/** The largest growth of any process. */
 function grown(before: readonly number[], now: readonly number[]): number {
   return Math.max(...now.map((bytes, index) => bytes - (before[index] ?? bytes)));
 }
 
-/** @returns how long until every agent is connected and has next to nothing left to send */
+/** @returns the time until every agent is connected with an almost empty outbox */
 async function caughtUp(fleet: LabFleet, agents: number): Promise<number> {
   const startedMs = performance.now();
   await fleet.settled('the agents have caught up', ({ connected, waiting }) => {

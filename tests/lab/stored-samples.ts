@@ -9,11 +9,11 @@ interface Agent {
   readonly nodeId: string;
 }
 
-/** The moments of one agent, and for each of its series when each of them is stored. */
+/** The ticks of one agent, with their stored timestamps per series. */
 interface Moments {
   readonly agent: number;
   readonly indexes: Map<number, number>;
-  /** By slot and moment: the time of the stored sample; 0 for none. */
+  /** Stored timestamp by slot and tick; 0 if missing. */
   readonly storedAtMs: Float64Array[];
   expected: number;
 }
@@ -23,7 +23,7 @@ interface Place {
   readonly slot: number;
 }
 
-/** Every sample that lies in the database, chunk or journal, beside those that ought to. */
+/** Compares all samples in chunks and the journal with the expected ones. */
 export class StoredSamples {
   readonly #slots: number;
   readonly #byNode = new Map<string, Moments>();
@@ -41,7 +41,7 @@ export class StoredSamples {
     }
   }
 
-  /** A report that was accepted holds a sample of every series at these moments. */
+  /** Registers an accepted report with a sample of every series at these ticks. */
   expect(nodeId: string, ticks: readonly number[]): void {
     const moments = this.#byNode.get(nodeId);
     if (moments === undefined) throw new Error(`${nodeId} is not of this load`);
@@ -84,7 +84,7 @@ export class StoredSamples {
     }
   }
 
-  /** The journal may repeat what is sealed already: one time, one sample. */
+  /** The journal may repeat sealed samples, so deduplicate by timestamp. */
   #take(seriesId: number, atMs: number, value: number): void {
     const place = this.#places.get(seriesId);
     if (place === undefined) return;
@@ -93,7 +93,7 @@ export class StoredSamples {
       this.strangers += 1;
       return;
     }
-    // One that the outbox took just before its process was killed, and that no ledger tells of.
+    // Accepted by the outbox just before a kill, and so missing from the ledger.
     const tick = tickOf(value);
     const index = moments.indexes.get(tick) ?? moments.indexes.size;
     moments.indexes.set(tick, index);

@@ -7,7 +7,7 @@ import { LabFleet } from './lab-fleet';
 export interface StormOptions extends GoalOptions {
   readonly processes: number;
   readonly agentsPerProcess: number;
-  /** How long the server is away, so that all agents are in the middle of their waits. */
+  /** Server downtime, long enough for all agents to be in backoff. */
   readonly awayMs: number;
 }
 
@@ -15,7 +15,7 @@ export interface StormOptions extends GoalOptions {
 const PER_SECOND_MAX = 250;
 const BACK_MS_MAX = 60_000;
 
-/** A whole fleet loses its server, and finds it again. */
+/** Disconnects a whole fleet from its server and lets it reconnect. */
 export async function runStorm(options: StormOptions): Promise<Finding[]> {
   const load = { series: 1, intervalMs: 10_000, eventEvery: 20, isHasty: false };
   const fleet = new LabFleet({ ...options, ...load });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 const BALLAST_BYTES = 1024 * 1024;
 
-/** A small file system in memory, to be filled to the last byte. Needs root. */
+/** A small in-memory file system for disk-full tests. Needs root. */
 export class SmallDisk {
   readonly mountPoint: string;
 
@@ -15,7 +15,7 @@ export class SmallDisk {
     execFileSync('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', this.mountPoint]);
   }
 
-  /** Takes every byte that is left. */
+  /** Uses up all free space. */
   fill(): void {
     const fd = openSync(this.#ballast, 'a');
     try {
@@ -49,7 +49,7 @@ export class SmallDisk {
   }
 }
 
-/** Why there can be no small disk here. */
+/** Why tmpfs is unavailable. */
 export function lacksTmpfs(): string | undefined {
   return process.getuid?.() === 0 ? undefined : 'needs root to mount a tmpfs';
 }

@@ -55,7 +55,7 @@ test('incidents occur once a minute, do not overlap and rotate through the agent
   play(25);
   const rounds = 25 * INCIDENTS.length;
   await clock.advance(INCIDENT_MS / 2 + rounds * INCIDENT_MS - 1);
-  // A busy machine is left alone until it has done.
+  // A CPU load incident is left to finish on its own.
   const others = happened.filter((one) => !one.endsWith(' strain'));
   const begun = others.filter((_, index) => index % 2 === 0);
   const ended = others.filter((_, index) => index % 2 === 1);

@@ -12,7 +12,7 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** `npm start` as a process of its own, without anything of this test's environment. */
+/** `npm start` in a separate process, isolated from the test environment. */
 export class Launched implements AsyncDisposable {
   readonly child: ChildProcess;
   stdout = '';
@@ -48,7 +48,7 @@ export class Launched implements AsyncDisposable {
     return /First visit (\S+)/.exec(this.stdout)?.[1];
   }
 
-  /** Until it has printed everything and runs. */
+  /** Waits until startup output is complete. */
   async running(): Promise<string> {
     await until('it runs', () => this.stdout.includes('Ctrl-C') || this.child.exitCode !== null);
     if (this.url === undefined || this.child.exitCode !== null) {
@@ -70,13 +70,13 @@ export class Launched implements AsyncDisposable {
   }
 }
 
-/** Production's, whatever runs this test: neither its `OPSBRO_` variables nor its `NODE_ENV`. */
+/** A production environment, without the caller's `OPSBRO_` variables or `NODE_ENV`. */
 export function bareEnvironment(): NodeJS.ProcessEnv {
   const { PATH = '', HOME = '' } = process.env;
   return { PATH, HOME, NODE_ENV: 'production' };
 }
 
-/** Polls: a loaded machine makes a test slower, not red. */
+/** Polls, so that load slows a test down instead of failing it. */
 export async function until(
   what: string,
   isSo: () => boolean | Promise<boolean>,
@@ -89,7 +89,7 @@ export async function until(
   }
 }
 
-/** The processes that a process started itself, with their command lines. See proc_pid_stat(5). */
+/** Direct children of a process, with their command lines. See proc_pid_stat(5). */
 export function childrenOf(parent: number): { pid: number; command: string }[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && parentOf(name) === parent)
@@ -97,7 +97,7 @@ export function childrenOf(parent: number): { pid: number; command: string }[] {
 }
 
 function parentOf(pid: string): number {
-  // The name of the program, in brackets, may hold anything, brackets too.
+  // The parenthesised program name may itself contain parentheses.
   return Number(read(pid, 'stat').split(') ').at(-1)?.split(' ')[1]);
 }
 

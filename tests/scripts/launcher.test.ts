@@ -6,7 +6,7 @@ import { childrenOf, isRunning, Launched, until } from './launched';
 
 const folder = mkdtempSync(join(tmpdir(), 'opsbro-launcher-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-/** Of the last first start: a fresh one for each attempt, since a first start happens once. */
+/** Data directory of the latest attempt. Each needs a fresh one to test a first start. */
 let data = '';
 
 const isLinux = process.platform === 'linux';
@@ -29,7 +29,7 @@ async function signIn(url: string): Promise<string> {
   return answer.headers.get('set-cookie')?.split(';', 1)[0] ?? '';
 }
 
-/** Asks a procedure as the person who signed in. */
+/** Calls a procedure as the signed-in user. */
 async function ask<Answer>(url: string, cookie: string, path: string, input: unknown) {
   const asked = `${url}/api/trpc/${path}?input=${encodeURIComponent(JSON.stringify({ json: input }))}`;
   const answer = await fetch(asked, { headers: { cookie } });

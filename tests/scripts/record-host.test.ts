@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 const SCRIPT = fileURLToPath(new URL('../../scripts/record-host.mjs', import.meta.url));
 const HOSTS = fileURLToPath(new URL('../fixtures/hosts/', import.meta.url));
 
-/** Addresses that are nobody's (RFC 5737, RFC 3849), and may be this machine's own in a sandbox. */
+/** Documentation addresses (RFC 5737, RFC 3849), which a sandboxed host may really have. */
 const DOCUMENTATION = /^(192\.0\.2|198\.51\.100|203\.0\.113)\.|^2001:db8:|^fe80::\w{1,2}$/;
 
 const recordings = readdirSync(HOSTS).filter((name) => existsSync(join(HOSTS, name, 'host.json')));

@@ -6,7 +6,7 @@ import type { AgentContext } from '@/server/ingest/agent-trpc';
 import { createCallerFactory } from '@/server/platform/trpc/init';
 import { outcomeOf, proceduresOf, tripwire } from './roles-rig';
 
-/** `stranger`: leads to a proof and no further. */
+/** `stranger`: available before authentication, and only for authenticating. */
 const AGENT_DEMANDS: Readonly<Record<string, 'stranger' | 'agent'>> = {
   alerts: 'agent',
   alertsTold: 'agent',
@@ -58,7 +58,7 @@ const FOREIGN = { nodeId: 'b', id: 'b', publicKeyOf: 'b' };
 test.each(agentProcedures)(
   '%s takes the node from the session and cannot target another',
   (path, one) => {
-    // There an id is a silence's, and found only if the node made it.
+    // Here the ID refers to a silence, which is found only if the node created it.
     const { id, ...rest } = FOREIGN;
     const foreign = path === 'askAlerts' ? rest : { id, ...rest };
     const { inputs } = one._def;
@@ -68,7 +68,7 @@ test.each(agentProcedures)(
         : input,
     );
     for (const form of forms) {
-      // What a silent node wished is said by whoever speaks for its zone: see `maySpeakFor`.
+      // Zone notifiers forward the requests of a stale node, see `maySpeakFor`.
       if (form === HANDED) continue;
       const { error } = form.safeParse(foreign);
       const strange = error?.issues.flatMap(({ keys }) => keys ?? []) ?? [];

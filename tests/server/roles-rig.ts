@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 
-/** What a test reads of a procedure. */
+/** The procedure fields that tests read. */
 export interface Procedure {
   readonly _def: {
     readonly type: 'query' | 'mutation' | 'subscription';
@@ -14,12 +14,12 @@ interface Parsed {
   };
 }
 
-/** By path. */
+/** Procedures by path. */
 export const proceduresOf = (router: { readonly _def: { readonly procedures: object } }) =>
   Object.entries<Procedure>({ ...router._def.procedures });
 const REACHED = 'the services were reached';
 
-/** Something whose first use says that whoever asked was let in, and that then does nothing. */
+/** A stub whose first use signals that the caller was authorised, without side effects. */
 export function tripwire<Target extends object>(clock?: Clock): Target {
   return new Proxy({} as Target, {
     get(_, name) {
@@ -29,7 +29,7 @@ export function tripwire<Target extends object>(clock?: Clock): Target {
   });
 }
 
-/** Whether a call gets past the door; behind it nothing happens. */
+/** Whether a call passes authorisation. The procedure has no effect. */
 export async function outcomeOf(call: () => Promise<unknown>): Promise<string> {
   try {
     await call();

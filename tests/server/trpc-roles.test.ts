@@ -9,10 +9,10 @@ import { actorFor, startTestServer, type TestServer } from '../support/test-serv
 import { addUser, Browser } from './access/auth/browser';
 import { outcomeOf, proceduresOf, tripwire } from './roles-rig';
 
-/** `proven` is for what is dangerous: the password within five minutes, and no token. */
+/** `proven` marks sensitive procedures: password entered within five minutes, and no tokens. */
 type Demand = 'anyone' | Role | `proven ${Role}`;
 
-/** What each procedure asks of whoever calls it. Whoever asks less of one changes it here too. */
+/** Required access per procedure. Relaxing a policy requires a change here too. */
 const DEMANDS: Readonly<Record<string, Demand>> = {
   'account.endOtherSessions': 'viewer',
   'account.endSession': 'viewer',
@@ -237,15 +237,15 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
 const procedures = proceduresOf(appRouter);
 const behindTheDoor = tripwire<Context['services']>(systemClock);
 
-/** Somebody at the door, and what the test knows of them. */
+/** A caller and its access attributes. */
 interface Caller {
   readonly name: string;
-  /** Nobody's where it is absent. */
+  /** Absent for anonymous callers. */
   readonly role?: Role;
   readonly isProven?: boolean;
-  /** Of a token. */
+  /** Token scopes. */
   readonly scopes?: readonly string[];
-  /** A token that does not count is refused everywhere, even where anyone is let in. */
+  /** An invalid token is rejected even by public procedures. */
   readonly isTurnedAway?: boolean;
   readonly headers?: () => Promise<Record<string, string>>;
 }

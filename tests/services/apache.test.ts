@@ -59,7 +59,7 @@ describe.runIf(hasPrograms(SERVER))('apache', () => {
     const before = pack.value('requests') ?? 0;
     for (let count = 0; count < 20; count += 1) await answers(port);
     await pack.run();
-    // Apache counts a request when it is over, so that the page may not count itself.
+    // Apache counts completed requests, so the status request may be excluded.
     expect((pack.value('requests') ?? 0) - before).toBeGreaterThanOrEqual(20);
     expect(pack.value('requests_per_second')).toBeGreaterThan(1);
     expect((pack.value('busy_workers') ?? 0) + (pack.value('idle_workers') ?? 0)).toBe(25);

@@ -11,7 +11,7 @@ const CLIENT = '/usr/bin/docker';
 const BUSYBOX = '/bin/busybox';
 const isRoot = process.getuid?.() === 0;
 
-/** Without a bridge and without rules of the firewall: nothing of this machine is changed. */
+/** No bridge or firewall rules, so the host is left unchanged. */
 async function startEngine(): Promise<ServiceProgram & { readonly socket: string }> {
   let socket = '';
   const engine = await startService({
@@ -32,14 +32,14 @@ async function startEngine(): Promise<ServiceProgram & { readonly socket: string
     socket,
     async [Symbol.asyncDispose]() {
       await engine.kill();
-      // The engine mounts its data onto itself, and takes that away only when it ends in peace.
+      // The engine bind-mounts its data directory and unmounts it only on a clean shutdown.
       succeeds('/bin/umount', join(engine.directory, 'data'));
       await engine[Symbol.asyncDispose]();
     },
   };
 }
 
-// An engine wants more of a machine than a package: control groups, mounts. Nobody has to have one.
+// Docker is optional, because it needs cgroups and mounts as well as the package.
 const hasEngine = [ENGINE, CLIENT, BUSYBOX].every((path) => existsSync(path));
 
 describe.runIf(hasEngine && isRoot)('docker', () => {
@@ -67,7 +67,7 @@ describe.runIf(hasEngine && isRoot)('docker', () => {
       expect(pack.value('images')).toBe(1);
       expect(pack.value('containers.web.memory_used_percent')).toBeGreaterThan(0);
       expect(pack.value('containers.looping.restarts')).toBeGreaterThan(0);
-      // Whatever else runs here, it has a good part of a processor to itself.
+      // The container gets a large share of a CPU even under load.
       await delay(1_000);
       await pack.run();
       expect(pack.value('containers.busy.cpu_percent')).toBeGreaterThan(10);

@@ -28,7 +28,7 @@ async function startMemcached(port: number, words: (directory: string) => string
   });
 }
 
-/** What memcached answers to lines that a person would type. */
+/** Sends text commands to memcached and returns the response. */
 async function say(port: number, lines: string): Promise<string> {
   const socket = connect({ port, host: '127.0.0.1' });
   await once(socket, 'connect');

@@ -14,7 +14,7 @@ const INSTALL = '/usr/bin/mariadb-install-db';
 const CLIENT = '/usr/bin/mariadb';
 const USER = 'mysql';
 
-/** An empty database as Debian makes it: root comes in through the socket. */
+/** An empty database with Debian's defaults: root authenticates through the socket. */
 let empty: string;
 
 async function startMariadb(port: number, ...words: string[]) {
@@ -45,7 +45,7 @@ function sql(socket: string, text: string): string {
   return execFileSync(CLIENT, words, { encoding: 'utf8', stdio: 'pipe' });
 }
 
-// The server's own root may come in through the socket only as the system's root.
+// Socket authentication as the database root requires the system root user.
 const isReady = hasPrograms(SERVER, INSTALL, CLIENT) && process.getuid?.() === 0;
 
 describe.runIf(isReady)('mysql', () => {

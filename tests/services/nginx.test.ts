@@ -23,7 +23,7 @@ function configuration(directory: string, port: number, status: string): string 
     }`;
 }
 
-/** As the collector's advice has it. */
+/** The configuration that the collector recommends. */
 const STATUS =
   'location = /nginx_status { stub_status; access_log off; allow 127.0.0.1; allow ::1; deny all; }';
 

@@ -27,7 +27,7 @@ test.runIf(SS !== undefined)(
     expect(after).toContain(port);
     const { details } = pack.facts as { details: { tcp: { port: number }[] } };
     const found = new Set(details.tcp.map((each) => each.port));
-    // Other programs of the machine open and close theirs meanwhile.
+    // Other programs open and close ports during the test.
     const lasting = before.filter((each) => after.includes(each));
     expect(lasting.filter((each) => !found.has(each))).toEqual([]);
     const known = new Set([...before, ...after]);

@@ -18,7 +18,7 @@ const isReady = hasPrograms(program('postgres'), program('initdb')) && process.g
 
 interface StartOptions {
   readonly port: number;
-  /** Of the primary that it follows. */
+  /** The primary to replicate from. */
   readonly follows?: { readonly directory: string; readonly port: number };
   readonly settings?: readonly string[];
   readonly tls?: Pick<TlsFiles, 'cert' | 'key'>;

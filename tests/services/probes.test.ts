@@ -79,7 +79,7 @@ describe.runIf(hasPrograms(SSHD) && isRoot)('the TCP probe', () => {
     await using sshd = await startService({
       user: 'root',
       prepare: (directory, asUser) => {
-        // Privilege separation wants this directory, which the service makes at its start.
+        // Privilege separation needs this directory, which the service normally creates.
         asUser('/bin/mkdir', '-p', '/run/sshd');
         asUser('/usr/bin/ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', `${directory}/key`);
       },

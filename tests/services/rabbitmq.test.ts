@@ -56,7 +56,7 @@ async function startRabbit({ hasManagement }: { readonly hasManagement: boolean 
     kill: () => server.kill(),
     async [Symbol.asyncDispose]() {
       await server[Symbol.asyncDispose]();
-      // Erlang's names of nodes are kept by a process of its own, which outlives the server.
+      // Erlang's port mapper is a separate process that outlives the server.
       succeeds('epmd', '-port', String(epmdPort), '-kill');
     },
   };
@@ -112,7 +112,7 @@ describe.runIf(isReady)('rabbitmq', () => {
     expect(pack.facts).toMatchObject({ longest_queue: 'orders', version: ctl('version').trim() });
     expect(await pack.verdicts.groups()).toEqual(['rabbitmq']);
     expect(await pack.verdicts.check('answers')).toMatch(/^ok: RabbitMQ \d/);
-    // What a node measures of itself it tells its management plugin some seconds later.
+    // Node statistics reach the management plugin after a few seconds.
     const alarms = async () => {
       await pack.run();
       return pack.verdicts.check('alarms');

@@ -23,7 +23,7 @@ remote_write:
 `;
 }
 
-/** One that takes remote write itself. */
+/** A Prometheus that accepts remote write. */
 async function receivingPrometheus(port: number) {
   return await startService({
     user: 'nobody',

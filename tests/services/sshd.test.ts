@@ -11,7 +11,7 @@ const isRoot = process.getuid?.() === 0;
 
 describe.runIf(hasPrograms(SSHD) && isRoot)('sshd', () => {
   test('the parsed files match the effective configuration of sshd', async () => {
-    // Privilege separation wants this directory, which the service makes at its start.
+    // Privilege separation needs this directory, which the service normally creates.
     execFileSync('/bin/mkdir', ['-p', '/run/sshd']);
     const said = execFileSync(SSHD, ['-T'], { encoding: 'utf8' });
     using pack = await packOnMachine('sshd', {});

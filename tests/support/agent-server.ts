@@ -41,39 +41,39 @@ export interface ReceivedSample {
 type Series = Announcement['series'][number];
 
 /**
- * A server for agents with the real router and sockets, and a memory in place of the database.
- * It can refuse, be slow, forget to answer, and die.
+ * An agent server with the real router and sockets and in-memory storage. It can simulate
+ * rejections, delays, lost responses and crashes.
  */
 export class AgentServer {
   readonly enrolled = new Set<string>();
-  /** In order of their commit. */
+  /** In commit order. */
   readonly reports: Report[] = [];
-  /** Of reports that were there already. */
+  /** Number of duplicate reports. */
   repeats = 0;
   sessions: SessionProof[] = [];
-  /** Paths of what agents subscribed to, in their order. */
+  /** Subscribed paths, in order. */
   readonly subscriptions: string[] = [];
   protocol = PROTOCOL;
-  /** Nonces are drawn anew for each connection, unless a test wants to see them replayed. */
+  /** Each connection gets a new nonce, unless a test overrides this to replay one. */
   drawNonce: () => Uint8Array = () => new Uint8Array(randomBytes(32));
-  /** Runs before a report is committed; what it throws is answered instead. */
+  /** Runs before a report is committed. A thrown error becomes the response. */
   beforeCommit: (report: Report) => Promise<void> | void = () => undefined;
   /** Runs between commit and acknowledgement. */
   beforeAcknowledgement: (report: Report) => Promise<void> | void = () => undefined;
-  /** Questions to whoever listens; there is one node only. */
+  /** Requests to the connected agent; there is only one node. */
   readonly desk = new PendingRequests(systemClock);
-  /** What each session is told of zones. */
+  /** Zone configuration sent to each session. */
   zoneOrders: ZoneConfig | undefined;
-  /** What agents confirmed of them. */
+  /** Zone confirmations from agents. */
   readonly zonesTaken: ZonesApplied[] = [];
-  /** What agents are told of alerts; nothing until it is set. */
+  /** Fallback alerting configuration; not sent until set. */
   alertOrders: FallbackConfig | undefined;
   readonly alertsTold: SavedAlerts[] = [];
-  /** What agents are told of packs; nothing until it is set. */
+  /** Pack deployments; not sent until set. */
   packOrders: PackDeployments | undefined;
   packTexts: (hashes: readonly string[]) => readonly string[] = () => [];
   readonly packsTaken: PacksApplied[] = [];
-  /** What `open` tells of received reports; by default the truth. */
+  /** Whether `open` lists the received reports, as it does by default. */
   tellReceived = true;
   readonly #signer = signerOfSeed(new Uint8Array(randomBytes(32)));
   readonly #keys = new Set<string>();
@@ -88,7 +88,7 @@ export class AgentServer {
     return `http://127.0.0.1:${this.#port}`;
   }
 
-  /** By which agents know that it is this server. */
+  /** Identifies the server to agents. */
   get fingerprint(): string {
     return fingerprintOf(this.#signer.publicKey);
   }
@@ -101,7 +101,7 @@ export class AgentServer {
     return this.reports.flatMap(({ events }) => events);
   }
 
-  /** Everything that it was told, with the series' names; an unknown slot is a fault of the agent. */
+  /** All received samples with their series names. An unknown slot is an agent bug. */
   get samples(): ReceivedSample[] {
     const samples: ReceivedSample[] = [];
     for (const { epoch, frames } of this.reports) {

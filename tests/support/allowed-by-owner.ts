@@ -1,4 +1,4 @@
-/** Over `/etc`, and seen by this process and its children alone. */
+/** An overlay on `/etc`, visible only to this process and its children. */
 const SCRIPT = `set -e
 mount -t tmpfs tmpfs /mnt
 mkdir /mnt/upper /mnt/work
@@ -8,7 +8,7 @@ printf %s "$1" >/etc/opsbro/ceiling.yaml
 shift
 exec "$@"`;
 
-/** Runs a program on this machine as if its owner had written a ceiling of this text. Needs root. */
+/** Runs a program on this host with the given enforcement allowlist. Needs root. */
 export function allowedByOwner(ceiling: string): readonly string[] {
   return ['unshare', '--mount', 'sh', '-c', SCRIPT, 'sh', ceiling];
 }

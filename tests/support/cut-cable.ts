@@ -1,14 +1,14 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
-/** A way to a port of this machine that a test may cut and mend. */
+/** A proxy to a local port that a test can disconnect and restore. */
 export class CutCable implements AsyncDisposable {
   readonly #ends = new Set<Socket>();
   readonly #door = createServer((near) => this.#join(near));
   #port = 0;
   isCut = false;
 
-  /** @param port where the way leads */
+  /** @param port the target port */
   async open(port: number): Promise<void> {
     this.#port = port;
     await once(this.#door.listen(0, '127.0.0.1'), 'listening');
@@ -18,13 +18,13 @@ export class CutCable implements AsyncDisposable {
     return `http://127.0.0.1:${(this.#door.address() as AddressInfo).port}`;
   }
 
-  /** Whatever is on its way is lost. */
+  /** Disconnects and drops in-flight data. */
   cut(): void {
     this.isCut = true;
     for (const end of this.#ends) end.destroy();
   }
 
-  /** As `cut`, and neither end is told. */
+  /** Like `cut`, but neither end is notified. */
   silence(): void {
     this.isCut = true;
     for (const end of this.#ends) end.unpipe();

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from
 import { basename, join } from 'node:path';
 import type { Random } from '@/common/base/random';
 
-/** Truncations among the damages; the others are single bits. */
+/** Share of truncations; the rest are single bit flips. */
 const TRUNCATED = 0.3;
 
 interface File {
@@ -10,13 +10,13 @@ interface File {
   readonly sizeBytes: number;
 }
 
-/** Files of tables and indexes that a migration made have numbers from here on. */
+/** First file number of the tables and indexes created by migrations. */
 const OWN_FILES_FROM = 16_384;
 
 /**
- * Flips one bit of one file under `directory`, or cuts one off: of any file in half of the cases,
- * else of one that belongs to a table of ours.
- * @returns what, for a failure to tell
+ * Flips a bit in, or truncates, one file under `directory`. Half of the time it picks any file, and
+ * otherwise one of an application table.
+ * @returns a description for failure messages
  */
 export function damageOneFile(directory: string, random: Random): string {
   const files = filesIn(directory);

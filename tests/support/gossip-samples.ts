@@ -14,7 +14,7 @@ import {
   PROBE_FAILURES,
 } from '@/common/fleet/member';
 
-/** Messages of every kind and size, by chance: well-formed, with signatures that nobody made. */
+/** Random well-formed messages of every kind and size, with fake signatures. */
 export class GossipSamples {
   readonly #random: Random;
 
@@ -22,7 +22,7 @@ export class GossipSamples {
     this.#random = random;
   }
 
-  /** 0 up to, not with, `end`. */
+  /** From 0 to `end`, exclusive. */
   below(end: number): number {
     return Math.floor(this.#random.next() * end);
   }
@@ -175,7 +175,7 @@ export class GossipSamples {
     };
   }
 
-  /** Small ones and the largest alike. */
+  /** Covers both small and maximum values. */
   #count(): number {
     return Math.floor(this.#random.next() ** 8 * Number.MAX_SAFE_INTEGER);
   }

@@ -3,7 +3,7 @@ import type { MemberMetadata, MemberView } from '@/common/fleet/member';
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567';
 
-/** An id of 26 letters that says which it is. */
+/** A 26-character ID that encodes the number. */
 export function memberIdOf(number: number): string {
   let text = '';
   for (let rest = number; text.length < 26; rest = Math.floor(rest / 32))
@@ -34,7 +34,7 @@ function cardOf(number: number, own: Partial<MemberMetadata> = {}): MemberMetada
   };
 }
 
-/** What somebody may know of a member: alive for an hour, at two milliseconds. */
+/** A member view. Default: alive for an hour, with a 2 ms round trip. */
 export function viewOf(
   number: number,
   own: Partial<Omit<MemberView, 'card'>> & { readonly card?: Partial<MemberMetadata> } = {},

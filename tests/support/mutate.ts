@@ -1,8 +1,8 @@
 import type { Random } from '@/common/base/random';
 
 /**
- * The same bytes with some harm done: bits flipped, bytes set to what lengths are made of, cut,
- * doubled, spliced with another message.
+ * Mutates bytes by bit flips, boundary length values, truncation, duplication or splicing with
+ * another message.
  */
 export function mutated(bytes: Uint8Array, other: Uint8Array, random: Random): Uint8Array {
   const below = (end: number) => Math.floor(random.next() * end);

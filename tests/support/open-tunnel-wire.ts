@@ -8,7 +8,7 @@ import type {
 } from '@/agent/cluster/tunnel/tunnel-wire';
 import { AppError } from '@/common/base/errors';
 
-/** Tunnels over TCP with openings that nobody sealed: a line of JSON, answered by a line. */
+/** TCP tunnels with an unencrypted handshake: one JSON line, answered by one line. */
 export class OpenTunnelWire implements TunnelTransport {
   readonly #server: Server = createServer({ pauseOnConnect: true });
   readonly #sockets = new Set<Socket>();
@@ -53,7 +53,7 @@ export class OpenTunnelWire implements TunnelTransport {
     return socket;
   }
 
-  /** As if its process had been killed. */
+  /** Simulates a crash. */
   die(): void {
     this.#server.close();
     for (const socket of this.#sockets) socket.destroy();
@@ -65,7 +65,7 @@ export class OpenTunnelWire implements TunnelTransport {
   }
 }
 
-/** Takes one line off a socket, and leaves what follows in it, paused. */
+/** Reads one line and leaves the socket paused with the rest unread. */
 async function firstLine(socket: Socket): Promise<unknown> {
   const chunks: Buffer[] = [];
   for (;;) {

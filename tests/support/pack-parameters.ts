@@ -5,7 +5,7 @@ import { loadPackTree } from '@/agent/packs/pack-loader';
 import type { Pack } from '@/agent/packs/pack-tree';
 import type { ParameterValue } from '@/common/base/parameter';
 
-/** The packs of this project as the agent reads them. */
+/** The built-in packs, as the agent loads them. */
 export function shippedPacks(): readonly Pack[] {
   const places = [{ level: 'core' as const, path: 'packs' }];
   return loadPackTree({ places, memory: new LastGoodCache(), judges: {} }).packs;
@@ -17,7 +17,7 @@ export function shippedPack(name: string): Pack {
   return pack;
 }
 
-/** The parameters of a pack of this project: its defaults, but for these values. */
+/** The default parameters of a built-in pack, with these overrides. */
 export function packParameters(
   name: string,
   values: Readonly<Record<string, ParameterValue>> = {},

@@ -20,7 +20,7 @@ const detectorForm = z.strictObject({
   interval: z.string(),
 });
 
-/** What the checks and detectors of a pack say of what a collector found. */
+/** Evaluates the checks and detectors of a pack against collector data. */
 export function packVerdicts(pack: Pack, surroundings: SurroundingsWith) {
   const parameters = parameterScope(pack);
   return {
@@ -39,7 +39,7 @@ export function packVerdicts(pack: Pack, surroundings: SurroundingsWith) {
       return `${state}: ${output}`;
     },
 
-    /** All groups that its detectors give. */
+    /** All groups that its detectors assign. */
     async groups(): Promise<string[]> {
       const found = pack.files.detectors.map(async ({ document }) => {
         const { if: condition, groups } = detectorForm.parse(document);

@@ -1,6 +1,6 @@
 import type { Log } from '@/common/base/log';
 
-/** A log that keeps its lines for a test to look at. */
+/** A log that records its lines for assertions. */
 export class QuietLog implements Log {
   readonly lines: { level: string; message: string; fields: Record<string, unknown> }[] = [];
 

@@ -1,6 +1,6 @@
 /**
- * How likely two samples are as different as they are, if they come from the same distribution:
- * Mann and Whitney's test with the normal approximation, two-sided.
+ * The p-value of a two-sided Mann-Whitney U test with the normal approximation. The null hypothesis
+ * is that both samples have the same distribution.
  */
 export function rankTest(first: readonly number[], second: readonly number[]): number {
   const wins = first.reduce(

@@ -24,14 +24,14 @@ const SILENT: Log = {
 interface RealGossipOptions {
   readonly name: string;
   readonly listen: SocketAddress;
-  /** Where it keeps its epoch and what it has heard. */
+  /** Stores its epoch and replay state. */
   readonly folder: string;
   readonly config: GossipConfig;
-  /** Of its key; another one each time otherwise. */
+  /** Key seed; random by default. */
   readonly seed?: Uint8Array;
   readonly clock?: Clock;
   readonly store?: GossipStore;
-  /** What it tells others of where it listens. */
+  /** Returns the address to advertise to peers. */
   readonly told?: (listening: SocketAddress) => Promise<string>;
 }
 
@@ -40,13 +40,13 @@ export interface RealGossip {
   readonly open: OpenTransport;
 }
 
-/** Gossip of one agent and nothing else, sealed, on real sockets; not started. */
+/** Standalone encrypted gossip for one agent on real sockets; not started. */
 export async function openRealGossip(options: RealGossipOptions): Promise<RealGossip> {
   const { clock = systemClock, config, folder, listen, name, store = null } = options;
   const signer = signerOfSeed(options.seed ?? crypto.getRandomValues(new Uint8Array(32)));
   const keys = new MemberSignatures({ signer, lineage: lineageOf(signer.publicKey) });
   const epoch = new BootEpoch(folder, clock);
-  // One key for all, since it is sealed on the machines that this stands for.
+  // All share one key, since gossip between real hosts is encrypted.
   const keyring = new Keyring([{ zone: ZONE, bytes: new Uint8Array(32).fill(7), state: 'use' }]);
   const open = await openTransport({
     ...{ listen, mayMove: false, id: keys.id, zone: ZONE, keyring, epoch, clock, log: SILENT },

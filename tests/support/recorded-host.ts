@@ -17,8 +17,8 @@ import { parametersOf } from './collector-parameters';
 const MACHINES = fileURLToPath(new URL('../fixtures/hosts/', import.meta.url));
 
 /**
- * A file as it should be instead of as recorded: its text, missing, there and not readable for want
- * of permission, or there and answering every reading with an error such as `EOPNOTSUPP`.
+ * Overrides a recorded file: new content, missing, permission denied, or a read error such as
+ * `EOPNOTSUPP`.
  */
 type FileChange = string | null | { readonly denied: true } | { readonly error: string };
 
@@ -26,7 +26,7 @@ interface FileChanges {
   readonly [path: string]: FileChange;
 }
 
-/** What `host.json` says beside the recorded files. */
+/** The contents of `host.json`, next to the recorded files. */
 interface MachineFacts {
   readonly platform: NodeJS.Platform;
   readonly hostname: string;
@@ -36,14 +36,14 @@ interface MachineFacts {
   readonly addresses: readonly InterfaceAddress[];
   /** By mount point. */
   readonly spaces: { readonly [mount: string]: FileSystemSpace };
-  /** Symbolic links of the machine: where each points, as written in it. */
+  /** Symbolic links and their literal targets. */
   readonly links: { readonly [path: string]: string };
-  /** When files changed; for the few that somebody asks about. */
+  /** Modification times, for the few files that need them. */
   readonly modified: { readonly [path: string]: number };
   readonly wallMs: number;
   readonly nowMs: number;
   readonly portable?: PortableMachine;
-  /** The counters once more, some seconds later. */
+  /** A second reading of the counters, a few seconds later. */
   readonly later?: { readonly afterMs: number; readonly files: FileChanges };
 }
 
@@ -51,8 +51,8 @@ export interface RecordedHost extends Host {
   /** The same machine `elapsedMs` later, with these files changed since. */
   later(elapsedMs: number, files?: FileChanges): RecordedHost;
   /**
-   * The second moment of the record.
-   * @throws {Error} where it has none.
+   * The second snapshot of the recording.
+   * @throws {Error} if there is none.
    */
   laterRecorded(): RecordedHost;
 }
@@ -72,8 +72,8 @@ const PLAIN: MachineFacts = {
 };
 
 /**
- * A machine recorded under `tests/fixtures/hosts/<name>/`, its files at their absolute path.
- * `files` and `facts` say what should be different from the record.
+ * A host recorded under `tests/fixtures/hosts/<name>/`, with files at their absolute paths. `files`
+ * and `facts` override the recording.
  */
 export function recordedHost(
   name: string,
@@ -102,7 +102,7 @@ export function collectFrom(collector: Collector, ...hosts: Host[]): Promise<Out
   return collectWith(parametersOf({}), collector, ...hosts);
 }
 
-/** As `collectFrom`, for a collector that asks for parameters. */
+/** Like `collectFrom`, for a collector with parameters. */
 export async function collectWith(
   parameters: CollectorParameters,
   collector: Collector,
@@ -128,7 +128,7 @@ export async function collectWith(
   return outcome;
 }
 
-/** As `collectFrom`, for when anything but data is a failure of the test. */
+/** Like `collectFrom`, but fails the test unless data is returned. */
 export async function dataFrom<Data>(collector: Collector, ...hosts: Host[]): Promise<Data> {
   const outcome = await collectFrom(collector, ...hosts);
   if (outcome.kind !== 'data') throw new Error(`${collector.name}: ${outcome.reason}`);
@@ -246,7 +246,7 @@ class RecordedTree {
     return this.#isRecorded(real) || this.list(real).length > 0;
   }
 
-  /** Where a path really lies, every link followed; after forty it is a circle, and nothing is there. */
+  /** Resolves all symlinks. More than forty count as a loop, and the path as missing. */
   resolve(path: string): string {
     let real = posix.normalize(path);
     for (let hops = 0; hops < 40; hops += 1) {
@@ -258,7 +258,7 @@ class RecordedTree {
     return real;
   }
 
-  /** Where a path lies when links on the way are followed and the last is not. */
+  /** Resolves symlinks except in the last component. */
   place(path: string): string {
     return posix.join(this.resolve(posix.dirname(path)), posix.basename(path));
   }
@@ -292,7 +292,7 @@ class RecordedTree {
   }
 }
 
-/** What a changed file means for the names in `directory`. */
+/** Applies a file override to the listing of `directory`. */
 function changeNames(
   names: Set<string>,
   directory: string,

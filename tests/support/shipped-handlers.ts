@@ -16,7 +16,7 @@ import type { CheckReport } from '@/common/monitoring/check-report';
 import { systemClock } from '@/common/node/system-clock';
 import { QuietLog } from './quiet-log';
 
-/** The handlers of this project's packs, with parameters and templates of a machine's own. */
+/** The handlers of the built-in packs, with local parameters and templates. */
 export class ShippedHandlers implements Disposable {
   readonly #local = mkdtempSync(join(tmpdir(), 'opsbro-local-'));
   readonly #pack: string;
@@ -53,7 +53,7 @@ export class ShippedHandlers implements Disposable {
     this.#runner.tell(happening);
   }
 
-  /** Waits until so many were handled, well or not. */
+  /** Waits until this many events were handled, successfully or not. */
   async done(count: number): Promise<HandlerReport> {
     const [report] = this.#runner.reports();
     if (report === undefined) throw new Error(`the pack ${this.#pack} has no handler`);
@@ -76,7 +76,7 @@ export class ShippedHandlers implements Disposable {
   }
 }
 
-/** A check that ran, and was in another state before, or in the same. */
+/** A check run event, with or without a state change. */
 export function checkRan(
   before: CheckState,
   state: CheckState,
@@ -91,7 +91,7 @@ export function checkRan(
   return { on: 'check', check, before };
 }
 
-/** A file of one rule, about SSH. */
+/** A run event for a file with one SSH rule. */
 export function rulesRan(before: ComplianceState, state: ComplianceState): HandlerEvent {
   const rule = {
     name: 'no root over SSH',

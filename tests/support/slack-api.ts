@@ -20,8 +20,8 @@ export function slackBody(name: string) {
 }
 
 /**
- * Slack's API on a real port: messages are taken as the real one takes them, and apps in Socket Mode
- * connect and are told what people write.
+ * A mock Slack API on a real port. It accepts messages like Slack and delivers user messages to
+ * Socket Mode apps.
  */
 export class SlackApi implements AsyncDisposable {
   readonly botToken = 'xoxb-1-2-right';
@@ -56,22 +56,25 @@ export class SlackApi implements AsyncDisposable {
     return `http://${this.#host}/api`;
   }
 
-  /** Somebody mentions the app in a channel. @returns the event, to be said again */
+  /**
+   * Mentions the app in a channel.
+   * @returns the event, for redelivery
+   */
   mention(user: string, text: string) {
     return this.#event('app-mention', { user, text: `<@U0BOT> ${text}` });
   }
 
-  /** Somebody writes to the app alone. */
+  /** Sends the app a direct message. */
   direct(user: string, text: string, more: Readonly<Record<string, string>> = {}) {
     return this.#event('message-im', { user, text, ...more });
   }
 
-  /** An admin lets nobody reply any more. */
+  /** Simulates an admin locking threads. */
   lockThreads(): void {
     this.#isLocked = true;
   }
 
-  /** As Slack does when an acknowledgement was lost, or a connection is to be renewed. */
+  /** Sends an envelope, as Slack does after a lost acknowledgement or to refresh a connection. */
   say(envelope: unknown): void {
     for (const socket of this.#sockets.clients) socket.send(JSON.stringify(envelope));
   }

@@ -7,7 +7,7 @@ export interface SmallServer extends AsyncDisposable {
   readonly connections: number;
 }
 
-/** A real server that does with each connection what it is told, on a port of its own or a socket. */
+/** A real server with a custom connection handler, on its own port or a Unix socket. */
 export async function smallServer(
   serve: (socket: Socket) => void,
   path?: string,

@@ -22,14 +22,14 @@ interface CertificateOrder {
   readonly name: string;
   readonly validFromMs: number;
   readonly validToMs: number;
-  /** Who signs it; itself when left out. */
+  /** Self-signed if omitted. */
   readonly issuer?: TestCertificate;
   readonly isAuthority?: boolean;
 }
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 
-/** A real certificate of any worth, for a name of DNS. */
+/** Creates a real certificate, valid or not, for a DNS name. */
 export async function makeCertificate(order: CertificateOrder): Promise<TestCertificate> {
   cryptoProvider.set(webcrypto as unknown as Crypto);
   const keys = await makeKeys();

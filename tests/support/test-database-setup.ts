@@ -1,7 +1,7 @@
 import { findTestTemplate } from './test-database';
 import { findPostgresTemplate, onPostgres } from './test-postgres';
 
-/** For `globalSetup`: makes the templates before any test's time is counted. */
+/** For `globalSetup`: creates the templates before test timeouts start. */
 export default async function setup(): Promise<void> {
   await findTestTemplate();
   if (onPostgres) await findPostgresTemplate();

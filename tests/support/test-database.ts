@@ -22,7 +22,7 @@ import { createTestPostgres, onPostgres } from './test-postgres';
 
 /** A database that is closed and removed at the end of its scope. */
 export interface TestDatabase extends Database, AsyncDisposable {
-  /** What opens it again, beside a clock and a log. */
+  /** Options to reopen it, apart from a clock and a log. */
   readonly place: Pick<OpenDatabaseOptions, 'directory' | 'url'>;
   /** Empties every table; much cheaper than another database. */
   reset(): Promise<void>;

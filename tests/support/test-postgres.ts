@@ -7,10 +7,12 @@ import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
 import { openDatabase } from '@/server/db/open-database';
 import { QuietLog } from './quiet-log';
 
-/** A PostgreSQL on which tests may make and drop databases; they use the embedded one without. */
+/**
+ * A PostgreSQL on which tests may create and drop databases. If unset, they use the embedded one.
+ */
 const ADMIN_URL = process.env.OPSBRO_TEST_DATABASE_URL;
 
-/** Whether the tests run against a PostgreSQL; those about the embedded database alone skip then. */
+/** Whether tests run against PostgreSQL, which skips the embedded-only tests. */
 export const onPostgres = ADMIN_URL !== undefined && ADMIN_URL !== '';
 
 export interface TestPostgres extends AsyncDisposable {
@@ -24,7 +26,7 @@ export async function createTestPostgres(): Promise<TestPostgres> {
 }
 
 /**
- * A database of its own.
+ * Creates a separate database.
  * @param options of CREATE DATABASE
  */
 export async function createDatabase(options = ''): Promise<TestPostgres> {
@@ -36,7 +38,7 @@ export async function createDatabase(options = ''): Promise<TestPostgres> {
   return { url: urlOf(name), drop, [Symbol.asyncDispose]: drop };
 }
 
-/** Something done as the one who may do everything. */
+/** Runs the work as the database administrator. */
 export async function asAdmin<Result>(work: (admin: Client) => Promise<Result>): Promise<Result> {
   const admin = new Client({ connectionString: ADMIN_URL });
   await admin.connect();

@@ -33,32 +33,32 @@ import { openTestDatabase, quietLog } from './test-database';
 export interface TestServer extends AsyncDisposable {
   readonly url: string;
   readonly port: number;
-  /** By which agents know that it is this server. */
+  /** Identifies the server to agents. */
   readonly fingerprint: string;
   readonly services: WiredServices['services'];
   readonly database: Database;
   /** The server's part of its data directory. */
   readonly directory: string;
-  /** Calls procedures as somebody, or as nobody. */
+  /** Calls procedures as a user, or anonymously. */
   as(user: User | undefined): ReturnType<typeof createCaller>;
-  /** Ends the process's part, and leaves the database open. */
+  /** Stops the server and leaves the database open. */
   stop(): Promise<void>;
 }
 
 export interface TestServerOptions {
   readonly database?: Database;
-  /** For keys that outlive the process; one of its own unless given. */
+  /** Holds keys across restarts. Default: a new directory. */
   readonly directory?: string;
   readonly clock?: Clock;
   readonly log?: Log;
   readonly port?: number;
-  /** With a certificate of its own making, as where it is reached from other machines. */
+  /** Uses a self-signed certificate, as for remote access. */
   readonly isEncrypted?: boolean;
-  /** With a certificate that somebody gave. */
+  /** Uses a supplied certificate. */
   readonly given?: TlsFiles;
   readonly trustedProxies?: readonly AddressRange[];
   readonly oidc?: OidcConfig;
-  /** Passwords cost next to nothing unless a test is about what they cost. */
+  /** Password hashing is cheap unless a test needs the real cost. */
   readonly passwordCost?: PasswordCost;
   readonly alertPrograms?: readonly string[];
   readonly forward?: ForwardConfig;
@@ -96,7 +96,7 @@ async function tlsOf(
   return openTls({ ...tools, given, names: [] });
 }
 
-/** A whole server with a real database and real sockets; only the pages are missing. */
+/** A full server with a real database and sockets, but no UI. */
 export async function startTestServer(options: TestServerOptions = {}): Promise<TestServer> {
   const clock = options.clock ?? systemClock;
   const log = options.log ?? quietLog;
@@ -188,7 +188,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   };
 }
 
-/** One that is started again on the same database has the same keys. */
+/** A server restarted on the same database keeps its keys. */
 function copyKeys(from: Database, directory: string): void {
   cpSync(join(directoryOf(from), 'keys'), join(directory, 'keys'), { recursive: true });
 }
@@ -203,13 +203,13 @@ function directoryOf(database: Database): string {
 
 const directories = new WeakMap<Database, string>();
 
-/** Somebody at a browser who gave the password just now. */
+/** A browser user who has just authenticated. */
 export function actorFor(user: User, clock: Clock): Actor {
   const door = { kind: 'browser', sessionId: 'session-1', provenMs: clock.wallMs() } as const;
   return { user, door, address: '127.0.0.1' };
 }
 
-/** A key that nobody has yet, as an agent's public key. */
+/** A new, unique agent public key. */
 export function newPublicKey(): Uint8Array<ArrayBuffer> {
   return new Uint8Array(randomBytes(32));
 }

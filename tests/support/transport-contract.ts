@@ -10,22 +10,22 @@ import type { Receiver, Sender, Transport } from '@/agent/cluster/gossip/transpo
 import { seededRandom } from '@/common/base/random';
 import { GossipSamples } from './gossip-samples';
 
-/** Two members that reach one another, however that is done. */
+/** Two members connected by any transport. */
 export interface TransportPair {
   readonly one: Transport;
   readonly other: Transport;
   readonly oneAddress: string;
   readonly otherAddress: string;
-  /** The seal by which the other knows the first. */
+  /** The sender ID by which the other member knows the first. */
   readonly oneSeal: string;
-  /** Whose key seals; empty where none does. */
+  /** The zone whose key encrypts; empty for plaintext. */
   readonly zone: string;
-  /** Lets time pass until that is so; what waits for too long has failed. */
+  /** Advances time until the condition holds, or fails on timeout. */
   until(isSo: () => boolean): Promise<void>;
   close(): void | Promise<void>;
 }
 
-/** What every transport keeps to: that of sockets, and that of the simulated network. */
+/** Contract tests for both the socket and the simulated transport. */
 export function transportContract(open: () => Promise<TransportPair>): void {
   const scene = async (act: (pair: TransportPair, other: Heard) => void | Promise<void>) => {
     const pair = await open();
@@ -88,7 +88,7 @@ export function transportContract(open: () => Promise<TransportPair>): void {
     }));
 }
 
-/** What came to one member. */
+/** Records what one member received. */
 class Heard implements Receiver {
   readonly packets: { readonly from: Sender; readonly packet: Packet }[] = [];
   readonly requests: { readonly from: Sender; readonly request: StreamRequest }[] = [];
@@ -112,7 +112,7 @@ function ask({ one }: TransportPair, to: string, request: StreamRequest) {
   return answers;
 }
 
-/** Events, the last of them with as many letters as there is room for. */
+/** Events, with the last one padded to fill the remaining space. */
 function newsThatFits(transport: Transport): Broadcast[] {
   const samples = some();
   const [from, signature] = [samples.id(), samples.bytes(64)];

@@ -5,7 +5,10 @@ import { must } from '../../hosts/support/run';
 
 const PEERS = ['cfengine3', 'puppet-agent', 'ansible-core', 'python3-apt', 'libstdc++6'];
 
-/** Debian 12 with the peers in it, made once and never written to again. @returns its directory */
+/**
+ * Debian 12 with the compared tools, built once and then read-only.
+ * @returns its directory
+ */
 export async function peerRoot(): Promise<string> {
   const cache = join(homedir(), '.cache', 'opsbro-hosts');
   const directory = join(cache, 'bookworm-peers');
@@ -15,7 +18,7 @@ export async function peerRoot(): Promise<string> {
   rmSync(draft, { recursive: true, force: true });
   const first = '--include=ca-certificates,procps';
   await must('debootstrap', '--variant=minbase', first, 'bookworm', draft);
-  // Services of packages start with them, and would run on this machine.
+  // Installing a package would otherwise start its service on this host.
   const policy = join(draft, 'usr/sbin/policy-rc.d');
   writeFileSync(policy, '#!/bin/sh\nexit 101\n');
   chmodSync(policy, 0o755);

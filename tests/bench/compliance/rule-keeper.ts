@@ -9,8 +9,8 @@ import { rulePack } from '@/tests/agent/compliance/compliance-rig';
 import { QuietLog } from '@/tests/support/quiet-log';
 
 /**
- * The agent's own engine in a process of its own: `rule-keeper.mjs <place> <files of rules, with commas> [runs] [pause in ms]`.
- * Prints what each run after the first took of a processor, in milliseconds.
+ * Runs the agent's rule engine standalone: `rule-keeper.mjs <place> <comma-separated rule files>
+ * [runs] [pause in ms]`. Prints the CPU milliseconds of each run after the first.
  */
 const [, , place = '', rules = '', runs = '1', pauseMs = '0'] = process.argv;
 const [clock, random] = [systemClock, seededRandom(1)];
@@ -20,7 +20,7 @@ const { compliance } = openCompliance({
     language: createLanguage(),
     surroundings: () => ({ scope: scopeOf({}), clock, random }),
   },
-  // Ten changes a minute is what the machine is spared; here it would be all that is measured.
+  // The default limit of ten changes a minute would dominate the measurement.
   limits: { changesMax: 1_000, interruptionMs: 0, remediationsMax: 1_000 },
   ownerDirectory: `${place}/owner`,
   dataDirectory: `${place}/data`,

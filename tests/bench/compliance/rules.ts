@@ -1,6 +1,6 @@
-/** The same 80 rules in the words of each tool: 50 files, 20 packages, 10 users. */
+/** The same 80 rules in the syntax of each tool: 50 files, 20 packages, 10 users. */
 
-/** Where all of it lies, in the root that the tools run in. */
+/** Working directory inside the root that the tools run in. */
 export const PLACE = '/bench';
 export const DRIFTED = 25;
 
@@ -11,7 +11,7 @@ const PRESENT =
   );
 const ABSENT = 'nis rsh-server talk telnetd xinetd'.split(' ');
 
-/** As base-passwd of Debian has them. */
+/** From Debian's base-passwd. */
 const USERS = [
   ['daemon', 1, 1],
   ['bin', 2, 2],
@@ -41,8 +41,8 @@ export function ownRules(mode: string): string {
 }
 
 /**
- * What the rules cost with nothing around them: the bare calls of a script that knows them by heart,
- * `bare.mjs <mode> [runs] [pause in ms]`. Prints what each run after the first took of a processor.
+ * Baseline script with the rules hard-coded as direct calls: `bare.mjs <mode> [runs] [pause in
+ * ms]`. Prints the CPU time of each run after the first.
  */
 export function bareScript(): string {
   return `import { chmodSync, lstatSync, readFileSync } from 'node:fs';

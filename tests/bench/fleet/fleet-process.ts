@@ -6,20 +6,20 @@ import type { FleetServer } from './simulated-link';
 export type FleetRequest =
   | ({ readonly kind: 'connect' } & FleetServer)
   | { readonly kind: 'look' }
-  /** Makes no more reports, waits for what is under way, and tells what was acknowledged. */
+  /** Stops reporting, waits for in-flight reports and records what was acknowledged. */
   | { readonly kind: 'finish'; readonly file: string };
 
-/** Since the last look. */
+/** Statistics since the last poll. */
 export interface FleetLook {
   readonly connected: number;
-  /** Reports that were made and not acknowledged yet. */
+  /** Unacknowledged reports. */
   readonly waiting: number;
   readonly troubles: readonly string[];
-  /** From the making of a report to its acknowledgement. */
+  /** Time from report creation to acknowledgement. */
   readonly tookMs: readonly number[];
 }
 
-/** A line of the file that a fleet leaves: the moments whose samples were acknowledged. */
+/** A line of the fleet's output file: the timestamps of acknowledged samples. */
 export interface Acknowledged {
   readonly agent: number;
   readonly nodeId: string;
@@ -36,15 +36,15 @@ export interface FleetProcess {
   kill(): void;
 }
 
-/** While this one heap of thousands of machines is collected, all of them wait: real ones do not. */
+/** Thousands of simulated hosts share this heap, so GC pauses them all, unlike real hosts. */
 const ROOMY = [
   ...['--max-old-space-size=8192', '--initial-old-space-size=6144'],
   ...['--max-semi-space-size=64', '--no-allocation-site-pretenuring'],
 ];
 
 /**
- * Starts simulated machines in a process of their own, so that their cost is not the server's.
- * @param hasPast whether each begins with what it has measured since the hour began
+ * Starts simulated hosts in a separate process, to keep their cost apart from the server's.
+ * @param hasPast whether each first backfills the current hour
  */
 export async function startFleet(agents: number, hasPast = false): Promise<FleetProcess> {
   const program = fileURLToPath(new URL('./fleet-program.ts', import.meta.url));

@@ -6,7 +6,10 @@ import { REPORT_EVERY_MS } from './fleet-values';
 import { SimulatedAgent } from './simulated-agent';
 import type { FleetServer } from './simulated-link';
 
-/** Simulated machines; the arguments are those of `startFleet`. Each reports at a moment of its own within the interval. */
+/**
+ * Simulated hosts, with the arguments of `startFleet`. Each reports at its own offset within the
+ * interval.
+ */
 let tookMs: number[] = [];
 let troubles: string[] = [];
 let isReporting = true;
@@ -24,8 +27,8 @@ function connect(server: FleetServer): void {
 }
 
 /**
- * Each keeps its moment, as an agent does: counted from the last report, every pause of this process would
- * join more of them for good. One that was never connected has nothing to say yet.
+ * Keeps a fixed phase, like a real agent. Scheduling from the last report would permanently
+ * synchronise more agents at each process pause. An agent reports only after it has connected.
  */
 async function keepReporting(agent: SimulatedAgent, firstMs: number): Promise<void> {
   let isFirst = true;

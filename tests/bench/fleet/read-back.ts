@@ -10,9 +10,9 @@ import { fleetValue, metricOf, SERIES_PER_AGENT } from './fleet-values';
 
 export interface ReadBack {
   acknowledged: number;
-  /** Acknowledged samples that are not there. */
+  /** Acknowledged samples that are missing. */
   missing: number;
-  /** Those that are there with another value. */
+  /** Samples stored with a wrong value. */
   wrong: number;
 }
 

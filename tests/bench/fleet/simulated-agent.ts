@@ -10,7 +10,9 @@ import { type FleetServer, SimulatedLink } from './simulated-link';
 const SLOTS = Array.from({ length: SERIES_PER_AGENT }, (_, slot) => slot);
 const RETRY_MS = 1_000;
 
-/** To all that an agent follows, with the answers that it gives: the server keeps and wakes each of them. */
+/**
+ * Subscribes and responds like a real agent, since the server tracks and wakes each subscription.
+ */
 function subscribe(link: ServerLink): void {
   const ignore = () => undefined;
   const self = { mayRelay: true, addresses: [] };
@@ -22,9 +24,9 @@ function subscribe(link: ServerLink): void {
   link.packs(() => void link.packsTaken({ scopes: [] }).catch(ignore));
 }
 
-/** A machine as its server sees it. What is not acknowledged is kept and sent again. */
+/** A simulated agent. Unacknowledged reports are buffered and resent. */
 export class SimulatedAgent {
-  /** Moments whose samples the server acknowledged. */
+  /** Timestamps of acknowledged samples. */
   readonly acknowledgedMs: number[] = [];
   isConnected = false;
   readonly link: SimulatedLink;
@@ -33,7 +35,7 @@ export class SimulatedAgent {
   readonly #onAcknowledged: (tookMs: number) => void;
   #isSending = false;
 
-  /** @param onAcknowledged told how long a report took from its making to its acknowledgement */
+  /** @param onAcknowledged receives the time from report creation to acknowledgement */
   constructor(number: number, onAcknowledged: (tookMs: number) => void) {
     this.#number = number;
     this.#onAcknowledged = onAcknowledged;
@@ -63,7 +65,10 @@ export class SimulatedAgent {
     }
   }
 
-  /** Closes a report with a sample of every series. @param withPast and with those since the hour began */
+  /**
+   * Closes a report with a sample of every series.
+   * @param withPast also backfill the current hour
+   */
   report(withPast: boolean): void {
     const nowMs = Math.round(systemClock.wallMs());
     const past = withPast ? Math.floor((nowMs % HOUR_MS) / REPORT_EVERY_MS) : 0;

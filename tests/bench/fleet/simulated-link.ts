@@ -16,7 +16,10 @@ export interface FleetServer {
   readonly serverKey: string;
 }
 
-/** The agent's own connection and proofs, for a machine that is not there: without files, so that thousands fit into a process. */
+/**
+ * The agent's real connection and authentication without files, so that thousands of simulated
+ * hosts fit in one process.
+ */
 export class SimulatedLink {
   readonly epoch = newEpoch(systemClock, systemRandom());
   readonly #signer = signerOf(newPrivateKey());
@@ -32,7 +35,10 @@ export class SimulatedLink {
     this.#name = name;
   }
 
-  /** Comes back as an agent does. @throws {AppError} for a refusal that stays one */
+  /**
+   * Reconnects like an agent.
+   * @throws {AppError} on a permanent rejection
+   */
   async open(server: FleetServer): Promise<ServerLink> {
     for (;;) {
       const link = connectServer(`${server.url.replace('http', 'ws')}/agent`, systemClock);
@@ -49,7 +55,7 @@ export class SimulatedLink {
     }
   }
 
-  /** Numbers a report with nothing but samples. */
+  /** Creates the next report, with samples only. */
   reportOf(frames: SampleFrame[], atMs: number): Report {
     this.#sequence += 1;
     return {

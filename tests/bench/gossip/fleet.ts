@@ -16,10 +16,10 @@ export interface Member {
   leave(): void;
 }
 
-/** A kind of agent that gossips, as processes on addresses of the loopback. */
+/** A gossip implementation, run as processes on loopback addresses. */
 export interface Kind {
   readonly name: string;
-  /** Up when its promise settles; it knows nobody yet. */
+  /** Resolves when the member is up, before it has joined any peer. */
   start(index: number, sightings: Sightings): Promise<Member>;
 }
 
@@ -31,7 +31,7 @@ function nameOf(index: number): string {
   return `n${index}`;
 }
 
-/** From its start until it listens. */
+/** Maximum time from start to listening. */
 const UP_MS_MAX = 20_000;
 
 async function isUp(name: string, sightings: Sightings, sinceMs: number): Promise<void> {
@@ -111,7 +111,7 @@ export function serf(): Kind | undefined {
   };
 }
 
-/** The RPC of serf: a header and a body in MessagePack, answered in kind; answers are not looked at. */
+/** Serf RPC: a MessagePack header and body in both directions. Responses are ignored. */
 async function openRpc(host: string): Promise<(command: string, body?: object) => void> {
   const socket = connect(7373, host);
   socket.on('error', () => undefined).resume();

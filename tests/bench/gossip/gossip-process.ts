@@ -1,6 +1,6 @@
 /**
- * Gossip of one agent and nothing else, on real sockets: what it costs, beside serf. Lines in:
- * `join <address>`, `tell <word>`, `leave`; lines out: `<what> <name>`.
+ * Standalone gossip for one agent on real sockets, to compare its cost with Serf. Input lines:
+ * `join <address>`, `tell <word>`, `leave`. Output lines: `<what> <name>`.
  *
  *     node gossip-process.mjs <name> <host> <folder> <plain|lan>
  */

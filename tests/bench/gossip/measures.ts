@@ -5,20 +5,20 @@ import type { Kind, Member } from './fleet';
 import { type Sent, sent } from './sent';
 import { awaited, Sightings } from './sightings';
 
-/** What is not known by then is told as missed, and the next thing is measured. */
+/** After this timeout, a miss is reported and the next measurement starts. */
 const LONG_MS = 20_000;
 /**
- * What gossip of serf misses in a storm, its comparison of lists brings, each minute above 32 members:
- * there is time for three.
+ * Serf recovers gossip lost in a join storm through push/pull, once a minute above 32 members. This
+ * allows three rounds.
  */
 const FULL_VIEW_MS_MAX = 180_000;
-/** Processes that start at once: more only wait for one another. */
+/** Concurrent process starts; more would only contend. */
 const STARTED_AT_ONCE = 10;
-/** After their start processes still compile, and tidy up their memory. */
+/** Time for compilation and garbage collection to settle after startup. */
 const SETTLED_MS = 10_000;
 const REST_MS = 15_000;
 const PAUSES_MS = 30_000;
-/** How long a paused agent stands still. */
+/** Duration of an agent pause. */
 const PAUSE_MS = { min: 2_000, max: 8_000 };
 
 export interface Rounds {
@@ -37,13 +37,13 @@ export type Figures = Record<string, number[]>;
 
 export interface Measured {
   readonly figures: Figures;
-  /** How often something was not known in time. */
+  /** Number of timeouts. */
   readonly misses: number;
 }
 
 /**
- * One kind of agent, so many of them, through all that is measured.
- * @param say hears of each step, and of what did not come to pass
+ * Runs all measurements for one implementation and cluster size.
+ * @param say receives progress and timeouts
  */
 export async function measure(
   kind: Kind,
@@ -176,7 +176,7 @@ class Run implements Measured {
     await sleep(1_000);
   }
 
-  /** A quarter gets no processor, again and again: who of the others is taken for dead for it? */
+  /** Repeatedly pauses a quarter of the agents and counts the healthy ones declared dead. */
   async pauses(): Promise<void> {
     const ill = this.members.slice(0, Math.ceil(this.members.length / 4));
     const names = new Set(ill.map(({ name }) => name));

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 export interface Sent {
   readonly datagrams: number;
-  /** Of datagrams and streams, without the headers of IP, UDP and TCP. */
+  /** Datagram and stream bytes, excluding IP, UDP and TCP headers. */
   readonly payloadBytes: number;
 }
 
@@ -21,7 +21,7 @@ export function sent(): Sent {
   };
 }
 
-/** Names stand in one line, values in the next. */
+/** One line has the names, the next has the values. */
 function counter(path: string, protocol: string, name: string): number {
   const lines = readFileSync(path, 'utf8')
     .split('\n')

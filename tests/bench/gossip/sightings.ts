@@ -9,7 +9,7 @@ interface Sighting {
 
 const POLL_MS = 5;
 
-/** What agents said, stamped when it was read. */
+/** Agent events, timestamped on receipt. */
 export class Sightings {
   readonly #all: Sighting[] = [];
 
@@ -17,7 +17,7 @@ export class Sightings {
     this.#all.push({ atMs: performance.now(), observer, what, whom });
   }
 
-  /** When each of `observers` first said so since `sinceMs`; in order. */
+  /** Sorted times at which each of `observers` first reported the event since `sinceMs`. */
   times(what: What, whom: string, observers: ReadonlySet<string>, sinceMs: number): number[] {
     const first = new Map<string, number>();
     for (const seen of this.#all) {
@@ -50,7 +50,7 @@ export class Sightings {
   }
 }
 
-/** @returns `undefined` when it took longer */
+/** @returns `undefined` on timeout */
 export async function awaited<T>(
   look: () => T | undefined,
   timeoutMs: number,

@@ -12,7 +12,7 @@ import { seriesOf } from '../fleet/fleet-values';
 import { type FleetServer, SimulatedLink } from '../fleet/simulated-link';
 
 export interface PackCosts {
-  /** Of files that were fetched, and of signed lists of them. */
+  /** Size of the fetched files and signed manifests. */
   bytes: number;
   /** Spent on signatures. */
   verifyMs: number;
@@ -23,7 +23,10 @@ export interface PackCosts {
 
 const NO_CHANGE: PackPreview = { faults: [], checks: [], rules: [], unknown: [] };
 
-/** A machine that takes packs as an agent does, up to the disk, and answers previews at once. */
+/**
+ * A simulated agent that fetches packs without writing them to disk, and answers previews
+ * immediately.
+ */
 export class PackAgent {
   readonly link: SimulatedLink;
   readonly #costs: PackCosts;

@@ -1,10 +1,10 @@
 import type { FleetServer } from '../fleet/simulated-link';
 import { PackAgent, type PackCosts } from './pack-agent';
 
-/** Simulated machines in a process of their own; the argument says how many. */
+/** Simulated hosts in a separate process; the argument is their number. */
 export type PackFleetRequest =
   | ({ readonly kind: 'connect' } & FleetServer)
-  /** Answered with what packs have cost since the last look. */
+  /** Returns the pack costs since the last poll. */
   | { readonly kind: 'look' };
 
 export interface PackFleetLook extends PackCosts {
@@ -22,7 +22,7 @@ function connect(server: FleetServer): void {
   for (const agent of agents) void agent.connect(server).then(() => reportAgain(agent));
 }
 
-/** So that it counts as there. */
+/** Keeps the node from becoming stale. */
 async function reportAgain(agent: PackAgent): Promise<void> {
   await agent.link.report([], Date.now());
   setTimeout(() => void reportAgain(agent), REPORT_MS);

@@ -9,7 +9,7 @@ import { type Load, STEP_MS, samplesOf } from './load';
 import { hostOf, nameOf, Walks } from './walks';
 
 const CONNECTED_AT_ONCE = 20;
-/** An agent that was cut off for a while sends what it kept in reports as full as they may be. */
+/** After an outage, an agent sends its backlog in reports of the maximum size. */
 const REPORTS_UNDER_WAY = 8;
 
 /** An agent for each host, its series announced. */
@@ -55,7 +55,7 @@ export async function connectAgents(server: BenchServer, load: Load) {
   }));
 }
 
-/** The same samples as reports of as many agents, over their own connections. */
+/** Sends the same samples as agent reports, with one connection per agent. */
 export async function floodByAgents(server: BenchServer, load: Load): Promise<Flooded> {
   const agents = await connectAgents(server, load);
   const reports = agents.map((agent) => ({

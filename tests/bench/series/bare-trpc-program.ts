@@ -5,7 +5,10 @@ import { WebSocketServer } from 'ws';
 import type { Report } from '@/common/protocol/report';
 import { wire } from '@/common/protocol/wire';
 
-/** tRPC over WebSocket and nothing else: a report is acknowledged, neither checked nor kept. Tells its port. */
+/**
+ * Bare tRPC over WebSocket: acknowledges reports without validating or storing them. Reports its
+ * port.
+ */
 const t = initTRPC.create({ isDev: false });
 const router = t.router({
   report: t.procedure

@@ -6,7 +6,7 @@ import { systemClock } from '@/common/node/system-clock';
 import type { Report } from '@/common/protocol/report';
 import V8_FLAGS from '@/server/v8-flags.json' with { type: 'json' };
 
-/** The least that reports can cost a server that hears them by tRPC: one that does nothing with them. */
+/** Baseline for the cost of receiving reports: a tRPC server that discards them. */
 export async function startBareTrpc(connections: number) {
   const child = fork(join(import.meta.dirname, 'bare-trpc-program.ts'), {
     execArgv: [...process.execArgv, ...V8_FLAGS],

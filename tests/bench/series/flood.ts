@@ -5,11 +5,11 @@ import type { RunningStore } from './stores';
 
 export interface Flooded {
   readonly perSecond: number;
-  /** Processor time of the store alone. */
+  /** CPU time of the store only. */
   readonly cpuMicroseconds: number;
 }
 
-/** Sends all requests, one load after the other, as fast as they are taken, and waits for the last answer. */
+/** Sends the loads in order, as fast as they are accepted, and waits for the last response. */
 export async function flood(
   { pid, writeUrl, headers }: Pick<RunningStore, 'pid' | 'writeUrl' | 'headers'>,
   loads: readonly (readonly Lane[])[],

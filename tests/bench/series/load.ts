@@ -4,9 +4,9 @@ import { hostOf, nameOf, Walks } from './walks';
 /** Samples of some hosts, one for each series every ten seconds. */
 export interface Load {
   readonly hosts: readonly [first: number, afterLast: number];
-  /** Of each host. */
+  /** Series per host. */
   readonly series: number;
-  /** So many hosts after those have one series each. */
+  /** Number of additional hosts with one series each. */
   readonly lone?: number;
   readonly rounds: number;
   readonly fromMs: number;
@@ -25,8 +25,8 @@ export function samplesOf({ hosts: [first, last], series, rounds, lone = 0 }: Lo
 export type Lane = readonly Uint8Array[];
 
 /**
- * The requests of remote write 1.0 that bring a load, for two connections with half of the series each: some
- * stores refuse a sample that is older than the last. As Prometheus does, each brings thousands of samples.
+ * Remote write 1.0 requests for a load. Each of two connections carries half of the series, because
+ * some stores reject out-of-order samples. As in Prometheus, a request has thousands of samples.
  */
 export function writeRequests(load: Load): readonly Lane[] {
   const walks = new Walks();

@@ -21,7 +21,7 @@ export interface Found {
   readonly questions: Readonly<Record<string, number>>;
 }
 
-/** Our own server, by remote write as its peers, and as its agents bring samples. */
+/** Measures OpsBro through remote write, like its peers, and through agent reports. */
 export async function measureOpsbro(
   work: string,
   { day, crowd, crowdLoad, endS }: { day: Bodies; crowd: Bodies; crowdLoad: Load; endS: number },
@@ -49,7 +49,9 @@ export async function measureOpsbro(
   }
 }
 
-/** Tables and indexes of samples, once the hours are sealed as they are two minutes after their end. */
+/**
+ * Size of the sample tables and indexes after sealing, which happens two minutes after each hour.
+ */
 async function sealedBytesEach(directory: string, samples: number): Promise<number> {
   const pg = join(directory, 'server', 'pg');
   const log = new QuietLog();

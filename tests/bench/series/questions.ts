@@ -1,7 +1,10 @@
 import { percentile } from '../percentile';
 import type { StoreKind } from './stores';
 
-/** A few minutes of a dashboard; the first ten of a fresh process of ours take twice as long as the others. */
+/**
+ * Equivalent to a few minutes of dashboard use. The first ten queries on a fresh OpsBro process
+ * take twice as long.
+ */
 const REPEATS = 41;
 const HOUR_S = 3_600;
 
@@ -40,11 +43,11 @@ function questionsOf(endS: number): readonly Question[] {
 interface Place {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** Seconds since the epoch, the end of an hour of which all samples are there. */
+  /** End of a fully populated hour, in seconds since the epoch. */
   readonly endS: number;
 }
 
-/** @returns milliseconds by question, the median of some answers */
+/** @returns the median milliseconds per query */
 export async function ask(
   language: StoreKind['language'],
   place: Place,
@@ -72,7 +75,7 @@ async function time(
     if (!answer.ok || !/"values":\[\[/.test(text)) {
       throw new Error(`${name}: ${text.slice(0, 300)}`);
     }
-    // The first one finds everything cold.
+    // Discard the warm-up run.
     if (repeat > 0) times.push(performance.now() - askedMs);
   }
   return percentile(times, 0.5);

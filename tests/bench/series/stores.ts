@@ -8,14 +8,14 @@ export interface RunningStore {
   readonly pid: number;
   readonly writeUrl: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** Brings to the disk what is only in memory, as small as it will be. */
+  /** Flushes in-memory data to disk and compacts it. */
   settle(): Promise<void>;
   stop(): Promise<void>;
 }
 
 export interface StoreKind {
   readonly name: string;
-  /** Debian's. */
+  /** Debian package name. */
   readonly package: string;
   readonly program: string;
   start(directory: string): Promise<RunningStore>;
@@ -51,7 +51,7 @@ const STORES: readonly StoreKind[] = [
     language: 'promql',
     async start(directory) {
       const url = 'http://127.0.0.1:29090';
-      // It would refuse an hour that comes after the next one has begun on another connection.
+      // Otherwise it rejects an hour once another connection has started the next one.
       const settings = 'storage:\n  tsdb:\n    out_of_order_time_window: 1d\n';
       writeFileSync(join(directory, 'p.yml'), settings);
       const store = await run(this.program, directory, `${url}/-/ready`, [
@@ -74,7 +74,7 @@ const STORES: readonly StoreKind[] = [
         ...['-config', join(directory, 'i.toml')],
       ]);
       await fetch(`${url}/query?q=${encodeURIComponent('CREATE DATABASE b')}`, { method: 'POST' });
-      // Its cache goes to the disk and is packed when nothing was written for a while, see the settings.
+      // It flushes and compacts its cache after a period without writes, see the settings.
       const settle = () => sleep(40_000);
       return { ...store, settle, writeUrl: `${url}/api/v1/prom/write?db=b`, headers: {} };
     },
@@ -105,7 +105,7 @@ bind-address = "127.0.0.1:28088"
 `;
 }
 
-/** @param readyUrl answers once it works; `undefined` for one that says so nowhere */
+/** @param readyUrl readiness endpoint; `undefined` if there is none */
 export async function run(
   program: string,
   directory: string,
@@ -141,7 +141,7 @@ function answers(url: string): Promise<boolean> {
   );
 }
 
-/** Those that are installed; says of the others how to get them. */
+/** Returns the installed stores and prints install instructions for the others. */
 export function installedStores(): readonly StoreKind[] {
   return STORES.filter(({ name, package: wanted, program }) => {
     if (existsSync(program)) return true;

@@ -35,14 +35,14 @@ export function hostOf(host: number): string {
 }
 
 /**
- * What a machine measures, as far as its size on a disk is concerned. Of ten series six are percentages of
- * two decimals that wander, one has one decimal, one is a size that rarely changes, two are counters.
+ * Values that compress like real host metrics. Of ten series, six are random-walk percentages with
+ * two decimals, one has one decimal, one is a rarely changing size and two are counters.
  */
 export class Walks {
   readonly #random = seededRandom(7);
   readonly #hundredths = new Map<number, number>();
 
-  /** The next value of one series; asked again, the one after it. */
+  /** Advances a series and returns its value. */
   next(host: number, metric: number): number {
     const series = host * 100 + metric;
     const field = metric % 10;
@@ -69,7 +69,7 @@ export class Walks {
   }
 }
 
-/** Within nothing and a hundred percent. */
+/** Keeps the value between 0 and 100 percent. */
 function reflected(hundredths: number): number {
   return hundredths < 0 ? -hundredths : hundredths > 10_000 ? 20_000 - hundredths : hundredths;
 }

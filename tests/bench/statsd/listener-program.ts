@@ -3,7 +3,7 @@ import { openUdpPort } from '@/agent/collectors/listener/udp-port';
 import { StatsdWindow } from '@/packs/statsd/statsd-window';
 import type { ListenerCount } from './listeners';
 
-/** The parts of the collector `statsd` in a process of their own; the argument is the port. */
+/** Runs the `statsd` collector components standalone; the argument is the port. */
 const FLUSH_MS = 1_000;
 const nowMs = () => performance.now();
 

@@ -3,21 +3,21 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** What a listener tells once a second. */
+/** Reported by a listener once a second. */
 export interface ListenerCount {
-  /** Lines taken in since it was started. */
+  /** Lines received since startup. */
   readonly taken: number;
 }
 
 export interface ListenerKind {
   readonly name: string;
-  /** @returns undefined when it is not here and cannot be fetched */
+  /** @returns undefined if it is not installed and cannot be downloaded */
   start(directory: string, port: number): ChildProcess | undefined;
 }
 
 const PEER = 'statsd@0.9.0';
 
-/** Told to its server by a backend of ours, since its own counters say what it took in. */
+/** A custom backend that reports the received count from statsd's own counters. */
 const BACKEND = `let taken = 0;
 exports.init = (started, config, events) => {
   events.on('flush', (at, { counters }) => {

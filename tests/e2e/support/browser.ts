@@ -11,7 +11,7 @@ const DISABLED_FEATURES = [
   'DestroyProfileOnBrowserClose,ThirdPartyStoragePartitioning',
 ];
 
-/** Debian's Chromium, kept from calling home. */
+/** Debian's Chromium, with background network requests disabled. */
 export function openBrowser(): Promise<Browser> {
   return chromium.launch({
     executablePath: process.env.OPSBRO_CHROMIUM ?? '/usr/bin/chromium',
@@ -30,11 +30,11 @@ export function openBrowser(): Promise<Browser> {
 
 export interface WatchedPage {
   readonly page: Page;
-  /** Errors of scripts, violations of the content policy, requests to anybody but the server. */
+  /** Script errors, CSP violations and third-party requests. */
   readonly faults: string[];
 }
 
-/** A page that writes down everything that must not happen on it. */
+/** Opens a page that records errors and policy violations. */
 export async function openPage(
   browser: Browser,
   url: string,
@@ -66,9 +66,9 @@ interface AxeResult {
   }[];
 }
 
-/** What axe calls serious or critical, one line each. */
+/** Serious and critical axe violations, one per line. */
 export async function seriousFaults(page: Page): Promise<string[]> {
-  // Injected by the debugger's protocol, which the content policy of the page does not bind.
+  // Injected through the DevTools protocol, which is not subject to the CSP.
   await page.evaluate(
     await import('node:fs').then(({ readFileSync }) => readFileSync(axeFile, 'utf8')),
   );
@@ -78,7 +78,7 @@ export async function seriousFaults(page: Page): Promise<string[]> {
     .flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 160)}`));
 }
 
-/** How far a page is wider than its window, in pixels; 0 when it needs no scrolling sideways. */
+/** Horizontal overflow in pixels; 0 if there is none. */
 export function overflowPx(page: Page): Promise<number> {
   return page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
 }

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 
-/** For `globalSetup`: builds what is out of date, so that no test's time is that of a build. */
+/** For `globalSetup`: rebuilds stale output, so that build time does not count against a test. */
 export default function setup(): void {
   execFileSync(process.execPath, ['scripts/build.mjs'], { stdio: 'inherit' });
 }

@@ -14,12 +14,12 @@ export const ada = {
 export interface FirstVisit {
   /** A file with the cookies of the account that was made. */
   readonly session: string;
-  /** From the start of the launcher until a measured number of this machine stood on the page. */
+  /** Time from launch until the page shows a metric of this host. */
   readonly firstMetricSeconds: number;
   readonly faults: readonly string[];
 }
 
-/** Follows the one-time link as a person does: three fields, then the machine itself. */
+/** Follows the setup link as a user would: three fields, then the node page. */
 export async function makeFirstAccount(
   browser: Browser,
   launched: Pick<Launched, 'url' | 'setUpLink' | 'startSeconds'>,

@@ -15,9 +15,9 @@ const PER_NODE = 12;
 const PATIENCE_MS = 60_000;
 
 /**
- * Puts texts wherever a machine or a person can put them, by the ways that those have: machines that
- * join and report, and a person who edits, invites, and makes tokens.
- * @param url where the server is reached
+ * Injects payloads through every regular input: hosts that enrol and report, and a user who edits,
+ * invites and creates tokens.
+ * @param url the server URL
  */
 export async function openHostileMachines(
   url: string,
@@ -46,7 +46,7 @@ export async function openHostileMachines(
   };
 }
 
-/** What people name themselves; a form takes no more of it than its field does. */
+/** Puts payloads in user-chosen names, truncated to the length of each field. */
 async function writeAsPerson(call: PersonApi, payloads: readonly string[]): Promise<void> {
   for (const [at, text] of payloads.entries()) {
     const name = lineOf(text, 64);
@@ -78,7 +78,7 @@ async function admit(
   return nodeId;
 }
 
-/** A copy that calls itself by another of the texts, so that both are shut out. */
+/** Starts a clone named with another payload, so that both are quarantined. */
 async function quarantine(url: string, machine: HostileMachine): Promise<Machine> {
   const hostname = cut(machine.own.at(-1), 255);
   const copy = machine.copy({ hostname, machineId: `${machine.machineId}copy` });
@@ -87,7 +87,7 @@ async function quarantine(url: string, machine: HostileMachine): Promise<Machine
   return copy;
 }
 
-/** A machine every word of which is one of the payloads. */
+/** A host that uses a payload for every string. */
 class HostileMachine extends Machine {
   readonly own: readonly string[];
 
@@ -106,7 +106,7 @@ class HostileMachine extends Machine {
     };
   }
 
-  /** One report with the texts in everything that a report can hold. */
+  /** Sends a report with payloads in every field. */
   report(): void {
     const { sink } = this.uplink;
     const atMs = Date.now();
@@ -124,9 +124,9 @@ class HostileMachine extends Machine {
     }
   }
 
-  /** Waits until the server has said that it has all of it. */
+  /** Waits until the server has acknowledged everything. */
   async delivered(): Promise<void> {
-    // A report is closed each second, and what is open does not count yet.
+    // A report is closed every second, and an open one is not counted yet.
     await sleep(2_500);
     const endMs = performance.now() + PATIENCE_MS;
     while (this.uplink.status().outbox.reports > 0) {
@@ -146,7 +146,7 @@ function cut(text: string | undefined, lengthMax: number): string {
   return (text ?? '').slice(0, lengthMax);
 }
 
-/** As a form with one line takes it. */
+/** Adapts the text to a single-line input. */
 function lineOf(text: string, lengthMax: number): string {
   return storable(text)
     .replace(/\p{Cc}/gu, ' ')

@@ -8,9 +8,9 @@ export interface Launched extends AsyncDisposable {
   readonly url: string;
   readonly setUpLink: string | undefined;
   readonly data: string;
-  /** From the start of the launcher until it said that all is there. */
+  /** Time from launch until the launcher reports ready. */
   readonly startSeconds: number;
-  /** The child of the launcher that runs a file, by the part of its path that is given. */
+  /** Finds the launcher's child process by part of its script path. */
   processId(file: string): number;
   stop(): Promise<number | null>;
 }
@@ -18,13 +18,13 @@ export interface Launched extends AsyncDisposable {
 interface Given {
   readonly data?: string;
   readonly port?: string;
-  /** Besides what this process has. */
+  /** Added to the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** What runs the launcher in its turn, as `nice` does; it becomes the launcher. */
+  /** A wrapper command, such as `nice`, that execs the launcher. */
   readonly through?: readonly string[];
 }
 
-/** `npm start` as a person runs it, on a port and a directory of its own. */
+/** Runs `npm start` with its own port and directory. */
 export async function launch(given: Given = {}): Promise<Launched> {
   const data = given.data ?? mkdtempSync(join(tmpdir(), 'opsbro-e2e-'));
   const startedMs = performance.now();

@@ -4,11 +4,11 @@ import { SMTPServer } from 'smtp-server';
 
 export interface Mailbox extends AsyncDisposable {
   readonly port: number;
-  /** Of the mails that came, in their order. */
+  /** Subjects of the received emails, in order. */
   readonly subjects: readonly string[];
 }
 
-/** A real mail server on this machine, which takes everything and asks for no password. */
+/** A real local SMTP server that accepts all mail without authentication. */
 export async function openMailbox(): Promise<Mailbox> {
   const subjects: string[] = [];
   const server = new SMTPServer({

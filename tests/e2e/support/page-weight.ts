@@ -1,9 +1,9 @@
 import type { Page } from 'playwright-core';
 
-/** Bytes as they cross the wire, headers included, by kind: `Script`, `Stylesheet`, `Font`, `Document`. */
+/** Transferred bytes including headers, by type: `Script`, `Stylesheet`, `Font`, `Document`. */
 export type PageWeight = Readonly<Record<string, number>>;
 
-/** Weighs whatever a page loads from now on; ask again when it has all that it needs. */
+/** Starts counting transferred bytes. Call the result once the page has loaded. */
 export async function weighPage(page: Page): Promise<() => PageWeight> {
   const debug = await page.context().newCDPSession(page);
   const kinds = new Map<string, string>();

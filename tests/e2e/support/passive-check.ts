@@ -8,13 +8,13 @@ import { until } from './visitor';
 
 const PACK = 'own';
 
-/** A check of this machine that stands as it was told last: the shortest way to a real problem. */
+/** A passive check on this host: the simplest way to cause a real problem. */
 export class PassiveCheck {
   /** `own.backup` */
   readonly id: string;
   readonly #agentData: string;
 
-  /** @param name of the check, in a pack of the machine's own */
+  /** @param name of the check, in a local pack */
   constructor({ data }: Pick<Launched, 'data'>, name: string) {
     this.id = `${PACK}.${name}`;
     this.#agentData = join(data, 'agent');
@@ -25,7 +25,7 @@ export class PassiveCheck {
     writeFileSync(join(directory, `checks/${name}.yaml`), check);
   }
 
-  /** Says how it stands, as a script of this machine would; the agent may have to find the pack first. */
+  /** Submits a result like a local script. The agent may need to load the pack first. */
   async tell(state: ResultState, output = `told to be ${state}`): Promise<void> {
     await until(
       () => this.#post(state, output),
@@ -33,7 +33,7 @@ export class PassiveCheck {
     );
   }
 
-  /** @returns the status that the agent answers */
+  /** @returns the HTTP status from the agent */
   #post(state: ResultState, output: string): Promise<number> {
     const body = JSON.stringify({ state, output });
     const headers = {

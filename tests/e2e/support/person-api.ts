@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Calls a procedure as the page of somebody who has signed in. */
+/** Calls a procedure as a signed-in user. */
 export type PersonApi = <Answer>(path: string, input: object) => Promise<Answer>;
 
 interface Stored {

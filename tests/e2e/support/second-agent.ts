@@ -8,11 +8,11 @@ const PROGRAM = 'dist/agent/opsbro.mjs';
 
 export interface SecondAgent extends AsyncDisposable {
   readonly name: string;
-  /** Joins with what the page shows, as a person does who pastes it. */
+  /** Joins with the string shown in the UI. */
   join(joinString: string): Promise<void>;
   start(): void;
   stop(): Promise<void>;
-  /** Another agent with a copy of this one's directory, as a cloned machine has one. */
+  /** Another agent with a copy of this data directory, like a cloned host. */
   copy(): SecondAgent;
 }
 

@@ -6,14 +6,14 @@ import type { Database } from '@/server/db/database';
 import { openDatabase } from '@/server/db/open-database';
 import { quietLog } from '../../support/test-database';
 
-/** A cluster as its agents would have told it. */
+/** A cluster as its agents would report it. */
 export interface SeededCluster {
   readonly nodes: number;
   readonly zones: readonly string[];
-  /** How many of the last zone nobody reaches, and how many do not report. */
+  /** Numbers of unreachable and of unreporting nodes in the last zone. */
   readonly dead: number;
   readonly silent: number;
-  /** Whether half of the first zone holds two of the others for dead. */
+  /** Whether half of the first zone considers two other members dead. */
   readonly isCut?: boolean;
 }
 
@@ -28,7 +28,7 @@ interface SeededNode {
   readonly reports: boolean;
 }
 
-/** Writes nodes into the database of a server that does not run; those that report do so for a day. */
+/** Seeds the database of a stopped server. Reporting nodes stay live for a day. */
 export async function seedCluster(
   data: string,
   wanted: SeededCluster,
@@ -92,7 +92,7 @@ async function addDocuments(
   const peers = nodes.filter((one) => one.zone === node.zone && one.id !== node.id);
   const inFirst = zones[0] === node.zone;
   const seesOther = isCut && inFirst && Math.floor(node.index / zones.length) % 2 === 1;
-  // As many see them alive, so that the server takes them for alive.
+  // Equally many peers see them alive, so the server considers them alive.
   const lost = seesOther ? peers.filter(({ index }) => [0, 2 * zones.length].includes(index)) : [];
   const gone = [...peers.filter(({ state }) => state === 'dead'), ...lost];
   const near = peers.filter((one) => !gone.includes(one)).slice(0, 64);

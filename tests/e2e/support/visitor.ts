@@ -13,7 +13,7 @@ export interface Look {
 interface Visitor {
   readonly browser: Browser;
   readonly launched: Launched;
-  /** File with the cookies of whoever visits. */
+  /** File with the session cookies. */
   readonly session: string;
 }
 
@@ -35,7 +35,7 @@ export async function visit(
 const POLL_MS = 200;
 const WAIT_MS_MAX = 60_000;
 
-/** Polls what a page says until it is so; what it said last stands in the failure. */
+/** Polls until the condition holds. A failure includes the last value. */
 export async function until<Value>(read: () => Promise<Value>, right: (value: Value) => boolean) {
   const deadlineMs = performance.now() + WAIT_MS_MAX;
   let last = await read();
@@ -47,7 +47,7 @@ export async function until<Value>(read: () => Promise<Value>, right: (value: Va
   return last;
 }
 
-/** By its keys, which a page hears once its scripts run. */
+/** Uses the keyboard shortcut, which works only after hydration. */
 export async function openPalette(page: Page): Promise<void> {
   await until(
     async () => {

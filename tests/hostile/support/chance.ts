@@ -1,7 +1,7 @@
-/** Where a failing run is told from; `OPSBRO_FUZZ_SEED` runs it again. */
+/** Identifies a failing run; set `OPSBRO_FUZZ_SEED` to reproduce it. */
 export const SEED = Number(process.env.OPSBRO_FUZZ_SEED ?? 1);
 
-/** How much more than in the normal run; `OPSBRO_FUZZ_TIMES=50` for a long one. */
+/** Iteration multiplier; use `OPSBRO_FUZZ_TIMES=50` for a long run. */
 export const TIMES = Number(process.env.OPSBRO_FUZZ_TIMES ?? 1);
 
 export interface Chance {
@@ -11,7 +11,7 @@ export interface Chance {
   bytes(length: number): Buffer;
 }
 
-/** Mulberry32: small, and the same from the same seed. */
+/** Mulberry32: small and deterministic. */
 export function chance(seed = SEED): Chance {
   let state = seed >>> 0;
   function next(): number {
@@ -32,7 +32,7 @@ export function chance(seed = SEED): Chance {
   };
 }
 
-/** Some bytes are changed, left out, doubled or cut off. */
+/** Changes, drops, duplicates or truncates some bytes. */
 export function mutated(bytes: Buffer, luck: Chance): Buffer {
   let result = Buffer.from(bytes);
   for (let times = 1 + luck.below(4); times > 0; times--) {

@@ -1,10 +1,10 @@
 import { connect } from 'node:net';
 
 export interface Exchange {
-  /** The first part of what came, latin1. */
+  /** The start of the response, as latin1. */
   readonly head: string;
   readonly sizeBytes: number;
-  /** Until the other end had closed. */
+  /** Time until the peer closed. */
   readonly tookMs: number;
 }
 
@@ -12,9 +12,8 @@ const HEAD_LENGTH = 2_000;
 const SILENCE_MS_MAX = 2_000;
 
 /**
- * Sends bytes as they are and waits for the other end to close; an answer is counted to its end.
- * @param staysOpen says nothing more, and leaves it to the other end to close; without it this end is
- * done as soon as an answer begins
+ * Sends raw bytes and waits for the peer to close, counting the whole response.
+ * @param staysOpen idle until the peer closes; otherwise this side ends once a response starts
  */
 export function exchange(port: number, bytes: Buffer, staysOpen = false): Promise<Exchange> {
   const startedMs = performance.now();
@@ -34,7 +33,7 @@ export function exchange(port: number, bytes: Buffer, staysOpen = false): Promis
       resolve({ head, sizeBytes, tookMs: performance.now() - startedMs });
     });
     socket.write(bytes);
-    // Half a request is waited for: that nothing follows has to be said.
+    // The server waits for the rest of a partial request, so signal EOF.
     if (!staysOpen) timer = setTimeout(() => socket.end(), SILENCE_MS_MAX);
   });
 }

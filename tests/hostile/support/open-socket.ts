@@ -3,14 +3,14 @@ import WebSocket, { type ClientOptions } from 'ws';
 export interface Closed {
   readonly code: number;
   readonly reason: string;
-  /** What the other end said, each frame as text. */
+  /** Received frames, as text. */
   readonly heard: readonly string[];
 }
 
-/** What each socket heard since it was made: the first frame may come together with the handshake. */
+/** Frames are recorded from socket creation, since the first may arrive with the handshake. */
 const heardBy = new WeakMap<WebSocket, string[]>();
 
-/** Opens a socket, or tells the status with which it was refused. */
+/** Opens a socket, or returns the HTTP status of the rejection. */
 export function openSocket(url: string, options: ClientOptions = {}): Promise<WebSocket | number> {
   return new Promise((resolve) => {
     const socket = new WebSocket(url, options);
@@ -26,7 +26,7 @@ export function openSocket(url: string, options: ClientOptions = {}): Promise<We
   });
 }
 
-/** Sends frames and waits for the end, or for so long. */
+/** Sends frames and waits for the close or a timeout. */
 export function sendAll(
   socket: WebSocket,
   frames: readonly (Buffer | string)[],

@@ -5,9 +5,9 @@ export interface Victim extends AsyncDisposable {
   readonly port: number;
   /** May read everything and edit nodes. */
   readonly token: string;
-  /** With the console's socket in it. */
+  /** Contains the console socket. */
   readonly directory: string;
-  /** Node's channel, as the launcher has it. */
+  /** Has the same IPC channel that the launcher uses. */
   readonly child: ChildProcess;
   /** @throws {Error} when the process is dead, or does not answer */
   look(): Promise<Health>;
@@ -15,9 +15,9 @@ export interface Victim extends AsyncDisposable {
 
 export interface Health {
   readonly rssBytes: number;
-  /** Rejections and exceptions that nobody caught. */
+  /** Unhandled rejections and uncaught exceptions. */
   readonly unhandled: number;
-  /** All that must not change, as text. */
+  /** Serialised state that must not change. */
   readonly state: string;
 }
 

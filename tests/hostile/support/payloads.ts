@@ -1,4 +1,4 @@
-/** Each would leave a mark in a page that takes text for markup, or for a script. */
+/** Each payload sets this marker if a page interprets it as markup or script. */
 const MARK = "window.__struck='x'";
 
 const VECTORS = [
@@ -79,7 +79,7 @@ const STRANGE = [
   'x '.repeat(150),
 ];
 
-/** Wrapped in what a page may put around a text of its own. */
+/** Contexts in which a page may embed text. */
 const WRAPS: readonly ((vector: string) => string)[] = [
   (vector) => vector,
   (vector) => `name ${vector}`,
@@ -93,7 +93,7 @@ const WRITTEN: readonly string[] = [
   ...STRANGE,
 ];
 
-/** For a long run, `OPSBRO_FUZZ_PAYLOADS=2000`: the wraps are put around one another. */
+/** For a long run, set `OPSBRO_FUZZ_PAYLOADS=2000`, which nests the wrappers. */
 const COUNT = Number(process.env.OPSBRO_FUZZ_PAYLOADS ?? WRITTEN.length);
 
 export const PAYLOADS: readonly string[] = [...distinct(COUNT)];

@@ -3,8 +3,8 @@ import { connect } from 'node:net';
 const WAIT_MS_MAX = 3_000;
 
 /**
- * Sends bytes as they are and gives back what comes, until the other end or the wait ends.
- * @param isCut nothing more will come, whatever the bytes promised
+ * Sends raw bytes and returns the response received until close or timeout.
+ * @param isCut signal EOF even if the request is incomplete
  */
 export function rawRequest(
   target: { readonly port: number } | { readonly path: string },

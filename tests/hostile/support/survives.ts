@@ -6,14 +6,14 @@ const MIB = 1024 * 1024;
 const GROWTH_BYTES_MAX = 20 * MIB;
 const PAUSE_MS = 20;
 /**
- * What a client may wait beside an attack. One that holds up the server does so for much longer; a
- * machine that is busy with other tests does not.
+ * Maximum client latency during an attack. A blocked server far exceeds it; load from other tests
+ * does not.
  */
 const WAIT_MS_MAX = timeLimit(2_000);
 
 /**
- * Runs an attack beside a client that means well, and demands that the server lives, that nothing
- * was left unhandled or changed, that the memory is given back, and that the client was served.
+ * Runs an attack alongside a legitimate client. Asserts that the server survives without unhandled
+ * errors or state changes, releases its memory and serves the client.
  */
 export async function survives(victim: Victim, attack: () => Promise<void>): Promise<void> {
   await attack(); // What is allocated once, and never again, is no leak.

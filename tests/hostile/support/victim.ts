@@ -1,4 +1,4 @@
-// A whole server in a process of its own: what it survives is seen from outside.
+// A full server in a separate process, so that crashes can be observed.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -46,7 +46,7 @@ process.on('disconnect', async () => {
 });
 process.send?.({ told: 'ready', port: server.port, token, directory });
 
-/** Everything that a stranger must not be able to change. */
+/** State that an unauthenticated client must not be able to change. */
 async function state(): Promise<string> {
   const tables = [
     'Node',

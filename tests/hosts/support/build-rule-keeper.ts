@@ -4,7 +4,10 @@ import { build } from 'esbuild';
 
 const KEEP_RULES = new URL('./keep-rules.ts', import.meta.url);
 
-/** Makes a program of `keep-rules.ts`, which can be traced and killed. @returns its path */
+/**
+ * Bundles `keep-rules.ts` into a program that can be traced and killed.
+ * @returns its path
+ */
 export async function buildRuleKeeper(directory: string, source = KEEP_RULES): Promise<string> {
   const outfile = join(directory, 'keep-rules.mjs');
   await build({

@@ -8,12 +8,15 @@ import { canRunHosts, tellWhySkipped } from './can-run-hosts';
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** The agent as a server hands it out, with the executable. */
+    /** The agent build that the server distributes, including the executable. */
     readonly agentDirectory: string;
   }
 }
 
-/** For `globalSetup`: builds the agent once, and its executable where machines without Node can be started. */
+/**
+ * For `globalSetup`: builds the agent once, and its executable if hosts without Node can be
+ * started.
+ */
 export default function setup({ provide }: TestProject): (() => void) | undefined {
   tellWhySkipped();
   if (!canRunHosts && lacksSwitch() !== undefined) return undefined;

@@ -1,22 +1,22 @@
 import { existsSync } from 'node:fs';
 
-/** What nobody has who did not install it for this. */
+/** Tools that are present only if installed for these tests. */
 const INSTALLED = ['/usr/sbin/debootstrap', '/usr/bin/systemd-nspawn'];
 const TOOLS = [...INSTALLED, '/usr/bin/nsenter'];
 
-/** Why other machines cannot be started here; empty where they can. A network alone takes less: `lacksSwitch`. */
+/** Missing prerequisites for test hosts. A network alone needs less, see `lacksSwitch`. */
 const missing: readonly string[] = [
   ...(process.platform === 'linux' ? [] : ['Linux']),
   ...(process.getuid?.() === 0 ? [] : ['root']),
   ...TOOLS.filter((path) => !existsSync(path)),
 ];
 
-/** Starting other machines takes root on Linux, and Debian's tools for it. */
+/** Test hosts require root on Linux and Debian's container tools. */
 export const canRunHosts = missing.length === 0;
 
 /**
- * Says once why nothing was tested: what is skipped looks like what has passed.
- * @throws {Error} in CI, on a machine that was prepared for it in part
+ * Prints the skip reason once, since skipped tests are easily mistaken for passes.
+ * @throws {Error} in CI on a partly prepared host
  */
 export function tellWhySkipped(): void {
   if (canRunHosts) return;

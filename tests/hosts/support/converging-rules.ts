@@ -1,7 +1,7 @@
-/** Parameters by the type of rule, in the order in which they are kept. */
+/** Rule types with their parameters, in execution order. */
 export type Rules = readonly (readonly [type: string, parameters: object])[];
 
-/** What a test has made for the rules to fetch. */
+/** Test resources that the rules download. */
 interface Site {
   readonly key: string;
   readonly url: string;
@@ -12,7 +12,7 @@ interface Site {
 
 const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAA ada';
 
-/** Every type of rule, each with something to mend on a fresh Debian. */
+/** Every rule type, each with something to remediate on a fresh Debian. */
 export function makingRules({ key, url, sha256, commit, gateway }: Site): Rules {
   return [
     ['group', { name: 'web', gid: 2000 }],
@@ -44,17 +44,17 @@ export function makingRules({ key, url, sha256, commit, gateway }: Site): Rules 
     ['route', { to: '10.9.0.0/16', via: gateway }],
     ['route', { to: 'fd00:9::/64', device: 'eth0' }],
     ['firewall-rule', { rule: 'tcp dport { 443, 22 } accept' }],
-    // Of the container's own network.
+    // Scoped to the container's network namespace.
     ['sysctl', { key: 'net.ipv4.ip_local_port_range', value: '20000 50000' }],
     ['mount', { mount_point: '/mnt', device: 'tmpfs', type: 'tmpfs', options: 'size=1m,noexec' }],
     ['nfs-export', { directory: '/mnt', clients: ['10.0.0.0/8(ro,fsid=1,no_subtree_check)'] }],
-    // A container has no kernel of its own to load a module, or NFS, into: these two mend files alone.
+    // A container cannot load kernel modules or NFS, so these two only change files.
     ['kernel-module', { module: 'no-such-module-here', loaded: false }],
     ['nfs-mount', { mount_point: '/media', present: false }],
   ];
 }
 
-/** What those made is changed, or taken away again. */
+/** Rules that change or remove what `makingRules` created. */
 export const UNMAKING_RULES: Rules = [
   ['user', { name: 'web', shell: '/usr/sbin/nologin' }],
   ['authorized-keys', { user: 'web', keys: [], exclusive: true }],

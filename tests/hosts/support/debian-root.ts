@@ -18,8 +18,8 @@ const INIT: Record<RootKind, readonly string[]> = {
 };
 
 /**
- * The files of a small Debian 12 without Node, made by debootstrap once and kept. They are the lower
- * layer of every host that a test starts, and so are never written to.
+ * A minimal Debian 12 without Node, built once by debootstrap and cached. It is the read-only lower
+ * layer of every test host.
  * @returns its directory
  */
 export async function debianRoot(kind: RootKind): Promise<string> {
@@ -44,7 +44,7 @@ export async function debianRoot(kind: RootKind): Promise<string> {
     ]);
   }
   if (kind === 'openrc') {
-    // It takes the place of sysv-rc, which debootstrap alone cannot say.
+    // It replaces sysv-rc, which debootstrap cannot do.
     const install = ['apt-get', 'install', '-y', '--no-install-recommends', 'openrc'];
     await must('chroot', draft, ...install);
   }

@@ -16,17 +16,17 @@ import { debianRoot, type RootKind } from './debian-root';
 import type { Network } from './network';
 import { must, type Ran, run } from './run';
 
-/** A machine: a Debian of its own, booted with its own init, on a network without a way out. */
+/** A Debian container booted with its own init, on an isolated network. */
 export interface TestHost extends AsyncDisposable {
   readonly name: string;
   readonly address: string;
-  /** Its files, as this machine sees them. */
+  /** Its root directory, as seen from outside. */
   readonly root: string;
-  /** Its first process, as this machine numbers it: below that are the files that only it sees. */
+  /** The outside PID of its init, which gives access to its private mounts. */
   leader(): number | undefined;
-  /** Runs a script as root of the host, in a shell of POSIX. */
+  /** Runs a POSIX shell script as root on the host. */
   sh(script: string): Promise<Ran>;
-  /** Tells its init to boot anew, and waits until it has. */
+  /** Reboots through init and waits until the host is up. */
   reboot(): Promise<void>;
   /** Every path below the root with its kind and mode, without what the system itself writes. */
   files(): string[];
@@ -40,7 +40,7 @@ export interface HostOptions {
   readonly hasNode?: boolean;
 }
 
-/** How systemd-nspawn ends when what it ran asked for a boot, and a unit of its own was not made. */
+/** Exit code of systemd-nspawn for a reboot request, when it has no unit of its own. */
 const BOOT_AGAIN = 133;
 const BOOT_MS_MAX = 60_000;
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -78,7 +78,10 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
   };
 }
 
-/** Files of a machine that may be changed, above those that are kept. @returns where they are */
+/**
+ * Mounts a writable overlay on the cached root.
+ * @returns the mount point
+ */
 export async function mountRoot(directory: string, lower: string): Promise<string> {
   const [upper, work, root] = ['upper', 'work', 'root'].map((name) => join(directory, name));
   for (const path of [upper, work, root]) mkdirSync(path ?? '');
@@ -93,11 +96,11 @@ function boot(root: string, namespace: string, name: string): ChildProcess {
     ...['--keep-unit', `--network-namespace-path=/run/netns/${namespace}`],
     ...['--resolv-conf=off', '--timezone=off', '--console=pipe'],
   ];
-  // Its input stays open: at the end of it the container would halt.
+  // Keep stdin open, since EOF would halt the container.
   return spawn('systemd-nspawn', words, { stdio: ['pipe', 'ignore', 'ignore'] });
 }
 
-/** Process 1 of the container, as this machine numbers it. */
+/** The outside PID of the container's process 1. */
 function leaderOf({ pid }: ChildProcess): number | undefined {
   const path = `/proc/${pid}/task/${pid}/children`;
   try {
@@ -116,7 +119,7 @@ async function inside(container: ChildProcess, script: string): Promise<Ran> {
   return run('nsenter', [...words, ...shell], script);
 }
 
-/** What says that an init has started all that it starts. */
+/** Detects that each init system has finished booting. */
 const UP: Record<RootKind, string> = {
   systemd: 'systemctl is-system-running | grep -qE "running|degraded"',
   ssh: 'systemctl is-active ssh',
@@ -147,7 +150,7 @@ async function ended(container: ChildProcess): Promise<void> {
   await new Promise((resolve) => container.once('exit', resolve));
 }
 
-/** Besides what is in memory: what the system itself writes while it runs. */
+/** Paths that the running system writes, in addition to in-memory file systems. */
 const NOT_LISTED = new Set([
   ...['proc', 'sys', 'run', 'dev', 'tmp'],
   ...['var/log', 'var/lib/systemd', 'usr/lib/rc/cache'],

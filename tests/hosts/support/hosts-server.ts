@@ -22,9 +22,9 @@ import { wireServices } from '@/server/wire-services';
 import { openTestDatabase, quietLog } from '../../support/test-database';
 import { actorFor, admin, CHEAP_PASSWORDS } from '../../support/test-server';
 
-/** A server on a network of hosts: TLS with a certificate of its own, and everything but pages. */
+/** A server on the test network, with a self-signed certificate and no UI. */
 export interface HostsServer extends AsyncDisposable {
-  /** SHA-256 of its certificate's public key, as the pasted line pins it. */
+  /** SHA-256 of the certificate's public key, as pinned by the install command. */
   readonly spkiPin: string;
   issue(options?: {
     readonly usesMax?: number;
@@ -99,7 +99,7 @@ export async function startHostsServer(
   };
 }
 
-/** The line that a person pastes, for a shell that is root already and has no sudo. */
+/** The install command, adapted for a root shell without sudo. */
 export function pasted({ oneLiner }: Pick<IssuedEnrolmentToken, 'oneLiner'>): string {
   return oneLiner.replace('| sudo sh', '| sh');
 }

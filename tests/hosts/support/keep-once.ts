@@ -7,7 +7,10 @@ import { systemClock } from '@/common/node/system-clock';
 import { rulePack } from '@/tests/agent/compliance/compliance-rig';
 import { QuietLog } from '@/tests/support/quiet-log';
 
-/** Starts an agent, has it keep one file of rules, and ends it. @returns how each rule stands */
+/**
+ * Starts an agent, runs one rule file and stops it.
+ * @returns the status of each rule
+ */
 export async function keepOnce(root: string, dataDirectory: string, rules: string) {
   const [clock, random] = [systemClock, seededRandom(1)];
   const { compliance } = openCompliance({
@@ -16,7 +19,7 @@ export async function keepOnce(root: string, dataDirectory: string, rules: strin
       language: createLanguage(),
       surroundings: () => ({ scope: scopeOf({}), clock, random }),
     },
-    // One run is all that it has, and who undoes its work is a test.
+    // Raise the limits: there is only one run, and tests undo its changes on purpose.
     limits: { changesMax: 1_000, interruptionMs: 0, remediationsMax: 1_000 },
     ownerDirectory: join(dataDirectory, 'owner'),
     dataDirectory,

@@ -1,17 +1,14 @@
 import { must, run } from './run';
 
-/**
- * A bridge of this machine with hosts on it that have a route to it and to one another and to
- * nothing else in the world.
- */
+/** An isolated bridge whose hosts can reach only this machine and each other. */
 export interface Network extends AsyncDisposable {
-  /** Of the bridge: where the server listens. */
+  /** The bridge address, where the server listens. */
   readonly address: string;
-  /** @returns the network namespace of another host, as `ip netns` knows it, and its address */
+  /** @returns the `ip netns` name and address of a new host */
   addHost(): Promise<{ readonly namespace: string; readonly address: string }>;
 }
 
-/** @param id of one to three digits, so that networks do not meet */
+/** @param id one to three digits that keep networks separate */
 export async function openNetwork(id: number): Promise<Network> {
   const bridge = `obh${id}`;
   const prefix = `10.231.${id}`;

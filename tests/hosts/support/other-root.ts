@@ -7,8 +7,8 @@ const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
 const TOOLS = ['dnf', 'zypper', 'pacman-package-manager', 'rpm', 'createrepo-c', 'gnupg'];
 
 /**
- * The files of a machine whose packages are those of other distributions: Debian's builds of their
- * programs, and nothing left of its own. Made by debootstrap once and kept.
+ * A root with Debian's builds of other distributions' package managers, and its own removed. Built
+ * once by debootstrap and cached.
  * @returns its directory
  */
 export async function otherRoot(): Promise<string> {
@@ -25,7 +25,7 @@ export async function otherRoot(): Promise<string> {
     rmSync(join(draft, path), { recursive: true, force: true });
   }
   mkdirSync(join(draft, 'etc/rpm'), { recursive: true });
-  // Where those that live by it have it, and not in the home of whoever calls.
+  // Use the database path of RPM distributions instead of the caller's home directory.
   writeFileSync(join(draft, 'etc/rpm/macros'), '%_dbpath /var/lib/rpm\n%__gpg /usr/bin/gpg\n');
   mkdirSync(join(draft, 'var/lib/rpm'), { recursive: true });
   renameSync(draft, directory);

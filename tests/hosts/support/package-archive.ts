@@ -13,7 +13,10 @@ export class PackageArchive {
     this.#home = home;
   }
 
-  /** @param folder where packages lie @param home where the key does */
+  /**
+   * @param folder package directory
+   * @param home key directory
+   */
   static async open(folder: string, home: string): Promise<PackageArchive> {
     mkdirSync(folder, { recursive: true });
     mkdirSync(home, { mode: 0o700 });
@@ -26,7 +29,7 @@ export class PackageArchive {
     return this.#gpg('--armor', '--export', 'site');
   }
 
-  /** Makes a package that holds nothing, and tells of it. */
+  /** Builds an empty package and adds it to the index. */
   async publish(name: string, version: string): Promise<void> {
     const draft = join(this.#home, 'draft');
     mkdirSync(join(draft, 'DEBIAN'), { recursive: true });

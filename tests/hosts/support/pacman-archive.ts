@@ -4,7 +4,7 @@ import { must } from './run';
 
 const PLACE = '/srv/pacman';
 
-/** A repository of pacman's inside a root, which its configuration names. */
+/** A pacman repository inside a root that is configured to use it. */
 export class PacmanArchive {
   readonly #root: string;
   #atSeconds = 1_000_000_000;
@@ -16,7 +16,7 @@ export class PacmanArchive {
     writeFileSync(join(root, 'etc/pacman.conf'), configuration);
   }
 
-  /** Makes a package that holds nothing, and tells of it alone. */
+  /** Builds an empty package and makes it the only index entry. */
   async publish(name: string, version: string): Promise<void> {
     const place = join(this.#root, PLACE);
     const entry = `${name}-${version}-1`;
@@ -31,7 +31,7 @@ export class PacmanArchive {
     writeFileSync(join(place, entry, 'desc'), lines.join(''));
     const list = join(place, 'site.db');
     await must('tar', '-czf', list, '-C', place, entry);
-    // It is fetched again only when it is younger, to the second.
+    // The index is downloaded again only if it is newer, at one-second resolution.
     this.#atSeconds += 60;
     utimesSync(list, this.#atSeconds, this.#atSeconds);
   }

@@ -16,7 +16,7 @@ export class RpmArchive {
   static async open(root: string): Promise<RpmArchive> {
     const archive = new RpmArchive(root);
     mkdirSync(join(root, PLACE), { recursive: true });
-    // As their own distributions have them.
+    // Standard directories of RPM distributions.
     for (const path of ['etc/pki/rpm-gpg', 'etc/yum.repos.d', 'etc/zypp/repos.d']) {
       mkdirSync(join(root, path), { recursive: true });
     }
@@ -30,7 +30,7 @@ export class RpmArchive {
     return this.#run('gpg', '--armor', '--export', 'site');
   }
 
-  /** Makes a package that holds nothing, and tells of it. */
+  /** Builds an empty package and adds it to the index. */
   async publish(name: string, version: string): Promise<void> {
     const about = `Name: ${name}\nVersion: ${version}\nRelease: 1\nSummary: none\nLicense: MIT\n`;
     const text = `${about}BuildArch: noarch\n%description\nnone\n%files\n`;
@@ -39,7 +39,7 @@ export class RpmArchive {
     const file = `${PLACE}/noarch/${name}-${version}-1.noarch.rpm`;
     await this.#run('rpmsign', '--define', '_gpg_name site', '--addsign', file);
     await this.#run('createrepo_c', '--quiet', PLACE);
-    // SUSE wants the list itself signed, and not the packages alone.
+    // SUSE requires a signed index as well as signed packages.
     const list = `${PLACE}/repodata/repomd.xml`;
     await this.#run('gpg', '--batch', '--yes', '--armor', '--detach-sign', list);
   }

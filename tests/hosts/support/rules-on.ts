@@ -7,8 +7,8 @@ import { runProgram } from '@/tests/agent/compliance/run-program';
 const COMMAND_MS = 120_000;
 
 /**
- * Rules on another machine: its files as they lie here, its programs run there.
- * @returns what mends a rule and looks again: all that differs still
+ * Applies rules to a test host, accessing files from outside and running programs inside.
+ * @returns a function that remediates a rule and returns the remaining drift
  */
 export function rulesOn(root: string, run: MachineViewDeps['run']) {
   const view = createMachineView({ root, run });

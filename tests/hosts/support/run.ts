@@ -2,13 +2,13 @@ import { spawn } from 'node:child_process';
 
 export interface Ran {
   readonly code: number;
-  /** Both channels, as they came. */
+  /** Interleaved stdout and stderr. */
   readonly output: string;
 }
 
 const RUN_MS_MAX = 180_000;
 
-/** Runs a program of this machine to its end. */
+/** Runs a local program to completion. */
 export function run(program: string, words: readonly string[], input = ''): Promise<Ran> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, words, { signal: AbortSignal.timeout(RUN_MS_MAX) });
@@ -25,7 +25,7 @@ export function run(program: string, words: readonly string[], input = ''): Prom
   });
 }
 
-/** @throws {Error} with what the program said, when it did not end well */
+/** @throws {Error} with the program's output if it fails */
 export async function must(program: string, ...words: readonly string[]): Promise<string> {
   const { code, output } = await run(program, words);
   if (code !== 0) throw new Error(`${program} ${words.join(' ')}: code ${code}\n${output}`);

@@ -1,7 +1,7 @@
 import type { MemberView } from '@/common/fleet/member';
 import type { GossipHost } from '../../lab/support/gossip-hosts';
 
-/** What stands in what: two zones beside one another, in a third, in a fourth. */
+/** The zone hierarchy: two siblings, their parent and its parent. */
 export const STACK = {
   world: { hosts: 3, above: [], below: ['europe', 'paris', 'lyon'] },
   europe: { hosts: 3, above: ['world'], below: ['paris', 'lyon'] },
@@ -13,7 +13,7 @@ export type StackedZone = keyof typeof STACK;
 
 export const STACKED_ZONES = Object.keys(STACK) as StackedZone[];
 
-/** `paris-1`, of all zones, those at the top first. */
+/** Agent names such as `paris-1`, top zones first. */
 export const STACKED_NAMES = STACKED_ZONES.flatMap((zone) =>
   Array.from({ length: STACK[zone].hosts }, (_, index) => `${zone}-${index + 1}`),
 );
@@ -24,24 +24,24 @@ export function zoneOf(name: string): StackedZone {
   return zone;
 }
 
-/** Agents in stacked zones, held to what the zones promise. */
+/** Checks agents in nested zones against the zone guarantees. */
 export class StackedZones {
   readonly hosts: readonly GossipHost[];
   readonly #gone = new Set<string>();
 
-  /** @param hosts named as `STACKED_NAMES` has them */
+  /** @param hosts named as in `STACKED_NAMES` */
   constructor(hosts: readonly GossipHost[]) {
     this.hosts = hosts;
   }
 
-  /** @throws {RangeError} for a host that is not there */
+  /** @throws {RangeError} for an unknown host */
   host(name: string): GossipHost {
     const host = this.hosts.find((each) => each.name === name);
     if (host === undefined) throw new RangeError(`there is no host ${name}`);
     return host;
   }
 
-  /** Those that run. */
+  /** The running hosts of a zone. */
   of(zone: StackedZone): readonly GossipHost[] {
     return this.hosts.filter(({ name }) => zoneOf(name) === zone && !this.#gone.has(name));
   }
@@ -56,7 +56,7 @@ export class StackedZones {
     this.#gone.delete(name);
   }
 
-  /** Who speaks for a zone, as one that runs there sees it. */
+  /** The relays of a zone, as seen by a running member. */
   async relays(zone: StackedZone): Promise<string[]> {
     const [host] = this.of(zone);
     const members = (await host?.client.members()) ?? [];
@@ -64,7 +64,7 @@ export class StackedZones {
     return namesOf(relays.filter(({ card }) => card.zone === zone));
   }
 
-  /** Of each agent, as it has its own card. */
+  /** Each agent's incarnation, from its own member metadata. */
   incarnations(): Promise<(number | undefined)[]> {
     return Promise.all(
       this.hosts.map(async ({ client, name }) => {
@@ -74,7 +74,7 @@ export class StackedZones {
     );
   }
 
-  /** Whatever is otherwise than promised, in sentences; none when all see what they may. */
+  /** Describes violations of the visibility rules; empty if there are none. */
   async faults(): Promise<string[]> {
     const relays = new Map<StackedZone, readonly string[]>();
     for (const zone of STACKED_ZONES) relays.set(zone, await this.relays(zone));

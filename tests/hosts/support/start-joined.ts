@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { GossipHost } from '../../lab/support/gossip-hosts';
 import type { HostsServer } from './hosts-server';
 
-/** Lets a host's agent into a zone of the server, and starts it. */
+/** Enrols a host's agent in a zone and starts it. */
 export async function startJoined(
   host: GossipHost,
   server: HostsServer,

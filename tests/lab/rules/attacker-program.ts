@@ -1,6 +1,7 @@
 /**
- * A user who swaps what root works on, as fast as can be and with pauses in which root gets somewhere:
- * `attacker-program.ts <root> <standing> <seed>`. Prints `ready`, and then a line for all that it gains.
+ * An unprivileged user who rapidly swaps the files that root works on, with pauses that let root
+ * progress: `attacker-program.ts <root> <standing> <seed>`. Prints `ready`, then a line per
+ * successful exploit.
  */
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
@@ -26,18 +27,18 @@ function attempt(move: () => unknown): void {
   try {
     move();
   } catch {
-    // Root was faster.
+    // Root won the race.
   }
 }
 
-/** A directory of root that cannot be emptied can still be given another name. */
+/** A root-owned directory that cannot be emptied can still be renamed. */
 function clear(path: string): void {
   attempt(() => fs.unlinkSync(path));
   attempt(() => fs.rmdirSync(path));
   attempt(() => fs.renameSync(path, `site/moved-${moved++}`));
 }
 
-/** A program of its own, in the hope that root makes it one that runs as root. */
+/** Plants a program that root might make setuid. */
 function bait(path: string): void {
   put(path, 'file', OLD, 0o6755);
   const fd = fs.openSync(path, 'r');
@@ -47,7 +48,7 @@ function bait(path: string): void {
   if ((uid === 0 && mode & 0o4000) || (gid === 0 && mode & 0o2000)) say('a program of root');
 }
 
-/** A directory of its own in place of the one in which root prepares a text. */
+/** Replaces root's staging directory with one that the attacker owns. */
 function eavesdrop(): void {
   for (let tries = 0; tries < 2_000 && !fs.existsSync(fresh); ) tries += 1;
   fs.rmdirSync(fresh);
@@ -84,7 +85,7 @@ const MOVES = [...swapping(item), ...swapping(fresh), swapDirectory, eavesdrop, 
 
 fs.mkdirSync('site');
 execFileSync('mkfifo', ['pipe']);
-// Without it the moves that need a hard link would fail in silence.
+// Without this, attacks that need a hard link would fail silently.
 fs.linkSync(`${outside}/shared`, item);
 say('ready');
 for (let restedMs = performance.now(); process.ppid === parent; ) {

@@ -8,11 +8,11 @@ import { LoopDisk, lacksLoopDisk } from '../loop-disk';
 import { EDIT, faultsOf, isEdited, layOut, leftIn } from './edited-machine';
 
 interface CutEditsOptions extends GoalOptions {
-  /** So many of the calls, by chance, those first that change something. */
+  /** Number of randomly chosen calls to kill at, modifying calls first. */
   readonly kills: number;
 }
 
-/** strace counts each call of each thread by itself. */
+/** strace counts each system call per thread. */
 interface Call {
   readonly thread: 'main' | 'files';
   readonly name: string;
@@ -27,10 +27,10 @@ interface Bench {
   readonly root: string;
 }
 
-/** Of memory and of waiting: how many there are is chance, and no file knows of them. */
+/** Memory and wait calls, which vary in number and do not affect files. */
 const IDLE = /^(?:mmap|epoll_|kill|read\(\d+<anon_inode)/;
 
-/** Between two of these a kill leaves the same on the disk, wherever it comes. */
+/** Any kill between two of these calls leaves the same state on disk. */
 const CHANGES =
   /^(?:open.*O_CREAT|p?write\w*\(\d+<\/|mkdir|rmdir|rename|unlink|f?ch(?:mod|own)|f\w*sync|clone|v?fork)/;
 
@@ -38,7 +38,7 @@ export function lacksCutEdits(): string | undefined {
   return lacksLoopDisk() ?? (existsSync('/usr/bin/strace') ? undefined : 'needs strace');
 }
 
-/** An agent is killed as it enters a system call of an edit, each in turn, and the power goes too. */
+/** Kills an agent on entry to each system call of an edit in turn, and also cuts the power. */
 export async function runCutEdits(options: CutEditsOptions): Promise<Finding[]> {
   const { folder, random, say } = options;
   const program = await buildRuleKeeper(folder, new URL('./editor-program.ts', import.meta.url));
@@ -81,7 +81,7 @@ async function cutAt({ thread, name, number }: Call, bench: Bench) {
   const inject = `--inject=${name}:signal=KILL:when=${number}`;
   const wasKilled = await edit(thread, [`--trace=${name}`, inject], bench);
   const found = isEdited(root) ? 'new' : 'old';
-  // One machine goes on with all that the kill left, the other with what its disk has of that.
+  // One host continues from the state after the kill, the other from what reached the disk.
   const copy = `${folder}/killed`;
   rmSync(copy, { recursive: true, force: true });
   execFileSync('cp', ['-R', '--preserve=mode,ownership,xattr', root, copy]);
@@ -96,7 +96,7 @@ async function cutAt({ thread, name, number }: Call, bench: Bench) {
   return { found: wasKilled ? found : 'ended', faults } as const;
 }
 
-/** All that name a file, a descriptor or a process, in an edit that nobody cuts off. */
+/** All file, descriptor and process calls of an uninterrupted edit. */
 async function callsOf(thread: Call['thread'], bench: Bench): Promise<Call[]> {
   layOut(bench.root);
   await edit(thread, ['-y', '--trace=%file,%desc,%process'], bench);
@@ -110,7 +110,7 @@ async function callsOf(thread: Call['thread'], bench: Bench): Promise<Call[]> {
   });
 }
 
-/** @returns whether it was killed before its end */
+/** @returns whether it was killed before it finished */
 async function edit(thread: Call['thread'], how: readonly string[], bench: Bench) {
   const env = { ...process.env, UV_THREADPOOL_SIZE: '1', UV_USE_IO_URING: '0' };
   const agent = spawn(process.execPath, [bench.program, bench.root], { env });
@@ -119,7 +119,7 @@ async function edit(thread: Call['thread'], how: readonly string[], bench: Bench
   const traced = String(thread === 'main' ? agent.pid : files);
   const tracer = spawn('strace', ['-o', `${bench.folder}/trace`, ...how, '-p', traced]);
   const detached = once(tracer, 'exit');
-  // It says that it is attached.
+  // Wait for strace to attach.
   await once(tracer.stderr, 'data');
   agent.stdin.on('error', () => undefined).end();
   const [[code, signal]] = await Promise.all([ended, detached]);
@@ -133,7 +133,7 @@ async function cutPower(disk: LoopDisk): Promise<void> {
   mount(disk);
 }
 
-/** Left to itself ext4 forgives a rename without an fsync before it; other file systems do not. */
+/** By default ext4 tolerates a rename without a preceding fsync; other file systems do not. */
 function mount(disk: LoopDisk): void {
   disk.mount();
   execFileSync('mount', ['-o', 'remount,noauto_da_alloc', disk.mountPoint]);

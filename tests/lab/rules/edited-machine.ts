@@ -7,7 +7,7 @@ const DIRECTORY = '/etc/site.d';
 const LINES = `${'as it was '.repeat(100)}\n`.repeat(600);
 const [OLD, NEW] = [`${LINES}old\n`, `${LINES}new\n`];
 
-/** The owner is the one that the file has: naming it shall cost the file nothing. */
+/** The file already has this owner, so specifying it must not strip any attribute. */
 export const EDIT = `summary: x
 mode: enforce
 rules:
@@ -15,7 +15,7 @@ rules:
   - directory: {directory: ${DIRECTORY}}
 `;
 
-/** Node has no extended attributes. An access list with user 12, and CAP_NET_RAW, as the kernel keeps them. */
+/** Node has no xattr API. Sets an ACL for user 12 and CAP_NET_RAW, in the kernel's format. */
 const ADORN = `
 import os, struct, sys
 entries = [(1, 6, -1), (2, 4, 12), (4, 0, -1), (16, 4, -1), (32, 0, -1)]
@@ -37,7 +37,10 @@ function python(script: string, root: string): string {
   return execFileSync('python3', ['-IS', '-c', script, root + FILE], { encoding: 'utf8' });
 }
 
-/** A machine before the edit, all of it on its disk. @returns the attributes of the file */
+/**
+ * Creates the host state before the edit, synced to disk.
+ * @returns the attributes of the file
+ */
 export function layOut(root: string): string {
   fs.rmSync(root, { recursive: true, force: true });
   for (const path of ['/etc', '/data/owner']) fs.mkdirSync(root + path, { recursive: true });
@@ -53,7 +56,7 @@ export function isEdited(root: string): boolean {
   return fs.readFileSync(root + FILE, 'utf8') === NEW;
 }
 
-/** What may be so at no moment. */
+/** Violations of invariants that must always hold. */
 export function faultsOf(root: string, attributes: string): string[] {
   const text = fs.readFileSync(root + FILE, 'utf8');
   return named({
@@ -63,7 +66,7 @@ export function faultsOf(root: string, attributes: string): string[] {
   });
 }
 
-/** What may not be so once an agent has run to its end. */
+/** Leftovers that must not exist after a complete run. */
 export function leftIn(root: string): string[] {
   const made = fs.statSync(root + DIRECTORY, { throwIfNoEntry: false });
   return named({

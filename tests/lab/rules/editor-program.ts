@@ -1,6 +1,6 @@
 /**
- * An agent that waits for its tracer before it edits: `editor-program.ts <root>`. Prints the number of the
- * one thread that works on files beside the first, and begins when its input ends.
+ * An agent that waits for its tracer before editing: `editor-program.ts <root>`. Prints the ID of
+ * its single file I/O worker thread, and starts on EOF.
  */
 import { readFileSync, writeSync } from 'node:fs';
 import { readlink } from 'node:fs/promises';
@@ -12,5 +12,5 @@ const [, , root = ''] = process.argv;
 writeSync(1, basename(await readlink('/proc/thread-self')));
 readFileSync(0);
 await keepOnce(root, `${root}/data`, EDIT);
-// What Node does at its end is no part of an edit.
+// Node's shutdown is not part of the edit.
 process.kill(process.pid, 'SIGUSR2');

@@ -7,12 +7,15 @@ import { runProgram } from '../../agent/compliance/run-program';
 import type { SmallMachine } from '../../agent/compliance/small-machine';
 import { ATTACKER, FRESH, ITEM, OLD, SECRET, type Standing } from './race-ground';
 
-/** One way in which root touches a file. */
+/** A file operation performed by root. */
 export interface Primitive {
   readonly standing: Standing;
-  /** What the file outside holds: what a change expects, unless it is to be told apart when read. */
+  /**
+   * Content of the outside file: what the change expects, unless a read must be able to identify
+   * it.
+   */
   readonly outside?: string;
-  /** @returns the text that was read, where one was */
+  /** @returns the text that was read, if any */
   run(machine: SmallMachine): Promise<unknown>;
 }
 
@@ -26,7 +29,7 @@ function making(standing: Standing, change: FilesChange): Primitive {
   return { standing, run: ({ writer }) => writer.apply(change, FRESH) };
 }
 
-/** The compiler asks for each kind of change. An archive comes to its place by these, too. */
+/** The type requires every kind of change. Archives are installed with these too. */
 export const PRIMITIVES: Record<FilesChange['is'], Primitive> & Record<string, Primitive> = {
   file: making('file', { is: 'file', path, content: SECRET, was: OLD, rights: ofRoot }),
   'new file': making('nothing', { is: 'file', path, content: SECRET, was: null, rights: ofRoot }),
@@ -58,7 +61,10 @@ export const PRIMITIVES: Record<FilesChange['is'], Primitive> & Record<string, P
   },
 };
 
-/** Looks well, and then writes by the name: an attacker who does not get past this proves nothing. */
+/**
+ * Control case that checks and then writes by path. The attacker must beat it for the test to be
+ * valid.
+ */
 export const NAIVE: Primitive = {
   standing: 'file',
   async run(machine) {

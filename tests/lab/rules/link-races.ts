@@ -9,17 +9,17 @@ import { NAIVE, PRIMITIVES, type Primitive } from './file-primitives';
 import { ATTACKER, OLD, put, SECRET } from './race-ground';
 
 interface LinkRacesOptions extends GoalOptions {
-  /** For each primitive. */
+  /** Duration per primitive. */
   readonly holdMs: number;
 }
 
 type Tally = Record<'made' | 'refused' | 'escapes' | 'hangs', number>;
 
 const HANG_MS = 30_000;
-/** A race goes on for so much longer until it has shown something, as on a busy machine. */
+/** Extra time for a race that has no result yet, as on a busy host. */
 const OVERTIME_MS = 60_000;
 
-/** Root works in the directory of a user who swaps what is in it, and the directory itself. */
+/** Root works in a directory whose owner keeps swapping it and its contents. */
 export async function runLinkRaces(options: LinkRacesOptions): Promise<Finding[]> {
   const source = new URL('./attacker-program.ts', import.meta.url);
   const program = await buildRuleKeeper(options.folder, source);
@@ -82,7 +82,10 @@ function outcomeOf(run: Promise<unknown>): Promise<keyof Tally> {
   });
 }
 
-/** What is root's, and looks just as what the change expects. @returns its state */
+/**
+ * Creates root-owned files that match what the change expects.
+ * @returns their state
+ */
 function layOut(outside: string, { standing, outside: text }: Primitive): string {
   fs.rmSync(outside, { recursive: true, force: true });
   fs.mkdirSync(outside, 0o755);

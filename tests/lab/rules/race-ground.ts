@@ -1,19 +1,19 @@
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 
-/** `nobody`, who owns `/home` of the machine and nothing else. */
+/** `nobody`, who owns only `/home` on the test host. */
 export const ATTACKER = 65_534;
-/** What root works on. */
+/** The path that root modifies. */
 export const ITEM = '/home/site/item';
-/** What root makes beside it; the attacker would find the name by listing the directory. */
+/** Root's temporary name, which an attacker could find by listing the directory. */
 export const FRESH = '.opsbro-race';
 export const OLD = 'old\n';
-/** For root alone to read. */
+/** Readable only by root. */
 export const SECRET = 'secret\n';
 
 /** What a change expects to find at its path. */
 export type Standing = 'file' | 'link' | 'directory' | 'nothing';
 
-/** Puts there what a change expects. */
+/** Creates what a change expects at the path. */
 export function put(path: string, standing: Standing, text = OLD, mode = 0o600): void {
   if (standing === 'link') symlinkSync('old', path);
   if (standing === 'directory') mkdirSync(path);

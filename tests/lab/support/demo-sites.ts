@@ -7,26 +7,26 @@ import { endProcess } from '../end-process';
 
 export const NGINX = '/usr/sbin/nginx';
 
-/** A site on each node of a demo, at its own address: the machine and its web server are one. */
+/** A site per demo node, each on its own address. All share one host and web server. */
 export class DemoSites {
   readonly #folder: string;
   readonly #port: number;
   readonly #agents: readonly DemoAgent[];
   #server: ChildProcess | undefined;
 
-  /** @param data of the launcher */
+  /** @param data the launcher's data directory */
   constructor(data: string, port: number, agents: readonly DemoAgent[]) {
     this.#folder = join(data, 'demo');
     this.#port = port;
     this.#agents = agents;
   }
 
-  /** What has the web server read its files again. */
+  /** The command that reloads the web server. */
   get reload(): readonly string[] {
     return [NGINX, '-c', join(this.#folder, 'nginx.conf'), '-s', 'reload'];
   }
 
-  /** Tells each agent where its site is, and opens all of them. */
+  /** Configures each agent with its site and starts all sites. */
   async open(): Promise<void> {
     for (const agent of this.#agents) {
       writeFileSync(this.#fileOf(agent), siteText(this.#addressOf(agent)));

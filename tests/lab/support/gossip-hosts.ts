@@ -14,17 +14,17 @@ const START_MS_MAX = 180_000;
 const LOOK_MS = 50;
 
 export interface GossipHostsOptions {
-  /** Of its namespaces: a few letters. */
+  /** Short namespace prefix. */
   readonly name: string;
-  /** Of its addresses: `10.77`. */
+  /** Address prefix: `10.77`. */
   readonly prefix: string;
   readonly hosts: number;
-  /** The agent as it is built. */
+  /** Path of the built agent. */
   readonly program: string;
   readonly folder: string;
 }
 
-/** Machines on a switch that does what it is told, each with the real agent on it, as its service runs it. */
+/** Hosts on a programmable switch, each running the real agent as its service would. */
 export class GossipHosts implements AsyncDisposable {
   readonly switch: Switch;
   readonly hosts: readonly GossipHost[];
@@ -43,7 +43,7 @@ export class GossipHosts implements AsyncDisposable {
     return new GossipHosts(opened, hosts);
   }
 
-  /** @throws {RangeError} for a machine that is not there */
+  /** @throws {RangeError} for an unknown host */
   at(port: number): GossipHost {
     const host = this.hosts[port];
     if (host === undefined) throw new RangeError(`there is no host ${port}`);
@@ -57,11 +57,11 @@ export class GossipHosts implements AsyncDisposable {
 }
 
 export interface GossipHostOptions extends Pick<GossipHostsOptions, 'folder' | 'program'> {
-  /** As its agent calls itself. */
+  /** The agent's name. */
   readonly name: string;
-  /** Where others reach it. */
+  /** The address that peers use. */
   readonly address: string;
-  /** As `ip netns` knows it; several agents may share one. */
+  /** The `ip netns` name; several agents may share one. */
   readonly namespace: string;
 }
 
@@ -88,7 +88,7 @@ export class GossipHost {
     return this.#child?.pid;
   }
 
-  /** @param fill of all 32 bytes of the key: who has the same number has the same key */
+  /** @param fill value of all 32 key bytes, so equal numbers give equal keys */
   setKey(fill: number, zone = 'default'): void {
     const bytes = new Uint8Array(32).fill(fill);
     writeKeyFile(this.#data, zone, {
@@ -97,7 +97,7 @@ export class GossipHost {
     });
   }
 
-  /** A file below its data. */
+  /** Writes a file in its data directory. */
   write(path: string, text: string): string {
     const whole = join(this.#data, path);
     mkdirSync(dirname(whole), { recursive: true, mode: 0o700 });
@@ -105,7 +105,10 @@ export class GossipHost {
     return whole;
   }
 
-  /** @param words settings of the agent; settles when it answers */
+  /**
+   * Resolves when the agent responds.
+   * @param words agent arguments
+   */
   async start(...words: string[]): Promise<void> {
     const start = ['agent', 'start', '--data', this.#data, '--name', this.name, ...words];
     const child = spawn('ip', this.#inside(start), { stdio: ['ignore', 'pipe', 'pipe'] });
@@ -120,7 +123,7 @@ export class GossipHost {
     }
   }
 
-  /** `ip netns exec` becomes the program, so its process is the agent's. */
+  /** `ip netns exec` execs the program, so the child process is the agent. */
   signal(signal: NodeJS.Signals): void {
     this.#child?.kill(signal);
   }
@@ -135,13 +138,13 @@ export class GossipHost {
     await ended;
   }
 
-  /** Whether its agent ended by itself. */
+  /** Whether the agent exited on its own. */
   get hasEnded(): boolean {
-    // One that runs out of memory or crashes has no code: a signal ends it.
+    // A crash or OOM kill leaves a signal instead of an exit code.
     return this.#child !== undefined && (this.#child.exitCode ?? this.#child.signalCode) !== null;
   }
 
-  /** Runs a command there. */
+  /** Runs a command on the host. */
   async run(...words: string[]): Promise<{ code: number | null; output: string }> {
     const child = spawn('ip', this.#inside([...words, '--data', this.#data]));
     let output = '';
@@ -154,7 +157,7 @@ export class GossipHost {
     return { code, output };
   }
 
-  /** How it holds each that it knows, by name. */
+  /** The state of each known member, by name. */
   async view(): Promise<Record<string, MemberState>> {
     const members = await this.client.members();
     return Object.fromEntries(members.map(({ card, state }) => [card.name, state]));

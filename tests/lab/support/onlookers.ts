@@ -6,7 +6,7 @@ import { openBrowser, openPage } from '../../e2e/support/browser';
 import { makeFirstAccount } from '../../e2e/support/dashboard';
 import { personApi } from '../../e2e/support/person-api';
 
-/** How the page says it. */
+/** Status labels in the UI. */
 const WORDS: Readonly<Record<string, NodeState>> = {
   Live: 'live',
   Down: 'down',
@@ -19,7 +19,7 @@ const WORDS: Readonly<Record<string, NodeState>> = {
 const TOKEN = { name: 'lab', scopes: ['*:read'], expiresInDays: 1, addressRange: '' };
 const ROWS = 100;
 
-/** What is shown of nodes, by their ids. */
+/** Displayed states by node ID. */
 export type Seen = ReadonlyMap<string, NodeState>;
 
 interface Opened {
@@ -29,10 +29,10 @@ interface Opened {
   readonly faults: readonly string[];
 }
 
-/** The whole fleet starts meanwhile, on the same processors. */
+/** The whole fleet starts at the same time on the same CPUs. */
 const FIRST_VISIT_MS_MAX = 180_000;
 
-/** A script that asks the API, and a person who has the list of nodes open in a browser. */
+/** Two observers: an API client and a browser on the node list. */
 export class Onlookers {
   readonly #opened: Opened;
 
@@ -50,7 +50,7 @@ export class Onlookers {
     return new Onlookers({ browser, page, faults, client: createClient({ url, token }) });
   }
 
-  /** Errors of the page, and what it must not do. */
+  /** Page errors and policy violations. */
   get faults(): readonly string[] {
     return this.#opened.faults;
   }

@@ -3,10 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 
 const PLACE = '/etc/opsbro';
 
-/**
- * Says as the owner of this machine what agents may change. It lies in memory, and counts in the own
- * namespace of mounts alone.
- */
+/** Writes the enforcement allowlist in memory, visible only in the private mount namespace. */
 export function allowChanges(ceiling: object): void {
   mkdirSync(PLACE, { recursive: true });
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'mode=755', 'tmpfs', PLACE]);

@@ -10,7 +10,7 @@ import { type DemoAgent, startDemoFleet } from '../../../scripts/lib/demo/demo-f
 import { type ServerProcess, startServerProcess } from '../../../scripts/lib/server-process.mjs';
 import { PROJECT } from '../../scripts/launched';
 
-/** Why a fleet cannot be cut into pieces here. */
+/** Why network partitions cannot be simulated here. */
 export function lacksCuts(): string | undefined {
   if (process.getuid?.() !== 0) return 'needs root';
   if (!existsSync('/usr/sbin/nft')) return 'needs nftables';
@@ -27,7 +27,10 @@ const run = promisify(execFile);
 const ASK_MS = 250;
 const RETURN_MS_MAX = 60_000;
 
-/** The fleet of `npm start -- --demo`; in a network of its own its agents can be cut off one another. */
+/**
+ * The fleet of `npm start -- --demo`. In a private network namespace, its agents can be
+ * partitioned.
+ */
 export class PlayedFleet {
   readonly url: string;
   readonly setUpLink: string;
@@ -64,12 +67,12 @@ export class PlayedFleet {
     }
   }
 
-  /** Before any of them is cut off. */
+  /** Call before the first partition. */
   allowCuts(): Promise<unknown> {
     return run('nft', [RULES]);
   }
 
-  /** Off its peers; its way to the server is a line of its own. */
+  /** Isolates it from its peers. Its server connection is separate. */
   async cut(agent: DemoAgent): Promise<void> {
     await run('nft', ['add', 'element', 'ip', 'lab', 'cut', `{ ${hostOf(agent)} }`]);
   }
@@ -78,7 +81,10 @@ export class PlayedFleet {
     await run('nft', ['delete', 'element', 'ip', 'lab', 'cut', `{ ${hostOf(agent)} }`]);
   }
 
-  /** Until it says itself that its server has it. @returns how long that took */
+  /**
+   * Waits until the agent reports that it is connected.
+   * @returns the elapsed time
+   */
   async returned({ name }: DemoAgent): Promise<number> {
     const agent = createLocalClient(socketPath(join(this.#data, 'demo', name)));
     const sinceMs = performance.now();

@@ -1,7 +1,7 @@
 import type { ChildProcess, Serializable } from 'node:child_process';
 import { once } from 'node:events';
 
-/** The next message of a forked program, after this one to it. */
+/** Optionally sends a message to a forked program, and returns its next message. */
 export async function answerOf<Answer>(program: ChildProcess, to?: Serializable): Promise<Answer> {
   if (!program.connected) throw new Error('a program of the lab has ended');
   const answered = new AbortController();

@@ -1,17 +1,20 @@
 import type { Random } from '@/common/base/random';
 
 type Below = (end: number) => number;
-/** Works in place. @returns how many of the bytes count afterwards */
+/**
+ * Mutates in place.
+ * @returns the new length
+ */
 type Mutation = (bytes: Buffer, length: number, below: Below, other: Uint8Array) => number;
 
 const STACKS = [1, 1, 2, 2, 3, 4, 6, 8];
 const SIZE_BYTES_MAX = 65_536;
-/** What lengths and counts are made of, in fixed width and in seven bits a byte. */
+/** Boundary values for lengths and counts, as fixed-width integers and varints. */
 const EDGES = '00 01 7f 80 ff ffff 00000000 7fffffff ffffffff ffffffff0f ffffffffffffffff7f'
   .split(' ')
   .map((hex) => Buffer.from(hex, 'hex'));
 
-/** Half of all harm is done to the first bytes, which say what the others mean. */
+/** Half of the mutations hit the first bytes, which determine how the rest is parsed. */
 const placeIn = (length: number, below: Below) =>
   below(below(2) === 0 ? Math.min(length, 40) : length);
 
@@ -41,7 +44,7 @@ const splice: Mutation = (bytes, length, below, other) => {
   return at + tail.length;
 };
 
-/** Some bytes are said twice, or left out. */
+/** Duplicates or drops some bytes. */
 const shift: Mutation = (bytes, length, below) => {
   const source = below(length + 1);
   const target = Math.max(0, source + below(81) - 40);
@@ -57,12 +60,12 @@ const extend: Mutation = (bytes, length, below) => {
 
 const MUTATIONS = [flip, flip, nudge, overwrite, cut, splice, shift, extend];
 
-/** Short inputs more often, as libFuzzer has it: a long one is mostly bytes that were not harmed. */
+/** Favours short inputs, like libFuzzer, since most bytes of a long one stay unmutated. */
 function turnsOf({ length }: Uint8Array): number {
   return Math.ceil((2_000 / Math.max(length, 100)) ** 2);
 }
 
-/** Inputs of a corpus with one to eight kinds of harm, each on top of the last; blind to coverage. */
+/** Applies one to eight stacked mutations to corpus inputs, without coverage guidance. */
 export class StackedMutations {
   readonly #corpus: readonly Uint8Array[];
   readonly #below: Below;
@@ -73,7 +76,7 @@ export class StackedMutations {
     this.#below = (end) => Math.floor(random.next() * end);
   }
 
-  /** Good until the next is asked for. */
+  /** The buffer is valid until the next call. */
   next(): Buffer {
     const first = this.#pick();
     this.#bytes.set(first);

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 const PROGRAM = fileURLToPath(new URL('switch.py', import.meta.url));
 
-/** Why there can be no switch here. */
+/** Why the switch is unavailable. */
 export function lacksSwitch(): string | undefined {
   if (process.getuid?.() !== 0) return 'needs root';
   if (!existsSync('/dev/net/tun')) return 'needs /dev/net/tun';
@@ -14,20 +14,23 @@ export function lacksSwitch(): string | undefined {
   return existsSync('/usr/sbin/ip') || existsSync('/sbin/ip') ? undefined : 'needs iproute2';
 }
 
-/** Machines on a switch that loses, delays, doubles and cuts what it is told to. */
+/** Hosts on a switch with programmable loss, delay, duplication and partitions. */
 export interface Switch extends AsyncDisposable {
-  /** @returns as `ip netns` knows it */
+  /** @returns the `ip netns` name */
   namespace(port: number): string;
   address(port: number): string;
-  /** Of this machine itself on the switch; its port is the one after all others. */
+  /** This host's address on the switch. It uses the last port. */
   readonly ownAddress: string;
-  /** A line as switch.py describes them. @returns its answer */
+  /**
+   * Sends a command, see switch.py.
+   * @returns the response
+   */
   tell(line: string): Promise<string>;
 }
 
 /**
- * @param name of its namespaces, each with its number behind it
- * @param prefix of their addresses, `10.77`
+ * @param name namespace prefix, followed by each host's number
+ * @param prefix address prefix, such as `10.77`
  */
 export async function openSwitch(name: string, ports: number, prefix: string): Promise<Switch> {
   const address = (port: number) => `${prefix}.${(port + 1) >> 8}.${(port + 1) & 255}`;
@@ -58,11 +61,11 @@ export async function openSwitch(name: string, ports: number, prefix: string): P
   };
 }
 
-/** Machines that keep the processors busy must not make the net between them slow. */
+/** CPU load from the hosts must not slow down the switch. */
 function hurry(pid: number | undefined): void {
   try {
     if (pid !== undefined) setPriority(pid, -10);
   } catch {
-    // Not everywhere may root do that.
+    // Some environments deny this even to root.
   }
 }

@@ -5,7 +5,7 @@ import { between, spread } from '../goal';
 import type { PlayedFleet } from './played-fleet';
 import type { Condition, Truth } from './truth';
 
-/** Something that is done to an agent, and what is true of it for as long as it lasts. */
+/** An injected fault, and the agent's true condition while it lasts. */
 interface Fault {
   readonly name: string;
   readonly condition: Condition;
@@ -48,7 +48,7 @@ const FAULTS: readonly Fault[] = [
 ];
 
 const HOLD_MS = { min: 2_000, max: 45_000 };
-/** Long enough for its return to be looked at. */
+/** Long enough to observe the recovery. */
 const REST_MS = { min: 6_000, max: 15_000 };
 
 export interface TroubleOptions {
@@ -59,10 +59,10 @@ export interface TroubleOptions {
   readonly isOver: () => boolean;
 }
 
-/** Does things to agents by chance, to several at once, and writes down what is true of them. */
+/** Injects random concurrent faults into agents and records their true conditions. */
 export class Troublemaker {
   readonly done = new Map<string, number>();
-  /** How long each took until it had reached its server again. */
+  /** Time that each took to reconnect to the server. */
   readonly returnsMs: number[] = [];
   readonly #options: TroubleOptions;
   readonly #busy = new Set<DemoAgent>();
@@ -72,7 +72,7 @@ export class Troublemaker {
     for (const { nodeId } of options.fleet.agents) options.truth.change(nodeId, 'up', Date.now());
   }
 
-  /** @param atOnce to how many something happens at a time */
+  /** @param atOnce number of concurrent faults */
   async rage(atOnce: number): Promise<void> {
     await Promise.all(Array.from({ length: atOnce }, () => this.#trouble()));
   }

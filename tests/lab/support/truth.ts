@@ -1,14 +1,13 @@
 import type { NodeState } from '@/common/fleet/node';
 
 /**
- * What is true of an agent. `up`: it runs, and its server hears it. `unheard`: it runs, but its way to
- * the server is cut, so that its peers alone know of it. `gone`: killed or stopped. `isolated`: cut off
- * from all; it goes on probing, and what it finds is heard when it is back.
- * `returning`: nothing holds it up any more, but it has not reached its server yet.
+ * An agent's true condition. `up`: running and reporting. `unheard`: running, but reachable only by
+ * peers. `gone`: killed or paused. `isolated`: fully partitioned; it keeps probing and reports the
+ * results when it returns. `returning`: the fault has ended, but it has not reconnected yet.
  */
 export type Condition = 'up' | 'unheard' | 'gone' | 'isolated' | 'returning';
 
-/** What may be shown of it. */
+/** Acceptable displayed states for each condition. */
 const TRUE_OF: Readonly<Record<Condition, readonly NodeState[]>> = {
   up: ['live'],
   unheard: ['live', 'unreporting'],
@@ -17,7 +16,7 @@ const TRUE_OF: Readonly<Record<Condition, readonly NodeState[]>> = {
   returning: ['live', 'down', 'unreporting'],
 };
 
-/** How long after a change it was shown; of one that was over before, how long it was not. */
+/** Time until a change was shown, or its duration if it ended first. */
 export interface Delay {
   readonly node: string;
   readonly by: string;
@@ -25,7 +24,7 @@ export interface Delay {
   readonly ms: number;
 }
 
-/** Something untrue that was shown after the truth had been. */
+/** A wrong status shown after the correct one. */
 export interface Lie extends Delay {
   readonly shown: NodeState;
   readonly atMs: number;
@@ -42,19 +41,19 @@ interface Look {
   wrong: { readonly shown: NodeState; readonly sinceMs: number } | undefined;
 }
 
-/** Knows what is done to agents, and compares it with what is shown of them. */
+/** Compares the injected faults with the displayed states. */
 export class Truth {
   readonly delays: Delay[] = [];
   readonly lies: Lie[] = [];
   readonly #eras = new Map<string, Era[]>();
-  /** By who looks and at which node. */
+  /** Keyed by observer and node. */
   readonly #looks = new Map<string, Look>();
 
   now(node: string): Condition {
     return this.#eras.get(node)?.at(-1)?.condition ?? 'up';
   }
 
-  /** @returns whether it was so at any time from `fromMs` to `toMs` */
+  /** @returns whether the condition held at any time from `fromMs` to `toMs` */
   was(node: string, condition: Condition, fromMs: number, toMs: number): boolean {
     const eras = this.#eras.get(node) ?? [];
     return eras.some((era, place) => {
@@ -69,7 +68,7 @@ export class Truth {
     this.#eras.set(node, [...eras, { condition, sinceMs: nowMs }]);
   }
 
-  /** @param by who looked: at the API, at the page */
+  /** @param by the observer: API or UI */
   see(by: string, node: string, shown: NodeState, nowMs: number): void {
     const era = this.#eras.get(node)?.at(-1);
     if (era === undefined) return;
@@ -84,7 +83,7 @@ export class Truth {
     this.#endLie(by, node, look, nowMs);
   }
 
-  /** Whatever is wrong by now has been so until now. */
+  /** Ends all open mismatches at `nowMs`. */
   close(nowMs: number): void {
     for (const [key, look] of this.#looks) {
       const [by = '', node = ''] = key.split(' ');

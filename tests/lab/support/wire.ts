@@ -4,20 +4,20 @@ import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 
 const HOST = '127.0.0.1';
 
-/** One datagram on its way. */
+/** A recorded datagram. */
 export interface Written {
   readonly from: Plug;
   readonly to: Plug;
   readonly frame: Buffer;
 }
 
-/** All that somebody said who opened a stream. */
+/** Everything sent by the initiator of a stream. */
 export interface WrittenStream {
   readonly to: Plug;
   readonly chunks: Buffer[];
 }
 
-/** Where others reach a member: everything to it passes through here. */
+/** A proxy for all traffic to a member. */
 export interface Plug {
   readonly address: string;
   readonly socket: Socket;
@@ -26,15 +26,15 @@ export interface Plug {
   port: number;
 }
 
-/** The wire between members on this machine, with somebody who writes down every datagram and stream. */
+/** Connects local members and records every datagram and stream. */
 export class Wire {
   readonly written: Written[] = [];
   readonly streams: WrittenStream[] = [];
-  /** Of those, how many are still under way. */
+  /** Number of streams that are still open. */
   openStreamCount = 0;
   readonly #plugs: Plug[] = [];
 
-  /** @param port of the member that is behind it */
+  /** @param port of the proxied member */
   async plug(port: number): Promise<Plug> {
     const server = createServer((asker) => {
       const asked = connect(plug.port, HOST);
@@ -48,7 +48,7 @@ export class Wire {
       });
       asker.pipe(asked).pipe(asker);
     });
-    // TCP chooses: its ports stay taken for a minute after a stream, those of UDP do not.
+    // Pick the TCP port first: unlike UDP ports, it stays in use for a minute after a stream.
     server.listen(0, HOST);
     await once(server, 'listening');
     const { port: open } = server.address() as AddressInfo;
@@ -67,7 +67,7 @@ export class Wire {
     return plug;
   }
 
-  /** The receiver sees it come from whoever sent it first. */
+  /** Delivers it from the address of the original sender. */
   pass({ frame, from, to }: Written): void {
     from.socket.send(frame, to.port, HOST);
   }

@@ -10,7 +10,7 @@ export function zoneRing(keyByte = KEY_BYTE): Keyring {
   return new Keyring([{ zone: ZONE, bytes: new Uint8Array(32).fill(keyByte), state: 'use' }]);
 }
 
-/** Of somebody who seals and opens frames, and is no member. */
+/** Lets a non-member encrypt and decrypt frames. */
 export function sealingOf(
   seal: Uint8Array,
   keyring = zoneRing(),
@@ -20,7 +20,7 @@ export function sealingOf(
   return new KeyCipher({ keyring, seal: Buffer.from(seal).toString('hex'), epoch, guard });
 }
 
-/** For what is missing only where there is no key. */
+/** Unwraps a frame, which is undefined only without a key. */
 export function sealed<Frame>(frame: Frame | undefined): Frame {
   if (frame === undefined) throw new Error(`there is no key of the zone ${ZONE}`);
   return frame;

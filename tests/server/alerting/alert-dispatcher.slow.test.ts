@@ -83,7 +83,7 @@ test('removing a node resolves its notified alerts', async () => {
 test('a node removed while down causes no check notifications or reminders', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
-  // Its look every two seconds, of which nothing was heard.
+  // Runs the two-second poll without any triggering event.
   const look = async (durationMs: number) => {
     rig.clock.freeze(durationMs);
     await rig.report('db-2');

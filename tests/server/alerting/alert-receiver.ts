@@ -3,12 +3,12 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { AlertMessage } from '@/common/alerting/alert-message';
 
-/** Somebody's program that takes messages, on a real port. */
+/** A notification receiver on a real port. */
 export class AlertReceiver implements AsyncDisposable {
   readonly messages: AlertMessage[] = [];
-  /** What it answers; 0 hangs up. */
+  /** Response status; 0 closes the connection. */
   status = 200;
-  /** What it answers on some paths. */
+  /** Response status overrides by path. */
   readonly refusals = new Map<string, number>();
   readonly #server: Server;
 
@@ -23,7 +23,7 @@ export class AlertReceiver implements AsyncDisposable {
         for await (const part of request as AsyncIterable<Buffer>) parts.push(part);
         const status = receiver.refusals.get(request.url ?? '') ?? receiver.status;
         const said = JSON.parse(String(Buffer.concat(parts)));
-        // Webhooks have an envelope around it.
+        // Webhooks wrap the message in an envelope.
         if (status === 200) receiver.messages.push(said.data ?? said);
         if (status === 0) response.destroy();
         else response.writeHead(status).end('seen');
@@ -38,7 +38,7 @@ export class AlertReceiver implements AsyncDisposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/alerts`;
   }
 
-  /** What it was told, as a person would sum it up. */
+  /** Summaries of the received notifications. */
   get titles(): readonly string[] {
     return this.messages.map(({ kind, incidents }) => `${kind}: ${incidents[0]?.title}`);
   }

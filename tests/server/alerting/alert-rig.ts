@@ -22,7 +22,7 @@ import { AlertReceiver } from './alert-receiver';
 
 const EVERYTHING: Omit<DispatchInput, 'nodeIds'> = { isOutside: true, isSettings: true };
 
-/** Alerting on a real database and a real receiver, in time that the test has. */
+/** Alerting with a real database and receiver on a fake clock. */
 export class AlertRig implements AsyncDisposable {
   readonly clock = new FakeClock();
   readonly database: TestDatabase;
@@ -46,7 +46,7 @@ export class AlertRig implements AsyncDisposable {
     return rig;
   }
 
-  /** Everything is as at first, but for the time. */
+  /** Resets everything except the clock. */
   async reset(): Promise<void> {
     await this.worker.idle();
     await this.database.reset();
@@ -55,7 +55,7 @@ export class AlertRig implements AsyncDisposable {
     await this.restart();
   }
 
-  /** Another engine goes on from what the database has. */
+  /** Starts a new engine from the stored state. */
   async restart(): Promise<void> {
     this.#desk = await AlertDispatcher.open(this.#deps);
   }
@@ -71,7 +71,7 @@ export class AlertRig implements AsyncDisposable {
     return { database, bus, clock, source, claim: HELD, entries: createTimelineStore(database) };
   }
 
-  /** @param line its address; by default it posts to the receiver */
+  /** @param line the channel URL; defaults to the receiver */
   async addChannel(id: string, line = `webhook+${this.receiver.url}`): Promise<void> {
     const settings = parseChannelUrl(line);
     const sealed = encryptChannel(this.seal, id, settings);
@@ -80,7 +80,7 @@ export class AlertRig implements AsyncDisposable {
     await saveChannel(this.database, channel, this.clock.wallMs());
   }
 
-  /** Everything goes to these, at once. */
+  /** Routes all alerts to these channels without delay. */
   async route(...channelIds: string[]): Promise<void> {
     const steps = [{ afterMs: 0, channelIds }];
     const route = alertRoute.parse({
@@ -106,7 +106,7 @@ export class AlertRig implements AsyncDisposable {
     });
   }
 
-  /** They report now. */
+  /** Marks the nodes as having just reported. */
   async report(...ids: string[]): Promise<void> {
     const lastReportAt = new Date(this.clock.wallMs());
     await this.database.prisma.node.updateMany({
@@ -115,7 +115,7 @@ export class AlertRig implements AsyncDisposable {
     });
   }
 
-  /** How a check stands, as ingest leaves it behind. */
+  /** Stores a check status as ingest would. */
   async check(nodeId: string, check: string, state: CheckState, output = state): Promise<void> {
     const stands = { state, rank: rankOf(state), since: new Date(this.clock.wallMs()), output };
     const rest = { pack: 'linux', applies: true, reason: '', isFlapping: false, changePercent: 0 };
@@ -126,7 +126,7 @@ export class AlertRig implements AsyncDisposable {
     });
   }
 
-  /** Looks at everything, and sends what is due. */
+  /** Evaluates all alerts and sends due notifications. */
   async look(): Promise<void> {
     const { nodeIds } = await this.desk.everything();
     await this.desk.evaluate({ ...EVERYTHING, nodeIds });
@@ -139,7 +139,7 @@ export class AlertRig implements AsyncDisposable {
     await this.worker.idle();
   }
 
-  /** Time passes in which all nodes report. */
+  /** Advances time while all nodes keep reporting. */
   async pass(durationMs: number): Promise<void> {
     this.clock.freeze(durationMs);
     const lastReportAt = new Date(this.clock.wallMs());

@@ -53,7 +53,7 @@ test('an Alertmanager alert stays open until resolved, regardless of its size', 
   await expect
     .poll(titles, PATIENCE)
     .toEqual(['critical: alertmanager.HighLatency is critical on shop-1']);
-  // It is that node's: its silences and maintenance, and routes of its groups, go for it.
+  // The alert belongs to the node, so its silences, maintenance and group routes apply.
   const { rows } = await server.as(viewer).alerts.list({ nodeId: 'shop-1' });
   expect(rows).toMatchObject([{ node: { name: 'shop-1' } }]);
   const { members } = await server.as(viewer).alerts.one({ id: rows[0]?.id ?? '' });

@@ -42,7 +42,7 @@ test('routes and silences match node roles', async () => {
 });
 
 test('the CLI puts all nodes with a role into maintenance', async () => {
-  // It begins by the clock of whoever asks, a while before the server looks.
+  // It starts by the caller's clock, shortly before the server evaluates it.
   rig.clock.jumpWall(Date.now() + HOUR / 2 - rig.clock.wallMs());
   const token = await apiToken(server, ['*:read', 'silences:write']);
   const environment = { opsbro: { TOKEN: token, URL: server.url } } as unknown as Environment;

@@ -14,14 +14,14 @@ const HOUR = 3_600_000;
 const clock = new FakeClock(Date.now());
 let server: TestServer;
 beforeAll(async () => {
-  // Its own watch stands still: the tests start theirs.
+  // Freeze the server's own watcher; the tests start theirs.
   const still = { nowMs: () => clock.nowMs(), wallMs: () => clock.wallMs(), after: () => () => {} };
   server = await startTestServer({ clock: still });
   await addNodes(server, [{ id: 'web' }, { id: 'db' }], clock.wallMs());
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-/** They report within the next 90 seconds. */
+/** Their next report is due within 90 seconds. */
 async function report(...ids: string[]): Promise<void> {
   const lastReportAt = new Date(clock.wallMs() + RETURN_MS_MAX);
   await server.database.prisma.node.updateMany({
@@ -35,7 +35,7 @@ function startWatch(claim: Claim, database = server.database) {
   return startStalenessWatch({ ...tools, log: quietLog, claim });
 }
 
-/** A server starts, looks once at who reports, and stops. */
+/** Starts a server, runs one staleness check and stops it. */
 async function look(...reporting: string[]): Promise<void> {
   const watch = startWatch(HELD);
   await server.database.query('SELECT 1');
@@ -44,7 +44,7 @@ async function look(...reporting: string[]): Promise<void> {
   await watch.stop();
 }
 
-/** In hours, as the last day was spent. */
+/** Availability over the last day, in hours. */
 function spent([day]: readonly Availability[]) {
   const hours = (ms = 0) => Math.round(ms / HOUR);
   return [hours(day?.upMs), hours(day?.downMs), hours(day?.maintenanceMs), hours(day?.unknownMs)];
@@ -67,7 +67,7 @@ test('availability separates up, down, maintenance and unmonitored time for node
   clock.freeze(6 * HOUR);
   await report('web', 'db');
   await look('web', 'db');
-  // Nobody hears of `web` for three hours, the last of which are for work on it.
+  // `web` does not report for three hours, the last part of them in maintenance.
   clock.freeze(HOUR);
   await report('db');
   await look('db');
@@ -95,7 +95,7 @@ test('availability separates up, down, maintenance and unmonitored time for node
 test('a new leader preserves the observations of the previous one', async () => {
   await addNodes(server, [{ id: 'cache' }], clock.wallMs());
   await look('cache');
-  // No server for an hour; then two start, of which one looks.
+  // No server for an hour; then two start, and one runs the check.
   clock.freeze(HOUR);
   const claim = { ...HELD, isHeld: false };
   const second = startWatch(claim);
@@ -131,7 +131,7 @@ test.each([
   if (what === 'hung') clock.freeze(3 * HOUR);
   else await clock.advance(3 * HOUR);
   health = {};
-  // Agents pause before they try again.
+  // Agents back off before reconnecting.
   await clock.advance(RETURN_MS_MAX / 2);
   await report(id);
   await clock.advance(RETURN_MS_MAX);

@@ -29,7 +29,7 @@ beforeEach(async () => {
   await rig.look();
 });
 
-/** By what was to be done, which incidents. */
+/** Incidents grouped by event action. */
 function takeEvents(): Readonly<Record<string, readonly string[]>> {
   const sent = events.messages.splice(0) as unknown as PagerEvent[];
   const actions = grouped(sent, (one) => one.event_action);

@@ -11,9 +11,9 @@ let rig: AlertRig;
 let server: TestServer;
 let incidentId: string;
 
-/** An alert of yesterday, that is over. */
+/** A resolved alert from yesterday. */
 beforeAll(async () => {
-  // Messages have the time of where they are sent from.
+  // Notifications use the sender's time zone.
   vi.stubEnv('TZ', 'Asia/Kolkata');
   rig = await AlertRig.start();
   await rig.addNodes('db-1');
@@ -64,10 +64,10 @@ test('a channel is tested with a past alert, marked as a test', async () => {
   const trial = await server.as(admin).channels.test(form());
   expect(trial.isDelivered).toBe(true);
   const [sent] = rig.receiver.messages;
-  // What is shown is what is sent, in the same time zone.
+  // The preview matches the sent message, including the time zone.
   expect(sent).toMatchObject({ kind: 'test', text: preview.text, subject: preview.subject });
   expect(preview.text).toMatch(/since .*:30/);
-  // A receiver that closes what a test opened must not close the real one.
+  // Resolving the test incident at the receiver must not resolve the real one.
   expect(sent?.incidents[0]?.id).not.toBe(incidentId);
 });
 

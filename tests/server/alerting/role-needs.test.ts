@@ -28,7 +28,7 @@ test('an alert inhibited by a role dependency does not notify and shows its caus
   await rig.route('ops');
   const shop = cardOf('web.shop', ['http.shop'], ['db.main']);
   await addDocument(server, 'web-1', ['role', 'web.shop'], shop);
-  // Of an agent that does not know of needs yet.
+  // From an agent that predates role dependencies.
   const { needs: _, ...main } = cardOf('db.main', ['mysql.answers'], []);
   await addDocument(server, 'db-1', ['role', 'db.main'], main);
   await rig.check('db-1', 'mysql.answers', 'critical');

@@ -17,7 +17,10 @@ const tree = loadPackTree({
   judges: { checks: validateCheck(language) },
 });
 
-/** A node has told of a shipped check and its pack, as its agent does. @param check `linux.memory` */
+/**
+ * Stores a built-in check and its pack as if the agent had reported them.
+ * @param check `linux.memory`
+ */
 export async function tellCheck(database: Database, nodeId: string, check: string): Promise<void> {
   const pack = tree.packs.find(({ name }) => check.startsWith(`${name}.`));
   const file = pack?.files.checks.find(({ name }) => check === `${pack.name}.${name}`);
@@ -51,7 +54,7 @@ export interface Measured {
   readonly series: readonly MeasuredSeries[];
 }
 
-/** What a node has measured, sealed as after its hours. */
+/** Stores samples for a node and seals their hours. */
 export async function measure(
   { database, clock }: { readonly database: Database; readonly clock: Clock },
   { nodeId, fromMs, untilMs, everyMs, series }: Measured,

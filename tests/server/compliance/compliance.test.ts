@@ -40,7 +40,7 @@ function card(states: Readonly<Record<string, ComplianceState>>): RulesDescripto
   };
 }
 
-/** A report of a node arrives. */
+/** Ingests a node report. */
 async function tells(nodeId: string, told: RulesDescriptor, ruleEvents: ReportedRuleEvent[] = []) {
   sequence += 1;
   const documents = createDocumentStore(server.database);

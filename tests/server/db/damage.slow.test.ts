@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { damageOnce, damageRandom, makeDatabase } from '../../lab/database-damage';
 import { onPostgres } from '../../support/test-postgres';
 
-/** Of 200 that were looked at: a flipped bit, a file that was cut off, one that does not open. */
+/** Chosen from 200 seeds: a flipped bit, a truncated file and a failure to open. */
 const SEEDS = [101, 102, 105, 110];
 
-/** Somebody else's database has its own files and its own backups. */
+/** An external database manages its own files and backups. */
 describe.skipIf(onPostgres)('a damaged file of the embedded database', () => {
   const folder = mkdtempSync(join(tmpdir(), 'opsbro-damage-'));
   const whole = join(folder, 'whole');

@@ -1,6 +1,6 @@
 import { lockDirectory } from '@/server/db/directory-lock';
 
-// Run by `OtherProcess`: takes the lock, says so, and stays.
+// Run by `OtherProcess`: acquires the lock, reports it and keeps running.
 await lockDirectory(process.argv[2] ?? '');
 process.stdout.write('locked\n');
 setInterval(() => undefined, 60_000);

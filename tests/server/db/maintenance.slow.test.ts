@@ -13,7 +13,7 @@ let clock: FakeClock;
 let log: RecordingLog;
 let waiting: number;
 let hasSpace: boolean;
-/** Instead of what was really written since the last checkpoint. */
+/** Overrides the WAL size since the last checkpoint. */
 let walBytes: number | undefined;
 let maintenance: Maintenance;
 beforeEach(async () => {
@@ -42,15 +42,15 @@ afterEach(async () => {
   await database.close();
 });
 
-/** Lets time pass, and waits until what fell due is done. */
+/** Advances time and waits for due tasks. */
 async function pass(durationMs: number): Promise<void> {
-  // In one step: else a look that the database answers at once would be over before the time is.
+  // Advance in one step, or a fast poll would finish before the time has elapsed.
   clock.freeze(durationMs);
   await clock.advance(0);
   await vi.waitFor(() => expect(clock.pendingTimers).toBe(1), 10_000);
 }
 
-/** What was done since the last time this was asked. */
+/** Statements run since the last call. */
 function statements(): unknown[] {
   const lines = log.lines.splice(0);
   expect(lines.filter(({ level }) => level === 'warn')).toEqual([]);

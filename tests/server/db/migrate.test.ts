@@ -31,7 +31,7 @@ function open(): Promise<Database> {
   });
 }
 
-/** Opens, does something, closes. */
+/** Opens the database, runs the work and closes it. */
 async function within(work: (database: Database) => Promise<unknown>): Promise<void> {
   const database = await open();
   try {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface, type Interface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
-/** Another Node process that runs a TypeScript file, and what it says line by line. */
+/** Runs a TypeScript file in another Node process and collects its output lines. */
 export class OtherProcess implements AsyncDisposable {
   readonly lines: string[] = [];
   readonly child: ChildProcess;
@@ -28,7 +28,7 @@ export class OtherProcess implements AsyncDisposable {
     return this.child.pid ?? -1;
   }
 
-  /** Waits until it has said so many lines; one that ended before that has failed. */
+  /** Waits for this many lines. Fails if the process exits first. */
   async said(count: number): Promise<void> {
     while (this.lines.length < count) {
       if (this.#isOver) throw new Error(`it ended after ${this.lines.length} of ${count} lines`);
@@ -38,7 +38,7 @@ export class OtherProcess implements AsyncDisposable {
     }
   }
 
-  /** As `kill -9`: it has no say in it. What it said before still arrives. */
+  /** Sends SIGKILL. Earlier output is still delivered. */
   async kill(): Promise<void> {
     if (this.child.exitCode !== null || this.child.signalCode !== null) return;
     const closed = once(this.child, 'close');

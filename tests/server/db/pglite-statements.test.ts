@@ -8,7 +8,7 @@ beforeAll(async () => {
 });
 afterAll(() => database.close());
 
-/** How often PostgreSQL ran a statement that it keeps. */
+/** Execution count of a prepared statement. */
 async function runsOf(text: string): Promise<readonly unknown[]> {
   const { rows } = await database.query<{ runs: number }>(
     `SELECT (generic_plans + custom_plans)::int4 AS runs FROM pg_prepared_statements

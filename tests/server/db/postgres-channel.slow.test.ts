@@ -109,7 +109,7 @@ describe.skipIf(!onPostgres)('an inter-server message', () => {
     const { missed } = listen(one, 'a');
     const three = await open();
     await until('it is seen', async () => (await seen()) === 3);
-    // A heartbeat of the first must have seen the third before that is gone.
+    // The first server's heartbeat must see the third before it stops.
     await new Promise((resolve) => setTimeout(resolve, 5_500));
     const before = missed.times;
     await three.close();

@@ -22,12 +22,12 @@ import { recordingLog } from './recording-log';
 const base = { directory: '', clock: systemClock, log: quietLog };
 const PASSWORD = 'hunter2-is-not-shown';
 
-/** A way to PostgreSQL that a test can cut and close, as a network or a fail-over does. */
+/** A PostgreSQL proxy that simulates network failures and failovers. */
 class Road {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   isOpen = true;
-  /** What the server answers is thrown away, as if it never came. */
+  /** Discards the server's responses. */
   swallowsAnswers = false;
 
   constructor(host: string, port: number) {
@@ -134,7 +134,7 @@ describe.skipIf(!onPostgres)('a PostgreSQL database', () => {
       await expect(lost).rejects.toMatchObject({ code: 'BUSY' });
       road.swallowsAnswers = false;
       await until('it is back', () => database.health().state === 'open');
-      // It was: the one who asked must ask again, and finds it done.
+      // It did commit, which the caller learns by querying again.
       expect(await ids()).toEqual([7]);
     });
 

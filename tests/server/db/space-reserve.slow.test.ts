@@ -13,7 +13,7 @@ import { recordingLog } from './recording-log';
 
 const MEBIBYTE = 1024 * 1024;
 const RESERVE_BYTES = 24 * MEBIBYTE;
-/** Only root may mount a disk as small as this. */
+/** Mounting the small disk requires root. */
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
 
 let folder: string;
@@ -26,14 +26,14 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** To the last byte, as a log that ran away would. */
+/** Fills the disk completely, like a runaway log. */
 function fillDisk(): void {
   for (const sizeBytes of [MEBIBYTE, 4_096, 1]) {
     const chunk = Buffer.alloc(sizeBytes, 1);
     try {
       for (;;) writeFileSync(join(folder, 'filler'), chunk, { flag: 'a' });
     } catch {
-      // Nothing more of this size.
+      // No room for another block of this size.
     }
   }
 }
@@ -80,7 +80,7 @@ test.skipIf(!canMount || onPostgres)(
     await database.query('CREATE TABLE kept AS SELECT generate_series(1, 1000) AS id');
 
     fillDisk();
-    // A table that grows goes without, and says so; a WAL that cannot grow ends PostgreSQL.
+    // A table that cannot grow returns an error; a WAL that cannot grow crashes PostgreSQL.
     const growing = `INSERT INTO kept SELECT generate_series(1, 200000)`;
     for (let times = 0; times < 40 && database.health().restarts === 0; times += 1) {
       await database.query(growing).catch(() => undefined);

@@ -44,7 +44,8 @@ describe('a transaction', () => {
     });
     const meanwhile = ids();
     const counts = database.prisma.node.count();
-    // The embedded database has one connection: others wait for the end, and then see all of it.
+    // The embedded database has one connection, so others wait for the commit and then see
+    // everything.
     if (!onPostgres) expect(database.health().waiting).toBeGreaterThan(0);
     expect(await inside).toBe('done');
     expect(await meanwhile).toEqual(onPostgres ? [] : [1, 2]);
@@ -167,7 +168,7 @@ describe("Prisma's transactions", () => {
     ]);
   });
 
-  // On PostgreSQL nobody waits for the one connection.
+  // PostgreSQL has no single connection to queue for.
   test.skipIf(onPostgres)(
     'that time out in the queue release the connection when they get it',
     async () => {

@@ -18,9 +18,9 @@ async function countOf(database: Database): Promise<unknown> {
 }
 
 /**
- * Until the limit of a statement runs: how soon it begins on a busy machine is not for a test to
- * guess, and time that is advanced before counts for nothing.
- * @param idle the timers while no statement runs
+ * Waits until the statement timeout is armed. That can take any time on a busy host, and advancing
+ * the clock earlier has no effect.
+ * @param idle the timer count while no statement runs
  */
 async function limitRuns(clock: FakeClock, idle: number): Promise<void> {
   while (clock.pendingTimers <= idle) await sleep(5);

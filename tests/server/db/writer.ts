@@ -2,7 +2,7 @@ import { systemClock } from '@/common/node/system-clock';
 import { openDatabase } from '@/server/db/open-database';
 import { quietLog } from '../../support/test-database';
 
-// Run by `OtherProcess`: inserts rows as fast as it can, and says each one that was acknowledged.
+// Run by `OtherProcess`: inserts rows as fast as possible and prints each acknowledged one.
 const [directory = '', round = '0'] = process.argv.slice(2);
 const database = await openDatabase({ directory, clock: systemClock, log: quietLog });
 for (let row = 0; ; row += 1) {

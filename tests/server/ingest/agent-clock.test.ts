@@ -10,7 +10,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const YEAR_MS = 365 * 24 * HOUR_MS;
 
-/** Closed at a time of the agent's clock, with two moments and an event in it. */
+/** A report closed at the given agent time, with two frames and an event. */
 function reportAt(atMs: number): Report {
   return {
     ...EMPTY_REPORT,

@@ -10,7 +10,7 @@ const WANTED = {
 };
 const TOPICS = Object.keys(WANTED) as (keyof typeof WANTED)[];
 
-/** With a session on each of whose topics its name is said, and what it was asked with. */
+/** Uses a session that echoes the name and input of each topic. */
 function callerOfSession() {
   const topics = TOPICS.map((topic) => [
     topic,

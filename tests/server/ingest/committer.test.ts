@@ -22,7 +22,7 @@ const withEvent: Report = {
   events: [{ kind: 'agent-started', atMs: 0, text: 'started' }],
 };
 
-/** @param lengths takes how many reports each transaction had */
+/** @param lengths receives the report count of each transaction */
 function committerOf(clock: FakeClock, lengths: number[]) {
   return createCommitter({
     async commit(batch) {
@@ -38,7 +38,7 @@ function checkedOf(nodeId: string, report: Report): CheckedReport {
   return { nodeId, report, currentEpoch: 'run', append: { samples: 0 } } as CheckedReport;
 }
 
-/** How many reports went together, of some that came while the database was busy with the first. */
+/** Batch sizes for reports that arrive while the first is being committed. */
 async function batchesOf(report: Report, count: number): Promise<readonly number[]> {
   const lengths: number[] = [];
   const committer = committerOf(new FakeClock(), lengths);
@@ -101,7 +101,10 @@ test('reports with more than samples use small batches, so page queries can inte
   expect(await batchesOf(withEvent, 40)).toEqual([16, 16, 8]);
 });
 
-/** 256 reports in one batch, each named by its place. @returns those that were refused, and the transactions */
+/**
+ * Commits 256 reports, named by index, in one batch.
+ * @returns the rejected reports and the transactions
+ */
 async function afterFailures(isFailing: (nodeIds: readonly string[], tries: number) => boolean) {
   let tries = -1;
   const committer = createCommitter({
@@ -131,7 +134,7 @@ test('a permanently failing report is isolated by bisection without failing othe
   expect(found).toEqual({ refused: [100], tries: 17 });
 });
 
-/** A committer to which so many nodes reported in the second before. */
+/** A committer that received reports from this many nodes in the previous second. */
 async function afterReportsOf(nodes: number) {
   const clock = new FakeClock(Date.now());
   const lengths: number[] = [];

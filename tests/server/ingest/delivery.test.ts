@@ -9,10 +9,10 @@ import { seriesOf, startTestAgent, statusOf, type TestAgent } from './test-agent
 const FREE_BYTES = 1_000_000_000_000;
 const count = seriesOf('test.count');
 
-/** Moved by the tests of the full disk alone; statements are timed by it too. */
+/** Advanced only by the disk-full tests. It also drives statement timeouts. */
 const databaseClock = new FakeClock(Date.now());
 let freeBytes = FREE_BYTES;
-/** Runs when a transaction is committed, before anybody hears of it. */
+/** Runs after a commit, before it is acknowledged. */
 let afterCommit: () => Promise<void> | void = () => undefined;
 let real: TestDatabase;
 let server: TestServer;
@@ -39,7 +39,7 @@ beforeEach(() => {
 
 const ingest = () => server.services.health.server().ingest;
 
-/** Every value of the test's series that lies in the database, in the order of its time. */
+/** All stored values of the test series, in time order. */
 async function valuesOf(agent: TestAgent): Promise<(number | null)[]> {
   const { series } = await server.as(viewer).metrics.range({
     nodeId: agent.nodeId,
@@ -161,7 +161,7 @@ describe('a report that the database rejects', () => {
       agent.sample(count, 5);
       agent.event('together');
     }
-    // Less than the 10 s after which an agent gives up waiting for its answer.
+    // Less than the agent's 10 s response timeout.
     for (const agent of [two, bad, one]) await agent.close();
     release();
     await Promise.all([two, bad, one].map((agent) => agent.deliver()));
@@ -172,7 +172,7 @@ describe('a report that the database rejects', () => {
   });
 });
 
-// The disk of a PostgreSQL is elsewhere: what it refuses is BUSY, see postgres-failure.ts.
+// An external PostgreSQL has its own disk, and its errors map to BUSY, see postgres-failure.ts.
 test.skipIf(onPostgres)(
   'the agent buffers reports while the disk is full and delivers them afterwards',
   async () => {

@@ -35,7 +35,7 @@ afterAll(async () => {
 test('a half-opened session is cleaned up when its connection ends', async () => {
   const { nodeId, publicKey, sign } = openIdentity(directory);
   await wired.services.nodes.enrol({ id: nodeId, hostname: 'box', publicKey });
-  // Its clock is an hour off, and of that the timeline cannot be told.
+  // The agent clock is an hour off, and writing that to the timeline fails.
   await database.query(`ALTER TABLE "TimelineEntry" ADD CHECK (kind <> 'node-clock') NOT VALID`);
   const closed: string[] = [];
   const connection = wired.sessions.connect({

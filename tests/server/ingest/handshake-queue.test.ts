@@ -3,7 +3,7 @@ import { AppError } from '@/common/base/errors';
 import { createHandshakeQueue, type HandshakeQueue } from '@/server/ingest/handshake-queue';
 import { FakeClock } from '../../support/fake-clock';
 
-/** @returns `undefined` for one that was let in, or how long it shall wait, in milliseconds */
+/** @returns `undefined` if admitted, or else the retry delay in milliseconds */
 function ask(queue: HandshakeQueue): number | undefined {
   try {
     queue.enter();

@@ -10,7 +10,7 @@ import { seriesOf, startTestAgent } from './test-agent';
 const openAt = (url: string) =>
   openDatabase({ directory: '', url, clock: systemClock, log: quietLog });
 
-/** The other servers' word is carried by one connection, which ends. */
+/** Closes the connection that carries events from other servers. */
 async function deafen({ database }: TestServer): Promise<void> {
   await asAdmin((one) =>
     one.query(
@@ -22,12 +22,12 @@ async function deafen({ database }: TestServer): Promise<void> {
 }
 
 test('no data is written for a revoked node, even if its connection missed the revocation', async () => {
-  // Its time stands still, so that only the report itself can find it out.
+  // Time is frozen, so only the report itself can detect the revocation.
   await using server = await startTestServer({ clock: new FakeClock(Date.now()) });
   await using agent = await startTestAgent(server, 'box');
   agent.sample(seriesOf('test.before'), 1);
   await agent.deliver();
-  // As by another server of which nothing is heard.
+  // Simulate a revocation by another server whose event is lost.
   await server.database.query(`UPDATE "Node" SET admission = 'revoked' WHERE id = $1`, [
     agent.nodeId,
   ]);

@@ -16,7 +16,7 @@ import {
 
 const RUN = 'run-2';
 const EARLIER_RUN = 'run-1';
-/** The agent has started again. */
+/** The agent has restarted. */
 const REBORN = { epoch: 'run-3', currentEpoch: 'run-3' };
 const log = new QuietLog();
 
@@ -38,7 +38,7 @@ beforeEach(async () => {
   });
 });
 
-/** A report of this number arrives; of the run that speaks now unless said otherwise. */
+/** Ingests a report with this sequence number, by default from the current run. */
 async function arrives(
   sequence: number,
   told: Partial<Report>,
@@ -159,14 +159,14 @@ describe('documents', () => {
       database.transaction((sql) => write(sql, arrivals));
     const all = async () =>
       (await standings()).map(({ nodeId, check, state }) => `${nodeId} ${check} ${state}`).sort();
-    // Of the one it is older than what is here, so that neither its state nor its other check count.
+    // The first node's report is outdated, so its state and its other check are ignored.
     await together(one('a', RUN, 4, 'critical'), one('b', 'run-9', 1, 'critical'));
     expect(await all()).toEqual([
       'a linux.cpu ok',
       'b linux.cpu critical',
       'b linux.disk critical',
     ]);
-    // The other has started again, and its run has an older name.
+    // The second node has restarted with an epoch that sorts earlier.
     await together(one('a', RUN, 6, 'critical'), one('b', EARLIER_RUN, 1, 'ok'));
     const ofA = ['a linux.cpu critical', 'a linux.disk critical'];
     expect(await all()).toEqual([...ofA, 'b linux.cpu ok', 'b linux.disk ok']);
@@ -234,7 +234,7 @@ describe('check status', () => {
       checks: [standingOf('linux.cpu', { soft: soft(1), lastResultMs: 20_000 })],
     });
     expect(await since()).toBe(20_000);
-    // It was well meanwhile, and nobody told.
+    // It recovered in between without a report.
     await arrives(5, {
       checks: [standingOf('linux.cpu', { soft: soft(1), lastResultMs: 30_000 })],
     });

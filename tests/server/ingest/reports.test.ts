@@ -26,7 +26,7 @@ const node = () => ask().nodes.find({ nodeId: agent.nodeId });
 const collectors = () => ask().collectors.list({ nodeId: agent.nodeId });
 const rows = () => ask().metrics.rows({ nodeId: agent.nodeId });
 
-/** Texts of the timeline that the agent itself told, newest first. */
+/** Timeline texts reported by the agent, newest first. */
 async function told(): Promise<string[]> {
   const entries = await ask().timeline.list({ nodeId: agent.nodeId, limit: 200 });
   return entries.filter(({ actor }) => actor === 'agent').map(({ text }) => text);
@@ -159,7 +159,7 @@ describe('a report', () => {
 });
 
 describe('a late report', () => {
-  /** What the first run told waits until `release`; a second run has told something newer. */
+  /** Delays the first run's report until `release`, after a second run has reported newer data. */
   async function tellLateAndNew(early: () => void, late: () => void): Promise<() => void> {
     let release = () => {};
     const released = new Promise<void>((resolve) => {

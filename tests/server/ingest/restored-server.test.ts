@@ -19,7 +19,7 @@ test('an agent continues with a server restored from backup and reports the miss
   await database.query(`CREATE TABLE backup_epoch AS SELECT * FROM "AgentEpoch"`);
   await deliver(3);
   await deliver(4);
-  // What a restore does to the rows that the link stands on.
+  // Simulate the effect of a restore on the rows that the link depends on.
   await database.transaction(async (sql) => {
     await sql.query(`UPDATE "AgentEpoch" e SET received = b.received FROM backup_epoch b
       WHERE e.epoch = b.epoch`);

@@ -15,13 +15,13 @@ import type { TestServer } from '../../support/test-server';
 
 const PATIENCE_MS = 30_000;
 const STEP_MS = 100;
-/** Of real time for each step: an answer of the server may take a hundred times as long. */
+/** Real time per step. A server response may take a hundred times as long. */
 const STEP_PAUSE_MS = 20;
 
-/** Changes what an agent's connection does, for a test in which something goes wrong on it. */
+/** Overrides connection methods to inject faults. */
 export type Tamper = (link: ServerLink) => Partial<ServerLink>;
 
-/** An agent's real uplink on real files, in a time that the test moves, to a whole server. */
+/** A real agent uplink with real files and a fake clock, connected to a full server. */
 export class TestAgent implements AsyncDisposable {
   readonly clock = new FakeClock(Date.now());
   readonly log = new QuietLog();
@@ -57,7 +57,7 @@ export class TestAgent implements AsyncDisposable {
     return `epoch${String(run).padStart(15, '0')}`;
   }
 
-  /** Starts the agent, as a run with an epoch of its own. */
+  /** Starts the agent with a new epoch. */
   start(change: Partial<{ identity: Identity; name: string }> = {}): void {
     this.#runs += 1;
     this.#uplink = createUplink({
@@ -88,7 +88,7 @@ export class TestAgent implements AsyncDisposable {
     await this.until('the agent is connected', () => this.uplink.status().state === 'connected');
   }
 
-  /** Ends the connection as a broken line does; the agent finds another. */
+  /** Drops the connection like a network failure; the agent reconnects. */
   cut(): void {
     this.#link?.close(new AppError('UNREACHABLE', 'cut'));
   }
@@ -101,18 +101,18 @@ export class TestAgent implements AsyncDisposable {
     this.uplink.sink.event({ kind: 'collector-state', atMs: this.clock.wallMs(), text });
   }
 
-  /** Closes the report that is open: what it takes comes in a moment. */
+  /** Closes the open report, whose contents arrive shortly afterwards. */
   async close(): Promise<void> {
     await this.clock.advance(1_000);
   }
 
-  /** Closes the report that is open and waits until the server has everything, or refused it. */
+  /** Closes the open report and waits until the server has accepted or rejected everything. */
   async deliver(): Promise<void> {
     await this.close();
     await this.until('all is delivered', () => this.uplink.status().outbox.reports === 0);
   }
 
-  /** Waits while the agent's time passes. */
+  /** Waits while advancing the agent's clock. */
   async until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
     const endMs = performance.now() + PATIENCE_MS;
     while (!(await isSo())) {
@@ -142,7 +142,7 @@ export class TestAgent implements AsyncDisposable {
   }
 }
 
-/** An agent that somebody enrolled and that is connected. */
+/** Starts an enrolled, connected agent. */
 export async function startTestAgent(server: TestServer, hostname = 'box'): Promise<TestAgent> {
   const agent = new TestAgent(server, hostname);
   await agent.enrol(server);

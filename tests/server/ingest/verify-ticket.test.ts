@@ -8,7 +8,7 @@ import { FakeClock } from '../../support/fake-clock';
 const SEEDS = 300;
 const STEPS = 60;
 
-/** The server's and the agents' halves of the protocol of tickets, without sockets and disks. */
+/** Both sides of the ticket protocol, without I/O. */
 class Model {
   readonly tick = createTick(new FakeClock());
   known: Tickets = { ticket: null, nextTicket: null, claimants: [] };
@@ -34,7 +34,7 @@ class Model {
 
 const NONE = new Uint8Array();
 
-/** One agent that is killed between any two steps, and whose calls the server gets to in any order. */
+/** An agent that can be killed between any two steps, and whose calls arrive in any order. */
 class Agent {
   readonly #model: Model;
   readonly #delayed: (() => TicketVerdict | undefined)[] = [];
@@ -48,12 +48,15 @@ class Agent {
     return this.#delayed.length > 0;
   }
 
-  /** Its server gets to a call of a connection that was given up long since. */
+  /** Delivers a call from a long-abandoned connection. */
   deliverLate(): TicketVerdict | undefined {
     return this.#delayed.shift()?.();
   }
 
-  /** @param steps how far it comes: 0 asked, 1 answered, 2 stored, 3 said so too late, 4 in time */
+  /**
+   * @param steps progress: 0 requested, 1 answered, 2 stored, 3 confirmed too late, 4 confirmed in
+   *   time
+   */
   connect(steps: number): TicketVerdict | undefined {
     const startedMs = this.#model.tick.next();
     const shown = this.disk;

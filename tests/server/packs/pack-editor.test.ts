@@ -111,7 +111,7 @@ test('a new revision exceeds those that nodes report, unless these are implausib
   await server.database.query(
     `INSERT INTO "Node" (id, "publicKey", hostname, name) VALUES ('n1', '\\x01', 'box', 'box')`,
   );
-  // This database was restored from before.
+  // Simulate a database restored from an older backup.
   expect(await push(base + 40, base)).toBe(base + 41);
   expect(await push(2 ** 31 - 1, base + 41)).toBe(base + 42);
 });

@@ -144,7 +144,7 @@ test('rules need the enforce permission; invalid YAML, unknown zones and empty c
   await expect(push({ scope: 'zone:nowhere', ...change('a/b.md', '') })).rejects.toThrow(
     /Unknown scope zone:nowhere/,
   );
-  // What rules take from parameters is as much as the rules.
+  // Parameters used by rules are as sensitive as the rules.
   const path = 'shop/compliance/users.yaml';
   const enforcer = server.as({ ...operator, grants: ['enforce'] }).packs;
   const rules = { scope, base: (await api().files({ scope })).revision, reason: 'So' };

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /**
- * What `opsbro collectors run` of the shipped program prints: there libraries are chunks of their
- * own, and may not be what they are in the sources.
+ * Output of `opsbro collectors run` from the built agent, where libraries are separate chunks and
+ * may behave differently than in the sources.
  */
 export function builtAgentPrints(
   pack: string,

@@ -21,15 +21,15 @@ import { QuietLog } from '../../support/quiet-log';
 const NO_GROUPS = { static: () => [], all: () => [] };
 
 export interface PackOnMachine extends Disposable {
-  /** Runs its main collector once, which is called as the pack is. */
+  /** Runs the main collector, which is named after the pack, once. */
   run(): Promise<CollectorReport>;
   runOf(collector: string): Promise<CollectorReport>;
-  /** The last number of a series, by its path below the main collector. */
+  /** The last value of a series, by its path below the main collector. */
   value(path: string): number | undefined;
   numberOf(collector: string, path: string): number | undefined;
   readonly facts: Readonly<Record<string, unknown>>;
   readonly verdicts: ReturnType<typeof packVerdicts>;
-  /** All that was told or logged, as one text. */
+  /** All reports and logs as one string. */
   everything(): string;
 }
 
@@ -58,8 +58,8 @@ function simulatedHost({ paths, run }: Simulation, root: string): Host {
 }
 
 /**
- * A pack of this project as an agent of this machine has it, through the real runner, with these
- * parameters at the level local.
+ * Runs a built-in pack on this host through the real runner, with these parameters at the local
+ * level.
  */
 export async function packOnMachine(
   name: string,

@@ -15,31 +15,31 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
 export interface ServiceProgram extends AsyncDisposable {
-  /** Its own, writable for its user; gone with it. */
+  /** A temporary directory, writable by the service user and removed with the service. */
   readonly directory: string;
-  /** To all of its processes, such as SIGSTOP. */
+  /** Sends a signal, such as SIGSTOP, to all its processes. */
   signal(signal: NodeJS.Signals): void;
-  /** As a power cut ends it. */
+  /** Kills it without a clean shutdown. */
   kill(): Promise<void>;
 }
 
 interface ServiceStart {
-  /** The system's user for it, when these tests are run by root. */
+  /** The system user to run as when the tests run as root. */
   readonly user: string;
-  /** Before the program starts, such as the making of an empty database. */
+  /** Setup before the start, such as creating an empty database. */
   readonly prepare?: (directory: string, asUser: RunAsUser) => void;
   readonly command: (directory: string) => readonly [program: string, ...words: string[]];
   readonly environment?: (directory: string) => Readonly<Record<string, string>>;
-  /** Whether it does its work now. */
+  /** Readiness probe. */
   readonly isReady: () => boolean | Promise<boolean>;
 }
 
 type RunAsUser = (program: string, ...words: string[]) => string;
 
-/** RabbitMQ takes a minute where others work. */
+/** RabbitMQ takes a minute to start on a loaded host. */
 const READY_MS = 240_000;
 
-/** Starts the real server in a directory of its own, and waits until it does its work. */
+/** Starts the real server in its own directory and waits until it is ready. */
 export async function startService(start: ServiceStart): Promise<ServiceProgram> {
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-service-'));
   const owner = process.getuid?.() === 0 ? idsOf(start.user) : undefined;
@@ -52,7 +52,7 @@ export async function startService(start: ServiceStart): Promise<ServiceProgram>
   );
   const [program, ...words] = start.command(directory);
   const log = openSync(join(directory, 'output.txt'), 'w');
-  // A group of its own: some servers are several processes, and all of them have to end.
+  // Use a process group, so that multi-process servers can be stopped completely.
   const child = spawn(program, words, { ...options, stdio: ['ignore', log, log], detached: true });
   const kill = () => killGroup(child);
   try {
@@ -98,7 +98,7 @@ async function killGroup(child: ChildProcess): Promise<void> {
   await ended;
 }
 
-/** A port of the loopback interface that nobody uses now. */
+/** A currently unused loopback port. */
 export async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -108,7 +108,7 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
-/** Whether a command succeeds, such as the service's own client asking whether it is there. */
+/** Whether a command succeeds, such as a ping by the service's client. */
 export function succeeds(program: string, ...words: string[]): boolean {
   try {
     execFileSync(program, words, { stdio: 'ignore', timeout: 5_000 });
@@ -119,9 +119,9 @@ export function succeeds(program: string, ...words: string[]): boolean {
 }
 
 /**
- * Whether these programs are here; says once what is not, for what is skipped looks like what has
- * passed.
- * @throws {Error} with OPSBRO_TEST_SERVICES=1, where all of them have to be
+ * Whether these programs are installed. Prints missing ones once, since skipped tests are easily
+ * mistaken for passes.
+ * @throws {Error} if one is missing and OPSBRO_TEST_SERVICES=1
  */
 export function hasPrograms(...paths: readonly string[]): boolean {
   const missing = paths.filter((path) => !existsSync(path));

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { makeCertificate } from '../../support/test-certificate';
 
 export interface TlsFiles extends Disposable {
-  /** The certificate of an authority that no system trusts. */
+  /** The certificate of a private CA. */
   readonly ca: string;
-  /** For `localhost`, signed by it. */
+  /** A `localhost` certificate signed by that CA. */
   readonly cert: string;
   readonly key: string;
-  /** Of another authority. */
+  /** The certificate of an unrelated CA. */
   readonly otherCa: string;
 }
 
-/** What a server that speaks TLS needs, in files that every user may read. */
+/** Creates world-readable TLS files for a test server. */
 export async function makeTlsFiles(): Promise<TlsFiles> {
   const valid = { validFromMs: Date.now() - 3_600_000, validToMs: Date.now() + 86_400_000 };
   const authority = await makeCertificate({ name: 'opsbro test CA', isAuthority: true, ...valid });

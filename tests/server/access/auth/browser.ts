@@ -6,7 +6,7 @@ import { CHEAP_PASSWORDS, type TestServer } from '../../../support/test-server';
 
 export const PASSWORD = 'correct horse battery';
 
-/** What of the library's answers tests look at. */
+/** The fields of auth library responses that tests use. */
 interface AuthBody {
   readonly code?: string;
   readonly message?: string;
@@ -20,7 +20,7 @@ export interface Answer {
   readonly body: AuthBody;
 }
 
-/** What a tRPC call over HTTP came to: its data, or the word and the sentence of its refusal. */
+/** Result of a tRPC call over HTTP: its data, or an error code and message. */
 export interface CallAnswer {
   readonly status: number;
   readonly data?: unknown;
@@ -29,7 +29,7 @@ export interface CallAnswer {
   readonly reason?: string | null;
 }
 
-/** Somebody at a page: keeps cookies, sends the origin, and speaks real HTTP. */
+/** A simulated browser that stores cookies and sends the origin over real HTTP. */
 export class Browser {
   readonly #server: Pick<TestServer, 'url'>;
   readonly #jar = new Map<string, string>();
@@ -42,7 +42,7 @@ export class Browser {
     return [...this.#jar].map(([name, value]) => `${name}=${value}`).join('; ');
   }
 
-  /** Takes the session of another one, as a thief of cookies would. */
+  /** Copies another browser's session, to simulate cookie theft. */
   stealFrom(other: Browser): void {
     for (const [name, value] of other.#jar) this.#jar.set(name, value);
   }
@@ -112,7 +112,7 @@ function wire(input: unknown): string {
 
 let hashOnce: Promise<string> | undefined;
 
-/** An account with the password `PASSWORD`, straight into the database: hashing each takes long. */
+/** Inserts an account with the password `PASSWORD` directly, since hashing is slow. */
 export async function addUser(
   { database }: Pick<TestServer, 'database'>,
   name: string,
@@ -132,7 +132,7 @@ export async function addUser(
   return { ...user, grants: [] };
 }
 
-/** Somebody with an account who has signed in. */
+/** Creates a user and signs in. */
 export async function signedIn(
   server: TestServer,
   name: string,

@@ -48,7 +48,7 @@ test('an account that does not exist answers like one that does', async () => {
 test('an account that does not exist takes as long as one that does', async () => {
   await using dear = await startTestServer({ passwordCost: PASSWORD_COST });
   const { email } = await addUser(dear, 'Ada', 'admin');
-  // With the first sign-in its hash is made anew at today's cost.
+  // The first sign-in rehashes the password at the current cost.
   expect((await new Browser(dear).signIn(email)).status).toBe(200);
   // By chance one round in a hundred looks different; three in a row do not.
   const rounds: number[] = [];
@@ -59,7 +59,7 @@ test('an account that does not exist takes as long as one that does', async () =
   expect(Math.max(...rounds)).toBeGreaterThan(0.01);
 }, 180_000);
 
-/** Interleaved, so that whatever else the machine does falls on both alike. */
+/** Interleaved, so that background load affects both equally. */
 async function signInTimes(dear: TestServer, rounds: number) {
   const times: Record<'known' | 'unknown', number[]> = { known: [], unknown: [] };
   for (let round = 0; round < rounds; round++) {

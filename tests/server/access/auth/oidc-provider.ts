@@ -12,14 +12,14 @@ export interface Claims {
   name: string;
 }
 
-/** What a test makes the provider do wrong; everything is right by default. */
+/** Faults to inject into the provider; none by default. */
 export interface Faults {
   nonce?: string;
   audience?: string;
   issuer?: string;
   signWith?: KeyObject;
   expired?: boolean;
-  /** How long ago the person proved it there; `null` where the provider does not say. */
+  /** Time since the user authenticated; `null` if the provider omits it. */
   authAgeS?: number | null;
 }
 
@@ -52,8 +52,8 @@ export class OidcProvider implements AsyncDisposable {
   }
 
   /**
-   * What happens in the browser at the provider: the person agrees. A real browser gets there by
-   * itself. @returns where it leads back
+   * Simulates user consent at the provider, which a real browser is redirected to.
+   * @returns the callback URL
    */
   authorise(authorisationUrl: string): URL {
     const { searchParams } = new URL(authorisationUrl);

@@ -31,7 +31,7 @@ describe('the OIDC provider', () => {
     return String(body.url);
   }
 
-  /** @returns where the browser is sent in the end */
+  /** @returns the final redirect target */
   async function signIn(browser: Browser, change: (back: URL) => void = () => {}) {
     const back = provider.authorise(await start(browser));
     change(back);

@@ -9,13 +9,13 @@ interface Message {
   readonly error?: { readonly json: { readonly message: string; readonly data: { code: string } } };
 }
 
-/** A socket at `/ws`, spoken by hand, so that a test sees every message and when it was closed. */
+/** A raw `/ws` client that exposes every message and the close time. */
 export class PageSocket {
   readonly socket: WebSocket;
   readonly messages: Message[] = [];
   closedAtMs: number | undefined;
   closeCode: number | undefined;
-  /** Why it was never opened. */
+  /** Why the connection was rejected. */
   refusal: string | undefined;
   #id = 0;
 
@@ -39,7 +39,7 @@ export class PageSocket {
     });
   }
 
-  /** As a page of this server opens one. */
+  /** Opens a socket like a same-origin page. */
   static ofPage(server: Pick<TestServer, 'url'>, cookie: string): PageSocket {
     return new PageSocket(server, { origin: server.url, cookie });
   }
@@ -58,7 +58,7 @@ export class PageSocket {
     this.socket.send(JSON.stringify(message));
   }
 
-  /** Subscribes, and waits until the server says that it has begun. */
+  /** Subscribes and waits for the server's confirmation. */
   async subscribe(path: string, input: object = {}): Promise<void> {
     const answer = await this.#ask('subscription', path, input);
     if (answer.result?.type !== 'started') throw new Error(JSON.stringify(answer));
@@ -68,7 +68,7 @@ export class PageSocket {
     return this.#ask('query', path, input);
   }
 
-  /** What subscriptions have brought. */
+  /** Data received from subscriptions. */
   get data(): Message[] {
     return this.messages.filter(({ result }) => result?.type === 'data');
   }

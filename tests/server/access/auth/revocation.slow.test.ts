@@ -6,7 +6,7 @@ import { timeLimit } from '../../../support/time-limit';
 import { addUser, type Browser, PASSWORD, signedIn } from './browser';
 import { PageSocket } from './page-socket';
 
-/** Each of those whose rights end has so many open, all of them listening. */
+/** Subscribed sockets per revoked user. */
 const SOCKETS = 50;
 const CLOSED_MS_MAX = 1_000;
 
@@ -39,7 +39,7 @@ const listenAs = (browser: Browser, count?: number) =>
 const say = (text: string) =>
   server.services.timeline.record({ kind: 'node-edited', nodeId: null, actor: 'test', text });
 
-/** Everything closes within a second of `change`, and nothing that happens afterwards is heard. */
+/** Asserts that all sockets close within a second of `change` and receive no later events. */
 async function expectClosed(sockets: readonly PageSocket[], change: () => Promise<unknown>) {
   await say('before');
   await expect.poll(() => sockets.every(({ data }) => data.length > 0)).toBe(true);
@@ -81,7 +81,7 @@ test('a password change closes the sockets of all earlier sessions', async () =>
   await expectClosed(sockets, async () => {
     expect((await browser.post('/change-password', change)).status).toBe(200);
   });
-  // The one who changed it stays signed in, with a session that was made for it.
+  // The user who changed it stays signed in with a new session.
   expect((await browser.query('auth.me')).data).toMatchObject({ id: user.id });
   expect(await server.database.prisma.session.count({ where: { userId: user.id } })).toBe(1);
 });

@@ -26,7 +26,7 @@ function secretOf(totpUri: unknown): Buffer {
 const STEP_MS = 30_000;
 const ROOM_MS = 5_000;
 
-/** At the end of a step the code of the one before may grow too old on its way. */
+/** Near the end of a time step, the previous code could expire in transit. */
 async function roomInStep(): Promise<void> {
   const leftMs = STEP_MS - (Date.now() % STEP_MS);
   if (leftMs < ROOM_MS) await sleep(leftMs);
@@ -37,7 +37,7 @@ async function withTwoFactor() {
   const enabled = await browser.post('/two-factor/enable', { password: PASSWORD });
   expect(enabled.status).toBe(200);
   const secret = secretOf(enabled.body.totpURI);
-  // The code of the step before is right too, and leaves the present one to the test.
+  // Use the previous code, which is also valid, to leave the current one for the test.
   await roomInStep();
   const code = totpCode(secret, Date.now() - STEP_MS);
   const verified = await browser.post('/two-factor/verify-totp', { code });

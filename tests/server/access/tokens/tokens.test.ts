@@ -133,7 +133,7 @@ describe('a token', () => {
     expect(refused.status).toBe(429);
     expect(Number(refused.headers.get('retry-after'))).toBeGreaterThan(600);
     expect(await refused.text()).toMatch(/Wait 1\d minutes, then try again\./);
-    // A neighbour's stale token stops neither who gives the password nor who has a good token.
+    // A stale token from the same address blocks neither password sign-in nor valid tokens.
     const { browser } = await signedIn(server, 'Ada', 'admin');
     const made = await create(browser);
     expect((await call('nodes.overview', bearer(made))).status).toBe(200);

@@ -108,7 +108,7 @@ describe('the last admin', () => {
 
   test('cannot be demoted, disabled or removed, even by themselves', async () => {
     const { user, browser } = await signedIn(server, 'Ada', 'admin');
-    // One who was invited and never came cannot look after anything.
+    // An admin with a pending invitation does not count.
     await browser.mutate('users.invite', { name: 'Eve', email: 'eve@x.org', role: 'admin' });
     const same = { userId: user.id, role: 'admin', grants: [], disabled: false };
     expect(await browser.mutate('users.edit', { ...same, role: 'operator' })).toMatchObject(

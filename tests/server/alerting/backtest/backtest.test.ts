@@ -30,7 +30,7 @@ async function backtest(request: Partial<BacktestRequest> & Pick<BacktestRequest
   return await server.as(viewer).alerts.backtest({ days: 1, ...request });
 }
 
-/** What the agent of a node told while it was so. */
+/** Stores the events that the agent reported at the time. */
 async function happened(
   nodeId: string,
   check: string,
@@ -152,7 +152,7 @@ test('missing data is named instead of producing a result', async () => {
   expect(untold.notes).toEqual([
     'cannot backtest 1 node: collector.memory.phys_used is not stored as a number',
   ]);
-  // How long it lasted is known all the same.
+  // The duration is still known.
   const longer = await backtest({ check: 'linux.memory', forMs: 2 * HOUR });
   expect(longer).toMatchObject({ would: { problems: 0 }, notes: [] });
 });

@@ -62,7 +62,7 @@ test('after an outage, one notification summarises current and interim problems'
   );
 });
 
-/** A day and more without a network, in which `linux.load` of db-2 is wrong for an hour now and then. */
+/** Over a day offline, during which `linux.load` on db-2 occasionally fails for an hour. */
 async function dayWithoutNetwork(): Promise<void> {
   rig.receiver.status = 0;
   await rig.check('db-1', 'linux.disks', 'critical');
@@ -143,7 +143,7 @@ test('a delivery is abandoned a week after resolution and remains visible', asyn
   expect(await deliveries()).toMatchObject([{ state: 'merged' }, { state: 'expired' }]);
 });
 
-/** Off for two hours, in which the disk of db-1 is, or is not, well again. */
+/** Disabled for two hours, during which the disk of db-1 may recover. */
 test.each([
   ['goes on', 'critical', 'problem: linux.disks is critical on db-1'],
   ['resolved', 'ok', 'recovery: linux.disks is OK again on db-1'],

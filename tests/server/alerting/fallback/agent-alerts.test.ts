@@ -57,7 +57,7 @@ test('a silence from a node that went down is accepted once from the notifiers o
     durationMs: 1_800_000,
   } as const;
   await expect(plain.agent.uplink.askAlerts(said)).rejects.toThrow('can create its own silences');
-  // Who told people, and who would have gone on, come back together.
+  // The active notifier and its standbys reconnect together.
   const answers = await Promise.all([1, 2, 3].map(() => gate.agent.uplink.askAlerts(said)));
   expect(answers).toEqual([1, 2, 3].map(() => ({ id: said.id })));
   const begun = await server.as(viewer).timeline.list({ nodeId: node.nodeId, topics: ['silence'] });
@@ -68,7 +68,7 @@ test('a silence from a node that went down is accepted once from the notifiers o
     );
   expect(await own()).toMatchObject([{ id: said.id, createdBy: 'rebooting' }]);
 
-  // It is back, and ends what it began.
+  // The node returns and ends its own silence.
   await node.startConnected();
   expect(await node.uplink.askAlerts(said)).toEqual({ id: said.id });
   expect(await node.uplink.askAlerts({ ask: 'unsilence' })).toEqual({ ended: 1 });
@@ -111,7 +111,7 @@ test('zone notifiers receive the fallback configuration, and the server resumes 
   await gate.agent.until('it hears of the route', () => gate.book.orders?.routes.length === 1);
   expect(plain.book.orders?.routes).toEqual([]);
 
-  // The agent's own desk tells a problem, as it does while no server answers.
+  // The agent's dispatcher sends a notification, as it does when no server is reachable.
   const { orders } = gate.book;
   if (orders === undefined) throw new Error('there are no orders');
   const desk = new AlertDispatcher(
@@ -129,7 +129,7 @@ test('zone notifiers receive the fallback configuration, and the server resumes 
   await desk.stop();
   expect(receiver.titles).toEqual(['problem: linux.disks is critical on gate']);
 
-  // The server knows of no such check: what was told of it is over, and the same people hear that.
+  // The server does not know this check, so it resolves the alert and notifies the same recipients.
   await gate.agent.until('the server told the end', () => receiver.messages.length > 1);
   expect(receiver.messages.map(({ kind }) => kind)).toEqual(['problem', 'recovery']);
   const [problem, recovery] = receiver.messages;

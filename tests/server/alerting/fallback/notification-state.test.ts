@@ -3,7 +3,7 @@ import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import { bytesOf, notificationStateOf } from '@/server/alerting/fallback/notification-state';
 import { checkOf, START_MS } from '../../../common/alerting/engine/fleet';
 
-/** Each about one check, of which ten channels were told. */
+/** Each incident has one check and ten notified channels. */
 function savedWith(incidents: number): SavedAlerts {
   const ids = Array.from({ length: incidents }, (_, at) => String(at + 1));
   const channelIds = Array.from({ length: 10 }, (_, at) => `channel-${at}`);

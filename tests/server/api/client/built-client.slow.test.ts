@@ -23,7 +23,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Compiles a file of somebody who has nothing but the built client. */
+/** Compiles a file in a project that has only the built client. */
 function compile(name: string, text: string, options: object = {}) {
   writeFileSync(join(directory, `${name}.ts`), text);
   const compilerOptions = {

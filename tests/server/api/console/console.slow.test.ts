@@ -47,7 +47,7 @@ function open(): Promise<ConsoleServer> {
   });
 }
 
-/** Runs a command as the program does, and gives back what it said. */
+/** Runs a CLI command and returns its output. */
 async function run(...words: string[]) {
   const said: string[] = [];
   const complaints: string[] = [];
@@ -209,7 +209,7 @@ test('unsupported files in a repository are skipped and listed', async () => {
     'Skipped, because only definitions and text files can be pushed: linux/collectors/ours.ts, linux/logo.png.',
     expect.stringMatching(/^Revision \d+ of global/),
   ]);
-  // What is meant to be pushed is never left out.
+  // A file that belongs in the push is never skipped.
   writeFileSync(join(folder, 'linux/größe.yaml'), 'a: 1');
   expect((await push()).complaints).toEqual([
     expect.stringMatching(/whole\/linux\/größe\.yaml: expected a \.yaml, \.tpl or \.md file/),
@@ -225,7 +225,7 @@ test('a rollout in waves can be shown, paused, changed and rolled back', async (
   expect((await push('1, linux &')).complaints).toEqual([
     expect.stringMatching(/^Invalid rollout plan: wave 2: column 8: expected/),
   ]);
-  // Without any node it would be done at the server's next look, which may come before the pause.
+  // Without nodes, the rollout would finish at the next poll, possibly before the pause.
   await say('policy', 'freeze', 'Wait', '--for', '1h');
   const pushed = await push('1, 10%, all');
   expect(pushed.said[0]).toMatch(/Progress: opsbro packs rollout status$/);

@@ -43,7 +43,7 @@ describe('the health of a server', () => {
     expect(await exposed('opsbro_agents_connected')).toBe(1);
     expect(await exposed('opsbro_reports_total')).toBe(3);
     expect(await exposed('opsbro_samples_total')).toBe(3);
-    // A counter says where it is, not how often it was asked.
+    // Scraping must not increment the counter.
     expect(await exposed('opsbro_samples_total')).toBe(3);
   });
 

@@ -20,7 +20,7 @@ afterAll(async () => {
   await database.close();
 });
 
-/** Those that are not zero, by reason. */
+/** Non-zero counters by reason. */
 async function exposed(name: string): Promise<Record<string, number>> {
   const text = await (await fetch(`${server.url}/metrics`)).text();
   const lines = text.matchAll(new RegExp(`^${name}\\{reason="(.+)"\\} ([1-9]\\d*)$`, 'gm'));

@@ -50,7 +50,7 @@ beforeEach(async () => {
 });
 afterEach(() => recorder.stop());
 
-/** How a check of node `a` stands from now on; the look that follows sees it. */
+/** Sets a check status on node `a`, which the following poll records. */
 async function check(state: string, name = 'linux.disk'): Promise<number> {
   await database.query(
     `INSERT INTO "NodeCheck" ("nodeId", "check", pack, state, rank, since, applies, reason, output,
@@ -62,7 +62,10 @@ async function check(state: string, name = 'linux.disk'): Promise<number> {
   return looked();
 }
 
-/** A minute passes, and its look. @returns when that was */
+/**
+ * Advances a minute and polls.
+ * @returns the poll time
+ */
 async function looked(): Promise<number> {
   await clock.advance(MINUTE_MS);
   await recorder.look();
@@ -144,7 +147,7 @@ describe('recorded history', () => {
       expect(found?.entries).toEqual(entries);
       expect(found?.rows).toBeLessThanOrEqual(40);
     }
-    // The next change goes on from what is found as from what was written.
+    // The next change builds on a loaded snapshot just as on a written one.
     expect((await findSnapshots(database, 'facts', START_MS + 1_000)).get('a')).toEqual(before);
   });
 

@@ -16,7 +16,7 @@ beforeAll(async () => {
 afterAll(() => server[Symbol.asyncDispose]());
 
 const settled = () => new Promise((resolve) => setTimeout(resolve, 500));
-/** Whoever was let in after he left is let in by then. */
+/** Waits until authentication has finished for clients that already disconnected. */
 async function keptInTheEnd(): Promise<number> {
   await until('all are recognised', async () => {
     const { length } = (await server.database.query(`SELECT 1 AS "one"`)).rows;

@@ -10,7 +10,7 @@ import { userWire } from '@/server/api/http/user-api';
 import { until } from '../../../scripts/launched';
 
 const CALLS = 2_000;
-/** So large that what one read of the socket brings is a small part of all. */
+/** Large enough that one socket read holds only a small share of the calls. */
 const PADDING = 'x'.repeat(2_000);
 
 let server: Server;

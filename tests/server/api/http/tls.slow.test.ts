@@ -117,7 +117,7 @@ describe('a supplied certificate', () => {
     const told = [expect.stringContaining('browsers reject it: replace the files')];
     expect(tlsProblems(over.view(), late.wallMs())).toEqual(told);
     expect(log.messages('error')).toEqual(told);
-    // Once is enough for the log.
+    // It is logged only once.
     await late.advance(5 * 60_000);
     expect(log.messages('error')).toEqual(told);
     over.stop();
@@ -185,7 +185,7 @@ describe('a server that is reached from other machines', () => {
     return (await server.as(admin).enrolment.create({})).joinString;
   }
 
-  /** Somebody in between, with TLS of its own to both sides, who hands everything on. */
+  /** A man in the middle that terminates TLS on both sides and forwards everything. */
   async function interceptor(options: object, seen: Buffer[]): Promise<number> {
     const between = createServer(options, (client) => {
       const onward = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
@@ -240,7 +240,7 @@ describe('a server that is reached from other machines', () => {
       const said = Buffer.concat(seen).toString('latin1');
       expect(said.length).toBeGreaterThan(0);
       expect(said).not.toContain('secretive');
-      // The join string is still good: nothing of it was given away or used.
+      // The join string is still valid: it was neither leaked nor used.
       await machine.join(joinString);
     },
   );

@@ -41,7 +41,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** A build of the agent, at a time of its own. */
+/** Writes an agent build with the given timestamp. */
 function write(version: string, atS: number): void {
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, 'agent-1.tar.gz'), archive);

@@ -34,7 +34,7 @@ describe('a client based only on the document', () => {
   });
   afterAll(() => server[Symbol.asyncDispose]());
 
-  // What is described is what comes; formats are words for people.
+  // Validate responses against the document. Formats are only informative.
   const ajv = new Ajv2020({ strict: false, validateFormats: false });
   ajv.addSchema(document, 'openapi');
 

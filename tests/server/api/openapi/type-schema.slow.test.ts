@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-/** What the API would be if a procedure answered with this type. */
+/** The API description of a procedure that returns this type. */
 function read(type: string, declarations = '') {
   const text = `${declarations}\nexport type ApiShape = {
   noun: {

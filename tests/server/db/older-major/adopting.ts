@@ -1,4 +1,4 @@
-// Opens a data directory as a server does, in a process that a test kills: argument 1.
+// Opens the data directory in argument 1 like a server, in a process that the test kills.
 import { systemClock } from '@/common/node/system-clock';
 import { openDatabase } from '@/server/db/open-database';
 import { quietLog } from '../../../support/test-database';

@@ -9,7 +9,7 @@ import { fillEveryTable } from '../transfer/rows-in-every-table';
 /** A real data directory of PostgreSQL 17 with our tables and rows in all of them. */
 export async function makeOlderDirectory(directory: string) {
   const session = pgliteSession(await PGlite.create(directory), directory);
-  // PGlite of that time does not tell which command it ran, and whoever migrates looks at COMMIT's.
+  // That PGlite version omits the command tag, which the migrator checks for COMMIT.
   const told: Session = {
     ...session,
     async script(text) {

@@ -90,7 +90,7 @@ describe('a restore', () => {
     const found = await digestDatabase(session);
     const { rows: next } = await session.query(`SELECT nextval('"TimelineEntry_id_seq"')`, []);
     await session.close();
-    // What a restore changes on purpose: it ends sessions, revokes tokens, and tells of itself.
+    // A restore deliberately ends sessions, revokes tokens and adds an audit entry.
     for (const name of [
       ...['Session', 'Verification', 'EnrolmentToken', 'ApiToken'],
       ...['TimelineEntry', 'AuditEntry'],

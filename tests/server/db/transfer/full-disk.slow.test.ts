@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { copyFileAtomically } from '@/server/db/transfer/write-backup';
 
-/** Only root may mount a disk as small as this. */
+/** Mounting the small disk requires root. */
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
 
 test.skipIf(!canMount)(

@@ -3,7 +3,7 @@ import type { Session } from '@/server/db/connection';
 import { quoteName, readTableShapes, type TableShape } from '@/server/db/transfer/table-shape';
 import type { TransferSession } from '@/server/db/transfer/transfer-session';
 
-/** What a value may be at its most awkward, by type; a text is a key's part too. */
+/** Edge-case values by type. Text values are also used in keys. */
 const VALUES: Readonly<Record<string, readonly string[]>> = {
   text: [
     '',
@@ -32,7 +32,7 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   int8multirange: ['{}', '{[1,5),[9,12)}', '{[1,9007199254740993)}'],
 };
 
-/** Puts some rows into every table, whatever tables there are by now. */
+/** Inserts rows into every table of the current schema. */
 export async function fillEveryTable(session: TransferSession, rows = 7): Promise<void> {
   const shapes = await readTableShapes(session);
   const parents = await referencedTables(session);
@@ -63,7 +63,7 @@ function valuesOf({ columns }: TableShape, row: number, { ids, notNull }: Rules)
   });
 }
 
-/** The same in each table, so that what refers to a row finds it. */
+/** Identical across tables, so that foreign keys resolve. */
 function identifier(type: string, row: number): string {
   if (type === 'bytea') return `\\x0${row}`;
   if (type.startsWith('timestamp')) return `2026-11-2${row} 12:00:00+00`;

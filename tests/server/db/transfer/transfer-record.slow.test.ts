@@ -18,13 +18,13 @@ import { moving, openEmbedded, testFolder } from './transfer-rig';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-/** Adds a change and writes down that the log reaches to it, as a server does. */
+/** Appends an audit entry and records the log head, like a server. */
 async function change(session: TransferSession, folder: string): Promise<void> {
   const fields = auditFields({ by: 'server', action: 'node.edit', target: 'node:a' });
   createAuditHead(folder).write(await appendAuditRow(sqlOf(session), fields, 1_000));
 }
 
-/** What a server would find that starts on this database. */
+/** What a server would find when starting on this database. */
 async function found(session: TransferSession, folder: string) {
   const store = createAuditStore(sqlOf(session));
   const [newest] = (await store.list({ limit: 1 })).entries;

@@ -7,7 +7,7 @@ import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { findTestTemplate } from '../../../support/test-database';
 
-/** Whoever moves or restores, at the console. */
+/** The console user who moves or restores. */
 export const moving = {
   by: consoleActor('root'),
   clock: systemClock,
@@ -17,7 +17,7 @@ export const moving = {
   onStep: () => undefined,
 };
 
-/** A folder of a test's own, removed at the end. */
+/** A temporary folder, removed on disposal. */
 export function testFolder(): Disposable & { readonly path: string; file(name: string): string } {
   const path = mkdtempSync(join(tmpdir(), 'opsbro-transfer-'));
   return {

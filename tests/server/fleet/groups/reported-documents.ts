@@ -1,7 +1,7 @@
 import { saveMemberOf } from '@/server/fleet/nodes/node-group-store';
 import type { TestServer } from '../../../support/test-server';
 
-/** As if the node had told it. */
+/** Stores a document as if the node had reported it. */
 export async function addDocument(
   { database }: TestServer,
   nodeId: string,

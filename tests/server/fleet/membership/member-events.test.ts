@@ -33,7 +33,7 @@ function changeOf(
 const diedBy = (accuser: string, more: Parameters<typeof accusationOf>[2] = {}) =>
   changeOf('db-2', 'died', { accusations: [accusationOf('db-2', accuser, more)] });
 
-/** @returns what the timeline gained or had reworded by it */
+/** @returns the added or updated timeline entries */
 async function tell(witness: string, ...changes: MemberChange[]): Promise<string[]> {
   const record = createMemberRecorder(createTimelineStore(database));
   const told = await database.transaction((sql) => record(sql, idOf(witness), changes));

@@ -29,7 +29,7 @@ function service() {
   return createMembershipService({ database, bus: createBus(), clock, ask });
 }
 
-/** The agent of a node answers with its list. */
+/** Makes an agent respond with this member list. */
 function holds(name: string, states: Readonly<Record<string, MemberState>>): void {
   const members = Object.entries(states).map(([member, state]) => ({
     ...{ id: idOf(member), name: member, zone: 'lan', state, sinceMs: 1_000, incarnation: 1 },
@@ -44,7 +44,10 @@ function holds(name: string, states: Readonly<Record<string, MemberState>>): voi
   })();
 }
 
-/** Time passes until it is there: where servers share a database, another might have the connection. */
+/**
+ * Advances time until it resolves. With a shared database, another server might hold the
+ * connection.
+ */
 async function meanwhile<Value>(wanted: Promise<Value>): Promise<Value> {
   let isThere = false;
   const there = () => {

@@ -47,7 +47,7 @@ afterEach(async () => {
   expect(log.lines.filter(({ level }) => level === 'warn')).toEqual([]);
 });
 
-/** The agent of a node that is connected, and answers what it is asked; or says nothing. */
+/** A connected agent that responds to requests unless muted. */
 async function listens(name: string, isMute = false): Promise<void> {
   const said = questions.door.follow(idOf(name), listening.signal);
   void (async () => {
@@ -58,20 +58,20 @@ async function listens(name: string, isMute = false): Promise<void> {
   })();
 }
 
-/** A node tells something, and the server looks at it. */
+/** Signals a node report and lets the server evaluate it. */
 async function isLookedAt(): Promise<void> {
   bus.publish({ kind: 'members', nodeId: idOf('web-1') });
   await clock.advance(0);
   await passes(300);
 }
 
-/** Nodes that reported moments ago, and two more to tell of them. */
+/** Adds nodes that just reported, and two witnesses. */
 function addWitnessed(...names: readonly string[]) {
   const silentMs = Object.fromEntries(names.map((name) => [name, 3_000]));
   return addMembers(database, { 'web-1': 1_000, 'web-2': 2_000, ...silentMs }, clock.wallMs());
 }
 
-/** And a look at it begins. */
+/** Stores the witness reports and starts an evaluation. */
 async function witnessesTell(...gone: readonly GoneMember[]): Promise<void> {
   for (const witness of ['web-1', 'web-2']) await tells(database, witness, membershipOf(gone));
   bus.publish({ kind: 'members', nodeId: idOf('web-1') });
@@ -79,12 +79,12 @@ async function witnessesTell(...gone: readonly GoneMember[]): Promise<void> {
   await clock.advance(300);
 }
 
-/** In steps that leave the database its time. */
+/** Advances in steps that let the database keep up. */
 async function looksUntil(isSo: () => Promise<boolean>): Promise<void> {
   await vi.waitUntil(() => clock.advance(10).then(isSo), { timeout: 20_000, interval: 20 });
 }
 
-/** And the look after it, which takes the answers of those that were asked. */
+/** Advances time and runs the next evaluation, which collects the probe responses. */
 async function passes(durationMs: number): Promise<void> {
   await looks(durationMs);
   await looks(300);
@@ -96,7 +96,7 @@ async function looks(durationMs: number): Promise<void> {
   const idle = judge.idle().then(() => {
     isIdle = true;
   });
-  // Where servers share a database, a question waits in it for one of them to have the connection.
+  // With a shared database, a request waits there for a server that holds the connection.
   while (!isIdle) {
     await Promise.race([idle, sleep(20)]);
     if (!isIdle) await clock.advance(100);

@@ -48,7 +48,7 @@ export function membershipOf(
   };
 }
 
-/** Nodes of these names that last reported so long ago. */
+/** Adds nodes with these names and the given report age. */
 export async function addMembers(
   database: TestDatabase,
   reportedAgoMs: Readonly<Record<string, number>>,
@@ -65,7 +65,7 @@ export async function addMembers(
   });
 }
 
-/** What a node told of the cluster, as it stands in the database. */
+/** Stores a node's reported view of the cluster. */
 export async function tells(
   database: TestDatabase,
   name: string,

@@ -18,7 +18,7 @@ test('a clone that floods tickets does not evict earlier duplicates', () => {
   for (let at = 3; at < 60; at++) show('flood', at);
   expect(claimants).toHaveLength(16);
   expect(claimants.slice(0, 2).map(({ machineId }) => machineId)).toEqual(['holder', 'original']);
-  // The newest is among them, or somebody could never be chosen.
+  // The newest is kept, or it could never be chosen.
   expect(claimants.at(-1)).toMatchObject({ machineId: 'flood', lastSeenMs: 59 });
   show('original', 2);
   expect(claimants).toHaveLength(16);

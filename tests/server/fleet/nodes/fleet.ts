@@ -1,19 +1,19 @@
 import type { Admission } from '@/common/fleet/node';
 import { newPublicKey, type TestServer } from '../../../support/test-server';
 
-/** What a test says of a node; the rest is as of one that was just enrolled. */
+/** Overrides for a test node. Defaults are those of a newly enrolled node. */
 export interface TestNode {
   readonly id: string;
   readonly hostname?: string;
   readonly name?: string;
   readonly os?: string;
   readonly groups?: readonly string[];
-  /** What it told of itself, beside those that people gave. */
+  /** Detected groups, in addition to the assigned ones. */
   readonly detected?: readonly string[];
   readonly agentVersion?: string;
   /** Age of the last report; none for a node that never reported. */
   readonly ageMs?: number;
-  /** How long ago it was let in, or shut out; just now unless it is told. */
+  /** Time since it was admitted or blocked. Default: just now. */
   readonly admittedMs?: number;
   readonly admission?: Admission;
   readonly cpuPercent?: number;

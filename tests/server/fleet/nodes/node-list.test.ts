@@ -137,7 +137,7 @@ test('an invalid group expression reports the error position', async () => {
 });
 
 describe('sorting', () => {
-  /** The order of the special nodes among all 304; the others know nothing that is sorted by. */
+  /** Order of the special nodes among all 304; the others have no sort values. */
   async function order(sort: NodeQuery['sort'], descending: boolean): Promise<string[]> {
     const ids: string[] = [];
     for (const page of [0, 1]) {

@@ -18,7 +18,7 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 type Edit = Parameters<ReturnType<TestServer['as']>['silences']['create']>[0];
 
-/** For an hour, from now on. */
+/** Creates a one-hour silence that starts now. */
 function silence(matcher: Edit['matcher'], more: Partial<Edit> = {}) {
   const times = { startsMs: clock.wallMs(), durationMs: HOUR };
   const edit = { kind: 'maintenance', reason: 'new kernel', matcher, ...times, ...more } as const;

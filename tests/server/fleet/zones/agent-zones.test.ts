@@ -11,7 +11,10 @@ import { quietLog } from '../../../support/test-database';
 import { admin, startTestServer, type TestServer } from '../../../support/test-server';
 import { Machine } from '../../ingest/enrolment/machine';
 
-/** What a node is told whose server does `meanwhile` just before it reads the keys, and then ends the session. */
+/**
+ * What a node receives if the server runs `meanwhile` just before reading the keys, and then ends
+ * the session.
+ */
 async function toldTo(
   nodeId: string,
   server: TestServer,

@@ -11,11 +11,11 @@ export interface ZoneAgentOptions {
   readonly addresses?: readonly string[];
 }
 
-/** A machine whose agent keeps what it is told of zones in memory, and confirms what it has. */
+/** An agent that holds its zone configuration in memory and confirms it. */
 export class ZoneAgent implements AsyncDisposable {
   readonly machine: Machine;
   orders: ZoneConfig | undefined;
-  /** Whether it says what it has. */
+  /** Whether it sends confirmations. */
   confirms = true;
   readonly #options: ZoneAgentOptions;
 
@@ -42,7 +42,7 @@ export class ZoneAgent implements AsyncDisposable {
     machine.uplink.sink.event({ kind: 'agent-started', atMs, text: 'agent started' });
   }
 
-  /** The zones that it has keys of, with the names and states of those. */
+  /** Key names and states by zone. */
   get rings(): Readonly<Record<string, readonly string[]>> {
     const rings = this.orders?.rings ?? [];
     return Object.fromEntries(

@@ -37,12 +37,12 @@ async function zone(name: string): Promise<ZoneRow> {
   return found;
 }
 
-/** Nodes that have said which keys they hold. */
+/** Number of nodes that have confirmed their keys. */
 async function confirmations(): Promise<number> {
   return server.database.prisma.node.count({ where: { zoneKeysAt: { not: null } } });
 }
 
-/** The internet, two sites in it, and a cabinet in one of them, all with gossip. */
+/** Nested zones with gossip: the internet, two sites and a rack in one of them. */
 async function stack(): Promise<void> {
   await zones().create({ name: 'internet', note: 'the public side', parent: null });
   await zones().create({ name: 'lyon', note: '', parent: 'internet' });
@@ -187,7 +187,7 @@ describe('key rotation', () => {
       await until(async () => (await confirmations()) === 2);
       const before = [...(await zone('lyon')).keys, ...(await zone('cabinet')).keys];
       const [paris] = (await zone('paris')).keys;
-      // It has the key of a change that is under way as well.
+      // It also has the key of the rotation in progress.
       shutOut.confirms = false;
       await zones().rotateKey({ name: 'lyon' });
       await until(() => shutOut.rings.lyon?.length === 2);
@@ -213,7 +213,7 @@ describe('key rotation', () => {
     let away: ZoneAgent;
     let oldKey: string | undefined;
 
-    /** Its peers hold it for dead, as while it starts anew. */
+    /** Its peers consider it dead, as during a reboot. */
     async function leaveBehind(silentMs: number): Promise<void> {
       await zones().switchGossip({ name: 'default', isOn: true });
       away = await startAgent('away');

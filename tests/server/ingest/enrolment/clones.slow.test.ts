@@ -88,12 +88,12 @@ test('an old image started while the original is offline is quarantined and can 
   const newest = claimants.at(-1)?.id ?? '';
   const known = await zoneKeys();
   await server.as(admin).enrolment.settle({ nodeId, claimant: newest });
-  // The machine that was not chosen has those that there were.
+  // The rejected clone still has the old keys.
   expect((await zoneKeys()).filter((id) => !known.includes(id))).toHaveLength(1);
   await image.until('connected');
 });
 
-/** What a killed agent leaves undone: the steps of a session, one after the other. */
+/** Kill points: each step of a session in turn. */
 const KILLS: readonly [string, (link: ServerLink) => Partial<ServerLink>][] = [
   ['before it asks for the session', () => ({ open: () => Promise.reject(killed()) })],
   [

@@ -37,7 +37,7 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-/** A machine of its own that holds the same join string as all the others. */
+/** A request from a distinct host with the shared join string. */
 function requestOf(joinString: string): EnrolmentRequest {
   const { tokenId, seed } = parseJoinString(joinString);
   const own = signerOfSeed(new Uint8Array(randomBytes(32)));
@@ -65,7 +65,7 @@ test(
   `of ${AT_ONCE} machines with one single-use join string one comes in, ${ROUNDS} times over`,
   async () => {
     for (let round = 0; round < ROUNDS; round++) {
-      // A minute passes for those who admit in each round, and none for the server.
+      // Each round advances the admission clock by a minute, but not the server clock.
       const expiresInMs = 24 * 3_600_000;
       const { joinString, tokenId } = await server.as(admin).enrolment.create({ expiresInMs });
       const requests = Array.from({ length: AT_ONCE }, () => requestOf(joinString));

@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-/** What a page hears until the test ends it. */
+/** Collects subscription events until disposed. */
 class Listener implements AsyncDisposable {
   readonly heard: EnrolmentEvent['kind'][] = [];
   readonly #stopping = new AbortController();

@@ -10,7 +10,7 @@ import { until } from '../../../scripts/launched';
 import { recordedHost } from '../../../support/recorded-host';
 import { startTestServer, type TestServer } from '../../../support/test-server';
 
-/** A server that is busy with other things closes a connection that proves nothing in half a minute. */
+/** A busy server closes a connection that has not authenticated within 30 seconds. */
 const FRAMES = 500;
 
 let server: TestServer;

@@ -20,7 +20,7 @@ export interface MachineOptions {
   readonly hostname?: string;
   readonly machineId?: string;
   readonly connect?: Connect;
-  /** For one that is in a hurry. */
+  /** Allows an accelerated clock. */
   readonly clock?: Clock;
 }
 
@@ -42,7 +42,7 @@ export class Machine implements AsyncDisposable {
     this.#clock = options.clock ?? systemClock;
   }
 
-  /** Another machine with everything that this one has on its disk at the moment. */
+  /** Clones the host with its current disk contents. */
   copy(options: MachineOptions = {}): Machine {
     const copied = new Machine({ hostname: this.hostname, machineId: this.machineId, ...options });
     cpSync(this.directory, copied.directory, { recursive: true });

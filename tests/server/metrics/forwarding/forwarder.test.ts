@@ -5,7 +5,7 @@ import { FakeClock } from '../../../support/fake-clock';
 import { QuietLog } from '../../../support/quiet-log';
 import { frameOf, SECOND_MS, START_MS } from '../storage/store-fixture';
 
-/** A store whose answers a test decides; samples are called by their series. */
+/** A target with scripted responses. Samples are identified by their series. */
 function forwarding(answers: ForwardEnd[], waitingMax?: number) {
   const clock = new FakeClock(START_MS);
   const log = new QuietLog();

@@ -39,7 +39,7 @@ afterAll(async () => {
   await database.close();
 });
 
-/** As Grafana's back end sends it: a form, with name and password where the source has them. */
+/** Sends a form like Grafana's backend, with basic auth if the data source has it. */
 function ask(path: string, form?: string, password = token): Promise<Response> {
   const authorization = `Basic ${Buffer.from(`grafana:${password}`).toString('base64')}`;
   const type = { 'content-type': 'application/x-www-form-urlencoded' };
@@ -111,7 +111,7 @@ describe('Grafana’s Graphite source', () => {
   });
 
   test('gets samples as they were collected, with gaps as null', async () => {
-    // What is about images, as from an address that somebody copied, changes nothing.
+    // Image parameters, as in a copied URL, are ignored.
     const form =
       'target=web.cpu.user&from=-1min&until=now&format=json&maxDataPoints=1200&width=800&title=x';
     const [{ target, datapoints }] = await render(form);
@@ -228,7 +228,7 @@ describe('a token is needed', () => {
   });
 });
 
-/** What its editor and its variables ask where metrics are chosen by tags. */
+/** Requests from the query editor and variables when metrics are selected by tags. */
 describe('Grafana’s Graphite source with tags', () => {
   const json = async (path: string) => (await ask(path)).json();
   const expr = encodeURIComponent;

@@ -13,7 +13,7 @@ test('a full cache evicts the least recently used nodes', async () => {
   const clock = new FakeClock();
   const held = new SeriesCache({ database, clock, store: { seriesVersion: () => 0 } });
   const query = vi.spyOn(database, 'query');
-  // A node without series takes the room of one.
+  // A node without series counts as one series.
   const isRead = async (site: string, length: number) => {
     await clock.advance(1_000);
     query.mockClear();

@@ -1,7 +1,7 @@
 import type { WrittenSeries } from '@/server/metrics/prometheus/series-batch';
 import { readWriteRequest } from '@/server/metrics/prometheus/write-request';
 
-/** All that a request of remote write says, series by series. */
+/** Decodes all series of a remote write request. */
 export function writtenSeries(body: Uint8Array): WrittenSeries[] {
   const batch = readWriteRequest(body);
   return batch.ends.map((end, place) => {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteMap, type Span } from '@/server/metrics/storage/byte-map';
 
-/** Among other bytes, and at any alignment. */
+/** Embeds the key in other bytes at any alignment. */
 function spanOf(key: Uint8Array, start: number): Span {
   const bytes = new Uint8Array(1 + start + key.length + 3).fill(start);
   bytes.set(key, 1 + start);
@@ -10,7 +10,7 @@ function spanOf(key: Uint8Array, start: number): Span {
 }
 
 test('behaves like a Map', () => {
-  // Few different bytes, so that keys come again and begin alike.
+  // A small alphabet, so that keys repeat and share prefixes.
   const key = fc.uint8Array({ max: 1, maxLength: 9 });
   const step = fc.tuple(key, fc.nat(7), fc.option(fc.nat(2 ** 32 - 1)));
   fc.assert(
@@ -26,7 +26,7 @@ test('behaves like a Map', () => {
   );
 });
 
-/** @returns how many of them it finds again; none of those wrongly */
+/** @returns the number of keys found again; none may have a wrong value */
 function keptOf(keys: readonly Span[]): number {
   const map = new ByteMap();
   for (const [number, key] of keys.entries()) map.set(key, number);

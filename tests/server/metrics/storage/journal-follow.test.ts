@@ -32,12 +32,12 @@ beforeAll(async () => {
 afterAll(() => database.close());
 beforeEach(() => clearSamples(database));
 
-/** The journal as one of several servers sees it, and what it has read there so far. */
+/** One server's view of a shared journal, and what it has read so far. */
 class Reader {
   readonly journal: SampleJournal;
-  /** Value by second, of whatever was read or applied since the last `renew`. */
+  /** Values by second, read or applied since the last `renew`. */
   memory = new Map<number, number>();
-  /** Records that were read, whether they brought anything new or not. */
+  /** Records read, including those with no new data. */
   reads = 0;
 
   constructor() {
@@ -77,7 +77,10 @@ class Reader {
     this.#keepAll(frame);
   }
 
-  /** Makes one snapshot of its memory, in place of all rows that it holds. @returns what it would tell */
+  /**
+   * Replaces all its rows with one snapshot.
+   * @returns the announcement for other servers
+   */
   async replace(): Promise<Replacement> {
     const removed = this.journal.appliedIds();
     await this.journal.replace(removed, [
@@ -90,7 +93,7 @@ class Reader {
     };
   }
 
-  /** As the store does when it is told that its memory is outdated. */
+  /** Rebuilds the in-memory state, as the store does when it is outdated. */
   async renew(): Promise<void> {
     this.memory = new Map();
     this.journal.forgetAll();
@@ -114,7 +117,7 @@ class Reader {
   }
 }
 
-/** One server that writes, and one that has followed it up to there. */
+/** A writer and an up-to-date follower. */
 async function pair(...seconds: readonly number[]) {
   const writer = new Reader();
   const follower = new Reader();

@@ -84,7 +84,7 @@ test('legacy samples expire with their retention, rollups last', async () => {
   expect(await countOf(database, 'SampleWeek')).toBe(0);
 });
 
-/** As rows of their own, the form in which they were kept. */
+/** Writes the legacy format, with one row per chunk. */
 async function sealAlone(ledger: Ledger): Promise<void> {
   for (const [id, samples] of ledger) {
     const times = Float64Array.from(samples.keys());

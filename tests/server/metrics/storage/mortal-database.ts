@@ -2,7 +2,7 @@ import type { Database, Sql } from '@/server/db/database';
 
 export class Death extends Error {}
 
-/** `before`: the statement never ran. `after`: it ran, and nobody heard. */
+/** `before`: the statement never ran. `after`: it ran, but its response was lost. */
 export type Moment = 'before' | 'after';
 
 /**
@@ -32,7 +32,7 @@ export function mortalDatabase(
     ...mortal(database),
     steps: () => steps,
     async transaction(work) {
-      // Dying before the commit is failing inside of it; dying after is losing its answer.
+      // A crash before the commit fails the transaction; a crash after it loses the response.
       const result = await database.transaction(async (sql) => {
         const worked = await work(mortal(sql));
         if (steps + 1 === stepsLeft && moment === 'before') await step(async () => {});

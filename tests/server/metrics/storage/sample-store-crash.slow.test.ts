@@ -37,9 +37,9 @@ beforeEach(() => clearSamples(database));
 
 interface Life {
   readonly clock: FakeClock;
-  /** Acknowledged: their transaction answered. */
+  /** Samples whose transaction returned successfully. */
   readonly acknowledged: Ledger;
-  /** What was on its way at the moment of death, to be kept as a whole or not at all. */
+  /** Frames in flight at the crash, which must be stored atomically. */
   inDoubt: readonly SeriesFrame[];
 }
 

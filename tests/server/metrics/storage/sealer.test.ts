@@ -8,7 +8,7 @@ import { HOUR_MS, MINUTE_MS, START_MS } from './store-fixture';
 
 type Work = 'seal' | 'checkpoint' | 'expire';
 
-/** A store of which only the work counts: when it began, how long it takes, whether it fails. */
+/** A stub store that models only when work starts, how long it takes and whether it fails. */
 function workplace() {
   const clock = new FakeClock(START_MS);
   const done: { what: Work; minute: number }[] = [];

@@ -71,7 +71,7 @@ describe.skipIf(!onPostgres)('samples of two servers on one PostgreSQL', () => {
     holding = place;
   }
 
-  /** The value follows from series and time: a sample that comes twice comes with the same value. */
+  /** The value is derived from series and time, so duplicates are identical. */
   function frame(second: number): SeriesFrame {
     const values = ids.map((id, place) => [id, second + place / 10] as const);
     return frameOf(START_MS + second * SECOND_MS, Object.fromEntries(values));
@@ -179,7 +179,7 @@ describe.skipIf(!onPostgres)('samples of two servers on one PostgreSQL', () => {
     return at(place);
   }
 
-  /** Everything that may happen, in the order and at the places that chance wants. */
+  /** All possible operations, run in random order on random servers. */
   function happenings(random: Random): readonly (() => Promise<void>)[] {
     const pick = (count: number) => Math.floor(random.next() * count);
     const now = () => Math.floor((clock.wallMs() - START_MS) / SECOND_MS);
@@ -201,7 +201,7 @@ describe.skipIf(!onPostgres)('samples of two servers on one PostgreSQL', () => {
       () => at(pick(2)).deafen(),
       () => takeClaim(pick(2)),
       async () => {
-        // It dies between the commit and the moment in which it would have heard of it.
+        // It crashes between the commit and its response.
         const place = pick(2);
         const frames = some().map(frame);
         const append = at(place).store.prepare(frames);

@@ -11,7 +11,7 @@ import { openStore } from './store-fixture';
 
 const JOB = 'samples';
 
-/** One of several servers on one database, as far as samples go. */
+/** The sample store of one of several servers on a shared database. */
 export class SampleServer {
   readonly database: Database;
   readonly store: SampleStore;
@@ -19,7 +19,7 @@ export class SampleServer {
   readonly #clock: FakeClock;
 
   static async start(place: TestDatabase['place'], clock: FakeClock): Promise<SampleServer> {
-    // Connections take the time that they take; hours pass as the test wants.
+    // Connections use real time, while the test controls sample time.
     const database = await openDatabase({ ...place, clock: systemClock, log: quietLog });
     const claim: Claim = {
       isHeld: true,
@@ -44,7 +44,7 @@ export class SampleServer {
     this.#clock = parts.clock;
   }
 
-  /** Takes the claim over from whoever has it, who is not told. */
+  /** Takes over the claim without notifying its holder. */
   async takeClaim(): Promise<void> {
     await this.database.query(
       `INSERT INTO "JobClaim" (job, holder, "claimedAt", "renewedAt") VALUES ($1, $2, now(), now())
@@ -53,7 +53,7 @@ export class SampleServer {
     );
   }
 
-  /** Ends its part without a word, as far as a process can do that to itself; another one begins. */
+  /** Simulates a crash as closely as possible in-process, and starts a replacement. */
   async die(): Promise<SampleServer> {
     await this.stop();
     return SampleServer.start(this.#place, this.#clock);
@@ -64,7 +64,7 @@ export class SampleServer {
     await this.database.close();
   }
 
-  /** Cuts the connection by which it hears of the others. */
+  /** Cuts the connection that carries events from other servers. */
   async deafen(): Promise<void> {
     await this.database.query(
       `SELECT pg_terminate_backend(pid) FROM pg_stat_activity

@@ -30,7 +30,7 @@ export async function addNode(sql: Sql, nodeId = NODE): Promise<void> {
   ]);
 }
 
-/** Series `cpu.usage` of as many cores. */
+/** A `cpu.usage` series for each core. */
 export function cores(count: number): SeriesDescription[] {
   return Array.from({ length: count }, (_, core) => ({
     metric: 'cpu.usage',
@@ -42,7 +42,7 @@ export function cores(count: number): SeriesDescription[] {
   }));
 }
 
-/** Each is short enough; together, even compressed, they are more than an index of PostgreSQL takes. */
+/** Individually valid labels that together exceed the PostgreSQL index limit, even compressed. */
 export function crowdedLabels(): [name: string, value: string][] {
   const random = seededRandom(1);
   const letter = () => String.fromCharCode(97 + Math.floor(random.next() * 26));
@@ -72,7 +72,7 @@ export function frameOf(atMs: number, samples: Readonly<Record<number, number>>)
   };
 }
 
-/** The whole way of a report's samples into the store. */
+/** Runs the full ingest path for a report's samples. */
 export async function ingest(
   store: SampleStore,
   database: Database,
@@ -127,7 +127,7 @@ export async function readLedger(
   return ledger;
 }
 
-/** Sorted plainly, for comparing. */
+/** A sorted plain object, for comparisons. */
 export function plain(ledger: Ledger): Record<number, (readonly [number, number])[]> {
   return Object.fromEntries(
     [...ledger].map(([id, samples]) => [id, [...samples].sort(([a], [b]) => a - b)]),
@@ -161,7 +161,7 @@ export async function storedHours(sql: Sql): Promise<HourRow[]> {
   return stored.sort((a, b) => a.seriesId - b.seriesId || a.hour - b.hour);
 }
 
-/** The roll-ups that a ledger asks for, computed the slow way. */
+/** The expected rollups of a ledger, computed naively. */
 export function naiveHours(ledger: Ledger): HourRow[] {
   return [...ledger]
     .sort(([a], [b]) => a - b)

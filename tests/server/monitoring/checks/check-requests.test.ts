@@ -37,7 +37,7 @@ beforeAll(async () => {
 });
 afterAll(() => database.close());
 
-/** With an agent that answers so. */
+/** A service whose agent responds with `answer`. */
 function service(answer: (question: AgentRequest) => unknown) {
   const ask = async (_: string, question: AgentRequest) => answer(question) as Json;
   return createCheckService({ checks: createCheckStore(database), bus: createBus(), clock, ask });

@@ -46,7 +46,7 @@ const CHECKS: readonly TestCheck[] = [
 beforeAll(async () => {
   server = await startTestServer({ clock });
   await addNodes(server, NODES, nowMs);
-  // As ingest keeps it: these nodes told no groups of their own.
+  // As ingest would store it for nodes without detected groups.
   await server.database.query('UPDATE "Node" SET "memberOf" = groups');
   await addChecks(server.database, CHECKS);
 });

@@ -15,7 +15,9 @@ const SEED = 20_261_123;
 const NODES = 40;
 let database: TestDatabase;
 
-/** Nodes with some of the same checks, in any state, for the machine or not; a third is silent. */
+/**
+ * Nodes with overlapping checks in any state, some inapplicable. A third of the nodes are stale.
+ */
 beforeAll(async () => {
   database = await openTestDatabase();
   const random = seededRandom(SEED);
@@ -55,7 +57,7 @@ describe.each(['check', 'pack'] as const)('totals by %s', (by) => {
     'from node aggregates match a count of all checks: %j',
     async (change) => {
       const alike = await groupChecks(database, by, filterOf(change), NOW_MS);
-      // A text that is in the name of every node asks of each check by itself.
+      // A search that matches every node name forces counting individual checks.
       const counted = await groupChecks(database, by, filterOf({ ...change, query: 'n' }), NOW_MS);
       expect(alike).toEqual(counted);
       expect(alike.length).toBeGreaterThan(0);

@@ -5,7 +5,7 @@ import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import type { Database } from '@/server/db/database';
 import { refreshCheckCounts } from '@/server/monitoring/checks/check-status-store';
 
-/** What a test says of a check of a node; the rest is of one that is well. */
+/** Overrides for a test check. Defaults are those of an OK check. */
 export interface TestCheck {
   readonly nodeId: string;
   readonly check: string;
@@ -16,7 +16,7 @@ export interface TestCheck {
   readonly explanation?: object;
 }
 
-/** Checks as ingest leaves them behind. */
+/** Stores checks as ingest would. */
 export async function addChecks(database: Database, checks: readonly TestCheck[]): Promise<void> {
   await database.prisma.nodeCheck.createMany({
     data: checks.map(({ nodeId, check, state = 'ok', sinceMs = 0, applies = true, ...rest }) => ({

@@ -22,7 +22,7 @@ beforeEach(async () => {
   });
 });
 
-/** Names of runs sort by their age, as long as nobody sets the clock back. */
+/** Epochs sort by age unless the clock steps back. */
 const RUN = 'run-2';
 const EARLIER_RUN = 'run-1';
 const from = (change: Partial<Origin> = {}): Origin => {

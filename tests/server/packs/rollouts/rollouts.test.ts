@@ -23,7 +23,7 @@ const LOOK = 2 * SECOND;
 const scope = 'global';
 const olga: User = { ...viewer, id: 'u3', name: 'Olga', role: 'operator' };
 const oleg: User = { ...olga, id: 'u4', name: 'Oleg' };
-/** Short, since each look of it costs a few statements. */
+/** Short, since each poll runs several statements. */
 const HOLD = 10 * SECOND;
 const PLAN = { holdMs: HOLD };
 
@@ -47,14 +47,14 @@ beforeEach(async () => {
   await server.as(admin).rollouts.setPolicy({});
 });
 
-/** As a server looks that has just been started: it knows nothing but the database. */
+/** Polls like a freshly started server, with no state outside the database. */
 function look(database: Database = server.database, bus = createBus()): Promise<void> {
   const { audit, timeline } = server.services;
   const log = new QuietLog();
   return new RolloutDriver({ database, audit, timeline, clock, log, bus }).look();
 }
 
-/** Time passes, in which all nodes report and take what they are handed. */
+/** Advances time while all nodes report and apply their revisions. */
 async function pass(durationMs: number): Promise<void> {
   for (let passed = 0; passed < durationMs; passed += LOOK) {
     clock.freeze(LOOK);
@@ -136,7 +136,7 @@ test('a rollout step is atomic when the server is killed at any statement', asyn
   await look();
   expect(await newest()).toBe(revision + 1);
 
-  // Agents hear of it, and what they took back of its changes stands with the roll-out.
+  // Agents are notified, and the changes they reverted are recorded with the rollout.
   expect(await rolledBackBefore(server.database, scope, revision + 1)).toEqual([revision]);
   const text = `${rolledBackText(scope, revision)}/etc/motd is as it was`;
   const told = { rules: 'linux.motd', rule: 'text', atMs: clock.wallMs(), changes: [], text };
@@ -165,7 +165,7 @@ test('a node that has not applied the revision is notified again, in case a serv
   expect(told).toEqual(Array(2).fill({ kind: 'packs', scope }));
 });
 
-/** Its connection ends with the given statement of a transaction. */
+/** Drops the connection at the given statement of a transaction. */
 function dyingAt(database: Database, statement: number): Database {
   return {
     ...database,
@@ -217,12 +217,12 @@ test('required approval blocks deployment until a second user approves', async (
   const approve = (who: User, revision: number) =>
     server.as(who).rollouts.approve({ scope, revision });
   await expect(approve(olga, seen)).rejects.toThrow(/cannot approve your own push/);
-  // Another one took its place while somebody was still reading.
+  // The revision is replaced while the approver is still reviewing it.
   await server.as(olga).rollouts.abort({ scope, reason: 'A better one' });
   const revision = await push();
   await expect(approve(oleg, seen)).rejects.toThrow(`the current rollout is revision ${revision}`);
   expect(await last()).toMatchObject({ state: 'waiting' });
-  // So did other waves.
+  // The waves are also changed during the review.
   const { plan } = (await last()) ?? {};
   await server.as(olga).rollouts.edit({ scope, plan: { waves: ['all'], holdMs: SECOND } });
   const asSeen = server.as(oleg).rollouts.approve({ scope, revision, ...(plan && { plan }) });
@@ -231,13 +231,13 @@ test('required approval blocks deployment until a second user approves', async (
   await approve(oleg, revision);
   await pass(LOOK);
   expect(await last()).toMatchObject({ state: 'running', wave: 1 });
-  // What was agreed to are these waves.
+  // The approval covers only these waves.
   const all = { scope, plan: { waves: ['1', 'all'], holdMs: SECOND } };
   await expect(server.as(olga).rollouts.edit(all)).rejects.toThrow(/Only another user/);
   await server.as(oleg).rollouts.edit(all);
 });
 
-/** A rule of the first node drifts after a push, and is not mended. */
+/** A rule on the first node drifts after a push and is not remediated. */
 async function pushAndDrift(reason: string): Promise<void> {
   await push();
   await pass(LOOK);
@@ -300,7 +300,7 @@ test('a node that leaves the zone is no longer awaited, despite errors in other 
   const changes = [{ path: 'linux/notes.md', text: 'Lyon' }];
   const rollout = { waves: ['all'], holdMs: HOLD };
   await server.as(olga).packs.push({ scope: zone, base: 0, reason: 'Ours', changes, rollout });
-  // Of these the look fails each time.
+  // Polling these always fails.
   await push();
   const broken = JSON.stringify({ ...PLAN, waves: ['linux &'] });
   await server.database.query(`UPDATE "PackRollout" SET plan = $1::jsonb WHERE scope = $2`, [

@@ -31,7 +31,7 @@ const rowAt = (index: number) => rows[index] ?? expect.fail(`no row ${index}`);
 const flip = (bytes: Uint8Array) =>
   Uint8Array.from(bytes, (byte, at) => (at === 7 ? byte ^ 1 : byte));
 
-/** Another value of each field. */
+/** A modification for each field. */
 const ALTERATIONS: { [Field in keyof ChainedRow]: (row: ChainedRow) => ChainedRow[Field] } = {
   seq: ({ seq }) => seq + 1n,
   atMs: ({ atMs }) => atMs + 1,

@@ -226,7 +226,7 @@ describe('1,000 rows in the database', () => {
           await database.query('TRUNCATE "AuditEntry"');
           await database.query('INSERT INTO "AuditEntry" SELECT * FROM kept');
           expect({ statement, ok }).toEqual({ statement, ok: false });
-          // A row that is gone, or has another number, is noticed at the one after it.
+          // A deleted or renumbered row is detected at the next row.
           const seq = Number(fault?.seq);
           expect([firstWrong, firstWrong + 1, -firstWrong, ROWS + 1]).toContain(seq);
         }),

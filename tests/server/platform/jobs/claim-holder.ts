@@ -3,7 +3,7 @@ import { openDatabase } from '@/server/db/open-database';
 import { Claims } from '@/server/platform/jobs/claims';
 import { quietLog } from '../../../support/test-database';
 
-// Run by `OtherProcess`: takes a job, says so, and stays.
+// Run by `OtherProcess`: claims a job, reports it and keeps running.
 const [url = ''] = process.argv.slice(2);
 const database = await openDatabase({ directory: '', url, clock: systemClock, log: quietLog });
 const claims = new Claims({ database, clock: systemClock, log: quietLog });

@@ -105,7 +105,7 @@ describe.skipIf(!onPostgres)('with several servers', () => {
   });
 });
 
-/** Whether a server would have the job if it looked now. */
+/** Whether a server would hold the job after polling now. */
 async function look(claims: Claims): Promise<boolean> {
   await claims.start();
   return claims.claim('samples').isHeld;

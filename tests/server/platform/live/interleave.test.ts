@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { interleave, type Source } from '@/server/platform/live/interleave';
 import { Mailbox } from '@/server/platform/live/mailbox';
 
-/** Says what it is handed, and knows whether it was ended. */
+/** Yields the values it is given and records whether it was closed. */
 class Speaker {
   isEnded = false;
   #mailbox: Mailbox<string | Error> | undefined;

@@ -13,7 +13,7 @@ interface LiveServer {
   readonly database: Database;
   readonly bus: Bus;
   readonly shared: SharedBus;
-  /** What a page of this server gets to hear, in words. */
+  /** Events received by a subscriber on this server, as text. */
   readonly heard: string[];
 }
 

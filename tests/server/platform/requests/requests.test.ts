@@ -23,13 +23,13 @@ beforeEach(async () => {
 
 const evaluate = (expression: string): AgentRequest => ({ ask: 'evaluate', expression, pack: '' });
 
-/** Has an agent answer as a real one does. */
+/** Makes an agent respond normally. */
 function answering(answerers: RequestHandlers, answers: 'all' | 'none' = 'all', of = agent): void {
   const questions = new RequestDispatcher({ answerers, answers, clock: of.clock, log: of.log });
   of.uplink.onQuestion((asked) => questions.answer(asked));
 }
 
-/** Has an agent answer as no real one would. */
+/** Makes an agent send forged responses. */
 function lying(lie: (id: string) => AgentResponse | undefined): void {
   agent.uplink.onQuestion(async (asked) => lie((asked as { id: string }).id));
 }
@@ -37,7 +37,7 @@ function lying(lie: (id: string) => AgentResponse | undefined): void {
 const ask = (question: AgentRequest, timeoutMs?: number, nodeId = agent.nodeId) =>
   server.services.questions.ask(nodeId, question, timeoutMs === undefined ? {} : { timeoutMs });
 
-/** The agent has let the server know that it listens. */
+/** Waits until the agent has subscribed to requests. */
 async function listens(of = agent, at = server): Promise<void> {
   answering({ evaluate: () => 'here' }, 'all', of);
   await of.until('the agent listens', async () => {

@@ -33,7 +33,7 @@ beforeEach(async () => {
   });
 });
 
-/** Writes entries at given times, without telling anybody. */
+/** Writes entries at the given times without publishing events. */
 async function write(times: readonly number[], nodeId: string | null = 'a'): Promise<void> {
   const entries = createTimelineStore(database);
   await database.transaction((sql) =>
