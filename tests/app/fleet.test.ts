@@ -167,7 +167,7 @@ test('the fleet is not shown as healthy while a node has not reported', () => {
   ).toBe('No problems so far. 1 node has not reported yet.');
 });
 
-test('disk usage shows the used bytes instead of a percentage of the total size', () => {
+test('the disk caption shows the used bytes, or else the total size', () => {
   const { vitals } = node('a');
   const disk = { ...vitals, diskPercent: 29, diskTotalBytes: 250 * 2 ** 30 };
   expect(diskText({ ...disk, diskUsedBytes: 30 * 2 ** 30 })).toBe('30 GiB used');

@@ -70,7 +70,7 @@ test('only the views of reporting agents are counted', () => {
   });
 });
 
-test('a single zone shows its own edges, and a node its nearest peers', () => {
+test('the zone filter keeps only internal edges, and the nearest peer has the lowest latency', () => {
   const nodes = [node('a'), node('b'), node('c', { zone: 'dmz' })];
   const edges = [
     { from: 'a', to: 'b', ms: 2 },

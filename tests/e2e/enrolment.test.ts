@@ -56,7 +56,7 @@ describe('the dialog that adds a node', () => {
     await page.context().close();
   });
 
-  test('offers to approve a pending host, as does the page of that host', async () => {
+  test('offers to approve a pending host, as does the enrolment page', async () => {
     await using agent = secondAgent('careful-machine');
     const { page } = await open('/');
     const joinString = await joinStringOf(page, (dialog) =>

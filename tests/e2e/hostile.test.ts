@@ -60,7 +60,7 @@ async function look(page: Page, path: string, faults: readonly string[]): Promis
   );
 }
 
-describe(`${PAYLOADS.length} hostile texts, wherever a machine or a person can put one`, () => {
+describe(`${PAYLOADS.length} injection payloads in every host and user input`, () => {
   test('render as text on every page, without script execution, requests or CSP violations', async () => {
     const paths = [
       ...['/', '/nodes', '/nodes?page=2', '/nodes?sort=name&density=cards'],
@@ -183,7 +183,7 @@ describe('a cross-site page with a signed-in user', () => {
   });
 });
 
-describe(`somebody who has not signed in, seed ${SEED}`, () => {
+describe(`an unauthenticated client, seed ${SEED}`, () => {
   const MANY = Number(process.env.OPSBRO_FUZZ_REQUESTS ?? 2_000);
   const PARALLEL = 16;
 
@@ -314,7 +314,7 @@ describe(`somebody who has not signed in, seed ${SEED}`, () => {
     return text;
   }
 
-  test(`gets nothing that is protected from ${MANY} mutated requests, and sends the server nowhere`, async () => {
+  test(`gets no protected data and triggers no outbound request with ${MANY} mutated requests`, async () => {
     let trapped = 0;
     const trap = createServer((_, response) => {
       trapped += 1;

@@ -92,7 +92,7 @@ describe(`/api/trpc, seed ${SEED}`, () => {
   });
 
   test(
-    `survives ${MANY} mutated requests, and gives nobody what is not theirs`,
+    `survives ${MANY} mutated requests without exposing protected data`,
     async () => {
       const luck = chance();
       const good = [

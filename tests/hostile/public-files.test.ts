@@ -55,7 +55,7 @@ describe.each(FILES)(`%s, seed ${SEED}`, (_name, path, bytesMax) => {
   });
 
   test(
-    `answers each of ${MANY} mutated requests soon, and with no more than the file`,
+    `answers each of ${MANY} mutated requests promptly, with no more than the file`,
     async () => {
       const luck = chance();
       const requests = Array.from({ length: MANY }, () =>

@@ -90,7 +90,7 @@ afterAll(async () => {
   await rig?.stop();
 });
 
-test(`no request that is forged, expired or of the wrong person reaches a node (seed ${SEED})`, {
+test(`no forged, expired or unauthorised request reaches a node (seed ${SEED})`, {
   timeout: 60_000 * TIMES,
 }, async () => {
   const luck = chance();

@@ -59,7 +59,7 @@ async function sayAll(all: readonly Buffer[], staysOpen = false) {
 }
 
 describe(`the encrypted port, seed ${SEED}`, () => {
-  test('points a plaintext request to HTTPS without disclosing server details', async () => {
+  test('answers a plaintext request with a short 308 or 426 response', async () => {
     const paths = ['/', '/nodes', '/install.sh', '/metrics', '/agent', '/api/trpc/nodes.overview'];
     const said = paths.map((path) =>
       Buffer.from(`GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${server.port}\r\n\r\n`),
@@ -70,7 +70,7 @@ describe(`the encrypted port, seed ${SEED}`, () => {
     expect(tookMsMax).toBeLessThan(WAIT_MS_MAX);
   });
 
-  test(`outlives ${MANY} mutated requests in plain text`, async () => {
+  test(`survives ${MANY} mutated plaintext requests`, async () => {
     const luck = chance();
     const good = Buffer.from(
       'POST /nodes HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 4\r\n\r\nbody',
@@ -82,7 +82,7 @@ describe(`the encrypted port, seed ${SEED}`, () => {
     expect(tookMsMax).toBeLessThan(HANDSHAKE_MS_MAX);
   });
 
-  test(`outlives ${MANY} pieces of garbage, some of which begin like TLS`, async () => {
+  test(`survives ${MANY} garbage inputs, some with a TLS prefix`, async () => {
     const luck = chance();
     const said = Array.from({ length: MANY }, (_, at) => {
       const bytes = luck.bytes(1 + luck.below(2_000));

@@ -68,7 +68,7 @@ function onDisk({ directory }: AgentProcess) {
 }
 
 test(
-  `whoever is killed or cut off during a push, in the end every node has the whole revision that the server has (seed ${SEED})`,
+  `every node converges on the complete server revision despite kills and disconnects during a push (seed ${SEED})`,
   async () => {
     const random = seededRandom(SEED);
     for (let kill = 1; kill <= KILLS; kill++) {

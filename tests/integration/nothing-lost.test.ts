@@ -89,7 +89,7 @@ async function sampleTimes(): Promise<number[]> {
   return times.sort((a, b) => a - b);
 }
 
-test(`every report of every run of the agent is here, once (seed ${SEED})`, async () => {
+test(`every report of every agent run is stored exactly once (seed ${SEED})`, async () => {
   const { rows } = await database.query<{ epoch: string; ranges: number; first: bigint }>(
     `SELECT epoch, (SELECT count(*)::int4 FROM unnest(received)) AS ranges,
             lower(received)::int8 AS first
@@ -100,7 +100,7 @@ test(`every report of every run of the agent is here, once (seed ${SEED})`, asyn
   expect(rows.filter(({ ranges, first }) => ranges !== 1 || first !== 1n)).toEqual([]);
 });
 
-test(`the timeline tells nothing twice, and of no loss (seed ${SEED})`, async () => {
+test(`the timeline has no duplicates and reports no data loss (seed ${SEED})`, async () => {
   const entries = await database.prisma.timelineEntry.findMany({ where: { actor: 'agent' } });
   const told = entries.map(({ at, kind, text }) => `${at.toISOString()} ${kind} ${text}`);
   expect(new Set(told).size).toBe(told.length);
@@ -108,7 +108,7 @@ test(`the timeline tells nothing twice, and of no loss (seed ${SEED})`, async ()
   expect(entries.filter(({ kind }) => kind === 'agent-stopped')).toHaveLength(1);
 });
 
-test(`a steady series has no sample twice, and holes only where the agent was dead (seed ${SEED})`, async () => {
+test(`a steady series has no duplicates, and gaps only while the agent was down (seed ${SEED})`, async () => {
   const times = await sampleTimes();
   expect(times.length).toBeGreaterThan(KILLS_OF_EACH * 2);
   expect(new Set(times).size).toBe(times.length);

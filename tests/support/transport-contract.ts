@@ -39,7 +39,7 @@ export function transportContract(open: () => Promise<TransportPair>): void {
     }
   };
 
-  test('a packet arrives as it was sent, and says by whom', () =>
+  test('a packet arrives unchanged and identifies its sender', () =>
     scene(async (pair, other) => {
       const ping = { kind: 'ping', sequence: 7, target: some().id(), news: [] } as const;
       pair.one.send(pair.otherAddress, ping);
@@ -49,7 +49,7 @@ export function transportContract(open: () => Promise<TransportPair>): void {
       ]);
     }));
 
-  test('news fits that is counted to fit, to the byte', () =>
+  test('broadcasts that exactly fill the size budget fit in a packet', () =>
     scene(async (pair, other) => {
       const news = newsThatFits(pair.one);
       const target = some().id();
@@ -59,7 +59,7 @@ export function transportContract(open: () => Promise<TransportPair>): void {
       expect(other.packets.map(({ packet }) => packet.news)).toEqual([news]);
     }));
 
-  test('a question is answered by whoever was asked', () =>
+  test('a request gets a response from its target', () =>
     scene(async (pair, other) => {
       const request = { kind: 'ping', target: some().id() } as const;
       other.answer = { kind: 'declined', reason: 'not I' };
@@ -70,7 +70,7 @@ export function transportContract(open: () => Promise<TransportPair>): void {
       expect(other.requests[0]?.from.seal).toBe(pair.oneSeal);
     }));
 
-  test('a list of hundreds of members passes in one answer', () =>
+  test('a list of hundreds of members fits in one response', () =>
     scene(async (pair, other) => {
       const samples = some();
       const news = Array.from({ length: 500 }, () => samples.news());
@@ -80,7 +80,7 @@ export function transportContract(open: () => Promise<TransportPair>): void {
       expect(answers).toEqual([other.answer]);
     }));
 
-  test('a question to a port where nobody listens is refused, and soon', () =>
+  test('a request to a closed port fails promptly', () =>
     scene(async (pair) => {
       const answers = ask(pair, '127.0.0.1:9', { kind: 'ping', target: some().id() });
       await pair.until(() => answers.length > 0);

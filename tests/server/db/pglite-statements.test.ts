@@ -30,7 +30,7 @@ describe.skipIf(onPostgres)('statements of the embedded database', () => {
     expect((await database.query(text, [3])).rows).toEqual([{ part: 2 }]);
   });
 
-  test('are replanned for each list', async () => {
+  test('are replanned when they have an array parameter', async () => {
     const text = 'SELECT cardinality($1::int4[]) AS length';
     expect((await database.query(text, [[1, 2]])).rows).toEqual([{ length: 2 }]);
     expect(await runsOf(text)).toEqual([0]);

@@ -57,7 +57,7 @@ describe.skipIf(!onPostgres)('an inter-server message', () => {
     expect(other.heard).toHaveLength(500);
   });
 
-  test('identifies each server by name, key, address and start time', async () => {
+  test('identifies each server by ID, key, address and start time', async () => {
     const [first, second] = [one.channel, two.channel];
     await second.showKey('key-of-two');
     const isKnown = () => first.others.some(({ keyId }) => keyId !== '');

@@ -135,7 +135,7 @@ test('an agent that is ahead of a restored server is admitted', () => {
   sessions(3);
 });
 
-test('a future-dated ticket is treated as forged', () => {
+test('a future-dated ticket is treated as a clone', () => {
   const model = new Model();
   model.confirm(model.open(NONE, model.tick.next()).given ?? NONE);
   const startedMs = model.tick.next();

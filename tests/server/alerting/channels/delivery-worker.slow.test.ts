@@ -120,7 +120,7 @@ test('a resolution is never sent without its problem, even after a long outage w
   ]);
 });
 
-test('a channel without resolved notifications gets no late alert for a resolved incident', async () => {
+test('a channel without resolved notifications gets a delayed alert as already resolved', async () => {
   const terms = `jsonb_set(terms, '{tellsRecovery}', 'false')`;
   await rig.database.query(`UPDATE "AlertChannel" SET terms = ${terms}`);
   rig.receiver.status = 0;

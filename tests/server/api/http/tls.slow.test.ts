@@ -318,7 +318,7 @@ describe('a server that is reached from other machines', () => {
     });
   }
 
-  test('points plaintext clients to HTTPS, except agents', async () => {
+  test('redirects plaintext clients to HTTPS, except agents', async () => {
     const host = `127.0.0.1:${server.port}`;
     expect(await plain('/nodes?x=1')).toEqual({
       status: 308,

@@ -52,7 +52,7 @@ function write(version: string, atS: number): void {
 }
 
 describe('installer downloads', () => {
-  test('the script contains the build, server URL and key, and no request data', async () => {
+  test('the script contains the version, URL scheme and key pin, and no request data', async () => {
     const answer = await fetch(`${url}/install.sh`, { headers: { host: 'evil.example' } });
     expect(await answer.text()).toBe(`v='1.2.3' s='https' p='${PIN}'\n`);
     expect(answer.headers.get('content-type')).toContain('text/x-shellscript');

@@ -29,7 +29,7 @@ beforeAll(async () => {
 
 afterAll(() => database.close());
 
-test(`the database means the same nodes as the predicate does (seed ${SEED})`, async () => {
+test(`the SQL matches the same nodes as the predicate (seed ${SEED})`, async () => {
   const luck = chance();
   for (let times = 0; times < 200; times++) {
     const set = randomGroupSet(luck, 3);

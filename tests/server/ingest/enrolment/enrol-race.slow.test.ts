@@ -62,7 +62,7 @@ function admit(request: EnrolmentRequest) {
 }
 
 test(
-  `of ${AT_ONCE} machines with one single-use join string one comes in, ${ROUNDS} times over`,
+  `a single-use join string enrols exactly one of ${AT_ONCE} hosts in each of ${ROUNDS} rounds`,
   async () => {
     for (let round = 0; round < ROUNDS; round++) {
       // Each round advances the admission clock by a minute, but not the server clock.

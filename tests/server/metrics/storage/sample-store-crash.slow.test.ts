@@ -168,7 +168,7 @@ test('a snapshot whose response was lost does not restore overwritten values', a
   expect(await firstValuesAfterStart()).toEqual([2, 2.1]);
 });
 
-test('duplicates from interrupted checkpoints do not count against four samples per second', async () => {
+test('duplicates from interrupted checkpoints do not displace data at four samples per second', async () => {
   const [id = 0] = ids;
   const clock = new FakeClock(START_MS + HOUR_MS);
   const frames = Array.from({ length: 14_400 }, (_, at) =>

@@ -105,7 +105,7 @@ describe('the list', () => {
     [{ query: 'w_1' }, 1],
     [{ query: '%' }, 1],
     [{ group: 'linux', pack: 'linux', query: 'e', states: ['critical' as const] }, 2],
-  ])('for %j returns the matching rows and consistent counts', async (query, total) => {
+  ])('for %j returns the expected row count and total', async (query, total) => {
     const page = await list(query);
     expect(page.rows).toHaveLength(total);
     expect(page.total).toBe(total);

@@ -206,7 +206,7 @@ describe('1,000 rows in the database', () => {
   );
 
   test(
-    `are found right; each of ${TAMPERINGS} random tamperings is found at its first wrong row`,
+    `verify, and each of ${TAMPERINGS} random modifications is detected at its first invalid row`,
     async () => {
       await writeRows(ROWS);
       await clock.advance(1_000);
