@@ -38,7 +38,7 @@ async function open(): Promise<readonly IncidentRow[]> {
   return (await server.as(admin).alerts.list({})).rows;
 }
 
-test('an alert is listed, taken, given back, and is history once it is over', async () => {
+test('an alert is listed, acknowledged, unacknowledged and moved to history once resolved', async () => {
   expect(await alerts('list')).toEqual({ code: 0, stdout: 'No open incidents.\n', stderr: '' });
   await fire('firing');
   await expect.poll(open).toHaveLength(1);
@@ -58,7 +58,7 @@ test('an alert is listed, taken, given back, and is history once it is over', as
   expect((await alerts('history')).stdout).toContain('DiskFull');
 });
 
-test('a node is silenced by its name, and heard again', async () => {
+test('a node is silenced by name and unsilenced', async () => {
   const made = await alerts('silence', '--node', 'web-1', '--check', 'own.*', '--json', 'new disk');
   expect(made).toMatchObject({ code: 0, stderr: '' });
   const { id } = JSON.parse(made.stdout);
@@ -76,7 +76,7 @@ test('a whole group is silenced', async () => {
   await server.as(admin).silences.end({ id: silence?.id ?? '' });
 });
 
-test('a silence begins later, and comes repeating the clocks of a place', async () => {
+test('a silence can start later and recur in a time zone', async () => {
   const times = ['--from', '2031-03-29 22:00', '--repeat', 'weekly', '--time-zone', 'Europe/Paris'];
   const made = await alerts('silence', '--node', 'web-1', '--for', '8h', ...times, 'backups');
   expect(made).toMatchObject({ code: 0, stderr: '' });
@@ -89,7 +89,7 @@ test('a silence begins later, and comes repeating the clocks of a place', async 
   await server.as(admin).silences.end({ id: silence?.id ?? '' });
 });
 
-test('a line in a script puts a node into maintenance', async () => {
+test('one command puts a node into maintenance', async () => {
   const made = await alerts(
     'silence',
     '--node',
@@ -109,7 +109,7 @@ test('a line in a script puts a node into maintenance', async () => {
   expect(await standing()).toMatchObject({ code: 2, stdout: 'Not in maintenance.\n' });
 });
 
-test('a channel is tried by its name', async () => {
+test('a channel is tested by name', async () => {
   const values = { address: receiver.url };
   const terms = { severity: 'warning', tellsRecovery: true, hourlyMax: 60 } as const;
   await server.as(admin).channels.save({ name: 'Ops room', kind: 'webhook', values, terms });
@@ -139,7 +139,7 @@ test.each([
   [['silence', '--node', 'web', 'why'], 1, /Node web not found\./],
   [['unsilence', 'xyz'], 1, /silence xyz not found/],
   [['test', 'nobody'], 1, /Channel nobody not found\./],
-])('%j is refused in a sentence', async (words, code, sentence) => {
+])('%j is rejected with a message', async (words, code, sentence) => {
   expect(await alerts(...words)).toEqual({
     code,
     stdout: '',
@@ -156,7 +156,7 @@ test('a token does not cross a network in the clear', async () => {
   ]);
 });
 
-test('a server that does not answer is told apart from alerts that are open', async () => {
+test('an unreachable server is distinguished from open alerts', async () => {
   const variables = { OPSBRO_URL: 'http://127.0.0.1:9', OPSBRO_TOKEN: token };
   expect((await built.run(['alerts', 'list'], variables)).code).toBe(1);
 });

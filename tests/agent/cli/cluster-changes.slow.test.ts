@@ -41,7 +41,7 @@ async function startWatched(name: string, ...words: string[]) {
   return child;
 }
 
-test('a stop is no leave: by "agent stop" as by SIGTERM an agent is dead to the others', async () => {
+test('after "agent stop" or SIGTERM, peers see an agent as dead, not left', async () => {
   await startWatched('stopped');
   const signalled = await startWatched('signalled');
   expect((await built.run(['agent', 'stop', '--data', data('stopped')])).code).toBe(0);
@@ -53,7 +53,7 @@ test('a stop is no leave: by "agent stop" as by SIGTERM an agent is dead to the 
   }
 });
 
-test('others hear of its roles, and of how its checks stand', async () => {
+test("peers learn an agent's roles and check status", async () => {
   await startWatched('seller', '--groups', 'shop');
   await expect
     .poll(async () => (await client('watcher').member('seller')).card)
@@ -69,7 +69,7 @@ describe('keys without a server', () => {
     return data(name);
   };
 
-  test('accept, use and retire change the key while all gossip on, and shut out who has the old one', async () => {
+  test('accept, use and retire rotate the key without interruption and exclude the old key', async () => {
     const [former, next] = await Promise.all([newKey('former.key'), newKey('next.key')]);
     const names = ['east', 'west', 'late'];
     for (const name of names) await step(name, 'import', '--key-file', former);
@@ -113,14 +113,14 @@ describe('keys without a server', () => {
 });
 
 describe("the original's paths", () => {
-  test('/agent/join makes it a member', async () => {
+  test('/agent/join joins the cluster', async () => {
     await start('joiner');
     const { address } = await client('watcher').cluster();
     expect((await built.callAt(data('joiner'), 'GET', `/agent/join/${address}`)).body).toBe(true);
     await expect.poll(() => stateOf('joiner')).toBe('alive');
   });
 
-  test('/agent/leave with its own id has it left for the others, and its agent runs on', async () => {
+  test("/agent/leave with the node's own ID leaves the cluster and keeps the agent running", async () => {
     await startWatched('leaver');
     const { id } = await client('leaver').cluster();
     const answer = await built.callAt(data('leaver'), 'GET', `/agent/leave/${id}`);
@@ -130,7 +130,7 @@ describe("the original's paths", () => {
     expect(await changesOf('leaver')).not.toContain('died');
   });
 
-  test('/agent/zone moves it to a zone, named bare or as JSON, and not to what is none', async () => {
+  test('/agent/zone accepts a plain or JSON zone name and rejects invalid ones', async () => {
     await startWatched('mover');
     const put = async (body: string) =>
       (await built.callAt(data('mover'), 'PUT', '/agent/zone', body)).body;
@@ -152,7 +152,7 @@ describe("the original's paths", () => {
     await expect.poll(() => stateOf('mover')).toBe('left');
   });
 
-  test('/agent/detect lists who answers, without itself, and joins nobody', async () => {
+  test('/agent/detect lists other responding agents without joining them', async () => {
     await start('seeker');
     const detect = (seconds: string) =>
       built.callAt(data('seeker'), 'GET', `/agent/detect?timeout=${seconds}`);

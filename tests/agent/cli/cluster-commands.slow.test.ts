@@ -33,7 +33,7 @@ beforeAll(async () => {
 afterAll(() => built.end());
 
 describe('waiting', () => {
-  test('ends when the members are there, and says which', async () => {
+  test('returns and lists the members once they are present', async () => {
     const waited = await on('one', 'gossip', 'wait-members', '--count', '2', '--timeout', '20');
     expect(waited).toMatchObject({ code: 0, stderr: '' });
     expect(waited.stdout).toMatch(/● alive: one, two|two, one/);
@@ -42,7 +42,7 @@ describe('waiting', () => {
     expect((await on('two', 'gossip', 'wait-members', '--display-name', 'one')).code).toBe(0);
   });
 
-  test('ends with 2 when they are not, and says how many there were', async () => {
+  test('exits with 2 and the member count on timeout', async () => {
     const waited = await on('one', 'gossip', 'wait-members', '--count', '3', '--timeout', '0.3');
     expect(waited).toMatchObject({ code: 2, stdout: '' });
     expect(waited.stderr).toBe(
@@ -54,7 +54,7 @@ describe('waiting', () => {
 });
 
 describe('the list of members', () => {
-  test('is one row each, with who tells it, at both spellings', async () => {
+  test('has one row per member and marks the local one, under both command names', async () => {
     for (const words of [['gossip', 'members'], ['members']]) {
       const { code, stdout } = await on('one', ...words);
       expect(code).toBe(0);
@@ -65,7 +65,7 @@ describe('the list of members', () => {
     }
   });
 
-  test('says everything with --detail, and to scripts with --json', async () => {
+  test('supports --detail and --json', async () => {
     const { stdout } = await on('one', 'gossip', 'members', '--detail', '--group', 'db');
     expect(stdout).toMatch(/^two {2}● alive\n {2}id +[a-z2-7]{26}$/m);
     expect(stdout).not.toContain('one (here)');
@@ -77,7 +77,7 @@ describe('the list of members', () => {
     ]);
   });
 
-  test('and its history', async () => {
+  test('has a history', async () => {
     expect((await on('one', 'gossip', 'history')).stdout).toMatch(/two +\+ joined/);
     const history = await json('one', 'gossip', 'history');
     expect(history).toContainEqual(expect.objectContaining({ name: 'two', change: 'joined' }));
@@ -85,7 +85,7 @@ describe('the list of members', () => {
 });
 
 describe('ping and join', () => {
-  test('a ping of who is there ends with 0, of nobody with 2', async () => {
+  test('ping exits with 0 for a reachable member, otherwise 2', async () => {
     expect(await on('one', 'gossip', 'ping', 'two')).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/^two is ● alive, responded in \d/),
@@ -96,7 +96,7 @@ describe('ping and join', () => {
     });
   });
 
-  test('a join of who is there ends with 0, of nobody with 2', async () => {
+  test('join exits with 0 for a reachable member, otherwise 2', async () => {
     const seed = await addressOf('one');
     expect(await on('two', 'gossip', 'join', seed)).toMatchObject({
       code: 0,
@@ -118,14 +118,14 @@ test('a seed is added to the file, and joined at once', async () => {
   expect((await on('two', 'agent', 'parameters', 'remove', 'seeds', seed)).code).toBe(0);
 });
 
-test('agent info says how it takes part in the cluster', async () => {
+test('agent info shows the cluster status', async () => {
   expect((await on('one', 'agent', 'info')).stdout).toMatch(
     /^cluster +zone default at [\d.]+:\d+, unencrypted {2}● 2 alive$/m,
   );
 });
 
 describe('events', () => {
-  test('are told by one and waited for by the other', async () => {
+  test('are sent by one agent and awaited by another', async () => {
     const waiting = on('two', 'gossip', 'events', 'wait', 'deploy', '--timeout', '20');
     expect((await on('one', 'gossip', 'events', 'add', 'deploy', '--payload', 'v7')).code).toBe(0);
     const { code, stdout } = await waiting;
@@ -135,7 +135,7 @@ describe('events', () => {
     });
   });
 
-  test('one that nobody told ends with 2, and one that is none is refused', async () => {
+  test('waiting for an unsent event exits with 2, and an invalid event is rejected', async () => {
     expect(await on('two', 'gossip', 'events', 'wait', 'never', '--timeout', '0.2')).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('Timed out after 200 ms waiting for event never.'),
@@ -157,14 +157,14 @@ describe('events', () => {
 });
 
 describe('keys and zones', () => {
-  test('keygen prints a key of 32 bytes, another each time', async () => {
+  test('keygen prints a new 32-byte key each time', async () => {
     const { stdout: one } = await built.run(['keygen']);
     const { stdout: other } = await built.run(['keygen']);
     expect(Buffer.from(one.trim(), 'base64')).toHaveLength(32);
     expect(one).not.toBe(other);
   });
 
-  test('a key is made, not overwritten unless told to, and imported elsewhere', async () => {
+  test('a key is created, overwritten only on request, and imported elsewhere', async () => {
     const away = data('away');
     const words = ['gossip', 'zone', 'key', 'generate', '--zone', 'paris', '--data', away];
     const made = await built.run(words);
@@ -208,7 +208,7 @@ describe('keys and zones', () => {
     }
   });
 
-  test('what is no key is refused with what one looks like', async () => {
+  test('an invalid key is rejected with the expected format', async () => {
     const file = join(built.directory, 'bad.key');
     writeFileSync(file, 'c2hvcnQ=\n');
     const words = ['gossip', 'zone', 'key', 'import', '--zone', 'rome', '--key-file', file];
@@ -217,7 +217,7 @@ describe('keys and zones', () => {
     expect(existsSync(join(data('away'), 'gossip/rome.key'))).toBe(false);
   });
 
-  test('a damaged file of a key is replaced with --erase', async () => {
+  test('a corrupt key file is replaced with --erase', async () => {
     const file = join(data('away'), 'gossip/oslo.key');
     const key = (await built.run(['keygen'])).stdout.trim();
     mkdirSync(dirname(file), { recursive: true });
@@ -229,7 +229,7 @@ describe('keys and zones', () => {
     }
   });
 
-  test('whoever has no key of the new zone is told that nobody is heard there', async () => {
+  test('changing to a zone without its key prints a warning', async () => {
     const generate = ['gossip', 'zone', 'key', 'generate', '--zone', 'default'];
     expect((await built.run([...generate, '--data', data('open')])).code).toBe(0);
     const child = await start('open', '--gossip-listen', '0.0.0.0');
@@ -240,7 +240,7 @@ describe('keys and zones', () => {
     await exitOf(child);
   });
 
-  test('the zone is changed in the file, and in the agent that runs', async () => {
+  test('a zone change updates the file and the running agent', async () => {
     const child = await start('three');
     expect((await on('three', 'zone', 'change', 'Big Paris')).code).toBe(2);
     const { code, stdout } = await on('three', 'zone', 'change', 'paris');
@@ -263,8 +263,8 @@ describe('keys and zones', () => {
   });
 });
 
-describe('who goes', () => {
-  test('killed is dead to the others with why; back with its folder it is the same member', async () => {
+describe('departures', () => {
+  test('a killed agent is marked dead with evidence and restarts as the same member', async () => {
     const id = (await json('one', 'gossip', 'members'))[0].card.id;
     const before = (await json('two', 'gossip', 'members', '--state', 'alive')).length;
     expect(before).toBe(2);
@@ -292,7 +292,7 @@ describe('who goes', () => {
     expect((await on('two', 'gossip', 'history')).stdout).toMatch(/one +● returned/);
   });
 
-  test('another takes the master key to leave; oneself does not', async () => {
+  test('leave requires the master key only for another member', async () => {
     const refused = await on('one', 'gossip', 'leave', 'two');
     expect(refused).toMatchObject({
       code: 2,
@@ -311,7 +311,7 @@ describe('who goes', () => {
   });
 });
 
-test('without an agent all of them end with 1', async () => {
+test('all commands exit with 1 without an agent', async () => {
   for (const words of [['members'], ['gossip', 'ping', 'x'], ['gossip', 'wait-members']]) {
     expect((await on('nowhere', ...words)).code).toBe(1);
   }
@@ -320,7 +320,7 @@ test('without an agent all of them end with 1', async () => {
 describe("the original's paths", () => {
   const get = async (path: string) => (await built.callAt(data('two'), 'GET', path)).body;
 
-  test('answer in its shapes', async () => {
+  test('respond in the original format', async () => {
     const members = (await get('/agent/members')) as Record<string, Record<string, unknown>>;
     const two = Object.values(members).find((node) => node.display_name === 'two');
     expect(two).toMatchObject({
@@ -352,7 +352,7 @@ describe("the original's paths", () => {
     expect(body).toBe(true);
   });
 
-  test('push-pull gives the list and takes nothing in', async () => {
+  test('push-pull returns the member list and merges nothing', async () => {
     const forged = { uuid: 'forged', name: 'forged', state: 'alive', zone: 'default' };
     const msg = encodeURIComponent(JSON.stringify({ type: 'push-pull-msg', nodes: { forged } }));
     const pulled = await get(`/agent/push-pull?msg=${msg}`);
@@ -366,7 +366,7 @@ describe("the original's paths", () => {
     expect(JSON.stringify([pulled, nodes])).not.toContain('forged');
   });
 
-  test('that would let anybody speak for others are refused with a reason', async () => {
+  test('that would allow impersonation are rejected with a reason', async () => {
     const expelled = await built.callAt(data('two'), 'GET', '/agent/leave/one');
     expect(expelled.status).toBe(403);
   });

@@ -30,7 +30,7 @@ test('every file below commands/ is a command of that path, and the other way ro
   // All of the agent is compiled for it, once.
 }, 120_000);
 
-test('it runs without node_modules and says its version', async () => {
+test('runs without node_modules and prints its version', async () => {
   expect(existsSync(join(built.directory, 'node_modules'))).toBe(false);
   expect(await built.run(['version'])).toEqual({
     code: 0,
@@ -41,7 +41,7 @@ test('it runs without node_modules and says its version', async () => {
   expect(JSON.parse(stdout)).toEqual({ version: manifest.version });
 });
 
-test('a data directory that cannot be one is a sentence', async () => {
+test('an invalid data directory gives an error message', async () => {
   const data = mkdtempSync(join(tmpdir(), 'opsbro-cli-data-'));
   writeFileSync(join(data, 'log'), 'a file');
   expect(await built.run(['agent', 'start', '--data', data])).toMatchObject({
@@ -52,21 +52,21 @@ test('a data directory that cannot be one is a sentence', async () => {
 });
 
 describe('help', () => {
-  test('alone it lists every command group', async () => {
+  test('lists every command group without arguments', async () => {
     const { code, stdout } = await built.run([]);
     expect(code).toBe(0);
     for (const path of Object.keys(COMMANDS)) expect(stdout).toContain(` ${path.split(' ')[0]}`);
     expect(stdout).not.toContain('  server ');
   });
 
-  test('where a server is installed too, it says so', async () => {
+  test('mentions the server if one is installed', async () => {
     const lines: string[] = [];
     const out = { line: (text = '') => lines.push(text), paint: (_: string, text: string) => text };
     await printHelp(out, '', true);
     expect(lines.join('\n')).toMatch(/^ {2}server +Manage the server/m);
   });
 
-  test('a topic lists its own', async () => {
+  test('a topic lists its commands', async () => {
     const { code, stdout } = await built.run(['collectors']);
     expect(code).toBe(0);
     expect(stdout).toContain('collectors wait-ok NAME');
@@ -81,7 +81,7 @@ describe('help', () => {
   });
 });
 
-test('a topic lists its commands, whatever options stand behind it', async () => {
+test('a topic lists its commands regardless of trailing options', async () => {
   const { code, stdout } = await built.run(['gossip', 'zone', '--data', built.data]);
   expect({ code, stdout }).toEqual({
     code: 0,
@@ -90,7 +90,7 @@ test('a topic lists its commands, whatever options stand behind it', async () =>
   expect(stdout).not.toContain('gossip members');
 });
 
-describe('misuse ends with 2 and says what was meant', () => {
+describe('usage errors exit with 2 and a suggestion', () => {
   test.each([
     [
       ['collectors', 'lsit'],
@@ -127,7 +127,7 @@ describe('misuse ends with 2 and says what was meant', () => {
 });
 
 describe('configuration', () => {
-  test('a mistake ends with 78 and names the file, the line, the key and the form', async () => {
+  test('an error exits with 78 and names the file, line, key and format', async () => {
     const file = join(built.directory, 'wrong.yaml');
     writeFileSync(file, 'name: web\ncollectors:\n  fine: { interval: 0 }\n');
     const { code, stderr } = await built.on('agent', 'start', '--config', file);
@@ -138,7 +138,7 @@ describe('configuration', () => {
     expect(existsSync(built.data)).toBe(false);
   });
 
-  test('what crosses a network in the clear is refused', async () => {
+  test('unencrypted network connections are rejected', async () => {
     const { code, stderr } = await built.on(
       'agent',
       'start',
@@ -152,7 +152,7 @@ describe('configuration', () => {
 
 describe('without an agent', () => {
   test.each([[['agent', 'info']], [['collectors', 'list']], [['agent', 'stop']]])(
-    '%j fails with one sentence that says how to start one',
+    '%j fails and explains how to start one',
     async (words) => {
       const { code, stderr } = await built.on(...words);
       expect(code).toBe(1);
@@ -178,7 +178,7 @@ describe('without an agent', () => {
     );
   });
 
-  test('OPSBRO_DATA names it as well, and the flag outranks it', async () => {
+  test('OPSBRO_DATA sets the data directory, and the flag overrides it', async () => {
     const variables = { OPSBRO_DATA: '/tmp/of-the-variable' };
     expect((await built.run(['agent', 'info'], variables)).stderr).toContain(
       '/tmp/of-the-variable',
@@ -206,7 +206,7 @@ describe('without an agent', () => {
     expect(none.stderr).toContain('Collector fien not found. Did you mean fine?');
   });
 
-  test('print makes the key, nothing else, and says the same ever after', async () => {
+  test('print creates only the key and gives stable output', async () => {
     const id = await built.on('agent', 'print', 'id');
     const key = await built.on('agent', 'print', 'public-key');
     expect(id.stdout).toMatch(/^[a-z2-7]{20,}\n$/);
@@ -215,7 +215,7 @@ describe('without an agent', () => {
     expect(await built.on('agent', 'print', 'id')).toEqual(id);
   });
 
-  test('print of what is known anyway makes nothing', async () => {
+  test('printing an already known value creates nothing', async () => {
     const elsewhere = join(built.directory, 'untouched');
     const { stdout } = await built.run(['agent', 'print', 'data-directory', '--data', elsewhere]);
     expect(stdout).toBe(`${elsewhere}\n`);
@@ -224,7 +224,7 @@ describe('without an agent', () => {
 });
 
 describe('completion', () => {
-  test('the script of bash completes topics, commands and options', async () => {
+  test('the bash script completes topics, commands and options', async () => {
     const { stdout } = await built.run(['completion', 'bash']);
     const file = join(built.directory, 'completion.bash');
     writeFileSync(file, stdout);
@@ -242,7 +242,7 @@ describe('completion', () => {
     expect(complete('collectors', 'list', '--j')).toBe('--json');
   });
 
-  test.each(['zsh', 'fish'])('there is one of %s', async (shell) => {
+  test.each(['zsh', 'fish'])('a script exists for %s', async (shell) => {
     const { code, stdout } = await built.run(['completion', shell]);
     expect(code).toBe(0);
     expect(stdout).toContain('wait-ok');

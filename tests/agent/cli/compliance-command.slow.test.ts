@@ -27,7 +27,7 @@ function pack(text: string): string {
   return directory;
 }
 
-test('rules are checked without an agent, with an exit code and a report for whoever integrates', async () => {
+test('rules are checked without an agent, with an exit code and a CI report', async () => {
   expect(await built.run(['compliance', 'check', pack(rules('hello'))])).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('● 1 compliant'),
@@ -48,7 +48,7 @@ test('rules are checked without an agent, with an exit code and a report for who
   expect(readFileSync(file, 'utf8')).toBe('hello\n');
 });
 
-test('a check leaves out rules of the original that are for other machines', async () => {
+test('a check skips original-format rules for other hosts', async () => {
   const rule = `{type: file-rights, parameters: {file: ${file}, permissions: 400}}`;
   const check = (os: string) =>
     built.run([
@@ -60,7 +60,7 @@ test('a check leaves out rules of the original that are for other machines', asy
   expect(await check('linux')).toMatchObject({ code: 1, stderr: '' });
 });
 
-test('an agent says how its rules stand, runs them, plans, and pauses over a restart', async () => {
+test('an agent shows compliance status, runs rules, plans and stays paused across a restart', async () => {
   const on = (...words: string[]) => built.on('compliance', ...words);
   await built.start();
   expect(await on('wait-compliant', 'greeting')).toMatchObject({ code: 0 });

@@ -59,7 +59,7 @@ async function waitForRole(): Promise<void> {
 }
 
 describe('opsbro detectors', () => {
-  test('lists each with its state, what it gives and what is wrong', async () => {
+  test('lists detectors with their state, groups and errors', async () => {
     const { stdout, code } = await built.on('detectors', 'list');
     expect(code).toBe(0);
     expect(stdout).toMatch(/● matched +test\.os +1 s +linux, os::41\.25 +The system/);
@@ -75,7 +75,7 @@ describe('opsbro detectors', () => {
     expect(info).toContain('in linux, os::41.25, own, spare-part');
   });
 
-  test('waits for a group no longer than it is told, runs one on demand, and tells its history', async () => {
+  test('waits for a group with a timeout, runs a detector on demand and shows history', async () => {
     const late = await built.on('detectors', 'wait-group', 'ready', '--timeout', '300ms');
     expect(late).toMatchObject({ code: 1, stdout: '' });
     expect(late.stderr).toContain('not in ready after 300 ms: in linux, os::41.25, own');
@@ -97,7 +97,7 @@ describe('opsbro detectors', () => {
     expect(stdout).toContain('os::{{collector.fine.value}} → os::41.25');
   });
 
-  test('answers the paths of the original', async () => {
+  test("serves the original's routes", async () => {
     const { body } = await built.call('GET', '/agent/detectors');
     expect(body).toEqual(
       expect.arrayContaining([
@@ -120,7 +120,7 @@ describe('opsbro detectors', () => {
 });
 
 describe('roles and checks', () => {
-  test('a role says what is wrong, on its own and in the state of the machine', async () => {
+  test("a role's failure appears in its own status and in the host status", async () => {
     await waitForRole();
     const { stdout } = await built.on('roles', 'state');
     expect(stdout).toMatch(/▲ failing +test\.shop .* test\.high is critical: 41\.25 is high/);
@@ -146,14 +146,14 @@ describe('roles and checks', () => {
     });
   });
 
-  test('a check runs when it is asked to', async () => {
+  test('a check runs on demand', async () => {
     expect(await built.on('monitoring', 'run', 'high')).toMatchObject({
       code: 1,
       stdout: '▲ critical test.high: 41.25 is high\n',
     });
   });
 
-  test('a group that is added is in the file, with its comments, and checks are for it at once', async () => {
+  test('adding a group updates the file, keeps comments and applies checks immediately', async () => {
     const file = join(built.data, 'agent.yaml');
     writeFileSync(file, '# mine\nname: box # the box\n');
     const added = await built.on('agent', 'parameters', 'add', 'groups', 'spare');
@@ -209,7 +209,7 @@ describe('roles and checks', () => {
 });
 
 describe('a check that is defined through the socket', () => {
-  test('is a file of the level local, in force when the answer comes, and is removed again', async () => {
+  test('is stored at the local level, active on response, and removable', async () => {
     const check = { summary: 'Mine', passive: true };
     const put = await built.call('PUT', '/monitoring/checks/backup', JSON.stringify(check));
     expect(put).toMatchObject({ status: 200, body: { id: 'local.backup', way: 'passive' } });
@@ -223,7 +223,7 @@ describe('a check that is defined through the socket', () => {
     expect((await built.call('DELETE', '/v1/checks/backup')).status).toBe(404);
   });
 
-  test('stands before one of the same name, in the form of the original too', async () => {
+  test('overrides a check of the same name, also in the original format', async () => {
     const calm = JSON.stringify({ if_group: 'linux', critical_if: 'False', ok_output: "'calm'" });
     const put = await built.call('PUT', '/v1/checks/test.high', calm);
     expect(put).toMatchObject({ status: 200, body: { id: 'test.high', level: 'local' } });
@@ -253,7 +253,7 @@ describe('a role that is defined through the socket', () => {
   const service = { if_group: 'linux', check: { critical_if: 'False', ok_output: "'calm'" } };
   const local = (path: string) => join(built.data, 'packs/local', path);
 
-  test('is a file of the level local, in force when the answer comes, and is removed again', async () => {
+  test('is stored at the local level, active on response, and removable', async () => {
     const answer = await put('/v1/roles/desk', own);
     expect(answer).toMatchObject({ status: 200, body: { id: 'local.desk', level: 'local' } });
     expect((await built.call('GET', '/v1/roles/desk')).status).toBe(200);
@@ -268,7 +268,7 @@ describe('a role that is defined through the socket', () => {
     expect((await built.call('DELETE', '/monitoring/services/desk')).status).toBe(404);
   });
 
-  test('stands before one of the same name, as a service of the original with its check too', async () => {
+  test('overrides a role of the same name, also as an original service with its check', async () => {
     const answer = await put('/monitoring/services/test.shop', service);
     expect(answer).toMatchObject({
       status: 200,
@@ -314,7 +314,7 @@ describe('a role that is defined through the socket', () => {
     expect(existsSync(local('local/checks/x.yaml'))).toBe(false);
   });
 
-  test('a body that is no JSON is refused with what is expected', async () => {
+  test('a non-JSON body is rejected with the expected format', async () => {
     const { status, body } = await built.call('PUT', '/v1/roles/x', '{');
     expect(status).toBe(400);
     expect(JSON.stringify(body)).toContain('Expected a role as JSON');

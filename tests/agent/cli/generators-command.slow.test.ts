@@ -23,7 +23,7 @@ afterAll(() => built.end());
 
 const on = (...words: string[]) => built.on('generators', ...words);
 
-test('an agent says how its generated files stand, what it would write, and what happened', async () => {
+test('an agent shows generator status, planned output and history', async () => {
   await built.start();
   expect(await on('wait-compliant', 'greeting')).toMatchObject({ code: 0, stderr: '' });
   expect((await on('state')).stdout).toContain('● compliant');

@@ -35,7 +35,7 @@ beforeAll(async () => {
 });
 afterAll(() => built.end());
 
-test('what one agent writes the other has, in the words of the original', async () => {
+test("writes replicate between agents, using the original's commands", async () => {
   const put = await on('one', 'put', 'web/weight', '10');
   expect(put.stdout).toMatch(/^Wrote web\/weight, version \S+\.\n$/);
   expect(await on('two', 'wait-exists', 'web/weight')).toMatchObject({
@@ -53,7 +53,7 @@ test('what one agent writes the other has, in the words of the original', async 
   expect((await on('one', 'wait-exists', 'none', '--timeout', '0.1')).code).toBe(2);
 });
 
-test('a write that takes a version for the last one is refused, with what stands there', async () => {
+test('a write with a stale version is rejected with the current entry', async () => {
   const { version } = JSON.parse((await on('one', 'put', 'cas', 'a', '--json')).stdout);
   expect((await on('one', 'put', 'cas', 'b', '--cas', version, '--ttl', '1h')).code).toBe(0);
   const late = await on('one', 'put', 'cas', 'c', '--cas', version);
@@ -61,7 +61,7 @@ test('a write that takes a version for the last one is refused, with what stands
   expect(late.stderr).toMatch(/cas has changed: it is "b", version \S+ by one now; "c" was not/);
 });
 
-test('an agent that was killed hears what was written and deleted meanwhile', async () => {
+test('a killed agent catches up on writes and deletions', async () => {
   await on('one', 'put', 'old', 'x');
   expect((await on('two', 'wait-exists', 'old')).code).toBe(0);
   second.kill('SIGKILL');
@@ -74,7 +74,7 @@ test('an agent that was killed hears what was written and deleted meanwhile', as
   expect((await on('two', 'get', 'web/weight')).code).toBe(0);
 });
 
-test('the socket answers at the paths of the original too', async () => {
+test("the socket also serves the original's routes", async () => {
   const call = (method: string, path: string, body?: string) =>
     built.callAt(data('one'), method, path, body);
   expect(await call('PUT', '/kv/a%2Fb?ttl=60', '"text"')).toMatchObject({ status: 200 });

@@ -30,7 +30,7 @@ function isGiven(name: string, keys: RingKey[]): void {
   book.take({ zone: 'lyon', zones: [], rings: [{ zone: 'lyon', keys }], peers: [] });
 }
 
-test('a zone with keys of the server gets a master key, which outlasts them and sends a member away', async () => {
+test('a zone with server-managed keys gets a master key that outlasts them and evicts a member', async () => {
   const key = (fill: number, state: RingKey['state']) => ({
     bytes: new Uint8Array(32).fill(fill),
     state,
@@ -66,7 +66,7 @@ test('a zone with keys of the server gets a master key, which outlasts them and 
   expect((await on('two', ...waited, '--state', 'left')).code).toBe(0);
 }, 90_000);
 
-test('no master key is made for a zone without a key, nor with both halves or none', async () => {
+test('master key creation is rejected without a zone key, or with both halves or neither', async () => {
   const file = ['--master-key', data('unmade.key')];
   const half = ['--public', randomBytes(32).toString('base64')];
   for (const [words, said] of [

@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => built.end());
 
-test('what was put is listed, dumped, and drawn through a function', async () => {
+test('submitted samples are listed, dumped and charted through a function', async () => {
   expect((await built.on('ts', 'list')).stdout).toContain(name);
   const [first, second] = [0, 120].map((later) =>
     new Date((atSeconds + later) * 1_000).toISOString(),
@@ -38,7 +38,7 @@ test('what was put is listed, dumped, and drawn through a function', async () =>
   });
 });
 
-test('a dashboard of a pack is listed, and drawn with it', async () => {
+test('a pack dashboard is listed and rendered', async () => {
   const packs = ['--packs', built.packs];
   expect((await built.on('dashboards', 'list', ...packs)).stdout).toMatch(
     /test\.shop .*yes .*The shop/,

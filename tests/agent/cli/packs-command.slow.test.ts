@@ -69,13 +69,13 @@ test.each([
   [['redis', 'port', '70000'], 'port: expected an integer from 1 to 65535, found "70000".'],
   [['redis', 'prot', '1'], 'has no parameter prot; did you mean port.'],
   [['rediss', 'port', '1'], 'Pack rediss not found; did you mean redis.'],
-])('%j is refused in a sentence', async (words, sentence) => {
+])('%j is rejected with a message', async (words, sentence) => {
   const { code, stderr } = await packs('parameters', 'set', ...words);
   expect(code).toBe(1);
   expect(stderr).toContain(sentence);
 });
 
-test('the folder that npm start was given stands for the agent below it', async () => {
+test('the npm start data folder resolves to its agent subdirectory', async () => {
   const parent = join(built.directory, 'started');
   mkdirSync(join(parent, 'agent/identity'), { recursive: true });
   const words = ['packs', 'parameters', 'set', 'redis', 'port', '6390', '--packs', built.packs];
@@ -83,14 +83,14 @@ test('the folder that npm start was given stands for the agent below it', async 
   expect(stdout).toContain(join(parent, 'agent/packs/local/redis/parameters.yaml'));
 });
 
-test('the first words of commands list these and no others', async () => {
+test('a command prefix lists only matching commands', async () => {
   const { code, stdout } = await built.run(['packs', 'parameters']);
   expect(code).toBe(0);
   expect(stdout).toContain('packs parameters set PACK');
   expect(stdout).not.toContain('packs list');
 });
 
-test('a secret is not taken from the command line, and never shown', async () => {
+test('a secret is rejected on the command line and never shown', async () => {
   const refused = await packs('parameters', 'set', 'redis', 'password', 'hunter2');
   expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('is secret') });
   write(local('redis/parameters.yaml'), 'password: hunter2\n');
@@ -106,7 +106,7 @@ test('a secret is not taken from the command line, and never shown', async () =>
   }
 });
 
-test('a file is copied to a stronger level with its comments, once; without one, all parameters as comments', async () => {
+test('a file is copied once to a higher level with comments; the default is commented parameters', async () => {
   const copy = await packs('overload', 'redis', 'checks/memory.yaml', '--level', 'zone');
   const path = join(built.data, 'packs/zone/redis/checks/memory.yaml');
   expect(copy).toMatchObject({ code: 0, stdout: `${path}\n` });
@@ -119,7 +119,7 @@ test('a file is copied to a stronger level with its comments, once; without one,
   expect((await packs('check')).code).toBe(0);
 });
 
-test('a pack is copied, given to a weaker level, and taken away', async () => {
+test('a pack is copied, promoted to a lower level and removed', async () => {
   const copy = await packs('copy', 'redis', 'cache');
   expect(copy).toMatchObject({ code: 0, stderr: '' });
   expect(readFileSync(local('cache/pack.yaml'), 'utf8')).toContain('name: cache\n');
@@ -138,7 +138,7 @@ test('a pack is copied, given to a weaker level, and taken away', async () => {
   });
 });
 
-test('a file that was changed takes in what is new in the shipped one', async () => {
+test('a modified file merges updates from the bundled one', async () => {
   const shipped = join(built.packs, 'redis/checks/clients.yaml');
   write(shipped, 'summary: Clients\nwarning_if: 1 > 2\ninterval: 30s\n');
   await packs('overload', 'redis', 'checks/clients.yaml');
@@ -153,7 +153,7 @@ test('a file that was changed takes in what is new in the shipped one', async ()
   rmSync(local('redis/checks/clients.yaml'));
 });
 
-test('a recording is replayed, and exit codes say what came of it', async () => {
+test('a recording is replayed, and the exit code gives the result', async () => {
   write(
     join(built.packs, 'redis/recordings/a.yaml'),
     'summary: A\nmoments:\n  - expect: { checks: { memory: critical } }\n',
@@ -176,7 +176,7 @@ test('a link is not followed', async () => {
   rmSync(local('test'));
 });
 
-test('what is wrong is said with file, line and column, for people and scripts', async () => {
+test('errors include file, line and column, in human and machine output', async () => {
   write(local('redis/parameters.yaml'), '\nprot: 1\n');
   const { code, stdout } = await packs('check');
   expect(code).toBe(1);
@@ -189,7 +189,7 @@ test('what is wrong is said with file, line and column, for people and scripts',
   expect((await packs('list', '--names')).stdout).toBe('redis\ntest\n');
 });
 
-test('an agent that runs has new packs after SIGHUP, and a collector that stays keeps its state; expressions see parameters', async () => {
+test('SIGHUP reloads packs, keeps collector state and exposes parameters to expressions', async () => {
   built.collector('fine', `return { kind: 'data', data: { value: 1 } };`);
   const child = await built.start();
   await built.on('collectors', 'wait-ok', 'fine');

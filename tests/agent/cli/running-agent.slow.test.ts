@@ -28,7 +28,7 @@ beforeAll(() => {
 });
 afterAll(() => built.end());
 
-describe('an agent that runs', () => {
+describe('a running agent', () => {
   beforeAll(async () => {
     await built.start();
     // All have run but the one that never ends.
@@ -42,7 +42,7 @@ describe('an agent that runs', () => {
     );
   });
 
-  test('a node without a server is silenced by whoever is there, and heard again', async () => {
+  test('a standalone node can be silenced and unsilenced locally', async () => {
     const on = (...words: string[]) => built.on('alerts', ...words);
     expect(await on('silence', '--for', '30m', 'new kernel')).toMatchObject({
       code: 0,
@@ -54,7 +54,7 @@ describe('an agent that runs', () => {
     expect(await on('maintenance')).toMatchObject({ code: 2, stdout: 'Not in maintenance.\n' });
   });
 
-  test('answers under the folder that holds its data too, as "npm start" was given it', async () => {
+  test('is also found through the parent data folder given to "npm start"', async () => {
     const folder = join(built.directory, 'of-npm-start');
     mkdirSync(folder);
     symlinkSync(built.data, join(folder, 'agent'));
@@ -65,7 +65,7 @@ describe('an agent that runs', () => {
     });
   });
 
-  test('lists its collectors, what is wrong with some and nothing with others', async () => {
+  test('lists its collectors, with errors only for failing ones', async () => {
     const { code, stdout } = await built.on('collectors', 'list', '--json');
     expect(code).toBe(0);
     const states = Object.fromEntries(
@@ -77,7 +77,7 @@ describe('an agent that runs', () => {
     expect(states).toMatchObject({ fine: 'ok', bad: 'error', absent: 'not-eligible' });
   });
 
-  test('says a state with shape and word, and no colours where nobody sees them', async () => {
+  test('shows states as symbol and word, without colours outside a terminal', async () => {
     const { stdout } = await built.on('collectors', 'state');
     expect(stdout).toContain('● ok');
     expect(stdout).toContain('▲ error');
@@ -86,7 +86,7 @@ describe('an agent that runs', () => {
     expect(stdout).not.toContain('\u001b');
   });
 
-  test('shows what it found, a value a line', async () => {
+  test('shows collected data, one value per line', async () => {
     const { code, stdout } = await built.on('collectors', 'show');
     expect(code).toBe(0);
     expect(stdout).toBe('collector.fine.os = "linux"\ncollector.fine.value = 41.25 percent\n');
@@ -108,7 +108,7 @@ describe('an agent that runs', () => {
     expect((await built.on('collectors', 'run', 'nobody')).code).toBe(1);
   });
 
-  test('says which collector was probably meant, and otherwise all there are', async () => {
+  test('suggests the closest collector name, or lists all', async () => {
     const near = await built.on('collectors', 'show', 'fien');
     expect(near).toMatchObject({ code: 1, stdout: '' });
     expect(near.stderr).toContain('Collector fien not found. Did you mean fine?');
@@ -118,13 +118,13 @@ describe('an agent that runs', () => {
     );
   });
 
-  test('waits for a collector no longer than it is told', async () => {
+  test('waits for a collector with a timeout', async () => {
     const { code, stderr } = await built.on('collectors', 'wait-ok', 'bad', '--timeout', '300ms');
     expect(code).toBe(1);
     expect(stderr).toContain('bad is not ok after 300 ms: ▲ error, cannot read /proc/bad');
   });
 
-  test('abandons one that hangs and goes on with the others', async () => {
+  test('abandons a hanging collector and runs the others', async () => {
     const show = async (name: string) =>
       JSON.parse((await built.on('collectors', 'show', name, '--json')).stdout);
     await expect.poll(() => show('hangs')).toMatchObject({ state: 'error', hanging: true });
@@ -133,7 +133,7 @@ describe('an agent that runs', () => {
     expect(await show('hangs')).toMatchObject({ runs: 1, hanging: true });
   });
 
-  test('tells who it is', async () => {
+  test('shows its identity', async () => {
     const { stdout } = await built.on('agent', 'info', '--json');
     const { stdout: id } = await built.on('agent', 'print', 'id');
     expect(JSON.parse(stdout)).toMatchObject({
@@ -145,7 +145,7 @@ describe('an agent that runs', () => {
     expect((await built.on('agent', 'info')).stdout).toContain('○ none; standalone');
   });
 
-  test('says how its checks stand, and why', async () => {
+  test('shows and explains check status', async () => {
     await expect
       .poll(async () => (await built.on('state')).stdout)
       .toMatch(/▲ 1 critical {2}◌ 1 pending\n {2}▲ critical test\.high: 41\.25 is high\n$/);
@@ -167,7 +167,7 @@ describe('an agent that runs', () => {
     });
   });
 
-  test('takes results and heartbeats, and answers on the paths of the original', async () => {
+  test("accepts results and heartbeats, and serves the original's routes", async () => {
     const told = await built.call(
       'POST',
       '/v1/checks/beat/result',
@@ -197,7 +197,7 @@ describe('an agent that runs', () => {
     expect((await built.call('POST', '/v1/checks/high/heartbeat')).status).toBe(409);
   });
 
-  test('evaluates expressions on what it found', async () => {
+  test('evaluates expressions on collected data', async () => {
     expect(await built.on('evaluator', 'eval', '{{collector.fine.value}} > 40')).toMatchObject({
       code: 0,
       stdout: 'True\n',
@@ -219,7 +219,7 @@ describe('an agent that runs', () => {
     });
   });
 
-  test('says what is missing in an expression, and what is wrong with one', async () => {
+  test('reports missing values and errors in expressions', async () => {
     const absent = await built.on('evaluator', 'eval', '{{collector.absent.value}} > 1');
     expect(absent).toMatchObject({ code: 1, stdout: '' });
     expect(absent.stderr).toContain('missing: collector absent: not-eligible, no such device');
@@ -229,7 +229,7 @@ describe('an agent that runs', () => {
     expect((await built.on('evaluator', 'eval', '1 / 0')).stderr).toContain('division by zero');
   });
 
-  test('lists the functions, all or of a group', async () => {
+  test('lists all functions or one group', async () => {
     const all = JSON.parse((await built.on('evaluator', 'list', '--json')).stdout);
     expect(all.length).toBeGreaterThan(50);
     const { stdout } = await built.on('evaluator', 'list', 'hash', '--details');
@@ -238,7 +238,7 @@ describe('an agent that runs', () => {
     expect((await built.on('evaluator', 'list', 'hsah')).stderr).toContain('Did you mean hash?');
   });
 
-  test('waits for an expression no longer than it is told', async () => {
+  test('waits for an expression with a timeout', async () => {
     expect(
       (await built.on('evaluator', 'wait-eval-true', '{{collector.fine.value}} > 1')).code,
     ).toBe(0);
@@ -248,12 +248,12 @@ describe('an agent that runs', () => {
     expect((await built.on('evaluator', 'wait-eval-true', '1 >')).stderr).toContain('column 4');
   });
 
-  test('keeps its data and its socket to itself', () => {
+  test('keeps its data and socket private', () => {
     expect(statSync(built.data).mode & 0o777).toBe(0o700);
     expect(statSync(join(built.data, 'opsbro.sock')).mode & 0o777).toBe(0o600);
   });
 
-  test('has no port but that of gossip, which takes no calls: who is not on the machine changes nothing', async () => {
+  test('opens only the gossip port, which accepts no API calls', async () => {
     const client = createLocalClient(join(built.data, 'opsbro.sock'));
     const [{ pid }, { address }] = [await client.info(), await client.cluster()];
     const port = Number(address.split(':').at(-1));
@@ -263,7 +263,7 @@ describe('an agent that runs', () => {
     expect(await client.info()).toMatchObject({ pid });
   });
 
-  test('writes a log for each part', async () => {
+  test('writes one log per component', async () => {
     const text = readFileSync(join(built.data, 'log', 'collectors.log'), 'utf8');
     const lines = text.trim().split('\n');
     const failures = lines
@@ -273,7 +273,7 @@ describe('an agent that runs', () => {
     expect(failures).toMatchObject([{ level: 'warn', reason: 'cannot read /proc/bad' }]);
   });
 
-  test('keeps a second agent out', async () => {
+  test('blocks a second agent', async () => {
     const { code, stderr } = await built.on('agent', 'start', '--packs', built.packs);
     const { pid } = JSON.parse((await built.on('agent', 'info', '--json')).stdout);
     expect(code).toBe(1);
@@ -288,9 +288,9 @@ describe('an agent that runs', () => {
   });
 });
 
-describe('the end of an agent', () => {
+describe('agent shutdown', () => {
   test.each(['SIGTERM', 'SIGINT'] as const)(
-    '%s ends it with 0, and the socket is gone',
+    '%s exits with 0 and removes the socket',
     async (signal) => {
       const agent = await built.start();
       agent.kill(signal);
@@ -299,7 +299,7 @@ describe('the end of an agent', () => {
     },
   );
 
-  test('one that was killed leaves a socket, which the next one replaces', async () => {
+  test('the next agent replaces the socket of a killed one', async () => {
     const killed = await built.start();
     killed.kill('SIGKILL');
     await exitOf(killed);

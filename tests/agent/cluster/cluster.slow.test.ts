@@ -38,7 +38,7 @@ async function trio() {
 }
 
 describe('on one machine, without a key', () => {
-  test('agents that know a seed find each other, and each tells what the others say of themselves', async () => {
+  test("agents find each other through a seed and report each other's metadata", async () => {
     const { first, third } = await trio();
     const seen = first.api.member('web-3').card;
     expect(seen).toMatchObject({ id: third.nodeId, zone: 'default', agentVersion: '1.2.3' });
@@ -52,7 +52,7 @@ describe('on one machine, without a key', () => {
     expect(first.api.cluster().digest).toBe(third.api.cluster().digest);
   });
 
-  test('a join by hand works, and one to nowhere says why it does not', async () => {
+  test('a manual join succeeds, and a failed one gives a reason', async () => {
     const first = await rig.start('web-1');
     const second = await rig.start('web-2');
     expect(await second.api.joinMembers(first.api.cluster().address)).toMatchObject({
@@ -64,7 +64,7 @@ describe('on one machine, without a key', () => {
     expect(await second.api.joinMembers('no address')).toMatchObject({ joined: false });
   });
 
-  test('what an agent says of itself changes with it', async () => {
+  test('member metadata follows changes of the agent', async () => {
     const { first, second } = await trio();
     second.facts.groups = ['db'];
     second.facts.name = 'database';
@@ -76,7 +76,7 @@ describe('on one machine, without a key', () => {
     expect(first.api.member('database').card.groups).toEqual(['db']);
   });
 
-  test('who leaves is seen as left by all, stays out, and is back by a join', async () => {
+  test('a member that leaves is seen as left by all until it rejoins', async () => {
     const { first, second, third } = await trio();
     await second.api.leaveCluster();
     await vi.waitUntil(
@@ -92,7 +92,7 @@ describe('on one machine, without a key', () => {
     await untilAllSee([first, second, third]);
   });
 
-  test('who stops is dead to the others, with evidence, and no leave is told', async () => {
+  test('a stopped member is marked dead with evidence, not left', async () => {
     const { first, second, third } = await trio();
     await third.cluster.stop();
     await vi.waitUntil(
@@ -104,7 +104,7 @@ describe('on one machine, without a key', () => {
     expect(first.api.memberHistory().map(({ change }) => change)).toContain('died');
   });
 
-  test('an event reaches all, also who joins later', async () => {
+  test('an event reaches all members, including late joiners', async () => {
     const { first, second } = await trio();
     const event = first.api.broadcastEvent('deploy', 'v7');
     await vi.waitUntil(() => second.api.clusterEvents().length === 1, WITHIN);
@@ -114,7 +114,7 @@ describe('on one machine, without a key', () => {
     expect(() => first.api.broadcastEvent('two words', '')).toThrow();
   });
 
-  test('a ping tells a round trip, or why there was none', async () => {
+  test('ping returns a round-trip time or a failure reason', async () => {
     const { first, second, third } = await trio();
     await expect
       .poll(() => first.api.pingMember('web-2'), WITHIN)
@@ -127,8 +127,8 @@ describe('on one machine, without a key', () => {
   });
 });
 
-describe('what outlives a run', () => {
-  test('after all were down they find each other again, without seeds, each above its incarnation', async () => {
+describe('persistence', () => {
+  test('after a full outage members rejoin without seeds, with higher incarnations', async () => {
     const { first, second, third } = await trio();
     const before = [first, second, third].map(({ api }) => api.cluster());
     const lasts = before.map(({ id }) => first.api.member(id).card.incarnation);
@@ -147,7 +147,7 @@ describe('what outlives a run', () => {
     expect(one?.api.memberHistory().map(({ change }) => change)).toContain('joined');
   });
 
-  test('a damaged list of members is told, and the agent gossips without one', async () => {
+  test('a corrupt member list is reported, and gossip starts without it', async () => {
     const first = await rig.start('web-1');
     await first.cluster.stop();
     writeFileSync(join(first.dataDirectory, 'gossip/members.json'), '{"version":1');
@@ -160,7 +160,7 @@ describe('what outlives a run', () => {
 describe('beyond this machine', () => {
   const everywhere = { listen: { host: '0.0.0.0', port: null } };
 
-  test('without a key gossip is refused in one sentence that says what to do', async () => {
+  test('gossip without a key is refused with advice', async () => {
     const alone = await rig.start('web-1', { ...everywhere, zone: 'paris' });
     const { state, reason } = alone.api.cluster();
     expect(state).toBe('refused');
@@ -169,7 +169,7 @@ describe('beyond this machine', () => {
     expect(alone.log.lines.filter(({ level }) => level === 'error')).toHaveLength(1);
   });
 
-  test('a key that is put there opens it, and sealed agents find each other by it', async () => {
+  test('adding a key enables encrypted gossip between agents', async () => {
     const text = makeZoneKeyText();
     const first = await rig.start('web-1', everywhere);
     expect(first.api.cluster().state).toBe('refused');
@@ -189,7 +189,7 @@ describe('beyond this machine', () => {
     await untilAllSee([first, second]);
   });
 
-  test('another key joins nothing', async () => {
+  test('a different key cannot join', async () => {
     const first = rig.create('web-1');
     const second = rig.create('web-2');
     for (const { dataDirectory } of [first, second]) {
@@ -204,7 +204,7 @@ describe('beyond this machine', () => {
     expect(first.api.members()).toHaveLength(1);
   });
 
-  test('with a key that was retired nobody gets in, not even through one who did not know it yet', async () => {
+  test('a retired key cannot join, even through a member unaware of its retirement', async () => {
     const [former, next] = [makeZoneKeyText(), makeZoneKeyText()];
     const holding = (name: string, text: string) => {
       const member = rig.create(name);
@@ -233,7 +233,7 @@ describe('beyond this machine', () => {
     expect(other.api.clusterEvents()).toEqual([]);
   });
 
-  test('of an agent and its copy, sealed alike, the later goes on and the other falls silent', async () => {
+  test('of an agent and its clone, the newer continues and the older stops gossiping', async () => {
     const keys = parseKeyFile(makeZoneKeyText(), 'default', 'here');
     const start = async (name: string, seeds: readonly string[] = []) => {
       const member = rig.create(name, { seeds });
@@ -254,7 +254,7 @@ describe('beyond this machine', () => {
     expect(stateOf(witness, copy)).toBe('alive');
   });
 
-  test('a key that others may read is refused with what to do', async () => {
+  test('a key readable by others is rejected with advice', async () => {
     const first = rig.create('web-1');
     writeKeyFile(
       first.dataDirectory,
@@ -269,7 +269,7 @@ describe('beyond this machine', () => {
 });
 
 describe('zones', () => {
-  test('another zone is another cluster, and what was known of the first is not taken along', async () => {
+  test('a zone change discards the members of the previous zone', async () => {
     const { first, second, third } = await trio();
     expect(await second.api.changeZone('paris')).toEqual({ state: 'on', reason: '' });
     expect(second.api.cluster().zone).toBe('paris');
@@ -280,7 +280,7 @@ describe('zones', () => {
     expect(second.api.zones()).toMatchObject([{ name: 'paris', relation: 'own', members: 1 }]);
   });
 
-  test('what the configuration says outranks the server, which outranks nothing at all', async () => {
+  test('local configuration overrides the server, which overrides the default', async () => {
     const configured = await rig.start('web-1', { zone: 'lyon' });
     configured.cluster.setServerZone('paris');
     expect([configured.cluster.zone, configured.cluster.serverZone]).toEqual(['lyon', 'paris']);
@@ -293,7 +293,7 @@ describe('zones', () => {
   });
 });
 
-test('a sealed agent that is moved to another zone has left the old one, and is not dead', async () => {
+test('with encryption, an agent that changes zone is marked left, not dead', async () => {
   const keys = ['default', 'paris'].map((zone) => parseKeyFile(makeZoneKeyText(), zone, 'here'));
   const [ofDefault, ofParis] = keys as [ZoneKeys, ZoneKeys];
   const members = ['web-1', 'web-2'].map((name) => rig.create(name));
@@ -312,8 +312,8 @@ test('a sealed agent that is moved to another zone has left the old one, and is 
   expect(stays.api.memberHistory().map(({ change }) => change)).not.toContain('suspected');
 });
 
-describe('a join that does not work says what is in the way', () => {
-  test('without a key, or with another one', async () => {
+describe('a failed join reports its cause', () => {
+  test('with a missing or different key', async () => {
     const keyless = await rig.start('web-1');
     expect((await keyless.api.joinMembers('192.0.2.7')).reason).toMatch(
       /without a zone key.*"opsbro gossip zone key import".*, at 192\.0\.2\.7:6768$/,
@@ -330,7 +330,7 @@ describe('a join that does not work says what is in the way', () => {
   });
 });
 
-test('an agent joins one of a zone below by the key of that', async () => {
+test('an agent joins a subzone member with the subzone key', async () => {
   const places = [
     { name: 'top', parent: null },
     { name: 'low', parent: 'top' },
@@ -352,7 +352,7 @@ test('an agent joins one of a zone below by the key of that', async () => {
 });
 
 describe('another node', () => {
-  test('is made to leave by the master key of its zone, and by no other', async () => {
+  test('can be evicted only with the master key of its zone', async () => {
     const text = makeZoneKeyText();
     const path = join(rig.directory, 'zone.master.key');
     const keys = { ...parseKeyFile(text, 'default', 'here'), masterKey: openMasterKey(path) };
@@ -403,7 +403,7 @@ describe('another node', () => {
     expect(stateOf(first, third)).toBe('left');
   });
 
-  test('a master key is made once, and what is none is said to be none', () => {
+  test('a master key is created once, and an invalid one is rejected', () => {
     const path = join(rig.directory, 'zone.master.key');
     const made = openMasterKey(path);
     expect(openMasterKey(path)).toEqual(made);
@@ -416,14 +416,14 @@ describe('another node', () => {
   });
 });
 
-test('turned off it opens nothing and says so', async () => {
+test('disabled gossip opens no sockets and reports its status', async () => {
   const off = await rig.start('web-1', { isEnabled: false });
   expect(off.api.cluster()).toMatchObject({ state: 'off', address: '' });
   expect(off.api.cluster().reason).toContain('gossip.enabled');
   expect(readdirSync(off.dataDirectory)).toEqual(['identity']);
 });
 
-test('a configured port that is taken is refused, an unconfigured one gives way', async () => {
+test('a busy port is an error if configured, and falls back otherwise', async () => {
   const first = await rig.start('web-1');
   const [host = '', port] = first.api.cluster().address.split(':');
   const taken = await rig.start('web-2', { listen: { host, port: Number(port) } });
@@ -433,7 +433,7 @@ test('a configured port that is taken is refused, an unconfigured one gives way'
   expect(free.api.cluster().state).toBe('on');
 });
 
-test('two of a zone speak for it, and when one dies another takes its place', async () => {
+test('a zone elects two relays and replaces one that dies', async () => {
   const { first, second, third } = await trio();
   const fourth = await rig.start('web-4', { seeds: [first.api.cluster().address], relay: 'never' });
   const all = [first, second, third, fourth];

@@ -28,7 +28,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 describe('the identity of a node', () => {
-  test('is made once, and is the same at each start', () => {
+  test('is created once and stable across starts', () => {
     const first = openIdentity(directory);
     const second = openIdentity(directory);
     expect(second.nodeId).toBe(first.nodeId);
@@ -37,7 +37,7 @@ describe('the identity of a node', () => {
     expect(first.nodeId).toBe(nodeIdOf(first.publicKey));
   });
 
-  test('lies in a file that only its owner may read, with nothing left beside it', () => {
+  test('is stored in an owner-only file, without leftover files', () => {
     openIdentity(directory);
     expect(statSync(path).mode & 0o777).toBe(0o600);
     expect(statSync(join(directory, 'identity')).mode & 0o777).toBe(0o700);
@@ -55,7 +55,7 @@ describe('the identity of a node', () => {
     expect(verify(null, Buffer.from('something else'), key, sign(bytes))).toBe(false);
   });
 
-  test('outlives a first start that was killed while it wrote the key', () => {
+  test('survives a kill during the first key write', () => {
     mkdirSync(join(directory, 'identity'), { mode: 0o700 });
     writeFileSync(`${path}.new`, '-----BEGIN PRIV');
     const { nodeId } = openIdentity(directory);
@@ -95,7 +95,7 @@ describe('the identity of a node', () => {
     expect(() => openIdentity(directory)).toThrow(/is a link/);
   });
 
-  test('is not made in a directory that is a link', () => {
+  test('is not created in a symlinked directory', () => {
     const elsewhere = join(directory, 'elsewhere');
     mkdirSync(elsewhere);
     symlinkSync(elsewhere, join(directory, 'identity'));

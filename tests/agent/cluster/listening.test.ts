@@ -2,14 +2,14 @@ import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, test } from 'vitest';
 import { advertisedAddresses, listeningOf } from '@/agent/cluster/listening';
 
-describe('where an agent listens', () => {
-  test('without a key on this machine alone, with one everywhere; the port may be another', () => {
+describe('listen address', () => {
+  test('is loopback without a key and all interfaces with one; the port may fall back', () => {
     const usual = { port: 6_768, mayMove: true };
     expect(listeningOf({ listen: null }, false)).toEqual({ hosts: ['127.0.0.1'], ...usual });
     expect(listeningOf({ listen: null }, true)).toEqual({ hosts: ['::', '0.0.0.0'], ...usual });
   });
 
-  test('a port that was configured is taken or none', () => {
+  test('a configured port has no fallback', () => {
     const listen = { host: '192.0.2.7', port: 7_000 };
     expect(listeningOf({ listen }, true)).toEqual({
       hosts: ['192.0.2.7'],
@@ -23,7 +23,7 @@ describe('where an agent listens', () => {
   });
 });
 
-describe('what it advertises', () => {
+describe('advertised addresses', () => {
   const card = (address: string, internal = false): NetworkInterfaceInfo =>
     address.includes(':')
       ? { address, netmask: '', mac: '', internal, cidr: null, family: 'IPv6', scopeid: 0 }
@@ -34,7 +34,7 @@ describe('what it advertises', () => {
     eth1: [card('198.51.100.7'), card('169.254.0.9')],
   };
 
-  test('listening everywhere, the addresses of the machine that mean something to others', () => {
+  test('are the routable host addresses when listening on all interfaces', () => {
     expect(advertisedAddresses({ advertise: null }, '[::]:7000', interfaces)).toEqual([
       '192.0.2.7:7000',
       '198.51.100.7:7000',
@@ -46,18 +46,18 @@ describe('what it advertises', () => {
     ]);
   });
 
-  test('never an unspecified one, also on a machine without a network', () => {
+  test('never include the unspecified address, even without a network', () => {
     expect(advertisedAddresses({ advertise: null }, '[::]:7000', { lo: interfaces.lo })).toEqual([
       '127.0.0.1:7000',
     ]);
   });
 
-  test('at most four', () => {
+  test('are limited to four', () => {
     const many = { eth0: [1, 2, 3, 4, 5, 6].map((last) => card(`192.0.2.${last}`)) };
     expect(advertisedAddresses({ advertise: null }, '0.0.0.0:7000', many)).toHaveLength(4);
   });
 
-  test('listening on one address, that; and what was configured before all', () => {
+  test('use the specific listen address unless configured explicitly', () => {
     expect(advertisedAddresses({ advertise: null }, '192.0.2.7:7000', interfaces)).toEqual([
       '192.0.2.7:7000',
     ]);

@@ -8,7 +8,7 @@ const resolve = async (name: string) => {
   return ['192.0.2.1', '2001:db8::1'];
 };
 
-test('an address is itself, a name all of its addresses, with the usual port where none was said', async () => {
+test('addresses are kept, names resolve to all addresses, and the port has a default', async () => {
   expect(await addressesOf('192.0.2.9', resolve)).toEqual(['192.0.2.9:6768']);
   expect(await addressesOf('[2001:db8::9]:7', resolve)).toEqual(['[2001:db8::9]:7']);
   expect(await addressesOf('db-1:7', resolve)).toEqual(['192.0.2.1:7', '[2001:db8::1]:7']);
@@ -16,7 +16,7 @@ test('an address is itself, a name all of its addresses, with the usual port whe
   await expect(addressesOf('nowhere', resolve)).rejects.toThrow('ENOTFOUND');
 });
 
-test('a seed that nobody knows is told and hides no other', async () => {
+test('an unresolvable seed is reported and does not affect others', async () => {
   const log = new QuietLog();
   const found = await resolveSeeds(
     ['nowhere', '192.0.2.1', 'db-1', '192.0.2.1:6768'],
@@ -27,7 +27,7 @@ test('a seed that nobody knows is told and hides no other', async () => {
   expect(JSON.stringify(log.lines)).toContain('failed to resolve a seed');
 });
 
-test('of those that were found a relay of the own zone is joined first, the same one by everybody', () => {
+test('all agents prefer the same discovered relay of their own zone', () => {
   const at = (address: string, zone: string, isRelay: boolean) => ({
     name: address,
     zone,

@@ -27,7 +27,7 @@ function cardOf({ cluster }: RiggedMember): RpcReceiver {
   return cluster.requireGossip().gossip.self.card;
 }
 
-test('parts of two agents ask one another, and know who asks', async () => {
+test('agents exchange requests and identify the caller', async () => {
   const [one, other] = [await started('one'), await started('other')];
   const heard: unknown[] = [];
   lettersOf(other).serve('alerts', (from, body) => heard.push([from, body]));
@@ -48,7 +48,7 @@ describe('with the key of the zone', () => {
   });
   afterEach(() => thief.remove());
 
-  test('nobody writes in the name of another, whose seal anybody can use', async () => {
+  test('a member cannot impersonate another', async () => {
     const [one, other] = [await started('one'), await started('other')];
     const heard: unknown[] = [];
     lettersOf(other).serve('alerts', (from) => heard.push(from));
@@ -59,7 +59,7 @@ describe('with the key of the zone', () => {
     expect(heard).toEqual([]);
   });
 
-  test('nobody passes on what another wrote, but once to the run that it was written to', async () => {
+  test('a signed request is accepted once, and only by its target run', async () => {
     const [one, other] = [await started('one'), await started('other')];
     const heard: unknown[] = [];
     lettersOf(other).serve('alerts', (_, body) => heard.push(body));

@@ -56,7 +56,7 @@ async function saved(kept: Snapshot): Promise<void> {
   await file.close();
 }
 
-test('what was saved is there for the next run, signatures and all, for its owner alone', async () => {
+test('a snapshot is restored with signatures and is owner-only', async () => {
   await saved(snapshot);
   const read = open().load();
   expect(read).toEqual(snapshot);
@@ -67,7 +67,7 @@ test('what was saved is there for the next run, signatures and all, for its owne
   expect(readdirSync(directory)).toEqual(['members.json']);
 });
 
-test('of many saves in a row the last is the one that stays', async () => {
+test('the last of consecutive saves wins', async () => {
   const file = open();
   for (let incarnation = 1; incarnation <= 50; incarnation++)
     file.save({ ...snapshot, incarnation });
@@ -75,18 +75,18 @@ test('of many saves in a row the last is the one that stays', async () => {
   expect(open().load()?.incarnation).toBe(50);
 });
 
-test('a first start has nothing and says nothing', () => {
+test('a first start has no snapshot and logs nothing', () => {
   expect(open().load()).toBeUndefined();
   expect(log.lines).toEqual([]);
 });
 
-test('members of another zone are forgotten, the incarnation and the history are not', async () => {
+test('a zone change discards members but keeps the incarnation and history', async () => {
   await saved(snapshot);
   expect(open('paris').load()).toEqual({ incarnation: 41, members: [], history: [change] });
 });
 
 test.each(['', '{', '[]', '{"version":2}', '\0\0\0'])(
-  'a file that holds %j is told and done without',
+  'a file containing %j is reported and ignored',
   (text) => {
     writeFileSync(path, text);
     expect(open().load()).toBeUndefined();
@@ -94,7 +94,7 @@ test.each(['', '{', '[]', '{"version":2}', '\0\0\0'])(
   },
 );
 
-test('one damaged member is left out and told; the others stay', async () => {
+test('a corrupt member is reported and skipped; others are kept', async () => {
   await saved(snapshot);
   const stored = JSON.parse(readFileSync(path, 'utf8'));
   stored.members[1].news = `${stored.members[1].news.slice(0, 40)}AAAA`;
@@ -104,13 +104,13 @@ test('one damaged member is left out and told; the others stay', async () => {
   expect(JSON.stringify(log.lines)).toContain('invalid stored members');
 });
 
-test('a disk that takes nothing costs a warning and nothing else', async () => {
+test('a write failure only logs a warning', async () => {
   rmSync(directory, { recursive: true });
   await saved(snapshot);
   expect(JSON.stringify(log.lines)).toContain('failed to save the member list');
 });
 
-test.each([0, 32, 33, 1_000])('a history of %i changes comes back as it was', async (length) => {
+test.each([0, 32, 33, 1_000])('a history of %i changes round-trips', async (length) => {
   const history = Array.from({ length }, (_, incarnation) => ({ ...change, incarnation }));
   await saved({ ...snapshot, history });
   expect(open().load()?.history).toEqual(history);

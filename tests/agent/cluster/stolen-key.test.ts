@@ -93,7 +93,7 @@ async function probe(by: RiggedMember, of: RiggedMember) {
 test.each([
   ['a later run', LATER_RUN],
   ['the last counter', LAST_COUNTER],
-])('who forges %s of a member makes nobody suspect it', async (_, forgery) => {
+])('forging %s of a member causes no suspicion', async (_, forgery) => {
   const [victim, ...others] = await startAll('web-1', 'web-2', 'web-3');
   if (victim === undefined) throw new Error('nobody started');
   await cutOff(victim, others, forgery);
@@ -106,7 +106,7 @@ test.each([
   }
 });
 
-test('one whom the thief has cut off, and its own members accuse, answers whoever looks for itself', async () => {
+test('a suspected member isolated by a stolen key still responds to direct probes', async () => {
   const [victim, honest, ...thieves] = await startAll('web-1', 'web-2', 'thief-1', 'thief-2');
   if (victim === undefined || honest === undefined) throw new Error('nobody started');
   await cutOff(victim, [honest, ...thieves], LATER_RUN);

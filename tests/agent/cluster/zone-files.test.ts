@@ -16,7 +16,7 @@ function write(files: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
 }
 
-test('zones stand in those that name them, in our form and in that of the original', () => {
+test('zones nest under those that list them, in native and original formats', () => {
   write({
     'internet.yaml': 'name: internet\nsub-zones: [lan, dmz]\n',
     'lan.yml': 'zone:\n  name: lan\n  sub-zones:\n    - cabinet\n',
@@ -32,7 +32,7 @@ test('zones stand in those that name them, in our form and in that of the origin
   });
 });
 
-test('what is wrong is a sentence with its file, and the others count', () => {
+test('errors name their file, and other zones still load', () => {
   write({
     'a.yaml': 'name: a\nsub-zones: [c]\n',
     'b.yaml': 'name: b\nsub-zones: [c]\n',
@@ -47,6 +47,6 @@ test('what is wrong is a sentence with its file, and the others count', () => {
   expect(faults[2]).toContain('cut.yaml');
 });
 
-test('no directory is no zone', () => {
+test('a missing directory gives no zones', () => {
   expect(readZoneFiles(join(directory, 'none'))).toEqual({ places: [], faults: [] });
 });

@@ -22,7 +22,7 @@ const disks = each(
 );
 
 describe('numbers', () => {
-  test('a number below a device is a series of the metric, told apart by its label', () => {
+  test('a per-device number becomes a labelled series', () => {
     const data = { '/Var': { total: 100, pct_used: 41.5, type: 'ext4' } };
     const { samples } = flatten('diskusage', disks, data);
 
@@ -54,13 +54,13 @@ describe('numbers', () => {
     [0.25, 0.25],
     [0.000_123_456_7, 0.000_123],
     [2 ** 53, 2 ** 53],
-  ])('a number has no more digits than were measured: %d is kept as %d', (value, kept) => {
+  ])('excess precision is removed: %d is stored as %d', (value, kept) => {
     const spec = group({ value: gauge('percent', 'Share.') });
     const { samples } = flatten('test', spec, { value });
     expect(samples.map((sample) => sample.value)).toEqual([kept]);
   });
 
-  test('keys of the kernel’s own choosing become metrics in lower case', () => {
+  test('dynamic kernel keys become lower-case metrics', () => {
     const spec = open({ phys_used: gauge('percent', 'Used.') }, counter('kB', 'From the kernel.'));
     const { samples } = flatten('memory', spec, { phys_used: 5, HugePages_Total: 7 });
 
@@ -87,7 +87,7 @@ describe('numbers', () => {
     expect(later[1]?.series).toEqual(gone?.series);
   });
 
-  test('a mount point longer than a label may be is cut, and two of them stay apart', () => {
+  test('overlong mount points are truncated to distinct labels', () => {
     const run = createFlattener('diskusage', each('mount', gauge('MB', 'Size.')));
     const long = `/var/lib/${'x'.repeat(400)}`;
     const paths = run({ [`${long}a`]: 1, [`${long}b`]: 2 }).samples.map(
@@ -223,13 +223,13 @@ const NONSENSE: readonly [string, Spec, unknown, string][] = [
 ];
 
 test.each(NONSENSE)(
-  '%s is refused with a sentence that names the place',
+  '%s is rejected with its path',
   (_, spec, data, words) => {
     expect(() => flatten('load', spec, data)).toThrow(words);
   },
 );
 
-describe('what others send', () => {
+describe('received metrics', () => {
   const spec = group({ own: gauge('count', 'Own.'), told: received('Told.') });
   const sample = (path: string, value: number, atMs?: number) => ({
     series: { metric: path, labels: {}, path, unit: 'count', kind: 'gauge', help: '' } as const,
@@ -237,7 +237,7 @@ describe('what others send', () => {
     ...(atMs === undefined ? {} : { atMs }),
   });
 
-  test('what holds now is seen, and what is new becomes history', () => {
+  test('current values are visible, and new ones are stored as history', () => {
     const standing = [sample('x.told.a', 2, 2_000)];
     const news = [sample('x.told.a', 1.000_04, 1_000), sample('x.told.a', 2, 2_000)];
     const flat = flatten('x', spec, { own: 7, told: { standing, news } });

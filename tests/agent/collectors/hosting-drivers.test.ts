@@ -33,7 +33,7 @@ describe('which hosting drivers are active', () => {
     expect(NAMES.filter(isActive)).toEqual(active);
   });
 
-  test('at a hoster it is the hoster’s, with the hypervisor’s below it', async () => {
+  test("a cloud host has its provider's driver and its hypervisor's", async () => {
     const tag = '/sys/class/dmi/id/chassis_asset_tag';
     const azure = {
       '/sys/class/dmi/id/sys_vendor': 'Microsoft Corporation',
@@ -44,7 +44,7 @@ describe('which hosting drivers are active', () => {
     expect(NAMES.filter(isActive)).toEqual(['azure', 'hyperv']);
   });
 
-  test('is missing, and not false, before anything was found', () => {
+  test('the value is missing, not false, before collection', () => {
     const nothing = { tree: () => undefined };
     for (const has of [() => true, () => false]) {
       expect(hostingDrivers({ has, ...nothing })('ec2')).toBeInstanceOf(Missing);

@@ -17,7 +17,7 @@ function keeper(wish: { key: string | undefined }) {
   return { events, packed };
 }
 
-test('what a collector keeps is opened once and closed when its agent stops', async () => {
+test('a collector resource is opened once and closed on shutdown', async () => {
   const { events, packed } = keeper({ key: 'a' });
   const { clock, runner } = bench([packed]);
   runner.start();
@@ -27,7 +27,7 @@ test('what a collector keeps is opened once and closed when its agent stops', as
   expect(events).toEqual(['open a', 'close a']);
 });
 
-test('another key closes the one before first, and a run that asks for none closes it', async () => {
+test('a resource is closed when its key changes or a run does not request it', async () => {
   const wish: { key: string | undefined } = { key: 'a' };
   const { events, packed } = keeper(wish);
   const { clock, runner } = bench([packed]);
@@ -40,7 +40,7 @@ test('another key closes the one before first, and a run that asks for none clos
   expect(events).toEqual(['open a', 'close a', 'open b', 'close b']);
 });
 
-test('it is closed when another version of the collector takes over, before that opens its own', async () => {
+test('a resource is closed before a new collector version opens its own', async () => {
   const events: string[] = [];
   const version = (name: string) =>
     fake('keeper', async ({ keep }) => {
@@ -59,7 +59,7 @@ test('it is closed when another version of the collector takes over, before that
   expect(events).toEqual(['open old', 'close old', 'open new', 'close new']);
 });
 
-test('what opens after the agent has stopped is closed at once', async () => {
+test('a resource that opens after shutdown is closed immediately', async () => {
   const events: string[] = [];
   let open: () => void = () => undefined;
   const slow = fake('slow', async ({ keep }) => {

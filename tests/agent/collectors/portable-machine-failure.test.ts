@@ -8,7 +8,7 @@ afterAll(() => {
   process.env.PATH = path;
 });
 
-test('what the library cannot tell is an error in its words, each time, and hurts nothing else', async () => {
+test('library failures keep their message on every call and are isolated', async () => {
   const machine = createPortableMachine();
   await expect(machine.disks()).rejects.toThrow(/^node-os-utils: .+/);
   await expect(machine.disks()).rejects.toThrow(/^node-os-utils: .+/);

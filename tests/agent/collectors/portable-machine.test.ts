@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { createPortableMachine } from '@/agent/collectors/portable-machine';
 
 /** The library knows Linux as well, so that what it says can be held against `/proc` here. */
-describe.runIf(process.platform === 'linux')('what node-os-utils tells of this machine', () => {
+describe.runIf(process.platform === 'linux')('node-os-utils on this host', () => {
   const machine = createPortableMachine();
 
-  test('the shares of the processors add up, at once and from call to call', async () => {
+  test('CPU percentages add up on the first and later calls', async () => {
     for (let call = 0; call < 3; call += 1) {
       const { user, system, idle } = await machine.cpuPercent();
       for (const share of [user, system, idle]) expect(share).toBeGreaterThanOrEqual(0);
@@ -26,7 +26,7 @@ describe.runIf(process.platform === 'linux')('what node-os-utils tells of this m
     expect(await machine.cpuModel()).toBe(os.cpus()[0]?.model);
   });
 
-  test('memory has the size that the operating system says, and what is not free is used', async () => {
+  test('total memory matches the OS and equals free plus used', async () => {
     const { total, free, used } = await machine.memoryBytes();
     expect(total).toBe(os.totalmem());
     expect(used).toBe(total - free);

@@ -11,7 +11,7 @@ test('a counter has no rate on the first run, and its growth per second after th
   expect(rates.rate('packets', 700)).toBe(0);
 });
 
-test('a counter that went back has no rate once, and is measured from where it is', () => {
+test('a counter reset skips one rate and sets a new baseline', () => {
   const rates = createRates();
   rates.begin(0);
   rates.rate('packets', 500);
@@ -29,7 +29,7 @@ test('two runs at the same moment give no rate instead of infinity', () => {
   expect(rates.rate('packets', 2)).toBeUndefined();
 });
 
-test('what is not a number is no counter, and spoils nothing', () => {
+test('a non-numeric value is ignored', () => {
   const rates = createRates();
   rates.begin(0);
   rates.rate('packets', Number.NaN);
@@ -39,7 +39,7 @@ test('what is not a number is no counter, and spoils nothing', () => {
   expect(rates.rate('packets', 6)).toBe(1);
 });
 
-test('a device that was away for one run starts anew: what is not named is forgotten', () => {
+test('a device absent for one run loses its baseline', () => {
   const rates = createRates();
   rates.begin(0);
   rates.rate('sda', 100);

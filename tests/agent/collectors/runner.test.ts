@@ -7,8 +7,8 @@ import { bench, fake, good, MINUTE, SECOND } from './runner-bench';
 
 const never = () => new Promise<never>(() => undefined);
 
-describe('one that fails', () => {
-  test('a collector that throws is in error with its words, and the others go on', async () => {
+describe('a failing collector', () => {
+  test('reports the thrown message and does not affect others', async () => {
     const { clock, told, runner } = bench([
       fake('bad', () => Promise.reject(new Error('cannot read /proc/bad')), {
         fix: 'Mount /proc.',
@@ -47,7 +47,7 @@ describe('one that fails', () => {
     },
   );
 
-  test('the last good data stay, with the time of the run that gave them', async () => {
+  test('keeps the last good data with its timestamp', async () => {
     let broken = false;
     const { clock, runner } = bench([
       fake('sometimes', () => {
@@ -79,7 +79,7 @@ describe('one that fails', () => {
   });
 });
 
-describe('one that hangs', () => {
+describe('a hanging collector', () => {
   test('is abandoned at its time-out, and the others never wait for it', async () => {
     let calls = 0;
     const { clock, told, runner } = bench([
@@ -109,7 +109,7 @@ describe('one that hangs', () => {
     expect(told.values('fine.value').length).toBeGreaterThanOrEqual(6);
   });
 
-  test('is told so by its signal, and what it gives late is thrown away', async () => {
+  test('is aborted by its signal, and late results are discarded', async () => {
     let aborted = false;
     const late: ((outcome: ReturnType<typeof good>) => void)[] = [];
     const { clock, told, runner } = bench([
@@ -133,7 +133,7 @@ describe('one that hangs', () => {
     expect(late.length).toBeGreaterThan(1);
   });
 
-  test('spoils no rate by what it does late', async () => {
+  test('cannot corrupt rates with late updates', async () => {
     const gates: (() => void)[] = [];
     let hang = false;
     const { clock, told, runner } = bench([
@@ -170,7 +170,7 @@ describe('one that hangs', () => {
   });
 });
 
-describe('states that are no fault', () => {
+describe('non-error states', () => {
   test('not eligible and missing configuration carry their reasons', async () => {
     const { clock, told, runner } = bench([
       fake('raid', () => ({ kind: 'not-eligible', reason: 'no /proc/mdstat' })),
@@ -193,7 +193,7 @@ describe('states that are no fault', () => {
     ]);
   });
 
-  test('what could not be loaded is in error from the start and never runs', async () => {
+  test('a collector that failed to load starts in error and never runs', async () => {
     const { clock, told, runner } = bench([
       { kind: 'broken', pack: 'mine', name: 'typo', reason: 'it does not parse', fix: 'Mend it.' },
     ]);
@@ -205,7 +205,7 @@ describe('states that are no fault', () => {
     await expect(runner.runNow('typo')).rejects.toMatchObject({ code: 'CONFLICT' });
   });
 
-  test('what is switched off does not run and says who switched it off', async () => {
+  test('a disabled collector does not run and reports what disabled it', async () => {
     const { clock, runner } = bench([fake('noisy', () => good())], {
       settings: { noisy: { enabled: false } },
     });
@@ -217,8 +217,8 @@ describe('states that are no fault', () => {
   });
 });
 
-describe('what the sink is told', () => {
-  test('a status that says nothing new comes three times a minute', async () => {
+describe('reporting to the sink', () => {
+  test('an unchanged status is reported three times a minute', async () => {
     const { clock, told, runner } = bench([fake('steady', () => good())]);
     runner.start();
     await clock.advance(10 * MINUTE);
@@ -227,7 +227,7 @@ describe('what the sink is told', () => {
     expect(told.statuses.length).toBeLessThanOrEqual(32);
   });
 
-  test('a change of state is an event at once, but a good start is none', async () => {
+  test('a state change emits an event immediately, but a successful start does not', async () => {
     let broken = false;
     const { clock, told, runner } = bench([
       fake('disk', () => {
@@ -250,7 +250,7 @@ describe('what the sink is told', () => {
     expect(told.statuses.map(({ state }) => state)).toEqual(['ok', 'error', 'ok']);
   });
 
-  test('facts come when they change, and null when the thing is gone', async () => {
+  test('facts are reported on change, and as null when gone', async () => {
     let version = 1;
     let gone = false;
     const shape = group({ version: fact<number>('Version.') });
@@ -279,7 +279,7 @@ describe('what the sink is told', () => {
     expect(runner.tree('os')).toBeUndefined();
   });
 
-  test('a sink that fails costs a report and not the agent', async () => {
+  test('a sink failure loses a report without crashing the agent', async () => {
     const { clock, told, runner } = bench([fake('fine', () => good())]);
     told.samples = () => {
       throw new Error('no space left');
@@ -289,7 +289,7 @@ describe('what the sink is told', () => {
     expect(runner.report('fine').runs).toBeGreaterThanOrEqual(6);
   });
 
-  test('a clock that jumps is told, and samples keep the time that was shown', async () => {
+  test('a clock jump is reported, and samples keep wall clock time', async () => {
     const { clock, told, runner } = bench([fake('fine', () => good())]);
     runner.start();
     await clock.advance(5 * SECOND);
@@ -323,7 +323,7 @@ describe('what the sink is told', () => {
     expect(new Set(told.batches.map(({ atMs }) => atMs)).size).toBe(1);
   });
 
-  test('a clock that is slewed is no jump', async () => {
+  test('clock slew is not a jump', async () => {
     const { clock, told, runner } = bench([fake('fine', () => good())]);
     runner.start();
     for (let round = 0; round < 20; round++) {
@@ -333,7 +333,7 @@ describe('what the sink is told', () => {
     expect(told.events).toEqual([]);
   });
 
-  test('nothing is told after the stop, not even by a run that was going on', async () => {
+  test('nothing is reported after a stop, even by a run in progress', async () => {
     const gates: ((outcome: ReturnType<typeof good>) => void)[] = [];
     const { clock, told, runner } = bench([
       fake('slow', () => new Promise((resolve) => gates.push(resolve))),
@@ -350,7 +350,7 @@ describe('what the sink is told', () => {
 });
 
 describe('rates', () => {
-  test('are there a second after the first run, once and for those alone that use them', async () => {
+  test('trigger one extra run after a second, only for collectors that use them', async () => {
     let bytes = 0;
     let plain = 0;
     const shape = group({
@@ -379,7 +379,7 @@ describe('rates', () => {
 });
 
 describe('intervals', () => {
-  test('one that the server asks for holds at once, and the pack’s when it is taken back', async () => {
+  test('a server override applies immediately, and removing it restores the pack interval', async () => {
     let runs = 0;
     const { clock, told, runner } = bench([
       fake(
@@ -406,7 +406,7 @@ describe('intervals', () => {
     expect(runs).toBe(2);
   });
 
-  test('what the machine’s own configuration says outranks the server', async () => {
+  test('local configuration overrides the server', async () => {
     const { runner } = bench([fake('mine', () => good())], {
       settings: { mine: { intervalMs: 30 * SECOND } },
     });
@@ -421,8 +421,8 @@ describe('intervals', () => {
   });
 });
 
-describe('by hand', () => {
-  test('a run out of turn gives the report of that run', async () => {
+describe('manual runs', () => {
+  test('return the report of that run', async () => {
     let value = 0;
     const { clock, runner } = bench([fake('hand', () => good(++value))]);
     runner.start();
@@ -433,7 +433,7 @@ describe('by hand', () => {
     expect(runner.tree('hand')?.samples[0]?.value).toBe(runs + 1);
   });
 
-  test('it waits for the run that is going on instead of starting another', async () => {
+  test('wait for a run in progress instead of starting another', async () => {
     const gates: ((outcome: ReturnType<typeof good>) => void)[] = [];
     const { clock, runner } = bench([
       fake('slow', () => new Promise((resolve) => gates.push(resolve))),
@@ -453,8 +453,8 @@ describe('by hand', () => {
   });
 });
 
-describe('other collectors while it runs', () => {
-  test('what is the same keeps its state and its turn, and sees new parameters', async () => {
+describe('reloading collectors', () => {
+  test('an unchanged collector keeps its state and schedule, and sees new parameters', async () => {
     const seen: string[] = [];
     const same = fake('same', ({ parameters }) => {
       seen.push(parameters.text('word'));
@@ -492,7 +492,7 @@ describe('other collectors while it runs', () => {
     expect(runner.report('probe').state).toBe('ok');
   });
 
-  test('a new one soon runs, at the interval that the server asked for before it was there', async () => {
+  test('a new collector runs soon, at an interval that the server set earlier', async () => {
     const { clock, runner } = bench([]);
     runner.start();
     runner.setIntervals({ late: 30 * SECOND });
@@ -502,7 +502,7 @@ describe('other collectors while it runs', () => {
     expect(runner.report('late')).toMatchObject({ state: 'ok', runs: 1, intervalMs: 30 * SECOND });
   });
 
-  test('one that is changed starts afresh, and what its last run still gives is thrown away', async () => {
+  test('a changed collector restarts, and its pending result is discarded', async () => {
     const gates: ((outcome: ReturnType<typeof good>) => void)[] = [];
     const { clock, told, runner } = bench([
       fake('changed', () => new Promise((resolve) => gates.push(resolve))),
@@ -515,7 +515,7 @@ describe('other collectors while it runs', () => {
     expect(new Set(told.values('changed.value'))).toEqual(new Set([2]));
   });
 
-  test('one that is gone is told once, and runs no more', async () => {
+  test('a removed collector is reported once and stops running', async () => {
     let runs = 0;
     const gone = fake('gone', () => {
       runs += 1;

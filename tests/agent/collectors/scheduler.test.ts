@@ -82,7 +82,7 @@ describe('the grid', () => {
     expect(phases.size).toBeGreaterThan(30);
   });
 
-  test('a process that was held up makes up for nothing', async () => {
+  test('a stalled process skips missed runs', async () => {
     const { clock, lag, timesOf } = schedule([SECOND]);
     await clock.advance(10 * SECOND);
     const before = timesOf('job-0').length;
@@ -92,8 +92,8 @@ describe('the grid', () => {
   });
 });
 
-describe('one that does not return', () => {
-  test('holds up none of those after it in the same wake-up', async () => {
+describe('a hanging job', () => {
+  test('does not block later jobs in the same wake-up', async () => {
     const { clock, timesOf } = schedule([10 * SECOND, 10 * SECOND, 10 * SECOND], {
       run: (name) => (name === 'job-0' ? new Promise(() => undefined) : Promise.resolve()),
     });
@@ -105,7 +105,7 @@ describe('one that does not return', () => {
 });
 
 describe('changes while running', () => {
-  test('a shorter interval holds at once', async () => {
+  test('a shorter interval applies immediately', async () => {
     const { clock, scheduler, timesOf } = schedule([5 * MINUTE]);
     await clock.advance(30 * SECOND);
     const before = timesOf('job-0').length;
@@ -121,7 +121,7 @@ describe('changes while running', () => {
     expect(timesOf('job-0')).toHaveLength(1);
   });
 
-  test('a run asked for out of turn comes when asked, and the grid holds after it', async () => {
+  test('an extra run happens on time and does not shift the schedule', async () => {
     const { clock, scheduler, timesOf } = schedule([10 * SECOND, 10 * SECOND]);
     await clock.advance(25 * SECOND);
     const askedMs = clock.nowMs();

@@ -34,7 +34,7 @@ test('space is counted in bytes', async () => {
   });
 });
 
-test('a file system that does not answer is given up after two seconds, by name', async () => {
+test('an unresponsive file system times out after two seconds and is named', async () => {
   const clock = new FakeClock();
   const reader = createSpaceReader(clock, fileSystems('/mnt/dead').ask);
   const space = reader.read('/mnt/dead');
@@ -60,7 +60,7 @@ test('a file system that hangs is not asked again until it has answered', async 
   expect(asked).toEqual(['/mnt/dead', '/mnt/dead']);
 });
 
-test('two callers at once share one question', async () => {
+test('concurrent callers share one request', async () => {
   const { ask, asked } = fileSystems();
   const reader = createSpaceReader(new FakeClock(), ask);
   const [one, two] = await Promise.all([reader.read('/'), reader.read('/')]);
@@ -68,7 +68,7 @@ test('two callers at once share one question', async () => {
   expect(asked).toEqual(['/']);
 });
 
-test('dead file systems never take the last thread: the fourth waits and says for whom', async () => {
+test('hung file systems never use the last thread: the fourth waits and names the blockers', async () => {
   const clock = new FakeClock();
   const dead = ['/mnt/a', '/mnt/b', '/mnt/c'];
   const { ask, asked, revive } = fileSystems(...dead);
@@ -87,7 +87,7 @@ test('dead file systems never take the last thread: the fourth waits and says fo
   await expect(reader.read('/home')).resolves.toMatchObject({ totalBytes: 4_096_000 });
 });
 
-test('a path that is no file system fails with the reason of the system', async () => {
+test('an invalid path fails with the system error', async () => {
   const reader = createSpaceReader(new FakeClock());
   await expect(reader.read('/there/is/no/such/path')).rejects.toThrow(
     'Cannot read /there/is/no/such/path: it does not exist',

@@ -31,7 +31,7 @@ function file(name: string, content: string | Uint8Array): string {
   return path;
 }
 
-test('names come out right in every alphabet', () => {
+test('non-ASCII names are decoded correctly', () => {
   expect(host.readText(file('names', 'Zoë Łukasz 東京 🦊\n'))).toBe('Zoë Łukasz 東京 🦊\n');
 });
 
@@ -58,7 +58,7 @@ test('a missing file says its path and that it does not exist', () => {
   expect(host.readLink(path)).toBeUndefined();
 });
 
-test('a file that is not ours says so', () => {
+test('an unreadable file reports a permission error', () => {
   const path = file('secret', 'secret');
   chmodSync(path, 0);
   // Root may read any file, so it reads as the user nobody.
@@ -71,14 +71,14 @@ test('a file that is not ours says so', () => {
   }
 });
 
-test('a directory is no text, and a pipe in place of a file holds nobody up', () => {
+test('reading a directory fails, and a pipe does not block', () => {
   expect(host.tryText(folder)).toBeUndefined();
   const pipe = join(folder, 'pipe');
   execFileSync('/bin/sh', ['-c', 'mkfifo "$0"', pipe]);
   expect(host.readText(pipe)).toBe('');
 });
 
-test('directories, links and times are told as they are', () => {
+test('reports directories, links and timestamps', () => {
   const directory = join(folder, 'directory');
   mkdirSync(directory);
   writeFileSync(join(directory, 'b'), '');
@@ -92,7 +92,7 @@ test('directories, links and times are told as they are', () => {
   expect(host.modifiedMs(join(directory, 'a'))).toBe(1_700_000_000_000);
 });
 
-test('the host knows what the operating system says of itself', () => {
+test('exposes operating system information', () => {
   expect(host).toMatchObject({
     platform: process.platform,
     hostname: os.hostname(),
@@ -110,7 +110,7 @@ test('space is what statfs(2) says', async () => {
 });
 
 describe.runIf(process.platform === 'linux')('on Linux', () => {
-  test('files of /proc, which say that they are empty, are read', () => {
+  test('reads /proc files that report a size of zero', () => {
     expect(host.readText('/proc/meminfo')).toMatch(/^MemTotal: .*\nMemFree: [\s\S]*\n$/);
   });
 

@@ -16,7 +16,7 @@ rules:
   - file-rights: {file: /etc/group, owner: root}
 `;
 
-test('a rule in the form of this project is its type with its parameters', () => {
+test('a native rule compiles to its type and parameters', () => {
   const rules = compileRules(ruleFile('passwd', OWN), language);
   expect(rules).toMatchObject({
     id: 'test.passwd',
@@ -32,14 +32,14 @@ test('a rule in the form of this project is its type with its parameters', () =>
   expect([...rules.collectors]).toEqual(['system']);
 });
 
-test('the version of a rule follows what it says, not where it stands', () => {
+test("a rule's version depends on its content, not its position", () => {
   const versionOf = (text: string) =>
     compileRules(ruleFile('passwd', text), language).rules.at(-1)?.version;
   expect(versionOf(OWN.replace('rules:', 'rules:\n  - group: {name: a}'))).toBe(versionOf(OWN));
   expect(versionOf(OWN.replace('/etc/group', '/etc/hosts'))).not.toBe(versionOf(OWN));
 });
 
-test('a rule of the original keeps its words, its shell where it needs one, and waits for a condition', () => {
+test('an original-format rule keeps its wording, uses a shell if needed and waits for a condition', () => {
   const text = `
 name: Local relay
 mode: enforcing
@@ -78,7 +78,7 @@ test.each([
   [OWN.replace('== ', '== == '), /yaml:if: if: column/],
   ['summary: x', /expected either rule or rules/],
   ['summary: x\nrule: {name: y}', /a rule needs a type/],
-])('a file that is wrong is refused with its place: %#', (text, fault) => {
+])('an invalid file is rejected with its position: %#', (text, fault) => {
   expect(validateRules(language)(ruleFile('x', text))).toMatch(fault);
 });
 
@@ -96,7 +96,7 @@ test.each(['0644', '0640', '0600', '0755', '0750', '0700', '0777', '0775', '0664
   },
 );
 
-test('every file of a type of rules is in the list, under its own name', () => {
+test('every rule type file is registered under its name', () => {
   const files = readdirSync('agent/compliance/rule-types').map((name) => name.replace('.ts', ''));
   expect(RULE_TYPES.map(({ name }) => name).sort()).toEqual(files.sort());
   const tests = readdirSync('tests/agent/compliance/rule-types');

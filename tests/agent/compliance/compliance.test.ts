@@ -16,7 +16,7 @@ function snapshot(root: string): string[] {
     .map((path) => `${path} ${statSync(`${root}/${path}`).ctimeMs}`);
 }
 
-test('an audit of every type of rule finds what drifted and changes nothing, whatever is allowed', async () => {
+test('an audit of every rule type detects drift and changes nothing, regardless of the allowlist', async () => {
   rig = new ComplianceRig();
   rig.machine.put('/var/lib/dpkg/status', '');
   rig.machine.put('/proc/sys/vm/swappiness', '60\n');
@@ -29,7 +29,7 @@ test('an audit of every type of rule finds what drifted and changes nothing, wha
   expect(snapshot(rig.machine.root)).toEqual(before);
 });
 
-test('what drifted is fixed once, and its commands run after the change alone', async () => {
+test('drift is remediated once, and commands run only after the change', async () => {
   rig = new ComplianceRig();
   const log = rig.machine.at('/ran');
   const text = `summary: x\nmode: enforce\nrule:\n  file-content: {file: /etc/motd, content: new}\n  post_commands: [[sh, -c, 'echo ran >> "$0"', ${log}]]\n`;
@@ -45,7 +45,7 @@ test.each([
   ['enforce: [file-content]\n', 'changes to /etc/motd are not allowed'],
   ['enforce: [file-content]\nfiles: [/etc/ssh/]\n', 'changes to /etc/motd are not allowed'],
   ['enforce: all\n', 'ceiling.yaml:1:1: enforce: expected a list'],
-])('without a yes of the owner nothing is changed: %j', async (ceiling, reason) => {
+])('nothing changes unless the allowlist permits it: %j', async (ceiling, reason) => {
   rig = new ComplianceRig(ceiling);
   rig.load({ motd: motd('enforce') });
   const [rule] = await rig.run('motd');
@@ -54,14 +54,14 @@ test.each([
   expect(rig.machine.text('/etc/motd')).toBeUndefined();
 });
 
-test('a ceiling that others may write to does not count', async () => {
+test('an allowlist writable by others is ignored', async () => {
   rig = new ComplianceRig();
   rig.machine.put('/owner/ceiling.yaml', 'enforce: ["*"]\nfiles: [/]\n', 0o666);
   rig.load({ motd: motd('enforce') });
   expect((await rig.run('motd'))[0]?.reason).toContain('is ignored because other users can write');
 });
 
-test('a pause holds for the next change, over a restart, and the owner’s own file outranks all', async () => {
+test("a pause blocks the next change and survives a restart; the owner's file takes precedence", async () => {
   rig = new ComplianceRig();
   rig.load({ motd: motd('enforce') });
   rig.open.pause.pause('ada: wrong rule');
@@ -73,7 +73,7 @@ test('a pause holds for the next change, over a restart, and the owner’s own f
   expect(rig.machine.text('/etc/motd')).toBeUndefined();
 });
 
-test('two rules that want one file otherwise are named and stopped', async () => {
+test('two rules that conflict over a file are named and stopped', async () => {
   rig = new ComplianceRig();
   rig.load({ a: motd('enforce'), b: motd('enforce').replace('Welcome', 'Go away') });
   for (let turn = 0; turn < 3; turn++) {
@@ -93,7 +93,7 @@ test('two rules that want one file otherwise are named and stopped', async () =>
   expect(await reasons()).toBe(',');
 });
 
-test('a command that fails again and again is tried again, and once it works all is well', async () => {
+test('a repeatedly failing command is retried until it succeeds', async () => {
   rig = new ComplianceRig();
   const words = `[cp, ${rig.machine.at('/mirror')}, ${rig.machine.at('/x')}]`;
   rig.load({
@@ -106,7 +106,7 @@ test('a command that fails again and again is tried again, and once it works all
   expect((await rig.run('fetch'))[0]?.state).toBe('fixed');
 });
 
-test('a change is taken back, unless somebody changed the file since', async () => {
+test('a change is rolled back unless the file was modified since', async () => {
   rig = new ComplianceRig();
   rig.machine.put('/etc/motd', 'old', 0o600);
   rig.load({ motd: motd('enforce') });
@@ -120,7 +120,7 @@ test('a change is taken back, unless somebody changed the file since', async () 
   expect(readdirSync(rig.machine.at('/etc')).sort()).toEqual(['group', 'motd', 'passwd']);
 });
 
-test('rights are taken back while they are those that a rule gave', async () => {
+test('permissions are rolled back only if unchanged since remediation', async () => {
   rig = new ComplianceRig();
   rig.machine.put('/etc/key', '', 0o644);
   rig.load({
@@ -134,7 +134,7 @@ test('rights are taken back while they are those that a rule gave', async () => 
   expect(rig.machine.mode('/etc/key')).toBe(0o644);
 });
 
-test('what an agent left that ended in the middle of a change is cleared by the next one', async () => {
+test('the next agent cleans up an interrupted change', async () => {
   rig = new ComplianceRig();
   rig.load({ motd: motd('enforce') });
   const [id = ''] = (await rig.run('motd'))[0]?.changes ?? [];
@@ -147,7 +147,7 @@ test('what an agent left that ended in the middle of a change is cleared by the 
   expect(rig.machine.text('/etc/motd')).toBe('Welcome.\n');
 });
 
-test('a command that is due after a change is made up for, and not forgotten', async () => {
+test('a pending post-change command runs later', async () => {
   rig = new ComplianceRig();
   const command = `post_commands: [[cat, ${rig.machine.at('/ready')}]]`;
   rig.load({
@@ -160,7 +160,7 @@ test('a command that is due after a change is made up for, and not forgotten', a
   expect((await rig.run('motd'))[0]).toMatchObject({ state: 'compliant' });
 });
 
-test('the first environment that fits counts, and after an error the rest is unknown', async () => {
+test('the first matching environment applies, and after an error the rest is unknown', async () => {
   rig = new ComplianceRig();
   const text = `
 name: Original

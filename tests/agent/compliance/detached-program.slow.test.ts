@@ -41,7 +41,7 @@ function living(): string[] {
   });
 }
 
-test('of a flood the last 64 KiB are kept, and none of it goes to a disk', async () => {
+test('the last 64 KiB of output are kept, without writing to disk', async () => {
   const end = await run(
     sh('yes | head -c 20000000; [ -p /dev/stdout ] && echo why; exit 3'),
     60_000,
@@ -55,7 +55,7 @@ test('of a flood the last 64 KiB are kept, and none of it goes to a disk', async
   expect(machine.names('/run')).toEqual([]);
 });
 
-test('half a second after its time it is killed with all that it started', async () => {
+test('a program and its children are killed half a second after the timeout', async () => {
   const end = run(sh(STUBBORN), 60_000);
   await expect.poll(living, PATIENT).toHaveLength(2);
   await clock.advance(60_500);
@@ -63,7 +63,7 @@ test('half a second after its time it is killed with all that it started', async
   expect(await end).toMatchObject({ reason: expect.stringContaining('timed out after') });
 });
 
-test('its time ends also where no agent counts it', async () => {
+test('the timeout applies without a running agent', async () => {
   expect(await run(sh(STUBBORN), 1_000)).toEqual({
     is: 'failed',
     reason: 'terminated by SIGKILL',
@@ -71,7 +71,7 @@ test('its time ends also where no agent counts it', async () => {
   await expect.poll(living, PATIENT).toEqual([]);
 });
 
-test('the same program twice at once runs one after the other', async () => {
+test('concurrent runs of one program are serialised', async () => {
   const words = sh('echo begun >>log; sleep 0.1; echo done >>log');
   await Promise.all([run(words, 60_000), run(words, 60_000)]);
   expect(machine.text('/log')).toBe('begun\ndone\nbegun\ndone\n');

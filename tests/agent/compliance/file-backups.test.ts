@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { FileBackups } from '@/agent/compliance/file-backups';
 
-test('copies of changes go with them, and the oldest for want of room, but never the newest', () => {
+test('backups are removed with their changes or oldest first for space, but never the newest', () => {
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-copies-'));
   try {
     const copies = new FileBackups(directory, 100);

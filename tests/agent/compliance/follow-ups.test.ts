@@ -20,7 +20,7 @@ beforeEach(async () => {
   machine.put('/usr/local/sbin/exportfs', `#!/bin/sh\necho "$*" >> ${machine.at('/ran')}\n`, 0o755);
 });
 
-test('the command that makes a file count is made up for once, also by the next agent', async () => {
+test('a failed follow-up command is retried once, also after a restart', async () => {
   expect(rig.machine.text('/etc/exports')).toBe('/srv db\n');
   await rig.open.compliance.stop();
   const { compliance, generators } = rig.start();
@@ -32,7 +32,7 @@ test('the command that makes a file count is made up for once, also by the next 
   await generators.stop();
 });
 
-test('until then it is drift, which an audit tells and a plan shows', async () => {
+test('a pending follow-up appears as drift in audits and plans', async () => {
   rig.load(exported('db', 'audit'));
   expect(await rig.run('nfs')).toMatchObject([
     { state: 'drifted', differences: [{ what: 'exportfs -r -a' }] },
@@ -43,7 +43,7 @@ test('until then it is drift, which an audit tells and a plan shows', async () =
   expect(rig.machine.text('/ran')).toBeUndefined();
 });
 
-test('it is not run for a rule that wants something else by now', async () => {
+test('a pending follow-up is skipped if its rule has changed', async () => {
   rig.machine.put('/etc/exports', '/srv web\n');
   rig.load(exported('web'));
   expect(await rig.run('nfs')).toMatchObject([{ state: 'compliant' }]);

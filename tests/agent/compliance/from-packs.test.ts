@@ -20,7 +20,7 @@ rule:
   file-content: {file: /etc/motd, content: "{{parameters.greeting}}"}
 `;
 
-test('rules come from packs, with the parameters of the strongest level', async () => {
+test('rules load from packs, with parameters from the highest level', async () => {
   bench.write('core/site/compliance/motd.yaml', RULES);
   bench.write(
     'core/site/parameters.yaml',
@@ -35,7 +35,7 @@ test('rules come from packs, with the parameters of the strongest level', async 
   expect(rig.machine.text('/etc/motd')).toBe('Moin');
 });
 
-test('a level may switch rules off, and the original’s folder is the same', async () => {
+test("a level can disable rules, and the original's folder is equivalent", async () => {
   bench.write('core/site/compliance/motd.yaml', RULES);
   bench.write('local/site/compliance/motd.yaml', 'enabled: false\n');
   bench.write(

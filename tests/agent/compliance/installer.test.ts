@@ -15,12 +15,12 @@ const ENVIRONMENTS = `environments:
       - {name: others, parameters: {packages: [dnsmasq-base]}}
 `;
 
-test('an installer takes the packages of the first environment that is this machine', async () => {
+test('an installer uses the packages of the first matching environment', async () => {
   rig.load({ dns: `summary: x\nrule:\n    package: {}\n    ${ENVIRONMENTS}` });
   expect(await installed()).toEqual(['dnsmasq']);
 });
 
-test('the installers of the original do the same', async () => {
+test('original-format installers also use the first matching environment', async () => {
   const rule = `rule:\n    type: package-install\n    ${ENVIRONMENTS}`;
   rig.load({ dns: `verify_if: "True"\nmode: enforcing\n${rule}` }, 'compliance');
   expect(await installed()).toEqual(['dnsmasq']);

@@ -12,7 +12,7 @@ rule:
   post_commands: [[run-parts, /etc/update-motd.d]]
 `;
 
-test('a plan is a diff with what follows, and changes nothing', async () => {
+test('a plan shows a diff and follow-ups, and changes nothing', async () => {
   rig = new ComplianceRig();
   rig.machine.put('/etc/motd', 'one\ntwo\nthree\nfour\nfife\nsix');
   rig.load({ motd: motd('enforce') });
@@ -36,7 +36,7 @@ test('a plan is a diff with what follows, and changes nothing', async () => {
   expect(rig.machine.text('/etc/motd')).toContain('fife');
 });
 
-test('a plan says what keeps a change from being made', async () => {
+test('a plan reports what blocks a change', async () => {
   rig = new ComplianceRig('');
   rig.load({ look: motd('audit'), mend: motd('enforce') });
   const plan = await rig.open.compliance.plan();

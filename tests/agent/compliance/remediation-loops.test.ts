@@ -20,7 +20,7 @@ function mend(rule: string, times: number, everyMs = 0): void {
   for (let at = 0; at < times; at++) open().ran(by(rule), ['/x'], at * everyMs);
 }
 
-test('what is undone each time is mended three times, however slowly', () => {
+test('a change that is always reverted is remediated three times, at any pace', () => {
   mend('a', 2, 12 * HOUR_MS);
   expect(open().refusal('/x', by('a'), 24 * HOUR_MS)).toBeUndefined();
   open().ran(by('a'), ['/x'], 24 * HOUR_MS);
@@ -30,7 +30,7 @@ test('what is undone each time is mended three times, however slowly', () => {
   expect(open().refusal('/x', by('b'), 24 * HOUR_MS)).toBeUndefined();
 });
 
-test('a freeze ends by itself, by another version of the rule, and by a person', () => {
+test('a freeze ends by timeout, a new rule version or manual action', () => {
   mend('a', 3);
   expect(open().refusal('/x', by('a'), 6 * HOUR_MS - 1)).toContain(
     'enforcement resumes after 6 hours',
@@ -45,21 +45,21 @@ test('a freeze ends by itself, by another version of the rule, and by a person',
   expect(open().refusal('/x', by('a'), 0)).toBeUndefined();
 });
 
-test('two rules are named, and both go on once one of them wants something else', () => {
+test('two conflicting rules are named, and both resume when one changes', () => {
   for (const rule of ['a', 'b', 'a', 'b', 'a']) open().ran(by(rule), ['/x'], 0);
   expect(open().refusal('/x', by('b'), 0)).toContain('a and b conflict');
   open().ran(by('a', '2'), [], 0);
   expect(open().refusal('/x', by('b'), 0)).toBeUndefined();
 });
 
-test('many commands of one run, and mends with quiet runs between, are no fight', () => {
+test('many commands in one run, or remediations between clean runs, are not a loop', () => {
   const fights = open();
   fights.ran(by('a'), Array(28).fill('/x'), 0);
   for (let run = 0; run < 20; run++) fights.ran(by('a'), run % 5 === 4 ? ['/x'] : [], 0);
   expect(fights.refusal('/x', by('a'), 0)).toBeUndefined();
 });
 
-test('many rules that each set a line of one file are no fight', () => {
+test('many rules that each set one line of a file are not a loop', () => {
   for (const rule of ['a', 'b', 'c', 'd']) open().ran(by(rule), ['/x'], 0);
   expect(open().refusal('/x', by('a'), 0)).toBeUndefined();
 });

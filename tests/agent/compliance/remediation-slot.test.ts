@@ -11,7 +11,7 @@ const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 const STEP_MS = 5_000;
 
 test.each([1, 3, 26])(
-  'of %i nodes a tenth changes at a time, and each of them gets to it',
+  'a tenth of %i nodes remediates at a time, and each gets a slot',
   async (count) => {
     const clock = new FakeClock();
     const names = [...LETTERS.slice(0, count)];
@@ -31,7 +31,7 @@ test.each([1, 3, 26])(
   },
 );
 
-test('a node that is cut off keeps its turn, and one that has just started has none yet', () => {
+test('a partitioned node keeps its slot, and a newly started node has none yet', () => {
   const clock = new FakeClock();
   let members = ['a', 'b', 'c'].map((name) => viewOf(name, 'alive'));
   const turn = new RemediationSlot({ clock, nodes: { members: () => members, nodeId: idOf('c') } });
@@ -48,7 +48,7 @@ test('a node that is cut off keeps its turn, and one that has just started has n
 let rig: ComplianceRig | undefined;
 afterEach(() => rig?.stop());
 
-test('a rule says that it waits, and mends when the turn comes, not at its next interval', async () => {
+test('a rule reports that it is waiting and remediates in its slot, not at its next interval', async () => {
   rig = new ComplianceRig();
   const { machine, clock, open } = rig;
   rig.members = ['a', 'b', 'self'].map((name) => viewOf(name, 'alive'));

@@ -39,7 +39,7 @@ test('a service is restarted once for all rules of a file, and after all of them
   expect((await rig.run('web')).map(({ state }) => state)).toEqual(['compliant', 'compliant']);
 });
 
-test('a command that is due since a change runs after the agent has ended and started again', async () => {
+test('a pending command runs after an agent restart', async () => {
   rig = new ComplianceRig();
   const web = settings(systemctl());
   rig.load({ web });
@@ -57,7 +57,7 @@ test('a command that is due since a change runs after the agent has ended and st
   await generators.stop();
 });
 
-test('a restart that fails is an error of the rules that wanted it, and is made up for', async () => {
+test('a failed restart is an error of the requesting rules and is retried', async () => {
   rig = new ComplianceRig();
   rig.load({ web: settings(systemctl()) });
   rig.machine.put('/ran.fails', '');

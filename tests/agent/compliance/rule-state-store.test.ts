@@ -12,7 +12,7 @@ rules:
   - {name: os, file-content: {file: "/etc/{{collector.later.name}}", content: ""}}
 `;
 
-test('an agent that starts again knows since when a rule drifts, and what happened', async () => {
+test('drift start time and history survive a restart', async () => {
   rig = new ComplianceRig();
   mkdirSync(rig.machine.at('/data'), { recursive: true });
   rig.load({ motd: RULES });
@@ -34,7 +34,7 @@ test('an agent that starts again knows since when a rule drifts, and what happen
   await compliance.stop();
 });
 
-test('evidence does not repeat a text that only some may read', async () => {
+test('evidence does not quote restricted content', async () => {
   rig = new ComplianceRig();
   rig.machine.put('/etc/motd', 'password=tiger', 0o640);
   rig.load({ motd: RULES });

@@ -8,7 +8,7 @@ afterEach(() => rig.stop());
 
 const names = async (view: RunView) => (await view.accounts()).users.map(({ name }) => name);
 
-test('what many rules ask is read once a second, and anew once something is to be changed', async () => {
+test('shared reads are cached for a second and refreshed before a change', async () => {
   rig = new ComplianceRig();
   const { machine } = rig;
   const clock = new FakeClock();

@@ -36,7 +36,7 @@ async function enforce(rule: string) {
 const bytes = (path: string) =>
   existsSync(rig.machine.at(path)) ? readFileSync(rig.machine.at(path)) : undefined;
 
-test('what a download replaced comes back, with its rights, and the download after it', async () => {
+test('rollback restores a replaced file and its permissions, and the download can be repeated', async () => {
   const server: Server = createServer((_, response) => response.end(NEW));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   try {
@@ -78,7 +78,7 @@ const unpack = 'archive: {file: /opt/site.tgz, directory: /opt, creates: /opt/si
 const hasZip = existsSync('/usr/bin/zip') && existsSync('/usr/bin/unzip');
 
 test.each([{ end: 'tgz' }, ...(hasZip ? [{ end: 'zip' }] : [])])(
-  'a .$end is unpacked once; what it replaced comes back, and what it made goes',
+  'a .$end is extracted once; rollback restores replaced files and removes new ones',
   async ({ end }) => {
     const { machine } = rig;
     const unpack = `archive: {file: /opt/site.${end}, directory: /opt, creates: /opt/site/v2}`;
@@ -114,7 +114,7 @@ test('an archive that cannot be unpacked whole changes nothing', async () => {
   ]);
 });
 
-test('a pause in the middle of an archive leaves all as it was', async () => {
+test('a pause during extraction leaves no changes', async () => {
   const { machine, open } = rig;
   machine.put('/opt/site/bin/run', 'old');
   archive('/opt/site.tgz');
@@ -127,7 +127,7 @@ test('a pause in the middle of an archive leaves all as it was', async () => {
   expect([machine.text('/opt/site/bin/run'), machine.names('/opt/site')]).toEqual(['old', ['bin']]);
 });
 
-test('an agent that ends while it unpacks leaves all as it was, once it is back', async () => {
+test('an interrupted extraction is rolled back on restart', async () => {
   const { machine } = rig;
   machine.put('/opt/site/bin/run', 'old');
   archive('/opt/site.tgz');
@@ -144,7 +144,7 @@ test('an agent that ends while it unpacks leaves all as it was, once it is back'
   expect([machine.text('/opt/site/bin/run'), machine.names('/opt/site')]).toEqual(['old', ['bin']]);
 });
 
-test('a link that leads an archive elsewhere is not followed', async () => {
+test('a link that redirects extraction is not followed', async () => {
   const { machine } = rig;
   archive('/archive.tgz');
   mkdirSync(machine.at('/opt'));
@@ -155,7 +155,7 @@ test('a link that leads an archive elsewhere is not followed', async () => {
   expect(machine.names('/victim')).toEqual([]);
 });
 
-test('a checkout goes back to the branch that was there', async () => {
+test('a checkout rolls back to the previous branch', async () => {
   const { machine } = rig;
   const git = (...words: string[]) => {
     const author = ['-c', 'user.name=a', '-c', 'user.email=a@example.org'];

@@ -33,7 +33,7 @@ function undo(sinceMs: number) {
   return undoRevision(undone, { clock, enforcer: open.enforcer, keepers });
 }
 
-test('what a rule changed that is gone is as it was, once, and its service reads the file again', async () => {
+test("a removed rule's changes are rolled back once, and its service is reloaded", async () => {
   rig.load({ kept: OTHER });
   await rig.run('kept');
   await rig.clock.advance(1_000);
@@ -88,7 +88,7 @@ rules:
   expect(rig.machine.text('/ran')).toBe('brokenbrokenbefore');
 });
 
-test('what a rule changed that only looks again is as it was', async () => {
+test('changes are rolled back when a rule reverts to audit mode', async () => {
   const enforced = rules('one');
   rig.load({ ours: enforced });
   await rig.run('ours');
@@ -98,7 +98,7 @@ test('what a rule changed that only looks again is as it was', async () => {
   expect(rig.machine.text('/etc/a')).toBe('before');
 });
 
-test('a change that cannot be read back holds up none of the others', async () => {
+test('an unreadable change does not block the others', async () => {
   rig.load({ ours: rules('one') });
   await rig.run('ours');
   rig.machine.put('/data/compliance/changes/zzzzzzzzz-00000000.json', '{');
@@ -107,7 +107,7 @@ test('a change that cannot be read back holds up none of the others', async () =
   expect(rig.machine.text('/etc/a')).toBe('before');
 });
 
-test('what a person changed since, and what the owner does not allow any more, is left and said', async () => {
+test('manually modified or no longer allowed changes are skipped and reported', async () => {
   rig.load({ ours: rules('one'), other: OTHER });
   await rig.run('ours');
   await rig.run('other');

@@ -25,7 +25,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const text = () => readFileSync(path, 'utf8');
 
-test('an edit leaves comments, order and the rights of the file as they are', () => {
+test('an edit preserves comments, order and permissions', () => {
   writeFileSync(path, '# ours\nname: box # the box\n\n# elsewhere\nlogLevel: warn\n');
   chmodSync(path, 0o644);
   const file = new ConfigFile(path);
@@ -39,7 +39,7 @@ test('an edit leaves comments, order and the rights of the file as they are', ()
   expect(statSync(path).mode & 0o777).toBe(0o644);
 });
 
-test('a file that is not there is made, for its owner alone', () => {
+test('a missing file is created owner-only', () => {
   const file = new ConfigFile(path);
   expect(file.get('name')).toBeUndefined();
   file.set('collectors.sshd.enabled', false);
@@ -49,7 +49,7 @@ test('a file that is not there is made, for its owner alone', () => {
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-test('groups in one text become a list when one is added or taken out', () => {
+test('a group string becomes a list when a group is added or removed', () => {
   writeFileSync(path, 'groups: web, db\n');
   const file = new ConfigFile(path);
   expect(file.add('groups', 'db')).toBe(false);
@@ -58,7 +58,7 @@ test('groups in one text become a list when one is added or taken out', () => {
   expect(file.get('groups')).toEqual(['db']);
 });
 
-test('a list below another key is edited like one of its own', () => {
+test('a nested list is edited like a top-level one', () => {
   writeFileSync(path, 'gossip:\n  profile: wan # far\n');
   const file = new ConfigFile(path);
   expect(file.add('gossip.seeds', 'db-1:7000')).toBe(true);
@@ -70,7 +70,7 @@ test('a list below another key is edited like one of its own', () => {
   expect(text()).toBe('gossip:\n  profile: wan # far\n  seeds:\n    - 192.0.2.7\n');
 });
 
-test('what does not fit is refused, and the file stays as it was', () => {
+test('an invalid value is rejected and the file is unchanged', () => {
   writeFileSync(path, 'name: box\n');
   const attempt = (edit: (file: ConfigFile) => void) => () => edit(new ConfigFile(path));
   expect(attempt((file) => file.set('nmae', 'x'))).toThrow('did you mean name?');
@@ -80,7 +80,7 @@ test('what does not fit is refused, and the file stays as it was', () => {
   expect(text()).toBe('name: box\n');
 });
 
-test('a link, a list and a text that is no YAML are not edited', () => {
+test('a link, a list and invalid YAML are not edited', () => {
   writeFileSync(path, '- a\n');
   expect(() => new ConfigFile(path)).toThrow(`${path}: expected a mapping`);
   writeFileSync(path, 'outbox: 5\n');
@@ -92,7 +92,7 @@ test('a link, a list and a text that is no YAML are not edited', () => {
   expect(() => new ConfigFile(link)).toThrow('is a link');
 });
 
-test('every setting has a sentence of help', () => {
+test('every setting has help text', () => {
   const helps = settingHelps();
   expect(helps.map(({ key }) => key)).toEqual(
     expect.arrayContaining(['name', 'groups', 'outbox.maxAge', 'collectors.<name>.interval']),

@@ -27,7 +27,7 @@ function inForce(file: string, variables: Record<string, string> = {}, flags: Co
   return Object.fromEntries(rows) as Readonly<Record<string, unknown>>;
 }
 
-test('what nobody has set has its default, as somebody would write it', () => {
+test('unset settings show their defaults in configuration syntax', () => {
   expect(inForce('')).toEqual({
     dataDirectory: [directory, 'flag', 'the flag --data'],
     server: [null, 'default', ''],
@@ -98,7 +98,7 @@ test('what nobody has set has its default, as somebody would write it', () => {
   });
 });
 
-test('each setting comes from the strongest that has it, and says where that is', () => {
+test('each setting comes from its highest-priority source and names it', () => {
   const file = 'name: file\nlogLevel: debug\noutbox:\n  maxAge: 2d\n  maxBytes: 5MB\n';
   const variables = { NAME: 'variable', OUTBOX_MAX_BYTES: '6MB' };
   const place = join(directory, 'agent.yaml');
@@ -110,7 +110,7 @@ test('each setting comes from the strongest that has it, and says where that is'
   });
 });
 
-test('secrets are not told, only where they lead or that they are there', () => {
+test('secrets are redacted to their destination or presence', () => {
   const file =
     'alerts:\n  channels: { ops: "ntfy://user:hunter22@ntfy.example/ops" }\nslack: { appToken: xapp-1-hunter22, botToken: xoxb-hunter22 }\n';
   const settings = inForce(file);
@@ -123,7 +123,7 @@ test('secrets are not told, only where they lead or that they are there', () => 
   ]);
 });
 
-test('of collectors those settings are told that somebody has made', () => {
+test('only explicit collector settings are listed', () => {
   const file = 'collectors:\n  sshd: { enabled: false }\n';
   const settings = inForce(file, { COLLECTOR_DISKUSAGE_INTERVAL: '5m' });
   expect(Object.keys(settings).filter((key) => key.startsWith('collectors.'))).toEqual([

@@ -47,11 +47,11 @@ describe('addresses', () => {
     '2001:db8::7]:1',
     '-a',
     'x'.repeat(300),
-  ])('%j is none', (text) => {
+  ])('%j is invalid', (text) => {
     expect(parseSocketAddress(text)).toBeUndefined();
   });
 
-  test('are written so that they can be read again', () => {
+  test('round-trip through formatting', () => {
     expect(socketAddressText('192.0.2.7', 1)).toBe('192.0.2.7:1');
     expect(socketAddressText('2001:db8::7', 1)).toBe('[2001:db8::7]:1');
   });
@@ -85,7 +85,7 @@ gossip:
   });
 });
 
-test('a plain "no" turns gossip off, and seeds may be one text', () => {
+test('a plain "no" disables gossip, and seeds may be a string', () => {
   expect(load({ file: 'gossip: { enabled: no }\n' }).gossip.isEnabled).toBe(false);
   const { seeds } = load({ variables: { GOSSIP_SEEDS: 'a, b:7000,a' } }).gossip;
   expect(seeds).toEqual(['a', 'b:7000']);
@@ -115,6 +115,6 @@ test.each<[Parameters<typeof load>[0], string]>([
     { flags: { gossipForgetAfter: '1m' } },
     'The flag --gossip-forget-after: gossip.forgetAfter: expected a duration',
   ],
-])('%j is refused with place, key and form', (from, words) => {
+])('%j is rejected with position, key and format', (from, words) => {
   expect(() => load(from)).toThrow(words);
 });

@@ -24,7 +24,7 @@ function load(from: { file?: string; variables?: Record<string, string>; flags?:
 }
 
 describe('where settings come from', () => {
-  test('without any, the defaults hold', () => {
+  test('defaults apply without any settings', () => {
     expect(load({})).toEqual({
       dataDirectory: directory,
       server: '',
@@ -62,7 +62,7 @@ describe('where settings come from', () => {
     });
   });
 
-  test('flags outrank the environment, and it the file', () => {
+  test('flags override the environment, which overrides the file', () => {
     const file = 'name: file\nlogLevel: debug\nserver: wss://file.example\n';
     const variables = { NAME: 'variable', LOG_LEVEL: 'warn', ANSWERS: 'none' };
     const config = load({ file, variables, flags: { name: 'flag' } });
@@ -74,7 +74,7 @@ describe('where settings come from', () => {
     });
   });
 
-  test('settings of one collector are put together from all of them', () => {
+  test('collector settings are merged from all sources', () => {
     const config = load({
       file: 'collectors:\n  diskusage: { interval: 1h, enabled: false }\n  sshd: { enabled: false }\n',
       variables: { COLLECTOR_DISKUSAGE_INTERVAL: '5m', COLLECTOR_PACKAGE_UPDATES_ENABLED: '0' },
@@ -87,11 +87,11 @@ describe('where settings come from', () => {
     });
   });
 
-  test('variables of the server’s, which the launcher shares, are no mistake', () => {
+  test('server variables shared by the launcher are accepted', () => {
     expect(load({ variables: { PORT: '7770', HOST: '::1' } }).server).toBe('');
   });
 
-  test('a named file must be there', () => {
+  test('an explicit file must exist', () => {
     expect(() => load({ flags: { config: '/nowhere/agent.yaml' } })).toThrow(ConfigError);
   });
 
@@ -107,7 +107,7 @@ describe('where settings come from', () => {
   });
 });
 
-describe('a mistake names where it was made, the key and the form', () => {
+describe('an error names its source, key and expected format', () => {
   test.each([
     ['name: web\nlogLevel: loud\n', 'agent.yaml line 2: logLevel: expected one of debug, info'],
     [
@@ -180,7 +180,7 @@ describe('the server’s address', () => {
     ['ws://localhost:7770', 'ws://localhost:7770'],
     ['ws://[::1]:7770', 'ws://[::1]:7770'],
     ['', ''],
-  ])('%j is taken as %j', (server, expected) => {
+  ])('%j is parsed as %j', (server, expected) => {
     expect(load({ flags: { server } }).server).toBe(expected);
   });
 
@@ -193,7 +193,7 @@ describe('the server’s address', () => {
     'wss://user:secret@opsbro.example.org',
     'opsbro.example.org',
   ])(
-    '%j is refused: what crosses a network is encrypted, and secrets are not in addresses',
+    '%j is rejected: remote connections need encryption, and URLs cannot hold secrets',
     (server) => {
       expect(() => load({ flags: { server } })).toThrow(ConfigError);
     },

@@ -16,7 +16,7 @@ routes:
   - to: [pager]
 `;
 
-test('the routes of a configuration may have hours', () => {
+test('configured routes support active hours', () => {
   const { routes } = standalonePlan(resolveAlerts([alertSettings.parse(parse(CONFIGURATION))]), {
     sourceName: 'db-1',
     roles: [],
@@ -29,7 +29,7 @@ test('the routes of a configuration may have hours', () => {
   );
 });
 
-test('the routes of a configuration may go by what members play', () => {
+test('configured routes can match member roles', () => {
   const text = CONFIGURATION.replace(/hours: .*/, 'roles: [db.*]');
   const { routes } = standalonePlan(resolveAlerts([alertSettings.parse(parse(text))]), {
     sourceName: 'db-1',
@@ -51,12 +51,12 @@ test('the routes of a configuration may go by what members play', () => {
 test.each([
   ['Europe/Paris', 'Europe/Pairs', 'route 1: hours: Unknown time zone "Europe/Pairs"'],
   ['08:00', '8 am', 'route 1: hours: from: expected a time from 00:00 to 23:59, such as 08:00'],
-])('%s written as %s is refused with what to write', (right, wrong, words) => {
+])('%s written as %s is rejected with the correct form', (right, wrong, words) => {
   const { error } = alertSettings.safeParse(parse(CONFIGURATION.replace(right, wrong)));
   expect(error?.issues[0]?.message).toContain(words);
 });
 
-test('who else is told after a while, how often, and what a channel takes are a configuration’s too', () => {
+test('escalation, reminders and channel limits are configurable', () => {
   const text = `
 channels:
   ops: ntfy://ntfy.sh/ops

@@ -80,13 +80,13 @@ const json = async (path: string, form?: Record<string, string>) =>
 describe('names', () => {
   const names = ['db1_example_org.disk._srv_my_disk.used', 'db1_example_org.load.load1'];
 
-  test('are listed by their beginning, as the original and as a command have them', async () => {
+  test('are listed by prefix, in the original and CLI formats', async () => {
     expect(await json('/list/')).toEqual(names);
     expect(await json('/list/db1_example_org.l')).toEqual(names.slice(1));
     expect((await client.metrics.list('')).map(({ name }) => name)).toEqual(names);
   });
 
-  test('are a tree, for pages that open one folder after another', async () => {
+  test('can be browsed as a tree', async () => {
     expect(await json('/_ui_list')).toEqual([
       { title: 'db1_example_org', key: 'db1_example_org', folder: true, lazy: true },
     ]);
@@ -95,7 +95,7 @@ describe('names', () => {
     ]);
   });
 
-  test('are found by patterns, word by word', async () => {
+  test('are matched by patterns, segment by segment', async () => {
     const found = await json('/metrics/find?query=*.l*.*');
     expect(found.map(({ id, leaf }: { id: string; leaf: number }) => [id, leaf])).toEqual([
       ['*.l*.load1', 1],
@@ -109,7 +109,7 @@ describe('names', () => {
 describe('samples', () => {
   const until = START + 48 * 3_600 + 590;
 
-  test('are rendered as collected, and older ones by their hours', async () => {
+  test('are rendered raw, and older ones as hourly rollups', async () => {
     const [load] = await json('/render', {
       target: '*.load.load1',
       from: String(until - 30),
@@ -130,7 +130,7 @@ describe('samples', () => {
     expect(text).toMatch(/^db1_example_org\.disk\._srv_my_disk\.used,2026-11-04 10:09:50,7\r\n$/);
   });
 
-  test('answer PromQL, and what is none is refused as Prometheus does it', async () => {
+  test('support PromQL, with Prometheus-style errors for invalid queries', async () => {
     const query = { query: 'max_over_time(disk_used{mount=~"/srv.*"}[5m])', time: String(until) };
     expect(await json('/api/v1/query', query)).toEqual({
       status: 'success',
@@ -149,7 +149,7 @@ describe('samples', () => {
     expect([status, JSON.parse(text).status]).toEqual([400, 'error']);
   });
 
-  test('are put by hand, under names that no collector has', async () => {
+  test('can be submitted under names that no collector uses', async () => {
     expect(await client.metrics.put('shop.orders', 3, START_MS + 5)).toBe(
       'db1_example_org.shop.orders',
     );
@@ -166,7 +166,7 @@ describe('samples', () => {
   });
 });
 
-test('an agent that keeps no samples says so', async () => {
+test('an agent reports when sample storage is disabled', async () => {
   const { clock } = rig;
   const none = lazyMetricApi({
     ...{ store: undefined, clock, sink: { samples: () => undefined } },

@@ -16,7 +16,7 @@ afterEach(() => rig.end());
 const wild = (wallMs: number, place: number) =>
   wallMs % 70_000 === 0 ? Math.sqrt(wallMs) * (place + 1) : (wallMs / 1_000) % 97;
 
-test('samples come back as they were, and their hours rolled up, over restarts', async () => {
+test('samples and hourly rollups survive restarts', async () => {
   rig = new StoreRig();
   await rig.collect([LOAD, DISK], { durationMs: 1.4 * HOUR_MS }, wild);
   await rig.reopen();
@@ -53,7 +53,7 @@ test('an hour that was compressed in parts is rolled up as a whole', async () =>
   expect(first).toMatchObject({ count: 361, max: 9_999_999_999, min: START_MS / 1_000 });
 });
 
-test('fine samples of the last day are kept, hours for longer', async () => {
+test('raw samples are kept for a day, and hourly rollups for longer', async () => {
   rig = new StoreRig();
   await rig.collect([LOAD], { durationMs: 30 * HOUR_MS, stepMs: 60_000 });
   await rig.reopen();
@@ -63,7 +63,7 @@ test('fine samples of the last day are kept, hours for longer', async () => {
   expect(await rig.hours('load.load1')).toHaveLength(29);
 });
 
-test('a clock that is years off for a while costs nothing', async () => {
+test('a temporary clock error of years loses no data', async () => {
   rig = new StoreRig();
   await rig.collect([LOAD], { durationMs: 2 * HOUR_MS });
   for (const jumpMs of [3 * YEAR_MS, -3 * YEAR_MS, -20 * YEAR_MS, 20 * YEAR_MS]) {
@@ -76,7 +76,7 @@ test('a clock that is years off for a while costs nothing', async () => {
   expect(await rig.read('load.load1')).toHaveLength(720 + 4 * 6);
 });
 
-test('all of it stays within its size, and the oldest goes first', async () => {
+test('the store stays within its size limit by evicting the oldest data', async () => {
   const bytes = 120_000;
   rig = new StoreRig({ bytes });
   const series = upTo(30).map((number) => gauge(`noise.n${number}`));
@@ -93,7 +93,7 @@ test('all of it stays within its size, and the oldest goes first', async () => {
   expect((await rig.hours('noise.n1')).length).toBeGreaterThan(times.length / 60);
 });
 
-test('too many series are refused and counted, until others are silent', async () => {
+test('excess series are rejected and counted until others go stale', async () => {
   rig = new StoreRig({ seriesMax: 10 });
   const series = upTo(12).map((number) => gauge(`many.n${number}`));
   await rig.collect(series, { durationMs: 60_000 });
@@ -109,7 +109,7 @@ test('too many series are refused and counted, until others are silent', async (
   );
 });
 
-test('the oldest series keeps its past over a restart, however many came and went', async () => {
+test('the oldest series keeps its history across a restart despite churn', async () => {
   rig = new StoreRig({ seriesMax: 10 });
   for (const hour of upTo(12)) {
     await rig.collect([LOAD, gauge(`job.n${hour}`)], { durationMs: HOUR_MS, stepMs: HOUR_MS / 2 });
@@ -121,7 +121,7 @@ test('the oldest series keeps its past over a restart, however many came and wen
 /** Only root may mount a disk as small as this. */
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
 
-test.skipIf(!canMount)('a full disk is told, and nothing is lost by it for a while', async () => {
+test.skipIf(!canMount)('a full disk is reported, and a short outage loses nothing', async () => {
   const folder = new StoreRig();
   const disk = new SmallDisk(folder.directory, 4 * 2 ** 20);
   rig = new StoreRig({ directory: disk.mountPoint });

@@ -76,7 +76,7 @@ test(`what was stored by a process that is killed again and again is there (seed
   }
 });
 
-test('a file that is cut or turned loses its own samples and no others, and that is said', async () => {
+test('a truncated or corrupt file loses only its own samples and is reported', async () => {
   const load = gauge('load.load1');
   await rig.collect([load], { durationMs: 3 * HOUR_MS + 600_000 });
   await rig.store.stop();
@@ -99,7 +99,7 @@ test('a file that is cut or turned loses its own samples and no others, and that
   );
 });
 
-test('a series file that is cut gives no number twice', async () => {
+test('a truncated series file causes no ID reuse', async () => {
   await rig.collect(
     upTo(5).map((number) => gauge(`early.n${number}`)),
     { durationMs: 10_000 },

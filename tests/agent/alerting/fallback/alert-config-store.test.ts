@@ -6,7 +6,7 @@ import { AlertConfigStore } from '@/agent/alerting/fallback/alert-config-store';
 import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
 import { QuietLog } from '../../../support/quiet-log';
 
-test('orders of a later server are followed as far as they are known, also after a restart', () => {
+test("known parts of a newer server's configuration apply, also after a restart", () => {
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-book-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const log = new QuietLog();

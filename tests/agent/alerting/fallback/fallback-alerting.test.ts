@@ -7,7 +7,7 @@ import { AwayZone, Reader } from './fallback-zone';
 let zone: AwayZone;
 afterEach(() => zone.end());
 
-test('while the server answers, no agent tells anybody anything', async () => {
+test('no agent notifies while the server is reachable', async () => {
   zone = new AwayZone(4);
   zone.agent(3).fail('linux.disks');
   zone.agent(4).kill();
@@ -15,7 +15,7 @@ test('while the server answers, no agent tells anybody anything', async () => {
   expect(zone.take()).toEqual([]);
 });
 
-test('when it is away for a minute, exactly one agent tells what is wrong anywhere', async () => {
+test('after a minute without the server, exactly one agent notifies for the zone', async () => {
   zone = new AwayZone(4);
   await zone.pass(10);
   zone.isServerUp = false;
@@ -31,7 +31,7 @@ test('when it is away for a minute, exactly one agent tells what is wrong anywhe
   expect(told[0]).toMatch(/web-4 is down/);
 });
 
-test('another goes on when it dies, repeats nothing, and tells its death', async () => {
+test('another agent takes over from a dead notifier and reports its death, without duplicates', async () => {
   zone = new AwayZone(4);
   await zone.pass(10);
   zone.isServerUp = false;
@@ -49,7 +49,7 @@ test('another goes on when it dies, repeats nothing, and tells its death', async
   expect(zone.take()).toEqual([`${second?.name} recovery: linux.disks is OK again on web-3`]);
 });
 
-test('a silence that ended because all was well holds nothing back again, whoever goes on', async () => {
+test('a silence ended by recovery stays ended after a takeover', async () => {
   zone = new AwayZone(4);
   const startsMs = zone.clock.wallMs();
   const silence = silenceOf({ startsMs, durationMs: 24 * HOUR, endsWhenWell: true });
@@ -67,7 +67,7 @@ test('a silence that ended because all was well holds nothing back again, whoeve
   expect(zone.take()).toEqual([`${zone.tellers[0]?.name} problem: ${first?.name} is down`]);
 });
 
-test('what an agent tells of an incident is one conversation', async () => {
+test('notifications for one incident share a thread', async () => {
   zone = new AwayZone(3);
   await zone.pass(10);
   zone.isServerUp = false;
@@ -80,7 +80,7 @@ test('what an agent tells of an incident is one conversation', async () => {
   expect(recovery?.threads).toEqual([`since ${problem?.atMs}`]);
 });
 
-test('when the server is back it knows what people know', async () => {
+test('a returning server learns which notifications were sent', async () => {
   zone = new AwayZone(3);
   await zone.pass(10);
   zone.isServerUp = false;
@@ -103,7 +103,7 @@ test('when the server is back it knows what people know', async () => {
   expect(zone.take()).toEqual([expect.stringMatching(/recovery: linux.disks is OK again/)]);
 });
 
-test('what could not be delivered was not told: it is told as it stands by then', async () => {
+test('a failed notification is retried with the current status', async () => {
   zone = new AwayZone(3);
   await zone.pass(10);
   zone.isServerUp = false;
@@ -120,7 +120,7 @@ test('what could not be delivered was not told: it is told as it stands by then'
   ]);
 });
 
-test('halves that do not see one another both tell, say that this may come twice, and agree again', async () => {
+test('both sides of a partition notify, warn of duplicates and converge afterwards', async () => {
   zone = new AwayZone(4);
   await zone.pass(10);
   zone.isServerUp = false;
@@ -146,7 +146,7 @@ test('halves that do not see one another both tell, say that this may come twice
   expect([...reader.wrong]).toEqual([]);
 });
 
-test('an agent without a server beside others that have one tells of itself alone', () => {
+test('an agent that alone has lost the server notifies only for itself', () => {
   const members = [1, 2, 3].map((number) => viewOf(number, { card: { teller: 'served' } }));
   const signs = {
     isAlone: true,

@@ -21,7 +21,7 @@ const PLAN = {
   ],
 };
 
-test('whoever ends it, also as the second, goes on when it is written down what people know', async () => {
+test('every stop call waits until the notification log is written', async () => {
   const happened: string[] = [];
   let arrive: (outcome: DeliveryOutcome) => void = () => {};
   const sending = new Promise<DeliveryOutcome>((resolve) => {

@@ -25,7 +25,7 @@ async function incidentsOf(agent: ZoneAgent): Promise<readonly IncidentRow[]> {
   return (await agent.alerts.ask({ ask: 'incidents' })) as readonly IncidentRow[];
 }
 
-test('a node that is silenced there and goes down calls nobody until that is over, whoever tells people', async () => {
+test('a locally silenced node that goes down triggers no notification until the silence ends', async () => {
   await loseServer();
   const node = zone.agent(4);
   await node.alerts.ask(silence(20 * MINUTE_MS));
@@ -43,7 +43,7 @@ test('a node that is silenced there and goes down calls nobody until that is ove
   expect(await wrongAfter(1_200)).toEqual([teller?.name, 'web-4']);
 });
 
-test('what is silenced is said at the node, survives its restart, and ends when somebody says so', async () => {
+test('a local silence is listed, survives a restart and can be ended', async () => {
   await loseServer();
   const node = zone.agent(4);
   const { id } = (await node.alerts.ask(silence(60 * MINUTE_MS))) as { id: string };
@@ -66,7 +66,7 @@ test('what is silenced is said at the node, survives its restart, and ends when 
   ]);
 });
 
-test('the server is told of it when it is back, once, and for the time that is left', async () => {
+test('a returning server receives the silence once, with its remaining duration', async () => {
   await loseServer();
   await zone.agent(4).alerts.ask(silence(60 * MINUTE_MS));
   await zone.pass(600);
@@ -79,7 +79,7 @@ test('the server is told of it when it is back, once, and for the time that is l
   expect(Math.round(durationMs / MINUTE_MS)).toBe(50);
 });
 
-test('a node that is down when the server is back is spoken for by those that it told', async () => {
+test('peers forward the silence of a node that is down when the server returns', async () => {
   await loseServer();
   const node = zone.agent(4);
   const { id } = (await node.alerts.ask(silence(60 * MINUTE_MS))) as { id: string };
@@ -98,7 +98,7 @@ test('a node that is down when the server is back is spoken for by those that it
   expect(zone.asked).toMatchObject([{ by: 'web-4', request: said }]);
 });
 
-test('a node that went down just before the server is back is spoken for once the server knows that', async () => {
+test('peers act for a node that failed just before the server returned, once the server detects it', async () => {
   await loseServer();
   const node = zone.agent(4);
   const { id } = (await node.alerts.ask(silence(60 * MINUTE_MS))) as { id: string };
@@ -115,7 +115,7 @@ test('a node that went down just before the server is back is spoken for once th
   expect(zone.asked.map(({ request }) => request)).toMatchObject([{ id }, { id }, { id }]);
 });
 
-test('whoever takes an incident at its node is named to all, and nobody is reminded of it', async () => {
+test('a local acknowledgement is shared with its author and stops reminders', async () => {
   await loseServer();
   const node = zone.agent(4);
   node.fail('linux.disks');

@@ -13,7 +13,7 @@ const rounds = Number(process.env.OPSBRO_TEST_ROUNDS ?? 1);
 const KNOWN = [33, 1034, 1049, 2064, 2099];
 
 test.each([...KNOWN, ...Array.from({ length: rounds }, (_, index) => seed + index)])(
-  'story %i: each problem is told once, and so is its end',
+  'scenario %i: each problem and each recovery is notified once',
   async (each) => expect(await playAwayStory(each)).toEqual([]),
   600_000,
 );

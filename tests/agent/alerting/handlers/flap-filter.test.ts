@@ -32,7 +32,7 @@ function heard(changes: number): readonly string[] {
   });
 }
 
-test('the last that people hear of a check is how it stands, however often it changed', () => {
+test('the last notification matches the final check state after any number of changes', () => {
   for (let changes = 1; changes < 30; changes++) {
     expect([changes, heard(changes).at(-1)]).toEqual([
       changes,
@@ -41,6 +41,6 @@ test('the last that people hear of a check is how it stands, however often it ch
   }
 });
 
-test('while it flaps nobody hears of it', () => {
+test('notifications are suppressed while a check flaps', () => {
   expect(heard(29).length).toBeLessThan(10);
 });

@@ -52,7 +52,7 @@ function joined(group: string): { on: 'group'; change: GroupChange } {
   return { on: 'group', change };
 }
 
-test('a handler is told what it asks for, in order, with the parameters of its pack', async () => {
+test('a handler receives its subscribed events in order, with its pack parameters', async () => {
   write(
     'greet',
     `on: ['group'], if: ({ change }) => change.group !== 'dull',
@@ -67,7 +67,7 @@ test('a handler is told what it asks for, in order, with the parameters of its p
   ]);
 });
 
-test('one that throws, one that never ends and one that is broken disturb nothing', async () => {
+test('throwing, hanging and broken handlers are isolated', async () => {
   write('bad', `on: ['group'], handle: async () => { throw new Error('no such host'); }`);
   write('endless', `on: ['group'], timeoutMs: 2000, handle: () => new Promise(() => {})`);
   write('good', `on: ['group'], handle: async () => 'done'`);
@@ -85,7 +85,7 @@ test('one that throws, one that never ends and one that is broken disturb nothin
   expect(warnings).toHaveLength(2);
 });
 
-test('the timeline is told of runs at most once a minute, and how many there were', async () => {
+test('runs are reported to the timeline at most once a minute, with a count', async () => {
   write(
     'greet',
     `on: ['group'], handle: async ({ change }) => {

@@ -91,7 +91,7 @@ function noted(): readonly string[] {
 
 const until = (line: string) => expect.poll(noted, PATIENCE).toContain(line);
 
-test('a handler of a pack is told of checks, groups, rules and members by a running agent', async () => {
+test('a running agent passes check, group, rule and member events to a handler', async () => {
   const result = JSON.stringify({ state: 'critical', output: 'no space left' });
   await built.call('POST', '/v1/checks/test.backup/result', result);
   await until('check test.backup pending > critical');
@@ -109,7 +109,7 @@ test('a handler of a pack is told of checks, groups, rules and members by a runn
   await until('node web-2 died');
 }, 120_000);
 
-test('a handler that fails is a check of the node, as its server and its people see it', async () => {
+test('a failing handler is reported as a check of the node', async () => {
   await built.call('PUT', '/v1/groups/night');
   await until('group night added');
   const look = async () => (await built.call('POST', '/v1/checks/test.handlers/run')).body;
@@ -118,7 +118,7 @@ test('a handler that fails is a check of the node, as its server and its people 
     .toMatchObject({ state: 'warning', output: 'test.pager: the modem does not answer' });
 }, 90_000);
 
-test('agent.yaml alone has an agent answer in Slack', async () => {
+test('agent.yaml alone enables the Slack bot', async () => {
   await expect.poll(() => slack.connections, PATIENCE).toBe(1);
   slack.direct('U0ANYBODY', 'members');
   await expect.poll(() => JSON.stringify(slack.written), PATIENCE).toContain('web-1');

@@ -54,8 +54,8 @@ beforeAll(async () => {
 });
 afterAll(() => built.end());
 
-describe('what is served', () => {
-  test('Grafana reads Graphite and Prometheus, by addresses and by forms', async () => {
+describe('routes', () => {
+  test('serves Graphite and Prometheus queries from URLs and forms', async () => {
     expect((await get('/version')).text).toBe('"1.1.8"\n');
     expect((await post('/metrics/find', 'query=web.*')).text).toContain('web.memory');
     expect((await get('/metrics/expand?query=web.memory.*')).text).toContain('phys_used');
@@ -97,13 +97,13 @@ describe('what is served', () => {
     '/tags/%2e%2e/v1%2fsettings',
     '//v1/settings',
     'http://localhost/v1/settings',
-  ])('%s leads nowhere else', async (path) => {
+  ])('%s cannot reach another route', async (path) => {
     expect((await get(path)).status).toBe(404);
   });
 });
 
-describe('who is let in', () => {
-  test('the token counts as Bearer and as a password, and nothing else does', async () => {
+describe('access control', () => {
+  test('accepts the token only as a Bearer token or a password', async () => {
     const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
     expect((await ask({ port, ...bearer(TOKEN) })).status).toBe(200);
     const wrong = [{}, bearer(''), bearer(TOKEN.slice(0, -1)), { auth: `any:${TOKEN}x` }];
@@ -124,13 +124,13 @@ describe('who is let in', () => {
     expect((await get('/', { host })).status).toBe(status);
   });
 
-  test('too much is refused, and who says nothing is sent away', async () => {
+  test('rejects oversized requests and closes idle connections', async () => {
     expect((await get('/', { cookie: 'x'.repeat(9_000) })).status).toBe(431);
     expect((await post('/render', 'x'.repeat(70_000))).text).toContain('larger than');
     expect(await text(connect(port, '127.0.0.1'))).toContain('408');
   }, 30_000);
 
-  test('connections beyond 64 are ended at once', async () => {
+  test('connections beyond 64 are closed immediately', async () => {
     const held = Array.from({ length: 64 }, () => connect(port, '127.0.0.1'));
     await Promise.all(held.map((socket) => once(socket, 'connect')));
     await expect(get('/version')).rejects.toThrow();
@@ -139,8 +139,8 @@ describe('who is let in', () => {
   });
 });
 
-describe('the page', () => {
-  test('tells of the node, its server, its checks worst first, and its samples', async () => {
+describe('status page', () => {
+  test('shows the node, its server, its checks worst first, and its samples', async () => {
     for (const [name, state] of Object.entries({ a: 'ok', b: 'critical', c: 'warning' })) {
       await built.callAt(data, 'POST', `/v1/checks/${name}/result`, JSON.stringify({ state }));
     }
@@ -152,7 +152,7 @@ describe('the page', () => {
     }
   });
 
-  test('loads itself again unless it is paused, and may load nothing else', async () => {
+  test('reloads unless paused, and may load no other resource', async () => {
     const { text, headers } = await get('/');
     expect(text).toContain('<meta http-equiv="refresh" content="5">');
     expect((await get('/?paused')).text).not.toContain('http-equiv');
@@ -163,7 +163,7 @@ describe('the page', () => {
     );
   });
 
-  test('shows what members and checks say as text', async () => {
+  test('escapes text from members and checks', async () => {
     const result = JSON.stringify({ state: 'ok', output: HOSTILE });
     await built.callAt(data, 'POST', '/v1/checks/a/result', result);
     const listen = `127.0.0.1:${await freePort()}`;
@@ -175,10 +175,10 @@ describe('the page', () => {
   });
 });
 
-describe('where it listens', () => {
+describe('listen address', () => {
   const alone = { gossip: { enabled: false } };
 
-  test('beyond loopback with a token and by TLS; without a store the page says so', async () => {
+  test('listens beyond loopback with a token and TLS; the page reports a missing store', async () => {
     const validity = { validFromMs: Date.now() - 60_000, validToMs: Date.now() + 3_600_000 };
     const { cert, key } = await makeCertificate({ name: 'localhost', ...validity });
     const tls = { certificateFile: file('cert', cert), keyFile: file('key', key) };
@@ -204,7 +204,7 @@ describe('where it listens', () => {
     ['an empty token', () => ({ tokenFile: file('empty', '\n') }), 'Expected a token of 20'],
     ['a missing file', () => ({ tokenFile: '/no/such' }), 'Failed to read http.tokenFile'],
     ['a port that is taken', () => ({ port }), 'EADDRINUSE'],
-  ])('with %s the agent says so, and goes on without', async (title, given, sentence) => {
+  ])('with %s the agent reports an error and runs without the port', async (title, given, sentence) => {
     const free = await freePort();
     const other = await startWith(built, title, { ...alone, http: { port: free, ...given() } });
     await expect.poll(() => logOf(other.data), SOON).toContain(sentence);

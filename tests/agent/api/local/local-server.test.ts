@@ -126,18 +126,18 @@ function raw(method: string, target: string, body = ''): Promise<{ status: numbe
   });
 }
 
-describe('answers', () => {
-  test('a call gives what the agent says', async () => {
+describe('responses', () => {
+  test("a call returns the agent's result", async () => {
     await serve();
     expect(await createLocalClient(path).info()).toEqual({ pid: process.pid, version: '1.2.3' });
   });
 
-  test('names travel as they are', async () => {
+  test('names are passed unchanged', async () => {
     await serve();
     expect(await createLocalClient(path).run('a/b c')).toEqual({ collector: 'a/b c' });
   });
 
-  test('an expected failure keeps its code and its sentence', async () => {
+  test('an expected error keeps its code and message', async () => {
     await serve();
     await expect(createLocalClient(path).collector('nobody')).rejects.toMatchObject({
       code: 'NOT_FOUND',
@@ -145,7 +145,7 @@ describe('answers', () => {
     });
   });
 
-  test('a bug is answered without its words, which may be secret', async () => {
+  test('an internal error hides its message, which may contain secrets', async () => {
     await serve({
       info() {
         throw new Error('password is 1234');
@@ -162,7 +162,7 @@ describe('answers', () => {
     ['GET', '/v1/stop', 404, '/v1/stop accepts POST, not GET.'],
     ['GET', '/v1/collectors/%zz', 400, 'Invalid URL encoding'],
     ['GET', '//', 404, 'not found'],
-  ])('%s %s is refused with %i and a sentence', async (method, target, expected, words) => {
+  ])('%s %s is rejected with %i and a message', async (method, target, expected, words) => {
     await serve();
     const { status, text } = await raw(method, target);
     expect(status).toBe(expected);
@@ -176,7 +176,7 @@ describe('answers', () => {
     expect(await sent.then(({ status }) => status).catch(() => 400)).toBe(400);
   });
 
-  test('before it is ready the agent says that it is starting', async () => {
+  test('the agent reports that it is starting until it is ready', async () => {
     open.push(await openLocalServer(path, silentLog));
     await expect(createLocalClient(path).info()).rejects.toMatchObject({
       code: 'BUSY',
@@ -196,7 +196,7 @@ describe('expressions', () => {
     expect(root.children).toHaveLength(1);
   });
 
-  test('a text that is none is refused with its place', async () => {
+  test('invalid syntax is rejected with its position', async () => {
     await serve();
     await expect(createLocalClient(path).evaluate('1 +')).rejects.toMatchObject({
       code: 'INVALID',
@@ -217,7 +217,7 @@ describe('expressions', () => {
     expect(JSON.parse(text).error.message).toContain(words);
   });
 
-  test("the original's routes answer as they did", async () => {
+  test("the original's routes stay compatible", async () => {
     await serve({ functions: () => describeFunctions(FUNCTIONS) });
     const list = JSON.parse((await raw('GET', '/agent/evaluator/list')).text);
     expect(list.find(({ name }: { name: string }) => name === 'check_tcp')).toEqual({
@@ -241,7 +241,7 @@ describe('expressions', () => {
   });
 });
 
-test('a Prometheus gets what the collectors gave last', async () => {
+test('a Prometheus scrape returns the latest collector values', async () => {
   const series = { metric: 'load.one', labels: {}, path: 'load.one', help: 'Load.' };
   const sample = { series: { ...series, unit: 'count', kind: 'gauge' }, value: 0.5 };
   await serve({
@@ -261,7 +261,7 @@ describe('the state of a node', () => {
   });
 
   test.each(['/monitoring/state/n1', '/agent/state/n1'])(
-    '%s is that of the machine for its own id',
+    "%s returns the local state for the node's own ID",
     async (target) => {
       await serve(api(null));
       expect(await raw('GET', target)).toEqual(await raw('GET', '/monitoring/state'));
@@ -272,7 +272,7 @@ describe('the state of a node', () => {
   test.each([
     ['https://ops.example', 'See https://ops.example/nodes/n2%2F/checks.'],
     [null, 'See GET /monitoring/state on that agent.'],
-  ])('of another is not kept, and with the server %s is where it says', async (url, words) => {
+  ])('is not stored for other nodes, and the response points to the server %s', async (url, words) => {
     await serve(api(url));
     for (const folder of ['monitoring', 'agent']) {
       const { status, text } = await raw('GET', `/${folder}/state/n2%2F`);
@@ -285,33 +285,33 @@ describe('the state of a node', () => {
 });
 
 describe('the socket', () => {
-  test('is open to its owner alone', async () => {
+  test('is accessible only to its owner', async () => {
     await serve();
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  test('keeps a second agent out, naming the first by its pid', async () => {
+  test('blocks a second agent and reports the PID of the first', async () => {
     await serve();
     const second = openLocalServer(path, silentLog);
     await expect(second).rejects.toThrow(`in use by the agent with pid ${process.pid}`);
     expect((await createLocalClient(path).info()).pid).toBe(process.pid);
   });
 
-  test('of a process that does not speak is left alone', async () => {
+  test('is left in place if its process is unresponsive', async () => {
     const stranger = createServer((socket) => socket.end('hello\n'));
     await new Promise<void>((resolve) => stranger.listen(path, resolve));
     await expect(openLocalServer(path, silentLog)).rejects.toThrow('in use by another process');
     stranger.close();
   });
 
-  test('is gone after the end, and then nobody answers', async () => {
+  test('is removed on shutdown, and calls then fail', async () => {
     const server = await serve();
     await server.close();
     expect(statSync(path, { throwIfNoEntry: false })).toBeUndefined();
     await expect(createLocalClient(path).info()).rejects.toMatchObject({ code: 'UNREACHABLE' });
   });
 
-  test('a file that lies in its place and is no socket is replaced', async () => {
+  test('replaces a non-socket file at its path', async () => {
     writeFileSync(path, '');
     await serve();
     expect((await createLocalClient(path).info()).pid).toBe(process.pid);
@@ -320,7 +320,7 @@ describe('the socket', () => {
   test.each([
     ['nothing', () => undefined],
     ['a dead socket', () => writeFileSync(path, '')],
-  ])('of several that start together and find %s exactly one is the agent', async (_, leave) => {
+  ])('exactly one of several concurrent agents starts when they find %s', async (_, leave) => {
     leave();
     const outcomes = await Promise.allSettled(
       Array.from({ length: 5 }, () => openLocalServer(path, silentLog)),
@@ -333,7 +333,7 @@ describe('the socket', () => {
     expect((await createLocalClient(path).info()).pid).toBe(7);
   });
 
-  test('a data directory with too long a path is refused with what to do', () => {
+  test('an overlong data directory path is rejected with advice', () => {
     expect(() => socketPath(`/srv/${'x'.repeat(120)}`)).toThrow(
       /\(maximum \d+\); choose a shorter/,
     );

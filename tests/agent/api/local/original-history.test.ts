@@ -20,7 +20,7 @@ function told(...changes: readonly (readonly [MemberChange['change'], string])[]
   );
 }
 
-test('the history in the form of the original has groups, and who comes back from a leave', () => {
+test('history in the original format includes groups and members that rejoin', () => {
   const node = { name, display_name: name, uuid: id };
   const answer = told(
     ['returned', 'left → alive'],

@@ -52,7 +52,7 @@ async function faults(text: string): Promise<readonly string[]> {
   return tested.faults.map((fault) => fault.replace(`${folder}/recordings/`, ''));
 }
 
-test('time passes as on a node: the third bad result counts, and people are told', async () => {
+test('replay simulates time: the third failure is confirmed and notified', async () => {
   const text = (lasts: string, state: string, alerts: string) =>
     `summary: A\nmoments:\n  - lasts: 1m\n    collected: { shop: { open: 1 } }\n  - lasts: ${lasts}\n    collected: { shop: { open: 9 } }\n    expect: { checks: { queue: ${state} }, alerts: [${alerts}] }\n`;
   expect(await faults(text('15s', 'ok', ''))).toEqual([]);
@@ -61,7 +61,7 @@ test('time passes as on a node: the third bad result counts, and people are told
   );
 });
 
-test('what comes out otherwise is said with its place, and is taken over when it is right', async () => {
+test('a mismatch is reported with its position and can be accepted', async () => {
   const text = `summary: A\nparameters: { most: 0 }\nmoments:\n  - collected: { shop: { open: 1 } } # one\n    expect:\n      checks: { queue: ok }\n`;
   expect(await faults(text)).toEqual([
     'a.yaml:6:17: queue: expected ok after 5 min, found critical.',
@@ -80,7 +80,7 @@ test.each([
     'a.yaml:3:26: collector.shop has no field opne; did you mean open.',
   ],
   ['collected: { shpo: 1 }', 'a.yaml:3:18: collector shpo not found; did you mean shop.'],
-])('%s is refused: a recording goes by what collectors give today', async (line, sentence) => {
+])('%s is rejected: recordings must match current collector schemas', async (line, sentence) => {
   expect(await faults(`summary: A\nmoments:\n  - ${line}\n`)).toEqual([sentence]);
 });
 
@@ -89,7 +89,7 @@ test('files of a recording stay below its own directory', () => {
   expect(() => readRecording(recording(text))).toThrow('a.yaml:2:');
 });
 
-test('what is recorded of a collector is the same when it is replayed', () => {
+test('recorded collector data replays unchanged', () => {
   const tree = { open: 3, shops: { 'a.b': { open: 1 }, c: { open: 2 } } };
   expect(treeOfCollected(collectedOfTree('shop', tree, 0))).toEqual(tree);
 });

@@ -11,7 +11,7 @@ import { checkFile, language } from '../../monitoring/checks/check-file';
 const file = checkFile('memory', 'summary: Memory\ncritical_if: "1 > 2"');
 const core = { level: 'core' as const, path: '/packs/linux/checks/memory.yaml' };
 
-test('a check tells, and its page shows, which files of weaker levels it stands before', () => {
+test('a check reports, and its page shows, the lower-level files that it overrides', () => {
   const check = compileCheck({ ...file, level: 'local', hides: [core] }, language);
   const card = checkDescriptor.parse(checkDescriptorOf(check));
   expect(card.hides).toEqual([core]);
@@ -20,7 +20,7 @@ test('a check tells, and its page shows, which files of weaker levels it stands 
   expect(page.replace(/<[^>]+>/g, '')).toContain(`overrides level core ${core.path}`);
 });
 
-test('what an agent told that says nothing of them is taken as before', () => {
+test('a report without override information is still accepted', () => {
   const { hides: _, ...earlier } = checkDescriptorOf(compileCheck(file, language));
   expect(checkDescriptor.parse(earlier).hides).toEqual([]);
 });

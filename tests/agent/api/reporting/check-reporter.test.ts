@@ -102,8 +102,8 @@ function explanationOf(told: readonly Told[]): string | undefined {
   return `${part?.key}: ${leaf?.text} = ${leaf?.outcome.is === 'value' && leaf.outcome.shown}`;
 }
 
-describe('how checks stand is told', () => {
-  test('of all of them at first, and then no more while they stand the same', async () => {
+describe('check status reporting', () => {
+  test('reports all checks initially, then nothing while unchanged', async () => {
     const agent = new Telling();
     expect(statesOf(agent.told)).toEqual(['test.value pending', 'test.other pending']);
     expect(statesOf(await agent.see(1, 1, 1))).toEqual(['test.other pending', 'test.value ok']);
@@ -111,7 +111,7 @@ describe('how checks stand is told', () => {
     expect(await agent.see(1, 1, 1, 1, 1, 1)).toEqual([]);
   });
 
-  test('at once when a result is bad, when it counts, and when it is over', async () => {
+  test('reports soft failures, hard failures and recoveries immediately', async () => {
     const agent = new Telling();
     await agent.see(1, 1);
     const told = await agent.see(9, 9, 1);
@@ -130,7 +130,7 @@ describe('how checks stand is told', () => {
     for (const { standing } of told) expect(reportedCheckStatus.parse(standing)).toEqual(standing);
   });
 
-  test('with why it became a problem, as it was in that moment and until it is over', async () => {
+  test('keeps the explanation from the start of a problem until recovery', async () => {
     const agent = new Telling();
     await agent.see(1, 1);
     expect(explanationOf(await agent.see(9, 9))).toBe('critical_if: {{collector.a.b}} = 9');
@@ -141,7 +141,7 @@ describe('how checks stand is told', () => {
     expect(explanationOf(await agent.see(8, 8))).toBe('critical_if: {{collector.a.b}} = 8');
   });
 
-  test('once a minute when only the words of a problem differ, and every five when all is well', async () => {
+  test('reports output changes every minute, or every five minutes while OK', async () => {
     const agent = new Telling();
     await agent.see(1, 1);
     const minute = Array.from({ length: 6 }, (_, index) => index / 10);
@@ -155,7 +155,7 @@ describe('how checks stand is told', () => {
     expect(bad.at(-1)?.standing.output).toMatch(/^10\.\d is too much$/);
   });
 
-  test('again, all of it, to somebody who has forgotten', async () => {
+  test('resends everything on resync', async () => {
     const agent = new Telling();
     await agent.see(9, 9, 9);
     agent.told = [];
@@ -165,7 +165,7 @@ describe('how checks stand is told', () => {
     expect(explanationOf(agent.told.slice(0, 1))).toBe('critical_if: {{collector.a.b}} = 9');
   });
 
-  test('of checks that are there: one that went with its pack is not told any more', async () => {
+  test('omits a check that was removed with its pack', async () => {
     const agent = new Telling();
     await agent.see(1, 1, 2);
     agent.runner.load([checkPack({ other: FILES.other })]);

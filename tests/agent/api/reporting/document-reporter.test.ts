@@ -47,8 +47,8 @@ function checksTold(): string[] {
   return told.map(({ key, json }) => (key === '*' ? `all: ${json}` : key));
 }
 
-describe('what the agent is set up to is told', () => {
-  test('when it has changed, with the list of all keys when that has', () => {
+describe('configuration document reporting', () => {
+  test('reports changed documents, and the key list when it changes', () => {
     expect(checksTold()).toEqual(['linux.cpu', 'linux.disk', 'all: ["linux.cpu","linux.disk"]']);
     expect(checksTold()).toEqual([]);
     checks = [cardOf('linux.cpu', { summary: 'another' }), cardOf('linux.disk')];
@@ -59,12 +59,12 @@ describe('what the agent is set up to is told', () => {
     expect(checksTold()).toEqual(['linux.cpu', 'all: ["linux.cpu","linux.disk"]']);
   });
 
-  test('as an empty list where there is nothing, so that nothing old stays', () => {
+  test('reports an empty list to clear stale documents', () => {
     teller.report('detector');
     expect(told).toEqual([{ kind: 'detector', key: '*', json: '[]' }]);
   });
 
-  test('whole, where it is a single thing', () => {
+  test('reports a singleton document in full', () => {
     teller.report('groups');
     memberships = [{ group: 'redis', source: 'detected', detector: 'redis.redis', sinceMs: 1 }];
     teller.report('groups');
@@ -75,13 +75,13 @@ describe('what the agent is set up to is told', () => {
     ]);
   });
 
-  test('again to somebody who has forgotten', () => {
+  test('resends documents on resync', () => {
     checksTold();
     teller.forget();
     expect(checksTold()).toHaveLength(3);
   });
 
-  test('with long texts cut, so that the server takes it', () => {
+  test('truncates long text to the server limit', () => {
     const expressions = Array.from({ length: 64 }, (_, index) => {
       return { key: `variables.v${index}`, text: 'x'.repeat(15_000) };
     });
@@ -94,7 +94,7 @@ describe('what the agent is set up to is told', () => {
     expect(card?.expressions[0]?.text).toMatch(/^x{200,}…$/);
   });
 
-  test('with its id whole, however short its texts have to be', () => {
+  test('never truncates the ID', () => {
     const expressions = Array.from({ length: 64 }, () => {
       return { key: 'if', text: '\u0001'.repeat(1_000) };
     });
@@ -104,7 +104,7 @@ describe('what the agent is set up to is told', () => {
     expect(readDocument('check', told[0]?.json ?? '')?.id).toBe(id);
   });
 
-  test('not at all when no cut makes it short enough, since its report would be refused', () => {
+  test('skips a document that cannot be truncated to fit', () => {
     const rule = { type: 'user', why: '', state: 'pending', sinceMs: 1, reason: '' } as const;
     const rules = Array.from({ length: 512 }, (_, at) => {
       return { ...rule, name: `${at}`.padEnd(100, 'x'), version: '', differences: [] };
@@ -116,7 +116,7 @@ describe('what the agent is set up to is told', () => {
     expect(log.lines).toMatchObject([{ message: 'failed to report a document' }]);
   });
 
-  test('not at all when it is beyond what the server takes, which is logged', () => {
+  test('skips and logs a document beyond the server limits', () => {
     checks = [cardOf('linux.bad', { attempts: 0 }), cardOf('linux.cpu')];
     expect(checksTold()).toEqual(['linux.cpu', 'all: ["linux.bad","linux.cpu"]']);
     expect(log.lines.map(({ message, fields }) => [message, fields.key])).toEqual([

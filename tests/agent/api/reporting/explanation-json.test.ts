@@ -14,21 +14,21 @@ function part(root: ExplainedNode): CheckExplanationPart {
   return { key: 'critical_if', explanation: { text: 'a and b', outcome: root.outcome, root } };
 }
 
-describe('an explanation that is told', () => {
-  test('is whole while it fits, and nothing where there is none', () => {
+describe('explanation serialisation', () => {
+  test('is complete if it fits, and empty without an explanation', () => {
     const parts = [part(node(2, 2, 'x'))];
     expect(JSON.parse(explanationJson(parts))).toEqual(parts);
     expect(explanationJson([])).toBe('');
   });
 
-  test('loses its values first', () => {
+  test('drops values first', () => {
     const json = explanationJson([part(node(1, 2, 'x'.repeat(10_000)))]);
     expect(JSON.parse(json)).toMatchObject([
       { explanation: { root: { outcome: { value: null, shown: 'shown' }, children: [{}, {}] } } },
     ]);
   });
 
-  test('loses what lies deepest next, and is JSON whatever happens', () => {
+  test('drops the deepest nodes next, and stays valid JSON', () => {
     const deep = explanationJson([part(node(9, 2, 'x'))]);
     expect(deep.length).toBeLessThanOrEqual(16_384);
     expect(JSON.parse(deep)[0].explanation.root.children[0].children[0]).toBeDefined();

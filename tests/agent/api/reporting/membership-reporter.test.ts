@@ -37,8 +37,8 @@ const NAMES = Array.from({ length: 1_500 }, (_, index) =>
   `${10_000 + index}`.replace(/\d/g, (digit) => 'qrstuvwxyz'[Number(digit)] ?? ''),
 );
 
-describe('how an agent sees the cluster', () => {
-  test('is told with the evidence against all that are not alive, the newest first', () => {
+describe('cluster view', () => {
+  test('includes evidence for all members that are not alive, newest first', () => {
     cluster.views.push(
       viewOf('db', 'dead', { sinceMs: 5_000, accusations: accusationsOf('db') }),
       viewOf('web', 'alive'),
@@ -56,7 +56,7 @@ describe('how an agent sees the cluster', () => {
     });
   });
 
-  test('of other zones tells the dead alone, since who left one may be in the next', () => {
+  test('includes only dead members of other zones, since those that left may have moved', () => {
     const ofZone = (name: string, state: MemberState) => {
       const view = viewOf(name, state);
       return { ...view, card: { ...view.card, zone: 'below' } };
@@ -68,12 +68,12 @@ describe('how an agent sees the cluster', () => {
     });
   });
 
-  test('is told as off by one that does not gossip', () => {
+  test('is reported as off when gossip is disabled', () => {
     expect(membershipDocument(undefined)).toEqual({ gossip: 'off' });
     expect(roundTripsDocument(undefined, 0)).toEqual({ ms: {} });
   });
 
-  test('fits into what a server takes, when half of a large zone died', () => {
+  test('fits the server limit when half of a large zone is dead', () => {
     for (const name of NAMES) {
       cluster.views.push(viewOf(name, 'dead', { accusations: accusationsOf(name) }));
     }
@@ -83,7 +83,7 @@ describe('how an agent sees the cluster', () => {
     expect(JSON.stringify(told).length).toBeLessThan(DOCUMENT_LENGTH_MAX);
   });
 
-  test('is answered whole to who asks, within what an answer may hold', () => {
+  test('is returned in full on request, within the response limit', () => {
     for (const name of NAMES) {
       cluster.views.push(viewOf(name, 'dead', { accusations: accusationsOf(name) }));
     }
@@ -94,7 +94,7 @@ describe('how an agent sees the cluster', () => {
   });
 });
 
-test('round trips are of those that answered within the minute, the last ones', () => {
+test('reports the latest round trips of members that responded in the last minute', () => {
   cluster.views.push(
     viewOf('near', 'alive', { heardMs: 90_000, roundTripMs: 0.123_4 }),
     viewOf('old', 'alive', { heardMs: 10_000, roundTripMs: 1 }),
@@ -111,7 +111,7 @@ test('round trips are of those that answered within the minute, the last ones', 
   ).toHaveLength(64);
 });
 
-describe('what happens in the cluster', () => {
+describe('cluster changes', () => {
   let clock: FakeClock;
   let told: string[];
   let teller: MembershipReporter;
@@ -128,25 +128,25 @@ describe('what happens in the cluster', () => {
     teller.start();
   });
 
-  test('is told at once, with what the agent sees after it', () => {
+  test('are reported immediately, with the resulting view', () => {
     cluster.happens('db', 'died');
     expect(told).toEqual(['db died', 'membership']);
   });
 
-  test('in another zone is told by those who are there', () => {
+  test('in another zone are left to its members to report', () => {
     cluster.zone = 'top';
     cluster.happens('db', 'died');
     expect(told).toEqual(['membership']);
   });
 
-  test('is not told any more once it has stopped', async () => {
+  test('are not reported after a stop', async () => {
     teller.stop();
     cluster.happens('db', 'died');
     await clock.advance(120_000);
     expect([told, clock.pendingTimers]).toEqual([[], 0]);
   });
 
-  test('has round trips told once more when a member that came back was reached', async () => {
+  test('trigger a round-trip report when a returning member is reached', async () => {
     const toldWithin = async (durationMs: number) => {
       told = [];
       await clock.advance(durationMs);
@@ -160,7 +160,7 @@ describe('what happens in the cluster', () => {
     expect([await toldWithin(10_000), await toldWithin(10_000)]).toEqual([true, false]);
   });
 
-  test('is looked for every ten seconds, and round trips once a minute', async () => {
+  test('are polled every ten seconds, and round trips every minute', async () => {
     await clock.advance(10 * 60_000);
     const count = (kind: string) => told.filter((one) => one === kind).length;
     expect([count('membership'), count('round-trips')]).toEqual([60, 10]);

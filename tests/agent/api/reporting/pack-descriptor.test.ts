@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => bench[Symbol.dispose]());
 
-test('a pack is told with its parameters and who says so, and nothing of a secret', () => {
+test('a pack is reported with its parameters and their sources, without secrets', () => {
   bench.write(
     'core/redis/parameters.yaml',
     [
@@ -50,7 +50,7 @@ test('a pack is told with its parameters and who says so, and nothing of a secre
   expect(readDocument('pack', json)).toEqual(card);
 });
 
-test('what is wrong with packs is told in its sentences', () => {
+test('pack errors are reported with their messages', () => {
   bench.write('local/redis/parameters.yaml', 'prot: 1\n');
   const told = packErrorsOf(bench.load());
   expect(told.faults).toMatchObject([{ pack: 'redis', level: 'local', message: /prot is no/ }]);

@@ -23,18 +23,18 @@ test.each([
   [10, { why: expect.stringContaining('It matters.'), differences: [{ found: 'nothing' }] }],
   [150, { why: '', reason: '', differences: [{ found: 'nothing' }] }],
   [256, { why: '', reason: 'see the node for details', differences: [] }],
-])('a file of %i rules tells as much of each as a document holds', async (count, told) => {
+])('a file of %i rules reports as much detail as fits a document', async (count, told) => {
   const card = await cardOf(count);
   expect(JSON.stringify(card).length).toBeLessThanOrEqual(DOCUMENT_LENGTH_MAX);
   expect(card.rules.at(-1)).toMatchObject({ name: `rule ${count - 1}`, state: 'drifted', ...told });
 });
 
-test('a file with more rules than can be told is refused when it is read', async () => {
+test('a file with too many rules to report is rejected on load', async () => {
   await expect(cardOf(257)).rejects.toThrow('Unknown rule set');
   expect(rig.log.lines[0]?.fields.reason).toContain('at most 256 rules');
 });
 
-test('a rule is told with its version, and one that was told without is still read', async () => {
+test('a rule is reported with its version, and a report without one still parses', async () => {
   const card = await cardOf(1);
   expect(card.rules[0]?.version).toMatch(/^[0-9a-f]{12}$/);
   const rules = card.rules.map(({ version: _version, ...rule }) => rule);

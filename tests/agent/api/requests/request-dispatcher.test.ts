@@ -36,8 +36,8 @@ async function answerTo(
   return answer?.is === 'json' ? answer.json : `${answer?.code}: ${answer?.message}`;
 }
 
-describe('what the server asks', () => {
-  test('is answered with JSON, or refused with why', async () => {
+describe('a server request', () => {
+  test('returns JSON or is rejected with a reason', async () => {
     expect(await answerTo(evaluate, { evaluate: ({ expression }) => [expression] })).toBe('["1"]');
     expect(await answerTo(evaluate, { evaluate: () => undefined })).toBe('null');
     const missing = () => {
@@ -55,7 +55,7 @@ describe('what the server asks', () => {
     [{ ask: 'evaluate', expression: '1', pack: '', more: 1 }],
     [{ ask: '__proto__' }],
     [null],
-  ])('is refused when it is nothing that this agent knows: %j', async (question) => {
+  ])('is rejected if unknown: %j', async (question) => {
     const answerers = { evaluate: () => 'never' };
     expect(await answerTo(question, answerers)).toBe(
       'INVALID: This agent does not support the request.',
@@ -63,14 +63,14 @@ describe('what the server asks', () => {
   });
 
   test.each([[undefined], ['x'], [{ question: evaluate }], [{ id: '../x', question: evaluate }]])(
-    'and cannot even be refused, is passed over: %j',
+    'is ignored if too malformed to reject: %j',
     async (said) => {
       const questions = new RequestDispatcher({ answerers: {}, answers: 'all', clock, log });
       expect(await questions.answer(said)).toBeUndefined();
     },
   );
 
-  test('is told nothing of what went wrong inside: that is for the log of this machine', async () => {
+  test('exposes no internal error details, which are logged locally', async () => {
     const broken = () => {
       throw new Error('ENOENT /root/secret');
     };
@@ -80,7 +80,7 @@ describe('what the server asks', () => {
     expect(log.lines.at(-1)).toMatchObject({ fields: { reason: 'ENOENT /root/secret' } });
   });
 
-  test('is cut short after five seconds, a plugin after fifteen', async () => {
+  test('times out after five seconds, or fifteen for a plugin', async () => {
     const never = () => new Promise(() => undefined);
     const answers = [
       answerTo(evaluate, { evaluate: never }),
@@ -92,7 +92,7 @@ describe('what the server asks', () => {
     expect(await answers[1]).toBe('FAILED: Timed out after 15 s.');
   });
 
-  test('is answered four at a time, and no more than some wait', async () => {
+  test('is limited to four at a time, with a bounded queue', async () => {
     let running = 0;
     let most = 0;
     const slow = async () => {
@@ -110,12 +110,12 @@ describe('what the server asks', () => {
     expect(answers.filter((one) => one?.answer.is === 'json')).toHaveLength(32);
   });
 
-  test('is refused when its answer is too long to be sent', async () => {
+  test('is rejected if its response is too large', async () => {
     const long = () => 'x'.repeat(300_000);
     expect(await answerTo(evaluate, { evaluate: long })).toMatch(/^FAILED: The response exceeds/);
   });
 
-  test('is what the configuration of the node allows', async () => {
+  test('must be allowed by the node configuration', async () => {
     const answerers: RequestHandlers = {
       evaluate: () => 1,
       complete: () => 2,
@@ -131,7 +131,7 @@ describe('what the server asks', () => {
   });
 });
 
-describe('an expression that came over the network', () => {
+describe('a remote expression', () => {
   const touched: PropertyKey[] = [];
   const cluster = standaloneClusterFacts(
     { static: () => ['prod'], all: () => ['prod'] },
@@ -163,14 +163,14 @@ describe('an expression that came over the network', () => {
   const asking = FUNCTIONS.filter(({ needs, name }) => needs === 'host' && !OPEN.test(name));
 
   test.each(asking.map(({ name, examples }) => [name, examples[0]?.[0] ?? '']))(
-    'sees nothing of the machine itself through %s: %s',
+    'cannot access the host through %s: %s',
     async (_, expression) => {
       expect(await said(expression)).toContain('only on the node itself: opsbro evaluator eval');
       expect(touched).toEqual([]);
     },
   );
 
-  test('sees what the agent knows anyway', async () => {
+  test('can read data that the agent already has', async () => {
     expect(asking.map(({ name }) => name)).toContain('get_env');
     expect(asking.length).toBeGreaterThan(12);
     for (const text of ["is_in_group('prod')", "hash('a', 'sha256')", 'system_get_os()', '1 + 1']) {
@@ -179,7 +179,7 @@ describe('an expression that came over the network', () => {
   });
 });
 
-describe('what may follow what somebody typed', () => {
+describe('completion', () => {
   const collectors = {
     names: () => ['memory', 'system'],
     data: (name: string) => ({
@@ -202,7 +202,7 @@ describe('what may follow what somebody typed', () => {
   };
   const complete = (text: string) => completePath(text, collectors, ['port', 'host']);
 
-  test('are keys of collectors and of the pack’s parameters, whole', () => {
+  test('offers full collector and pack parameter keys', () => {
     expect(complete('collector.mem')).toEqual([
       'collector.memory',
       'collector.memory.phys_used',

@@ -30,7 +30,7 @@ function say(text: string, mayOrder = true): Promise<string> {
   return replyToUser(text, { agent, by, server: serverCall(server.url, token) });
 }
 
-test('who may order there takes an alert of the whole fleet from Slack', async () => {
+test('an authorised user can acknowledge a fleet alert from Slack', async () => {
   const [{ id } = { id: '' }] = await open();
   expect(await say('alerts', false)).toMatch(new RegExp(`^#${id} .*DiskFull`));
   expect(await say(`ack ${id} making room`, false)).toMatch(/^You have read-only access/);
@@ -40,7 +40,7 @@ test('who may order there takes an alert of the whole fleet from Slack', async (
   expect(await say('ack 999')).toMatch(/incident 999 not found/);
 });
 
-test('and puts a node into maintenance', async () => {
+test('an authorised user can put a node into maintenance', async () => {
   expect(await say('silence web-1 30m kernel upgrade')).toBe('Silenced web-1 for 30 min.');
   const [silence] = await server.as(admin).silences.list({});
   const reason = 'kernel upgrade (U0ADA in Slack)';

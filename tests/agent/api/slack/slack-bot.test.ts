@@ -66,7 +66,7 @@ async function answer(): Promise<string> {
   return answers()[0] ?? '';
 }
 
-test('whoever mentions it is answered in a thread, whoever writes to it alone is not', async () => {
+test('replies to mentions in a thread, and to direct messages without one', async () => {
   slack.mention('U0ANY', 'state');
   expect(await answer()).toBe('linux.disks: critical, / is at 97 %');
   slack.direct('U0ANY', 'members redis');
@@ -86,12 +86,12 @@ test.each([
   ['WEB-2.name.lyon.opsbro.', '2001:db8::7 web-2'],
   ['web-3.name.opsbro', 'No member matches web-3.name.opsbro.'],
   ['redis.opsbro', expect.stringMatching(/^Expected GROUP\.group\.ZONE\.opsbro/)],
-])('asked for %s it says the addresses, as a name server would', async (name, expected) => {
+])('a lookup of %s returns addresses as DNS would', async (name, expected) => {
   slack.direct('U0ANY', name);
   expect(await answer()).toEqual(expected);
 });
 
-test('orders are taken from those whom the machine’s own configuration names, and no others', async () => {
+test('accepts commands only from users in the local configuration', async () => {
   slack.mention('U0ANY', 'run linux.disks');
   expect(await answer()).toMatch(/^You have read-only access/);
   expect(ran).toEqual([]);
@@ -99,7 +99,7 @@ test('orders are taken from those whom the machine’s own configuration names, 
   await expect.poll(() => ran, SOON).toEqual(['linux.disks']);
 });
 
-test('what it cannot do it says in a sentence, and what it does not know is answered with help', async () => {
+test('explains failures and replies to unknown commands with help', async () => {
   slack.direct('U0ANY', 'alerts');
   expect(await answer()).toBe('The server does not answer.');
   slack.direct('U0ANY', 'constructor');
@@ -107,7 +107,7 @@ test('what it cannot do it says in a sentence, and what it does not know is answ
   expect(answers()[1]).toMatch(/^OpsBro agent on web-1\. Commands:\nmembers \[GROUP\]/);
 });
 
-test('what Slack says twice is answered once, what bots say never, and all is acknowledged', async () => {
+test('deduplicates events, ignores bots and acknowledges everything', async () => {
   const envelope = slack.direct('U0ANY', 'state');
   slack.say({ ...envelope, envelope_id: 'again', retry_attempt: 1 });
   slack.direct('U0BOT', 'state', { bot_id: 'B0BRO' });
@@ -121,7 +121,7 @@ test('what Slack says twice is answered once, what bots say never, and all is ac
   expect(slack.acknowledged).toEqual(['envelope-1', 'again', 'envelope-2', 'envelope-3']);
 });
 
-test('when Slack renews the connection it connects again', async () => {
+test('reconnects when Slack refreshes the connection', async () => {
   slack.say(slackBody('disconnect'));
   await expect.poll(() => slack.connections, SOON).toBe(2);
   slack.direct('U0ANY', 'state');

@@ -49,7 +49,7 @@ const accused = viewOf(3, {
 const zone = [viewOf(2), viewOf(10), accused, viewOf(1), viewOf(4, { card: { name: 'db-1' } })];
 
 describe('the table of members', () => {
-  test('shows who needs a person first, then by name as people count, and who tells it', () => {
+  test('sorts unhealthy members first, then in natural name order, and marks the local one', () => {
     const names = shown(zone)
       .split('\n')
       .slice(1, -1)
@@ -57,12 +57,12 @@ describe('the table of members', () => {
     expect(names).toEqual(['web-3', 'db-1', 'web-1 (here)', 'web-2', 'web-10']);
   });
 
-  test('says why a member is held for dead, and by whom', () => {
+  test('shows why a member is considered dead, and by whom', () => {
     expect(shown(zone)).toContain('web-1, web-2 could not reach it, probed via db-1');
     expect(shown(zone)).toMatch(/web-3 +▲ dead +2 min /);
   });
 
-  test('has no columns for what nobody has', () => {
+  test('omits empty columns', () => {
     const [head = ''] = shown([viewOf(1), viewOf(2)]).split('\n');
     expect(head).not.toMatch(/zone|relay|evidence/);
     const [other = ''] = shown([
@@ -81,19 +81,19 @@ describe('the table of members', () => {
     },
   );
 
-  test('four hundred members are four hundred lines below one head', () => {
+  test('prints 400 members as 400 lines under one header', () => {
     const many = Array.from({ length: 400 }, (_, index) => viewOf(index + 1));
     expect(shown(many, 100).trimEnd().split('\n')).toHaveLength(401);
   });
 
-  test('what a member calls itself moves no cursor and makes no second row', () => {
+  test('member names cannot move the cursor or add rows', () => {
     const text = shown([viewOf(1), viewOf(2, { card: { name: 'a\u001b[2Jb\nc' } })]);
     expect(text).not.toContain('\u001b');
     expect(text.trimEnd().split('\n')).toHaveLength(3);
   });
 });
 
-test('evidence names a few, counts the rest, and tells a refused port from silence', () => {
+test('evidence names a few members, counts the rest and distinguishes refusal from timeout', () => {
   const nameOf = namesOf(zone);
   const by = (count: number, failure: 'no-answer' | 'refused' = 'no-answer') =>
     Array.from({ length: count }, (_, index) => ({
@@ -111,7 +111,7 @@ test('evidence names a few, counts the rest, and tells a refused port from silen
   );
 });
 
-test('details say everything, with each accusation on a line', () => {
+test('details list all fields and one suspicion per line', () => {
   const lines = memberDetails([accused], zone, {
     out: output(80),
     nowMs: NOW_MS,
@@ -125,7 +125,7 @@ test('details say everything, with each accusation on a line', () => {
   ]);
 });
 
-test('counts leave out the states that nobody is in', () => {
+test('counts omit states without members', () => {
   const counts = { alive: 3, suspect: 0, dead: 1, left: 0 };
   expect(memberCountsText(counts, output(80))).toBe('▲ 1 dead  ● 3 alive');
 });

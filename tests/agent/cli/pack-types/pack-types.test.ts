@@ -7,7 +7,7 @@ import { each, fact, gauge, group, open, optional } from '@/agent/collectors/sha
 
 const flat = (text: string) => text.replace(/\s+/g, ' ');
 
-test('a shape is the type of what expressions find', () => {
+test('a shape generates the type that expressions see', () => {
   const used = gauge('percent', 'In use.');
   const shape = group({
     Used: used,
@@ -22,7 +22,7 @@ test('a shape is the type of what expressions find', () => {
   );
 });
 
-test('a schema is the type of what is written for it', () => {
+test('a schema generates its input type', () => {
   const form = z.strictObject({
     file: z.string().describe('Which.'),
     modes: z.array(z.enum(['a', 'b'])).default([]),
@@ -33,6 +33,6 @@ test('a schema is the type of what is written for it', () => {
   );
 });
 
-test('no help ends its comment', () => {
+test('help text cannot terminate its comment', () => {
   expect(commented('a */ evil() /* b')).toBe('/** a * / evil() /* b */');
 });

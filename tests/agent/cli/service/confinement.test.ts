@@ -14,14 +14,14 @@ const unitFor = (allowed: Parameters<typeof confinementOf>[0]) =>
     confinement: confinementOf(allowed),
   });
 
-test('a machine whose owner allows nothing has a service that writes its own directory', () => {
+test('with an empty allowlist, the service may write only its own directory', () => {
   const unit = unitFor({ enforce: [], files: ['/'], exec: ['*'] });
   expect(unit).toContain('\nReadWritePaths=/var/lib/opsbro\n');
   expect(unit).toContain('\nCapabilityBoundingSet=CAP_DAC_READ_SEARCH CAP_SYS_PTRACE\n');
   expect(unit).toContain('\nProtectSystem=strict\n');
 });
 
-test('rules that write files get the directories of those, and no program more rights', () => {
+test('file rules get write access to their directories, without privilege escalation', () => {
   const unit = unitFor(ceiling);
   expect(unit).toContain('\nReadWritePaths=/var/lib/opsbro -/etc "-/srv/a b/"\n');
   expect(unit).toContain('\nNoNewPrivileges=yes\n');
@@ -33,11 +33,11 @@ test.each([
   ['a command after a change', { ...ceiling, exec: ['systemctl reload nginx'] }],
   ['every file', { ...ceiling, files: ['/'] }],
   ['settings of the kernel', { ...ceiling, files: ['/proc/sys/vm/'] }],
-])('%s takes a service that holds nothing back', (_, allowed) => {
+])('%s requires an unconfined service', (_, allowed) => {
   expect(unitFor(allowed)).not.toMatch(/^(?:Protect|Restrict|Capab|NoNew|SystemCall|ReadWrite)/m);
 });
 
-test('types that count as writing files alone run no program', () => {
+test('file-only rule types run no programs', () => {
   for (const name of FILE_TYPES.filter((type) => type !== 'generator')) {
     expect(RULE_TYPE_NAMES).toContain(name);
     const path = join('agent/compliance/rule-types', `${name}.ts`);

@@ -70,7 +70,7 @@ async function run(words: string, path = process.env.PATH): Promise<string> {
   return stdout;
 }
 
-describe('a program that was put in place', () => {
+describe('an installed program', () => {
   const home = () => join(lib, execFileSync('ls', [lib]).toString().trim());
 
   test('is not fetched again', async () => {
@@ -84,7 +84,7 @@ describe('a program that was put in place', () => {
     ['a pack is empty', (at: string) => truncateSync(join(at, 'packs/system.mjs'))],
     ['a pack is gone', (at: string) => rmSync(join(at, 'packs/system.mjs'))],
     ['the word that it is whole is empty', (at: string) => truncateSync(join(at, 'complete'))],
-  ])('is put there anew where after a power cut %s', async (_what, damage) => {
+  ])('is reinstalled if after a power cut %s', async (_what, damage) => {
     await run('opsbro_put_program');
     damage(home());
     expect(await run('opsbro_put_program')).toContain('downloaded and verified');
@@ -92,7 +92,7 @@ describe('a program that was put in place', () => {
     expect(await run('opsbro_put_program')).toContain('is already installed');
   });
 
-  test('is on the disk before it is said to be whole, and again before anything leads to it', async () => {
+  test('is synced before it is marked complete, and again before it is linked', async () => {
     mkdirSync(inside('tools'));
     const spy = `cd ${lib}; found=$(find . \\( -name opsbro.mjs -o -name complete -o -name opsbro -o -name current \\) -size +0 -exec basename {} \\;)`;
     const notes = inside('notes');
@@ -107,7 +107,7 @@ describe('a program that was put in place', () => {
   });
 });
 
-describe('a Node that is run as root', () => {
+describe('a Node.js binary run as root', () => {
   const directory = inside('usr/bin');
   const node = join(directory, 'node');
   beforeEach(() => {
@@ -119,7 +119,7 @@ describe('a Node that is run as root', () => {
   const isUsable = async (path = node) =>
     run(`opsbro_is_usable '${path}' && echo taken || echo "$opsbro_node_trouble"`);
 
-  test('may lie where nobody else can change it, behind links too', async () => {
+  test('is accepted if no other user can modify it, also through links', async () => {
     expect(await isUsable()).toBe('taken\n');
     symlinkSync('../bin/node', inside('usr/real/node'));
     symlinkSync(inside('usr/real'), inside('usr/link'));
@@ -131,26 +131,26 @@ describe('a Node that is run as root', () => {
     ['everybody may write it', node, 0o757],
     ['a group may replace it', directory, 0o775],
     ['everybody may replace its folder', inside('usr'), 0o777],
-  ])('is refused where %s, and it is said what is wrong', async (_what, path, mode) => {
+  ])('is rejected with a reason if %s', async (_what, path, mode) => {
     chmodSync(path, mode);
     expect(await isUsable()).toBe(
       `${path} is writable by a non-root user, so root cannot safely run ${node}\n`,
     );
   });
 
-  test('is refused where somebody may change a link on the way to it', async () => {
+  test('is rejected if another user can change a link in its path', async () => {
     symlinkSync('../bin/node', inside('usr/real/node'));
     symlinkSync(inside('usr/real'), inside('usr/link'));
     chmodSync(inside('usr/real'), 0o777);
     expect(await isUsable(inside('usr/link/node'))).toContain(`${inside('usr/real')} is writable`);
   });
 
-  test.skipIf(process.getuid?.() !== 0)('is refused where it is somebody else’s', async () => {
+  test.skipIf(process.getuid?.() !== 0)('is rejected if another user owns it', async () => {
     execFileSync('chown', ['12345', directory]);
     expect(await isUsable()).toContain(`${directory} is writable by a non-root user`);
   });
 
-  test('is refused where links lead in a circle', async () => {
+  test('is rejected on a link loop', async () => {
     symlinkSync('two', inside('usr/one'));
     symlinkSync('one', inside('usr/two'));
     expect(await run(`opsbro_is_ours_alone '${inside('usr/one')}' || echo refused`)).toBe(

@@ -33,7 +33,7 @@ function makeAgentsData(name: string): void {
 const found = (dataDirectory: string | undefined = join(folder, 'data')) =>
   findInstallation({ machine: recordedMachine(folder), manager: undefined, dataDirectory });
 
-test('all of it is named before, and gone after', async () => {
+test('uninstall lists everything first, then removes it', async () => {
   const installation = found();
   const { removed, left } = await installation.remove();
   expect(removed).toEqual(installation.parts);
@@ -45,7 +45,7 @@ test('all of it is named before, and gone after', async () => {
   expect(found().parts).toEqual([]);
 });
 
-test('data are kept when that is asked for', async () => {
+test('data is kept on request', async () => {
   const installation = findInstallation({
     machine: recordedMachine(folder),
     manager: undefined,
@@ -55,7 +55,7 @@ test('data are kept when that is asked for', async () => {
   expect(readdirSync(folder)).toContain('data');
 });
 
-test('a directory that is no agent’s is never deleted', () => {
+test('a directory that does not belong to an agent is never deleted', () => {
   rmSync(join(folder, 'data/identity'), { recursive: true });
   writeFileSync(join(folder, 'data/somebodys'), '');
   expect(() => found()).toThrow('contains no agent identity');
@@ -71,7 +71,7 @@ test.each([
       symlinkSync(at('../data/identity/agent.key'), at('identity/agent.key'));
     },
   ],
-])('nor is one that holds %s', (_what, make) => {
+])('a directory containing %s is never deleted', (_what, make) => {
   mkdirSync(join(folder, 'home'));
   make();
   expect(() => found(join(folder, 'home'))).toThrow('contains no agent identity');
@@ -81,7 +81,7 @@ function at(name: string): string {
   return join(folder, 'home', name);
 }
 
-test('files of others stay: another command, more settings, what a link leads to', async () => {
+test('unrelated commands, extra settings and link targets are kept', async () => {
   rmSync(join(folder, 'usr/local/bin/opsbro'));
   writeFileSync(join(folder, 'usr/local/bin/opsbro'), 'mine');
   writeFileSync(join(folder, 'etc/opsbro/mine.yaml'), '');

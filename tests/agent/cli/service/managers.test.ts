@@ -36,7 +36,7 @@ const definition = serviceDefinition(
   { dataDirectory: '/var/lib/opsbro', configFile: undefined, confinement: { is: 'looks' } },
 );
 
-test('what booted the machine runs its services, whatever else is installed', () => {
+test('the running init system is selected even if others are installed', () => {
   const machine = recordedMachine(folder);
   expect(() => detectServiceManager(machine)).toThrow(
     'systemd, OpenRC and System V init were not found',
@@ -53,7 +53,7 @@ test.each([
   { kind: 'systemd', files: SYSTEMD, file: '/etc/systemd/system/opsbro-agent.service' },
   { kind: 'openrc', files: OPENRC, file: '/etc/init.d/opsbro-agent' },
   { kind: 'init', files: INIT, file: '/etc/init.d/opsbro-agent' },
-])('$kind: installed twice is installed once, removed twice is removed', async (given) => {
+])('$kind: installation and removal are idempotent', async (given) => {
   add(...given.files);
   const manager = detectServiceManager(recordedMachine(folder));
   await manager.install(definition);
@@ -65,14 +65,14 @@ test.each([
   expect(await manager.remove()).toEqual([]);
 });
 
-test('a masked service is not unmasked behind its administrator', async () => {
+test('a masked service stays masked', async () => {
   add(...SYSTEMD, '/etc/systemd/system/.keep');
   symlinkSync('/dev/null', join(folder, '/etc/systemd/system/opsbro-agent.service'));
   const manager = detectServiceManager(recordedMachine(folder));
   await expect(manager.install(definition)).rejects.toThrow('systemctl unmask opsbro-agent');
 });
 
-test('what a program of the machine says is handed on', async () => {
+test('service manager output is passed on', async () => {
   add(...SYSTEMD);
   const machine = recordedMachine(folder, (command) =>
     command.startsWith('systemctl restart') ? { code: 1, output: 'Job failed.' } : {},
@@ -82,7 +82,7 @@ test('what a program of the machine says is handed on', async () => {
   );
 });
 
-test('a machine of Red Hat without update-rc.d is asked by chkconfig', async () => {
+test('Red Hat without update-rc.d uses chkconfig', async () => {
   add('/etc/init.d/.keep', '/sbin/chkconfig');
   const machine = recordedMachine(folder, (command) =>
     command.startsWith('update-rc.d') ? { code: 127 } : {},

@@ -18,7 +18,7 @@ const definition = serviceDefinition(
   },
 );
 
-test('a service of Node has the flags for memory on its command line, the executable in its environment', () => {
+test('memory flags go on the command line for Node.js and in the environment for the executable', () => {
   expect(definition.words.slice(0, 2)).toEqual(['/usr/bin/node', '--optimize-for-size']);
   expect(definition.environment).toEqual({});
   const executable = serviceDefinition(
@@ -31,7 +31,7 @@ test('a service of Node has the flags for memory on its command line, the execut
   expect(executable.environment.NODE_OPTIONS).toMatch(/^--max-old-space-size=\d+ --max-semi/);
 });
 
-test('what stands in NODE_OPTIONS may stand there', () => {
+test('NODE_OPTIONS contains only permitted flags', () => {
   const { environment } = serviceDefinition(
     { execPath: '/x', script: undefined },
     { dataDirectory: '/d', configFile: undefined, confinement: { is: 'looks' } },
@@ -42,13 +42,13 @@ test('what stands in NODE_OPTIONS may stand there', () => {
   expect(status).toBe(0);
 });
 
-test('a word reaches a shell as it is, whatever is in it', () => {
+test('shell quoting preserves any argument', () => {
   const words = HOSTILE.map(shellQuote).join(' ');
   const output = execFileSync('/bin/sh', ['-c', `printf '%s\\0' ${words}`], { encoding: 'utf8' });
   expect(output.split('\0').slice(0, -1)).toEqual(HOSTILE);
 });
 
-test('a word reaches systemd as it is: nothing is replaced and no line is begun', () => {
+test('systemd quoting prevents substitution and line injection', () => {
   expect(systemdWord('/usr/bin/node')).toBe('/usr/bin/node');
   expect(systemdWord('a b')).toBe('"a b"');
   expect(systemdWord('50%$x')).toBe('50%%$$x');
@@ -56,7 +56,7 @@ test('a word reaches systemd as it is: nothing is replaced and no line is begun'
   expect(systemdWord('"\\')).toBe('"\\"\\\\"');
 });
 
-test('the unit starts the agent in its directory and always again', () => {
+test('the unit starts the agent in its directory and always restarts it', () => {
   const unit = systemdUnit(definition);
   expect(unit).toMatch(/^ExecStart=\/usr\/bin\/node .* agent start --data "\/srv\/it's here" /m);
   expect(unit).toContain('\nExecReload=/bin/kill -HUP $MAINPID\n');
@@ -64,7 +64,7 @@ test('the unit starts the agent in its directory and always again', () => {
   expect(unit).toContain(`\nReadWritePaths="/srv/it's here"\n`);
 });
 
-test('the scripts of OpenRC and System V are good for a shell', () => {
+test('OpenRC and System V scripts are valid shell', () => {
   for (const script of [openrcScript(definition), initScript(definition)]) {
     const { status, stderr } = spawnSync('/bin/sh', ['-n'], { input: script, encoding: 'utf8' });
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });

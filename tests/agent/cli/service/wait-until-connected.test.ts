@@ -29,7 +29,7 @@ function agentSaying(...states: readonly { state: State; reason?: string }[]) {
   };
 }
 
-test('an agent that starts and connects is waited for no longer than that', async () => {
+test('waiting ends as soon as the agent connects', async () => {
   const agent = agentSaying({ state: 'absent' }, { state: 'connecting' }, { state: 'connected' });
   const { uplink } = await agent.wait(30_000);
   expect(uplink.state).toBe('connected');
@@ -40,19 +40,19 @@ test.each([
   { state: 'refused' as const, reason: 'revoked' },
   { state: 'off' as const, reason: '' },
   { state: 'waiting' as const, reason: 'Waiting for approval: by a person' },
-])('what does not change by itself is not waited out: $state', async (said) => {
+])('a permanent state ends the wait early: $state', async (said) => {
   const agent = agentSaying({ state: 'connecting' }, said);
   expect((await agent.wait(30_000)).uplink).toMatchObject(said);
 });
 
-test('a server that does not answer is named with what the network said', async () => {
+test('an unreachable server is reported with the network error', async () => {
   const agent = agentSaying({ state: 'waiting', reason: 'connection refused' });
   await expect(agent.wait(1_000)).rejects.toThrow(
     'did not reach wss://x within 1 s: connection refused.',
   );
 });
 
-test('an agent that never answers says how to find out', async () => {
+test('an unresponsive agent is reported with troubleshooting advice', async () => {
   const agent = agentSaying({ state: 'absent' });
   await expect(agent.wait(1_000)).rejects.toThrow('The agent did not start within 1 s');
 });

@@ -39,7 +39,7 @@ async function pingedSuspect(hasBuddy: boolean) {
   return { suspect, judge, accusation, ping: await nextPing() };
 }
 
-test('a suspect that no gossip reached is told with its next ping, and refutes', async () => {
+test('a suspect that missed the gossip learns of it from the next ping and refutes', async () => {
   const { suspect, judge, accusation, ping } = await pingedSuspect(true);
   expect(ping?.news).toEqual([accusation]);
   expect(suspect.gossip.counters.refuted).toBe(1);

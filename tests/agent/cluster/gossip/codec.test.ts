@@ -43,7 +43,7 @@ function aliveOf(some: GossipSamples): Alive {
   }
 }
 
-describe('what is encoded is decoded to the same', () => {
+describe('encoding round trip', () => {
   test('packets of every kind', () => {
     const some = samples(1);
     for (let count = 0; count < 500; count++) {
@@ -52,7 +52,7 @@ describe('what is encoded is decoded to the same', () => {
     }
   });
 
-  test('questions and answers of every kind', () => {
+  test('requests and responses of every kind', () => {
     const some = samples(2);
     for (let count = 0; count < 500; count++) {
       const request = some.request();
@@ -62,7 +62,7 @@ describe('what is encoded is decoded to the same', () => {
     }
   });
 
-  test('ids, whose first bytes are the seal', () => {
+  test('IDs, whose first bytes identify the sender', () => {
     const some = samples(3);
     for (let count = 0; count < 1_000; count++) {
       const id = some.id();
@@ -75,12 +75,12 @@ describe('what is encoded is decoded to the same', () => {
   });
 });
 
-test('a ping says what it must in 22 bytes', () => {
+test('a ping takes 22 bytes', () => {
   const ping = { kind: 'ping', sequence: 1, target: samples(4).id(), news: [] } as const;
   expect(encodePacket(ping)).toHaveLength(22);
 });
 
-test('what a packet says itself fits in the room that is kept for it', () => {
+test("a packet's own fields fit the reserved space", () => {
   const address = `[${'f'.repeat(56)}]:65535`;
   expect(address).toHaveLength(64);
   const target = samples(5).id();
@@ -88,7 +88,7 @@ test('what a packet says itself fits in the room that is kept for it', () => {
   expect(encodePacket(packet)).toHaveLength(PACKET_HEAD_BYTES_MAX);
 });
 
-describe('news goes on as it was signed', () => {
+describe('a broadcast is forwarded as signed', () => {
   test('its bytes are the same after any number of hops', () => {
     const some = samples(6);
     for (let count = 0; count < 500; count++) {
@@ -100,7 +100,7 @@ describe('news goes on as it was signed', () => {
     }
   });
 
-  test('a card with fields of a later agent keeps them, and is read without', () => {
+  test('metadata fields from a newer agent are preserved but ignored', () => {
     const news = aliveOf(samples(7));
     const claim = claimBytes(news);
     const plain = broadcastBytes(news);
@@ -124,8 +124,8 @@ describe('news goes on as it was signed', () => {
   });
 });
 
-describe('what is not well-formed is nothing', () => {
-  test('a message with a byte more or less, wherever it is cut', () => {
+describe('malformed input is rejected', () => {
+  test('a truncated message or a trailing byte', () => {
     const bytes = encodePacket({ kind: 'ack', sequence: 7, news: [aliveOf(samples(8))] });
     expect(decodePacket(bytes)).toBeDefined();
     expect(decodePacket(Buffer.concat([bytes, Buffer.of(0)]))).toBeUndefined();
@@ -146,19 +146,19 @@ describe('what is not well-formed is nothing', () => {
     expect(decodePacket(Uint8Array.from(bytes))).toBeUndefined();
   });
 
-  test('a count of members that the bytes cannot hold', () => {
+  test('a member count that exceeds the payload', () => {
     const bytes = Uint8Array.from([3, 0, 0xff, 0xff, 0x3f]);
     expect(decodeRequest(bytes)).toBeUndefined();
     expect(decodeResponse(Uint8Array.from([2, 0, 0xff, 0xff, 0x3f]))).toBeUndefined();
   });
 
-  test('values that no member has, such as a zone with a line break', () => {
+  test('invalid values, such as a zone with a line break', () => {
     const news = aliveOf(samples(9));
     const bad: Broadcast = { ...news, card: { ...news.card, zone: 'a\nb' } };
     expect(decodePacket(encodePacket({ kind: 'news', news: [bad] }))).toBeUndefined();
   });
 
-  test('50,000 damaged messages do nothing but that, and what is still read is read the same again', () => {
+  test('50,000 corrupted messages are rejected or round-trip consistently', () => {
     const random = seededRandom(10);
     const some = new GossipSamples(random);
     const packets = Array.from({ length: 100 }, () => encodePacket(some.packet()));

@@ -16,8 +16,8 @@ import { factsOf } from './support/small-zone';
 import { cardNews } from './support/test-broadcasts';
 import { memberId, TestKeys } from './support/test-keys';
 
-describe('accuser limit', () => {
-  test('one accuser has three open cases in a small zone, and an eighth of a large one', () => {
+describe('suspicion rate limit', () => {
+  test('a member may have three open suspicions in a small zone, or an eighth of a large one', () => {
     const openedOf = (presentCount: number) => {
       const limit = new SuspicionLimit();
       return Array.from({ length: 40 }, () => limit.open('a', presentCount, 0)).filter(Boolean)
@@ -26,7 +26,7 @@ describe('accuser limit', () => {
     expect([5, 24, 80].map(openedOf)).toEqual([3, 3, 10]);
   });
 
-  test('a case that is closed makes room; thirty a minute are enough', () => {
+  test('closing a suspicion frees a slot, up to thirty a minute', () => {
     const limit = new SuspicionLimit();
     const tries = (count: number, nowMs: number) =>
       Array.from({ length: count }, () => {
@@ -40,7 +40,7 @@ describe('accuser limit', () => {
     expect(limit.open('b', 10, 0)).toBe(true);
   });
 
-  test('what is pruned is of those who have no open case', () => {
+  test('only members without open suspicions are pruned', () => {
     const limit = new SuspicionLimit();
     for (let count = 0; count < 3; count++) limit.open('a', 10, 0);
     limit.prune(120_000);
@@ -49,7 +49,7 @@ describe('accuser limit', () => {
 });
 
 describe('round trips', () => {
-  test('the time-out follows what is measured, and its spread', () => {
+  test('the timeout follows the measured time and its variance', () => {
     const steady = new RoundTrip(10, 0);
     const shaky = new RoundTrip(10, 0);
     for (let count = 0; count < 100; count++) {
@@ -63,7 +63,7 @@ describe('round trips', () => {
   });
 });
 
-test('local health stays between 0 and its maximum, and scales by one more', () => {
+test('local health stays between 0 and its maximum, and the multiplier is the score plus one', () => {
   const awareness = new Awareness(8);
   awareness.change(-3);
   expect(awareness.scale).toBe(1);
@@ -73,7 +73,7 @@ test('local health stays between 0 and its maximum, and scales by one more', () 
   expect(awareness.scale).toBe(8);
 });
 
-describe('patient timer', () => {
+describe('timer with a grace period', () => {
   const transport = { isBehind: () => false };
 
   test('fires when it is due', async () => {
@@ -86,7 +86,7 @@ describe('patient timer', () => {
     expect(fired).toEqual([500]);
   });
 
-  test('waits for what may have come meanwhile when it is late, and says so', async () => {
+  test('reports lateness and waits for pending input', async () => {
     const clock = new FakeClock();
     const fired: string[] = [];
     const timer = { clock, transport, graceMs: 1_000, onLate: () => fired.push('late') };
@@ -98,7 +98,7 @@ describe('patient timer', () => {
     expect(fired).toEqual(['late', 'at 4000']);
   });
 
-  test('is cancelled in its grace as well', async () => {
+  test('can be cancelled during the grace period', async () => {
     const clock = new FakeClock();
     let isFired = false;
     const cancel = lagAwareTimer(
@@ -116,11 +116,11 @@ describe('patient timer', () => {
   });
 });
 
-describe('cards', () => {
+describe('member metadata', () => {
   const keys = new TestKeys('a');
   const facts = factsOf('a', '10.0.0.1:6768');
 
-  test('groups and roles that do not fit are left out and counted, and the card is a card', () => {
+  test('excess groups and roles are omitted and counted, leaving valid metadata', () => {
     const groups = Array.from({ length: 1_000 }, (_, index) => `group-${index}`);
     const roles = Array.from({ length: 1_000 }, (_, index) => `role-${index}`);
     const card = createMetadata(
@@ -135,14 +135,14 @@ describe('cards', () => {
     expect(Buffer.byteLength(JSON.stringify(card))).toBeLessThan(8_192);
   });
 
-  test('letters of several bytes count as such', () => {
+  test('multibyte characters count by byte length', () => {
     const groups = Array.from({ length: 200 }, (_, index) => `${index}${'日'.repeat(20)}`);
     const card = createMetadata({ ...facts, groups }, keys.id, 0, 0);
     expect(card.groups.length).toBeLessThan(70);
     expect(card.groups.length + card.groupsLeftOut).toBe(200);
   });
 
-  test('a card under more keys beats any incarnation; then incarnation, then the later run', () => {
+  test('precedence is key lineage length, then incarnation, then the newer run', () => {
     const plain = cardNews('a', { incarnation: 5, bootEpochMs: 10 });
     const succession = { publicKey: new Uint8Array(32), endorsement: new Uint8Array(64) };
     const rotated = {
@@ -159,7 +159,7 @@ describe('cards', () => {
     expect(compareMetadata(plain, plain)).toBe(0);
   });
 
-  test('versions of gossip that have none in common do not speak', () => {
+  test('disjoint protocol version ranges are incompatible', () => {
     const cards = (
       [
         [1, 1],
@@ -170,7 +170,7 @@ describe('cards', () => {
     expect(cards).toEqual([true, true, false]);
   });
 
-  test('what people want to know of a change is told in words', () => {
+  test('relevant changes are described in text', () => {
     const before = cardNews('a').card;
     const after = { ...before, name: 'b', zone: 'lan', isRelay: true, groups: ['web', 'db'] };
     expect(metadataChanges(before, after)).toEqual([
@@ -183,7 +183,7 @@ describe('cards', () => {
   });
 });
 
-describe('where two lists differ', () => {
+describe('member list differences', () => {
   const ALL = Array.from({ length: 32 }, (_, bucket) => bucket);
 
   function gapOf(member: Member, theirs: { incarnation: number; state: Member['state'] } | null) {
@@ -221,14 +221,14 @@ describe('where two lists differ', () => {
     expect(gapOf(memberIn(state), theirs)).toEqual(expected);
   });
 
-  test('one of whom nothing was heard in this run is passed over', () => {
+  test('a member not seen in this run is skipped', () => {
     const member = memberIn('dead');
     member.isRemembered = true;
     expect(gapOf(member, { incarnation: 0, state: 'alive' })).toEqual([0, 0, 0]);
   });
 });
 
-test('a moment is always told alike, until the wall clock is set', () => {
+test('timestamp conversion is stable until the wall clock is set', () => {
   const clock = new FakeClock(1_000_000);
   const anchor = new WallAnchor(clock);
   expect(anchor.wallOf(500)).toBe(1_000_500);
@@ -238,6 +238,6 @@ test('a moment is always told alike, until the wall clock is set', () => {
   expect(anchor.wallOf(500)).toBe(1_001_600);
 });
 
-test('ids of tests are ids', () => {
+test('test IDs are valid', () => {
   expect(memberMetadata.shape.id.safeParse(memberId('web')).success).toBe(true);
 });

@@ -13,7 +13,7 @@ function nameOf(news: Broadcast): string {
   return news.kind === 'alive' ? news.card.name : news.kind;
 }
 
-test('own news goes first, then accusations, then what others say', () => {
+test('own broadcasts go first, then suspicions, then forwarded broadcasts', () => {
   const queue = queueOf();
   queue.add(cardNews('c'), RANKS.other);
   queue.add(accusedNews('a', 'b'), RANKS.accusation);
@@ -21,7 +21,7 @@ test('own news goes first, then accusations, then what others say', () => {
   expect(queue.take(1_000, 8).map(nameOf)).toEqual(['d', 'accused', 'c']);
 });
 
-test('what was sent least often goes first', () => {
+test('the least transmitted broadcast goes first', () => {
   const queue = queueOf();
   for (const name of ['a', 'b', 'c']) queue.add(cardNews(name), RANKS.other);
   expect(queue.take(200, 8).map(nameOf)).toEqual(['a', 'b']);
@@ -30,7 +30,7 @@ test('what was sent least often goes first', () => {
   expect(queue.take(100, 8).map(nameOf)).toEqual(['d']);
 });
 
-test('each piece is sent as often as asked for, and forgotten', () => {
+test('a broadcast is dropped at its retransmit limit', () => {
   const queue = queueOf();
   queue.add(cardNews('a'), RANKS.other);
   const sent = Array.from({ length: 6 }, () => queue.take(1_000, 4).length);
@@ -38,7 +38,7 @@ test('each piece is sent as often as asked for, and forgotten', () => {
   expect(queue.isEmpty).toBe(true);
 });
 
-test('a later card of a member takes the place of the earlier, and is sent anew', () => {
+test('newer metadata replaces older metadata and is retransmitted', () => {
   const queue = queueOf();
   queue.add(cardNews('a', { incarnation: 1 }), RANKS.other);
   queue.take(1_000, 2);
@@ -49,7 +49,7 @@ test('a later card of a member takes the place of the earlier, and is sent anew'
   expect(queue.take(1_000, 2).length).toBe(1);
 });
 
-test('a piece that does not fit stands in the way of none that do', () => {
+test('an oversized broadcast does not block smaller ones', () => {
   const queue = queueOf(1_000, (news) => (nameOf(news) === 'big' ? 900 : SIZE_BYTES));
   queue.add(cardNews('big'), RANKS.own);
   queue.add(cardNews('small'), RANKS.other);
@@ -57,7 +57,7 @@ test('a piece that does not fit stands in the way of none that do', () => {
   expect(queue.take(1_000, 8).map(nameOf)).toEqual(['big', 'small']);
 });
 
-test('what no packet has room for is kept for streams', () => {
+test('broadcasts too large for a packet are kept for streams', () => {
   const queue = queueOf(1_000, () => 2_000);
   queue.add(cardNews('a'), RANKS.own);
   expect(queue.take(100_000, 8)).toEqual([]);
@@ -66,7 +66,7 @@ test('what no packet has room for is kept for streams', () => {
   expect(queue.isEmpty).toBe(true);
 });
 
-test('in a storm what others tell as well counts as sent; at rest it does not', () => {
+test('received duplicates count as transmissions only during a storm', () => {
   const queue = queueOf();
   queue.add(cardNews('a'), RANKS.other);
   for (let count = 0; count < 10; count++) queue.heard(cardNews('a').card.id, 4);
@@ -80,7 +80,7 @@ test('in a storm what others tell as well counts as sent; at rest it does not', 
   expect(queue.size).toBe(size - 1);
 });
 
-test('it holds 16,384 pieces at most, and lets go of those that were sent most often', () => {
+test('the queue holds at most 16,384 broadcasts and evicts the most transmitted', () => {
   const queue = queueOf();
   const news = Array.from({ length: 16_385 }, (_, index) => {
     const id = index

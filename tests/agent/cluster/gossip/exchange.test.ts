@@ -31,7 +31,7 @@ async function afterCut(meanwhile: (a: Member, zone: SmallZone) => Promise<void>
   return { zone, beyond };
 }
 
-test('one that changed and died during a cut is not back when that is over', async () => {
+test('a member that changed and died during a partition stays dead afterwards', async () => {
   const { beyond } = await afterCut(async (a, zone) => {
     a.gossip.setFacts({ ...factsOf('a', a.address), groups: ['web'] });
     await zone.clock.advance(10_000);
@@ -41,12 +41,12 @@ test('one that changed and died during a cut is not back when that is over', asy
   expect(changes.filter(({ name, change }) => name === 'a' && change === 'returned')).toEqual([]);
 });
 
-test('one that left during a cut has left for those who held it for dead', async () => {
+test('a member that left during a partition changes from dead to left afterwards', async () => {
   const { zone, beyond } = await afterCut(async (a) => a.gossip.leave(() => {}));
   expect(zone.opinions(beyond, 'a')).toEqual(['left', 'left']);
 });
 
-test('whoever never knew one that left has nothing to exchange with those who did', async () => {
+test('an unknown member that left causes no list difference', async () => {
   const { zone, members } = await zoneOfFive();
   members[0].gossip.leave(() => {});
   await zone.clock.advance(MINUTE_MS);
@@ -57,7 +57,7 @@ test('whoever never knew one that left has nothing to exchange with those who di
   expect(new Set(zone.requests.map(({ request }) => request.kind))).toEqual(new Set(['compare']));
 });
 
-test('a run that begins with the last incarnation of the one before is told so, and takes the next', async () => {
+test('a run that reuses the previous incarnation is informed and increments it', async () => {
   const { zone, members } = await zoneOfFive();
   const [a, b] = members;
   a.gossip.stop();
@@ -69,7 +69,7 @@ test('a run that begins with the last incarnation of the one before is told so, 
   expect(b.gossip.find('a')?.card).toEqual(again.gossip.self.card);
 });
 
-test('lists are compared with another where the first does not answer', async () => {
+test('list exchange tries another peer if the first does not respond', async () => {
   const { zone, members } = await zoneOfFive();
   const [asker, ...others] = members;
   const shut = others.slice(1).map(({ address }) => address);

@@ -30,7 +30,7 @@ describe('members find one another', () => {
     expect(new Set(members.map(({ gossip }) => gossip.digest())).size).toBe(1);
   });
 
-  test('a member whose seeds are not there yet finds them when they come', async () => {
+  test('a member joins seeds that start later', async () => {
     const zone = new SmallZone();
     const early = zone.create('b');
     early.gossip.setSeeds(['10.0.0.a:6768']);
@@ -41,7 +41,7 @@ describe('members find one another', () => {
     expect(early.gossip.find('a')?.state).toBe('alive');
   });
 
-  test('join tells how many there are, or why it did not come to it', async () => {
+  test('join returns the member count or a failure reason', async () => {
     const { zone, members } = await zoneOf(['a', 'b']);
     const alone = await zone.add('c');
     const answers: unknown[] = [];
@@ -55,7 +55,7 @@ describe('members find one another', () => {
     ]);
   });
 
-  test('members of another zone are not taken in, and the joiner is told', async () => {
+  test('a join from another zone is rejected, and the joiner is informed', async () => {
     const { zone, members } = await zoneOf(['a', 'b']);
     const stranger = await zone.add('c', { facts: { zone: 'elsewhere' } });
     let answer: unknown;
@@ -68,7 +68,7 @@ describe('members find one another', () => {
     expect(stranger.gossip.members()).toHaveLength(1);
   });
 
-  test('two zones that never met become one over a seed', async () => {
+  test('two separate clusters merge through a seed', async () => {
     const { zone, members } = await zoneOf(['a', 'b']);
     const other = await zone.add('c');
     const fourth = await zone.add('d', { seed: other });
@@ -80,7 +80,7 @@ describe('members find one another', () => {
     expect(zone.opinions([other, fourth], 'b')).toEqual(['alive', 'alive']);
   });
 
-  test('a joiner gets a list of megabytes, no answer of which has more than one', async () => {
+  test('a multi-megabyte member list is sent in responses of at most one megabyte', async () => {
     const zone = new SmallZone();
     const { members } = await zoneOf(['a'], zone);
     const groups = Array.from({ length: 150 }, (_, index) => `${index}-${'x'.repeat(20)}`);
@@ -98,7 +98,7 @@ describe('members find one another', () => {
     expect(asked.length).toBeLessThan(12);
   });
 
-  test('a card that no packet has room for gets round all the same', async () => {
+  test('metadata too large for a packet still propagates', async () => {
     const zone = new SmallZone();
     zone.broadcastBytesMax = 1_000;
     const { members } = await zoneOf(['a', 'b', 'c', 'd'], zone);
@@ -111,8 +111,8 @@ describe('members find one another', () => {
   });
 });
 
-describe('who is gone is found out', () => {
-  test('a killed agent is dead for all within seconds, by evidence of several', async () => {
+describe('failure detection', () => {
+  test('all members mark a killed agent dead within seconds, with several confirmations', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd', 'e']);
     const [victim, ...others] = members;
     if (victim === undefined) throw new Error('nobody');
@@ -129,7 +129,7 @@ describe('who is gone is found out', () => {
     for (const other of others) expect(changesOf(other, 'b')).not.toContain('suspected');
   });
 
-  test('a machine that went silent dies as well, with the helpers that were asked', async () => {
+  test('an unresponsive host is marked dead, listing the indirect probers', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd']);
     const [victim, ...others] = members;
     zone.passes = (from, to) => from !== victim?.address && to !== victim?.address;
@@ -139,7 +139,7 @@ describe('who is gone is found out', () => {
     expect(accusation?.helpers.length).toBeGreaterThan(0);
   });
 
-  test('whom one does not reach and others do is not accused', async () => {
+  test('a member reachable only indirectly is not suspected', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd']);
     const cut = new Set([members[0]?.address, members[1]?.address]);
     zone.passes = (from, to) => !(cut.has(from) && cut.has(to));
@@ -149,7 +149,7 @@ describe('who is gone is found out', () => {
     }
   });
 
-  test('where datagrams do not pass, streams prove that a member lives', async () => {
+  test('stream probes keep a member alive when datagrams are blocked', async () => {
     const zone = new SmallZone();
     const { members } = await zoneOf(['a', 'b'], zone);
     zone.streamsPass = () => true;
@@ -159,7 +159,7 @@ describe('who is gone is found out', () => {
     expect(changesOf(members[1] as Member, 'a')).toEqual(['joined']);
   });
 
-  test('one that was cut off and comes back is held for alive again by all', async () => {
+  test('all members see a partitioned member as alive after it returns', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd']);
     const [lost, ...others] = members as [Member, ...Member[]];
     zone.passes = (from, to) => from !== lost.address && to !== lost.address;
@@ -179,7 +179,7 @@ describe('who is gone is found out', () => {
     ]);
   });
 
-  test('an agent that was stopped for seconds accuses nobody when it goes on', async () => {
+  test('an agent paused for seconds suspects nobody on resume', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     zone.clock.freeze(8_000);
     await zone.clock.advance(30_000);
@@ -188,7 +188,7 @@ describe('who is gone is found out', () => {
     }
   });
 
-  test('a jump of the wall clock changes no judgement', async () => {
+  test('a wall clock jump does not affect failure detection', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     zone.clock.jumpWall(-7_200_000);
     await zone.clock.advance(60_000);
@@ -200,7 +200,7 @@ describe('who is gone is found out', () => {
   });
 });
 
-describe('words of others', () => {
+describe('untrusted messages', () => {
   const accusedBy = (accuser: string, subject: string, incarnation: number) => {
     const accusation = {
       subject: memberId(subject),
@@ -214,7 +214,7 @@ describe('words of others', () => {
     return { ...unsigned, signature: new TestKeys(accuser).sign(unsigned) };
   };
 
-  test('a liar among three kills nobody', async () => {
+  test('one malicious member of three cannot get another declared dead', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [, victim, judge] = members as [Member, Member, Member];
     // The victim never hears of it, so it cannot refute.
@@ -228,7 +228,7 @@ describe('words of others', () => {
     expect(victim.gossip.counters.refuted).toBeGreaterThan(0);
   });
 
-  test('an accusation in the name of another counts for nothing', async () => {
+  test('a forged suspicion is ignored', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const judge = members[2] as Member;
     const forged = accusedBy('a', 'b', judge.gossip.find('b')?.card.incarnation ?? 0);
@@ -239,7 +239,7 @@ describe('words of others', () => {
     expect(judge.gossip.counters.dropped.signature).toBe(1);
   });
 
-  test('whoever accuses a member all the time makes it answer, and look after others all the same', async () => {
+  test('a constantly suspected member refutes and keeps probing others', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd', 'e']);
     const [accused] = members as [Member];
     const probesWhile = async (accuser: string, signer: string) => {
@@ -259,7 +259,7 @@ describe('words of others', () => {
     expect(await probesWhile('b', 'b')).toBeGreaterThan(40);
   });
 
-  test('a card or a leave that somebody else signed is not believed', async () => {
+  test('metadata or a leave signed by another member is rejected', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [, , judge] = members as [Member, Member, Member];
     const card = judge.gossip.find('b')?.card;
@@ -281,7 +281,7 @@ describe('words of others', () => {
     expect(judge.gossip.counters.dropped.signature).toBe(2);
   });
 
-  test('hearsay is no accusation', async () => {
+  test('a second-hand report does not count as a suspicion', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const judge = members[2] as Member;
     zone.inject(judge, { kind: 'news', news: [accusedNews('a', 'b', 'told')] });
@@ -289,7 +289,7 @@ describe('words of others', () => {
     expect(judge.gossip.counters.dropped.accuser).toBe(1);
   });
 
-  test('whoever is held for dead accuses nobody', async () => {
+  test('suspicions from a dead member are ignored', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [dead, , judge] = members as [Member, Member, Member];
     zone.kill(dead);
@@ -300,7 +300,7 @@ describe('words of others', () => {
     expect(judge.gossip.counters.dropped.accuser).toBe(1);
   });
 
-  test('no more than thirty accusations a minute are believed of one, and few at a time', async () => {
+  test('suspicions from one member are limited to thirty a minute and a few at a time', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd', 'e', 'f']);
     const judge = members[5] as Member;
     zone.passes = () => false;
@@ -314,8 +314,8 @@ describe('words of others', () => {
   });
 });
 
-describe('going and coming back', () => {
-  test('a leave is known by all within a second, and is no death', async () => {
+describe('leaving and rejoining', () => {
+  test('a leave reaches all members within a second and is not a death', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd', 'e']);
     const [leaver, ...others] = members as [Member, ...Member[]];
     let isTold = false;
@@ -332,7 +332,7 @@ describe('going and coming back', () => {
     expect(changesOf(others[0] as Member, 'a')).toEqual(['joined', 'left']);
   });
 
-  test('who left while an agent was stopped is not dead to it afterwards', async () => {
+  test('a member that left while an agent was stopped is not marked dead', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [stopped, leaver] = members as [Member, Member];
     stopped.gossip.stop();
@@ -343,7 +343,7 @@ describe('going and coming back', () => {
     expect(again.gossip.find('b')?.state).toBe('left');
   });
 
-  test('who left and starts again is back', async () => {
+  test('a member that left rejoins on restart', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [leaver, ...others] = members as [Member, Member, Member];
     leaver.gossip.leave(() => {});
@@ -353,7 +353,7 @@ describe('going and coming back', () => {
     expect(zone.opinions(others, 'a')).toEqual(['alive', 'alive']);
   });
 
-  test('incarnations go on after a restart, and without their file recover by refutation', async () => {
+  test('incarnations persist across restarts, or recover by refutation without their file', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [first, ...others] = members as [Member, Member, Member];
     for (let round = 0; round < 5; round++) {
@@ -371,7 +371,7 @@ describe('going and coming back', () => {
     expect(others[1]?.gossip.find('a')?.card.bootEpochMs).toBe(bare.gossip.self.card.bootEpochMs);
   });
 
-  test('a zone whose agents were all stopped comes together again without seeds', async () => {
+  test('a fully stopped zone reconverges without seeds', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     for (const { gossip } of members) gossip.stop();
     await zone.clock.advance(3_600_000);
@@ -387,7 +387,7 @@ describe('going and coming back', () => {
     expect(changesOf(again[0] as Member, 'b')).toEqual(['joined']);
   });
 
-  test('the dead and those who left are forgotten in their time', async () => {
+  test('dead and departed members are removed after their retention period', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [dead, leaver, rest] = members as [Member, Member, Member];
     zone.kill(dead);
@@ -404,7 +404,7 @@ describe('going and coming back', () => {
     expect(zone.opinions([again], 'b')).toEqual([undefined]);
   });
 
-  test('the master key of the zone sends a member away', async () => {
+  test('the zone master key evicts a member', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [one, evicted, third] = members as [Member, Member, Member];
     const incarnation = one.gossip.find('b')?.card.incarnation ?? 0;
@@ -417,7 +417,7 @@ describe('going and coming back', () => {
     expect(zone.packets.slice(before).filter(({ from }) => from === evicted.address)).toEqual([]);
   });
 
-  test('it sends away whoever was dead before this agent started, too', async () => {
+  test('the master key also evicts a member that died before this agent started', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [one, dead, third] = members as [Member, Member, Member];
     zone.kill(dead);
@@ -430,7 +430,7 @@ describe('going and coming back', () => {
     expect(zone.opinions([again, third], 'b')).toEqual(['left', 'left']);
   });
 
-  test('whoever was sent away and did not hear it is told when it speaks', async () => {
+  test('a member that missed its eviction is informed on its next message', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [one, evicted] = members as [Member, Member];
     zone.passes = (_, to) => to !== evicted.address;
@@ -445,7 +445,7 @@ describe('going and coming back', () => {
 });
 
 describe('two agents with one key', () => {
-  test('the older run falls silent and says so, the later goes on', async () => {
+  test('the older run stops gossiping and reports it; the newer continues', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [older, ...others] = members as [Member, Member, Member];
     const later = await zone.add('a', {
@@ -464,7 +464,7 @@ describe('two agents with one key', () => {
     expect(later.gossip.self.state).toBe('alive');
   });
 
-  test('two that go on from one image draw again until one is the later', async () => {
+  test('two agents resumed from one image redraw until one is newer', async () => {
     const { zone, members } = await zoneOf(['b', 'c']);
     const [seed] = members;
     if (seed === undefined) throw new Error('nobody');
@@ -483,7 +483,7 @@ describe('two agents with one key', () => {
     expect(seed.gossip.find(memberId('a'))?.card.addresses).toEqual([survivor.address]);
   });
 
-  test('a later run that only declines to speak with the older is there all the same', async () => {
+  test('a newer run that only refuses the older one still counts as present', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [older, seed] = members as [Member, Member, Member];
     zone.declines = (from, to) => from === older.address && to === '10.0.0.copy:6768';
@@ -493,7 +493,7 @@ describe('two agents with one key', () => {
     expect(zone.opinions(members.slice(1), 'a')).toEqual(['alive', 'alive']);
   });
 
-  test('a clock that was ahead at the last start silences nobody', async () => {
+  test('a clock that was ahead at the previous start does not stop an agent', async () => {
     const { zone, members } = await zoneOf(['b', 'c']);
     const [seed] = members;
     if (seed === undefined) throw new Error('nobody');
@@ -510,7 +510,7 @@ describe('two agents with one key', () => {
 });
 
 describe('events', () => {
-  test('an event comes to all once, and to a late joiner', async () => {
+  test('an event is delivered once to every member, including a late joiner', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd']);
     const heard: string[] = [];
     for (const { gossip } of members) gossip.onEvent(({ payload }) => heard.push(payload));
@@ -521,7 +521,7 @@ describe('events', () => {
     expect(late.gossip.events()).toMatchObject([{ type: 'deploy', payload: 'v2' }]);
   });
 
-  test.each(['left', 'died'])('a late joiner hears it although its sender %s', async (how) => {
+  test.each(['left', 'died'])('a late joiner receives an event although its sender %s', async (how) => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [sender, ...others] = members as [Member, Member, Member];
     sender.gossip.tell('deploy', 'v2');
@@ -535,7 +535,7 @@ describe('events', () => {
     expect(late.gossip.find('a')?.state).not.toBe('alive');
   });
 
-  test('events are forgotten after a quarter of an hour, and nobody tells them anew', async () => {
+  test('events expire after 15 minutes and are not rebroadcast', async () => {
     const { zone, members } = await zoneOf(['a', 'b']);
     members[0]?.gossip.tell('deploy', 'v2');
     await zone.clock.advance(840_000);
@@ -559,7 +559,7 @@ describe('events', () => {
     expect([heard, last.gossip.events()]).toEqual([['v2'], []]);
   });
 
-  test('what is no event, or one too many, is refused in words', async () => {
+  test('invalid or excess events are rejected with a message', async () => {
     const { members } = await zoneOf(['a']);
     const { gossip } = members[0] as Member;
     expect(() => gossip.tell('no spaces', '')).toThrow('Invalid event: type');
@@ -569,8 +569,8 @@ describe('events', () => {
   });
 });
 
-describe('rest', () => {
-  test('a zone at rest sends a ping and its answer a member and second, and no news', async () => {
+describe('idle behaviour', () => {
+  test('an idle zone sends one ping and ack per member per second, and no broadcasts', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd', 'e']);
     await zone.clock.advance(10_000);
     const before = zone.packets.length;
@@ -580,7 +580,7 @@ describe('rest', () => {
     expect(sent.filter(({ packet }) => packet.news.length > 0)).toEqual([]);
   });
 
-  test('a silent agent asks nobody and answers nobody', async () => {
+  test('a muted agent sends no requests or responses', async () => {
     const { zone, members } = await zoneOf(['a', 'b']);
     members[0]?.gossip.stop();
     await zone.clock.advance(5_000);
@@ -590,7 +590,7 @@ describe('rest', () => {
     expect(own).toEqual([]);
   });
 
-  test('a silent agent judges nobody: what it was about to find out stays open', async () => {
+  test('a muted agent leaves pending failure detection undecided', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd', 'e']);
     const [stopped, killed] = [members[0] as Member, members[4] as Member];
     zone.kill(killed);

@@ -23,7 +23,7 @@ async function zoneOfFive(awarenessMax = 8) {
   return { zone, watched, others, probesIn, cutOff };
 }
 
-test('a member whose helpers are silent too takes the blame: it probes less, until it is heard again', async () => {
+test('a member probes less often while indirect probers are also unresponsive', async () => {
   const { zone, watched, probesIn, cutOff } = await zoneOfFive();
   expect(await probesIn(45)).toBe(45);
   cutOff(watched);
@@ -34,21 +34,21 @@ test('a member whose helpers are silent too takes the blame: it probes less, unt
   expect(await probesIn(45)).toBe(45);
 });
 
-test('without local health it goes on as fast', async () => {
+test('without local health the probe rate is unchanged', async () => {
   const { watched, probesIn, cutOff } = await zoneOfFive(0);
   cutOff(watched);
   await probesIn(45);
   expect(await probesIn(45)).toBeGreaterThanOrEqual(40);
 });
 
-test('a member whose helpers say that they reach nobody either keeps its pace', async () => {
+test('nacks from indirect probers keep the probe rate unchanged', async () => {
   const { others, probesIn, cutOff } = await zoneOfFive();
   cutOff(others[0] as Member);
   await probesIn(45);
   expect(await probesIn(45)).toBeGreaterThanOrEqual(40);
 });
 
-test('a member that has to refute leaves out a probe', async () => {
+test('a member that must refute skips a probe', async () => {
   const { zone, watched, probesIn } = await zoneOfFive();
   expect(await probesIn(10)).toBe(10);
   const news = [accusedNews('b', 'a', 'no-answer', watched.gossip.self.card.incarnation)];
@@ -59,7 +59,7 @@ test('a member that has to refute leaves out a probe', async () => {
 test.each([
   ['accuses nobody whose answer it has not read yet', 2_000, false],
   ['for ever judges all the same', 600_000, true],
-])('a member that is behind %s', async (_, behindMs, isAccusing) => {
+])('a lagging member %s', async (_, behindMs, isAccusing) => {
   const { zone, watched } = await zoneOfFive();
   zone.streamsPass = () => false;
   zone.behindMs.set(watched.address, behindMs);

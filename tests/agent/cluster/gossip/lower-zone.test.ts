@@ -23,13 +23,13 @@ async function stacked(names: readonly string[]) {
   return { zone, above, below };
 }
 
-test('the only agent of a lower zone leaves, and those above hear it', async () => {
+test('the parent zone learns when the only agent of a subzone leaves', async () => {
   const { zone, above, below } = await stacked(['l']);
   below[0]?.gossip.leave(() => {});
   await zone.until(() => zone.opinions(above, 'l').every((state) => state === 'left'), 2_000);
 });
 
-test('a lower zone that dies as a whole is held for gone above, and is back when it is', async () => {
+test('the parent zone detects the loss and return of a whole subzone', async () => {
   const { zone, above, below } = await stacked(['l', 'm']);
   const states = () => ['l', 'm'].flatMap((name) => zone.opinions(above, name));
   const { passes, streamsPass } = zone;
@@ -50,7 +50,7 @@ test('a lower zone that dies as a whole is held for gone above, and is back when
   await zone.until(() => states().every((state) => state === 'alive'), 60_000);
 });
 
-test('a relay that is cut off from the zone below does not take it for dead: another hears of it', async () => {
+test('a relay cut off from a subzone does not mark it dead while another relay reaches it', async () => {
   const { zone, above, below } = await stacked(['l', 'm']);
   const [cut] = above;
   const isCut = (from: string, to: string) =>
@@ -62,7 +62,7 @@ test('a relay that is cut off from the zone below does not take it for dead: ano
   expect(changes).not.toContain('died');
 });
 
-test('of a lower zone that is cut in two nobody is given up above, though each half has buried the other', async () => {
+test('the parent zone keeps all members of a partitioned subzone whose halves mark each other dead', async () => {
   const names = ['l', 'm', 'n', 'o'];
   const { zone, above, below } = await stacked(names);
   const sideOf = (address: string) => below.findIndex((one) => one.address === address) >> 1;

@@ -49,7 +49,7 @@ function overTheWire(news: Broadcast): Broadcast {
   return read;
 }
 
-describe('what a member signs is believed', () => {
+describe('member signature verification', () => {
   const sender = member(newKey());
   const judge = member(newKey());
 
@@ -58,12 +58,12 @@ describe('what a member signs is believed', () => {
     expect(judge.verify(news, sender.lineage)).toBe(true);
   });
 
-  test.each(newsOf(sender))('$kind, but not by the key of another', (news) => {
+  test.each(newsOf(sender))("$kind fails with another member's key", (news) => {
     expect(judge.verify(news, judge.lineage)).toBe(false);
     expect(judge.verify({ ...news, signature: NOTHING }, sender.lineage)).toBe(false);
   });
 
-  test('a card with another word is not what was signed', () => {
+  test('modified metadata fails', () => {
     const [alive] = newsOf(sender);
     if (alive?.kind !== 'alive') throw new Error('no card');
     const forged: Broadcast = { ...alive, card: { ...alive.card, zone: 'elsewhere' } };
@@ -71,7 +71,7 @@ describe('what a member signs is believed', () => {
     expect(judge.verify(forged, sender.lineage)).toBe(false);
   });
 
-  test('a signature of one kind does not pass for another: leaving is not asked of a card', () => {
+  test('a signature for one message kind is invalid for another', () => {
     const [, left] = newsOf(sender);
     if (left?.kind !== 'left') throw new Error('no left');
     const asMaster: Broadcast = { ...left, by: 'master' };
@@ -90,19 +90,19 @@ describe('the master key of a zone', () => {
   const judging = (masterKey: Uint8Array | undefined) =>
     new MemberSignatures({ signer: lost, lineage: lineageOf(lost.publicKey) }, () => masterKey);
 
-  test('says of a lost member that it left', () => {
+  test('can mark a lost member as left', () => {
     const lineage = lineageOf(lost.publicKey);
     expect(judging(master.publicKey).verify(overTheWire(news), lineage)).toBe(true);
   });
 
-  test('is believed only where it is known', () => {
+  test('is accepted only by members that know it', () => {
     const lineage = lineageOf(lost.publicKey);
     expect(judging(undefined).verify(news, lineage)).toBe(false);
     expect(judging(newKey().publicKey).verify(news, lineage)).toBe(false);
   });
 });
 
-describe('a key that took the place of another', () => {
+describe('a rotated key', () => {
   const [first, second, third] = [newKey(), newKey(), newKey()];
   const lineage = withSuccessor(
     withSuccessor(lineageOf(first.publicKey), first, second.publicKey),
@@ -117,7 +117,7 @@ describe('a key that took the place of another', () => {
     for (const news of newsOf(rotated)) expect(judge.verify(overTheWire(news), lineage)).toBe(true);
   });
 
-  test('is taken on while the agent runs', () => {
+  test('is adopted at runtime', () => {
     const running = member(first);
     running.adopt({ signer: third, lineage });
     const [alive] = newsOf(running);
@@ -126,7 +126,7 @@ describe('a key that took the place of another', () => {
     expect(judge.verify(alive, lineageOf(first.publicKey))).toBe(false);
   });
 
-  test('is nobody without the endorsement of the one before it', () => {
+  test('is invalid without the endorsement of its predecessor', () => {
     const thief = newKey();
     const stolen = withSuccessor(lineageOf(first.publicKey), thief, thief.publicKey);
     const pretender = new MemberSignatures({ signer: thief, lineage: stolen });
@@ -141,7 +141,7 @@ describe('a key that took the place of another', () => {
     for (const news of newsOf(pretender)) expect(judge.verify(news, shortened)).toBe(false);
   });
 
-  test('leaves the former lineage to be found', () => {
+  test('keeps the previous lineage available', () => {
     expect(lineageUpTo(lineage, second.publicKey)?.successions).toHaveLength(1);
     expect(lineageUpTo(lineage, newKey().publicKey)).toBeUndefined();
   });

@@ -17,7 +17,7 @@ function ping(by: Member, of: Member, times = 1): Pinged[] {
   return answers;
 }
 
-test('whoever asks while a probe is under way gets its outcome', async () => {
+test('a ping during a running probe shares its result', async () => {
   const { zone, asker, asked } = await pair();
   const answers = ping(asker, asked, 3);
   await zone.clock.advance(10);
@@ -28,7 +28,7 @@ test('whoever asks while a probe is under way gets its outcome', async () => {
   expect(later).toEqual(Array(2).fill({ is: 'silent', reason: 'no response' }));
 });
 
-test('a probe that is cut short leaves nobody waiting', async () => {
+test('an aborted probe resolves all waiters', async () => {
   const { zone, asker, asked } = await pair();
   zone.passes = () => false;
   const answers = ping(asker, asked);
@@ -36,7 +36,7 @@ test('a probe that is cut short leaves nobody waiting', async () => {
   expect(answers).toMatchObject([{ is: 'unasked' }]);
 });
 
-test('a member of another zone is not asked, and not called silent for it', async () => {
+test('a member of another zone is neither pinged nor reported as unresponsive', async () => {
   const zone = new SmallZone();
   const places = [
     { name: 'top', parent: null },

@@ -22,7 +22,7 @@ async function zoneWithDead() {
   return { zone, dead, others };
 }
 
-test('a new agent on the machine of a dead one is at rest with those that remember the dead', async () => {
+test('a reinstalled agent converges with members that remember its dead predecessor', async () => {
   const { zone, dead, others } = await zoneWithDead();
   const again: Member[] = [];
   for (const { gossip, store } of others) {
@@ -42,7 +42,7 @@ test('a new agent on the machine of a dead one is at rest with those that rememb
   expect(zone.opinions([...again, fresh], 'f')).toEqual(Array(5).fill('alive'));
 });
 
-test('whoever is told the last card of a dead one is told who found it dead', async () => {
+test('the last metadata of a dead member is sent with its suspicions', async () => {
   const { zone, others } = await zoneWithDead();
   const [seed] = others;
   const newcomer = await zone.add('f', { seed });
@@ -56,7 +56,7 @@ test('whoever is told the last card of a dead one is told who found it dead', as
   await zone.until(() => newcomer.gossip.find('a')?.state === 'dead', 5_000);
 });
 
-test('a machine that was installed anew is found by its name, not its former self', async () => {
+test('name lookup returns the reinstalled host, not its predecessor', async () => {
   const { zone, others } = await zoneWithDead();
   const [seed] = others;
   const fresh = await zone.add('x', { seed, facts: { name: 'a', hostname: 'a.example.net' } });

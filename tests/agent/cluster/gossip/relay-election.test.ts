@@ -54,7 +54,7 @@ class Zone {
   }
 }
 
-test('there are two whenever there are two who may, and all find the same, in whatever order they know them', () => {
+test('all members elect the same two eligible relays, regardless of member order', () => {
   const random = seededRandom(7);
   for (const size of upTo(20)) {
     const zone = new Zone(size, size);
@@ -66,7 +66,7 @@ test('there are two whenever there are two who may, and all find the same, in wh
   }
 });
 
-test('one that dies is replaced at once, and finds its place taken when it is back', () => {
+test('a dead relay is replaced immediately and is not reinstated on return', () => {
   const zone = new Zone(10);
   const [first = '', second = ''] = zone.settle();
   zone.states.set(first, 'suspect');
@@ -79,7 +79,7 @@ test('one that dies is replaced at once, and finds its place taken when it is ba
   expect(zone.settle()).toEqual(after);
 });
 
-test('who was configured to be one is one, before all others; who was not to be never is', () => {
+test('configured relays take priority, and excluded members are never elected', () => {
   const zone = new Zone(6);
   const before = zone.settle();
   const others = zone.ids.filter((id) => !before.includes(id));
@@ -93,7 +93,7 @@ test('who was configured to be one is one, before all others; who was not to be 
   expect(zone.settle()).toEqual([]);
 });
 
-test('after two halves that elected for themselves are one again, two are left', () => {
+test('two relays remain after a partition heals', () => {
   const zone = new Zone(12);
   for (const id of zone.ids.slice(0, 5)) zone.elected.add(id);
   const found = zone.settle();
@@ -101,7 +101,7 @@ test('after two halves that elected for themselves are one again, two are left',
   expect(zone.settle()).toEqual(found);
 });
 
-test('one of them reaches the server where anybody does, and no more is changed for that than must be', () => {
+test('one relay reaches the server if any member does, with minimal changes', () => {
   const zone = new Zone(5);
   const before = zone.settle();
   const [first = '', second = ''] = zone.ids.filter((id) => !before.includes(id));

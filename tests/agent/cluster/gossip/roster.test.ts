@@ -24,7 +24,7 @@ test('each round probes everybody once, in an order that differs from round to r
   expect(rounds[1]).not.toEqual(rounds[2]);
 });
 
-test('however members come, go and die, nobody who stays waits longer than a round and those who came', () => {
+test('under churn, a member is probed within one round plus the number of joiners', () => {
   const { roster, members } = rosterOf(NAMES);
   const random = seededRandom(11);
   const [constant] = members;
@@ -45,7 +45,7 @@ function churn(roster: Roster, members: readonly Member[], random: Random): void
   roster.change(member, { state: states[Math.floor(random.next() * 4)] ?? 'alive', nowMs: 0 });
 }
 
-test('after any changes the hashes are those of a list that was made so at once', () => {
+test('incremental hashes match those of a rebuilt list', () => {
   const { roster, members } = rosterOf(NAMES);
   const random = seededRandom(13);
   for (let step = 0; step < 1_000; step++) churn(roster, members, random);
@@ -66,7 +66,7 @@ test('after any changes the hashes are those of a list that was made so at once'
   expect(roster.deadCount).toBe(fresh.deadCount);
 });
 
-test('the hash tells apart incarnation, state and run; the digest does not tell incarnations', () => {
+test('the hash covers incarnation, state and run; the digest ignores incarnation', () => {
   const hashOf = (card: Parameters<typeof cardNews>[1], state: Member['state'] = 'alive') => {
     const roster = new Roster('default');
     const member = new Member(cardNews('a', card), 0);
@@ -91,7 +91,7 @@ test('the hash tells apart incarnation, state and run; the digest does not tell 
 
 const GONE = ['dead', 'left'] as const;
 
-test.each(GONE)('who never knew a member and who holds it for %s agree', (state) => {
+test.each(GONE)('an unknown member and a %s member compare equal', (state) => {
   const { roster, members } = rosterOf(['a', 'b']);
   const { roster: other } = rosterOf(['a']);
   expect(roster.digest()).not.toBe(other.digest());
@@ -100,7 +100,7 @@ test.each(GONE)('who never knew a member and who holds it for %s agree', (state)
   expect(roster.buckets()).toEqual(other.buckets());
 });
 
-test('some are picked by chance, each once, and never the dead', () => {
+test('random selection has no duplicates or dead members', () => {
   const { roster, members } = rosterOf(NAMES);
   for (const member of members.slice(5)) roster.change(member, { state: 'dead', nowMs: 0 });
   const random = seededRandom(17);
@@ -111,7 +111,7 @@ test('some are picked by chance, each once, and never the dead', () => {
   }
 });
 
-test('suspects and the dead are found by their addresses for as long as they are that', () => {
+test('members are indexed by address while suspect or dead', () => {
   const { roster, members } = rosterOf(['a']);
   const [member] = members;
   if (member === undefined) throw new Error('nobody');

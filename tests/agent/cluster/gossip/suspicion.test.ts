@@ -14,11 +14,11 @@ function timeoutMs(presentCount: number, accusers: readonly string[], config = L
   return suspicion.dueMs;
 }
 
-test('a lone accuser waits six times as long as four do', () => {
+test('the timeout with one suspicion is six times that with four', () => {
   expect(timeoutMs(50, ['a'])).toBeCloseTo(6 * timeoutMs(50, ['a', 'b', 'c', 'd']), 6);
 });
 
-test('each further accuser shortens the time, the first most, and a fifth no more', () => {
+test('each confirmation shortens the timeout, the first most; a fifth suspicion has no effect', () => {
   const times = ['a', 'b', 'c', 'd', 'e'].map((_, index, all) =>
     timeoutMs(50, all.slice(0, index + 1)),
   );
@@ -28,31 +28,31 @@ test('each further accuser shortens the time, the first most, and a fifth no mor
   expect(steps[3]).toBe(0);
 });
 
-test('the least time is two intervals for up to ten members, and grows with the logarithm', () => {
+test('the minimum timeout is two intervals up to ten members, then grows logarithmically', () => {
   const four = ['a', 'b', 'c', 'd'];
   expect([5, 10, 100, 1_000].map((count) => timeoutMs(count, four))).toEqual([
     2_000, 2_000, 4_000, 6_000,
   ]);
 });
 
-test('among two nobody else can speak, so one word has the least time', () => {
+test('with two members, one suspicion gives the minimum timeout', () => {
   expect(timeoutMs(2, ['a'])).toBe(2_000);
   expect(timeoutMs(3, ['a'])).toBe(12_000);
   expect(timeoutMs(3, ['a', 'b'])).toBe(2_000);
 });
 
-test('a machine that refuses all of them has half the time; one that said so does not halve it', () => {
+test('the timeout is halved if all probes are refused, but not for a single refusal', () => {
   const refused = ['a refused', 'b refused', 'c refused', 'd refused'];
   expect(timeoutMs(10, refused)).toBe(1_000);
   expect(timeoutMs(10, [...refused.slice(1), 'e'])).toBe(2_000);
   expect(timeoutMs(10, ['a refused'])).toBe(12_000);
 });
 
-test('without expected confirmations it is plain SWIM: always the least time', () => {
+test('without expected confirmations the timeout is always the minimum, as in SWIM', () => {
   expect(timeoutMs(10, ['a'], { ...LAN, confirmationsExpected: 0 })).toBe(2_000);
 });
 
-test('judgement comes when it is due by then, counted from the first accusation', async () => {
+test('the current timeout is measured from the first suspicion', async () => {
   const clock = new FakeClock();
   const suspicion = new Suspicion(clock, LAN, 3);
   const judged: number[] = [];

@@ -23,7 +23,7 @@ function all(): [KvMember, KvMember, KvMember] {
 
 const standing = () => rig.members.map(({ values }) => values);
 
-test('a value is everywhere within a moment, and so is its end', async () => {
+test('writes and deletions replicate promptly', async () => {
   const [first, second] = all();
   await rig.clock.advance(2 * SECOND);
   first.store.put('web/weight', '10');
@@ -36,7 +36,7 @@ test('a value is everywhere within a moment, and so is its end', async () => {
   expect(standing()).toEqual([{}, {}, {}]);
 });
 
-test('of fifty agents nearly all hear at once, and the others soon', async () => {
+test('a write reaches nearly all of fifty agents immediately, and the rest soon after', async () => {
   for (let number = 0; number < 47; number++) rig.join(`more-${number}`);
   await rig.clock.advance(2 * SECOND);
   all()[0].store.put('a', '1');
@@ -47,7 +47,7 @@ test('of fifty agents nearly all hear at once, and the others soon', async () =>
   expect(count()).toBe(50);
 });
 
-test('both sides of a cut go on, and the later write counts when they meet again', async () => {
+test('both sides of a partition accept writes, and the last write wins', async () => {
   const [first, second, third] = all();
   first.store.put('both', 'before');
   await rig.clock.advance(2 * SECOND);
@@ -70,7 +70,7 @@ test('both sides of a cut go on, and the later write counts when they meet again
 });
 
 describe('an agent that is killed', () => {
-  test('has all that it knew, but for a line that a power cut has torn', async () => {
+  test('recovers all entries except a torn line', async () => {
     const [first] = all();
     for (const each of rig.members.slice(1)) each.kill();
     first.store.put('a', '1');
@@ -87,7 +87,7 @@ describe('an agent that is killed', () => {
     expect(first.values).toEqual({ a: '1', b: '2', c: '3' });
   });
 
-  test('does not bring back what was deleted while it was away', async () => {
+  test('does not resurrect keys deleted while it was offline', async () => {
     const [first, , third] = all();
     first.store.put('gone', 'x');
     first.store.put('short', 'y', { ttlMs: 60 * SECOND });
@@ -102,7 +102,7 @@ describe('an agent that is killed', () => {
   });
 });
 
-test('a value ends by itself everywhere, and nothing is left of it', async () => {
+test('a value expires everywhere without a trace', async () => {
   const [first] = all();
   first.store.put('lock', 'one', { ttlMs: 10 * SECOND });
   await rig.clock.advance(SECOND);
@@ -116,7 +116,7 @@ test('a value ends by itself everywhere, and nothing is left of it', async () =>
   expect(rig.members.map((member) => member.known)).toEqual([[], [], []]);
 });
 
-test('that something lasting was deleted, or ended, is known for a month', async () => {
+test('tombstones of persistent values are kept for a month', async () => {
   const [first] = all();
   first.store.put('deleted', 'x');
   first.store.delete('deleted');
@@ -145,7 +145,7 @@ describe('a clock', () => {
   });
 
   test.each(['running', 'started anew'])(
-    'that went back loses nothing that is written over a value of its own (%s)',
+    "that went back loses no overwrite of the node's own value (%s)",
     async (how) => {
       const [first, second] = all();
       second.store.put('a', 'first');
@@ -163,7 +163,7 @@ describe('a clock', () => {
     },
   );
 
-  test('that is a little behind hears at once of what is deleted', async () => {
+  test('that is slightly behind does not delay deletions', async () => {
     const [first, second] = all();
     first.store.put('a', 'x');
     await rig.clock.advance(2 * SECOND);
@@ -187,7 +187,7 @@ describe('a clock', () => {
     expect(third.values).toEqual({ over: 'y', new: 'z' });
   });
 
-  test('that is ahead is not believed, and what it wrote gives way once it is right', async () => {
+  test('that is ahead has its writes rejected, and superseded once it is corrected', async () => {
     const [first, , third] = all();
     third.skewMs = 365 * DAY;
     third.store.put('a', 'from the future');
@@ -204,7 +204,7 @@ describe('a clock', () => {
   });
 });
 
-test('an agent may say whose writes count, and asks for others no second time', async () => {
+test('an agent can restrict writers and does not refetch rejected entries', async () => {
   const [first, second] = all();
   const careful = rig.join('careful', [first.view.card.id]);
   first.store.put('a', 'trusted');
@@ -221,7 +221,7 @@ test('an agent may say whose writes count, and asks for others no second time', 
   expect(careful.values).toEqual({ a: 'trusted', c: 'its own' });
 });
 
-test('who has left the zone is told nothing', async () => {
+test('a member that left the zone receives nothing', async () => {
   const [first] = all();
   const stranger = rig.join('stranger');
   stranger.isUp = false;
@@ -233,7 +233,7 @@ test('who has left the zone is told nothing', async () => {
   expect(ask()).toHaveLength(1);
 });
 
-test('entries that are always refused do not hold up those behind them', async () => {
+test('permanently rejected entries do not block later ones', async () => {
   const [first, second, third] = all();
   third.kill();
   second.keyValues.stop();

@@ -62,7 +62,7 @@ function bookOf(entries: readonly unknown[]): KvReplica {
 
 const contentOf = (book: KvReplica) => book.all().map(({ signed }) => signed);
 
-test('in whatever order, grouping and number entries come, the same stands everywhere', () => {
+test('replicas converge regardless of entry order, batching and duplication', () => {
   fc.assert(
     fc.property(
       fc.array(written, { minLength: 1, maxLength: 8 }).chain((all) => {
@@ -85,7 +85,7 @@ test('in whatever order, grouping and number entries come, the same stands every
   );
 });
 
-describe('of others', () => {
+describe('entries from peers', () => {
   const good = write({ writer: 0, key: 'a', value: 'x', agoMs: 5 }).signed;
   const foreign = write({ writer: 1, key: 'a', value: 'x', agoMs: 5 }).signed;
   const head = JSON.parse(good.head);
@@ -120,7 +120,7 @@ describe('of others', () => {
     expect(book.merge(good)).toMatchObject({ key: 'a' });
   });
 
-  test('what is known is not checked again, and of a letter full of forgeries little is', () => {
+  test('known entries are not reverified, and verification of a forged batch is bounded', () => {
     const book = emptyBook();
     book.merge(good);
     expect(book.merge({ ...good, proof: foreign.proof })).toBeUndefined();
@@ -131,7 +131,7 @@ describe('of others', () => {
     expect(book.mergeAll([newer], 10)).toHaveLength(1);
   });
 
-  test('the keys that a writer has had are checked once', () => {
+  test("a writer's key lineage is verified once", () => {
     let checks = 0;
     const known = new KnownSignatures((...signed) => {
       checks++;
@@ -154,7 +154,7 @@ describe('of others', () => {
     expect(checks).toBe(9);
   });
 
-  test('whatever comes, nothing is thrown', () => {
+  test('arbitrary input never throws', () => {
     const book = emptyBook();
     const parts = fc.record({ head: fc.anything(), proof: fc.anything(), value: fc.anything() });
     fc.assert(
@@ -166,7 +166,7 @@ describe('of others', () => {
   });
 });
 
-test('of very many that were deleted the last are known, and they take no room from values', () => {
+test('the newest tombstones are kept and do not use the value quota', () => {
   const book = emptyBook({ endedMax: 5 });
   const deleted = Array.from({ length: 8 }, (_, at) =>
     write({ writer: 0, key: `k${at}`, value: null, agoMs: 10_000 - at }),

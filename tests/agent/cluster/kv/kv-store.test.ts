@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => rig[Symbol.dispose]());
 
-test('a write may ask for the version that it takes the place of, and hears what stands there', () => {
+test('a conditional write checks the version and reports the current entry', () => {
   const { version } = store.put('a', 'mine', { version: 'none' });
   expect(store.put('a', 'newer', { version }).version > version).toBe(true);
   expect(() => store.put('a', 'stale', { version })).toThrow(
@@ -21,17 +21,17 @@ test('a write may ask for the version that it takes the place of, and hears what
   expect(store.get('a')?.value).toBe('newer');
 });
 
-test('keys are listed by what they begin with, in their order', () => {
+test('keys are listed by prefix, in order', () => {
   for (const key of ['web/b', 'db/a', 'web/a', 'web']) store.put(key, key);
   expect(store.list('web/').map(({ key }) => key)).toEqual(['web/a', 'web/b']);
   expect(store.list()).toHaveLength(4);
 });
 
-test.each(['', 'a b', 'ä', 'a\n', 'x'.repeat(256)])('%j is no key', (key) => {
+test.each(['', 'a b', 'ä', 'a\n', 'x'.repeat(256)])('%j is an invalid key', (key) => {
   expect(() => store.put(key, 'x')).toThrow(/Invalid key .*: expected 1 to 255 printable ASCII/);
 });
 
-test('values have an end, and so has the store; what is deleted makes room', () => {
+test('value and store sizes are limited, and deletion frees space', () => {
   expect(() => store.put('a', 'ä'.repeat(32_769))).toThrow(
     'The value of a has 65538 bytes; the maximum is 65536.',
   );
@@ -44,7 +44,7 @@ test('values have an end, and so has the store; what is deleted makes room', () 
   expect(() => store.delete('never')).toThrow('Key never not found.');
 });
 
-test('a value that is changed may keep its end', () => {
+test('an update can keep the expiry time', () => {
   const end = store.put('a', 'x', { ttlMs: 60_000 }).expiresMs;
   rig.clock.jumpWall(1_000);
   expect(store.put('a', 'y', { keepTtl: true }).expiresMs).toBe(end);

@@ -35,7 +35,7 @@ function whoIsFoundBy({ open }: TransportRig) {
 }
 
 describe('agents of one network', () => {
-  test('find those who have the same key, and what they call themselves', async () => {
+  test('discover agents with the same key, and their names', async () => {
     const asker = await agent(ringOf('k'), 'asker');
     const [web, relay] = [await agent(ringOf('k'), 'web'), await agent(ringOf('k'), 'relay')];
     const stranger = await agent(ringOf('x'), 'stranger');
@@ -56,7 +56,7 @@ describe('agents of one network', () => {
   });
 });
 
-describe('a question to all of a network', () => {
+describe('a discovery request', () => {
   const sent: { bytes: number; host: string }[] = [];
   const options = (clock: FakeClock): DiscoveryOptions => ({
     clock,
@@ -76,7 +76,7 @@ describe('a question to all of a network', () => {
   });
   const from = { host: '192.0.2.1', port: 6768 };
 
-  test('is answered with fewer bytes, each search once a second, and so many at most', async () => {
+  test('gets a smaller response, once a second per search, up to a limit', async () => {
     const clock = new FakeClock();
     sent.length = 0;
     const discovery = new Discovery(options(clock));
@@ -95,7 +95,7 @@ describe('a question to all of a network', () => {
     expect(sent).toHaveLength(17);
   });
 
-  test('is asked again each second, and ends with the time that it was given', async () => {
+  test('is repeated every second until its timeout', async () => {
     const clock = new FakeClock();
     sent.length = 0;
     const search = new Discovery(options(clock)).detect(3_500);
@@ -108,7 +108,7 @@ describe('a question to all of a network', () => {
     expect(sent).toHaveLength(4 * each);
   });
 
-  test('reaches every network of the machine, and without a key none but its own', () => {
+  test('reaches every host network, or only loopback without a key', () => {
     const lan = {
       address: '192.168.7.9',
       netmask: '255.255.254.0',
@@ -122,7 +122,7 @@ describe('a question to all of a network', () => {
   });
 });
 
-test('a name longer than may be is no message, and throws nothing', () => {
+test('an overlong name is rejected without throwing', () => {
   const answer = {
     kind: 'detected',
     nonce: new Uint8Array(8),

@@ -22,7 +22,7 @@ function senderOf(digit: string): (packet?: Packet) => Buffer {
     sealing.sealDatagram(encodePacket(packet), ZONE) ?? Buffer.of();
 }
 
-test('in a flood of forgeries members are heard, and a newcomer with the next second', async () => {
+test('during a flood of forgeries, members get through, and a newcomer in the next second', async () => {
   const clock = new FakeClock();
   rig = await new TransportRig(ringOf('k'), 4).start({ clock });
   const { transport } = rig.open;
@@ -46,7 +46,7 @@ test('in a flood of forgeries members are heard, and a newcomer with the next se
 test.each([
   ['keeps up takes all of a burst', 1, 0],
   ['has been behind for a second drops what waits but an ack', 50, 46],
-])('a member that %s, and hears what comes next', async (_, eachMs, overdue) => {
+])('a member that %s, and receives later packets', async (_, eachMs, overdue) => {
   const clock = new FakeClock();
   let spentMs = 0;
   vi.spyOn(clock, 'nowMs').mockImplementation(() => spentMs);

@@ -27,8 +27,8 @@ function sealed({ sealing }: Member, plaintext = 'hello'): Buffer {
   return frame;
 }
 
-describe('a datagram under seal', () => {
-  test('opens for whoever has the key, and says who sealed it', () => {
+describe('an encrypted datagram', () => {
+  test('decrypts with the key and identifies its sender', () => {
     expect(other().sealing.openDatagram(sealed(one()))).toEqual({
       plaintext: text('hello'),
       seal: '11'.repeat(8),
@@ -36,11 +36,11 @@ describe('a datagram under seal', () => {
     });
   });
 
-  test('takes 45 bytes more, so that a ping has 67', () => {
+  test('adds 45 bytes, making a ping 67 bytes', () => {
     expect(sealed(one(), 'x'.repeat(22))).toHaveLength(67);
   });
 
-  test('with any bit changed is nobody’s', () => {
+  test('is rejected if any bit changes', () => {
     const frame = sealed(one());
     const judge = other();
     for (let bit = 0; bit < frame.length * 8; bit++) {
@@ -54,7 +54,7 @@ describe('a datagram under seal', () => {
     expect(judge.sealing.openDatagram(frame)).toMatchObject({ plaintext: text('hello') });
   });
 
-  test('cut anywhere is nothing', () => {
+  test('is rejected if truncated', () => {
     const frame = sealed(one());
     const judge = other();
     for (let length = 0; length < frame.length; length++) {
@@ -62,7 +62,7 @@ describe('a datagram under seal', () => {
     }
   });
 
-  test('is not taken twice, nor from a run that is over, nor from ourselves', () => {
+  test('is rejected if replayed, from an old run or from this member', () => {
     const [sender, judge] = [one(), other()];
     const first = sealed(sender);
     expect(judge.sealing.openDatagram(first)).toMatchObject({ zone: ZONE });
@@ -75,7 +75,7 @@ describe('a datagram under seal', () => {
     expect(sender.sealing.openDatagram(late)).toBe('stale');
   });
 
-  test('with a forged counter of the end of time does not shut its sender out', () => {
+  test('with a forged maximum counter does not lock out its sender', () => {
     const [sender, judge] = [one(), other()];
     const forged = sealed(sender);
     forged.writeUInt32BE(0x1f_ffff, HEAD_BYTES - 8);
@@ -83,7 +83,7 @@ describe('a datagram under seal', () => {
     expect(judge.sealing.openDatagram(sealed(sender))).toMatchObject({ zone: ZONE });
   });
 
-  test('of another key or of none says so, and the other way round', () => {
+  test('reports a different or missing key, in both directions', () => {
     expect(other(ringOf('x')).sealing.openDatagram(sealed(one()))).toBe('unknown-key');
     expect(other(new Keyring()).sealing.sealDatagram(text('x'), ZONE)).toBeUndefined();
     const open = nullCipher.sealDatagram(text('x'), ZONE);
@@ -93,14 +93,14 @@ describe('a datagram under seal', () => {
     expect(nullCipher.openDatagram(sealed(one()))).toBe('unsealed');
   });
 
-  test('is no question of a stream, and the reverse', () => {
+  test('is not interchangeable with a stream request', () => {
     expect(other().sealing.openQuestion(sealed(one()))).toBe('forged');
     const question = one().sealing.sealQuestion(text('q'), ZONE);
     expect(other().sealing.openDatagram(question?.frame ?? Buffer.alloc(0))).toBe('forged');
   });
 });
 
-describe('an answer', () => {
+describe('a response', () => {
   function asked(sender = one(), judge = other()) {
     const question = sender.sealing.sealQuestion(text('q'), ZONE);
     const opened = judge.sealing.openQuestion(question?.frame ?? Buffer.alloc(0));
@@ -108,7 +108,7 @@ describe('an answer', () => {
     return { question, opened };
   }
 
-  test('is of whoever was asked', () => {
+  test('is bound to the requested member', () => {
     const { question, opened } = asked();
     expect(question.open(opened.answer(text('a')) ?? Buffer.alloc(0))).toEqual({
       plaintext: text('a'),
@@ -117,21 +117,21 @@ describe('an answer', () => {
     });
   });
 
-  test('to one question is none to another', () => {
+  test('is bound to its request', () => {
     const [sender, judge] = [one(), other()];
     const [first, second] = [asked(sender, judge), asked(sender, judge)];
     const answer = second.opened.answer(text('a')) ?? Buffer.alloc(0);
     expect(first.question.open(answer)).toBe('forged');
   });
 
-  test('is not given with a key that was retired meanwhile', () => {
+  test('is not sent with a key retired since the request', () => {
     const judge = other();
     const { opened } = asked(one(), judge);
     judge.keyring.replace([{ zone: ZONE, bytes: keyOf('k'), state: 'retired' }]);
     expect(opened.answer(text('a'))).toBeUndefined();
   });
 
-  test('to a run that is over begins with a challenge', () => {
+  test('to an old run starts with a challenge', () => {
     const [sender, judge] = [one(), other()];
     sender.epoch.valueMs = 2_000;
     asked(sender, judge);
@@ -139,7 +139,7 @@ describe('an answer', () => {
     expect(asked(sender, judge).opened.challenge?.cause).toBe('stale');
   });
 
-  test('to a question that came before begins with one too, which no earlier reply meets', () => {
+  test('to a replayed request starts with a challenge that no earlier reply satisfies', () => {
     const judge = other();
     const { question, opened } = asked(one(), judge);
     expect(opened.challenge).toBeUndefined();
@@ -168,8 +168,8 @@ function* ringsOfChange(change: number): Generator<KeyEntry[]> {
   yield [key(change, 'retired'), key(change + 1, 'use')];
 }
 
-describe('a key that is changed a hundred times', () => {
-  test('loses nothing but what is lost on the way, though members follow one after another', () => {
+describe('rotating a key a hundred times', () => {
+  test('adds no packet loss although members switch one at a time', () => {
     const random = seededRandom(41);
     const members = Array.from({ length: 4 }, (_, index) =>
       memberOf(new Keyring(), index.toString(16).repeat(16)),
@@ -202,7 +202,7 @@ describe('a key that is changed a hundred times', () => {
     expect(tally.lost).toBeGreaterThan(3_000);
   });
 
-  test('shuts out who was away until it has fetched the keys, and takes nothing retired meanwhile', () => {
+  test('excludes an offline member until it fetches the keys, and rejects retired keys', () => {
     const [stays, away] = [one(), other()];
     const old = [...ringsOfChange(0)];
     stays.keyring.replace(old[0] ?? []);

@@ -9,7 +9,7 @@ const states = (entries: readonly KeyEntry[]) => {
   return entries.map(({ bytes, state }) => `${bytes[0]} ${state}`).join(', ');
 };
 
-test('a key is changed in three steps, none of which is taken twice or too early', () => {
+test('key rotation has three steps, none repeated or early', () => {
   const first = [key(1)];
   expect(() => useNextKey(first)).toThrow('No new key found');
   expect(() => retireFormerKeys(first)).toThrow('No previous key found');

@@ -35,7 +35,7 @@ describe('a key of a zone', () => {
     for (const text of texts) expect(parseZoneKeyText(text, 'here')).toHaveLength(32);
   });
 
-  test('of the original, with 16 bytes, is refused with what to do', () => {
+  test('in the original 16-byte format is rejected with advice', () => {
     const text = Buffer.from('0123456789abcdef').toString('base64');
     expect(() => parseZoneKeyText(text, 'x.key')).toThrow(
       /x\.key .* 16-byte key from the original .* keygen/,
@@ -43,7 +43,7 @@ describe('a key of a zone', () => {
   });
 
   test.each(['', 'no', '!'.repeat(44), Buffer.alloc(33).toString('base64')])(
-    'is not %j',
+    'rejects %j',
     (text) => {
       expect(() => parseZoneKeyText(text, 'x.key')).toThrow('x.key contains no valid zone key');
     },
@@ -51,7 +51,7 @@ describe('a key of a zone', () => {
 });
 
 describe('a keyring', () => {
-  test('seals with the first that is used, and opens with all but those that are retired', () => {
+  test('encrypts with the first active key and decrypts with all unretired keys', () => {
     const ring = new Keyring([entry('a', 'accept'), entry('b', 'use'), entry('c', 'retired')]);
     expect(ring.used(ZONE)?.id).toBe(idOf('b'));
     expect(ring.accepted(idOf('a'))).toBeDefined();
@@ -59,13 +59,13 @@ describe('a keyring', () => {
     expect(ring.accepted(idOf('c'))).toBeUndefined();
   });
 
-  test('takes a retired key from nowhere, whoever still calls it used', () => {
+  test('rejects a retired key even if another source marks it active', () => {
     const ring = new Keyring([entry('a', 'use'), entry('a', 'retired')]);
     expect(ring.used(ZONE)).toBeUndefined();
     expect(ring.accepted(idOf('a'))).toBeUndefined();
   });
 
-  test('is changed as a whole while it is in use', () => {
+  test('is replaced atomically while in use', () => {
     const ring = new Keyring([entry('a', 'use')]);
     let changes = 0;
     ring.onChange(() => changes++);
@@ -75,7 +75,7 @@ describe('a keyring', () => {
     expect(ring.accepted(idOf('a'))).toBeUndefined();
   });
 
-  test('says in which zones a change was missed: those where its own key opens nothing any more', () => {
+  test('reports the zones in which it missed a rotation', () => {
     const ring = new Keyring([entry('a', 'use'), entry('z', 'use', 'lyon')]);
     const lyon = entry('z', 'use', 'lyon');
     expect(ring.replace([entry('a', 'use'), entry('b', 'accept'), lyon])).toEqual([]);
@@ -85,8 +85,8 @@ describe('a keyring', () => {
   });
 });
 
-describe('the file of a zone', () => {
-  test('holds what was written to it, for its owner alone', () => {
+describe('a zone key file', () => {
+  test('round-trips and is owner-only', () => {
     const entries = [entry('a', 'use'), entry('b', 'accept'), entry('c', 'retired')];
     writeKeyFile(directory, ZONE, { entries, masterKey: keyOf('m') });
     expect(readKeyFile(directory, ZONE)).toEqual({ entries, masterKey: keyOf('m') });
@@ -94,12 +94,12 @@ describe('the file of a zone', () => {
     expect([...readKeyFiles(directory).keys()]).toEqual([ZONE]);
   });
 
-  test('may be a key and nothing else', () => {
+  test('may contain a bare key', () => {
     const text = Buffer.from(keyOf('a')).toString('base64');
     expect(parseKeyFile(`\n${text}\n`, ZONE, 'x').entries).toEqual([entry('a', 'use')]);
   });
 
-  test('says which of its lines is none', () => {
+  test('reports its invalid line', () => {
     const text = Buffer.from(keyOf('a')).toString('base64');
     expect(() => parseKeyFile(`# two\n${text}\nfoo ${text}\n`, ZONE, 'x.key')).toThrow(
       'x.key:3 is not a valid key file line',
@@ -109,7 +109,7 @@ describe('the file of a zone', () => {
     );
   });
 
-  test('is not read when others may', () => {
+  test('is rejected if readable by others', () => {
     mkdirSync(join(directory, 'gossip'));
     const path = keyFilePath(directory, ZONE);
     writeFileSync(path, makeZoneKeyText());
@@ -117,7 +117,7 @@ describe('the file of a zone', () => {
     expect(() => readKeyFiles(directory)).toThrow(`chmod 600 ${path}`);
   });
 
-  test('that is missing is told as such, and a folder that is missing has none', () => {
+  test('is reported if missing, and a missing folder has no keys', () => {
     expect(() => readKeyFile(directory, ZONE)).toThrow('this agent has no key for that zone');
     expect(readKeyFiles(directory).size).toBe(0);
   });
@@ -135,7 +135,7 @@ describe('the epoch of a run', () => {
     expect(epochs).toHaveLength(3);
   });
 
-  test('is renewed above another that showed up, for good', () => {
+  test('is permanently raised above a conflicting epoch', () => {
     const clock = new FakeClock();
     const epoch = new BootEpoch(directory, clock);
     const { valueMs } = epoch;
@@ -145,7 +145,7 @@ describe('the epoch of a run', () => {
     expect(new BootEpoch(directory, clock).valueMs).toBeGreaterThan(valueMs + 1e9);
   });
 
-  test('starts with the wall clock where its file is spoilt', () => {
+  test('falls back to the wall clock if its file is corrupt', () => {
     const clock = new FakeClock();
     mkdirSync(join(directory, 'gossip'));
     writeFileSync(join(directory, 'gossip', 'boot-epoch'), 'x');

@@ -34,7 +34,7 @@ async function asNobody(program: string): Promise<{ first: string; [Symbol.dispo
 const otherUser = () => rig.dropped['other-user'];
 
 describe.runIf(process.getuid?.() === 0)('without a key another user of the machine', () => {
-  test('is not heard, by datagram or by stream', async () => {
+  test('is ignored over datagrams and streams', async () => {
     const { host, port } = rig.open.address;
     using _ = await asNobody(`
       const udp = require('dgram').createSocket('udp4');
@@ -48,7 +48,7 @@ describe.runIf(process.getuid?.() === 0)('without a key another user of the mach
     expect(otherUser()).toBe(2);
   });
 
-  test('is told nothing where it listens', async () => {
+  test('receives nothing on its own port', async () => {
     using server = await asNobody(`
       const net = require('net').createServer((socket) => socket.on('data', (said) => {
         require('fs').writeSync(2, 'heard ' + said);
@@ -63,7 +63,7 @@ describe.runIf(process.getuid?.() === 0)('without a key another user of the mach
   });
 });
 
-test('who runs as the same user is heard', async () => {
+test('a process of the same user is accepted', async () => {
   const { host, port } = rig.open.address;
   const speaker = createSocket('udp4').bind(0, host);
   await once(speaker, 'listening');
@@ -79,7 +79,7 @@ test('who runs as the same user is heard', async () => {
 test.each([
   ['on all addresses of version 6', '::', 0],
   ['that asks a name server', '127.0.0.1', 53],
-])('a socket of root %s vouches for nobody who speaks from its port', (_, host, remotePort) => {
+])('a root socket %s does not authenticate senders on its port', (_, host, remotePort) => {
   const [local, remote] = [
     { host, port: 40_000 },
     { host, port: remotePort },
@@ -89,7 +89,7 @@ test.each([
   expect(machine.againstDatagram({ host: '127.0.0.1', port: 40_000 })).toBe('other-user');
 });
 
-test('a user who connects without end gets a twentieth of the time, and members all they need', () => {
+test('a connection flood gets 5 percent of the time and does not starve members', () => {
   const clock = new FakeClock();
   const host = '127.0.0.1';
   const ends = { local: { host, port: 40_000 }, remote: { host, port: 6768 } };
@@ -108,7 +108,7 @@ test('a user who connects without end gets a twentieth of the time, and members 
   expect(busyShare(0)).toBeCloseTo(100 / 110);
 });
 
-test('the table of sockets is read as the kernel writes it', () => {
+test('parses the kernel socket table', () => {
   const head =
     '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid\n';
   const rest = '00000000:00000000 00:00000000 00000000';

@@ -10,8 +10,8 @@ import { seededRandom } from '@/common/base/random';
 import { FakeClock } from '../../../support/fake-clock';
 import { QuietLog } from '../../../support/quiet-log';
 
-describe('a window', () => {
-  test('takes each counter once, in any order, as a list of all would', () => {
+describe('replay window', () => {
+  test('accepts each counter once in any order, matching a reference model', () => {
     const random = seededRandom(31);
     const window = new ReplayWindow(1, -1);
     const taken = new Set<number>();
@@ -29,7 +29,7 @@ describe('a window', () => {
     expect(taken.size).toBeGreaterThan(5_000);
   });
 
-  test('moves as far as a counter can, at once', () => {
+  test('advances to the maximum counter in one step', () => {
     const window = new ReplayWindow(1, -1);
     window.take(0);
     window.take(Number.MAX_SAFE_INTEGER);
@@ -39,7 +39,7 @@ describe('a window', () => {
   });
 });
 
-describe('a guard', () => {
+describe('replay guard', () => {
   let directory: string;
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'opsbro-replay-'));
@@ -56,7 +56,7 @@ describe('a guard', () => {
     ...change,
   });
 
-  test('takes what is authentic once, and of a sender only its latest run', () => {
+  test("accepts authentic packets once, only from the sender's latest run", () => {
     const guard = new ReplayGuard(undefined);
     expect(guard.check('datagram', head(5))).toBe('fresh');
     guard.record('datagram', head(5));
@@ -69,7 +69,7 @@ describe('a guard', () => {
     expect(guard.check('datagram', head(6))).toBe('stale');
   });
 
-  test('takes nothing after a restart that was recorded before it', () => {
+  test('rejects packets recorded before a restart', () => {
     const first = marks();
     const guard = new ReplayGuard(first);
     for (let sender = 0; sender < 100; sender++) {
@@ -90,13 +90,13 @@ describe('a guard', () => {
     first.close();
   });
 
-  test('keeps a place a sender: the file does not grow with what is taken', () => {
+  test('uses one file slot per sender, regardless of traffic', () => {
     const guard = new ReplayGuard(marks());
     for (let counter = 0; counter < 1_000; counter++) guard.record('datagram', head(counter));
     expect(readFileSync(path())).toHaveLength(32);
   });
 
-  test('passes over places that a power cut has spoilt', () => {
+  test('skips slots corrupted by a power cut', () => {
     const guard = new ReplayGuard(marks());
     guard.record('datagram', head(1));
     guard.record('datagram', head(1, { seal: 'aa'.repeat(8) }));
@@ -112,7 +112,7 @@ describe('a guard', () => {
     expect(last.check('datagram', head(1, { seal: 'aa'.repeat(8) }))).toBe('replayed');
   });
 
-  test('forgets the longest silent of more than 16,384 senders', () => {
+  test('evicts the least recently seen beyond 16,384 senders', () => {
     const guard = new ReplayGuard(marks());
     const sealOf = (sender: number) => sender.toString(16).padStart(16, '0');
     for (let sender = 0; sender < 16_384; sender++) {

@@ -8,7 +8,7 @@ import { ringOf, TransportRig } from './transport-rig';
 
 const PACKETS = 300;
 
-describe('what somebody wrote down on the wire', () => {
+describe('captured traffic', () => {
   const random = seededRandom(81);
   let sender: TransportRig;
   let victim: TransportRig;
@@ -72,7 +72,7 @@ describe('what somebody wrote down on the wire', () => {
       .map(({ frame }) => frame);
   }
 
-  test('has no effect when it is sent again, in any order, three times', async () => {
+  test('has no effect when replayed three times in any order', async () => {
     await record(PACKETS);
     await pass(recorded);
     expect(heard).toHaveLength(PACKETS);
@@ -82,7 +82,7 @@ describe('what somebody wrote down on the wire', () => {
     expect(victim.open.counters.bytesOut).toBe(0);
   });
 
-  test('has none after the victim was started again, and what is new has', async () => {
+  test('has no effect after the receiver restarts, unlike new traffic', async () => {
     await record(PACKETS);
     await pass(recorded);
     victim.stop();
@@ -97,7 +97,7 @@ describe('what somebody wrote down on the wire', () => {
     expect(heard).toHaveLength(PACKETS + 10);
   });
 
-  test('has none after its sender was started again, even what had been held back', async () => {
+  test('has no effect after the sender restarts, even if never delivered', async () => {
     await record(PACKETS);
     await pass(recorded.slice(0, PACKETS / 2));
     sender.stop();

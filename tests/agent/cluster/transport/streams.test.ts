@@ -13,7 +13,7 @@ import { keyOf, ringOf, TransportRig, ZONE } from './transport-rig';
 describe('a record', () => {
   const record = Buffer.from('a record of some length');
 
-  test('is gathered from pieces of any size, and what follows is kept', () => {
+  test('is reassembled from chunks of any size, keeping trailing bytes', () => {
     const bytes = Buffer.concat([recordBytes(record), Buffer.from('more')]);
     for (let size = 1; size <= bytes.length; size++) {
       const reader = new RecordReader(100);
@@ -29,7 +29,7 @@ describe('a record', () => {
     }
   });
 
-  test('of more than may be is known by its first four bytes', () => {
+  test('is detected as oversized from its first four bytes', () => {
     const reader = new RecordReader(100);
     reader.push(Buffer.from([0, 0, 0]));
     expect(reader.isTooLarge).toBe(false);
@@ -40,7 +40,7 @@ describe('a record', () => {
 });
 
 describe('a body', () => {
-  test('is made shorter where that is worth it, and comes back the same', () => {
+  test('is compressed when worthwhile and round-trips', () => {
     const bytes = Buffer.alloc(10_000, 'abc');
     const body = encodeBody({ purpose: 'question', bytes });
     expect(body.length).toBeLessThan(200);
@@ -49,19 +49,19 @@ describe('a body', () => {
     expect(encodeBody({ purpose: 'tunnel', bytes: short })).toHaveLength(4);
   });
 
-  test('that would grow beyond all bounds ends at eight megabytes', () => {
+  test('is limited to eight megabytes when decompressed', () => {
     const bomb = Buffer.concat([Buffer.of(0x80), deflateRawSync(Buffer.alloc(32 * 1024 * 1024))]);
     expect(bomb.length).toBeLessThan(70_000);
     expect(INFLATED_BYTES_MAX).toBe(8 * 1024 * 1024);
     expect(decodeBody(bomb)).toBeUndefined();
   });
 
-  test.each([[[]], [[9, 1]], [[0x80, 0xff, 0xff]]])('is not %j', (bytes) => {
+  test.each([[[]], [[9, 1]], [[0x80, 0xff, 0xff]]])('rejects %j', (bytes) => {
     expect(decodeBody(Buffer.from(bytes))).toBeUndefined();
   });
 });
 
-describe('who connects', () => {
+describe('a connection', () => {
   const clock = new FakeClock();
   let rig: TransportRig;
   let guest: TransportRig;
@@ -103,7 +103,7 @@ describe('who connects', () => {
     });
   }
 
-  test('and says nothing for ten seconds is gone', async () => {
+  test('is closed after ten idle seconds', async () => {
     const { heard } = await visit();
     await vi.waitUntil(() => rig.open.counters.streamsIn === 1);
     await clock.advance(9_999);
@@ -114,7 +114,7 @@ describe('who connects', () => {
     expect(heard.bytes).toBe(0);
   });
 
-  test('a fourth time from one address waits until one of the three has gone', async () => {
+  test('waits while its address already has three open', async () => {
     const three = [await visit(), await visit(), await visit()];
     const answer = ask();
     await vi.waitUntil(() => rig.open.counters.streamsIn === 4);
@@ -124,7 +124,7 @@ describe('who connects', () => {
     expect(rig.dropped['too-many']).toBe(0);
   });
 
-  test('without a word is sent away as soon as somebody waits for its place', async () => {
+  test('that sent nothing is closed when another needs its slot', async () => {
     const silent: Awaited<ReturnType<typeof visit>>[] = [];
     for (let host = 1; host <= 16; host++) silent.push(await visit(`127.0.1.${host}`));
     await vi.waitUntil(() => rig.open.counters.streamsIn === 16);
@@ -138,7 +138,7 @@ describe('who connects', () => {
     await vi.waitUntil(() => silent.every(({ heard }) => heard.isClosed));
   });
 
-  test('by the hundred, from a few addresses, keeps nobody else waiting', async () => {
+  test('flood from a few addresses does not block others', async () => {
     const { visitors, visitorsEach } = STREAM_LIMITS;
     const crowd = Array.from({ length: visitors }, (_, index) => {
       return visit(`127.0.2.${1 + Math.floor(index / visitorsEach)}`);
@@ -165,7 +165,7 @@ describe('who connects', () => {
     expect(rig.dropped[cause]).toBe(1);
   });
 
-  test('with a question that was recorded is challenged, and has no answer', async () => {
+  test('with a replayed request gets a challenge and no response', async () => {
     const recorded: Buffer[] = [];
     const tap = createServer((near) => {
       const far = connect(rig.open.address);
@@ -198,7 +198,7 @@ describe('who connects', () => {
     tap.close();
   });
 
-  test('comes from the address that it listens on, as its datagrams do', async () => {
+  test('originates from the listen address, as datagrams do', async () => {
     const sources: (string | undefined)[] = [];
     const door = createServer((socket) => {
       sources.push(socket.remoteAddress);
@@ -218,7 +218,7 @@ describe('who connects', () => {
     door.close();
   });
 
-  test('as a run that is over is told so, where the later one has shown its card', async () => {
+  test("from a superseded run is informed once the newer run's metadata is known", async () => {
     expect(await ask()).toEqual({ kind: 'pong' });
     const bootEpochMs = guest.epoch.valueMs;
     guest.stop();
@@ -236,7 +236,7 @@ describe('who connects', () => {
     });
   });
 
-  test('as such a run under the key of another zone is told so too, and shown no card', async () => {
+  test("from a superseded run with another zone's key is informed without metadata", async () => {
     const below = { zone: 'montmartre', bytes: keyOf('m'), state: 'use' } as const;
     rig.keyring.replace([{ zone: ZONE, bytes: keyOf('k'), state: 'use' }, below]);
     guest.keyring.replace([below]);

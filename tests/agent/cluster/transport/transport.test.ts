@@ -32,7 +32,7 @@ describe('sockets on loopback without a key', () => {
   transportContract(() => pairOf(() => new Keyring(), false));
 });
 
-test('what is no address is unreachable, and nothing is thrown', async () => {
+test('an invalid address is unreachable and does not throw', async () => {
   const rig = await new TransportRig(ringOf('k'), 3).start();
   const { transport, counters } = rig.open;
   const ping = { kind: 'ping', sequence: 1, target: rig.id, news: [] } as const;

@@ -38,7 +38,7 @@ describe('a tunnel through another agent', () => {
   const open = (hops = 1) =>
     guest.open.tunnels.open(relay.address, { hops }, new AbortController().signal);
 
-  test('carries bytes both ways, the first of them sent before the yes has arrived', async () => {
+  test('carries bytes both ways, including those sent before acceptance', async () => {
     const stream = await open(2);
     stream.write('up');
     const [only] = passed;
@@ -52,7 +52,7 @@ describe('a tunnel through another agent', () => {
     await once(only.stream, 'close');
   });
 
-  test('is none of those that are counted against an address', async () => {
+  test('does not count against the per-address limit', async () => {
     const streams = await Promise.all([open(), open(), open()]);
     streams.push(await open());
     expect(passed).toHaveLength(4);
@@ -66,7 +66,7 @@ describe('a tunnel through another agent', () => {
     expect(String(failed)).toContain('This agent is not a relay.');
   });
 
-  test('is opened under a former key as long as that is taken', async () => {
+  test('opens with an old key while that key is accepted', async () => {
     relay.keyring.replace([
       { zone: ZONE, bytes: keyOf('next'), state: 'use' },
       { zone: ZONE, bytes: keyOf('k'), state: 'accept' },
@@ -77,7 +77,7 @@ describe('a tunnel through another agent', () => {
     await expect(open()).rejects.toThrow('does not respond to this zone key');
   });
 
-  test('to nobody, or under another key, says so', async () => {
+  test('reports an unreachable peer or a wrong key', async () => {
     const nobody = guest.open.tunnels.open(
       '127.0.0.1:9',
       { hops: 0 },
@@ -89,7 +89,7 @@ describe('a tunnel through another agent', () => {
     expect(passed).toHaveLength(0);
   });
 
-  test('that is given up is over at once', async () => {
+  test('closes immediately when aborted', async () => {
     const control = new AbortController();
     const opening = guest.open.tunnels.open(relay.address, { hops: 0 }, control.signal);
     control.abort();

@@ -28,7 +28,7 @@ async function reach(): Promise<Duplex> {
   return socket;
 }
 
-test('what is written before the other end is reached arrives, in order, and so does the answer', async () => {
+test('data written before connecting arrives in order, as does the response', async () => {
   onSocket = (socket) => socket.pipe(socket);
   const stream = new DeferredStream(async () => {
     await sleep(20);
@@ -40,7 +40,7 @@ test('what is written before the other end is reached arrives, in order, and so 
   expect((await answered).toString()).toBe('one two three');
 });
 
-test('ten megabytes pass unharmed each way, with no more than a little of them held here', async () => {
+test('ten megabytes pass intact each way with bounded buffering', async () => {
   onSocket = (socket) => socket.pipe(socket);
   const stream = new DeferredStream(reach);
   const sent = Buffer.alloc(10_000_000, 'opsbro');
@@ -54,14 +54,14 @@ test('ten megabytes pass unharmed each way, with no more than a little of them h
   expect(heldMax).toBeLessThan(500_000);
 });
 
-test('one that is not reached ends with the reason', async () => {
+test('a failed connection ends the stream with the reason', async () => {
   const stream = new DeferredStream(() => Promise.reject(new Error('nobody there')));
   stream.write('lost');
   const [error] = await once(stream, 'error').catch((thrown) => [thrown]);
   expect(error).toMatchObject({ message: 'nobody there' });
 });
 
-test('giving up while it is still being reached stops the attempt', async () => {
+test('aborting cancels a pending connection', async () => {
   let isGivenUp = false;
   const stream = new DeferredStream(async (signal) => {
     signal.addEventListener('abort', () => {
@@ -78,7 +78,7 @@ test('giving up while it is still being reached stops the attempt', async () => 
   await closed;
 });
 
-test('when the other end breaks off, this one is over too', async () => {
+test('the stream closes when the peer disconnects', async () => {
   onSocket = (socket) => setTimeout(() => socket.resetAndDestroy(), 20);
   const stream = new DeferredStream(reach);
   stream.on('error', () => undefined).resume();

@@ -73,8 +73,8 @@ async function closed(stream: Duplex): Promise<void> {
   if (!stream.closed) await new Promise((resolve) => stream.once('close', resolve));
 }
 
-describe('a relay passes on', () => {
-  test('what is sent to it to its own server, and back, and counts it', async () => {
+describe('a relay forwards', () => {
+  test('traffic to and from its server, and counts it', async () => {
     const door = openDoor();
     const stream = await ask();
     expect(await echo(stream, 'hello')).toBe('hello');
@@ -106,8 +106,8 @@ describe('a relay passes on', () => {
   });
 });
 
-describe('a relay declines, in a sentence', () => {
-  test('while it is none, or does not reach its server itself', async () => {
+describe('a relay refuses a tunnel with a reason', () => {
+  test('if it is not a relay or cannot reach its server', async () => {
     const door = openDoor();
     isRelay = false;
     await expect(ask()).rejects.toThrow('This agent is not a relay.');
@@ -117,13 +117,13 @@ describe('a relay declines, in a sentence', () => {
     expect(hopsDialled).toEqual([]);
   });
 
-  test('what came through too many relays, so that no ring of them passes it on for ever', async () => {
+  test('after too many hops, to prevent loops', async () => {
     openDoor({ hops: 2 });
     await ask(1);
     await expect(ask(2)).rejects.toThrow('Limit of 2 relay hops exceeded.');
   });
 
-  test('more than its share, of one asker and of all', async () => {
+  test('beyond the per-client and total limits', async () => {
     openDoor({ streamsEach: 2, streams: 3 });
     const [first] = [await ask(), await ask()];
     await expect(ask()).rejects.toThrow('Too many open tunnels from this node.');
@@ -134,7 +134,7 @@ describe('a relay declines, in a sentence', () => {
 });
 
 describe('a tunnel ends', () => {
-  test('when nothing passed for as long as it may be silent, and not before', async () => {
+  test('at the idle timeout, and not before', async () => {
     const door = openDoor({ idleMs: 1_000 });
     const stream = await ask();
     for (const word of ['one', 'two', 'three']) {
@@ -149,7 +149,7 @@ describe('a tunnel ends', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  test('when more passed than one may carry', async () => {
+  test('when it exceeds its byte limit', async () => {
     openDoor({ streamBytes: 1_000 });
     const stream = await ask();
     stream.write(Buffer.alloc(1_001));

@@ -7,7 +7,7 @@ const UDP = `   sl  local_address rem_address   st tx_queue rx_queue tr tm->when
   377: 00000000:0044 00000000:0000 07 00000000:00000000 00:00000000 00000000     0        0 14070 2 00000000a9f0c1aa 5
 `;
 
-test('packets that the kernel gave up are read for the port that is asked about', () => {
+test("reads the kernel's dropped packet count for a given port", () => {
   const host = hostWith({ '/proc/net/udp': UDP });
   expect(lostPackets(host, 8_125)).toBe(1_203);
   expect(lostPackets(host, 9_999)).toBeUndefined();

@@ -16,7 +16,7 @@ function faultOf(asked: Promise<unknown>): Promise<ServiceError> {
   );
 }
 
-test('an answer that comes in pieces is whole when its reader says so', async () => {
+test('a chunked response ends when its reader reports completion', async () => {
   await using server = await smallServer((socket) =>
     socket.on('data', (asked) => {
       socket.write(`you said ${String(asked).trim()}`);
@@ -28,13 +28,13 @@ test('an answer that comes in pieces is whole when its reader says so', async ()
   expect(String(answer)).toBe('you said hello, did you?\n');
 });
 
-test('without a reader the answer ends with the connection, and a socket of the machine will do', async () => {
+test('without a reader the response ends on close, and Unix sockets work', async () => {
   const path = join(mkdtempSync(join(tmpdir(), 'exchange-')), 'socket');
   await using _server = await smallServer((socket) => socket.end('banner'), path);
   expect(String(await exchange({ to: { path }, request: '', signal }))).toBe('banner');
 });
 
-test('a service that is not there, breaks off or says too much is told by kind', async () => {
+test('unreachable, disconnected and oversized responses are classified', async () => {
   const gone = await smallServer(() => undefined);
   const to = { host: '127.0.0.1', port: gone.port };
   await gone[Symbol.asyncDispose]();
@@ -72,7 +72,7 @@ test('a service that is not there, breaks off or says too much is told by kind',
   });
 });
 
-test('a service that is silent is given up when the time is, and its connection closed', async () => {
+test('an unresponsive service times out and its connection is closed', async () => {
   const controller = new AbortController();
   let tellClosed: () => void = () => undefined;
   const closed = new Promise<void>((resolve) => {

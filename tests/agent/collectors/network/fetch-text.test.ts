@@ -20,7 +20,7 @@ async function httpServer(listener: RequestListener) {
   };
 }
 
-test('a text comes with its status, and headers go along', async () => {
+test('returns the body and status, and sends headers', async () => {
   await using server = await httpServer(({ headers }, response) => {
     response.writeHead(401).end(`no, ${headers.authorization}`);
   });
@@ -42,7 +42,7 @@ test('a redirection is not followed', async () => {
   });
 });
 
-test('too long a body, silence and nobody there are faults of their kind, without a query or a password', async () => {
+test('size, timeout and connection errors are classified, without query or password', async () => {
   await using long = await httpServer((_, response) => response.end('x'.repeat(5_000)));
   await expect(fetchText({ url: long.url, bytesMax: 1_000, signal })).rejects.toMatchObject({
     kind: 'broken',

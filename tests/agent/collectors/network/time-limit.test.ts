@@ -5,8 +5,8 @@ import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 
-describe('a limit of time', () => {
-  test('is kept, however often memory is collected meanwhile', async () => {
+describe('a time limit', () => {
+  test('survives garbage collection', async () => {
     setFlagsFromString('--expose-gc');
     const collectGarbage: () => void = runInNewContext('gc');
     const run = new AbortController();
@@ -20,7 +20,7 @@ describe('a limit of time', () => {
     expect(ended).toHaveLength(50);
   });
 
-  test('is no leak to be warned of when many wait for it at once', async () => {
+  test('triggers no leak warning with many listeners', async () => {
     const warnings: Error[] = [];
     const note = (warning: Error) => warnings.push(warning);
     process.on('warning', note);
@@ -36,7 +36,7 @@ describe('a limit of time', () => {
     expect(warnings).toEqual([]);
   });
 
-  test('ends with the run, before its time and when that is over already', async () => {
+  test('aborts early with the run, even if the run is already aborted', async () => {
     const run = new AbortController();
     const limit = timeLimit(run.signal, 60_000);
     expect(limit.aborted).toBe(false);

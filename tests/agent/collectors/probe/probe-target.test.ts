@@ -8,7 +8,7 @@ const FORM = {
 };
 
 describe('a target', () => {
-  test('is a word with options behind it, and quotes keep spaces together', () => {
+  test('is a word followed by options, with quotes preserving spaces', () => {
     const [target] = readTargets(['https://shop/  expect=200 contains="all is well" '], FORM);
     expect(target).toMatchObject({ name: 'https://shop/', target: 'https://shop/' });
     expect(target?.option('expect')).toBe('200');
@@ -28,25 +28,25 @@ describe('a target', () => {
     ['x 200', /unknown option at position 1/],
     ['x expect=', /expect= needs a value/],
     ['x expect=1 expect=2', /duplicate option expect=/],
-  ])('%j is refused, and the sentence says which and why', (text, sentence) => {
+  ])('%j is rejected with its name and a reason', (text, sentence) => {
     expect(() => readTargets([text], FORM)).toThrow(/^The parameter http\.targets, target 1 /);
     expect(() => readTargets([text], FORM)).toThrow(sentence);
   });
 
-  test('has a name that no other has', () => {
+  test('must have a unique name', () => {
     expect(() => readTargets(['a', 'b', 'a expect=3'], FORM)).toThrow(
       'target 3 (a): duplicate target name a: set name=… on one of them',
     );
   });
 
-  test.each(['0s', '9s', '5', 'soon', '-1s'])('has no time-out of %s', (timeout) => {
+  test.each(['0s', '9s', '5', 'soon', '-1s'])('rejects a timeout of %s', (timeout) => {
     const [target] = readTargets([`x timeout=${timeout}`], FORM);
     expect(() => target?.durationMs('timeout', { defaultMs: 1, maxMs: 8_000 })).toThrow(
       /expected a duration such as 10s.*, at most 8s\.$/,
     );
   });
 
-  test('is one of a bounded number', () => {
+  test('count is limited', () => {
     const many = Array.from({ length: TARGETS_MAX + 1 }, (_, n) => `t${n}`);
     expect(readTargets(many.slice(1), FORM)).toHaveLength(TARGETS_MAX);
     expect(() => readTargets(many, FORM)).toThrow(`more than ${TARGETS_MAX} targets`);
@@ -65,13 +65,13 @@ describe('a host with its port', () => {
     expect(read(text)).toEqual(place);
   });
 
-  test('may leave the port out where there is a usual one', () => {
+  test('may omit the port if there is a default', () => {
     expect(read('shop.example', 443)).toEqual({ host: 'shop.example', port: 443 });
     expect(() => read('shop.example')).toThrow('such as db.example:5432');
   });
 
   test.each(['', ':22', 'db:0', 'db:70000', 'db:x', '2001:db8::1:22', 'https://db:1', 'me@db:22'])(
-    '%j is none',
+    '%j is invalid',
     (text) => {
       expect(() => read(text, 443)).toThrow('expected a host and port');
     },

@@ -33,7 +33,7 @@ function ask(watch: ServiceWatch, host: ReturnType<typeof hostWith>, port: numbe
   );
 }
 
-test('where nothing speaks for a service nobody knocks', async () => {
+test('an undetected service is not queried', async () => {
   await using server = await smallServer((socket) => socket.end('hello'));
   const outcome = await ask(greeter(), hostWith(SYSTEMD), server.port);
   expect(outcome).toEqual({
@@ -46,13 +46,13 @@ test('where nothing speaks for a service nobody knocks', async () => {
 test.each([
   ['its process is running', RUNNING],
   ['it is enabled', ENABLED],
-])('it is asked where %s', async (_, files) => {
+])('a service is queried if %s', async (_, files) => {
   await using server = await smallServer((socket) => socket.end('hello'));
   const outcome = await ask(greeter(), hostWith(files), server.port);
   expect(outcome).toEqual({ kind: 'data', data: { said: 'hello' } });
 });
 
-test('silence is data where it is enabled, and no matter where only a process bears its name', async () => {
+test('no response is reported for an enabled service, and ignored if only a process name matches', async () => {
   const gone = await smallServer(() => undefined);
   await gone[Symbol.asyncDispose]();
   expect(await ask(greeter(), hostWith(ENABLED), gone.port)).toMatchObject({
@@ -65,7 +65,7 @@ test('silence is data where it is enabled, and no matter where only a process be
   });
 });
 
-test('one that answered and is gone is missed for an hour, and then no longer', async () => {
+test('a service that disappears is reported as down for an hour', async () => {
   const watch = greeter();
   let nowMs = 0;
   const files = { ...SYSTEMD, ...RUNNING };
@@ -79,7 +79,7 @@ test('one that answered and is gone is missed for an hour, and then no longer', 
   expect(await ask(watch, host, server.port)).toMatchObject({ kind: 'not-eligible' });
 });
 
-test('who was refused asks again a minute later, or at once with other parameters', async () => {
+test('a refused query is retried after a minute, or immediately with new parameters', async () => {
   const watch = greeter();
   let nowMs = 0;
   let asked = 0;
@@ -108,7 +108,7 @@ test('who was refused asks again a minute later, or at once with other parameter
   expect(asked).toBe(3);
 });
 
-test('a name is read again once a process has had time to become what it is to be', async () => {
+test('a process name is reread after its startup period', async () => {
   let name = '(greeterd)\n';
   let nowMs = 0;
   let readings = 0;

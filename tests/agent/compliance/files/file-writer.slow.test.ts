@@ -63,7 +63,7 @@ test('a file that is replaced keeps its mode, its owner and its extended attribu
   expect(readdirSync(at('etc'))).toEqual(['motd']);
 });
 
-test('a new text is never to be read under the looser rights of the old one', async () => {
+test('new content is never readable under the old, looser permissions', async () => {
   writeFileSync(at('etc/key'), 'old', { mode: 0o644 });
   const check = ['sh', '-c', `stat -Lc %a "$0" >> ${at('seen')}`, '{file}'];
   const change = { ...write('/etc/key', 'secret', 'old'), rights: { mode: 0o600 }, check };
@@ -82,7 +82,7 @@ test('with the cp of busybox a file keeps its mode, and can be replaced', async 
   expect(statSync(at('etc/motd')).mode & 0o777).toBe(0o640);
 });
 
-test('what somebody else wrote since the rule looked is left alone', async () => {
+test('a file modified since inspection is left unchanged', async () => {
   writeFileSync(at('etc/motd'), 'by a person');
   await expect(writer.apply(write('/etc/motd', 'new', 'old'), '.fresh')).rejects.toThrow(
     '/etc/motd was modified by another process',
@@ -94,7 +94,7 @@ test('what somebody else wrote since the rule looked is left alone', async () =>
   expect(readdirSync(at('etc'))).toEqual(['motd']);
 });
 
-test('no link is followed, neither on the way nor at its end', async () => {
+test('no symlink in the path is followed', async () => {
   mkdirSync(at('secret'));
   writeFileSync(at('secret/shadow'), 'secret');
   symlinkSync('../secret', at('etc/way'));
@@ -114,7 +114,7 @@ test('no link is followed, neither on the way nor at its end', async () => {
   expect(statSync(at('secret/shadow')).mode & 0o777).not.toBe(0o777);
 });
 
-test('a file with a second name, and a pipe, are left alone', async () => {
+test('hard-linked files and pipes are left unchanged', async () => {
   writeFileSync(at('etc/shadow'), 'secret');
   linkSync(at('etc/shadow'), at('etc/mine'));
   execFileSync('mkfifo', [at('etc/pipe')]);
@@ -131,7 +131,7 @@ test('a file with a second name, and a pipe, are left alone', async () => {
 });
 
 test.each(['etc/motd', '/etc/../motd', '/etc//motd', '/etc/', '/', '/a\0b'])(
-  '%j is no path of a rule',
+  '%j is an invalid rule path',
   async (path) => {
     await expect(createFileReader(root).facts(path)).rejects.toThrow(
       /absolute path|root directory/,
@@ -139,7 +139,7 @@ test.each(['etc/motd', '/etc/../motd', '/etc//motd', '/etc/', '/', '/a\0b'])(
   },
 );
 
-test('directories and links are made, and go again while they are what was made', async () => {
+test('directories and links are created, and rolled back if unchanged', async () => {
   const rights = { mode: 0o750 };
   await writer.apply({ is: 'directory', path: '/etc/site', rights }, '.fresh');
   expect(statSync(at('etc/site')).mode & 0o777).toBe(0o750);

@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('a hard link that is removed once it was opened does not pass for a file with one name', async () => {
+test('a hard link removed after opening is still detected', async () => {
   fs.linkSync(machine.at('/etc/passwd'), machine.at('/home/mine'));
   await using held = await openParent(machine.root, '/home/mine');
   if (held === undefined) throw new Error('/home is missing');
@@ -26,7 +26,7 @@ test('a hard link that is removed once it was opened does not pass for a file wi
 });
 
 test.runIf(process.getuid?.() === 0)(
-  'the program of a user that is given to root does not run as root',
+  "a user's program does not become setuid root after chown",
   async () => {
     machine.put('/home/tool', '');
     fs.chownSync(machine.at('/home/tool'), 9, 9);
@@ -36,7 +36,7 @@ test.runIf(process.getuid?.() === 0)(
   },
 );
 
-test('a file in the place of a directory does not get its rights', async () => {
+test('a file swapped in for a directory does not get its permissions', async () => {
   const { changes } = await machine.inspect(directory, { directory: '/home', permissions: '2775' });
   fs.rmdirSync(machine.at('/home'));
   machine.put('/home', '');
@@ -46,7 +46,7 @@ test('a file in the place of a directory does not get its rights', async () => {
   expect(machine.mode('/home')).toBe(0o644);
 });
 
-test('a change that was made counts as made, whatever became of the directory it was prepared in', async () => {
+test('a completed change succeeds regardless of its staging directory', async () => {
   const check = ['mv', machine.at('/home/.fresh'), machine.at('/home/moved')];
   const change = { is: 'file', path: '/home/a', content: 'new', was: null, rights: {} } as const;
   await machine.writer.apply({ ...change, check }, '.fresh');

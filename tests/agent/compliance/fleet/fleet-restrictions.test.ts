@@ -100,7 +100,7 @@ afterEach(async () => {
   await rig.stop();
 });
 
-test('a pause holds over a restart, and ends with a later order from anybody', async () => {
+test('a pause survives a restart and is lifted by newer configuration from any source', async () => {
   fromServer(signed(5, PAUSE));
   await restart();
   expect((await run())[0]).toMatchObject({ state: 'drifted', reason: PAUSED });
@@ -123,7 +123,7 @@ test.each([
   expect(open.pause.reason()).toBe(PAUSED);
 });
 
-test('the pause of the machine and force-audit outlast that of the fleet, and do not end it', () => {
+test('a local pause and force-audit are independent of the fleet pause', () => {
   fromServer(signed(5, PAUSE));
   open.pause.resume();
   expect(open.pause.reason()).toBe(PAUSED);
@@ -136,7 +136,7 @@ test('the pause of the machine and force-audit outlast that of the fleet, and do
   expect(open.pause.reason()).toContain('force-audit');
 });
 
-test('a damaged file is a pause that only the server ends', async () => {
+test('a corrupt file acts as a pause that only the server lifts', async () => {
   rig.machine.put('/data/compliance/switch.json', '{"he');
   await restart();
   fromPeer(signed(4, null));
@@ -146,7 +146,7 @@ test('a damaged file is a pause that only the server ends', async () => {
   expect(open.pause.reason()).toBeUndefined();
 });
 
-test('what a retired key signed gives way to the server alone, whatever its number', () => {
+test('only the server can supersede configuration signed by a retired key, at any revision', () => {
   fromPeer(signed(9e15, PAUSE));
   believe(2);
   fromPeer(signed(6, null, 2));
@@ -155,7 +155,7 @@ test('what a retired key signed gives way to the server alone, whatever its numb
   expect(open.pause.reason()).toBeUndefined();
 });
 
-test('an agent that starts enforces nothing before it could hear of a pause', async () => {
+test('a starting agent enforces nothing until it could have learned of a pause', async () => {
   open.compliance.load([rulePack({ files: RULES, look: RULES.replace('enforce', 'audit') })]);
   const running = open.compliance.run('files');
   for (let look = 0; look < 20; look++) await open.compliance.run('look');
@@ -163,7 +163,7 @@ test('an agent that starts enforces nothing before it could hear of a pause', as
   expect((await running).rules.map(({ reason }) => reason)).toEqual([PAUSED, PAUSED]);
 });
 
-test('peers are told news for some seconds, and asked only while no server is there', async () => {
+test('updates are pushed to peers briefly, and pulled only without a server', async () => {
   await rig.clock.advance(60_000);
   expect(sent).toEqual([]);
   fromServer(signed(5, PAUSE));
@@ -175,7 +175,7 @@ test('peers are told news for some seconds, and asked only while no server is th
 });
 
 test.each([0, 5 * HOUR_MS, -5 * HOUR_MS])(
-  'a waived rule is looked at and left alone until it expires, with a clock off by %i ms',
+  'a waived rule is only audited until the waiver expires, with clock skew of %i ms',
   async (skewMs) => {
     waive({}, skewMs);
     await restart();
@@ -192,7 +192,7 @@ test.each([0, 5 * HOUR_MS, -5 * HOUR_MS])(
   },
 );
 
-test('the waiver of a group holds while the node is in it', async () => {
+test('a group waiver applies while the node is in the group', async () => {
   waive({ rule: '', group: 'db' });
   groups = ['db'];
   expect(await states()).toEqual(['drifted', 'drifted']);
@@ -200,7 +200,7 @@ test('the waiver of a group holds while the node is in it', async () => {
   expect(await states()).toEqual(['fixed', 'fixed']);
 });
 
-test('the waiver of a generator is none of a file of rules with its name', () => {
+test('a generator waiver does not apply to a rule file of the same name', () => {
   waive({ rules: 'test.generators.files' });
   expect(open.waivers.generators('test.files', 'one')).toContain('waived');
   expect(open.waivers.compliance('test.files', 'one')).toBeUndefined();

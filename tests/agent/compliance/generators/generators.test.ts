@@ -44,7 +44,7 @@ const TEMPLATE = `backend back_http
 # by {{ node.name }}, one of {{ nodes | length }}
 `;
 
-test('the file of a load balancer follows the cluster, and a dead backend leaves it by itself', async () => {
+test('a load balancer file follows the cluster and drops dead backends', async () => {
   bench.write('core/site/generators/haproxy.yml', ORIGINAL);
   bench.write('core/site/generators/templates/haproxy.cfg', TEMPLATE);
   const self = viewOf('self', 'alive');
@@ -69,7 +69,7 @@ test('the file of a load balancer follows the cluster, and a dead backend leaves
   expect(rig.machine.text(FILE)).toContain('server a');
 });
 
-test('a single setting takes the place of the line that matches, and of no other', async () => {
+test('a single setting replaces only the matching line', async () => {
   const generator = `summary: x\npath: ${FILE}\ntemplate: one\nmatch: '^#? *maxconn '\n`;
   bench.write('core/site/generators/haproxy.yaml', generator);
   bench.write('core/site/generators/templates/one', 'maxconn {{ nodes | length }}00\n');
@@ -116,7 +116,7 @@ partial_start: "### start"
 partial_end: "### end"
 `;
 
-test('a part of a file is written between its marks, which are added where that is wanted', async () => {
+test('a partial file is written between markers, which are added on request', async () => {
   bench.write('core/site/generators/haproxy.yaml', PART);
   bench.write('core/site/generators/templates/part', 'server {{ parameters.port }}\n');
   bench.write(
@@ -131,7 +131,7 @@ test('a part of a file is written between its marks, which are added where that 
   expect(rig.machine.text(FILE)).toBe('global\n### start\nserver 80\n### end\n');
 });
 
-test('a text that its program refuses never counts, and the owner has to allow that program', async () => {
+test('content that fails validation is never applied, and the validator must be allowed', async () => {
   const check = 'check: [grep, -q, "^server", "{file}"]\n';
   bench.write(
     'core/site/generators/haproxy.yaml',
@@ -163,7 +163,7 @@ test('a value that is missing keeps the file as it is, and no template reaches J
   }
 });
 
-test('a function may ask the machine, and a new file has its permissions', async () => {
+test('a function can query the host, and a new file gets its permissions', async () => {
   const text = `summary: x\npath: ${FILE}\ntemplate: all\npermissions: "640"\n`;
   bench.write('core/site/generators/haproxy.yaml', text);
   bench.write(

@@ -15,7 +15,7 @@ test.each([
   [archive, { file: '/opt/x.tar', directory: '/etc/cron.d', creates: '/etc/cron.d/x' }],
   [gitCheckout, { directory: '/etc/cron.d', url: '/x', commit: '0'.repeat(40) }],
 ])(
-  'below a directory that the owner does not name nothing is unpacked',
+  'nothing is extracted outside allowed directories',
   async (type, elsewhere) => {
     machine.put('/opt/x.tar', '');
     mkdirSync(machine.at('/etc/cron.d'));

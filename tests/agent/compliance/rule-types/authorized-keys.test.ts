@@ -12,7 +12,7 @@ const FILE = '/home/me/.ssh/authorized_keys';
 const key = (letter: string) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5${letter.repeat(40)}`;
 const wanted = { user: 'me', keys: [`from="10.0.0.0/8" ${key('a')} ada`, `${key('b')} bob`] };
 
-test('keys are added to those of others, in a directory that only the user may read', async () => {
+test('keys are added to existing ones, in a directory private to the user', async () => {
   machine.put('/home/me/.profile', '');
   expect((await machine.mend(authorizedKeys, wanted)).differences).toEqual([]);
   expect(machine.text(FILE)).toBe(`${wanted.keys.join('\n')}\n`);
@@ -23,7 +23,7 @@ test('keys are added to those of others, in a directory that only the user may r
   expect(machine.text(FILE)).toBe(`# mine\n${key('c')} cy\n${wanted.keys.join('\n')}\n`);
 });
 
-test('where they are exclusive, other keys go', async () => {
+test('exclusive mode removes other keys', async () => {
   machine.put('/home/me/.profile', '');
   await machine.mend(authorizedKeys, wanted);
   machine.put(FILE, `${machine.text(FILE)}restrict ${key('c')} cy\n`, 0o600);
@@ -32,7 +32,7 @@ test('where they are exclusive, other keys go', async () => {
   expect(machine.text(FILE)).toBe(`${wanted.keys.join('\n')}\n`);
 });
 
-test('what is no public key is refused', () => {
+test('an invalid public key is rejected', () => {
   const { error } = authorizedKeys.parameters.safeParse({ user: 'me', keys: ['hello'] });
   expect(error?.message).toContain('expected a public key');
 });

@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('a shell that reads it, even twice, has the time and cannot change it', async () => {
+test('sourcing the script, even twice, sets a read-only timeout', async () => {
   machine.put('/etc/profile.d/x.sh', '');
   expect((await machine.mend(autoLogout, { after: '15m' })).differences).toEqual([]);
   const file = machine.at('/etc/profile.d/opsbro-logout.sh');

@@ -11,7 +11,7 @@ function load(): void {
   });
 }
 
-test('a command runs until its file is there, and not again', async () => {
+test('a command runs only until its file exists', async () => {
   rig = new ComplianceRig();
   load();
   expect(await rig.run('once')).toMatchObject([{ state: 'fixed' }]);

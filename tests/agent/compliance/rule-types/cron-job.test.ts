@@ -10,7 +10,7 @@ afterEach(() => machine.remove());
 
 const wanted = { name: 'backup', schedule: '30 2 * * Mon-Fri', command: 'date +%F >/tmp/x' };
 
-test.runIf(process.getuid?.() === 0)('a job is a file of its own, and goes with it', async () => {
+test.runIf(process.getuid?.() === 0)('a job has its own file, which is removed with it', async () => {
   machine.put('/etc/cron.d/.placeholder', '');
   expect((await machine.mend(cronJob, wanted)).differences).toEqual([]);
   expect(machine.text('/etc/cron.d/backup')).toBe('30 2 * * Mon-Fri root date +\\%F >/tmp/x\n');
@@ -19,7 +19,7 @@ test.runIf(process.getuid?.() === 0)('a job is a file of its own, and goes with 
 });
 
 test.each(['* * * *', '@never', '* * * * * root', '* * * * *\nx'])(
-  '%j is no schedule',
+  '%j is an invalid schedule',
   (schedule) => {
     expect(cronJob.parameters.safeParse({ ...wanted, schedule }).success).toBe(false);
   },

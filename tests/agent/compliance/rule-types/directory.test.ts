@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('a directory is made with its permissions, which are kept', async () => {
+test('a directory is created and its permissions are enforced', async () => {
   const wanted = { directory: '/etc/site', permissions: '0750' };
   expect((await machine.mend(directory, wanted)).differences).toEqual([]);
   chmodSync(machine.at('/etc/site'), 0o777);

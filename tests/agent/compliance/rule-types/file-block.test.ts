@@ -10,7 +10,7 @@ afterEach(() => machine.remove());
 
 const wanted = { file: '/etc/hosts', block: '10.0.0.1 db\n', start: '# start', end: '# end' };
 
-test('a block is added once, and replaced between its marks', async () => {
+test('a block is added once and replaced between its markers', async () => {
   machine.put('/etc/hosts', '127.0.0.1 localhost');
   await machine.mend(fileBlock, wanted);
   machine.put('/etc/hosts', `${machine.text('/etc/hosts')}::1 localhost\n`);
@@ -22,7 +22,7 @@ test('a block is added once, and replaced between its marks', async () => {
 });
 
 test.each(['# start\nx\n', 'x\n# end\n', '# end\n# start\n'])(
-  'with one mark alone nothing is touched: %j',
+  'a file with only one marker is left unchanged: %j',
   async (text) => {
     machine.put('/etc/hosts', text);
     await expect(machine.inspect(fileBlock, wanted)).rejects.toThrow('has only one block marker');
@@ -35,7 +35,7 @@ test('an empty file gets the block', async () => {
   expect(machine.text('/etc/hosts')).toBe('# start\n10.0.0.1 db\n# end\n');
 });
 
-test('a text with a mark of its own would grow at each run, and is refused', async () => {
+test('content containing a marker is rejected, since it would grow on each run', async () => {
   const block = 'x\n# end\ny';
   await expect(machine.inspect(fileBlock, { ...wanted, block })).rejects.toThrow(
     'the text must not contain its marker line "# end"',

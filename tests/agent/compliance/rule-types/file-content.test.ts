@@ -11,7 +11,7 @@ afterEach(() => machine.remove());
 
 const wanted = { file: '/etc/motd', content: 'Welcome.\nBe kind.\n' };
 
-test('a text that differs is told by its first other line, and replaced', async () => {
+test('different content is reported by its first differing line and replaced', async () => {
   machine.put('/etc/motd', 'Welcome.\nGo away.\n');
   const { differences } = await machine.inspect(fileContent, wanted);
   expect(differences).toEqual([
@@ -21,7 +21,7 @@ test('a text that differs is told by its first other line, and replaced', async 
   expect(machine.text('/etc/motd')).toBe(wanted.content);
 });
 
-test('a missing file is made with its rights, and a longer one is cut', async () => {
+test('a missing file is created with its permissions, and a longer one is truncated', async () => {
   const rights = { ...wanted, permissions: '644' };
   expect((await machine.mend(fileContent, rights)).differences).toEqual([]);
   machine.put('/etc/motd', `${wanted.content}more\n`);
@@ -29,7 +29,7 @@ test('a missing file is made with its rights, and a longer one is cut', async ()
   expect(differences).toMatchObject([{ expected: 'no such line', found: '"more"' }]);
 });
 
-test('what is no text is not overwritten', async () => {
+test('a binary file is not overwritten', async () => {
   writeFileSync(machine.at('/etc/motd'), Uint8Array.of(0xff, 0xfe, 0x00));
   await expect(machine.inspect(fileContent, wanted)).rejects.toThrow(
     '/etc/motd is not valid UTF-8',
@@ -39,7 +39,7 @@ test('what is no text is not overwritten', async () => {
 test.each([
   ['lies in a closed directory', 0o700, {}],
   ['shall be closed', 0o755, { permissions: '600' }],
-])('no text is told of a file that %s', async (_, mode, rights) => {
+])('no content is reported for a file that %s', async (_, mode, rights) => {
   machine.put('/etc/app/key', 'old secret\n');
   chmodSync(machine.at('/etc/app'), mode);
   const key = { file: '/etc/app/key', content: 'new secret\n', ...rights };

@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('what was changed since its hash was taken is found, and left as it is', async () => {
+test('a file changed since its baseline is detected and left unchanged', async () => {
   machine.put('/usr/sbin/sshd', 'program');
   machine.put('/usr/sbin/cron', 'program');
   const taken = (await runProgram(['sha256sum', machine.at('/usr/sbin/sshd')])) as {
@@ -27,7 +27,7 @@ test('what was changed since its hash was taken is found, and left as it is', as
   expect(differences[0]?.found).toBe('nothing');
 });
 
-test('a baseline that is missing or something else is said', async () => {
+test('a missing or invalid baseline is reported', async () => {
   const wanted = { baseline: '/root/baseline' };
   await expect(machine.inspect(fileIntegrity, wanted)).rejects.toThrow('baseline does not exist');
   machine.put('/root/baseline', 'hello\n');

@@ -26,18 +26,18 @@ test.each([
   expect(machine.text(FILE)).toBe(after);
 });
 
-test('a file that is right stays as it is to the last byte', async () => {
+test('a compliant file is unchanged byte for byte', async () => {
   machine.put(FILE, 'A\n\nPermitRootLogin no');
   expect((await machine.inspect(fileLine, no)).changes).toEqual([]);
 });
 
-test('lines that shall not be there go, and nothing else does', async () => {
+test('only unwanted lines are removed', async () => {
   machine.put(FILE, 'A\nPermitRootLogin yes\n\nB\n');
   await machine.mend(fileLine, { file: FILE, match: '^PermitRoot', present: false });
   expect(machine.text(FILE)).toBe('A\n\nB\n');
 });
 
-test('a pattern that is wrong, two lines for one, and no line at all are refused', async () => {
+test('an invalid pattern, a multiline value and a missing line are rejected', async () => {
   await expect(machine.inspect(fileLine, { ...no, match: '(' })).rejects.toThrow('match: ');
   await expect(machine.inspect(fileLine, { ...no, line: 'a\nb' })).rejects.toThrow('one line');
   expect(fileLine.parameters.safeParse({ file: FILE }).error?.message).toContain('expected a line');

@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('permissions that somebody opened are found, and set again', async () => {
+test('loosened permissions are detected and restored', async () => {
   machine.put('/etc/shadow', 'secret', 0o666);
   const wanted = { file: '/etc/shadow', owner: 'me', permissions: 640 };
   const { differences } = await machine.inspect(fileRights, wanted);
@@ -20,7 +20,7 @@ test('permissions that somebody opened are found, and set again', async () => {
   expect(statSync(machine.at('/etc/shadow')).mode & 0o777).toBe(0o640);
 });
 
-test.runIf(process.getuid?.() === 0)('the owner and the group are told by name', async () => {
+test.runIf(process.getuid?.() === 0)('owner and group are reported by name', async () => {
   machine.put('/etc/passwd-', '');
   chownSync(machine.at('/etc/passwd-'), 9, 9);
   const wanted = { file: '/etc/passwd-', owner: 'me', group: 'me' };
@@ -29,12 +29,12 @@ test.runIf(process.getuid?.() === 0)('the owner and the group are told by name',
   expect((await machine.mend(fileRights, wanted)).differences).toEqual([]);
 });
 
-test('a missing file is said and not made', async () => {
+test('a missing file is reported, not created', async () => {
   const finding = await machine.inspect(fileRights, { file: '/etc/none', permissions: '0644' });
   expect(finding).toMatchObject({ changes: [], remark: 'this rule does not create files' });
 });
 
-test('a user that the machine does not have is named', async () => {
+test('an unknown user is reported by name', async () => {
   const looked = machine.inspect(fileRights, { file: '/etc/group', owner: 'nobody-here' });
   await expect(looked).rejects.toThrow('user nobody-here does not exist on this host');
 });

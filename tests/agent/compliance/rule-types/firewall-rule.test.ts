@@ -18,7 +18,7 @@ function inspect(parameters: unknown, chain: string | undefined) {
   return firewallRule.inspect(firewallRule.parameters.parse(parameters), view);
 }
 
-test('a rule that somebody else wrote counts, and is taken away by its handle', async () => {
+test('an externally created rule matches and is deleted by handle', async () => {
   expect((await inspect({ rule: 'tcp dport 22 accept' }, CHAIN)).changes).toEqual([]);
   const gone = await inspect({ rule: 'tcp dport 22 accept', present: false }, CHAIN);
   expect(gone.changes).toMatchObject([
@@ -30,14 +30,14 @@ test('a rule that somebody else wrote counts, and is taken away by its handle', 
   });
 });
 
-test('one rule is no two commands', () => {
+test('a rule cannot inject a second command', () => {
   for (const rule of ['accept; flush ruleset', 'accept\nflush ruleset', 'accept comment "x"']) {
     expect(firewallRule.parameters.safeParse({ rule }).success).toBe(false);
   }
 });
 
 const canRun = process.getuid?.() === 0 && existsSync('/usr/sbin/nft');
-test.runIf(canRun)('nft takes it, and shows it in its own words with the mark', async () => {
+test.runIf(canRun)('nft accepts the rule and lists it normalised, with its marker', async () => {
   const [change] = (await inspect({ rule: 'tcp dport ssh accept', first: true }, CHAIN)).changes;
   const words = change?.is === 'command' ? change.words.map((word) => `'${word}'`).join(' ') : '';
   const made = 'nft add table inet filter; nft add chain inet filter input';

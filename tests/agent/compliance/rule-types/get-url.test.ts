@@ -28,7 +28,7 @@ beforeEach(async () => {
 });
 afterEach(() => void server.close());
 
-test('a file is fetched with its rights, and again once it is another', async () => {
+test('a file is downloaded with its permissions, and again when it differs', async () => {
   machine.put('/opt/x', '');
   const wanted = { url, dest_directory: '/opt', sha256: sha256.toUpperCase(), permissions: '755' };
   expect((await machine.mend(getUrl, wanted)).differences).toEqual([]);
@@ -38,7 +38,7 @@ test('a file is fetched with its rights, and again once it is another', async ()
   expect((await machine.mend(getUrl, wanted)).differences).toEqual([]);
 });
 
-test('what has another hash, or does not come, changes nothing and leaves nothing', async () => {
+test('a hash mismatch or failed download leaves no changes or files', async () => {
   machine.put('/opt/tool', 'old');
   const other = { url, file: '/opt/tool', sha256: '0'.repeat(64) };
   await expect(machine.mend(getUrl, other)).rejects.toThrow(`its sha256 is ${sha256}, expected`);
@@ -47,7 +47,7 @@ test('what has another hash, or does not come, changes nothing and leaves nothin
   expect([machine.names('/opt'), machine.text('/opt/tool')]).toEqual([['tool'], 'old']);
 });
 
-test('a pause holds for a download under way, and so does what somebody else wrote meanwhile', async () => {
+test('a pause or concurrent write blocks a download in progress', async () => {
   machine.put('/opt/tool', 'old');
   const [change] = (await machine.inspect(getUrl, { url, file: '/opt/tool', sha256 })).changes;
   if (change?.is !== 'download') throw new Error('expected a download');
@@ -63,7 +63,7 @@ test('a pause holds for a download under way, and so does what somebody else wro
   expect([machine.names('/opt'), machine.text('/opt/tool')]).toEqual([['tool'], 'by a person']);
 });
 
-test('what was fetched goes again while it is what was fetched', async () => {
+test('a download is rolled back if unchanged', async () => {
   machine.put('/opt/x', '');
   const [change] = (await machine.inspect(getUrl, { url, file: '/opt/tool', sha256 })).changes;
   if (change?.is !== 'download') throw new Error('expected a download');
@@ -77,7 +77,7 @@ test('what was fetched goes again while it is what was fetched', async () => {
   expect(machine.names('/opt')).toEqual(['other', 'x']);
 });
 
-test('what came without a hash is known by the one that it had', async () => {
+test('a download without a configured hash is tracked by its actual hash', async () => {
   machine.put('/opt/x', '');
   const wish = { is: 'download', path: '/opt/tool', url, was: null, rights: {} } as const;
   const change = await machine.writer.apply(wish, '.fresh');
@@ -87,7 +87,7 @@ test('what came without a hash is known by the one that it had', async () => {
   expect(machine.names('/opt')).toEqual(['x']);
 });
 
-test('without TLS a hash is asked for', () => {
+test('a hash is required without TLS', () => {
   const { error } = getUrl.parameters.safeParse({ url, file: '/opt/tool' });
   expect(error?.message).toContain('expected a sha256');
   expect(getUrl.parameters.safeParse({ url: 'https://x/y', file: '/y' }).success).toBe(true);

@@ -33,7 +33,7 @@ test('a commit is cloned, and a later one fetched', async () => {
   }
 });
 
-test('a clone that was cut off before its files came is gone on with', async () => {
+test('a clone interrupted before checkout is resumed', async () => {
   machine.put('/origin/file', '');
   git('init', '--quiet');
   const wanted = { directory: '/site', url: machine.at('/origin'), commit: commit('one') };
@@ -42,7 +42,7 @@ test('a clone that was cut off before its files came is gone on with', async () 
   expect(machine.text('/site/file')).toBe('one');
 });
 
-test('what is no repository is left alone', async () => {
+test('a non-repository is left unchanged', async () => {
   machine.put('/site/file', '');
   const wanted = { directory: '/site', url: 'https://x/y', commit: '0'.repeat(40) };
   const { changes, remark } = await machine.inspect(gitCheckout, wanted);

@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test.runIf(isRoot)('a group is made and renumbered by the tools of the system', async () => {
+test.runIf(isRoot)('a group is created and renumbered with system tools', async () => {
   for (const gid of [3_001, 3_002]) {
     const wanted = { name: 'web', gid };
     await runAccountTools(machine, await machine.inspect(group, wanted));
@@ -18,6 +18,6 @@ test.runIf(isRoot)('a group is made and renumbered by the tools of the system', 
   }
 });
 
-test('a group that is there needs nothing', async () => {
+test('an existing group needs no change', async () => {
   expect((await machine.inspect(group, { name: 'news' })).changes).toEqual([]);
 });

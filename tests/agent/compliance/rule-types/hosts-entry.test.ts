@@ -21,13 +21,13 @@ test.each([
   expect(machine.text('/etc/hosts')).toBe(after ?? before);
 });
 
-test('names that shall lead nowhere go', async () => {
+test('unwanted names are removed', async () => {
   machine.put('/etc/hosts', '10.0.0.5 db.example.org db\n10.0.0.6 web\n');
   await machine.mend(hostsEntry, { ...wanted, present: false });
   expect(machine.text('/etc/hosts')).toBe('10.0.0.6 web\n');
 });
 
-test('a name that shall not lead to one address may lead to another', async () => {
+test('a name forbidden for one address may map to another', async () => {
   machine.put('/etc/hosts', '10.0.0.4 db web\n10.0.0.5 db\n');
   await machine.mend(hostsEntry, { address: '10.0.0.4', names: ['db'], present: false });
   expect(machine.text('/etc/hosts')).toBe('10.0.0.4 web\n10.0.0.5 db\n');

@@ -12,7 +12,7 @@ beforeEach(() => {
   for (const folder of ['modules-load.d', 'modprobe.d']) machine.put(`/etc/${folder}/x.conf`, '');
 });
 
-test('a module is loaded now, and at each start', async () => {
+test('a module is loaded now and at boot', async () => {
   const { changes } = await machine.inspect(kernelModule, { module: 'br-netfilter' });
   expect(changes).toMatchObject([
     { path: '/etc/modules-load.d/opsbro-br_netfilter.conf', content: 'br-netfilter\n' },
@@ -22,7 +22,7 @@ test('a module is loaded now, and at each start', async () => {
   expect((await machine.mend(kernelModule, { module: 'br-netfilter' })).differences).toEqual([]);
 });
 
-test('one that nobody shall load cannot be loaded', async () => {
+test('a forbidden module is blocked from loading', async () => {
   const wanted = { module: 'cramfs', loaded: false };
   expect((await machine.mend(kernelModule, wanted)).differences).toEqual([]);
   expect(machine.text('/etc/modprobe.d/opsbro-cramfs.conf')).toBe(
@@ -33,7 +33,7 @@ test('one that nobody shall load cannot be loaded', async () => {
   expect(changes).toMatchObject([{ words: ['modprobe', '--remove', '--', 'cramfs'] }]);
 });
 
-test('what was written for the opposite goes first', async () => {
+test('conflicting configuration is removed first', async () => {
   await machine.mend(kernelModule, { module: 'cramfs', loaded: false });
   expect((await machine.inspect(kernelModule, { module: 'cramfs' })).changes).toMatchObject([
     { is: 'remove', path: '/etc/modprobe.d/opsbro-cramfs.conf' },

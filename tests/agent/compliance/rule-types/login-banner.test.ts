@@ -8,7 +8,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('both texts say the same, and getty fills nothing in', async () => {
+test('both banners match, and getty expands nothing', async () => {
   machine.put('/etc/issue', 'Debian GNU/Linux 12 \\n \\l\n');
   const wanted = { text: 'Members of CORP\\staff only.' };
   expect((await machine.mend(loginBanner, wanted)).differences).toEqual([]);

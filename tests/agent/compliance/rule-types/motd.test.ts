@@ -8,7 +8,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('the text ends with one line end, whatever the pack has', async () => {
+test('the text always ends with exactly one newline', async () => {
   const wanted = { text: 'Welcome to web-1.\n\n' };
   expect((await machine.mend(motd, wanted)).differences).toEqual([]);
   expect(machine.text('/etc/motd')).toBe('Welcome to web-1.\n');

@@ -12,7 +12,7 @@ afterEach(() => machine.remove());
 
 const wanted = { mount_point: '/srv/data', device: 'UUID=1-2', type: 'ext4', options: 'nodev' };
 
-test('a mount is written down, then mounted; where it is as it shall be, nothing happens', async () => {
+test('a mount is added to fstab, then mounted; a compliant one is unchanged', async () => {
   machine.put(
     '/etc/fstab',
     '# x\n/dev/sdb1 /srv/data ext4 defaults 0 2\nproc /proc proc defaults 0 0\n',
@@ -28,7 +28,7 @@ test('a mount is written down, then mounted; where it is as it shall be, nothing
   expect((await machine.inspect(mount, wanted)).differences).toEqual([]);
 });
 
-test('a new mount comes behind all others, and is not checked at a start', async () => {
+test('a new mount is appended, without fsck at boot', async () => {
   machine.put('/etc/fstab', '/dev/sda2 /srv ext4 defaults 0 2\n');
   const [write] = (await machine.inspect(mount, wanted)).changes;
   expect(write).toMatchObject({
@@ -36,14 +36,14 @@ test('a new mount comes behind all others, and is not checked at a start', async
   });
 });
 
-test('what shall not be mounted is neither now nor at the next start', async () => {
+test('an unwanted mount is unmounted and removed from fstab', async () => {
   machine.put('/etc/fstab', '/dev/sdb1 /srv/data ext4 defaults 0 2\n');
   machine.put('/proc/1/mounts', '/dev/sdb1 /srv/data ext4 rw 0 0\n');
   const { changes } = await machine.inspect(mount, { mount_point: '/srv/data', present: false });
   expect(changes).toMatchObject([{ content: '' }, { words: ['umount', '--', '/srv/data'] }]);
 });
 
-test('another device is taken down first, and missing options are given to what is mounted', async () => {
+test('a wrong device is unmounted first, and missing options cause a remount', async () => {
   machine.put('/etc/fstab', 'UUID=1-2 /srv/data ext4 nodev 0 0\n');
   machine.put('/proc/1/mounts', '/dev/sdc1 /srv/data ext4 rw,nodev 0 0\n');
   mkdirSync(machine.at('/dev/disk/by-uuid'), { recursive: true });

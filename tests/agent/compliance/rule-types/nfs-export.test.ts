@@ -10,7 +10,7 @@ afterEach(() => machine.remove());
 
 const wanted = { directory: '/srv', clients: ['10.0.0.0/8(ro)', 'db(rw)'] };
 
-test('a directory is written down, and the server told', async () => {
+test('an export is written and the server reloaded', async () => {
   machine.put('/etc/exports', '/home *(ro)\n');
   const { differences, changes } = await machine.inspect(nfsExport, wanted);
   expect(differences[0]).toEqual({ what: '/srv', expected: 'exported', found: 'not exported' });
@@ -23,7 +23,7 @@ test('a directory is written down, and the server told', async () => {
   expect((await machine.inspect(nfsExport, wanted)).differences).toEqual([]);
 });
 
-test('a machine that exports nothing needs no server for that', async () => {
+test('a host without exports needs no NFS server', async () => {
   machine.put('/etc/exports', '');
   const { changes } = await machine.inspect(nfsExport, { directory: '/srv', present: false });
   expect(changes).toEqual([]);

@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('what dpkg does not have is installed by an argument list, each package by itself', async () => {
+test('packages missing from dpkg are installed one at a time, by argument list', async () => {
   machine.put(
     '/var/lib/dpkg/status',
     'Package: nginx\nStatus: install ok installed\nArchitecture: amd64\nVersion: 1.22.1-9\n\nPackage: gone\nStatus: deinstall ok config-files\n',
@@ -32,7 +32,7 @@ test('what dpkg does not have is installed by an argument list, each package by 
   expect(none.changes).toMatchObject([{ object: 'package nginx' }]);
 });
 
-test('an older version than will do is replaced by the newest', async () => {
+test('a version below the minimum is upgraded to the latest', async () => {
   machine.put('/lib/apk/db/installed', 'P:nginx\nV:1.22.1-r9\n\nP:busybox\nV:1.36.0-r1\n');
   machine.put('/etc/apk/world', '');
   const wanted = { packages: ['nginx'], at_least: '1.24' };
@@ -50,19 +50,19 @@ test('a version with a point needs quotes, since the number 1.20 is 1.2', () => 
   expect(read.error?.issues[0]?.message).toContain('in quotes');
 });
 
-test('pacman is known by its program, and its packages by their folders', async () => {
+test('pacman is detected by its binary, and its packages by their folders', async () => {
   machine.put('/var/lib/pacman/local/gcc-libs-13.2.1-3/desc', '');
   machine.put('/usr/bin/pacman', '');
   const { changes } = await machine.inspect(packageInstalled, { packages: ['gcc-libs', 'gcc'] });
   expect(changes).toMatchObject([{ object: 'package index' }, { object: 'package gcc' }]);
 });
 
-test('a machine without a list of packages cannot be told', async () => {
+test('a host without a package database cannot be evaluated', async () => {
   const looked = machine.inspect(packageInstalled, { packages: ['nginx'] });
   await expect(looked).rejects.toThrow('no dpkg, apk, pacman or rpm database');
 });
 
-test('no name is an option', () => {
+test('a name cannot be a command-line option', () => {
   expect(packageInstalled.parameters.safeParse({ packages: ['--purge'] }).success).toBe(false);
 });
 

@@ -11,7 +11,7 @@ afterEach(() => machine.remove());
 const key = '-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nmQINBF\n-----END PGP PUBLIC KEY BLOCK-----\n';
 const wanted = { name: 'site', url: 'https://packages.example.org', suite: 'bookworm', key };
 
-test('apt gets a file that names the key of this repository alone', async () => {
+test("the apt source uses only this repository's key", async () => {
   machine.put('/usr/bin/apt-get', '');
   const { changes } = await machine.inspect(repository, wanted);
   const [file, refresh] = changes;
@@ -28,7 +28,7 @@ const SUSE = '/etc/zypp/repos.d/site.key';
 test.each([
   ['dnf', '/etc/yum.repos.d/site.repo', RED_HAT, []],
   ['zypper', '/etc/zypp/repos.d/site.repo', SUSE, [{ words: ['rpm', '--import', SUSE] }]],
-])('%s gets the key beside it', async (program, path, keyPath, trust) => {
+])('%s gets a separate key file', async (program, path, keyPath, trust) => {
   machine.put(`/usr/bin/${program}`, '');
   const { changes } = await machine.inspect(repository, wanted);
   expect(changes).toMatchObject([
@@ -39,7 +39,7 @@ test.each([
   ]);
 });
 
-test('the number of a key is none', () => {
+test('a key ID is not accepted as a key', () => {
   const { error } = repository.parameters.safeParse({ ...wanted, key: '0C49F3730359A145' });
   expect(error?.message).toContain('expected a public key starting with');
 });

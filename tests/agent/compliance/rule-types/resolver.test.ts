@@ -11,7 +11,7 @@ afterEach(() => machine.remove());
 
 const FILE = '/etc/resolv.conf';
 
-test('servers and search are set, and what is left out stays', async () => {
+test('servers and search domains are set, and omitted settings are kept', async () => {
   machine.put(FILE, '# x\nnameserver 1.1.1.1\ndomain old\nsearch old\noptions rotate\n');
   const wanted = { servers: ['10.0.0.1', 'fd00::1'], search: ['example.org'] };
   expect((await machine.mend(resolver, wanted)).differences).toEqual([]);
@@ -20,7 +20,7 @@ test('servers and search are set, and what is left out stays', async () => {
   );
 });
 
-test('a file that another program writes is left alone, with its name', async () => {
+test('a file managed by another program is left unchanged, and the program is named', async () => {
   symlinkSync('/run/systemd/resolve/stub-resolv.conf', machine.at(FILE));
   await expect(machine.inspect(resolver, { servers: ['10.0.0.1'] })).rejects.toThrow(
     '/etc/resolv.conf cannot be read: symlinks are not followed',

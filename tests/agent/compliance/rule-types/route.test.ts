@@ -24,11 +24,11 @@ test.each([
   { to: '192.0.2.0/24', device: 'eth0' },
   { to: 'fd00::/8', via: 'fe80:0:0::1', device: 'eth0' },
   { to: '10.0.0.0/8', present: false },
-])('the kernel has it so: %j', async (wanted) => {
+])('a route matching the kernel table is compliant: %j', async (wanted) => {
   expect(await machine.inspect(route, wanted)).toEqual({ differences: [], changes: [] });
 });
 
-test('another way is told, and replaced', async () => {
+test('a different route is reported and replaced', async () => {
   const { differences, changes } = await machine.inspect(route, { to: 'fd00::/8', via: 'fe80::2' });
   expect(differences).toMatchObject([{ expected: 'via fe80::2', found: 'via fe80::1 dev eth0' }]);
   expect(changes).toMatchObject([
@@ -38,7 +38,7 @@ test('another way is told, and replaced', async () => {
   expect(gone.changes).toMatchObject([{ words: ['ip', '-4', 'route', 'delete', '0.0.0.0/0'] }]);
 });
 
-test('of a way that shall not be there, no other one goes in its place', async () => {
+test('removing an unwanted route deletes no other route', async () => {
   const changesOf = async (via: string) =>
     (await machine.inspect(route, { to: '0.0.0.0/0', via, present: false })).changes;
   expect(await changesOf('192.0.2.254')).toEqual([]);

@@ -29,7 +29,7 @@ function inspect(parameters: unknown) {
   return service.inspect(service.parameters.parse(parameters), view);
 }
 
-test('a service that shall run is enabled, then started', async () => {
+test('a required service is enabled, then started', async () => {
   const { differences, changes } = await inspect({ service: 'ssh', running: true, enabled: true });
   expect(differences.map(({ expected, found }) => [expected, found])).toEqual([
     ['enabled', 'disabled'],
@@ -41,17 +41,17 @@ test('a service that shall run is enabled, then started', async () => {
   ]);
 });
 
-test('what stands as it shall needs nothing', async () => {
+test('a compliant service needs no change', async () => {
   expect((await inspect({ service: 'cron', running: true, enabled: 'yes' })).changes).toEqual([]);
 });
 
-test('a service that is not there differs only where it is wanted', async () => {
+test('a missing service is drift only if required', async () => {
   const wanted = await inspect({ service: 'none', running: true });
   expect(wanted).toMatchObject({ changes: [], differences: [{ found: 'no such service' }] });
   expect((await inspect({ service: 'none', running: false })).differences).toEqual([]);
 });
 
-test('OpenRC is told by what it made at the start, and asked in its own words', async () => {
+test('OpenRC is detected by its runtime files and queried with its own commands', async () => {
   machine.put('/run/openrc/softlevel', 'default');
   machine.put('/etc/init.d/sshd', '');
   machine.put('/run/openrc/started/x', '');
@@ -62,7 +62,7 @@ test('OpenRC is told by what it made at the start, and asked in its own words', 
   ]);
 });
 
-test('a script of System V says itself whether its service runs', async () => {
+test('System V status comes from the init script', async () => {
   machine.put('/etc/rc3.d/x', '');
   symlinkSync('../init.d/sshd', machine.at('/etc/rc3.d/S02sshd'));
   machine.put('/etc/init.d/sshd', '');

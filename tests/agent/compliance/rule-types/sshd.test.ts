@@ -21,7 +21,7 @@ async function written(settings: Record<string, string | number>) {
   );
 }
 
-test('the first value counts, so it is set where it first stands, before all that is for some alone', async () => {
+test('a setting is written at its first occurrence, before Match blocks', async () => {
   machine.put(
     MAIN,
     '#PermitRootLogin x\npermitrootlogin yes\nPort 22\nPermitRootLogin yes\nMatch User a\nMaxAuthTries 9\n',
@@ -34,14 +34,14 @@ test('the first value counts, so it is set where it first stands, before all tha
   ]);
 });
 
-test('where the main file begins with a directory, the first file of that has the settings', async () => {
+test('with a leading Include directory, settings go in its first file', async () => {
   machine.put(MAIN, `\n# x\n${INCLUDE}PermitRootLogin yes\n`);
   expect(await written({ PermitRootLogin: 'no' })).toEqual([
     ['/etc/ssh/sshd_config.d/00-opsbro.conf', 'PermitRootLogin no\n'],
   ]);
 });
 
-test('a value that an included file outranks is told, and moves before it', async () => {
+test('a value overridden by an include is reported and moved before it', async () => {
   machine.put(MAIN, `Port 22\n${INCLUDE}PermitRootLogin no\n`);
   expect(await written({ PermitRootLogin: 'no' })).toEqual([]);
   machine.put('/etc/ssh/sshd_config.d/50-cloud.conf', 'PermitRootLogin yes\n');
@@ -51,7 +51,7 @@ test('a value that an included file outranks is told, and moves before it', asyn
   expect((await machine.inspect(sshd, wanted)).differences).toEqual([]);
 });
 
-test('what is read even before its own file is told, also behind a link', async () => {
+test('a setting read before the managed file is reported, also through a link', async () => {
   machine.put(MAIN, INCLUDE);
   machine.put('/etc/ssh/sshd_config.d/00-opsbro.conf', 'PermitRootLogin no\n', 0o600);
   machine.put('/etc/ssh/policy', 'PermitRootLogin yes\n');
@@ -63,7 +63,7 @@ test('what is read even before its own file is told, also behind a link', async 
 });
 
 const canCheck = existsSync('/usr/sbin/sshd') && process.getuid?.() === 0;
-test.runIf(canCheck)('what sshd refuses never counts', async () => {
+test.runIf(canCheck)('configuration that sshd rejects is never applied', async () => {
   machine.put(MAIN, 'Port 22\n');
   await expect(machine.mend(sshd, { settings: { PermitRootLogin: 'perhaps' } })).rejects.toThrow(
     `${MAIN} was not changed because sshd rejected the new content`,
@@ -71,7 +71,7 @@ test.runIf(canCheck)('what sshd refuses never counts', async () => {
   expect(machine.text(MAIN)).toBe('Port 22\n');
 });
 
-test('a refused value is found wherever sshd reads it, and not where another one outranks it', async () => {
+test('a forbidden value is detected wherever sshd reads it, unless overridden', async () => {
   const refused = { PermitRootLogin: '^yes$' };
   const found = async () =>
     (await machine.inspect(sshd, { refused })).differences.map(({ what }) => what);

@@ -17,7 +17,7 @@ beforeEach(() => {
   machine.put('/etc/sudoers.d/README', '');
 });
 
-test.runIf(canCheck)('an entry counts only once visudo approves of it', async () => {
+test.runIf(canCheck)('an entry is applied only after visudo validates it', async () => {
   expect((await machine.mend(sudoers, wanted)).differences).toEqual([]);
   const wrong = { ...wanted, entry: 'deploy ALL=(root NOPASSWD: ALL' };
   await expect(machine.mend(sudoers, wrong)).rejects.toThrow(
@@ -27,13 +27,13 @@ test.runIf(canCheck)('an entry counts only once visudo approves of it', async ()
   expect(machine.names('/etc/sudoers.d')).toEqual(['README', 'deploy']);
 });
 
-test('an entry that shall not be there goes', async () => {
+test('an unwanted entry is removed', async () => {
   machine.put(FILE, 'deploy ALL=(ALL) ALL\n');
   await machine.mend(sudoers, { name: 'deploy', present: false });
   expect(machine.text(FILE)).toBeUndefined();
 });
 
-test('no name is one that sudo passes over, and an entry is asked for', () => {
+test('names that sudo ignores are rejected, and an entry is required', () => {
   expect(sudoers.parameters.safeParse({ ...wanted, name: 'a.b' }).success).toBe(false);
   expect(sudoers.parameters.safeParse({ name: 'a' }).error?.message).toContain('expected an entry');
 });

@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('a link is made, and led back to its target', async () => {
+test('a link is created, and a wrong target is corrected', async () => {
   const wanted = { link: '/etc/localtime', target: '/usr/share/zoneinfo/UTC' };
   expect((await machine.mend(symlink, wanted)).differences).toEqual([]);
   const { differences } = await machine.inspect(symlink, { ...wanted, target: 'elsewhere' });

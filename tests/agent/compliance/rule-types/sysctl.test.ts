@@ -11,7 +11,7 @@ afterEach(() => machine.remove());
 const FILE = '/etc/sysctl.d/zz-opsbro.conf';
 const wanted = { key: 'net.ipv4.ip_local_port_range', value: '1024 65000' };
 
-test('the running value and the one for the next start are both looked at', async () => {
+test('both the runtime and the persistent value are checked', async () => {
   machine.put('/proc/sys/net/ipv4/ip_local_port_range', '32768\t60999\n');
   machine.put(FILE, 'vm.swappiness = 1\nnet.ipv4.ip_local_port_range=1 2\n');
   const { differences, changes } = await machine.inspect(sysctl, wanted);
@@ -25,13 +25,13 @@ test('the running value and the one for the next start are both looked at', asyn
   ]);
 });
 
-test('a setting that has its value is left alone', async () => {
+test('a compliant setting is unchanged', async () => {
   machine.put('/proc/sys/net/ipv4/ip_local_port_range', '1024\t65000\n');
   machine.put(FILE, 'net.ipv4.ip_local_port_range = 1024 65000\n');
   expect(await machine.inspect(sysctl, wanted)).toEqual({ differences: [], changes: [] });
 });
 
-test('a setting that the kernel does not have is said', async () => {
+test('an unknown kernel setting is reported', async () => {
   const { changes, remark } = await machine.inspect(sysctl, { key: 'vm.nothing', value: 1 });
   expect([changes, remark]).toEqual([[], 'the running kernel does not support this parameter']);
 });

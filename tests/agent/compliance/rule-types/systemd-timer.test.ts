@@ -19,7 +19,7 @@ function inspect(parameters: unknown, state: string) {
   return systemdTimer.inspect(systemdTimer.parameters.parse(parameters), view);
 }
 
-test('a timer is two units, which systemd reads again and starts', async () => {
+test('a timer creates two units, reloads systemd and starts', async () => {
   const { changes } = await inspect(wanted, 'LoadState=not-found\n');
   expect(changes.map((change) => (change.is === 'command' ? change.words : change))).toMatchObject([
     { path: '/etc/systemd/system/backup.service', content: expect.stringContaining('--all\n') },
@@ -33,7 +33,7 @@ test('a timer is two units, which systemd reads again and starts', async () => {
   expect(now.differences.filter(({ what }) => !/^(owner|group) /.test(what))).toEqual([]);
 });
 
-test('one that shall not be there is stopped before its units go', async () => {
+test('an unwanted timer is stopped before its units are removed', async () => {
   machine.put('/etc/systemd/system/backup.timer', 'x');
   const { changes } = await inspect({ name: 'backup', present: false }, RUNS);
   expect(changes).toMatchObject([

@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test.runIf(isRoot)('a user is made and changed by the tools of the system', async () => {
+test.runIf(isRoot)('a user is created and modified with system tools', async () => {
   const wanted = {
     name: 'web',
     uid: 2_001,
@@ -28,11 +28,11 @@ test.runIf(isRoot)('a user is made and changed by the tools of the system', asyn
   expect((await machine.inspect(user, other)).differences).toEqual([]);
 });
 
-test('what is left out is as the machine has it', async () => {
+test('omitted attributes are unchanged', async () => {
   expect((await machine.inspect(user, { name: 'me', display_name: 'Me' })).changes).toEqual([]);
 });
 
-test('no name is an option, and none ends the field of the file', () => {
+test('a name cannot be an option or contain a field separator', () => {
   for (const name of ['-r', 'a:b', '']) {
     expect(user.parameters.safeParse({ name }).success).toBe(false);
   }

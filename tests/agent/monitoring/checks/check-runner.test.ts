@@ -81,7 +81,7 @@ describe('the checks of an agent', () => {
     expect(agent.runner.history().map(({ kind }) => kind)).toEqual(['state', 'state']);
   });
 
-  test('run sooner while a bad result does not count yet, and as always once it does', async () => {
+  test('retry sooner in a soft state, and at the normal interval in a hard state', async () => {
     const lines = ['summary: A program', 'interval: 5m', 'attempts: 3', 'retry_interval: 10s'];
     const agent = new Running({
       own: [...lines, 'critical_if: "1"'].join('\n'),
@@ -98,7 +98,7 @@ describe('the checks of an agent', () => {
     expect(agent.runner.report('read').runs).toBe(3);
   });
 
-  test('are looked at again as soon as the node comes into a group, or leaves it', async () => {
+  test('are re-evaluated when the node joins or leaves a group', async () => {
     const agent = new Running({
       ...FILES,
       other: 'summary: Elsewhere\nif_group: linux & !bsd\nwarning_if: "1"\ninterval: 1h',
@@ -125,7 +125,7 @@ describe('the checks of an agent', () => {
     expect(agent.runner.report('other')).toMatchObject({ applies: true, state: 'warning' });
   });
 
-  test('run at once when somebody asks, unless others run them', async () => {
+  test('run on demand unless passive', async () => {
     const agent = new Running();
     await agent.clock.advance(4_000);
     agent.data = { a: { b: 9 } };
@@ -137,7 +137,7 @@ describe('the checks of an agent', () => {
     });
   });
 
-  test('that know nothing yet try again as soon as a collector has data', async () => {
+  test('without data retry as soon as a collector has some', async () => {
     const agent = new Running({
       slow: `${FILES.value.replace('10s', '60s')}\nfor: 1m`.replace('attempts: 2\n', ''),
     });
@@ -172,7 +172,7 @@ describe('the checks of an agent', () => {
     });
   });
 
-  test('that are not for this machine say why, and have no state', async () => {
+  test('that do not apply give a reason and have no state', async () => {
     const agent = new Running();
     await agent.clock.advance(30_000);
     expect(agent.runner.report('other')).toMatchObject({
@@ -197,7 +197,7 @@ describe('the checks of an agent', () => {
     ]);
   });
 
-  test('whose conditions go are for this machine again', async () => {
+  test('apply again when their conditions are removed', async () => {
     const agent = new Running({ value: `${FILES.value}\nif_group: bsd` });
     await agent.collect(1);
     expect(agent.runner.report('value').applies).toBe(false);
@@ -206,7 +206,7 @@ describe('the checks of an agent', () => {
     expect(agent.runner.report('value').applies).toBe(true);
   });
 
-  test('are found by a name that others have too where these are not for this machine', async () => {
+  test('resolve an ambiguous name if the other matches do not apply', async () => {
     const agent = new Running();
     const named = (pack: string, files: Readonly<Record<string, string>>) => {
       const { files: kinds, ...rest } = checkPack(files);
@@ -226,20 +226,20 @@ describe('the checks of an agent', () => {
     expect(() => agent.runner.report('value')).toThrow('specify one of one.value, two.value.');
   });
 
-  test('are found by their names, and otherwise the right one is proposed', () => {
+  test('are found by name, with a suggestion for unknown names', () => {
     const { runner } = new Running();
     expect(runner.report('beat').id).toBe('test.beat');
     expect(() => runner.report('test.vlaue')).toThrow('Did you mean test.value?');
   });
 
-  test('a file that is wrong is logged and takes no other with it', () => {
+  test('an invalid file is logged and does not affect others', () => {
     const { runner, log } = new Running({ ...FILES, bad: 'summary: x\nwarning_if: "1 +"' });
     expect(runner.reports().map(({ name }) => name)).toEqual(['value', 'other', 'beat']);
     expect(log.lines).toMatchObject([{ level: 'error', message: 'failed to load check' }]);
   });
 });
 
-describe('a problem whose check goes', () => {
+describe('a problem whose check is removed', () => {
   const files = { value: 'summary: A value\nif_group: web\ncritical_if: "{{collector.a.b}} > 5"' };
   const ended = { check: 'test.value', kind: 'state', from: 'critical', to: 'pending' };
 
@@ -253,7 +253,7 @@ describe('a problem whose check goes', () => {
     return agent;
   }
 
-  test('with its group has an end, which says why', async () => {
+  test('with its group is closed with a reason', async () => {
     const agent = await inTrouble();
     agent.groups = new Set();
     agent.runner.groupsChanged();
@@ -266,7 +266,7 @@ describe('a problem whose check goes', () => {
     expect(agent.runner.history().filter(({ output: said }) => said === output)).toHaveLength(1);
   });
 
-  test('with its pack has an end, which says why', async () => {
+  test('with its pack is closed with a reason', async () => {
     const agent = await inTrouble();
     agent.runner.load([]);
     const output = 'no longer checked: its pack or file is no longer active on this node';
@@ -276,13 +276,13 @@ describe('a problem whose check goes', () => {
     expect(agent.ended).toHaveLength(1);
   });
 
-  test('while its agent is away has an end as soon as the agent is back', async () => {
+  test('while the agent is stopped is closed on restart', async () => {
     (await inTrouble()).runner.stop();
     const second = new Running({ other: FILES.other });
     expect(second.ended).toEqual([expect.objectContaining(ended)]);
   });
 
-  test('is not told of twice, and one that is well goes with the same words', async () => {
+  test('is reported once, and an OK check is removed with the same message', async () => {
     const agent = new Running({ value: FILES.value });
     await agent.collect(2);
     agent.runner.load([]);
@@ -292,8 +292,8 @@ describe('a problem whose check goes', () => {
   });
 });
 
-describe('results that are told', () => {
-  test('are the state of a passive check, and of no other', () => {
+describe('submitted results', () => {
+  test('set the state of passive checks only', () => {
     const { runner } = new Running();
     expect(runner.submitResult('beat', { state: 'warning', output: 'slow' })).toMatchObject({
       state: 'warning',
@@ -304,7 +304,7 @@ describe('results that are told', () => {
     );
   });
 
-  test('are refused where the check is not for this machine', async () => {
+  test('are rejected if the check does not apply', async () => {
     const agent = new Running({ beat: `${FILES.beat}\nif_group: bsd` });
     await agent.clock.advance(60_000);
     expect(() => agent.runner.submitResult('beat', { state: 'ok', output: '' })).toThrow(
@@ -312,7 +312,7 @@ describe('results that are told', () => {
     );
   });
 
-  test('a heartbeat that does not come is critical, once, until it comes again', async () => {
+  test('a missed heartbeat turns critical once, until the next heartbeat', async () => {
     const agent = new Running();
     agent.runner.submitResult('beat', { state: 'ok', output: 'done' });
     agent.clock.jumpWall(86_400_000);
@@ -330,7 +330,7 @@ describe('results that are told', () => {
 });
 
 describe('the watchdog', () => {
-  test('reports a check that no longer runs, here for others that take all the room', async () => {
+  test('reports a check starved by other checks', async () => {
     const hogs = [1, 2, 3, 4].map((at) => [
       `hog${at}`,
       'summary: Takes long\nrun: [sleep, "1000"]\ntimeout: 1d',
@@ -345,14 +345,14 @@ describe('the watchdog', () => {
     agent.runner.stop();
   });
 
-  test('lets a check of a short interval be, as long as it runs', async () => {
+  test('ignores a short-interval check that keeps running', async () => {
     const agent = new Running({ fast: 'summary: Fast\nwarning_if: "False"\ninterval: 1s' });
     await agent.clock.advance(120_000);
     expect(agent.runner.history()).toHaveLength(1);
     expect(agent.runner.report('fast').state).toBe('ok');
   });
 
-  test('takes no pause of the whole machine for a check that does not run', async () => {
+  test('does not mistake a host pause for a stalled check', async () => {
     const agent = new Running();
     await agent.collect(2);
     agent.clock.freeze(3_600_000);
@@ -361,8 +361,8 @@ describe('the watchdog', () => {
   });
 });
 
-describe('over a restart', () => {
-  test('states, attempts and history stay, and monotonic time begins anew', async () => {
+describe('across a restart', () => {
+  test('states, attempts and history persist while monotonic time resets', async () => {
     const first = new Running();
     await first.clock.advance(5_000);
     first.data = { a: { b: 9 } };
@@ -383,7 +383,7 @@ describe('over a restart', () => {
     expect(second.runner.report('value').state).toBe('warning');
   });
 
-  test('a delay goes on where it was', async () => {
+  test('a delay resumes', async () => {
     const files = { told: 'summary: x\npassive: true\ndelay: up 1m' };
     const first = new Running(files);
     first.runner.submitResult('told', { state: 'ok', output: '' });
@@ -398,7 +398,7 @@ describe('over a restart', () => {
     expect(tell()).toBe('critical');
   });
 
-  test('data that are on their way neither end a problem nor make one', async () => {
+  test('pending data neither resolves nor raises a problem', async () => {
     const files = {
       rate: 'summary: x\ncritical_if: "{{collector.a.rate}} > 5"\ninterval: 10s',
       there: 'summary: x\nif: "{{collector.a.up}} > 0"\ncritical_if: "{{collector.a.rate}} > 5"',
@@ -424,7 +424,7 @@ describe('over a restart', () => {
     expect(second.runner.history().map(({ kind }) => kind)).not.toContain('stale');
   });
 
-  test('data that do not come within a minute are missing after all', async () => {
+  test('data counts as missing after a minute', async () => {
     const first = new Running();
     first.data = { a: { b: 9 } };
     await first.collect(3);
@@ -443,7 +443,7 @@ describe('over a restart', () => {
     expect(new Running().runner.report('beat').state).toBe('critical');
   });
 
-  test('what is damaged is left out, and nothing else with it', async () => {
+  test('only corrupt entries are skipped', async () => {
     const agent = new Running();
     await agent.clock.advance(5_000);
     agent.runner.submitResult('beat', { state: 'critical', output: 'x' });
@@ -459,14 +459,14 @@ describe('over a restart', () => {
     expect(new Running().runner.report('beat').state).toBe('pending');
   });
 
-  test('packs that are read again keep the states', async () => {
+  test('reloading packs keeps the states', async () => {
     const agent = new Running();
     agent.runner.submitResult('beat', { state: 'critical', output: 'x' });
     agent.runner.load([checkPack({ beat: FILES.beat })]);
     expect(agent.runner.reports()).toMatchObject([{ id: 'test.beat', state: 'critical' }]);
   });
 
-  test('a check that goes and comes back begins anew, and not as the agent was started with', async () => {
+  test('a removed and re-added check starts fresh, not from the saved state', async () => {
     const first = new Running();
     first.runner.submitResult('beat', { state: 'critical', output: 'x' });
     first.runner.stop();
@@ -477,7 +477,7 @@ describe('over a restart', () => {
     expect(agent.runner.report('beat').state).toBe('pending');
   });
 
-  test('what a run says of a definition that is gone meanwhile is not taken for the new one', async () => {
+  test('the result of a replaced definition is discarded', async () => {
     const agent = new Running();
     const changed = 'summary: A value\nwarning_if: "{{collector.a.b}} > 50"\nok_output: "low"';
     agent.data = { a: { b: 9 } };
@@ -487,7 +487,7 @@ describe('over a restart', () => {
     expect(agent.runner.report('value')).toMatchObject({ runs: 1, state: 'ok', output: 'low' });
   });
 
-  test('a check that goes while it runs is told of no more', async () => {
+  test('a check removed while running is no longer reported', async () => {
     const agent = new Running();
     agent.data = { a: { b: 9 } };
     const run = agent.runner.run('value').catch(() => undefined);
