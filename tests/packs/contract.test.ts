@@ -47,7 +47,7 @@ const manifest = z.strictObject({
 });
 
 describe.each(packs)('the pack %s', (pack) => {
-  test('says what it is in pack.yaml', () => {
+  test('is described in pack.yaml', () => {
     const text = readFileSync(join(PACKS, pack, 'pack.yaml'), 'utf8');
     expect(manifest.parse(parse(text)).name).toBe(pack);
   });
@@ -65,24 +65,24 @@ describe.each(files)('$pack/collectors/$name', ({ pack, name, file }) => {
     ({ default: collector } = (await import(file)) as { default: Collector });
   });
 
-  test('is named after its file, in words that expressions can write', () => {
+  test('is named after its file, with a name valid in expressions', () => {
     expect(collector.name).toBe(basename(name, '.ts'));
     expect(collector.name).toMatch(/^[a-z][a-z0-9_]*$/);
   });
 
-  test('says in a sentence what it collects, and does not ask more than once a second', () => {
+  test('has a description and an interval of at least one second', () => {
     expect(collector.summary).toMatch(/^[A-Z].*\.$/);
     expect(collector.intervalMs).toBeGreaterThanOrEqual(1_000);
   });
 
-  test('explains each of its metrics and facts in a sentence', () => {
+  test('has help text for every metric and fact', () => {
     const leaves = leavesOf(collector.shape);
     expect(leaves).not.toEqual([]);
     for (const help of leaves) expect(help).toMatch(/^[A-Z].*\.$/s);
   });
 
   test.each(recordedHostNames())(
-    'keeps its promise on the recorded machine %s',
+    'matches its schema on the recorded host %s',
     async (machine) => {
       const first = recordedHost(machine);
       expectKept(collector, await collectWith(parameters, collector, first));
@@ -91,7 +91,7 @@ describe.each(files)('$pack/collectors/$name', ({ pack, name, file }) => {
   );
 
   test.each(recordedHostNames())(
-    'its numbers are sound some seconds later on %s',
+    'returns plausible numbers a few seconds later on %s',
     async (machine) => {
       const first = recordedHost(machine);
       const before = await numbersOf(parameters, collector, first);
@@ -105,7 +105,7 @@ describe.each(files)('$pack/collectors/$name', ({ pack, name, file }) => {
     },
   );
 
-  test('keeps its promise on this machine', async () => {
+  test('matches its schema on this host', async () => {
     expectKept(collector, await collectWith(parameters, collector, thisMachine, thisMachine));
   });
 });

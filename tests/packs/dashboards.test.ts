@@ -41,7 +41,7 @@ function placeOf({ spec, labels }: Place, keys: readonly string[]): Place | unde
   return next === undefined ? undefined : placeOf({ spec: next, labels }, rest);
 }
 
-test('the machine and each service that is watched have a dashboard', () => {
+test('the host and each monitored service have a dashboard', () => {
   const packs = files.map(({ pack }) => pack);
   expect(packs).toEqual(
     expect.arrayContaining([
@@ -59,12 +59,12 @@ test('the machine and each service that is watched have a dashboard', () => {
 describe.each(files)('$pack/dashboards/$name', (file) => {
   const card = dashboardDescriptorOf(file);
 
-  test('can be told by a node', () => {
+  test('can be reported by a node', () => {
     expect(dashboardDescriptor.parse(card)).toEqual(card);
     expect(card.leftOut).toEqual([]);
   });
 
-  test('shows metrics that its collectors promise, each panel in one unit', () => {
+  test('uses only declared metrics, with one unit per panel', () => {
     for (const panel of card.panels) {
       const units = panel.series.map((series) => {
         if (!('metric' in series)) throw new Error(`${panel.title}: expected metrics`);
@@ -81,7 +81,7 @@ describe.each(files)('$pack/dashboards/$name', (file) => {
     }
   });
 
-  test('has no panel and no line twice', () => {
+  test('has no duplicate panels or lines', () => {
     const titles = card.panels.map(({ title }) => title);
     expect(new Set(titles).size).toBe(titles.length);
     const lines = card.panels.flatMap(({ series }) =>

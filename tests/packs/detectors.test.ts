@@ -59,12 +59,12 @@ async function groupsOn(host: ReturnType<typeof recordedHost>) {
   return { detected: found.detected.sort(), hosting: found.hosting.sort() };
 }
 
-test('the detectors of the packs system and linux are without faults', () => {
+test('the system and linux detectors have no errors', () => {
   expect(tree.faults).toEqual([]);
   expect(detectors.length).toBeGreaterThan(12);
 });
 
-describe('what detectors find on recorded machines', () => {
+describe('detection on recorded hosts', () => {
   test.each([
     ['debian-11-qemu', ['debian', 'debian::11', 'linux', 'qemu', 'virtual-machine']],
     ['rhel-7-bare', ['linux', 'physical', 'rhel', 'rhel::7', 'rhel::7.0']],
@@ -105,14 +105,14 @@ describe('what detectors find on recorded machines', () => {
     ],
     [{ sys_vendor: 'Hetzner', product_name: 'vServer' }, ['hetzner'], ['kvm', 'virtual-machine']],
     [{ sys_vendor: 'VMware, Inc.', product_name: 'VMware7,1' }, [], ['virtual-machine', 'vmware']],
-  ])('%j is a machine of %j', async (dmi, hosting, detected) => {
+  ])('%j is detected as %j', async (dmi, hosting, detected) => {
     const files = Object.entries(dmi).map(([name, text]) => [`/sys/class/dmi/id/${name}`, text]);
     const found = await groupsOn(hostWith(Object.fromEntries(files)));
     expect(found.hosting).toEqual(hosting);
     expect(found.detected).toEqual(['linux', ...detected].sort());
   });
 
-  test('a container of Docker is one, and no machine', async () => {
+  test('a Docker container is detected as a container, not a machine', async () => {
     const { detected } = await groupsOn(hostWith({ '/.dockerenv': '' }));
     expect(detected).toEqual(['container', 'docker-container', 'linux']);
   });

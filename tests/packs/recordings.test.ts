@@ -20,11 +20,11 @@ beforeAll(async () => {
   added = functions.map((each) => each.function);
 }, 60_000);
 
-test('there are some', () => {
+test('recordings exist', () => {
   expect(recordings.length).toBeGreaterThanOrEqual(3);
 });
 
-test.each(recordings)('$name comes out as it should', async ({ pack, path }) => {
+test.each(recordings)('$name replays with the expected result', async ({ pack, path }) => {
   const { faults } = await testRecording(readRecording(path), pack, { collectors, added });
   expect(faults).toEqual([]);
 });

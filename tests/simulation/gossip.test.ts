@@ -8,7 +8,7 @@ const SEEDS = 500;
 const AT_ONCE = 50;
 
 test.each(Array.from({ length: SEEDS / AT_ONCE }, (_, index) => 1 + index * AT_ONCE))(
-  'whatever happens to a small cluster, a minute later all is in order (seeds from %i)',
+  'a small cluster converges within a minute after random faults (seeds from %i)',
   {
     timeout: 120_000,
   },
@@ -20,14 +20,14 @@ test.each(Array.from({ length: SEEDS / AT_ONCE }, (_, index) => 1 + index * AT_O
   },
 );
 
-test('so it is with real keys and encoded messages', { timeout: 120_000 }, () => {
+test('a cluster converges with real keys and encoded messages', { timeout: 120_000 }, () => {
   for (let seed = 1; seed <= 4; seed++) {
     const story = tellStory(seed, SMALL, true);
     if (story.breaches.length > 0) expect.fail(failureText(story));
   }
 });
 
-test('where packets are lost, to ask again spares most false suspicions', {
+test('retries prevent most false suspicions under packet loss', {
   timeout: 60_000,
 }, () => {
   const suspicions = (helperRounds: number) => {
@@ -37,7 +37,7 @@ test('where packets are lost, to ask again spares most false suspicions', {
   expect(suspicions(LAN.helperRounds) * 10).toBeLessThan(suspicions(1));
 });
 
-test('a seed tells the same story each time', () => {
+test('a seed always produces the same run', () => {
   for (const seed of [3, 14, 159]) {
     expect(tellStory(seed, SMALL).hash).toBe(tellStory(seed, SMALL).hash);
   }

@@ -23,7 +23,7 @@ function stacked(seed: number): SimCluster {
 }
 
 test.each([1, 2])(
-  'zones that die as a whole are gone above, and only then (seed %i)',
+  'parent zones mark a zone as lost only if it dies entirely (seed %i)',
   { timeout: 60_000 },
   (seed) => {
     const cluster = stacked(seed);
@@ -53,7 +53,7 @@ test.each([1, 2])(
 );
 
 test.each([1, 2])(
-  'relays that were given up two zones below are not called dead, hear of it, and object (seed %i)',
+  'relays considered lost two zones below are not declared dead, and refute (seed %i)',
   { timeout: 60_000 },
   (seed) => {
     const cluster = stacked(seed);
@@ -79,7 +79,7 @@ test.each([1, 2])(
   },
 );
 
-test.each(ZONES)('nobody is dead because %s learns first that zones stand otherwise', (first) => {
+test.each(ZONES)('no member is declared dead when %s learns of a zone tree change first', (first) => {
   const cluster = stacked(1);
   cluster.run(MINUTE_MS);
   const flat = new ZoneTree(ZONES.map((name) => ({ name, parent: name === 'top' ? null : 'top' })));
@@ -94,7 +94,7 @@ test.each(ZONES)('nobody is dead because %s learns first that zones stand otherw
 test.each([
   { wiped: ['top', 'low'], kept: 'deep' },
   { wiped: ['low', 'deep'], kept: 'top' },
-])('when $wiped lose their state, $kept comes to hold their new cards', ({ wiped, kept }) => {
+])('when $wiped lose their state, $kept receives their new metadata', ({ wiped, kept }) => {
   const cluster = stacked(1);
   const lost = cluster.members.filter(({ zone }) => wiped.includes(zone));
   const others = cluster.members.filter(({ zone }) => zone === kept);

@@ -9,7 +9,7 @@ const TOLD_MS = 12_000;
 /** Until lists are compared, a probe, and what one of two accusers waits (alone: 24 s), on a slow clock. */
 const FOUND_OUT_MS = (25_000 + 1_000 + 14_000) * 1.05;
 
-test('of a hundred, whoever missed the news of a death finds out well within a minute', {
+test('among a hundred members, one that missed a death detects it well within a minute', {
   timeout: 60_000,
 }, () => {
   let unaware = 0;
@@ -28,7 +28,7 @@ test('of a hundred, whoever missed the news of a death finds out well within a m
   expect(unaware).toBeGreaterThan(5);
 });
 
-test('whoever is shown the last card of a dead one, which it had missed, looks for itself at once', {
+test('a member that receives missed metadata of a dead member probes it immediately', {
   timeout: 60_000,
 }, () => {
   for (let seed = 1; seed <= 4; seed++) {

@@ -9,7 +9,7 @@ test.each([
   // Thirty are due; the last may still wait for somebody who was killed.
   { where: 'among its members, every ten seconds', uplinkLossRate: 0, changesMin: 27 },
 ])(
-  'a zone changes its key again and again under loss $where, and nobody is lost for it',
+  'repeated key rotation under loss $where loses no members',
   { timeout: 120_000 },
   ({ uplinkLossRate, changesMin }) => {
     for (let seed = 1; seed <= SEEDS; seed++) {

@@ -4,7 +4,7 @@ import { splitFailure, tellSplitStory } from './split-story';
 const SEEDS = 12;
 const OPTIONS = { members: 9, apartMsMax: 300_000 };
 
-test('whatever tore a cluster apart, within a minute it is one again, without those who went', {
+test('a split cluster merges within a minute, without its departed members', {
   timeout: 120_000,
 }, () => {
   for (let seed = 1; seed <= SEEDS; seed++) {

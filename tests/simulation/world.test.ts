@@ -14,7 +14,7 @@ import { FAIR } from './support/weather';
 const PING: Packet = { kind: 'ping', sequence: 1, target: 'b', news: [] };
 
 describe('time', () => {
-  test('a machine that runs five percent fast is that much early', () => {
+  test('timers fire early on a host whose clock runs five percent fast', () => {
     const agenda = new Agenda();
     const clock = new SimClock(new MachineTime(agenda, 1.05));
     let firedMs = 0;
@@ -26,7 +26,7 @@ describe('time', () => {
     expect(clock.nowMs()).toBeCloseTo(2_100, 3);
   });
 
-  test('a process that was stopped fires its timers first and then hears what came', () => {
+  test('a resumed process fires its timers before receiving messages', () => {
     const agenda = new Agenda();
     const clock = new SimClock(new MachineTime(agenda, 1));
     const order: string[] = [];
@@ -41,7 +41,7 @@ describe('time', () => {
     expect(clock.nowMs()).toBe(5_000);
   });
 
-  test('a machine that slept finds its monotonic clock where it was, and its wall clock ahead', () => {
+  test('after suspend, the monotonic clock is unchanged and the wall clock has advanced', () => {
     const agenda = new Agenda();
     const time = new MachineTime(agenda, 1);
     const clock = new SimClock(time);
@@ -60,7 +60,7 @@ describe('time', () => {
     expect(firedMs).toBeCloseTo(61_000, 3);
   });
 
-  test('nothing happens any more in a process that ended', () => {
+  test('nothing runs in a terminated process', () => {
     const agenda = new Agenda();
     const clock = new SimClock(new MachineTime(agenda, 1));
     let count = 0;
@@ -114,7 +114,7 @@ describe('the network', () => {
     return answers;
   }
 
-  test('it loses and doubles as many datagrams as it is told to', () => {
+  test('drops and duplicates datagrams at the configured rates', () => {
     const world = pair();
     world.network.weather = { ...FAIR, lossRate: 0.3, duplicateRate: 0.2 };
     for (let sent = 0; sent < 10_000; sent++) world.transports[0].send('10.0.0.2:1', PING);
@@ -123,7 +123,7 @@ describe('the network', () => {
     expect(world.received.length).toBeLessThan(10_000 * 0.7 * 1.2 * 1.03);
   });
 
-  test('what one sends may be cut off while the way back is open', () => {
+  test('a link can be cut in one direction', () => {
     const world = pair();
     const undo = world.network.deafen('10.0.0.1:1', '10.0.0.2:1');
     world.transports[0].send('10.0.0.2:1', PING);
@@ -137,7 +137,7 @@ describe('the network', () => {
     expect(asked(world, 500)).toEqual([{ kind: 'pong' }]);
   });
 
-  test('a stream is refused where the process is gone, and never answered where it is stopped', () => {
+  test('a stream is refused by a dead process, and unanswered by a paused one', () => {
     const world = pair();
     expect(asked(world, 500)).toEqual([{ kind: 'pong' }]);
     world.clocks[1].stop();
@@ -150,7 +150,7 @@ describe('the network', () => {
     expect(asked(world, 10_000)).toEqual(['unreachable']);
   });
 
-  test('whoever has given up on a stream does not go on trying to open it', () => {
+  test('an aborted stream stops connecting', () => {
     const world = pair();
     world.network.weather = { ...FAIR, lossRate: 0.5 };
     const askedMs: number[] = [];
@@ -182,7 +182,7 @@ describe('the network', () => {
   });
 });
 
-test('a seed means the same each time, and another one something else', () => {
+test('the same seed gives the same result, and another seed a different one', () => {
   expect(scheduleOf(7, SMALL)).toEqual(scheduleOf(7, SMALL));
   expect(scheduleOf(8, SMALL)).not.toEqual(scheduleOf(7, SMALL));
 });

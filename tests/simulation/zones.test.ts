@@ -4,7 +4,7 @@ import { tellZoneStory } from './zone-story';
 
 const SEEDS = 24;
 
-test('whatever happens to stacked zones, a minute later each sees what it may', {
+test('nested zones converge to their permitted views within a minute after random faults', {
   timeout: 120_000,
 }, () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
@@ -22,12 +22,12 @@ test.each([
   [3031, 'the only one above lost its incarnation'],
   [4086, 'the last card reached the zone above alone'],
   [4814, 'each of two zones takes it for a member of the other'],
-])('so it is in seed %i, where %s', { timeout: 60_000 }, (seed) => {
+])('zones converge with seed %i, where %s', { timeout: 60_000 }, (seed) => {
   const story = tellZoneStory(seed);
   if (story.breaches.length > 0) expect.fail(failureText(story));
 });
 
-test('so it is with real keys and encoded messages', { timeout: 120_000 }, () => {
+test('zones converge with real keys and encoded messages', { timeout: 120_000 }, () => {
   const story = tellZoneStory(2, true);
   if (story.breaches.length > 0) expect.fail(failureText(story));
 });

@@ -43,7 +43,7 @@ const only = async () => {
   return loaded[0];
 };
 
-test('the file’s name is the registration', async () => {
+test('a collector is registered by its file name', async () => {
   pack('one', { 'alpha.mjs': source('alpha'), 'beta.mjs': source('beta'), 'notes.md': '#' });
   pack('two', { 'gamma.mjs': source('gamma') });
   pack('empty');
@@ -55,7 +55,7 @@ test('the file’s name is the registration', async () => {
   ]);
 });
 
-describe('what is broken takes nothing else with it, and says which file is wrong', () => {
+describe('load errors are isolated and name the file', () => {
   test.each([
     ['does not parse', 'export default {', 'x.mjs: '],
     ['throws when loaded', 'throw new Error("no such module here");', 'x.mjs: no such module here'],
@@ -99,7 +99,7 @@ describe('what is broken takes nothing else with it, and says which file is wron
     expect(await only()).toMatchObject({ kind: 'broken', name: 'lonely' });
   });
 
-  test('of two collectors with one name the first runs, and the second says so', async () => {
+  test('of two collectors with one name, the first runs and the second reports the conflict', async () => {
     pack('one', { 'same.mjs': source('same') });
     pack('two', { 'same.mjs': source('same') });
     expect(await loadPacks(packs)).toMatchObject([
@@ -108,7 +108,7 @@ describe('what is broken takes nothing else with it, and says which file is wron
     ]);
   });
 
-  test('a file with an impossible name gets one that a status can carry', async () => {
+  test('an invalid file name is replaced by one that is valid in a status', async () => {
     pack('one', { '9-Lives!.mjs': source('nine') });
     const broken = await only();
     expect(broken?.kind).toBe('broken');
@@ -116,13 +116,13 @@ describe('what is broken takes nothing else with it, and says which file is wron
   });
 });
 
-test('a packs directory that is not there is said to be so', async () => {
+test('a missing packs directory is reported', async () => {
   await expect(loadPacks(join(packs, 'nowhere'))).rejects.toThrow(
     /packs directory .*nowhere.*--packs/,
   );
 });
 
-test('the packs of this project load without a fault', async () => {
+test('bundled packs load without errors', async () => {
   const loaded = await loadPacks(join(import.meta.dirname, '../../../packs'));
   expect(loaded.filter((packed) => packed.kind === 'broken')).toEqual([]);
   expect(loaded.map(nameOf)).toEqual(expect.arrayContaining(['loadaverage', 'memory', 'cpustats']));

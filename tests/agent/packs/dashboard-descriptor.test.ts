@@ -11,7 +11,7 @@ function fileOf(text: string, isOriginal = false) {
 const fault = (text: string) => validateDashboard(fileOf(text));
 const panel = (words: string) => `title: T\npanels:\n  - { title: P, ${words} }\n`;
 
-test('a panel says what it shows, and the rest has defaults', () => {
+test('a panel needs only its content; other fields have defaults', () => {
   const card = dashboardDescriptorOf(
     fileOf(panel('series: [{ metric: cpustats.%user, labels: { cpu: 0 } }]')),
   );
@@ -44,7 +44,7 @@ test.each([
   [panel('series: [{ metric: memory.x, colour: red }]'), /a dashboard has no colour/],
   [panel('kind: pie, series: [{ metric: memory.x }]'), /panels\.0\.kind: .*line.*bar/],
   [panel('unit: furlongs, series: [{ metric: memory.x }]'), /panels\.0\.unit/],
-])('%s is refused at its place', (text, words) => {
+])('%s is rejected with its position', (text, words) => {
   expect(fault(text)).toMatch(words);
   expect(fault(text)).toMatch(/^\/packs\/test\/checks\/home\.yaml:/);
 });
@@ -63,7 +63,7 @@ vertical_split:
   - pie: { title: Odd }
 `;
 
-test('of the original what is one value is shown, and what is not is named', () => {
+test('original-format single values are shown, and unsupported items are named', () => {
   const card = dashboardDescriptorOf(fileOf(ORIGINAL, true));
   expect(card.title).toBe('Linux');
   expect(card.panels).toMatchObject([
@@ -78,7 +78,7 @@ test('of the original what is one value is shown, and what is not is named', () 
   expect(dashboardDescriptor.parse(card)).toEqual(card);
 });
 
-test('a dashboard of the original without any panel is refused, however deep it is', () => {
+test('an original-format dashboard without panels is rejected at any depth', () => {
   let deep: unknown = [];
   for (let depth = 0; depth < 10_000; depth += 1) deep = { vertical_split: [deep] };
   const file = { ...fileOf('title: x', true), document: deep };

@@ -41,8 +41,8 @@ const header = `summary: 'Twice.', returns: 'a number', parameters: ${parameters
 const double = (body = 'run: ({ value }) => value * 2') =>
   `export default { name: 'double', ${header}, ${body} };`;
 
-describe('a function in one file of a pack', () => {
-  test('is one that expressions may name, and is described beside the others', async () => {
+describe('a pack function', () => {
+  test('is callable from expressions and documented with the others', async () => {
     write('core/shop/functions/double.mjs', double());
     const { functions, faults } = await loadFunctions(places);
     expect(faults).toEqual([]);
@@ -51,7 +51,7 @@ describe('a function in one file of a pack', () => {
     expect(language.functions.get('double')?.group).toBe('pack');
   });
 
-  test('gets plain data and gives plain data', async () => {
+  test('receives and returns plain data', async () => {
     write(
       'core/shop/functions/double.mjs',
       `export default { name: 'double', summary: 'x', returns: 'x',
@@ -67,21 +67,21 @@ describe('a function in one file of a pack', () => {
     ['throws', "run() { throw new Error('the shop is closed'); }", /double: the shop is closed/],
     ['gives a function', 'run: () => () => 1', /cannot be serialised as JSON/],
     ['gives itself', 'run() { const x = []; x.push(x); return x; }', /returned too much data/],
-  ])('that %s is a fault of the expression', async (_, body, words) => {
+  ])('that %s causes an expression error', async (_, body, words) => {
     write('core/shop/functions/double.mjs', double(body));
     const { functions } = await loadFunctions(places);
     const show = showWith(functions);
     expect(() => show('double(1)')).toThrow(words);
   });
 
-  test('that gives nothing is missing', async () => {
+  test('that returns nothing yields a missing value', async () => {
     write('core/shop/functions/double.mjs', double('run: () => undefined'));
     const { functions } = await loadFunctions(places);
     const show = showWith(functions);
     expect(show('is_missing(double(1))')).toBe('True');
   });
 
-  test('of a stronger level stands before the weaker one', async () => {
+  test('at a higher level overrides a lower one', async () => {
     write('core/shop/functions/double.mjs', double());
     write('local/shop/functions/double.mjs', double('run: ({ value }) => value * 3'));
     const { functions } = await loadFunctions(places);
@@ -89,7 +89,7 @@ describe('a function in one file of a pack', () => {
   });
 });
 
-describe('a function that is wrong is told with its file, and the others load', () => {
+describe('an invalid function is reported with its file, and the others load', () => {
   test.each([
     [
       'has another name',
@@ -110,7 +110,7 @@ describe('a function that is wrong is told with its file, and the others load', 
     expect(faults[0]?.message).toContain(join(directory, 'core/shop/functions/double.mjs'));
   });
 
-  test('one that is called as one of the language', async () => {
+  test('one named like a built-in', async () => {
     write('core/shop/functions/len.mjs', double().replace("'double'", "'len'"));
     const { functions, faults } = await loadFunctions(places);
     expect(functions).toEqual([]);
@@ -118,7 +118,7 @@ describe('a function that is wrong is told with its file, and the others load', 
   });
 });
 
-test('a check may use the function of a pack; when that breaks, the version before goes on', async () => {
+test('a check can use a pack function, and keeps the previous version if it breaks', async () => {
   write('core/shop/functions/double.mjs', double());
   write('core/shop/checks/twice.yaml', 'summary: Twice.\ncritical_if: double(2) > 3\n');
   const clock = new FakeClock();

@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 afterEach(() => bench[Symbol.dispose]());
 
-test('a pack of the original loads as it is: manifest, parameters, checks, roles, detectors', () => {
+test('an original-format pack loads unchanged: manifest, parameters, checks, roles, detectors', () => {
   const pack = bench.only();
   expect(bench.load().faults).toEqual([]);
   expect(pack.manifest).toEqual({
@@ -61,7 +61,7 @@ test('Python is reported by name and not loaded', () => {
   ]);
 });
 
-test('one of its parameters is overridden under the name of the pack or of its directory', () => {
+test('a parameter can be overridden by pack name or directory name', () => {
   bench.write('zone/vmware/parameters.yaml', 'steal_critical: 30\n');
   bench.write('local/vmware-performance/parameters/parameters.yml', 'steal_critical: 40\n');
   expect(bench.only().parameters.at(-1)).toMatchObject({
@@ -70,14 +70,14 @@ test('one of its parameters is overridden under the name of the pack or of its d
   });
 });
 
-test('a file without the word above all others is refused with its place', () => {
+test('a file without its root key is rejected with its position', () => {
   bench.write('global/vmware/monitoring/role.yml', 'interval: 10s\nif_group: linux\n');
   expect(bench.faults()).toEqual([
     'global/vmware/monitoring/role.yml:1:1: expected the top-level key check or service.',
   ]);
 });
 
-test('of a parameter that stands there twice the last counts, and its name may have a -', () => {
+test('the last duplicate parameter wins, and names may contain a hyphen', () => {
   bench.write(
     'global/vmware/parameters/parameters.yml',
     'steal_critical: 20\nhost-group: lan\nsteal_critical: 30\n',

@@ -15,7 +15,7 @@ afterEach(() => bench[Symbol.dispose]());
 
 const parameter = (name: string) => bench.only().parameters.find((each) => each.name === name);
 
-describe('parameters are laid over one another name by name', () => {
+describe('parameters are overridden by name', () => {
   test('one parameter is overridden without a copy of the pack', () => {
     bench.write('local/redis/parameters.yaml', '# ours\nport: 6380\n');
 
@@ -29,7 +29,7 @@ describe('parameters are laid over one another name by name', () => {
     expect(bench.load().faults).toEqual([]);
   });
 
-  test('local outranks zone, zone global, and all that is hidden is told in order', () => {
+  test('local overrides zone, zone overrides global, and overridden values are listed in order', () => {
     bench.write('global/redis/parameters.yaml', 'port: 1\n');
     bench.write('local/redis/parameters.yaml', 'port: 3\n');
     bench.write('zone/redis/parameters.yaml', 'port: 2\n');
@@ -67,7 +67,7 @@ describe('parameters are laid over one another name by name', () => {
       'more: { type: int, default: x, help: y }',
       '1:20: more.default: expected an integer, found "x".',
     ],
-  ])('%j is refused with its place, and the weaker level holds', (text, words) => {
+  ])('%j is rejected with its position, and the lower level applies', (text, words) => {
     bench.write('local/redis/parameters.yaml', `${text}\n`);
 
     expect(bench.faults()).toHaveLength(1);
@@ -76,7 +76,7 @@ describe('parameters are laid over one another name by name', () => {
     expect(parameter('port')).toMatchObject({ value: 6379, level: 'core' });
   });
 
-  test('the value of a secret stands in no message', () => {
+  test('no message contains a secret value', () => {
     bench.write(
       'core/redis/parameters.yaml',
       'password: { type: string, default: "", help: Of the server., secret: true }\n',
@@ -87,14 +87,14 @@ describe('parameters are laid over one another name by name', () => {
   });
 });
 
-describe('files are laid over one another whole', () => {
+describe('files are overridden as a whole', () => {
   beforeEach(() => {
     bench.write('core/redis/checks/memory.yaml', 'interval: 10s\nok_if: "True"\n');
     bench.write('core/redis/checks/alive.yaml', 'interval: 5s\n');
   });
   const check = (name: string) => bench.only().files.checks.find((file) => file.name === name);
 
-  test('one file of a stronger level stands before the weaker one, the others stay', () => {
+  test('a higher-level file overrides only its lower-level counterpart', () => {
     bench.write('zone/redis/checks/memory.yaml', 'interval: 60s\n');
 
     expect(check('memory')).toMatchObject({
@@ -105,7 +105,7 @@ describe('files are laid over one another whole', () => {
     expect(check('alive')).toMatchObject({ level: 'core', hides: [] });
   });
 
-  test('a file that only says enabled: false switches off what a weaker level defines', () => {
+  test('a file with only enabled: false disables a lower-level definition', () => {
     bench.write('local/redis/checks/memory.yaml', 'enabled: false\n');
     expect(check('memory')).toMatchObject({
       enabled: false,
@@ -115,27 +115,27 @@ describe('files are laid over one another whole', () => {
     });
   });
 
-  test('a switch of something that is not there is told, with what was probably meant', () => {
+  test('disabling an unknown item is reported with a suggestion', () => {
     bench.write('local/redis/checks/memroy.yaml', 'enabled: false\n');
     expect(bench.faults()).toEqual([
       'local/redis/checks/memroy.yaml:1:1: cannot enable or disable memroy: not found among the checks of the pack redis; did you mean memory.',
     ]);
   });
 
-  test('a place in a document is the line and column of its key', () => {
+  test('a document position is the line and column of its key', () => {
     const file = check('memory');
     expect(file?.at(['ok_if'])).toBe(join(bench.root, 'core/redis/checks/memory.yaml:2:1'));
     expect(file?.at(['nothing'])).toBe(join(bench.root, 'core/redis/checks/memory.yaml:1:1'));
   });
 
-  test('an overload of a pack that is not there says which was probably meant', () => {
+  test('overriding an unknown pack is reported with a suggestion', () => {
     bench.write('local/rediss/parameters.yaml', 'port: 1\n');
     expect(bench.faults()).toEqual([
       'local/rediss: no pack rediss to override; did you mean redis. A new pack needs a pack.yaml.',
     ]);
   });
 
-  test('a collector of a stronger level hides the one of its name', () => {
+  test('a higher-level collector overrides one of the same name', () => {
     bench.write('core/redis/collectors/redis.mjs', '');
     bench.write('local/redis/collectors/redis.mjs', '');
     expect(bench.only().collectors).toMatchObject([
@@ -144,7 +144,7 @@ describe('files are laid over one another whole', () => {
   });
 });
 
-test('roles that need one another in a circle are told at each of them', () => {
+test('a role dependency cycle is reported for each role', () => {
   const role = (needs: string) => `summary: x\nhealthy_if: true\nneeds: ${needs}\n`;
   bench.pack('core/web');
   bench.write('core/web/roles/shop.yaml', role('[redis.main]'));
@@ -158,9 +158,9 @@ test('roles that need one another in a circle are told at each of them', () => {
   expect(bench.faults()).toEqual([]);
 });
 
-describe('what was good stays in force while its file is wrong', () => {
+describe('the last valid version stays active while a file is invalid', () => {
   test.each(['port: [', 'port: 99999', 'prot: 1'])(
-    'a file of parameters that becomes %j',
+    'a parameter file that becomes %j',
     (text) => {
       bench.write('local/redis/parameters.yaml', 'port: 6380\n');
       bench.load();
@@ -176,7 +176,7 @@ describe('what was good stays in force while its file is wrong', () => {
     },
   );
 
-  test('a check that its judge refuses, a manifest without a version', () => {
+  test('a check that fails validation, and a manifest without a version', () => {
     bench.judges = {
       checks: ({ document, at }) =>
         Object(document).interval === 'x' ? `${at(['interval'])}: wrong.` : undefined,
@@ -193,7 +193,7 @@ describe('what was good stays in force while its file is wrong', () => {
     expect(bench.only().files.checks[0]?.document).toEqual({ interval: '5s' });
   });
 
-  test('a file that is removed is no longer in force', () => {
+  test('a removed file is no longer active', () => {
     bench.write('local/other/pack.yaml', 'name: other\nversion: 1.0.0\nsummary: x\n');
     expect(bench.load().packs.map(({ name }) => name)).toEqual(['other', 'redis']);
     bench.write('local/other/pack.yaml', 'name: [\n');
@@ -203,7 +203,7 @@ describe('what was good stays in force while its file is wrong', () => {
   });
 });
 
-test('a folder with an unknown name is not silently passed over', () => {
+test('an unknown folder is reported', () => {
   const path = bench.write('core/redis/check/alive.yaml', 'interval: 5s\n');
   expect(bench.only().notLoaded).toEqual([path]);
 });
@@ -214,7 +214,7 @@ test.each([
   ['twenty thousand brackets', '['.repeat(20_000)],
   ['an alias inside of what it names', 'a: &x [*x]'],
   ['a megabyte and more', 'a'.repeat(1_100_000)],
-])('hostile YAML, %s, is a fault or a value and never more', (_, text) => {
+])('hostile YAML, %s, yields only an error or a value', (_, text) => {
   bench.write('core/redis/checks/evil.yaml', text);
   expect(bench.load().packs).toHaveLength(1);
   expect(({} as { a?: unknown }).a).toBeUndefined();

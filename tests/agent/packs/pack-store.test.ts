@@ -49,7 +49,7 @@ const ready = ({ collectors: [first] }: Packs) => {
   return first;
 };
 
-test('a changed parameter is in force after five seconds, with the very same collector', async () => {
+test('a changed parameter applies after five seconds, with the same collector instance', async () => {
   const { packs, next } = store();
   const before = ready(await packs.open());
   expect(before.parameters.whole('port')).toBe(6379);
@@ -60,7 +60,7 @@ test('a changed parameter is in force after five seconds, with the very same col
   expect(after.collector).toBe(before.collector);
 });
 
-test('a changed collector is loaded anew; a broken one leaves the version before running', async () => {
+test('a changed collector is reloaded; a broken one keeps the previous version running', async () => {
   const { packs, lines, next } = store();
   await packs.open();
   bench.write('core/redis/collectors/redis.mjs', `${collector('The second.')}\n`);
@@ -95,7 +95,7 @@ test('nothing is read again while nothing changes', async () => {
   expect(clock.pendingTimers).toBe(1);
 });
 
-test('one that is stopped looks no more, not even when it was reading', async () => {
+test('a stopped store stops scanning, even during a read', async () => {
   const { packs, clock } = store();
   await packs.open();
   bench.write('local/redis/parameters.yaml', 'port: 6380\n');
@@ -106,7 +106,7 @@ test('one that is stopped looks no more, not even when it was reading', async ()
   expect(clock.pendingTimers).toBe(0);
 });
 
-test('core packs that vanish leave in force what was, and say so', async () => {
+test('missing core packs are reported and the loaded ones stay active', async () => {
   const { packs, lines } = store();
   await packs.open();
   let told = 0;
@@ -120,7 +120,7 @@ test('core packs that vanish leave in force what was, and say so', async () => {
   expect(lines.at(-1)?.message).toContain('keeping the previous ones');
 });
 
-test('a parameter of another type or name is the fault of the collector, and is said so', async () => {
+test('a wrong parameter type or name is reported as a collector error', async () => {
   const { parameters } = ready(await store().packs.open());
   expect(() => parameters.text('port')).toThrow(/port of the pack redis has type int, not string/);
   expect(() => parameters.whole('prot')).toThrow(/has no parameter prot\. Did you mean port\?/);

@@ -41,7 +41,7 @@ function evaluator() {
   });
 }
 
-test('an expression sees the value in force, and its explanation names pack, level, file and line', async () => {
+test('an expression sees the effective value, explained by pack, level, file and line', async () => {
   const explanation = await evaluate('{{parameters.memory_warning}} > 85');
   expect(explanation.outcome).toMatchObject({ is: 'value', value: true });
   const text = JSON.stringify(explanation);
@@ -50,7 +50,7 @@ test('an expression sees the value in force, and its explanation names pack, lev
   expect(await evaluate("'b' in {{parameters.hosts}}")).toMatchObject({ outcome: { value: true } });
 });
 
-test('a secret is missing from expressions, and its value stands in no explanation', async () => {
+test('a secret is missing from expressions and never appears in explanations', async () => {
   const explanation = await evaluate('{{parameters.password}} == "x"');
   expect(explanation.outcome).toMatchObject({ is: 'missing' });
   expect(JSON.stringify(explanation)).toContain('is secret');

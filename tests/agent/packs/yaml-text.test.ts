@@ -7,7 +7,7 @@ import { readYaml } from '@/agent/packs/yaml-text';
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
-test('places and comments are found long after the tree was let go', async () => {
+test('positions and comments are available after the syntax tree is released', async () => {
   const text = '# What it is called.\nname: redis\nhosts:\n  - a\n  - b\n';
   const { at, commentAbove, value } = readYaml('/packs/redis/pack.yaml', text);
   const ask = () => [at(['hosts', 1]), at(['nothing']), commentAbove('name')];

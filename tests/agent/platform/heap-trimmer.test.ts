@@ -25,14 +25,14 @@ async function settledHeap() {
   return { clock, heap, cancel };
 }
 
-test('what the start left is given back once, and a little garbage is left alone', async () => {
+test('startup garbage is released once, and small amounts are ignored', async () => {
   const { clock, heap } = await settledHeap();
   heap.garbageMb = 1;
   await clock.advance(60 * MINUTE_MS);
   expect(heap.collections).toBe(2);
 });
 
-test.each([8, 1])('%i MB of a storm are given back when it is over, not before', async (leftMb) => {
+test.each([8, 1])('%i MB from a burst are released only after it ends', async (leftMb) => {
   const { clock, heap } = await settledHeap();
   Object.assign(heap, { garbageMb: leftMb, busyShare: 0.05 });
   await clock.advance(10 * MINUTE_MS);
@@ -42,14 +42,14 @@ test.each([8, 1])('%i MB of a storm are given back when it is over, not before',
   expect(heap.garbageMb + heap.sweptMb).toBe(0);
 });
 
-test('a heap that has to be larger is not collected again and again', async () => {
+test('a legitimately larger heap is not collected repeatedly', async () => {
   const { clock, heap } = await settledHeap();
   heap.liveMb = 40;
   await clock.advance(60 * MINUTE_MS);
   expect(heap.collections).toBe(4);
 });
 
-test('nothing is collected after the end', async () => {
+test('nothing is collected after a stop', async () => {
   const { clock, heap, cancel } = await settledHeap();
   cancel();
   heap.garbageMb = 8;

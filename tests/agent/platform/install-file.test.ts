@@ -24,14 +24,14 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const inside = (name: string) => join(directory, name);
 
-test('a file is put in place whole, with the mode asked for, and nothing beside it', () => {
+test('a file is installed complete, with the requested mode and no leftovers', () => {
   expect(placeFile(inside('a'), 'text', 0o755)).toBe(true);
   expect(readFileSync(inside('a'), 'utf8')).toBe('text');
   expect(statSync(inside('a')).mode & 0o777).toBe(0o755);
   expect(readdirSync(directory)).toEqual(['a']);
 });
 
-test('a file that is right already is not touched, one with another mode or text is replaced', () => {
+test('an identical file is untouched; one with a different mode or content is replaced', () => {
   placeFile(inside('a'), 'text', 0o644);
   expect(placeFile(inside('a'), 'text', 0o644)).toBe(false);
   chmodSync(inside('a'), 0o666);
@@ -40,7 +40,7 @@ test('a file that is right already is not touched, one with another mode or text
   expect(readFileSync(inside('a'), 'utf8')).toBe('other');
 });
 
-test('a link is replaced, and what it leads to stays as it is', () => {
+test('a link is replaced without changing its target', () => {
   writeFileSync(inside('target'), 'mine');
   symlinkSync(inside('target'), inside('a'));
   placeFile(inside('a'), 'text', 0o644);
@@ -48,13 +48,13 @@ test('a link is replaced, and what it leads to stays as it is', () => {
   expect(readFileSync(inside('a'), 'utf8')).toBe('text');
 });
 
-test('a file that cannot be written is named, and nothing is left beside it', () => {
+test('a write failure names the file and leaves no temporary files', () => {
   mkdirSync(inside('a'));
   expect(() => placeFile(inside('a'), 'text', 0o644)).toThrow(`${inside('a')} cannot be written`);
   expect(readdirSync(directory)).toEqual(['a']);
 });
 
-test('removing a link leaves what it leads to; what is not there is no failure', () => {
+test('removing a link keeps its target, and a missing file is not an error', () => {
   writeFileSync(inside('target'), 'mine');
   symlinkSync(inside('target'), inside('a'));
   expect(removeFile(inside('a'))).toBe(true);
@@ -63,7 +63,7 @@ test('removing a link leaves what it leads to; what is not there is no failure',
 });
 
 test.skipIf(process.platform !== 'linux')(
-  'the text and then the name are on the disk before it counts as placed',
+  'the content and then the directory entry are synced before completion',
   () => {
     const steps: string[] = [];
     const { fsyncSync, renameSync } = fs;

@@ -56,7 +56,7 @@ test.each([
   ['{{collector.disks./var.usd}} > 1', 'collector.disks./var has no field usd; did you mean used.'],
   ['{{collector.memry.swap}} > 1', 'collector memry not found; did you mean memory.'],
   ['1 > {{parameters.ful}}', 'the pack shop has no parameter ful; did you mean full.'],
-])('%s names what can never be', (text, problem) => {
+])('%s refers to an impossible path', (text, problem) => {
   bench.write('core/shop/checks/a.yaml', `summary: A\ncritical_if: "${text}"\n`);
   const column = text.indexOf('{{') + 1;
   expect(faults()).toEqual([
@@ -103,7 +103,7 @@ test('every kind of file is read: outputs, detectors, roles, rules, templates', 
   ]);
 });
 
-test('no expression of a shipped pack names what can never be', async () => {
+test('no expression in a bundled pack refers to an impossible path', async () => {
   const core = { level: 'core', path: 'packs' } as const;
   const tree = bench.load([core]);
   expect(tree.packs.length).toBeGreaterThan(20);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { AcceptedReports } from '@/agent/uplink/accepted-reports';
 
-test('a server that has all that it took is missing nothing', () => {
+test('nothing is missing if the server has all accepted reports', () => {
   const taken = new AcceptedReports();
   for (const sequence of [1, 2, 3, 5]) taken.note(sequence);
   expect(taken.takeMissing([{ first: 1, last: 5 }])).toBe(0);
@@ -9,7 +9,7 @@ test('a server that has all that it took is missing nothing', () => {
   expect(taken.takeMissing([{ first: 1, last: 6 }])).toBe(0);
 });
 
-test('what a server lost is counted once, and again only when it loses more', () => {
+test('reports lost by the server are counted once each', () => {
   const taken = new AcceptedReports();
   for (let sequence = 1; sequence <= 10; sequence++) taken.note(sequence);
   expect(taken.takeMissing([{ first: 1, last: 10 }])).toBe(0);
@@ -27,7 +27,7 @@ test('what a server lost is counted once, and again only when it loses more', ()
   expect(taken.takeMissing([{ first: 3, last: 5 }])).toBe(5);
 });
 
-test('a server that knows nothing of the epoch has lost all of it', () => {
+test('a server that does not know the epoch has lost all its reports', () => {
   const taken = new AcceptedReports();
   taken.note(1);
   taken.note(2);

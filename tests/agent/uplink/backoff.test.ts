@@ -13,7 +13,7 @@ test('the first retry comes within half a second, each later one within the time
 });
 
 test.each([5_000, 12_000, 45_000])(
-  'after %i ms without a server nobody is away twice as long',
+  'after an outage of %i ms no agent stays offline twice as long',
   (outageMs) => {
     for (let seed = 1; seed <= 1_000; seed += 1) {
       const backoff = new Backoff(seededRandom(seed));
@@ -24,7 +24,7 @@ test.each([5_000, 12_000, 45_000])(
   },
 );
 
-test('a fleet spreads over the whole wait, so that it does not come back at once', () => {
+test('jitter spreads a fleet over the whole delay', () => {
   const fleet = Array.from({ length: 1_000 }, (_, index) => new Backoff(seededRandom(index + 1)));
   for (const backoff of fleet) delays(backoff, 30, false);
   const next = fleet.map((backoff) => backoff.nextDelayMs(false, 0));
@@ -35,7 +35,7 @@ test('a fleet spreads over the whole wait, so that it does not come back at once
   for (const count of perTenth) expect(count).toBeGreaterThan(50);
 });
 
-test('a refused agent asks again soon, then every 5 to 15 s', () => {
+test('a rejected agent retries soon, then every 5 to 15 s', () => {
   const waits = delays(new Backoff(seededRandom(3)), 50, true);
   expect(waits.slice(0, 4)).toEqual([500, 1_000, 2_000, 4_000]);
   for (const delayMs of waits.slice(4)) {
@@ -44,14 +44,14 @@ test('a refused agent asks again soon, then every 5 to 15 s', () => {
   }
 });
 
-test('a good connection makes up for as long a wait, so that a server that keeps falling is spared', () => {
+test('connected time reduces the backoff by the same amount, protecting a flapping server', () => {
   const backoff = new Backoff(always(1));
   delays(backoff, 6, false);
   expect(backoff.nextDelayMs(false, 10_000)).toBe(14_000);
   expect(backoff.nextDelayMs(false, 28_000)).toBe(500);
 });
 
-test('a server that says when it has time is asked then, and a little later', () => {
+test("a server's retry delay is honoured, with jitter", () => {
   const backoff = new Backoff(always(1));
   delays(backoff, 6, false);
   expect(backoff.nextDelayMs(false, 0, 4_000)).toBe(4_250);

@@ -65,7 +65,7 @@ function follow(
   return Object.assign(follower, { link });
 }
 
-test('an agent goes where its server says, seals with the keys that it gives, and joins whom it names', async () => {
+test('an agent uses the zone, keys and seeds from its server', async () => {
   const rings = [{ zone: 'paris', keys: [{ bytes, state: 'use' }] }];
   const first = await rig.start('web-1', { listen: null });
   follow(first).take({ zone: 'paris', zones, rings, peers: [] });
@@ -94,7 +94,7 @@ test('an agent goes where its server says, seals with the keys that it gives, an
   await vi.waitUntil(() => stateOf(first, again) === 'alive', WITHIN);
 });
 
-test('a key that the server takes away is used no more', async () => {
+test('a key withdrawn by the server is no longer used', async () => {
   const member = await rig.start('web-1', { listen: null });
   const follower = follow(member);
   const rings = [{ zone: 'default', keys: [{ bytes, state: 'use' }] }];
@@ -108,7 +108,7 @@ test('a key that the server takes away is used no more', async () => {
   expect(member.api.cluster().address).toMatch(/^127\.0\.0\.1:/);
 });
 
-test('without a server zones stand in files, and a mistake in one is told', async () => {
+test('without a server, zones load from files and errors are reported', async () => {
   const member = await rig.start('web-1', { zone: 'paris' });
   const directory = join(member.dataDirectory, 'zones');
   mkdirSync(directory);
@@ -121,7 +121,7 @@ test('without a server zones stand in files, and a mistake in one is told', asyn
   ]);
 });
 
-test('an agent that gossips with nobody says so, unless it is not to speak for anybody', () => {
+test('an agent reports having no gossip peers, unless it is excluded as a relay', () => {
   const lone = rig.create('web-1');
   expect(follow(lone).self()).toMatchObject({ isLone: false });
   expect(follow(lone, { enabled: false }).self()).toMatchObject({ mayRelay: false, isLone: true });
@@ -129,7 +129,7 @@ test('an agent that gossips with nobody says so, unless it is not to speak for a
   expect(silent.self()).toMatchObject({ mayRelay: false, isLone: false });
 });
 
-test('its card says that it reaches the server until it did not for two minutes, or only through another', async () => {
+test('metadata advertises server access until it is lost for two minutes or relayed', async () => {
   const clock = new FakeClock();
   let status: Pick<UplinkStatus, 'state' | 'through'> = { state: 'connected', through: null };
   const { link } = follow(rig.create('web-1'), {}, { clock, status: () => status });

@@ -14,7 +14,7 @@ beforeEach(async () => {
 
 afterEach(() => rig.end());
 
-test('all orders come by one subscription, which ends with the connection', async () => {
+test('all pushed configuration uses one subscription, which ends with the connection', async () => {
   const uplink = rig.run();
   await rig.connected(uplink);
   rig.server.setDesired({ ...NO_DESIRED_STATE, revision: 3 });
@@ -25,7 +25,7 @@ test('all orders come by one subscription, which ends with the connection', asyn
   await rig.until('the server has let go of it', () => !rig.server.desk.has(''));
 });
 
-test('to follow a topic when the connection is over dials nobody', async () => {
+test('subscribing after disconnection opens no connection', async () => {
   let dials = 0;
   const dial = () => {
     dials += 1;

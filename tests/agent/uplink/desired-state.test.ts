@@ -20,7 +20,7 @@ describe('the desired state', () => {
     collectorIntervalsMs: { load: 5_000 },
   };
 
-  test('comes down, is applied and stored, and the revision goes up', async () => {
+  test('is received, applied and stored, and its revision is reported', async () => {
     const uplink = rig.run();
     const applied: DesiredState[] = [];
     uplink.onDesired((state) => applied.push(state));
@@ -40,7 +40,7 @@ describe('the desired state', () => {
     await rig.stop(uplink);
   });
 
-  test('is there at the next start before the server says anything', async () => {
+  test('is restored at startup before the server responds', async () => {
     const first = rig.run();
     await rig.connected(first);
     rig.server.setDesired(wanted);
@@ -55,7 +55,7 @@ describe('the desired state', () => {
     await rig.stop(second);
   });
 
-  test('of a lower revision holds too: a server that was set up anew counts from the start', async () => {
+  test('applies with a lower revision too, since a reinstalled server restarts numbering', async () => {
     const uplink = rig.run();
     await rig.connected(uplink);
     rig.server.setDesired(wanted);
@@ -66,7 +66,7 @@ describe('the desired state', () => {
     await rig.stop(uplink);
   });
 
-  test('that a part of the agent cannot apply is not confirmed', async () => {
+  test('is not confirmed if a component cannot apply it', async () => {
     const uplink = rig.run();
     uplink.onDesired(() => {
       throw new Error('no such interval');

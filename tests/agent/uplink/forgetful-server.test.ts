@@ -26,7 +26,7 @@ async function reconnect(uplink: Awaited<ReturnType<typeof listening>>['uplink']
   await rig.connected(uplink);
 }
 
-test('a server that was put back to an earlier day is told everything again', async () => {
+test('a server restored from a backup gets a full resync', async () => {
   const { uplink, asked } = await listening();
   for (const value of [1, 2, 3]) await rig.report(uplink, value);
   await rig.until('they are there', () => rig.server.samples.length === 3);
@@ -38,7 +38,7 @@ test('a server that was put back to an earlier day is told everything again', as
   await rig.stop(uplink);
 });
 
-test('a server of the protocol before is spared what it does not know, until it was updated', async () => {
+test('a server on the previous protocol gets no unsupported data until it is upgraded', async () => {
   rig.server.protocol = 2;
   const { uplink, asked } = await listening();
   uplink.sink.add('checks', standingOf('a.b'));

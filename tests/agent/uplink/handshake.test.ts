@@ -31,7 +31,7 @@ describe('a session', () => {
     await rig.stop(uplink);
   });
 
-  test('is opened by nobody who replays a signature', async () => {
+  test('cannot be opened with a replayed signature', async () => {
     const uplink = rig.run();
     await rig.connected(uplink);
     const [proof] = rig.server.sessions;
@@ -55,7 +55,7 @@ describe('a session', () => {
     expect(rig.server.reports).toEqual([]);
   });
 
-  test('with a newer server that no longer speaks our protocol says what to do', async () => {
+  test('with an incompatible newer server fails with advice', async () => {
     rig.server.protocol = 99;
     const uplink = rig.run();
     await rig.untilInTime('it is refused', () => uplink.status().state === 'refused');
@@ -65,7 +65,7 @@ describe('a session', () => {
     await rig.stop(uplink);
   });
 
-  test('with an older server than this agent can speak to says what to do', async () => {
+  test('with an incompatible older server fails with advice', async () => {
     rig.server.protocol = 0;
     const uplink = rig.run();
     await rig.untilInTime('it is refused', () => uplink.status().state === 'refused');
@@ -73,7 +73,7 @@ describe('a session', () => {
     await rig.stop(uplink);
   });
 
-  test('tells how far the clocks are apart', async () => {
+  test('reports the clock skew', async () => {
     rig.clock.jumpWall(3_600_000);
     const uplink = rig.run();
     await rig.connected(uplink);

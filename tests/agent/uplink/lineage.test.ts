@@ -28,7 +28,7 @@ function lineage() {
 
 const forget = () => rmSync(join(directory, 'identity/lineage.json'));
 
-test('leads from the first key to the present one, whatever the number of changes', () => {
+test('links the first key to the current one after any number of rotations', () => {
   expect(lineage().successions).toHaveLength(0);
   for (let changes = 1; changes <= 4; changes++) {
     changeKey();
@@ -36,7 +36,7 @@ test('leads from the first key to the present one, whatever the number of change
   }
 });
 
-test('a crash after the endorsement and before the change leaves the lineage of the present key', () => {
+test("a crash between endorsement and rotation keeps the current key's lineage", () => {
   changeKey();
   makeNextKey(directory);
   const before = join(directory, 'before');
@@ -50,7 +50,7 @@ test('a crash after the endorsement and before the change leaves the lineage of 
   expect(lineage().successions).toHaveLength(2);
 });
 
-test('a node that changed its key once before lineages were kept makes up for it', () => {
+test('a lineage is rebuilt for a node that rotated once before lineages were stored', () => {
   changeKey();
   forget();
   expect(lineage().successions).toHaveLength(1);
@@ -58,7 +58,7 @@ test('a node that changed its key once before lineages were kept makes up for it
   expect(lineage().successions).toHaveLength(2);
 });
 
-test('a node whose first keys nobody can tell is told so, and what to do', () => {
+test('an unrecoverable lineage is reported with advice', () => {
   changeKey();
   changeKey();
   forget();
@@ -67,7 +67,7 @@ test('a node whose first keys nobody can tell is told so, and what to do', () =>
   expect(() => lineage()).toThrow(/does not link/);
 });
 
-test('a damaged file is as none', () => {
+test('a corrupt file is treated as missing', () => {
   lineage();
   writeFileSync(join(directory, 'identity/lineage.json'), '{"firstKey":"x"');
   expect(lineage().successions).toHaveLength(0);

@@ -70,7 +70,7 @@ function relaysOf(others: readonly MemberView[]) {
   return { relays, opened };
 }
 
-test('asked are the relays that are alive, who reaches the server first, then those of the own zone, the fastest of them first', () => {
+test('live relays are ordered by server access, then own zone, then latency', () => {
   const { relays } = relaysOf([
     member('far', { card: { zone: 'top' }, roundTripMs: 1 }),
     member('lower', { card: { zone: 'below' }, roundTripMs: 1 }),
@@ -86,7 +86,7 @@ test('asked are the relays that are alive, who reaches the server first, then th
   expect(names).toEqual(['open', 'fast', 'slow', 'never-asked', 'far']);
 });
 
-test('a tunnel is opened where the relay gossips, and says through how many it came', async () => {
+test("a tunnel opens at the relay's gossip address and carries its hop count", async () => {
   const { relays, opened } = relaysOf([member('near')]);
   const [near] = relays.list();
   if (near === undefined) throw new Error('no relay');
@@ -95,7 +95,7 @@ test('a tunnel is opened where the relay gossips, and says through how many it c
   expect(opened).toEqual([{ to: 'near:6768', hops: 2 }]);
 });
 
-test('one that was forgotten meanwhile is not reached, in a sentence', async () => {
+test('a relay that is no longer known fails with a message', async () => {
   const { relays } = relaysOf([]);
   const stream = relays.dial({ id: 'x', name: 'near' }, 0);
   const [error] = await once(stream, 'error').catch((thrown) => [thrown]);

@@ -66,7 +66,7 @@ describe('after an outage', () => {
     await rig.stop(second);
   });
 
-  test('the loss is told once, with its exact count and time range', async () => {
+  test('the loss is reported once, with its exact count and time range', async () => {
     await rig.server.die();
     const uplink = rig.run({ bytes: 8_000, segmentBytes: 1_000 });
     const sent = 200;

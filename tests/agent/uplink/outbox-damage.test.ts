@@ -15,7 +15,7 @@ beforeEach(() => {
 afterEach(() => rig.end());
 
 describe('a damaged disk', () => {
-  test.each(upTo(200))('costs only the damaged records, and they are counted (seed %i)', (seed) => {
+  test.each(upTo(200))('loses only the corrupt records, and counts them (seed %i)', (seed) => {
     const random = seededRandom(seed);
     const writer = rig.open(FIRST, { segmentBytes: 4_000 });
     const total = 60;
@@ -45,7 +45,7 @@ describe('a damaged disk', () => {
     }
   });
 
-  test('that loses a whole file under our hands costs that file, counted', () => {
+  test('loses only a file that disappears at runtime, and counts the loss', () => {
     const outbox = rig.open(FIRST, { segmentBytes: 1_000 });
     rig.fill(outbox, 30);
     rmSync(rig.path(FIRST, '00000001.seg'));
@@ -54,7 +54,7 @@ describe('a damaged disk', () => {
     expect(outbox.unreportedLoss?.reports).toBe(30 - kept.length);
   });
 
-  test('of the series costs only the samples that nobody can name any more', () => {
+  test('with a corrupt series file loses only unidentifiable samples', () => {
     const killed = rig.open(FIRST);
     const series = upTo(10).map((slot) => ({ slot: slot - 1, ...seriesOf(`m${slot}`) }));
     killed.append(rig.report(1), series);
@@ -70,7 +70,7 @@ describe('a damaged disk', () => {
   });
 });
 
-describe('a disk that takes nothing', () => {
+describe('an unwritable disk', () => {
   // A file where the epoch's directory should be: no user can write there, not even root.
   const block = () => writeFileSync(rig.path(FIRST), '');
   const unblock = () => rmSync(rig.path(FIRST));
@@ -88,7 +88,7 @@ describe('a disk that takes nothing', () => {
     expect(drain(rig.open(SECOND)).map(({ sequence }) => sequence)).toEqual(upTo(6));
   });
 
-  test('bounds what is kept in memory, the oldest samples going first, counted', () => {
+  test('bounds memory by dropping and counting the oldest samples', () => {
     block();
     const outbox = rig.open(FIRST, { memoryBytes: 20_000 });
     rig.fill(outbox, 500);

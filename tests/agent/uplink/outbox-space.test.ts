@@ -17,16 +17,16 @@ test.each([
   [64 * MEBIBYTE, 16 * MEBIBYTE],
   [1_000 * MEBIBYTE, 50 * MEBIBYTE],
   [1_000_000 * MEBIBYTE, 512 * MEBIBYTE],
-])('of a disk of %i bytes at least %i stay free', (totalBytes, expected) => {
+])('on a disk of %i bytes at least %i stay free', (totalBytes, expected) => {
   expect(floorBytes({ totalBytes, freeBytes: 0 })).toBe(expected);
 });
 
-describe('a disk that gets short', () => {
+describe('low disk space', () => {
   const makeShort = (bytes: number) => {
     rig.freeBytes = floorBytes(rig) - bytes;
   };
 
-  test('costs the oldest samples, counted, and no event; the log says so once', () => {
+  test('drops and counts the oldest samples, keeps events and logs once', () => {
     const outbox = rig.open(FIRST, { segmentBytes: 1_000 });
     rig.fill(outbox, 50, (sequence) => rig.report(sequence, 10, sequence % 10 ? [] : [started]));
     const segments = rig.segmentFiles().length;
@@ -43,7 +43,7 @@ describe('a disk that gets short', () => {
     expect(warnings).toHaveLength(1);
   });
 
-  test('costs no more than it takes to have space again', () => {
+  test('drops only enough to free space', () => {
     const outbox = rig.open(FIRST, { segmentBytes: 1_000 });
     rig.fill(outbox, 50);
     const before = rig.segmentFiles().length;
@@ -56,7 +56,7 @@ describe('a disk that gets short', () => {
     expect(before - rig.segmentFiles().length).toBe(1);
   });
 
-  test('is left alone: new samples wait in memory, and go to disk when it has space again', () => {
+  test('buffers new samples in memory until space returns', () => {
     const outbox = rig.open(FIRST);
     outbox.append(rig.report(1), []);
     const { bytes } = outbox.status;
@@ -76,7 +76,7 @@ describe('a disk that gets short', () => {
     expect(rig.log.lines.map(({ message }) => message)).toContain('disk space recovered');
   });
 
-  test('takes no more memory than the limit, the oldest samples going first', () => {
+  test('keeps memory within the limit by dropping the oldest samples', () => {
     const outbox = rig.open(FIRST, { memoryBytes: 4_000 });
     makeShort(1);
     rig.fill(outbox, 100);
@@ -86,7 +86,7 @@ describe('a disk that gets short', () => {
     expect(samplesIn(kept) + outbox.status.droppedSamples).toBe(1_000);
   });
 
-  test('that nobody can read is taken for one with space', () => {
+  test('is not assumed if free space cannot be read', () => {
     Object.defineProperty(rig, 'freeBytes', {
       get() {
         throw new Error('no such file system');

@@ -12,8 +12,8 @@ beforeEach(() => {
 
 afterEach(() => rig.end());
 
-describe('what is in the outbox', () => {
-  test('is there after the process was killed, in order and byte for byte', () => {
+describe('outbox content', () => {
+  test('survives a kill, in order and byte for byte', () => {
     const reports = upTo(30).map((sequence) => rig.report(sequence));
     const killed = rig.open(FIRST, { segmentBytes: 1_000 });
     for (const report of reports) killed.append(report, []);
@@ -42,7 +42,7 @@ describe('what is in the outbox', () => {
     expect(announced.flatMap((announcement) => announcement.series)).toEqual(series);
   });
 
-  test('takes no room once it is acknowledged, in one file that is used again', () => {
+  test('frees its space once acknowledged, reusing one file', () => {
     const outbox = rig.open(FIRST);
     for (const sequence of upTo(50)) {
       outbox.append(rig.report(sequence), []);
@@ -62,7 +62,7 @@ describe('what is in the outbox', () => {
     await outbox.close();
   });
 
-  test('vanishes segment by segment, and at last with its directory', () => {
+  test('is deleted segment by segment, then with its directory', () => {
     const killed = rig.open(FIRST, { segmentBytes: 1_000 });
     rig.fill(killed, 30);
     const outbox = rig.open(SECOND);
@@ -75,7 +75,7 @@ describe('what is in the outbox', () => {
     expect(outbox.oldest()).toBeUndefined();
   });
 
-  test('that is on its way is not handed out again, unless it comes back', () => {
+  test('is not returned again while in flight, unless requeued', () => {
     const outbox = rig.open(FIRST);
     rig.fill(outbox, 2);
     outbox.hold(rig.report(1));
@@ -85,8 +85,8 @@ describe('what is in the outbox', () => {
   });
 });
 
-describe('when there is too much', () => {
-  test('the oldest samples go first, events stay, and the loss is exact', () => {
+describe('on overflow', () => {
+  test('the oldest samples are dropped first, events are kept, and the loss count is exact', () => {
     const limits = { bytes: 20_000, segmentBytes: 2_000 };
     const outbox = rig.open(FIRST, limits);
     rig.fill(outbox, 300, (sequence) =>
@@ -108,7 +108,7 @@ describe('when there is too much', () => {
     });
   });
 
-  test('whole reports go only when there are no samples left to give up', () => {
+  test('whole reports are dropped only when no samples remain', () => {
     const limits = { bytes: 10_000, segmentBytes: 2_000 };
     const outbox = rig.open(FIRST, limits);
     rig.fill(outbox, 300, (sequence) => rig.report(sequence, 1, [started]));
@@ -118,7 +118,7 @@ describe('when there is too much', () => {
     expect(outbox.unreportedLoss?.samples).toBe(300 - samplesIn(kept));
   });
 
-  test('samples that are too old go, younger ones stay', async () => {
+  test('expired samples are dropped, and newer ones kept', async () => {
     const outbox = rig.open(FIRST, { ageMs: 60_000, segmentBytes: 1 });
     outbox.append(rig.report(1), []);
     await rig.clock.advance(50_000);
@@ -129,7 +129,7 @@ describe('when there is too much', () => {
     expect(drain(outbox).map(({ sequence }) => sequence)).toEqual([2, 3]);
   });
 
-  test('the loss is known to the next run, until it is told', () => {
+  test('the loss record survives restarts until reported', () => {
     const limits = { bytes: 20_000, segmentBytes: 2_000 };
     const killed = rig.open(FIRST, limits);
     rig.fill(killed, 300);
@@ -139,7 +139,7 @@ describe('when there is too much', () => {
     expect(rig.open(SECOND, limits).unreportedLoss).toBeNull();
   });
 
-  test('a report on its way keeps its samples', () => {
+  test('an in-flight report keeps its samples', () => {
     const outbox = rig.open(FIRST, { bytes: 20_000, segmentBytes: 2_000 });
     outbox.hold(rig.report(1));
     rig.fill(outbox, 300);
@@ -160,7 +160,7 @@ describe('syncing', () => {
   });
 });
 
-test('strange files in the outbox are left alone', () => {
+test('unknown files in the outbox are left alone', () => {
   mkdirSync(rig.path('lost+found'));
   mkdirSync(rig.path(FIRST));
   writeFileSync(rig.path(FIRST, 'notes.txt'), 'mine');

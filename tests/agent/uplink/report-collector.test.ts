@@ -43,7 +43,7 @@ function collectorOf(slotsMax?: number): ReportCollector {
   });
 }
 
-test('whatever comes, each report is within the limits that the server holds to', () => {
+test('every report stays within the server limits for any input', () => {
   const collector = collectorOf();
   const one = seriesOf('one');
   for (const atMs of upTo(600)) collector.samples(atMs, [{ series: one, value: atMs }]);
@@ -89,7 +89,7 @@ test('whatever comes, each report is within the limits that the server holds to'
   expect(reports.map(({ sequence }) => sequence)).toEqual(upTo(reports.length));
 });
 
-test('the newest word on a check or a document stands for those before it', () => {
+test('the latest update of a check or document supersedes earlier ones', () => {
   const collector = collectorOf();
   for (const state of ['ok', 'warning', 'critical'] as const) {
     collector.add('checkEvents', changeOf('a.b', 'ok', state));
@@ -103,7 +103,7 @@ test('the newest word on a check or a document stands for those before it', () =
   expect(reports[0]?.documents[0]?.json).toContain('critical');
 });
 
-test('what happened to a check is told within a tenth of a second, whatever else waits', async () => {
+test('check events are reported within 100 ms, regardless of other pending data', async () => {
   const collector = collectorOf();
   collector.samples(1, [{ series: seriesOf('cpu'), value: 1 }]);
   await clock.advance(300);
@@ -131,7 +131,7 @@ test('a series has one slot, by its object or by its name and labels', () => {
   expect(series).toEqual(['epoch000000000000001 0 cpu', 'epoch000000000000001 1 cpu']);
 });
 
-test('what is not a number, and a series that no server takes, are left out', () => {
+test('non-numeric values and invalid series are omitted', () => {
   const collector = collectorOf();
   collector.samples(1, [
     { series: seriesOf('nan'), value: Number.NaN },
@@ -145,7 +145,7 @@ test('what is not a number, and a series that no server takes, are left out', ()
   ]);
 });
 
-test('when the slots are used up a new epoch begins, and numbers from the start', () => {
+test('exhausting the slots starts a new epoch and restarts numbering', () => {
   const collector = collectorOf(3);
   for (const number of upTo(7)) {
     collector.samples(number, [{ series: seriesOf(`m${number}`), value: number }]);
@@ -159,7 +159,7 @@ test('when the slots are used up a new epoch begins, and numbers from the start'
   expect(series).toContain('epoch000000000000003 0 m7');
 });
 
-test('the newest status of a collector stands for those before it', () => {
+test('the latest collector status supersedes earlier ones', () => {
   const collector = collectorOf();
   const status = {
     collector: 'load',
@@ -183,7 +183,7 @@ test('the newest status of a collector stands for those before it', () => {
   expect(reports[0]?.statuses.map(({ state }) => state)).toEqual(['ok']);
 });
 
-test('a sample that knows its own moment keeps it', () => {
+test('a sample keeps its own timestamp', () => {
   const collector = collectorOf();
   const series = seriesOf('cpu');
   collector.samples(9_000, [
@@ -194,7 +194,7 @@ test('a sample that knows its own moment keeps it', () => {
   expect(reports[0]?.frames.map(({ atMs }) => atMs)).toEqual([5_000, 9_000]);
 });
 
-test('epochs are of the form that the protocol asks for, and sort by age', async () => {
+test('epochs match the protocol format and sort by age', async () => {
   const random = seededRandom(5);
   const epochs: string[] = [];
   for (let count = 0; count < 50; count++) {

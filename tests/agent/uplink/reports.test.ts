@@ -26,7 +26,7 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('hold all that came within a second, once', async () => {
+  test('batch everything from one second, without duplicates', async () => {
     const uplink = rig.run();
     await rig.connected(uplink);
     const atMs = rig.clock.wallMs();
@@ -48,7 +48,7 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('come every ten seconds even when there is nothing to say', async () => {
+  test('are sent every ten seconds even when empty', async () => {
     const uplink = rig.run();
     await rig.connected(uplink);
     await rig.clock.advance(10_000);
@@ -57,7 +57,7 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('are not doubled when the server had committed and did not live to say so', async () => {
+  test('are not duplicated if the server dies between commit and acknowledgement', async () => {
     const uplink = rig.run();
     await rig.connected(uplink);
     rig.server.beforeAcknowledgement = () => rig.server.cut();
@@ -70,7 +70,7 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('are sent again when the server cannot tell what it has, and acknowledged again', async () => {
+  test('are resent and acknowledged again if the server cannot list what it has', async () => {
     rig.server.tellReceived = false;
     const uplink = rig.run();
     await rig.connected(uplink);
@@ -83,7 +83,7 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('survive a server that dies in the middle of each third of them', async () => {
+  test('survive a server crash during every third report', async () => {
     const uplink = rig.run();
     let commits = 0;
     rig.server.beforeCommit = () => {
@@ -99,7 +99,7 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('that the server will never take are given up, counted, and hold up nothing', async () => {
+  test('that are permanently rejected are dropped, counted and block nothing', async () => {
     rig.server.beforeCommit = ({ sequence }) => {
       if (sequence === 2) throw new AppError('INVALID', 'No such report.');
     };
@@ -113,7 +113,7 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('on which the server fails every time hold up nothing', async () => {
+  test('that always fail on the server block nothing', async () => {
     rig.server.beforeCommit = ({ sequence }) => {
       if (sequence === 2) throw new Error('a bug of the server');
     };
@@ -129,7 +129,7 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('that were on their way whenever a connection ended arrive on the one that stays', async () => {
+  test('in flight during disconnections arrive once the connection is stable', async () => {
     let cuts = 0;
     rig.server.beforeCommit = ({ sequence }) => {
       if (sequence !== 2 || cuts === 4) return;
@@ -187,7 +187,7 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('that were not closed yet are sent when the agent stops, within a second', async () => {
+  test('that are still open are flushed within a second on shutdown', async () => {
     const uplink = rig.run();
     await rig.connected(uplink);
     uplink.sink.event({ kind: 'agent-stopped', atMs: rig.clock.wallMs(), text: 'agent stopped' });
@@ -197,7 +197,7 @@ describe('reports', () => {
     expect(rig.server.events.map(({ kind }) => kind)).toEqual(['agent-stopped']);
   });
 
-  test('that cannot be sent any more when the agent stops wait on the disk', async () => {
+  test('that cannot be sent on shutdown stay on disk', async () => {
     const uplink = rig.run();
     await rig.connected(uplink);
     rig.server.beforeCommit = () => new Promise(() => undefined);

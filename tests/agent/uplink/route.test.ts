@@ -31,8 +31,8 @@ function failures(count: number): string[] {
   });
 }
 
-describe('the way to the server', () => {
-  test('is the direct one as long as that works, however many relays there are', () => {
+describe('the route to the server', () => {
+  test('stays direct while that works, regardless of relays', () => {
     for (let round = 0; round < 10; round++) {
       expect(failures(2)).toEqual(['direct', 'direct']);
       expect(route.next()).toBeUndefined();
@@ -40,7 +40,7 @@ describe('the way to the server', () => {
     }
   });
 
-  test('leads through the relays in turn after three failures, and directly when all of them failed', () => {
+  test('tries each relay after three failures, then returns to direct', () => {
     expect(failures(7)).toEqual([
       'direct',
       'direct',
@@ -52,13 +52,13 @@ describe('the way to the server', () => {
     ]);
   });
 
-  test('tries a relay again that failed a quarter of a minute ago', async () => {
+  test('retries a failed relay after 15 seconds', async () => {
     failures(6);
     await clock.advance(15_000);
     expect(failures(3)).toEqual(['relay-1', 'relay-2', 'direct']);
   });
 
-  test('stays with the relay that works when a better one comes', () => {
+  test('keeps a working relay when a better one appears', () => {
     relays = [TWO];
     failures(3);
     route.reached(route.next());
@@ -67,14 +67,14 @@ describe('the way to the server', () => {
     expect(failures(2)).toEqual(['relay-2', 'relay-1']);
   });
 
-  test('is the direct one again once the server answered by itself', () => {
+  test('returns to direct once the server responds directly', () => {
     failures(3);
     route.reached(route.next());
     route.directAnswers();
     expect(failures(4)).toEqual(['direct', 'direct', 'direct', 'relay-1']);
   });
 
-  test('is the direct one where nobody passes anything on', () => {
+  test('is direct if no relay is available', () => {
     relays = [];
     expect(new Set(failures(20))).toEqual(new Set(['direct']));
   });

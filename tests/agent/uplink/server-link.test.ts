@@ -37,7 +37,7 @@ describe('a connection', () => {
     ['an error without a code', wire.encode({ id: 1, error: 'no' })],
     ['a result that is none', wire.encode({ id: 1, result: 'yes' })],
     ['both', wire.encode({ id: 1, result: { data: 1 }, error: undefined })],
-  ])('ends, and nothing else does, when the server answers %s', async (_, frame) => {
+  ])('closes without other effects when the server responds with %s', async (_, frame) => {
     const link = connectServer(await serverThatAnswers(frame), new FakeClock());
     await link.opened;
     const asked = link.challenge(ASKED);
@@ -46,7 +46,7 @@ describe('a connection', () => {
     await expect(link.challenge(ASKED)).rejects.toThrow('Invalid server response');
   });
 
-  test('is refused a challenge of another shape', async () => {
+  test('rejects a malformed challenge', async () => {
     const answer = { id: 1, result: { type: 'data', data: { protocol: 2, nonce: 'short' } } };
     const link = connectServer(await serverThatAnswers(wire.encode(answer)), new FakeClock());
     await link.opened;
@@ -67,7 +67,7 @@ describe('a connection', () => {
       `a\u001b[2J${'b'.repeat(3_000)}`,
       `403: a [2J${'b'.repeat(195)}`,
     ],
-  ])('that is refused by HTTP says %s', async (_, type, text, said) => {
+  ])('rejected at the HTTP level reports %s', async (_, type, text, said) => {
     const http = createServer();
     http.on('upgrade', (_request, socket) =>
       socket.end(
@@ -85,7 +85,7 @@ describe('a connection', () => {
     );
   });
 
-  test('that never came about says why', async () => {
+  test('that cannot be established reports why', async () => {
     const http = createServer();
     http.listen(0, '127.0.0.1');
     await once(http, 'listening');
@@ -95,7 +95,7 @@ describe('a connection', () => {
     await expect(link.opened).rejects.toThrow(`connect ECONNREFUSED 127.0.0.1:${port}`);
   });
 
-  test('to what is no agent server says what it answered', async () => {
+  test('to another kind of server reports its response', async () => {
     const http = createServer((_, response) => response.writeHead(404).end());
     closers.push(() => http.close());
     http.listen(0, '127.0.0.1');

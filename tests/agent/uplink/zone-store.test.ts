@@ -46,7 +46,7 @@ function orders(zone: string, rings: Readonly<Record<string, readonly RingKey[]>
 const names = (keys: readonly { bytes: Uint8Array; state: string }[]) =>
   keys.map(({ bytes, state }) => `${zoneKeyName(bytes)} ${state}`);
 
-test('keys lie in files that nobody else may read, and what was told outlives a restart', () => {
+test('keys are stored in owner-only files, and zone configuration survives a restart', () => {
   const [old, next, below] = [newKey('accept'), newKey(), newKey()];
   const taken = openBook().take(orders('lyon', { lyon: [next, old], cabinet: [below] }));
   expect(taken?.held).toEqual([
@@ -65,7 +65,7 @@ test('keys lie in files that nobody else may read, and what was told outlives a 
   expect(changes.map(({ keyZones }) => keyZones)).toEqual([['lyon', 'cabinet']]);
 });
 
-test('the same again changes nothing and is confirmed all the same', () => {
+test('repeated configuration changes nothing and is still confirmed', () => {
   const told = orders('lyon', { lyon: [newKey()] });
   const book = openBook();
   const first = book.take(told);
@@ -73,7 +73,7 @@ test('the same again changes nothing and is confirmed all the same', () => {
   expect(changes).toHaveLength(1);
 });
 
-test('keys that the server takes back are gone; a key of somebody else’s making stays', () => {
+test('keys withdrawn by the server are deleted; keys from other sources are kept', () => {
   const own = newKey();
   const entries = [{ zone: 'island', ...own }];
   writeKeyFile(directory, 'island', { entries, masterKey: undefined });
@@ -89,14 +89,14 @@ test('keys that the server takes back are gone; a key of somebody else’s makin
   expect(names(readKeyFile(directory, 'island').entries)).toEqual(names([own]));
 });
 
-test('the master key of a zone stays through a change of its keys', () => {
+test('the zone master key survives key rotation', () => {
   const masterKey = new Uint8Array(randomBytes(32));
   writeKeyFile(directory, 'lyon', { entries: [{ zone: 'lyon', ...newKey() }], masterKey });
   openBook().take(orders('lyon', { lyon: [newKey()] }));
   expect(readKeyFile(directory, 'lyon').masterKey).toEqual(masterKey);
 });
 
-test('what is no order changes nothing, and the log does not quote it', () => {
+test('invalid configuration changes nothing and is not quoted in the log', () => {
   const book = openBook();
   const key = newKey();
   book.take(orders('lyon', { lyon: [key] }));
@@ -109,7 +109,7 @@ test('what is no order changes nothing, and the log does not quote it', () => {
   expect(names(readKeyFile(directory, 'lyon').entries)).toEqual(names([key]));
 });
 
-test('a damaged list is told once and made anew by the next word of the server', () => {
+test('a corrupt list is reported once and rebuilt on the next server update', () => {
   const told = orders('lyon', { lyon: [newKey()] });
   openBook().take(told);
   writeFileSync(join(directory, 'gossip/zones.json'), '{"zone":');
@@ -120,7 +120,7 @@ test('a damaged list is told once and made anew by the next word of the server',
   expect(openBook().known).toMatchObject({ zone: 'lyon' });
 });
 
-test('the server hears once where this agent gossips by now, and not before it told of zones', () => {
+test('the current gossip address is reported once, only after the server sends zones', () => {
   const told: ZonesApplied[] = [];
   const book = openBook();
   const cancel = book.onTaken((taken) => told.push(taken));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { BoundedCache } from '@/common/base/bounded-cache';
 
-test('what was put last is kept, up to its number', () => {
+test('keeps the newest entries up to its capacity', () => {
   const recent = new BoundedCache<string, number>(2);
   expect(recent.put('a', 1)).toBe(1);
   recent.put('b', 2);

@@ -9,7 +9,7 @@ describe('parseDuration', () => {
     ['1.5s', 1_500],
     [' 7d ', 604_800_000],
     ['0s', 0],
-  ])('takes %j as %d ms', (text, expectedMs) => {
+  ])('parses %j as %d ms', (text, expectedMs) => {
     expect(parseDuration(text)).toBe(expectedMs);
   });
 
@@ -25,7 +25,7 @@ describe('parseDuration', () => {
     '10sec',
     '1..5s',
     '9999999999s',
-  ])('takes %j for no duration', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 });

@@ -35,7 +35,7 @@ test.each([
   expect(formatBytes(bytes)).toBe(text);
 });
 
-test('no number of bytes shows four digits before its unit, which is what units are for', () => {
+test('a byte count never shows four digits before its unit', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1_024, max: Number.MAX_SAFE_INTEGER }), (bytes) => {
       expect(Number.parseFloat(formatBytes(bytes))).toBeLessThan(1_024);
@@ -44,7 +44,7 @@ test('no number of bytes shows four digits before its unit, which is what units 
   );
 });
 
-test('what is written down is within a twentieth of what it was', () => {
+test('a formatted value is within 5 percent of the original', () => {
   const POWERS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB', 'EiB'];
   fc.assert(
     fc.property(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }), (bytes) => {
@@ -55,7 +55,7 @@ test('what is written down is within a twentieth of what it was', () => {
   );
 });
 
-test('a rate says so', () => {
+test('a rate has a per-second suffix', () => {
   expect(formatByteRate(1_572_864)).toBe('1.5 MiB/s');
   expect(formatValue(12, 'per-second')).toBe('12/s');
 });
@@ -74,7 +74,7 @@ test.each([
   expect(formatPercent(percent)).toBe(text);
 });
 
-test('only what is full is written as 100%', () => {
+test('only a full value is formatted as 100%', () => {
   fc.assert(
     fc.property(fc.double({ min: 0, max: 99.999, noNaN: true }), (percent) => {
       expect(formatPercent(percent)).not.toBe('100%');
@@ -90,7 +90,7 @@ test.each([
   [12_345, '12.3 k'],
   [999_960, '1 M'],
   [11_231_234, '11.2 M'],
-])('%d things are %s', (count, text) => {
+])('a count of %d is formatted as %s', (count, text) => {
   expect(formatCount(count)).toBe(text);
 });
 
@@ -103,7 +103,7 @@ test.each([
   [86_400, '1 d'],
   [3_553_200, '41 d 3 h'],
   [-5, '0 s'],
-])('%d seconds last %s', (seconds, text) => {
+])('%d seconds are formatted as %s', (seconds, text) => {
   expect(formatDuration(seconds)).toBe(text);
 });
 
@@ -118,7 +118,7 @@ test.each([
   expect(formatMs(durationMs)).toBe(text);
 });
 
-test('an age has one part, and what lies ahead by a skewed clock is now', () => {
+test('an age has one unit, and a future time from clock skew is now', () => {
   expect(formatAge(-4_000)).toBe('now');
   expect(formatAge(12_900)).toBe('12 s');
   expect(formatAge(3 * 60_000 + 59_000)).toBe('3 min');
@@ -128,14 +128,14 @@ test('an age has one part, and what lies ahead by a skewed clock is now', () => 
   expect(formatAgo(0)).toBe('just now');
 });
 
-test('the exact moment has its zone', () => {
+test('an exact timestamp includes its time zone', () => {
   const atMs = Date.UTC(2026, 10, 22, 14, 3, 9);
   expect(formatExact(atMs, 'UTC')).toBe('2026-11-22 14:03:09 UTC');
   expect(formatExact(atMs, 'Asia/Tokyo')).toBe('2026-11-22 23:03:09 GMT+9');
   expect(formatExact(Date.UTC(2026, 0, 1), 'UTC')).toBe('2026-01-01 00:00:00 UTC');
 });
 
-test('thousands are grouped, zeros after the point dropped, and minus is a minus', () => {
+test('groups thousands, drops trailing zeros and uses a minus sign', () => {
   expect(formatNumber(1_234_567.5, 1)).toBe('1,234,567.5');
   expect(formatNumber(2, 2)).toBe('2');
   expect(formatNumber(-0.5, 2)).toBe('−0.5');
@@ -153,8 +153,8 @@ test('hertz are powers of a thousand', () => {
   expect(formatValue(2_400, 'MHz')).toBe('2.4 GHz');
 });
 
-describe('of any unit', () => {
-  test.each(UNITS)('%s: what is not known is a dash, never zero', (unit) => {
+describe('every unit', () => {
+  test.each(UNITS)('%s: an unknown value is a dash, never zero', (unit) => {
     expect(formatValue(null, unit)).toBe(NOT_KNOWN);
     expect(formatValue(Number.NaN, unit)).toBe(NOT_KNOWN);
     expect(formatValue(Number.POSITIVE_INFINITY, unit)).toBe(NOT_KNOWN);
@@ -171,12 +171,12 @@ describe('of any unit', () => {
     );
   });
 
-  test('the kernel means 1024 by its kB', () => {
+  test("the kernel's kB is 1024 bytes", () => {
     expect(formatValue(16_384_000, 'kB')).toBe('15.6 GiB');
   });
 });
 
-test('a load has two decimals always, so that a column of them stands in line', () => {
+test('a load always has two decimals, so that columns align', () => {
   expect([0, 0.656, 8, 123.4].map(formatLoad)).toEqual(['0.00', '0.66', '8.00', '123.40']);
   expect(formatLoad(null)).toBe('—');
 });

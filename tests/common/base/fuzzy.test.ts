@@ -9,20 +9,20 @@ const items = [
 const found = (query: string) => findAll(items, query).map(({ label }) => label);
 const distance = (query: string, text: string) => fuzzyDistance(queryWords(query), text);
 
-test('nothing asked for offers everything, in its order', () => {
+test('an empty query returns everything in order', () => {
   expect(found('  ')).toEqual(items.map(({ label }) => label));
 });
 
-test('every word must be there, in any case and order, also among the keywords', () => {
+test('every word must match, in any case and order, including keywords', () => {
   expect(found('COLOURS dark')).toEqual(['Dark theme']);
   expect(found('theme light')).toEqual([]);
 });
 
-test('what begins with the query comes before what only has it', () => {
+test('prefix matches rank before substring matches', () => {
   expect(found('about')).toEqual(['About the dark', 'Settings, about']);
 });
 
-describe('letters with others between', () => {
+describe('subsequence matching', () => {
   test.each([
     ['rdsmem', 'redis.memory'],
     ['web7', 'web-eu-7'],
@@ -36,12 +36,12 @@ describe('letters with others between', () => {
     ['mdr', 'redis.memory'],
     ['edis.x', 'redis.memory'],
     ['zz', 'az-z'],
-  ])('%j does not find %j: the order counts, and the first begins a word', (query, text) => {
+  ])('%j does not find %j: order matters, and the first letter must start a word', (query, text) => {
     expect(distance(query, text)).toBeUndefined();
   });
 });
 
-test('the very name is nearest, then its beginning, a word of it, a part of it, and its letters', () => {
+test('ranking is exact name, prefix, word, substring, then subsequence', () => {
   const labels = ['r.e.d.i.s', 'myredisbox', 'my-redis', 'redis-2', 'redis'];
   const nearest = findAll(
     labels.map((label) => ({ label })),
@@ -50,7 +50,7 @@ test('the very name is nearest, then its beginning, a word of it, a part of it, 
   expect(nearest.map(({ label }) => label)).toEqual([...labels].reverse());
 });
 
-test('of two that match as well the shorter is nearer', () => {
+test('the shorter of two equal matches ranks first', () => {
   expect(distance('web', 'web-1')).toBeLessThan(distance('web', 'web-1.example.org') ?? 0);
 });
 

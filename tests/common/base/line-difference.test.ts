@@ -13,7 +13,7 @@ test('one changed line is one removed and one added, and all others are the same
   expect(shown('a\nb\na\n', 'b\na\nb\n')).toEqual(['-a', ' b', ' a', '+b']);
 });
 
-test('both texts can be read out of it', () => {
+test('both texts can be reconstructed from the diff', () => {
   const text = fc.array(fc.constantFrom('a', 'b', 'c', '')).map((lines) => `${lines.join('\n')}\n`);
   fc.assert(
     fc.property(text, text, (before, after) => {

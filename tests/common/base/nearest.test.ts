@@ -9,10 +9,10 @@ test.each([
   ['verion', 'version'],
   ['Version', 'version'],
   ['agent strat', 'agent start'],
-])('%j was meant to be %j', (word, expected) => {
+])('%j suggests %j', (word, expected) => {
   expect(nearest(word, names)).toBe(expected);
 });
 
-test.each(['gossip', 'x', ''])('%j is near to nothing', (word) => {
+test.each(['gossip', 'x', ''])('%j has no suggestion', (word) => {
   expect(nearest(word, names)).toBeUndefined();
 });

@@ -14,11 +14,11 @@ test.each([
   [{ type: 'strings' }, ['a'], undefined],
   [{ type: 'strings' }, ['a', 1], 'a list of strings'],
   [{ type: 'strings' }, 'a', 'a list of strings'],
-] as const)('for %j the value %j is answered with %j', (definition, value, expected) => {
+] as const)('for %j, validating %j returns %j', (definition, value, expected) => {
   expect(parameterMismatch(definition, value)).toBe(expected);
 });
 
-test('a value of the original is a definition, with its comment as help', () => {
+test('an original-format value becomes a definition, with its comment as help', () => {
   expect(definitionOf(10, 'Too many.')).toEqual({ type: 'float', default: 10, help: 'Too many.' });
   expect(definitionOf(true, '')?.help).toBe('Not documented.');
   expect(definitionOf({ a: 1 }, 'x')).toBeUndefined();

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { repeat } from '@/common/base/repeat';
 import { FakeClock } from '../../support/fake-clock';
 
-test('something is done after each pause, whether it failed or not, and not after its end', async () => {
+test('a task repeats after each delay, even on failure, until stopped', async () => {
   const clock = new FakeClock();
   const done: number[] = [];
   const errors: unknown[] = [];
@@ -20,7 +20,7 @@ test('something is done after each pause, whether it failed or not, and not afte
   expect(done).toHaveLength(3);
 });
 
-test('it waits for the time that is under way, and its end does too', async () => {
+test('the next run and the stop both wait for the run in progress', async () => {
   const clock = new FakeClock();
   let finish: () => void = () => undefined;
   let begun = 0;

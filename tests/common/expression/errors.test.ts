@@ -57,7 +57,7 @@ describe('an error says where, and what was expected', () => {
     expect(messageOf(expression)).toContain(expected);
   });
 
-  test('the sentence alone is one line', () => {
+  test('the message alone is one line', () => {
     try {
       createProgram('1 +', LANGUAGE);
     } catch (error) {
@@ -69,7 +69,7 @@ describe('an error says where, and what was expected', () => {
     expect.assertions(2);
   });
 
-  test('a long line is cut around the place', () => {
+  test('a long line is truncated around the position', () => {
     const message = messageOf(`${'1 + '.repeat(40)}$ + ${'2 + '.repeat(40)}3`);
     const [, line = '', carets = ''] = message.split('\n');
     expect(line.length).toBeLessThan(80);

@@ -31,7 +31,7 @@ const PLAIN: ExplanationPaint = { value: plain, missing: plain, failed: plain, d
 const explained = (text: string) => createProgram(text, LANGUAGE).explain(around);
 const linesOf = async (text: string) => explanationText(await explained(text), PLAIN);
 
-test('each leaf tells its value, source, age, pack and level', async () => {
+test('each leaf has its value, source, age, pack and level', async () => {
   expect(await linesOf('{{collector.memory.phys_used}} > {{parameters.critical}}')).toEqual([
     '{{collector.memory.phys_used}} > {{parameters.critical}} = True',
     '├─ {{collector.memory.phys_used}} = 94.2  ← percent, collector memory, 3 s ago, pack system',
@@ -39,7 +39,7 @@ test('each leaf tells its value, source, age, pack and level', async () => {
   ]);
 });
 
-test('what was not needed is marked, and what is missing says why', async () => {
+test('unevaluated nodes are marked, and missing values have a reason', async () => {
   expect(
     await linesOf(
       '({{parameters.critical}} > 1 or {{collector.redis.up}}) and not {{collector.x.y}}',
@@ -55,7 +55,7 @@ test('what was not needed is marked, and what is missing says why', async () => 
   ]);
 });
 
-test('a failure stands at its operation, with the values that led to it', async () => {
+test('a failure is attached to its operation, with its operands', async () => {
   expect(await linesOf('1 + ({{parameters.critical}} < {{collector.memory}})')).toEqual([
     '1 + ({{parameters.critical}} < {{collector.memory}}) = subexpression failed',
     '└─ ({{parameters.critical}} < {{collector.memory}}) = failed: column 5: a number < a dict: these values cannot be compared.',
@@ -64,7 +64,7 @@ test('a failure stands at its operation, with the values that led to it', async 
   ]);
 });
 
-test('an explanation is data that can be sent and kept', async () => {
+test('an explanation is serialisable', async () => {
   const explanation = await explained('len([1, {{parameters.critical}}]) if True else 2 ** 70');
   expect(JSON.parse(JSON.stringify(explanation))).toEqual(explanation);
   expect(explanation).toMatchObject({
@@ -85,7 +85,7 @@ test('an explanation is data that can be sent and kept', async () => {
   });
 });
 
-test('a value that is too large to be shown is cut, not refused', async () => {
+test('an oversized value is truncated, not rejected', async () => {
   const { outcome } = await explained("['x' * 1000] * 1000");
   expect(outcome).toMatchObject({ is: 'value' });
   expect(JSON.stringify(outcome).length).toBeLessThan(1_100_000);

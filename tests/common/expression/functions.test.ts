@@ -18,7 +18,7 @@ gossip_have_event_type compliance_get_state_of_rule hosting_driver_is_active has
 randomint_between shuffle hash file_hash_match string_upper string_lower string_split string_join
 get_donut get_horizontal_bar set_difference set_intersection reverse`.split(/\s+/);
 
-test('every function of the original is there', () => {
+test('every function of the original exists', () => {
   const names = FUNCTIONS.map(({ name }) => name);
   expect(ORIGINAL.filter((name) => !names.includes(name))).toEqual([]);
 });
@@ -38,7 +38,7 @@ describe.each(FUNCTIONS)('$name', ({ summary, returns, parameters, examples }) =
   });
 });
 
-test('the documentation is data, with a signature as one would write it', () => {
+test('the documentation is data, with a readable signature', () => {
   const docs = describeFunctions(FUNCTIONS);
   expect(JSON.parse(JSON.stringify(docs))).toEqual(docs);
   expect(docs.find(({ name }) => name === 'grep_file')?.signature).toBe(
@@ -63,7 +63,7 @@ test('a pack adds a function in one definition', () => {
   expect(() => functionTable([double, double])).toThrow('Duplicate function double.');
 });
 
-test('chance and time stay the same within one evaluation that asks the machine', async () => {
+test('random values and time are stable within an evaluation that queries the host', async () => {
   const around = surroundings();
   const functions = functionTable(FUNCTIONS);
   const program = createProgram('(random(), system_get_os(), now())', { functions, roots: ROOTS });
@@ -78,7 +78,7 @@ test('chance and time stay the same within one evaluation that asks the machine'
   expect(rolled).toHaveLength(1);
 });
 
-test('what functions of the original were called before is understood, and not listed', () => {
+test("the original's legacy function names work but are not listed", () => {
   const functions = functionTable(FUNCTIONS);
   expect(functions.get('get_os')).toBe(functions.get('system_get_os'));
   const names = describeFunctions(functions.values()).map(({ name }) => name);

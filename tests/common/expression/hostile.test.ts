@@ -6,7 +6,7 @@ import { hostileInputs, randomInput } from './hostile-inputs';
 /** Of processor time, for one input from text to value. */
 const MS_MAX = 50;
 
-test('more than 500 hostile inputs reach nothing, break nothing and hold up nobody', () => {
+test('over 500 hostile inputs cause no escape, crash or stall', () => {
   const inputs = hostileInputs();
   expect(inputs.length).toBeGreaterThan(500);
   expect(slowest(inputs).filter(({ ms }) => ms > MS_MAX)).toEqual([]);

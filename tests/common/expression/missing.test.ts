@@ -93,7 +93,7 @@ describe('a missing value', () => {
     ['{{parameters.absent|critical}}', '90'],
     ['{{parameters.warning|critical}}', '80'],
     ['{{parameters.a|b||7}}', '7'],
-  ])('leaves %s at %s', (expression, expected) => {
+  ])('lets %s evaluate to %s', (expression, expected) => {
     expect(shown(expression, around)).toBe(expected);
   });
 
@@ -103,7 +103,7 @@ describe('a missing value', () => {
     ['{{collector.memory.no||1}}', 'False'],
     ['{{collector.memory.zero||1}}', '0'],
     ['{{collector.memory.empty||1}}', "''"],
-  ])('is not what %s is: that is %s', (expression, expected) => {
+  ])('is distinct from %s, which is %s', (expression, expected) => {
     expect(shown(expression, around)).toBe(expected);
   });
 
@@ -141,7 +141,7 @@ describe('paths', () => {
     expect(shown(expression, around)).toBe(expected);
   });
 
-  test('what data say is never read as an expression', () => {
+  test('data is never evaluated as an expression', () => {
     expect(shown('{{variables.code}}', around)).toBe(`"{{parameters.critical}} or 1 ** 'x'"`);
   });
 });

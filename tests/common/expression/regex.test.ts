@@ -28,7 +28,7 @@ test.each([
   expect(() => matches(pattern, 'x')).toThrow(words);
 });
 
-describe('time grows with the text alone', () => {
+describe('matching time depends only on text length', () => {
   /** Each of them keeps JavaScript's own engine busy for longer than anybody waits. */
   const EVIL = [
     '(a+)+$',
@@ -52,7 +52,7 @@ describe('time grows with the text alone', () => {
     expect(Math.min(msOf(), msOf(), msOf())).toBeLessThan(50);
   });
 
-  test('a pattern of many states is not held against a long text', () => {
+  test('a pattern with many states is not run on a long text', () => {
     const long = `regexp_match('.{500}a{400}', 'a' * 60000)`;
     expect(() => shown(long, around)).toThrow(
       'the pattern is too large for a string of this length.',

@@ -11,7 +11,7 @@ test.each(PYTHON_RULES)('%j is %s', (expression, expected) => {
   expect(shown(expression)).toBe(expected);
 });
 
-test.each(PYTHON_REFUSES)('%j is refused with a place and a sentence', (expression) => {
+test.each(PYTHON_REFUSES)('%j is rejected with a position and a message', (expression) => {
   expect(() => shown(expression)).toThrow(/^column \d+: .+[.?]\n {2}/);
 });
 
@@ -102,7 +102,7 @@ function randomSum(luck: Chance): string {
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
 describe.skipIf(!hasPython)('the real python3', () => {
-  test('says the same of every rule', () => {
+  test('agrees on every rule', () => {
     const expressions = PYTHON_RULES.map(([expression]) => expression);
     expect(askPython(expressions)).toEqual(PYTHON_RULES.map(([, expected]) => expected));
   });
@@ -126,7 +126,7 @@ describe.skipIf(!hasPython)('the real python3', () => {
     expect(theirs.filter((each) => each !== null).length).toBeGreaterThan(1_500);
   });
 
-  test('refuses what is refused here', () => {
+  test('rejects the same expressions', () => {
     expect(askPython(PYTHON_REFUSES)).toEqual(PYTHON_REFUSES.map(() => null));
   });
 });

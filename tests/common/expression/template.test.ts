@@ -24,7 +24,7 @@ test.each([
   expect(filled(text)).toBe(expected);
 });
 
-test('a missing value leaves no half of a text', () => {
+test('a missing value produces no partial text', () => {
   expect(filled('zone::{{collector.none}}')).toEqual(new Missing('collector has no value “none”'));
 });
 

@@ -41,7 +41,7 @@ describe('whether a node is up', () => {
   });
 });
 
-describe('what peers together hold of a node', () => {
+describe('the combined peer view of a node', () => {
   const of =
     (isOfZone: boolean) =>
     (state: MemberState, count: number): PeerOpinion[] =>

@@ -11,7 +11,7 @@ const tree = new ZoneTree([
 const relayOf = (zone: string) => ({ zone, isRelay: true });
 const memberOf = (zone: string) => ({ zone, isRelay: false });
 
-test('a zone sees everything below it, of those above it the relays, and nothing beside it', () => {
+test('a zone sees all its subzones, the relays of its ancestors, and no siblings', () => {
   const zones = ['internet', 'lyon', 'paris', 'cabinet'];
   const seenFrom = (viewer: string) => ({
     members: zones.filter((zone) => tree.sees(viewer, memberOf(zone))),
@@ -29,7 +29,7 @@ test('a zone sees everything below it, of those above it the relays, and nothing
   });
 });
 
-test('an agent is told of the tree as far as it may see', () => {
+test('an agent receives only its visible part of the tree', () => {
   expect(tree.seenFrom('lyon')).toEqual([
     { name: 'internet', parent: null },
     { name: 'lyon', parent: 'internet' },
@@ -37,7 +37,7 @@ test('an agent is told of the tree as far as it may see', () => {
   ]);
 });
 
-test('of a tree that is wrong no more is believed than makes sense', () => {
+test('only the consistent part of an invalid tree is used', () => {
   const ring = new ZoneTree([
     { name: 'a', parent: 'b' },
     { name: 'b', parent: 'a' },

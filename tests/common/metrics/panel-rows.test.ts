@@ -11,14 +11,14 @@ const ROWS = [
 const shown = (series: Parameters<typeof panelRows>[0]['series']) =>
   panelRows({ series }, ROWS).map(({ row, label }) => [row.path, label]);
 
-test('a panel shows each series of its metric, called by what tells them apart', () => {
+test('a panel shows each series of its metric, named by its distinguishing labels', () => {
   expect(shown([{ metric: 'diskusage.pct_used', labels: {}, name: '' }])).toEqual([
     ['diskusage./.pct_used', '/'],
     ['diskusage./var.pct_used', '/var'],
   ]);
 });
 
-test('labels and paths choose one, which has the name that the panel gives it', () => {
+test('labels and paths select one series, named by the panel', () => {
   const all = { metric: 'cpustats.%user', labels: { cpu: 'cpu_all' }, name: 'user' };
   expect(shown([all, { path: 'diskusage./var.pct_used', name: '' }])).toEqual([
     ['cpustats.cpu_all.%user', 'user'],
@@ -26,6 +26,6 @@ test('labels and paths choose one, which has the name that the panel gives it', 
   ]);
 });
 
-test('what a node does not have has no line', () => {
+test('a metric that the node lacks has no line', () => {
   expect(shown([{ metric: 'redis.clients', labels: {}, name: 'clients' }])).toEqual([]);
 });

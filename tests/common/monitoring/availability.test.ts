@@ -6,7 +6,7 @@ const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 const NOW = 1_000 * DAY;
 
-test('work that was expected, and time in which nobody could see, do not count', () => {
+test('planned maintenance and unobserved time are excluded', () => {
   const [day] = availabilityOf(
     {
       node: [
@@ -27,7 +27,7 @@ test('work that was expected, and time in which nobody could see, do not count',
   expect(day).toEqual({ days: 1, ...hours });
 });
 
-test('a check says nothing while its node is down, and a warning is no outage', () => {
+test('a check is excluded while its node is down, and a warning is not an outage', () => {
   const node = [
     { fromMs: NOW - 24 * HOUR, state: 'live' },
     { fromMs: NOW - 4 * HOUR, state: 'down' },
@@ -40,7 +40,7 @@ test('a check says nothing while its node is down, and a warning is no outage', 
   expect(day).toMatchObject({ upMs: 18 * HOUR, downMs: 2 * HOUR, unknownMs: 4 * HOUR });
 });
 
-test.each([1, 2, 3])('counts what counting hour by hour gives (seed %i)', (seed) => {
+test.each([1, 2, 3])('matches an hour-by-hour reference count (seed %i)', (seed) => {
   const random = seededRandom(seed);
   const upTo = (limit: number) => Math.floor(random.next() * limit);
   const hours = 95 * 24;
@@ -63,7 +63,7 @@ test.each([1, 2, 3])('counts what counting hour by hour gives (seed %i)', (seed)
   expect(whole).toEqual({ days: 90, upMs, downMs, maintenanceMs, unknownMs });
 });
 
-test('a moment of an outage is never rounded away', () => {
+test('a brief outage is never rounded away', () => {
   expect(percentText(availablePercent({ upMs: 90 * DAY - 1, downMs: 1 }) ?? 0)).toBe('99.999 %');
   expect(availablePercent({ upMs: 0, downMs: 0 })).toBeNull();
 });

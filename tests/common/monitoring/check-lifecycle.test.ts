@@ -58,31 +58,31 @@ class Checked {
 }
 
 describe('attempts', () => {
-  test('a problem counts with the last attempt, and ok at once', () => {
+  test('a problem is confirmed on the last attempt, and OK immediately', () => {
     const check = new Checked({ attempts: 3 }).result('ok').result('critical').result('critical');
     expect(check.life).toMatchObject({ state: 'ok', soft: { state: 'critical', attempt: 2 } });
     expect(check.result('critical').life).toMatchObject({ state: 'critical', soft: null });
     expect(check.result('ok').states()).toEqual(['ok', 'critical', 'ok']);
   });
 
-  test('an ok between begins the count anew', () => {
+  test('an OK result resets the count', () => {
     const check = new Checked({ attempts: 2 }).result('ok').result('warning').result('ok');
     expect(check.result('warning').life).toMatchObject({ state: 'ok', soft: { attempt: 1 } });
   });
 
-  test('a worse problem of a check that has one counts at once', () => {
+  test('a confirmed problem worsens immediately', () => {
     const check = new Checked({ attempts: 3 });
     for (let at = 0; at < 3; at++) check.result('warning');
     expect(check.result('critical').life.state).toBe('critical');
   });
 
-  test('a first bad result leaves it pending until it counts', () => {
+  test('a first failure leaves the check pending until confirmed', () => {
     expect(new Checked({ attempts: 2 }).result('critical').life.state).toBe('pending');
   });
 });
 
 describe('for', () => {
-  test('a problem counts when it lasted, whatever the date does meanwhile', async () => {
+  test('a problem is confirmed after its duration, regardless of wall clock changes', async () => {
     const check = new Checked({ forMs: 120_000 }).result('ok').result('critical');
     check.clock.jumpWall(86_400_000);
     expect(check.result('critical').life.state).toBe('ok');
@@ -106,13 +106,13 @@ describe('a delay', () => {
     return Number.POSITIVE_INFINITY;
   }
 
-  test('holds for a problem and for its end, each as long as it says', async () => {
+  test('applies separately to a problem and its recovery', async () => {
     const check = new Checked({ delay: DELAY }).result('ok');
     expect(await waits(check, 'critical')).toBe(60);
     expect(await waits(check, 'ok')).toBe(120);
   });
 
-  test('grows while results change too soon, up to its maximum, and is as at first after a calm', async () => {
+  test('grows to its maximum under rapid changes and resets after a stable period', async () => {
     const check = new Checked({ delay: DELAY }).result('ok');
     expect(await waits(check, 'critical')).toBe(60);
     check.result('ok');
@@ -125,25 +125,25 @@ describe('a delay', () => {
   });
 });
 
-describe('recovery by a condition of its own', () => {
-  test('an ok that may not count yet leaves the problem as it was', () => {
+describe('a recovery condition', () => {
+  test('keeps the problem open on an OK result until it is met', () => {
     const check = new Checked().result('critical').result('ok', true);
     expect(check.life.state).toBe('critical');
     expect(check.result('ok').life.state).toBe('ok');
   });
 
-  test('holds fast through a time in which nothing is known', () => {
+  test('still applies after an unknown period', () => {
     const check = new Checked().result('warning').result('unknown').result('ok', true);
     expect(check.life.state).toBe('warning');
   });
 
-  test('never makes a problem of a check that has none', () => {
+  test('never raises a problem on a healthy check', () => {
     expect(new Checked().result('ok', true).life.state).toBe('ok');
   });
 });
 
-describe('silence', () => {
-  test('makes it stale once, and the next result counts at once', () => {
+describe('missing results', () => {
+  test('make the check stale once, and the next result applies immediately', () => {
     const check = new Checked({ attempts: 3 }).result('ok').silence(30_000);
     expect(check.life.state).toBe('ok');
     check.silence(30_001).silence(60_000);
@@ -213,8 +213,8 @@ const patience = fc.record({
 const delay = { upMs: 20_000, downMs: 40_000, multiplier: 2, maxMs: 90_000 };
 const policy = fc.oneof(patience, fc.constant({ delay }));
 
-describe('of any sequence', () => {
-  test('each change begins where the last one ended, and is a change', () =>
+describe('for any sequence', () => {
+  test('each transition starts from the previous state and changes it', () =>
     fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 80 }), policy, async (steps, given) => {
         const { events, life } = await live(steps as Step[], given, false);
@@ -230,7 +230,7 @@ describe('of any sequence', () => {
       { seed: 20_261, numRuns: 300 },
     ));
 
-  test('a clock that jumps makes no other states', () =>
+  test('clock jumps do not affect states', () =>
     fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), policy, async (steps, given) => {
         const steady = await live(steps as Step[], given, false);
@@ -240,7 +240,7 @@ describe('of any sequence', () => {
       { seed: 20_262, numRuns: 200 },
     ));
 
-  test('flapping begins and ends in turn', () =>
+  test('flapping starts and ends alternately', () =>
     fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 200 }), async (steps) => {
         const { events } = await live(steps as Step[], {}, false);
@@ -252,7 +252,7 @@ describe('of any sequence', () => {
       { seed: 20_263, numRuns: 100 },
     ));
 
-  test('a problem with a condition of recovery ends by that condition alone', () =>
+  test('a problem with a recovery condition resolves only by that condition', () =>
     fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), patience, async (steps, given) => {
         const check = await live(steps as Step[], given, false);

@@ -35,7 +35,7 @@ describe('perfdata', () => {
     ['a quote that never ends', "'a=1 b=2", ['b']],
     ['nothing', '', []],
     ['a value too large for a number', 'a=1e999 b=2', ['b']],
-  ])('passes over %s', (_what, text, labels) => {
+  ])('skips %s', (_what, text, labels) => {
     expect(parsePerfdata(text).map(({ label }) => label)).toEqual(labels);
   });
 
@@ -46,7 +46,7 @@ describe('perfdata', () => {
     expect(performance.now() - begun).toBeLessThan(timeLimit(1_000));
   });
 
-  test('units become those of metrics, and what nobody knows is a count', () => {
+  test('units map to metric units, and unknown units to a count', () => {
     expect(measureOf('us')).toEqual({ unit: 'ms', factor: 1e-3, kind: 'gauge' });
     expect(measureOf('KB')).toEqual({ unit: 'bytes', factor: 1e3, kind: 'gauge' });
     expect(measureOf('c')).toMatchObject({ kind: 'counter' });

@@ -9,12 +9,12 @@ describe('a command line', () => {
     ['a\\ b \\$x', ['a b', '$x']],
     ['a $b.c | d e$ f', ['a', '$b.c | d e$', 'f']],
     [`a '| ; & $(x)'`, ['a', '| ; & $(x)']],
-  ])('%s has the words of a shell', (text, words) => {
+  ])('%s is split as a shell would', (text, words) => {
     expect(splitArguments(text)).toEqual(words);
   });
 
   test.each(['a | b', 'a; b', 'a && b', 'a > b', 'a `b`', 'a $(b)', "a 'b", '', '  '])(
-    '%s is refused: it wants a shell, or names no program',
+    '%s is rejected: it needs a shell or names no program',
     (text) => {
       expect(splitArguments(text)).toEqual(expect.any(String));
     },
@@ -25,11 +25,11 @@ describe('macros', () => {
   const values: Record<string, string> = { host: 'a b; rm -rf /', 'x.y': '1' };
   const fill = (word: string) => fillMacros(word, (name) => values[name]);
 
-  test('stay one word, whatever their value', () => {
+  test('expand to one argument for any value', () => {
     expect(fill('-H=$host$,$x.y$')).toEqual({ text: '-H=a b; rm -rf /,1' });
   });
 
-  test('have a default, and are missed by name without one', () => {
+  test('use their default, or are reported by name if they have none', () => {
     expect(fill('$port | 80$')).toEqual({ text: '80' });
     expect(fill('$port$')).toEqual({ missing: 'port' });
     expect(fill('costs 5$')).toEqual({ text: 'costs 5$' });

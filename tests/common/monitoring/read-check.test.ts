@@ -14,8 +14,8 @@ function problem(text: string) {
   return 'problem' in found ? found.problem : undefined;
 }
 
-describe('a check of this project', () => {
-  test('has defaults for all that it need not say', () => {
+describe('a native check', () => {
+  test('has defaults for all optional fields', () => {
     expect(read('summary: CPU\ncritical_if: "{{collector.a.b}} > 90"')).toEqual({
       summary: 'CPU',
       group: null,
@@ -46,7 +46,7 @@ describe('a check of this project', () => {
     expect(read(`summary: x\nwarning_if: "1"\ndelay: ${text}`)).toMatchObject({ delay });
   });
 
-  test('runs a program by its words, and waits for heartbeats', () => {
+  test('supports a program argument list and heartbeats', () => {
     expect(read('summary: x\nrun: [check_ping, -p, 5]\ntimeout: 5s')).toMatchObject({
       way: { is: 'plugin', words: ['check_ping', '-p', '5'], timeoutMs: 5_000 },
     });
@@ -114,12 +114,12 @@ describe('a check of this project', () => {
     ],
     ['a shell', 'summary: x\nrun: "a | b"', ['run'], 'run'],
     ['nothing', '', [], 'expected object'],
-  ])('refuses %s, and says where', (_what, text, path, message) => {
+  ])('rejects %s with its position', (_what, text, path, message) => {
     expect(problem(text)).toMatchObject({ path, message: expect.stringContaining(message) });
   });
 });
 
-describe('a check of the original', () => {
+describe('an original-format check', () => {
   test('is read below check:, with outputs that are expressions', () => {
     const text = `
 check:
@@ -140,7 +140,7 @@ check:
     });
   });
 
-  test('has its script as words, with the macros of its other keys', () => {
+  test('splits its script into arguments, with macros from its other keys', () => {
     const text = `
 check:
   if_group: "*"
@@ -163,7 +163,7 @@ check:
     expect(read('service:\n  script: "true"')).toMatchObject({ way: { words: ['true'] } });
   });
 
-  test('says which line wants a shell', () => {
+  test('reports the line that needs a shell', () => {
     expect(problem('check:\n  script: "a; rm -rf /"')).toMatchObject({
       path: ['script'],
       message: expect.stringContaining('unquoted ; requires a shell'),

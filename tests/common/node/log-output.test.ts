@@ -33,7 +33,7 @@ const linesOf = (path: string) =>
     .map((line) => JSON.parse(line));
 
 describe('files', () => {
-  test('each part has its own, a JSON object a line, open to the owner alone', async () => {
+  test('each component has an owner-only file with one JSON object per line', async () => {
     const { log, close } = createLogOutput('agent', { ...options(), directory });
     log.info('agent started', { version: '1' });
     log.part('uplink').warn('server away', { reason: 'no route' });
@@ -53,7 +53,7 @@ describe('files', () => {
     expect(statSync(join(directory, 'agent.log')).mode & 0o777).toBe(0o600);
   });
 
-  test('they rotate by size, and only so many are kept', async () => {
+  test('rotate by size, up to a maximum count', async () => {
     const bounds = { fileSizeBytes: 4_000, filesKept: 2 };
     for (let round = 0; round < 12; round++) {
       const { log, close } = createLogOutput('agent', { ...options(), directory, ...bounds });
@@ -68,21 +68,21 @@ describe('files', () => {
     }
   });
 
-  test('what is written after the close is left out and harms nobody', async () => {
+  test('writes after close are ignored', async () => {
     const { log, close } = createLogOutput('agent', { ...options(), directory });
     await close();
     log.info('too late');
     expect(existsSync(join(directory, 'agent.log'))).toBe(false);
   });
 
-  test('a part cannot name a file elsewhere', () => {
+  test('a component name cannot escape the log directory', () => {
     const { log } = createLogOutput('agent', { ...options(), directory });
     expect(() => log.part('../../etc/cron')).toThrow('expected lower-case words');
   });
 });
 
 describe('the console', () => {
-  test('a person gets a short line', () => {
+  test('human output is a short line', () => {
     const screen = new Screen(true);
     const { log } = createLogOutput('agent', { ...options(), console: screen });
     log.part('uplink').warn('server away', { reason: 'no route', server: 'wss://a.example' });
@@ -91,7 +91,7 @@ describe('the console', () => {
     );
   });
 
-  test('a program gets JSON', () => {
+  test('machine output is JSON', () => {
     const screen = new Screen(false);
     const { log } = createLogOutput('agent', { ...options(), console: screen });
     log.error('it broke', { code: 7 });

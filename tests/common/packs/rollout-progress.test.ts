@@ -70,7 +70,7 @@ class Fleet {
 
 const bad = (key: string, rank = 0) => ({ key, rank, isSure: true, text: `${key} is critical` });
 
-test('one node, a tenth, and the rest, each after five minutes in which all was well', async () => {
+test('deploys to one node, a tenth, then the rest, each after five healthy minutes', async () => {
   const fleet = new Fleet(40);
   await fleet.look();
   expect(fleet.reached).toBe(1);
@@ -84,7 +84,7 @@ test('one node, a tenth, and the rest, each after five minutes in which all was 
   expect(fleet.rollout).toMatchObject({ state: 'done', wave: 3 });
 });
 
-test('a check that turns red on the first node takes everything back, and nobody else had it', async () => {
+test('a failing check on the first node rolls back before other nodes get the revision', async () => {
   const fleet = new Fleet(40);
   await fleet.run(MINUTE);
   fleet.change(fleet.first, { signs: [bad('check:linux.memory')] });
@@ -99,7 +99,7 @@ test('a check that turns red on the first node takes everything back, and nobody
   expect(fleet.rollout).toEqual(rollout);
 });
 
-test('what was wrong before is no fault of the revision, unless it gets worse', async () => {
+test('an existing problem is not attributed to the revision unless it worsens', async () => {
   const fleet = new Fleet(2);
   for (const nodeId of fleet.nodes.keys()) {
     fleet.change(nodeId, { signs: [bad('check:linux.disks', 1)] });
@@ -111,7 +111,7 @@ test('what was wrong before is no fault of the revision, unless it gets worse', 
   expect(fleet.rollout.state).toBe('undone');
 });
 
-test('a doubt holds the wave for as long as it lasts, and takes nothing from the time before', async () => {
+test('an unconfirmed problem pauses the wave without resetting its observation time', async () => {
   const fleet = new Fleet(3, { holdMs: MINUTE });
   await fleet.run(50 * SECOND);
   const doubt = { ...bad('check:linux.load', 1), isSure: false, text: 'linux.load may be warning' };
@@ -124,7 +124,7 @@ test('a doubt holds the wave for as long as it lasts, and takes nothing from the
   expect(fleet.reached).toBe(2);
 });
 
-test('a node that has yet to change by the revision is watched for the whole time after it has', async () => {
+test('a node with pending changes is observed for the full period after applying them', async () => {
   const fleet = new Fleet(2, { holdMs: MINUTE, waves: ['1', 'all'] });
   await fleet.run(50 * SECOND);
   const ahead = { ...bad('rule:shop.site.text', 1), isSure: false, isAhead: true };
@@ -137,7 +137,7 @@ test('a node that has yet to change by the revision is watched for the whole tim
   expect(fleet.reached).toBe(2);
 });
 
-test('a check that never has a result, such as a passive one, holds a wave for ten minutes', async () => {
+test('a check without results, such as a passive one, delays a wave for ten minutes', async () => {
   const fleet = new Fleet(2, { holdMs: MINUTE, waves: ['1', 'all'] });
   await fleet.look();
   const pending = { ...bad('check:backup.nightly', 4), isSure: false };
@@ -159,7 +159,7 @@ test.each([
     { revision: 5, presence: 'gone' as const },
     /stopped reporting after/,
   ],
-])('a node that %s takes everything back', async (_, change, reason) => {
+])('a node that %s triggers a rollback', async (_, change, reason) => {
   const fleet = new Fleet(10);
   await fleet.look();
   if (change.revision === 5) await fleet.look();
@@ -168,7 +168,7 @@ test.each([
   expect(fleet.rollout).toMatchObject({ state: 'undone', reason: expect.stringMatching(reason) });
 });
 
-test('a disk that is full for a moment takes nothing back', async () => {
+test('a briefly full disk triggers no rollback', async () => {
   const fleet = new Fleet(1, { holdMs: MINUTE });
   const full = { revision: 4, refusal: 'no space left on device' };
   await fleet.look();
@@ -182,7 +182,7 @@ test('a disk that is full for a moment takes nothing back', async () => {
   expect(fleet.rollout.nodes).toMatchObject([{ state: 'taken' }]);
 });
 
-test('an agent that knows nothing of packs is told after five minutes', async () => {
+test('an agent without pack support is reported after five minutes', async () => {
   const fleet = new Fleet(1);
   fleet.change('n0', { refused: 1 });
   await fleet.run(5 * MINUTE);
@@ -191,7 +191,7 @@ test('an agent that knows nothing of packs is told after five minutes', async ()
   expect(fleet.rollout).toMatchObject({ state: 'undone', reason: /did not apply/ });
 });
 
-test('who is away is queued, gets it when it is back, and is not waited for for ever', async () => {
+test('an offline node is queued, deploys on return and does not block indefinitely', async () => {
   const fleet = new Fleet(3, { waves: ['all'], holdMs: MINUTE, awayMs: 10 * MINUTE });
   fleet.change('n0', { presence: 'gone' });
   fleet.change('n1', { presence: 'gone' });
@@ -204,7 +204,7 @@ test('who is away is queued, gets it when it is back, and is not waited for for 
   expect(states).toEqual({ n0: 'taken', n1: 'expired', n2: 'taken' });
 });
 
-test('time in which no server looked proves nothing', async () => {
+test('server downtime does not count as observation time', async () => {
   const fleet = new Fleet(10);
   await fleet.run(MINUTE);
   fleet.clock.freeze(60 * MINUTE);
@@ -216,7 +216,7 @@ test('time in which no server looked proves nothing', async () => {
 });
 
 test.each([60 * MINUTE, -24 * 60 * MINUTE])(
-  'a node that was told of it is given its time, whatever passed (%i ms) while no server looked',
+  'a notified node gets its full timeout despite %i ms of server downtime',
   async (jumpMs) => {
     const fleet = new Fleet(3, { waves: ['all'], holdMs: MINUTE });
     fleet.change('n0', { presence: 'gone' });
@@ -234,7 +234,7 @@ test.each([60 * MINUTE, -24 * 60 * MINUTE])(
   },
 );
 
-test('paused, nobody else gets it, and what turns red is taken back all the same', async () => {
+test('a paused rollout reaches no more nodes but still rolls back on failure', async () => {
   const fleet = new Fleet(10, { holdMs: MINUTE });
   await fleet.run(30 * SECOND);
   fleet.rollout = { ...fleet.rollout, state: 'paused', reason: 'paused by Ada' };
@@ -246,7 +246,7 @@ test('paused, nobody else gets it, and what turns red is taken back all the same
   expect(fleet.rollout.state).toBe('undone');
 });
 
-test('waves are also zones and groups, and whoever is in none of them comes last', async () => {
+test('waves can be zones or groups, and unmatched nodes come last', async () => {
   const fleet = new Fleet(10, { waves: ['zone:lyon'], holdMs: MINUTE });
   await fleet.look();
   expect(fleet.rollout.nodes.map(({ nodeId }) => nodeId)).toEqual(['n0', 'n2', 'n4', 'n6', 'n8']);
@@ -254,7 +254,7 @@ test('waves are also zones and groups, and whoever is in none of them comes last
   expect(fleet.reached).toBe(10);
 });
 
-test('a wave is a number, a share, a group set or all; anything else is said with its place', () => {
+test('a wave is a number, percentage, group set or all; other values are rejected with a position', () => {
   const given = rolloutPlan.safeParse({ waves: ['1', '10%', 'linux & !db', 'linux &'] });
   expect(given.error?.issues).toMatchObject([
     { path: ['waves', 3], message: /column 8: expected/ },

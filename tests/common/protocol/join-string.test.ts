@@ -14,7 +14,7 @@ const JOIN = {
 };
 
 test.each(['192.0.2.7', 'ops.example.org', '2001:db8::7'])(
-  'a join string to %s is read back as it was written',
+  'a join string for %s round-trips',
   (host) => {
     const join = { ...JOIN, host };
     expect(parseJoinString(` ${formatJoinString(join)}\n`)).toEqual(join);
@@ -41,7 +41,7 @@ describe('a join string that cannot be used says why, and never quotes the secre
     }
   });
 
-  test('whatever it is given it throws an error of ours or returns', () => {
+  test('any input parses or throws an expected error', () => {
     fc.assert(
       fc.property(fc.string({ maxLength: 200 }), (text) => {
         try {
@@ -54,7 +54,7 @@ describe('a join string that cannot be used says why, and never quotes the secre
   });
 });
 
-test('the one-liner runs nothing before its last word, and has the secret in no argument of curl', () => {
+test('the one-liner runs nothing until complete, and keeps the secret out of curl arguments', () => {
   const joinString = formatJoinString(JOIN);
   const line = installCommand({ origin: 'https://192.0.2.7:7788', spkiPin: 'cGlu', joinString });
   expect(line).toBe(

@@ -24,11 +24,11 @@ const ORDERS: FallbackConfig = {
   ...{ routes: [route], silences: [silence], channels: [channel], roles: [], told: NOTHING_SAVED },
 };
 
-test('orders of the same version are taken as they are', () => {
+test('configuration of the same version is accepted unchanged', () => {
   expect(readFallbackConfig(ORDERS)).toEqual({ orders: ORDERS, unknown: [] });
 });
 
-test('what a later version asks for makes routes take more, and silences and channels nothing', () => {
+test('unknown newer options widen routes, and disable silences and channels', () => {
   const later = {
     ...ORDERS,
     weather: 'fine',
@@ -50,13 +50,13 @@ test('what a later version asks for makes routes take more, and silences and cha
   ]);
 });
 
-test('what is new and empty changes nothing', () => {
+test('unknown empty fields change nothing', () => {
   const matcher = { ...route.matcher, tags: [], site: '' };
   const later = { ...ORDERS, routes: [{ ...route, matcher, digest: null }] };
   expect(readFallbackConfig(later)).toEqual({ orders: ORDERS, unknown: [] });
 });
 
-test('of what are no orders at all it says where, and nothing of what stands there', () => {
+test('invalid configuration is reported by path, without its content', () => {
   const broken = { ...ORDERS, sourceName: 7, channels: [{ ...channel, id: '' }] };
   const { orders, unknown } = readFallbackConfig(broken);
   expect(orders).toBeUndefined();

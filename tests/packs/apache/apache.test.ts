@@ -12,7 +12,7 @@ const at = (port: number) =>
   packParameters('apache', { url: `http://127.0.0.1:${port}/server-status?auto` });
 
 describe('server-status', () => {
-  test('counts workers by what they do, and leaves slots out', () => {
+  test('counts workers by state and omits open slots', () => {
     const text = 'BusyWorkers: 4\nIdleWorkers: 3\nScoreboard: ___WWKG.....\n';
     expect(parseServerStatus(text)).toMatchObject({
       ...{ busyWorkers: 4, idleWorkers: 3, requests: undefined, connections: undefined },
@@ -25,13 +25,13 @@ describe('server-status', () => {
     '<html><title>Apache Status</title>',
     'BusyWorkers: 4\n',
     'BusyWorkers: x\nIdleWorkers: 1\n',
-  ])('is not %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseServerStatus(text)).toBeUndefined();
   });
 });
 
 describe('apache', () => {
-  test.each(['apache2', 'httpd'])('tells what the page of a real %s says', async (program) => {
+  test.each(['apache2', 'httpd'])('parses the status page of a real %s', async (program) => {
     await using server = await replay(ANSWER);
     const first = hostWith({ '/proc/7/comm': `${program}\n` });
     const outcome = await collectWith(at(server.port), apache, first, first.later(10_000));
@@ -46,14 +46,14 @@ describe('apache', () => {
     if (outcome.kind === 'data') flatten('apache', apache.shape, outcome.data);
   });
 
-  test('of which nothing runs is not knocked at', async () => {
+  test('is not queried if not running', async () => {
     await using server = await replay(ANSWER);
     const outcome = await collectWith(at(server.port), apache, hostWith({}));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
     expect(server.connections).toBe(0);
   });
 
-  test('whose status is hidden is told what to write where', async () => {
+  test('gives configuration advice if the status page is hidden', async () => {
     await using server = await replay('HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n');
     const host = hostWith({ '/proc/7/comm': 'apache2\n' });
     expect(await collectWith(at(server.port), apache, host)).toMatchObject({
@@ -69,7 +69,7 @@ describe('the checks of apache', () => {
     data: { apache: { available: 1, latency_ms: 2, idle_workers, busy_workers } },
   });
 
-  test('are quiet on a server at ease', async () => {
+  test('are OK on a healthy server', async () => {
     expect(await judgeShipped('apache.answers', workers(74, 1))).toMatchObject({ state: 'ok' });
     expect(await judgeShipped('apache.workers', workers(74, 1))).toMatchObject({
       state: 'ok',
@@ -77,7 +77,7 @@ describe('the checks of apache', () => {
     });
   });
 
-  test('warn when no worker is left, and are critical when nobody answers', async () => {
+  test('warn when no worker is free, and are critical without a response', async () => {
     expect(await judgeShipped('apache.workers', workers(0, 150))).toMatchObject({
       state: 'warning',
       output: expect.stringContaining('all 150 workers'),

@@ -19,7 +19,7 @@ const rules = files.flatMap((file) => {
   return 'problem' in read ? [] : read.rules.map((rule) => ({ ...rule, mode: read.mode }));
 });
 
-test('there are some sixty rules; each only looks, and says in words why it is there', () => {
+test('has about sixty rules, each audit-only with a rationale', () => {
   expect(faults.filter(({ pack }) => pack === 'baseline')).toEqual([]);
   expect(rules.length).toBeGreaterThanOrEqual(60);
   expect(new Set(rules.flatMap(({ title }) => title ?? [])).size).toBe(rules.length);

@@ -50,7 +50,7 @@ function answerTo(question: Buffer, addresses: readonly string[], code: number):
 }
 
 describe('dns', () => {
-  test('tells the answers of the server that it was to ask', async () => {
+  test('reports the answers of the configured server', async () => {
     await using server = await nameServer(['192.0.2.2', '192.0.2.1']);
     const words = `server=${server.at} expect=192.0.2.1`;
     expect(await probe(`shop.example ${words} name=shop`)).toMatchObject({
@@ -66,7 +66,7 @@ describe('dns', () => {
     });
   });
 
-  test('an answer without what was expected is down, and says what came instead', async () => {
+  test('an unexpected answer is down and is reported', async () => {
     await using server = await nameServer(['192.0.2.9']);
     const words = `server=${server.at} expect=192.0.2.1,192.0.2.2`;
     expect(await probe(`shop.example ${words} name=shop`)).toMatchObject({
@@ -79,7 +79,7 @@ describe('dns', () => {
     ['knows no such name', 3, /name not found\)$/],
     ['fails', 2, /server failure\)$/],
     ['refuses', 5, /query refused\)$/],
-  ])('a server that %s is told as that', async (_, code, reason) => {
+  ])('reports a server that %s', async (_, code, reason) => {
     await using server = await nameServer([], code);
     expect(await probe(`shop.example server=${server.at} name=shop`)).toMatchObject({
       targets: { shop: { up: 0 } },
@@ -87,14 +87,14 @@ describe('dns', () => {
     });
   });
 
-  test('a server that says nothing is given up after the time-out', async () => {
+  test('an unresponsive server times out', async () => {
     await using server = await nameServer([], 0, true);
     expect(await probe(`shop.example server=${server.at} timeout=200ms name=shop`)).toMatchObject({
       down: [`shop (A of shop.example via ${server.at}: request timed out)`],
     });
   });
 
-  test('asks nobody while nobody gave it a target', async () => {
+  test('sends nothing without a target', async () => {
     const outcome = await collectWith(packParameters('dns'), dns, hostWith({}));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
   });
@@ -113,7 +113,7 @@ describe('dns', () => {
   });
 });
 
-test('the checks of dns name what is down or slow', async () => {
+test('the dns checks name targets that are down or slow', async () => {
   const parameters = { targets: ['shop'] };
   const at = (data: object) => ({ data: { dns: { down: [], slow: [], ...data } }, parameters });
   expect(await judgeShipped('dns.answers', at({}))).toMatchObject({ state: 'ok' });
@@ -126,7 +126,7 @@ test('the checks of dns name what is down or slow', async () => {
   });
 });
 
-test('of many answers all count, and a few are told', async () => {
+test('all answers are counted, but only a few are reported', async () => {
   const many = Array.from({ length: 25 }, (_, n) => `192.0.2.${n}`);
   await using server = await nameServer(many);
   const words = `server=${server.at} expect=192.0.2.24 name=shop`;

@@ -52,7 +52,7 @@ async function dataOf(...hosts: Parameters<typeof collectWith>[2][]) {
 }
 
 describe('docker', () => {
-  test('tells what a real engine says of its containers', async () => {
+  test('reports the containers of a real engine', async () => {
     await using recorded = await engine((path) => RECORD[path]);
     const first = hostWith(RUNNING);
     expect(await dataOf(first, first.later(30_000))).toMatchObject({
@@ -85,7 +85,7 @@ describe('docker', () => {
     expect(podman.asked.filter((line) => !line.includes('/v1.41/'))).toEqual(['GET /_ping']);
   });
 
-  test('counts processor time in shares of one processor, and speeds of networks', async () => {
+  test('reports CPU usage relative to one CPU, and network rates', async () => {
     const stats = (seconds: number) => ({
       cpu_stats: { cpu_usage: { total_usage: seconds * 1e9 } },
       memory_stats: { usage: 900, limit: 1_000, stats: { inactive_file: 100 } },
@@ -118,7 +118,7 @@ describe('docker', () => {
     });
   });
 
-  test('a container that started again since the last look is restarting', async () => {
+  test('a container restarted since the last run is restarting', async () => {
     let restarts = 3;
     await using _ = await engine((path) => {
       if (!/^\/containers\/735.*\/json/.test(path)) return RECORD[path];
@@ -131,7 +131,7 @@ describe('docker', () => {
     });
   });
 
-  test('an engine that tells nothing of its containers one by one is available all the same', async () => {
+  test('an engine without per-container details is still available', async () => {
     await using _ = await engine((path) =>
       /^\/containers\/\w+\//.test(path) ? undefined : RECORD[path],
     );
@@ -141,7 +141,7 @@ describe('docker', () => {
     });
   });
 
-  test('something else behind the socket is no engine', async () => {
+  test('another service on the socket is not taken for an engine', async () => {
     await using _ = await engine(() => 'hello');
     expect(await dataOf(hostWith(RUNNING))).toEqual({
       available: 0,
@@ -149,7 +149,7 @@ describe('docker', () => {
     });
   });
 
-  test('a proxy that lets too little through is told what to let through', async () => {
+  test('a restrictive proxy produces advice on what to allow', async () => {
     await using _ = await engine(() => 'no', 403);
     expect(await collectWith(parameters, docker, hostWith(RUNNING))).toMatchObject({
       kind: 'missing-configuration',
@@ -158,14 +158,14 @@ describe('docker', () => {
     });
   });
 
-  test('a socket that systemd holds for an engine that does not run is not asked', async () => {
+  test('the systemd activation socket of a stopped engine is not queried', async () => {
     await using sleeping = await engine((path) => RECORD[path]);
     const outcome = await collectWith(parameters, docker, hostWith({ [socket]: '' }));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
     expect(sleeping.asked).toEqual([]);
   });
 
-  test('an address is asked in place of the socket', async () => {
+  test('a configured address replaces the socket', async () => {
     const server = createServer((request, response) => {
       response.end(JSON.stringify(RECORD[request.url?.replace('/engine', '') ?? '']));
     }).listen(0, '127.0.0.1');
@@ -190,11 +190,11 @@ describe('a container', () => {
     ['Up 2 seconds (health: starting)', 'starting'],
     ['Up 3 hours', 'none'],
     ['Exited (1) 2 days ago', 'none'],
-  ])('of which the list says %j is %s', (Status, health) => {
+  ])('listed as %j is %s', (Status, health) => {
     expect(healthOf({ Status })).toBe(health);
   });
 
-  test('is called by its own name, not by the links of others to it', () => {
+  test('uses its own name, not a link alias', () => {
     const Id = '735fe74e706025adf218';
     expect(containerName({ Id, Names: ['/other/alias', '/web'] })).toBe('web');
     expect(containerName({ Id, Names: null })).toBe('735fe74e7060');
@@ -211,7 +211,7 @@ describe('the checks of docker', () => {
     },
   });
 
-  test('are quiet on a machine whose containers are well', async () => {
+  test('are OK when all containers are healthy', async () => {
     for (const id of ['answers', 'containers', 'memory']) {
       expect(await judgeShipped(`docker.${id}`, at({})), id).toMatchObject({ state: 'ok' });
     }

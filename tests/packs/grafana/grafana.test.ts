@@ -64,12 +64,12 @@ const given = (url: string) => ({
   server_token: 'ours',
 });
 
-test('nothing is sent until somebody says where to', async () => {
+test('nothing is sent until a destination is configured', async () => {
   using bench = listenerBench(grafana, packParameters('grafana'));
   expect(await bench.run()).toMatchObject({ state: 'not-eligible' });
 });
 
-test('both data sources are made once, and mended when somebody changed them', async () => {
+test('both data sources are created once and restored if modified', async () => {
   using api = await grafanaApi('glsa_1');
   using bench = listenerBench(grafana, packParameters('grafana', given(api.url)));
   expect(await bench.run()).toMatchObject({ state: 'ok', reason: '' });
@@ -90,7 +90,7 @@ test('both data sources are made once, and mended when somebody changed them', a
   expect(bench.values()).toMatchObject({ 'grafana.data_sources': 2, 'grafana.written': 1 });
 });
 
-test('a new token of ours is written though Grafana never shows the old one', async () => {
+test('a new token is written although Grafana never returns the old one', async () => {
   using api = await grafanaApi('glsa_1');
   using bench = listenerBench(grafana, packParameters('grafana', given(api.url)));
   await bench.run();
@@ -101,7 +101,7 @@ test('a new token of ours is written though Grafana never shows the old one', as
   });
 });
 
-test('what is missing, and a token that is not accepted, is said; no secret is', async () => {
+test('missing settings and a rejected token are reported without secrets', async () => {
   using api = await grafanaApi('another');
   using bench = listenerBench(grafana, packParameters('grafana', given(api.url)));
   const refused = await bench.run();

@@ -27,7 +27,7 @@ test.each(['a', 'a nan 1', 'a 1 now', 'a 1 2 3', '... 1 2', 'a;b 1 2', '17000000
   },
 );
 
-test('whatever is sent is refused or has a finite value', () => {
+test('any input is rejected or has a finite value', () => {
   const piece = fc.oneof(fc.constantFrom(' ', ';', '=', '1', '-1', 'e', '.'), fc.string());
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {

@@ -24,13 +24,13 @@ async function opened(more: Parameters<typeof packParameters>[1] = {}) {
   return { bench, seconds, counts };
 }
 
-test('nothing listens until somebody says so', async () => {
+test('the listener is disabled by default', async () => {
   using bench = listenerBench(graphite, packParameters('graphite'));
   expect(await bench.run()).toMatchObject({ state: 'not-eligible' });
   expect(packParameters('graphite').text('address')).toBe('127.0.0.1');
 });
 
-test('lines over TCP and UDP become samples at the times that they came with', async () => {
+test('TCP and UDP lines become samples with their own timestamps', async () => {
   const { bench, seconds, counts } = await opened();
   using _ = bench;
   const { socket, ended } = connection(bench.port());
@@ -52,7 +52,7 @@ test('lines over TCP and UDP become samples at the times that they came with', a
   ]);
 });
 
-test('a value holds for expressions until it is old, and is told once', async () => {
+test('a value is visible to expressions until stale, and is reported once', async () => {
   const { bench, seconds, counts } = await opened({ idle_minutes: 10 });
   using _ = bench;
   await sendPackets(bench.port(), [`web.cpu 2 ${seconds}\nweb.cpu 1 ${seconds - 60}`]);
@@ -66,7 +66,7 @@ test('a value holds for expressions until it is old, and is told once', async ()
   expect(bench.values()).not.toHaveProperty(['graphite.metrics.web.cpu']);
 });
 
-test('a value of yesterday or of tomorrow is refused', async () => {
+test('a value dated yesterday or tomorrow is rejected', async () => {
   const { bench, seconds, counts } = await opened();
   using _ = bench;
   const day = 86_400;
@@ -75,7 +75,7 @@ test('a value of yesterday or of tomorrow is refused', async () => {
   expect(bench.values()['graphite.refused.wrong_time']).toBe(2);
 });
 
-test('who speaks pickle is told what to do, and hung up on', async () => {
+test('a pickle client is disconnected, with advice', async () => {
   const { bench, counts } = await opened();
   using _ = bench;
   const { socket, ended } = connection(bench.port());
@@ -90,7 +90,7 @@ test('who speaks pickle is told what to do, and hung up on', async () => {
   await counts('refused.not_supported', 1);
 });
 
-test('a line without an end is not waited for', async () => {
+test('an endless line is not buffered indefinitely', async () => {
   const { bench, counts } = await opened();
   using _ = bench;
   const { socket, ended } = connection(bench.port());
@@ -99,7 +99,7 @@ test('a line without an end is not waited for', async () => {
   await counts('refused.too_long', 1);
 });
 
-test('one sender holds 64 connections, and those that say nothing end', async () => {
+test('a sender is limited to 64 connections, and idle ones are closed', async () => {
   const { bench, counts } = await opened();
   using _ = bench;
   const connections = Array.from({ length: 64 }, () => connection(bench.port()));

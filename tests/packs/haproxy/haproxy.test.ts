@@ -33,27 +33,27 @@ describe('show stat', () => {
     expect(lines?.[0]?.number('no such column')).toBeUndefined();
   });
 
-  test('may have commas and quotes in what a check said', () => {
+  test('allows commas and quotes in check output', () => {
     const lines = parseShowStat(`${HEADING}\nshop,web-1,3,DOWN,"said ""no"", twice",2,\n`);
     expect(lines).toMatchObject([{ kind: 'server', status: 'DOWN' }]);
   });
 
-  test('leaves lines out that are cut off or of another kind', () => {
+  test('skips truncated lines and other line types', () => {
     expect(parseShowStat(`${HEADING}\nshop,web\n,,,,,\nshop,sock-1,0,OPEN,,3,\n`)).toEqual([]);
   });
 
-  test.each(['', 'Unknown command\n', 'pxname,svname\n'])('is not %j', (text) => {
+  test.each(['', 'Unknown command\n', 'pxname,svname\n'])('rejects %j', (text) => {
     expect(parseShowStat(text)).toBeUndefined();
   });
 
-  test('show info is not any text with colons', () => {
+  test('show info rejects arbitrary text with colons', () => {
     expect(parseShowInfo('Name: x\n')).toBeUndefined();
     expect(parseShowInfo('Version: 2.6\nUptime_sec: 4\n')?.number('Uptime_sec')).toBe(4);
   });
 });
 
 describe('haproxy', () => {
-  test('tells what a real one says of itself, its proxies and servers', async () => {
+  test('reports the process, proxies and servers of a real instance', async () => {
     await using _ = await replay(ANSWER, socket);
     const first = hostWith(RUNNING);
     const outcome = await collectWith(parameters, haproxy, first, first.later(10_000));
@@ -70,7 +70,7 @@ describe('haproxy', () => {
     if (outcome.kind === 'data') flatten('haproxy', haproxy.shape, outcome.data);
   });
 
-  test('with thousands of servers tells a bounded number, and says so', async () => {
+  test('limits thousands of servers and reports the truncation', async () => {
     const [head = '', ...lines] = ANSWER.split('\n');
     const server = lines.find((line) => line.startsWith('shop,web-1')) ?? '';
     const many = Array.from({ length: 3_000 }, (_, n) => server.replace('web-1', `web-${n}`));
@@ -82,7 +82,7 @@ describe('haproxy', () => {
     expect(outcome.data).toMatchObject({ left_out: ['servers: more than 150'] });
   });
 
-  test('without a stats socket is told what to write where', async () => {
+  test('gives configuration advice without a stats socket', async () => {
     const host = hostWith({ '/proc/7/comm': 'haproxy\n' });
     expect(await collectWith(parameters, haproxy, host)).toMatchObject({
       kind: 'missing-configuration',
@@ -90,12 +90,12 @@ describe('haproxy', () => {
     });
   });
 
-  test('of which nothing is there is not eligible', async () => {
+  test('is not eligible if absent', async () => {
     const outcome = await collectWith(parameters, haproxy, hostWith({}));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
   });
 
-  test('that answers something else does not count as one that answers', async () => {
+  test('is not counted as responding after an invalid response', async () => {
     await using _ = await replay('Permission denied\n', socket);
     expect(await collectWith(parameters, haproxy, hostWith(RUNNING))).toMatchObject({
       data: { available: 0, problem: `${socket} did not return an HAProxy response` },
@@ -108,14 +108,14 @@ describe('the checks of haproxy', () => {
     data: { haproxy: { available: 1, backends_down: [], servers_down: [], ...data } },
   });
 
-  test('are quiet on a proxy at ease', async () => {
+  test('are OK on a healthy proxy', async () => {
     const data = at({ connections: 12, connections_used_percent: 0.6 });
     for (const id of ['answers', 'servers', 'connections']) {
       expect(await judgeShipped(`haproxy.${id}`, data), id).toMatchObject({ state: 'ok' });
     }
   });
 
-  test('name the server that is down, and the backend that nobody answers for', async () => {
+  test('name a down server and a backend without live servers', async () => {
     const servers_down = ['shop/web-2'];
     expect(await judgeShipped('haproxy.servers', at({ servers_down }))).toMatchObject({
       state: 'warning',

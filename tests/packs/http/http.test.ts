@@ -65,7 +65,7 @@ const site: RequestListener = (request, response) => {
 };
 
 describe('http', () => {
-  test('tells of an address that answers how long each step took', async () => {
+  test('reports the duration of each request phase', async () => {
     await using server = await serving(site);
     const told = await probe(
       `http://localhost:${server.port}/ok?token=hush expect=200 contains="is well"`,
@@ -99,7 +99,7 @@ describe('http', () => {
     expect(down).toEqual([expect.stringMatching(reason)]);
   });
 
-  test('follows a redirection only when it is told to', async () => {
+  test('follows redirects only if configured', async () => {
     await using server = await serving(site);
     const asked: string[] = [];
     const elsewhere: RequestListener = (request, response) => {
@@ -121,14 +121,14 @@ describe('http', () => {
     expect(asked).toEqual([]);
   });
 
-  test('reads a megabyte of an answer without an end', async () => {
+  test('reads one megabyte of an endless response', async () => {
     await using server = await serving(site);
     const { targets } = await probe(`http://127.0.0.1:${server.port}/endless name=endless`);
     expect(targets.endless).toMatchObject({ up: 1 });
     expect(targets.endless?.size_bytes).toBeLessThan(1_048_576 + 65_537);
   });
 
-  test('one that is down leaves the others up', async () => {
+  test('a down target does not affect others', async () => {
     await using server = await serving(site);
     const { targets, down } = await probe(
       'http://127.0.0.1:1/ name=gone',
@@ -138,7 +138,7 @@ describe('http', () => {
     expect(down).toEqual(['gone (cannot connect to http://127.0.0.1:1/: connection refused)']);
   });
 
-  test('of a certificate that is not trusted says so, unless it may be any', async () => {
+  test('reports an untrusted certificate unless verification is disabled', async () => {
     const validFromMs = Date.now() - 1_000;
     const order = { name: 'localhost', validFromMs, validToMs: validFromMs + 86_400_000 };
     const { cert, key } = await makeCertificate(order);
@@ -150,7 +150,7 @@ describe('http', () => {
     expect(targets.any).toMatchObject({ up: 1, status: 200, tls_ms: expect.any(Number) });
   });
 
-  test('slow ones are named with the time that they took', async () => {
+  test('names slow targets with their durations', async () => {
     await using server = await serving((_, response) => {
       setTimeout(() => response.end('late'), 60);
     });
@@ -159,7 +159,7 @@ describe('http', () => {
     expect(slow).toEqual([expect.stringMatching(/^shop \(\d+ ms, 50 ms or more\)$/)]);
   });
 
-  test('asks nobody while nobody gave it a target', async () => {
+  test('sends nothing without a target', async () => {
     const outcome = await collectWith(packParameters('http'), http, hostWith({}));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
   });
@@ -182,7 +182,7 @@ describe('a target of http', () => {
     );
   });
 
-  test('is called by host and path, and never by its query', () => {
+  test('is named by host and path, without the query', () => {
     const names = readHttpTargets(
       ['https://a.example/?q=1', 'http://b.example:81/x/y?z=1'],
       0,
@@ -213,7 +213,7 @@ describe('the checks of http', () => {
     });
   });
 
-  test('are quiet while all is well, and name what is not', async () => {
+  test('are OK for healthy targets and name failing ones', async () => {
     expect(await judgeShipped('http.answers', at({}))).toMatchObject({ state: 'ok' });
     expect(await judgeShipped('http.slow', at({}))).toMatchObject({ state: 'ok' });
     const down = ['shop (returned HTTP 500)', 'mail (connection refused)'];

@@ -23,7 +23,7 @@ const V2 = {
 };
 
 describe('cgroup', () => {
-  test('tells a container of version 2 its limits and what it uses', async () => {
+  test('reports the limits and usage of a cgroup v2 container', async () => {
     const first = hostWith(V2);
     const later = first.later(10_000, {
       '/sys/fs/cgroup/cpu.stat':
@@ -59,7 +59,7 @@ describe('cgroup', () => {
     });
   });
 
-  test('on a machine without limits of its own it tells of the group of the agent', async () => {
+  test("reports the agent's cgroup on a host without limits", async () => {
     expect(await dataFrom(cgroup, recordedHost('rhel-7-bare'))).toMatchObject({
       path: '/system.slice/opsbro.service',
       memory: { limit_bytes: 268_435_456 },
@@ -83,7 +83,7 @@ describe('cgroup', () => {
     expect(cpuacct?.folder).toBe('/sys/fs/cgroup/cpuacct/agent');
   });
 
-  test('a container that sees its own part of the hierarchy alone finds it', () => {
+  test('finds the cgroup of a container that sees only its subtree', () => {
     const host = hostWith({
       '/proc/self/mountinfo':
         '30 1 0:30 /docker/abc /sys/fs/cgroup/memory ro - cgroup cgroup rw,memory\n',
@@ -93,7 +93,7 @@ describe('cgroup', () => {
     expect(boundingCgroups(host).memory?.folder).toBe('/sys/fs/cgroup/memory');
   });
 
-  test('the top of version 2 on a plain machine has nothing to tell', async () => {
+  test('the v2 root on a plain host has no data', async () => {
     const host = hostWith({
       '/proc/self/mountinfo': V2['/proc/self/mountinfo'],
       '/proc/self/cgroup': '0::/\n',
@@ -103,8 +103,8 @@ describe('cgroup', () => {
   });
 });
 
-describe('what the kernel writes', () => {
-  test('"no limit" is told in three ways', () => {
+describe('kernel formats', () => {
+  test('recognises three forms of "no limit"', () => {
     for (const text of ['max\n', '-1\n', '9223372036854771712\n', '']) {
       expect(parseLimit(text)).toBeUndefined();
     }
@@ -112,7 +112,7 @@ describe('what the kernel writes', () => {
     expect(parseLimit('4096\n')).toBe(4_096);
   });
 
-  test.each(['', 'max 100000', '100000', '100000 0', 'x y'])('%j is no quota', (text) => {
+  test.each(['', 'max 100000', '100000', '100000 0', 'x y'])('%j is not a quota', (text) => {
     expect(parseCpuMax(text)).toBeUndefined();
   });
 
@@ -128,7 +128,7 @@ describe('what the kernel writes', () => {
     expect(v2).toBe('/x');
   });
 
-  test('lines that are not a name and a number are passed over', () => {
+  test('skips lines that are not a name and a number', () => {
     expect(Object.fromEntries(parseFlatKeys('a 1\nb\nc x\n\nd 2 3\ne 4'))).toEqual({ a: 1, e: 4 });
   });
 });

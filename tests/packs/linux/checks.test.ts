@@ -14,7 +14,7 @@ const tree = loadPackTree({
   judges: { checks: validateCheck(language) },
 });
 
-test('the shipped packs have no faults', () => {
+test('the bundled packs have no errors', () => {
   expect(tree.faults).toEqual([]);
 });
 
@@ -46,13 +46,13 @@ describe('the checks of the pack linux', () => {
     );
   };
 
-  test.each(files)('$name is quiet on a machine at ease', async (file) => {
+  test.each(files)('$name is OK on a healthy host', async (file) => {
     const found = await judge(file, machine(10));
     expect(found).toMatchObject({ state: 'ok', output: expect.stringMatching(/\d/) });
   });
 
   test.each(files)(
-    '$name is critical on a machine at its end, and says the value',
+    '$name is critical on an exhausted host and reports the value',
     async (file) => {
       const found = await judge(file, machine(99.5));
       expect(found.state).toBe('critical');
@@ -60,7 +60,7 @@ describe('the checks of the pack linux', () => {
     },
   );
 
-  test.each(files)('$name is unknown where nothing is known', async (file) => {
+  test.each(files)('$name is unknown without data', async (file) => {
     expect((await judge(file, {})).state).toBe('unknown');
   });
 });

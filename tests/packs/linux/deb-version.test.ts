@@ -34,7 +34,7 @@ describe('Debian versions', () => {
     expect(compareDebVersions(a, b)).toBe(0);
   });
 
-  test.each([':', '-', 'x:1', '~', '\0', 'é', '9'.repeat(500)])('%j has a place, too', (odd) => {
+  test.each([':', '-', 'x:1', '~', '\0', 'é', '9'.repeat(500)])('%j can also be ordered', (odd) => {
     const there = Math.sign(compareDebVersions(odd, '1'));
     expect(there + Math.sign(compareDebVersions('1', odd))).toBe(0);
   });

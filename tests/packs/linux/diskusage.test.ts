@@ -53,13 +53,13 @@ describe('the table of mounts', () => {
     '36 35 8:1 / / rw',
     '36 35 8:1 - ext4',
     '1 2 3 4 relative rw - a b c',
-  ])('passes over %j', (text) => {
+  ])('skips %j', (text) => {
     expect(parseMountinfo(text)).toEqual([]);
   });
 });
 
-describe('which mounts count', () => {
-  test('file systems that the kernel makes up, images and container layers do not', () => {
+describe('mount selection', () => {
+  test('excludes pseudo file systems, images and container layers', () => {
     const text = mountinfo(
       '8:1 / / ext4 /dev/sda1',
       '0:5 / /proc proc proc',
@@ -82,7 +82,7 @@ describe('which mounts count', () => {
     expect(pointsOf(text)).toEqual(['/srv']);
   });
 
-  test('in a container the layer that is the root stays, and single files do not count', () => {
+  test("keeps a container's root layer and excludes single-file mounts", () => {
     const text = mountinfo(
       '0:60 / / overlay overlay',
       '8:1 /docker/hosts /etc/hosts ext4 /dev/sda1',
@@ -99,7 +99,7 @@ describe('which mounts count', () => {
     expect(mounts.map(({ source }) => source)).toEqual(['/dev/sdb1']);
   });
 
-  test('network file systems come last and never more than a bounded number is asked', () => {
+  test('network file systems come last, and the number queried is bounded', () => {
     const many = Array.from(
       { length: 500 },
       (_, n) => `9:${n} / /srv/volumes/${n} ext4 /dev/x${n}`,
@@ -113,7 +113,7 @@ describe('which mounts count', () => {
 });
 
 describe('space', () => {
-  test('is counted as df does: used of used and available', () => {
+  test('is computed as in df: used / (used + available)', () => {
     expect(usageOf(space)).toEqual({
       total: 1_000,
       used: 600,
@@ -125,7 +125,7 @@ describe('space', () => {
     });
   });
 
-  test('has no percentage of files where files have no limit, and none at all without a size', () => {
+  test('has no inode percentage without an inode limit, and no percentages without a size', () => {
     expect(usageOf({ ...space, files: 0, freeFiles: 0 })?.files_pct_used).toBeUndefined();
     expect(usageOf({ ...space, totalBytes: 0 })).toBeUndefined();
   });
@@ -145,7 +145,7 @@ describe('diskusage', () => {
     });
   });
 
-  test('a dead mount says so and takes nothing from the others', async () => {
+  test('a hung mount is reported and does not affect others', async () => {
     const text = mountinfo('8:1 / / ext4 /dev/sda1', '0:70 / /net nfs4 files:/export');
     const host = {
       ...hostWith({ '/proc/self/mountinfo': text }),

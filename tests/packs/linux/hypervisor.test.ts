@@ -13,7 +13,7 @@ function dmi(vendor: string, product: string) {
 }
 
 describe('hypervisor', () => {
-  test('a recorded machine of metal is not virtual', async () => {
+  test('a recorded bare-metal host is not virtual', async () => {
     expect(await dataFrom(hypervisor, recordedHost('rhel-7-bare'))).toEqual({
       hypervisor: 'none',
       container: 'none',
@@ -74,7 +74,7 @@ describe('hypervisor', () => {
     ['wsl', { '/proc/sys/kernel/osrelease': '5.15.90.1-microsoft-standard-WSL2\n' }],
     ['docker', { '/proc/1/cgroup': '4:memory:/docker/0123456789ab\n' }],
     ['none', { '/proc/1/cgroup': '0::/init.scope\n' }],
-  ])('finds a container of %s', async (name, files) => {
+  ])('detects a %s container', async (name, files) => {
     expect(await dataFrom(hypervisor, hostWith(files))).toMatchObject({ container: name });
   });
 
@@ -92,18 +92,18 @@ describe('hypervisor', () => {
     ['oracle-cloud', { [`${DMI}/chassis_asset_tag`]: 'OracleCloud.com\n' }],
     ['none', dmi('Hetzner Lookalike', 'vServer')],
     ['none', {}],
-  ])('finds the hoster %s', async (name, files) => {
+  ])('detects the hosting provider %s', async (name, files) => {
     expect(await dataFrom(hypervisor, hostWith(files))).toMatchObject({ hosting: name });
   });
 
   test.each(['debian-12-vm', 'debian-11-qemu', 'alpine-3.19-container', 'rhel-7-bare'])(
-    'the recorded machine %s bears no hoster’s mark',
+    'the recorded host %s has no hosting provider',
     async (name) => {
       expect(await dataFrom(hypervisor, recordedHost(name))).toMatchObject({ hosting: 'none' });
     },
   );
 
-  test('a machine made from the files of a container is none', async () => {
+  test('a host built from a container image is not a container', async () => {
     const host = hostWith({
       '/.dockerenv': '',
       '/proc/2/comm': 'kthreadd\n',
@@ -112,14 +112,14 @@ describe('hypervisor', () => {
     expect(await dataFrom(hypervisor, host)).toMatchObject({ container: 'none' });
   });
 
-  test('is not eligible where there is no Linux', async () => {
+  test('is not eligible outside Linux', async () => {
     const outcome = await collectFrom(hypervisor, hostWith({}, { platform: 'darwin' }));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
   });
 });
 
-describe('what the parsers make of nonsense', () => {
-  test('is nothing', () => {
+describe('malformed parser input', () => {
+  test('yields nothing', () => {
     expect(parseContainerVariable('xcontainer=lxc\0')).toBeUndefined();
     expect(containerOfCgroups('garbage\n')).toBeUndefined();
     expect(hypervisorOfDmi({ vendor: '', product: '', board: '', bios: '' })).toBeUndefined();

@@ -8,7 +8,7 @@ describe('loadaverage', () => {
     expect(data).toEqual({ load1: 1.92, load5: 1.4, load15: 1.21 });
   });
 
-  test('fails with the file and what was in it when that is gone or damaged', async () => {
+  test('a missing or corrupt file fails with its path and content', async () => {
     const empty = recordedHost('rhel-7-bare', { '/proc/loadavg': '' });
     await expect(collectFrom(loadaverage, empty)).rejects.toThrow('/proc/loadavg: expected');
   });

@@ -67,7 +67,7 @@ describe('an LZ4 frame', () => {
     expect(await unpack(bytes, 7)).toBe(text);
   });
 
-  test('that is cut off is refused, wherever it is cut', async () => {
+  test('is rejected if truncated at any point', async () => {
     for (const length of [0, 3, 5, 9, 40, LINKED.length - 9]) {
       await expect(unpack(LINKED.subarray(0, length), 64)).rejects.toThrow('truncated');
     }
@@ -94,7 +94,7 @@ describe('a block', () => {
     return Buffer.from(buffer.subarray(0, end)).toString();
   };
 
-  test('repeats what a match reaches back to, itself included', () => {
+  test('copies back-references, including overlapping ones', () => {
     expect(unpacked([0x21, 0x61, 0x62, 2, 0, 0x10, 0x63])).toBe('abababac');
   });
 
@@ -108,7 +108,7 @@ describe('a block', () => {
     expect(() => unpacked(bytes)).toThrow('LZ4');
   });
 
-  test('of random bytes ends or is refused, and never writes outside of its buffer', () => {
+  test('of random bytes terminates or is rejected, and never writes outside its buffer', () => {
     let state = 7;
     const random = () => {
       state = (state * 48_271) % 2_147_483_647;

@@ -48,7 +48,7 @@ describe('pending updates', () => {
     expect(await updatesOf({ [STATUS]: status, [MAIN]: list })).toEqual(['bash 5.2-3']);
   });
 
-  test('are told apart by architecture, and one for all belongs to the machine', async () => {
+  test('are distinguished by architecture, and "all" counts as native', async () => {
     const status = [
       DPKG,
       installed('libc6', '2.36-1'),
@@ -61,7 +61,7 @@ describe('pending updates', () => {
     expect(await updatesOf({ [STATUS]: status, [MAIN]: list })).toEqual(['tzdata 2024b']);
   });
 
-  test('leave out what is not wholly installed', async () => {
+  test('exclude partially installed packages', async () => {
     const status = [
       DPKG,
       installed('gone', '1', 'deinstall ok config-files'),
@@ -71,7 +71,7 @@ describe('pending updates', () => {
     expect(await updatesOf({ [STATUS]: status, [MAIN]: list })).toEqual([]);
   });
 
-  test('come from backports only for what came from there', async () => {
+  test('use backports only for packages installed from there', async () => {
     const status = [DPKG, installed('nginx', '1.22-9'), installed('git', '2.43-1~bpo12+1')].join(
       '\n',
     );
@@ -87,7 +87,7 @@ describe('pending updates', () => {
     expect(await updatesOf(files)).toEqual(['git 2.45-1~bpo12+1']);
   });
 
-  test('are read from a list in gzip, and a damaged list costs only itself', async () => {
+  test('are read from gzip lists, and a corrupt list does not affect others', async () => {
     const { signal } = new AbortController();
     const status = [DPKG, installed('bash', '5.2-1')].join('\n');
     const plain = hostWith({
@@ -111,7 +111,7 @@ describe('pending updates', () => {
     ]);
   });
 
-  test('say where an administrator has pinned versions, which are not taken into account', async () => {
+  test('report version pins, which are not applied', async () => {
     const host = hostWith({
       [STATUS]: DPKG,
       '/etc/apt/preferences.d/nodejs': 'Package: nodejs\nPin: origin x\nPin-Priority: 600\n',
@@ -121,14 +121,14 @@ describe('pending updates', () => {
     expect(leftOut).toEqual(['/etc/apt/preferences.d/nodejs: its pins are not applied']);
   });
 
-  test('are given up when the time of the run is over', async () => {
+  test('are aborted when the run times out', async () => {
     const host = hostWith({ [STATUS]: DPKG, [MAIN]: offered('dpkg', '2') });
     await expect(findPendingUpdates(host, AbortSignal.abort())).rejects.toThrow();
   });
 });
 
 describe('package_updates', () => {
-  test('tells of a recorded machine what waits, security first', async () => {
+  test('reports the pending updates of a recorded host, security first', async () => {
     expect(await dataFrom(packageUpdates, recordedHost('debian-12-nspawn'))).toMatchObject({
       installed: 14,
       pending: 2,
@@ -140,7 +140,7 @@ describe('package_updates', () => {
     });
   });
 
-  test('leaves out what a recorded machine holds back, and says that it wants a restart', async () => {
+  test('excludes held packages of a recorded host and reports a required reboot', async () => {
     expect(await dataFrom(packageUpdates, recordedHost('ubuntu-24-bare'))).toMatchObject({
       // A fourth update is still being phased in.
       pending: 3,
@@ -160,7 +160,7 @@ describe('package_updates', () => {
     expect(data.left_out).toEqual([]);
   });
 
-  test('counts what is held back by itself and says when a restart is due', async () => {
+  test('counts held packages separately and reports a required reboot', async () => {
     const status = [DPKG, installed('linux-image', '6.1', 'hold ok installed')].join('\n');
     const host = hostWith(
       {
@@ -188,7 +188,7 @@ describe('package_updates', () => {
     });
   });
 
-  test('nor when it cannot read any of the lists', async () => {
+  test('does not claim that nothing is pending when no list is readable', async () => {
     const host = hostWith({ [STATUS]: DPKG, [`${MAIN}.xz`]: '' });
     const data = await dataFrom(packageUpdates, host);
     expect(data).toMatchObject({
@@ -213,7 +213,7 @@ describe('package_updates', () => {
     expect(await dataFrom(packageUpdates, host)).toMatchObject({ pending: 1 });
   });
 
-  test('sends the names of fifty at most', async () => {
+  test('reports at most fifty names', async () => {
     const names = Array.from({ length: 80 }, (_, n) => `lib${n}`);
     const host = hostWith({
       [STATUS]: [DPKG, ...names.map((name) => installed(name, '1'))].join('\n'),
@@ -294,7 +294,7 @@ function outputOf(command: string, options: readonly string[]): string {
 }
 
 describe('the files of Debian', () => {
-  test('are cut into stanzas however the pieces fall', async () => {
+  test('are split into stanzas regardless of chunk boundaries', async () => {
     async function* pieces(size: number) {
       const bytes = Buffer.from('A: 1\nB: 2\n\nA: 3\n\nA: 4\n');
       for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
@@ -324,13 +324,13 @@ describe('the files of Debian', () => {
   });
 
   test.each(['', 'Package: a\n', 'Package: a\nStatus: install ok installed\nVersion: 1\n'])(
-    'a stanza that is not whole is not a package: %j',
+    'an incomplete stanza is not a package: %j',
     (stanza) => {
       expect(parseInstalled(stanza)).toBeUndefined();
     },
   );
 
-  test('a release says of itself whether apt takes from it', () => {
+  test('a release file determines whether apt upgrades from it', () => {
     expect(parseArchive('', 'x_dists_jammy-security_main_Packages')).toMatchObject({
       isSecurity: true,
     });

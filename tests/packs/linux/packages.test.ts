@@ -10,7 +10,7 @@ function installed(name: string, version: string, architecture = 'amd64') {
 }
 
 describe('the installed packages', () => {
-  test('are told by name with their version, those of another architecture with that', async () => {
+  test('are reported with name, version and any foreign architecture', async () => {
     const status = [
       installed('zsh', '5.9-4'),
       installed('dpkg', '1.21.22'),
@@ -37,13 +37,13 @@ describe('the installed packages', () => {
     expect(fromApk(text)).toEqual(['busybox 1.36.1-r15', 'musl 1.2.4-r2']);
   });
 
-  test('are nothing that a machine without a package database has', async () => {
+  test('are unavailable without a package database', async () => {
     expect(await collectFrom(packages, hostWith({}))).toMatchObject({ kind: 'not-eligible' });
   });
 });
 
-describe('the files of the configuration', () => {
-  test('are told by the hash of their text, as far as they can be read', async () => {
+describe('configuration files', () => {
+  test('are reported by content hash if readable', async () => {
     const host = hostWith({
       '/etc/hosts': 'x',
       '/etc/cron.d/backup': '',

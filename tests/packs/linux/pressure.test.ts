@@ -5,7 +5,7 @@ import { collectFrom, dataFrom, hostWith, recordedHost } from '../../support/rec
 const CPU = 'some avg10=0.06 avg60=0.84 avg300=1.24 total=23172684\n';
 
 describe('pressure', () => {
-  test('reads what a kernel with pressure measurement says', async () => {
+  test('reads pressure stall information', async () => {
     const data = await dataFrom<{ cpu: object; io: object }>(
       pressure,
       recordedHost('debian-12-vm'),
@@ -35,14 +35,14 @@ describe('pressure', () => {
     ['answers that it is not supported', { '/proc/pressure/cpu': { error: 'ENOTSUP' } }],
     ['was built with it', { '/boot/config-6.1.0': 'CONFIG_A=m\nCONFIG_PSI=y\n' }],
     ['was built with it', { '/lib/modules/6.1.0/config': 'CONFIG_PSI=y\n' }],
-  ])('a kernel that %s lacks a word on its command line only', async (_, files) => {
+  ])('a kernel that %s needs only a boot parameter', async (_, files) => {
     expect(await collectFrom(pressure, hostWith(files))).toMatchObject({
       kind: 'missing-configuration',
       fix: expect.stringContaining('psi=1'),
     });
   });
 
-  test('a kernel that was built without it, or whose files belong to another, lacks it', async () => {
+  test('is unsupported if not compiled in, or if the files belong to another kernel', async () => {
     for (const files of [
       { '/boot/config-6.1.0': '# CONFIG_PSI is not set\nCONFIG_PSI_X=y\n' },
       { '/boot/config-5.4.0': 'CONFIG_PSI=y\n' },
@@ -51,7 +51,7 @@ describe('pressure', () => {
     }
   });
 
-  test('files that exist and cannot be read count as none', async () => {
+  test('unreadable files count as missing', async () => {
     const host = hostWith({ '/proc/pressure/cpu': { denied: true } });
     expect(await collectFrom(pressure, host)).toMatchObject({ kind: 'not-eligible' });
   });

@@ -36,7 +36,7 @@ interface Data {
 }
 
 describe('a line of stat', () => {
-  test('is read from behind the last parenthesis, whatever the process calls itself', () => {
+  test('is parsed after the last parenthesis, for any process name', () => {
     for (const name of ['a b', ') S 1', '(x) R (', 'line\nend', '', '((', '))']) {
       const text = stat({ pid: 7, name, state: 'D', ticks: 42, threads: 3, start: 9, resident: 5 });
       expect(parseProcessStat(text)).toEqual({
@@ -51,7 +51,7 @@ describe('a line of stat', () => {
     }
   });
 
-  test('shows the workers of the kernel by their flag', () => {
+  test('identifies kernel threads by their flag', () => {
     expect(parseProcessStat(stat({ pid: 2, flags: 0x0020_8040 }))?.isKernel).toBe(true);
   });
 
@@ -69,14 +69,14 @@ describe('a line of stat', () => {
 });
 
 describe('processes', () => {
-  test('counts a recorded machine and names whose processes are the largest', async () => {
+  test('counts the processes of a recorded host and names the owners of the largest', async () => {
     const data = await dataFrom<Data>(processes, recordedHost('rhel-7-bare'));
     expect(data).toMatchObject({ count: 10, threads: 20, running: 1, sleeping: 8, blocked: 1 });
     expect(data.by_memory[0]).toMatchObject({ name: 'postgres: writer', user: 'postgres' });
     expect(data.by_memory[0]?.rss_bytes).toBe(135_168_000);
   });
 
-  test('measures processor time between two runs, in percent of one processor', async () => {
+  test('measures CPU time between two runs, as a percentage of one CPU', async () => {
     const first = hostWith(files({ pid: 1, ticks: 100 }, { pid: 2, ticks: 500 }, { pid: 3 }));
     const { host, moveTo } = movingHost(first);
     const before = await dataFrom<Data>(processes, host);
@@ -89,7 +89,7 @@ describe('processes', () => {
     ]);
   });
 
-  test('does not take a new process for the one that had its number before', async () => {
+  test('detects PID reuse', async () => {
     const first = hostWith(files({ pid: 9, ticks: 100, start: 1 }));
     const { host, moveTo } = movingHost(first);
     await dataFrom(processes, host);
@@ -97,12 +97,12 @@ describe('processes', () => {
     expect((await dataFrom<Data>(processes, host)).by_cpu).toEqual([]);
   });
 
-  test('a process that ends between the listing and the reading is not there', async () => {
+  test('omits a process that exits between listing and reading', async () => {
     const host = hostWith({ ...files({ pid: 1 }), '/proc/2/stat': { denied: true } });
     expect((await dataFrom<Data>(processes, host)).count).toBe(1);
   });
 
-  test('a user without a name is told by number, and one who changes is asked for again', async () => {
+  test('an unnamed user is reported by UID, and a changed user is looked up again', async () => {
     const who = (uid: number) => ({ '/proc/5/status': `Name:\tx\nUid:\t0\t${uid}\t0\t0\n` });
     const first = hostWith({
       ...files({ pid: 5, resident: 10 }),
@@ -123,7 +123,7 @@ describe('processes', () => {
     expect(await dataFrom(processes, first, later)).toMatchObject({ forks: 25 });
   });
 
-  test('is not eligible where there is no Linux', async () => {
+  test('is not eligible outside Linux', async () => {
     const outcome = await collectFrom(processes, hostWith({}, { platform: 'win32' }));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
   });
@@ -176,20 +176,20 @@ describe('the table of processes', () => {
     return readings.slice(2);
   }
 
-  test('reads workers of the kernel in one run of six, some in each', async () => {
+  test('reads kernel threads every sixth run, staggered', async () => {
     const workers = Array.from({ length: 60 }, (_, n) => ({ pid: n + 1, flags: 0x0020_0000 }));
     expect(await readingsOf(workers, 10_000)).toEqual(Array(12).fill(10));
   });
 
-  test('reads processes that sleep in one run of three, some in each', async () => {
+  test('reads sleeping processes every third run, staggered', async () => {
     expect(await readingsOf(crowd.slice(0, 60), 10_000)).toEqual(Array(12).fill(20));
   });
 
-  test('reads what sleeps in every run when runs are rare', async () => {
+  test('reads sleeping processes on every run at long intervals', async () => {
     expect(await readingsOf(crowd.slice(0, 60), 60_000)).toEqual(Array(12).fill(60));
   });
 
-  test('reads what is not asleep in every run, and what wakes up by the third', async () => {
+  test('reads active processes on every run, and woken ones within three runs', async () => {
     const first = hostWith(files({ pid: 1, state: 'D' }, { pid: 2, ticks: 100 }));
     const { host, moveTo } = movingHost(first);
     const table = new ProcessTable();
@@ -209,13 +209,13 @@ describe('the table of processes', () => {
   });
 });
 
-describe('what is made of the processes', () => {
+describe('process summary', () => {
   const known = (pid: number, residentPages: number, state = 'S') => ({
     ...{ pid, residentPages, state, name: '', ticks: 0, threads: 1, startTicks: 0, readMs: 0 },
     ...{ cpuPercent: undefined, isKernel: false },
   });
 
-  test('the five largest in order, none of them with nothing', () => {
+  test('lists the five largest in order, excluding zero values', () => {
     const list = [3, 0, 9, 1, 7, 5, 9, 2].map((pages, pid) => known(pid, pages));
     const top = largest(list, ({ residentPages }) => residentPages);
     expect(top.map(({ pid, residentPages }) => [pid, residentPages])).toEqual([
@@ -227,7 +227,7 @@ describe('what is made of the processes', () => {
     ]);
   });
 
-  test('a state that is not known is in the count alone', () => {
+  test('an unknown state counts only towards the total', () => {
     const counts = countStates([known(1, 0, 'R'), known(2, 0, 't'), known(3, 0, 'X')]);
     expect(counts).toMatchObject({ count: 3, running: 1, stopped: 1, sleeping: 0, zombie: 0 });
   });
@@ -248,7 +248,7 @@ describe('the size of a page', () => {
 });
 
 describe('the list of users', () => {
-  test('takes the first name of a number and passes over what is malformed', () => {
+  test('uses the first name for a UID and skips malformed lines', () => {
     const names = parsePasswd('root:x:0:0::/:/bin/sh\ntoor:x:0:0\n\n:x:5:5\nbad\nx:y:z\n+::::::\n');
     expect(Object.fromEntries(names)).toEqual({ 0: 'root' });
   });

@@ -23,7 +23,7 @@ const pairs = recordedHostNames().flatMap((machine) =>
   collectors.map((collector) => ({ machine, name: collector.name, collector })),
 );
 
-test.each(pairs)('$name gives on $machine what it promises', async ({ machine, collector }) => {
+test.each(pairs)('$name matches its schema on $machine', async ({ machine, collector }) => {
   const host = recordedHost(machine);
   const outcome = await collectWith(parameters, collector, host, host.later(10_000));
   if (outcome.kind === 'data') {
@@ -36,7 +36,7 @@ test.each(pairs)('$name gives on $machine what it promises', async ({ machine, c
 });
 
 test.each(collectors)(
-  '$name gives on this very machine what it promises',
+  '$name matches its schema on this host',
   async (collector) => {
     const outcome = await collectWith(parameters, collector, createSystemHost(systemClock));
     if (outcome.kind !== 'data') expect(outcome.reason).toMatch(/\S{3}/);

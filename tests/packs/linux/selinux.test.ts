@@ -3,7 +3,7 @@ import selinux, { parseSelinuxConfig } from '@/packs/linux/collectors/selinux';
 import { collectFrom, dataFrom, hostWith, recordedHost } from '../../support/recorded-host';
 
 describe('selinux', () => {
-  test('says what is enforced on a recorded machine', async () => {
+  test('reports enforcement on a recorded host', async () => {
     expect(await dataFrom(selinux, recordedHost('rhel-7-bare'))).toEqual({
       enabled: true,
       mode: 'enforcing',
@@ -12,7 +12,7 @@ describe('selinux', () => {
     });
   });
 
-  test('tells now from the next boot', async () => {
+  test('distinguishes the current mode from the mode at next boot', async () => {
     const host = hostWith({
       '/sys/fs/selinux/enforce': '0',
       '/etc/selinux/config': '# SELINUX=disabled\nSELINUX=enforcing\nSELINUXTYPE=mls\n',
@@ -29,7 +29,7 @@ describe('selinux', () => {
     expect(await dataFrom(selinux, host)).toMatchObject({ enabled: false, mode: 'disabled' });
   });
 
-  test('is not eligible without both', async () => {
+  test('is not eligible without configuration or kernel support', async () => {
     expect(await collectFrom(selinux, hostWith({}))).toMatchObject({ kind: 'not-eligible' });
   });
 

@@ -30,7 +30,7 @@ const V2 = {
 };
 
 describe('systemd_units', () => {
-  test('gives what runs, what each uses, and which enabled services have ended', async () => {
+  test('reports running services, their usage and stopped enabled services', async () => {
     const first = hostWith(V2);
     const later = first.later(10_000, {
       [`${TREE}/ssh.service/cpu.stat`]: 'usage_usec 6000000\n',
@@ -52,7 +52,7 @@ describe('systemd_units', () => {
     });
   });
 
-  test('finds in a recorded container of version 1 what systemd runs there', async () => {
+  test('finds running services in a recorded cgroup v1 container', async () => {
     expect(await dataFrom(systemdUnits, recordedHost('debian-12-nspawn'))).toMatchObject({
       enabled: 5,
       ended: 0,
@@ -60,7 +60,7 @@ describe('systemd_units', () => {
     });
   });
 
-  test('a service that ends is named, on the same recorded machine', async () => {
+  test('names a service that stops on the recorded host', async () => {
     const host = recordedHost('debian-12-nspawn', {
       '/sys/fs/cgroup/systemd/system.slice/cron.service/cgroup.procs': '',
     });
@@ -70,7 +70,7 @@ describe('systemd_units', () => {
     });
   });
 
-  test('does not claim to know what ended where systemd is too old to tell', async () => {
+  test('omits stopped services if systemd is too old to expose them', async () => {
     const data = await dataFrom<{ ended?: number }>(systemdUnits, recordedHost('rhel-7-bare'));
     expect(data).toMatchObject({
       services: { 'postgresql.service': { memory_bytes: 9_126_805_504 } },
@@ -78,7 +78,7 @@ describe('systemd_units', () => {
     expect(data.ended).toBeUndefined();
   });
 
-  test('a drop-in may make a service one that is meant to end', async () => {
+  test('a drop-in can mark a service as expected to exit', async () => {
     const host = hostWith({
       ...V2,
       '/etc/systemd/system/backup.service.d/override.conf': '[Service]\nType = oneshot\n',
@@ -86,7 +86,7 @@ describe('systemd_units', () => {
     expect(await dataFrom(systemdUnits, host)).toMatchObject({ ended: 0 });
   });
 
-  test('a service whose processes are in groups of their own below it runs, too', async () => {
+  test('a service with processes only in child cgroups is running', async () => {
     const host = hostWith({
       '/run/systemd/system/.keep': '',
       '/proc/self/mountinfo':
@@ -99,7 +99,7 @@ describe('systemd_units', () => {
     });
   });
 
-  test('a machine that another init runs is not eligible', async () => {
+  test('a host with another init system is not eligible', async () => {
     for (const host of [
       recordedHost('debian-12-vm'),
       hostWith({ '/run/systemd/system/.keep': '' }),
@@ -110,7 +110,7 @@ describe('systemd_units', () => {
 });
 
 describe('the type of a service', () => {
-  test('is the last that is written', () => {
+  test('is the last one specified', () => {
     expect(serviceType('[Service]\nType=simple\n#Type=x\n Type = Oneshot\n')).toBe('oneshot');
     expect(serviceType('')).toBeUndefined();
     expect(serviceType('SubType=oneshot\n')).toBeUndefined();

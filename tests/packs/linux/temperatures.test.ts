@@ -28,7 +28,7 @@ const ZONES = {
 };
 
 describe('temperatures', () => {
-  test('gives each sensor its own name, once, with the limit that its maker sets', async () => {
+  test('reports each sensor once, with a unique name and its vendor limit', async () => {
     const data = await dataFrom<{ sensors: object }>(
       temperatures,
       hostWith({ ...CHIPS, ...ZONES }),
@@ -41,12 +41,12 @@ describe('temperatures', () => {
     });
   });
 
-  test('says which readings it did not believe', async () => {
+  test('reports implausible readings', async () => {
     const data = await dataFrom(temperatures, hostWith(CHIPS));
     expect(data).toMatchObject({ ignored: ['nvme_composite_2: -273.15 °C'] });
   });
 
-  test('finds them where kernels before 3.15 had them, on a recorded machine', async () => {
+  test('finds sensors at pre-3.15 kernel paths on a recorded host', async () => {
     const data = await dataFrom<{ sensors: object }>(temperatures, recordedHost('rhel-7-bare'));
     expect(Object.keys(data.sensors)).toContain('coretemp_physical_id_0');
   });
@@ -63,7 +63,7 @@ describe('temperatures', () => {
     expect(Object.keys(again.sensors)).toEqual(['acpitz', 'cpu_thermal']);
   });
 
-  test('a sensor that comes later is found when ten minutes have passed', async () => {
+  test('a new sensor is discovered after ten minutes', async () => {
     const first = hostWith(ZONES);
     const { host, moveTo } = movingHost(first);
     await dataFrom(temperatures, host);
@@ -79,7 +79,7 @@ describe('temperatures', () => {
     expect(await collectFrom(temperatures, hostWith({}))).toMatchObject({ kind: 'not-eligible' });
   });
 
-  test('a processor that could measure, and whose driver is missing, needs the driver', async () => {
+  test('reports a missing driver for a CPU with a sensor', async () => {
     const outcome = await collectFrom(
       temperatures,
       hostWith({ '/proc/cpuinfo': 'flags\t\t: fpu acpi dtherm ida\n' }),
@@ -90,12 +90,12 @@ describe('temperatures', () => {
     });
   });
 
-  test('a guest that sees the processor of its host needs nothing', async () => {
+  test("a guest that sees its host's CPU needs no driver", async () => {
     const guest = hostWith({ '/proc/cpuinfo': 'flags\t\t: fpu dtherm hypervisor\n' });
     expect(await collectFrom(temperatures, guest)).toMatchObject({ kind: 'not-eligible' });
   });
 
-  test('never more than a bounded number of sensors is found, and no more files read', () => {
+  test('sensor discovery and file reads are bounded', () => {
     const many = Object.fromEntries(
       Array.from({ length: 500 }, (_, n) => [`/sys/class/hwmon/hwmon0/temp${n}_input`, '1000\n']),
     );

@@ -39,7 +39,7 @@ afterEach(async () => {
 const smtp = () => `127.0.0.1:${(server.server.address() as AddressInfo).port}`;
 const enabled = () => ({ enabled: true, contacts: ['ops@example.org'], smtp_server: smtp() });
 
-test('a check that changes is a mail to the contacts, one that does not is none', async () => {
+test('contacts get a mail only when a check changes', async () => {
   await handlers.open({ ...enabled(), addr_from: 'bro@example.org' });
   handlers.tell(checkRan('ok', 'critical', '/ is at 97 %'));
   handlers.tell(checkRan('critical', 'critical', '/ is at 98 %'));
@@ -56,7 +56,7 @@ test('a check that changes is a mail to the contacts, one that does not is none'
   expect(mails[1]).toContain('Subject: linux.disks is ok on web-1');
 });
 
-test('only the severities and events that somebody chose are told', async () => {
+test('only the configured severities and events are notified', async () => {
   await handlers.open({
     ...enabled(),
     severities: ['critical'],
@@ -74,7 +74,7 @@ test('only the severities and events that somebody chose are told', async () => 
   ]);
 });
 
-test('rules that drift are told with each of them, and that they are kept again', async () => {
+test('notifies of each drifting rule and of the return to compliance', async () => {
   await handlers.open({ ...enabled(), events: ['compliance'] });
   handlers.tell(rulesRan('pending', 'compliant'));
   handlers.tell(rulesRan('compliant', 'drifted'));
@@ -88,7 +88,7 @@ test('rules that drift are told with each of them, and that they are kept again'
   expect(mails[0]).toContain('no root over SSH: drifted (audit only)');
 });
 
-test('a machine may have templates of its own, and a broken one is told with its place', async () => {
+test('local templates are supported, and errors include their position', async () => {
   handlers.template('short.tpl', '{{ check.id|upper }}: {{ check.old_state }} > {{ check.state }}');
   handlers.template('broken.tpl', 'all\n{{ check.id | nothing }}');
   await handlers.open({ ...enabled(), check_subject_template: 'short.tpl' });
@@ -102,7 +102,7 @@ test('a machine may have templates of its own, and a broken one is told with its
   expect(text).toMatch(/line 2.*nothing/s);
 });
 
-test('what the server does not take is told, and nothing is sent while it is off', async () => {
+test('server rejections are reported, and nothing is sent while disabled', async () => {
   await handlers.open({ ...enabled(), contacts: ['nobody@example.org'] });
   handlers.tell(checkRan('ok', 'critical', ''));
   expect((await handlers.done(1)).text).toMatch(/no such user/);

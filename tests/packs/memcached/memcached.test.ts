@@ -36,7 +36,7 @@ function verdicts(data: object) {
   );
 }
 
-test('statistics become memory, connections and rates, and quiet checks', async () => {
+test('reports memory, connections and rates, and checks are OK', async () => {
   const { outcome, asked } = await told(RECORDED);
   expect(asked).toBe('stats\r\n');
   expect(outcome).toMatchObject({
@@ -57,7 +57,7 @@ test('statistics become memory, connections and rates, and quiet checks', async 
   expect(await checks.check('connections')).toBe('ok: 1 of 1024 connections');
 });
 
-test('hits are a share of what was asked for since the last run', () => {
+test('the hit ratio covers requests since the last run', () => {
   const growth: Record<string, number> = { get_hits: 30, get_misses: 10 };
   expect(memcachedData(parseStats(RECORDED), (key) => growth[key])).toMatchObject({
     hit_percent: 75,
@@ -73,7 +73,7 @@ test('nearly all connections in use are critical', async () => {
 });
 
 test.each(['CLIENT_ERROR unauthenticated', 'CLIENT_ERROR authentication failure'])(
-  '%s is told with what mends it, and without the password',
+  '%s is reported with a fix and without the password',
   async (refusal) => {
     const { outcome, asked } = await told(`${refusal}\r\n`, { user: 'me', password: 'secret' });
     expect(asked).toBe('set login 0 0 9\r\nme secret\r\nstats\r\n');
@@ -85,7 +85,7 @@ test.each(['CLIENT_ERROR unauthenticated', 'CLIENT_ERROR authentication failure'
   },
 );
 
-test('what is no memcached is an error that says what it said', async () => {
+test('a non-memcached response is an error that quotes it', async () => {
   await expect(told('ERROR\r\n')).rejects.toThrow('memcached returned: ERROR');
   expect(parseStats('STAT\r\nSTAT a\r\nfoo b c\r\nSTAT x y z')).toEqual(
     new Map([

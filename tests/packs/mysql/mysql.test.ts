@@ -46,7 +46,7 @@ function check(name: string, data: object) {
   ).check(name);
 }
 
-test('a replica of MariaDB tells its connections, memory and replication', async () => {
+test('reports connections, memory and replication of a MariaDB replica', async () => {
   expect(told()).toMatchObject({
     product: 'MariaDB',
     version: '10.11.19',
@@ -63,7 +63,7 @@ test('a replica of MariaDB tells its connections, memory and replication', async
   expect(await check('galera', told())).toBe('not for this machine');
 });
 
-test('MySQL of today says replica and source, and means the same', () => {
+test('accepts the replica and source terms of current MySQL', () => {
   const renamed = recorded.replicas.map((row) =>
     Object.fromEntries(
       Object.entries(row).map(([key, value]) => [
@@ -84,11 +84,11 @@ test.each([
   ['8.0.21', 'SHOW SLAVE STATUS'],
   ['5.7.44-log', 'SHOW SLAVE STATUS'],
   ['', 'SHOW SLAVE STATUS'],
-])('%s is asked for its replication as it knows it', (version, query) => {
+])('%s gets the replication query that it supports', (version, query) => {
   expect(replicaQuery(version)).toBe(query);
 });
 
-test('one of several sources that stands still is critical, with its error', async () => {
+test('one stopped source among several is critical, with its error', async () => {
   const [row = {}] = recorded.replicas;
   const broken = { ...row, Slave_SQL_Running: 'No', Last_SQL_Error: "Duplicate entry '1'" };
   const data = told({ replicas: [row, { ...broken, Seconds_Behind_Master: null }] });
@@ -115,7 +115,7 @@ test('a member of a Galera cluster that refuses queries is critical', async () =
   expect(await check('galera', member('OFF'))).toMatch(/^critical: not ready/);
 });
 
-test('connections near their limit warn, and what InnoDB finds in memory is a share', async () => {
+test('connections near the limit warn, and InnoDB buffer hits are a ratio', async () => {
   const data = told(
     { status: { threads_connected: '130' } },
     { innodb_buffer_pool_read_requests: 200, innodb_buffer_pool_reads: 10 },
@@ -124,7 +124,7 @@ test('connections near their limit warn, and what InnoDB finds in memory is a sh
   expect(await check('connections', data)).toMatch(/^warning: 130 of 151 connections are in use/);
 });
 
-test('what listens there and is no MySQL is told within the time, and not where no server is', async () => {
+test('a non-MySQL listener is reported before the timeout, but not on a host without a server', async () => {
   await using web = await smallServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
   const parameters = packParameters('mysql', { port: web.port, socket: '', password: 'secret' });
   const outcome = await collectWith(
@@ -143,7 +143,7 @@ test('what listens there and is no MySQL is told within the time, and not where 
   expect(web.connections).toBe(1);
 });
 
-test('a server that hangs is given up when the time is, and its connection closed', async () => {
+test('a hanging server times out and its connection is closed', async () => {
   const controller = new AbortController();
   let tellClosed: () => void = () => undefined;
   const closed = new Promise<void>((resolve) => {

@@ -18,7 +18,7 @@ const at = (port: number) =>
   packParameters('nginx', { url: `http://127.0.0.1:${port}/nginx_status` });
 
 describe('stub_status', () => {
-  test('is read whole', () => {
+  test('is parsed completely', () => {
     const text =
       'Active connections: 291 \nserver accepts handled requests\n 16630948 16630940 31070465 \nReading: 6 Writing: 179 Waiting: 106 \n';
     expect(parseStubStatus(text)).toEqual({
@@ -28,7 +28,7 @@ describe('stub_status', () => {
   });
 
   test.each(['', 'hello', 'Active connections: 291 \n', '<html>Active connections: 1</html>'])(
-    'is not %j',
+    'rejects %j',
     (text) => {
       expect(parseStubStatus(text)).toBeUndefined();
     },
@@ -36,7 +36,7 @@ describe('stub_status', () => {
 });
 
 describe('nginx', () => {
-  test('tells what the page of a real server says, and speeds from the second time on', async () => {
+  test('parses a real status page, with rates from the second run', async () => {
     await using server = await replay(ANSWER);
     const first = hostWith(RUNNING);
     const outcome = await collectWith(at(server.port), nginx, first, first.later(10_000));
@@ -50,7 +50,7 @@ describe('nginx', () => {
     if (outcome.kind === 'data') flatten('nginx', nginx.shape, outcome.data);
   });
 
-  test('of which nothing runs is not knocked at', async () => {
+  test('is not queried if not running', async () => {
     await using server = await replay(ANSWER);
     const outcome = await collectWith(at(server.port), nginx, hostWith({}));
     expect(outcome).toMatchObject({
@@ -68,7 +68,7 @@ describe('nginx', () => {
       'HTTP/1.1 301 Moved\r\nLocation: https://x/\r\nContent-Length: 0\r\n\r\n',
       /301/,
     ],
-  ])('that answers with %s is told how to show its status', async (_, answer, reason) => {
+  ])('responding with %s produces advice on enabling the status page', async (_, answer, reason) => {
     await using server = await replay(answer);
     expect(await collectWith(at(server.port), nginx, hostWith(RUNNING))).toMatchObject({
       kind: 'missing-configuration',
@@ -77,7 +77,7 @@ describe('nginx', () => {
     });
   });
 
-  test('that should run and does not is data, and the check is critical with the reason', async () => {
+  test('is reported as down if expected to run, and the check is critical with the reason', async () => {
     const { port } = await closedPort();
     const outcome = await collectWith(at(port), nginx, hostWith(ENABLED));
     expect(outcome).toMatchObject({ kind: 'data', data: { available: 0 } });
@@ -91,7 +91,7 @@ describe('nginx', () => {
   });
 
   test.each(['127.0.0.1/nginx_status', 'file:///etc/passwd', 'http://', ''])(
-    'refuses the address %j with a sentence that names the parameter',
+    'rejects the address %j and names the parameter',
     async (url) => {
       const parameters = packParameters('nginx', { url });
       await expect(collectWith(parameters, nginx, hostWith(RUNNING))).rejects.toThrow(
@@ -100,7 +100,7 @@ describe('nginx', () => {
     },
   );
 
-  test('takes no password in its address, and does not repeat it', async () => {
+  test('rejects a password in the address without echoing it', async () => {
     const parameters = packParameters('nginx', { url: 'http://me:hush@127.0.0.1/' });
     await expect(collectWith(parameters, nginx, hostWith(RUNNING))).rejects.toThrow(
       /^((?!hush).)*$/,
@@ -120,7 +120,7 @@ describe('the checks of nginx', () => {
     data: { nginx: { available: 1, latency_ms: 1.26, ...data } },
   });
 
-  test('are quiet on a server at ease', async () => {
+  test('are OK on a healthy server', async () => {
     expect(await judgeShipped('nginx.answers', nginxData({}))).toMatchObject({
       state: 'ok',
       output: 'nginx responded in 1.3 ms',
@@ -130,7 +130,7 @@ describe('the checks of nginx', () => {
     expect(await judgeShipped('nginx.dropped', nginxData({}))).toMatchObject({ state: 'ok' });
   });
 
-  test('warn of connections that are given up', async () => {
+  test('warn about dropped connections', async () => {
     const dropped = nginxData({ dropped_per_second: 2.5 });
     expect(await judgeShipped('nginx.dropped', dropped)).toMatchObject({
       state: 'warning',
@@ -138,7 +138,7 @@ describe('the checks of nginx', () => {
     });
   });
 
-  test('do not run where nothing is known of it', async () => {
+  test('do not run without nginx data', async () => {
     expect(await judgeShipped('nginx.answers', { data: {} })).toMatchObject({
       state: 'not for this machine',
     });

@@ -24,7 +24,7 @@ describe('an allowed port', () => {
   });
 
   test.each(['', '70000', '9-8', 'tcp/', 'sctp/22', '22 23', '-1'])(
-    'is not %j, and the sentence names it',
+    'rejects %j and names it in the error',
     (text) => {
       expect(() => new AllowedPorts(['22', text])).toThrow(
         `Invalid entry ${JSON.stringify(text)} in openports.allowed: expected a port`,
@@ -39,7 +39,7 @@ describe('an allowed port', () => {
     ['0.0.0.0', false],
     ['::', false],
     ['192.0.2.71', false],
-  ])('at %s: of this machine alone: %s', (address, is) => {
+  ])('at %s is local only: %s', (address, is) => {
     expect(isLoopback(address)).toBe(is);
   });
 });
@@ -51,17 +51,17 @@ describe('openports', () => {
     return (outcome as { data: { unexpected: string[] } }).data.unexpected;
   };
 
-  test('accuses nobody while nothing was said of what may be open', async () => {
+  test('flags no ports without an allowlist', async () => {
     expect(await unexpectedWith({})).toEqual([]);
   });
 
-  test('names what is open beyond what was allowed, with its process', async () => {
+  test('names open ports outside the allowlist, with their process', async () => {
     expect(await unexpectedWith({ allowed: ['22', 'udp/123', '323'] })).toEqual([
       'tcp/5432 of postgres',
     ]);
   });
 
-  test('looks at loopback when asked to', async () => {
+  test('includes loopback if configured', async () => {
     const unexpected = await unexpectedWith({ allowed: ['22', '123', '5432'], loopback: true });
     expect(unexpected).toContain('udp/323 of an unknown process');
     expect(unexpected).toContainEqual(expect.stringMatching(/^tcp\/25 of /));

@@ -7,11 +7,11 @@ const found = (unexpected: string[], allowed: string[]) =>
     parameters: { allowed },
   });
 
-test('the check of open ports does not run until somebody says what may be open', async () => {
+test('the open ports check does not run without an allowlist', async () => {
   expect(await found([], [])).toMatchObject({ state: 'not for this machine' });
 });
 
-test('it is quiet while nothing else is open, and names what is', async () => {
+test('the check is OK if only allowed ports are open, and names any others', async () => {
   expect(await found([], ['22'])).toMatchObject({ state: 'ok' });
   expect(await found(['tcp/80 of nginx', 'udp/53 of dnsmasq'], ['22'])).toMatchObject({
     state: 'warning',

@@ -64,12 +64,12 @@ describe('an address of the kernel', () => {
     expect(parseAddress(hex, false)).toBe(address);
   });
 
-  test('stands the other way round on a machine of the other byte order', () => {
+  test('is reversed on a host with the other byte order', () => {
     expect(parseAddress('7F000001', true)).toBe('127.0.0.1');
     expect(parseAddress('20010DB8000000000000000000000001', true)).toBe('2001:db8::1');
   });
 
-  test.each(['', '0100007', 'G100007F', '0100007F00'])('%j is none', (hex) => {
+  test.each(['', '0100007', 'G100007F', '0100007F00'])('%j is invalid', (hex) => {
     expect(parseAddress(hex, false)).toBeUndefined();
   });
 });
@@ -94,7 +94,7 @@ describe('a line of a socket table', () => {
     expect(parseSocketLine(text, false)).toBeUndefined();
   });
 
-  test('shows its state alone without the rest being read', () => {
+  test('yields its state without a full parse', () => {
     expect(stateOf(line(`${ANY6}:0016`, '06', 0))).toBe('06');
     expect(stateOf(HEADING)).toBeUndefined();
     expect(
@@ -124,7 +124,7 @@ describe('the totals of the kernel', () => {
 });
 
 describe('openports', () => {
-  test('tells of a recorded machine who listens where', async () => {
+  test('reports the listening sockets and processes of a recorded host', async () => {
     const data = await dataFrom(recordedHost('rhel-7-bare'));
     expect(data.ports).toEqual([22, 25, 123, 323, 5432]);
     expect(data.details.tcp).toContainEqual({
@@ -166,7 +166,7 @@ describe('openports', () => {
     }
   });
 
-  test('on a crowded machine it reads the listening sockets and says what it left out', async () => {
+  test('on a busy host, reads listening sockets and reports what it skipped', async () => {
     const text = `${SSH['/proc/net/tcp']}${line('0100007F:1F90', '01', 1)}`;
     const plain = hostWith({
       '/proc/net/tcp': text,
@@ -215,13 +215,13 @@ describe('openports', () => {
     expect(data.left_out).toEqual([expect.stringContaining('details')]);
   });
 
-  test('is not eligible where there is no Linux', async () => {
+  test('is not eligible outside Linux', async () => {
     const outcome = await collectFrom(hostWith({}, { platform: 'darwin' }));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
   });
 });
 
-describe('who holds a socket', () => {
+describe('the owner of a socket', () => {
   const links = (...held: [number, number][]) =>
     Object.fromEntries(held.map(([pid, inode]) => [`/proc/${pid}/fd/3`, `socket:[${inode}]`]));
   const names = {
@@ -230,13 +230,13 @@ describe('who holds a socket', () => {
     '/proc/90/comm': 'nginx\n',
   };
 
-  test('is the service and not the first process that opened it on its behalf', async () => {
+  test('is the service, not the init process that opened it', async () => {
     const host = hostWith(names, { links: links([1, 500], [80, 500], [90, 600]) });
     const owners = await new SocketOwners().find(host, new Set(['500', '600', '700']));
     expect(Object.fromEntries(owners)).toEqual({ 500: 'nginx', 600: 'nginx' });
   });
 
-  test('is asked for a new socket once a minute at most, and for known ones every ten minutes', async () => {
+  test('is looked up at most every minute for new sockets, and every ten minutes for known ones', async () => {
     const first = hostWith(names, { links: links([80, 500]) });
     let searches = 0;
     const { host: moving, moveTo } = movingHost(first);
@@ -292,7 +292,7 @@ describe('who holds a socket', () => {
   });
 
   test.each([undefined, '', 'socket:[]', 'pipe:[5]', 'socket:[5] (deleted)'])(
-    'is not in %j',
+    'is not found in %j',
     (link) => {
       expect(socketInode(link)).toBeUndefined();
     },

@@ -27,7 +27,7 @@ function check(name: string, row: Readonly<Record<string, unknown>>) {
   ).check(name);
 }
 
-test('a primary tells its connections, its standby and its slot, and all checks are quiet', async () => {
+test('a primary reports its connections, standby and slot, and all checks are OK', async () => {
   const row = recorded('primary');
   expect(postgresqlData(row, none)).toMatchObject({
     version: '15.18',
@@ -44,7 +44,7 @@ test('a primary tells its connections, its standby and its slot, and all checks 
   expect(await check('replication', row)).toBe('not for this machine');
 });
 
-test('a standby tells how it stands with its primary', async () => {
+test('a standby reports its replication status', async () => {
   const row = recorded('standby');
   expect(postgresqlData(row, none)).toMatchObject({ is_standby: true, standby_receiving: 1 });
   expect(await check('replication', { ...row, standby_lag_seconds: '1.5' })).toBe(
@@ -63,11 +63,11 @@ test.each([
   ['wraparound', { xid_age: 1_200_000_000 }, /^warning: 55\.9 % of transaction IDs used/],
   ['wraparound', { xid_age: 2_000_000_000 }, /^critical: 93\.1 % of transaction IDs used/],
   ['archiving', { archive_failing: 1 }, /^critical: archive_command is failing/],
-] as const)('the check %s sees %o', async (name, changes, verdict) => {
+] as const)('the check %s detects %o', async (name, changes, verdict) => {
   expect(await check(name, { ...recorded('primary'), ...changes })).toMatch(verdict);
 });
 
-test('what a role may not see is left out, and counters are told as speeds', () => {
+test('data hidden from the role is omitted, and counters are reported as rates', () => {
   const row = { ...recorded('primary'), slot_retained_bytes: null, replica_lag_bytes: null };
   const growth: Record<string, number> = { blks_hit: 90, blks_read: 10, xact_commit: 5 };
   expect(postgresqlData(row, (key) => growth[key])).toMatchObject({
@@ -78,7 +78,7 @@ test('what a role may not see is left out, and counters are told as speeds', () 
   });
 });
 
-test('what listens there and is no PostgreSQL is told, and where no server is nobody knocks', async () => {
+test('a non-PostgreSQL listener is reported, and a host without a server is not queried', async () => {
   await using web = await smallServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
   const values = { port: web.port, socket_directory: '', password: 'secret' };
   const parameters = packParameters('postgresql', values);
@@ -98,7 +98,7 @@ test('what listens there and is no PostgreSQL is told, and where no server is no
   expect(web.connections).toBe(1);
 });
 
-test('a server that hangs is given up when the time is, and its connection closed', async () => {
+test('a hanging server times out and its connection is closed', async () => {
   const controller = new AbortController();
   let tellClosed: () => void = () => undefined;
   const closed = new Promise<void>((resolve) => {

@@ -23,7 +23,7 @@ test.each([
   expect(read(text)).toEqual(values);
 });
 
-test('however deep JSON goes, and whatever is printed, it ends with 200 numbers at most', () => {
+test('any output, at any JSON depth, yields at most 200 numbers', () => {
   expect(readProgramOutput(`${'['.repeat(5_000)}1${']'.repeat(5_000)}`)).toEqual([]);
   expect(readProgramOutput(JSON.stringify(Array.from({ length: 999 }, () => 1)))).toHaveLength(200);
   fc.assert(

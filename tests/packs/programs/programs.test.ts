@@ -17,7 +17,7 @@ async function collected(...texts: string[]) {
   return { values: Object.fromEntries(values), failed: Object(facts).failed };
 }
 
-test('the numbers of several programs stand under their names', async () => {
+test('values are grouped by program name', async () => {
   const { values, failed } = await collected(
     `queue=/bin/echo '{"length": 3}'`,
     'disk=/bin/echo "OK | used=5%"',
@@ -30,7 +30,7 @@ test('the numbers of several programs stand under their names', async () => {
   expect(failed).toEqual([]);
 });
 
-test('one that fails says why, and the others go on', async () => {
+test('a failing program reports why and does not affect others', async () => {
   const { values, failed } = await collected(
     'gone=/nonexistent/program',
     'slow=/bin/sleep 30',
@@ -75,6 +75,6 @@ test('lost values are reported', async () => {
 test.each([
   ['/bin/queue', 'expected name=command'],
   ['queue=cat /x | wc -l', 'an unquoted | requires a shell'],
-])('%s is refused in words', async (text, words) => {
+])('%s is rejected with a message', async (text, words) => {
   await expect(collected(text)).rejects.toThrow(words);
 });

@@ -33,7 +33,7 @@ test.each<[string, number, number?]>([
   expect(readSeries(sample?.series ?? '')).toBeDefined();
 });
 
-test('OpenMetrics has its times in seconds, and exemplars behind its values', () => {
+test('OpenMetrics timestamps are in seconds, and exemplars follow values', () => {
   const line = 'foo_bucket{le="0.1"} 8 1520879607.789 # {id="a}b"} 0.054 1520879607.7';
   expect(readExposition(line, true).samples).toEqual([
     { series: 'foo_bucket{le="0.1"}', value: 8, atMs: 1_520_879_607_789 },
@@ -61,7 +61,7 @@ test.each(['a', 'a b', 'a{b="c} 1', 'a{b="c"', '1a 2', 'a 1 2 3', 'a{b="c"}', '<
   },
 );
 
-test('whatever is answered is read in a time that grows with it', () => {
+test('any response is parsed in linear time', () => {
   const piece = fc.constantFrom('{', '}', '"', '\\', ',', '=', ' ', '#', 'a', '1', 'NaN', '\n');
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 60 }), (pieces) => {

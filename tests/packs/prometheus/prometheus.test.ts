@@ -25,7 +25,7 @@ function asking(targets: string[], more: Parameters<typeof packParameters>[1] = 
   return listenerBench(prometheus, packParameters('prometheus', { targets, ...more }));
 }
 
-test('numbers keep their names and labels, with those of the target as Prometheus gives them', async () => {
+test('samples keep their names and labels, and get target labels as in Prometheus', async () => {
   using exporter = await exporting(
     [
       '# HELP http_requests_total Requests.',
@@ -132,7 +132,7 @@ test('valid label names are unchanged', () => {
   ]);
 });
 
-test('what is too much is refused and counted, and what was there before goes on', async () => {
+test('excess series are rejected and counted, and existing ones continue', async () => {
   using exporter = await exporting('a{id="1"} 1\na{id="2"} 1');
   using bench = asking([`${exporter.port} job=x`], { series_max: 2, size_max: 1 });
   await bench.run();
@@ -151,7 +151,7 @@ test('what is too much is refused and counted, and what was there before goes on
 test.each([
   ['a 1', 'application/openmetrics-text; version=1.0.0', 'truncated response'],
   ['<html>', 'text/html', 'not in Prometheus text format: <html>'],
-])('%s as %s is no answer', async (text, type, words) => {
+])('%s as %s is an invalid response', async (text, type, words) => {
   using exporter = await exporting(text, type);
   using bench = asking([`${exporter.port} job=x`]);
   await bench.run();
@@ -163,7 +163,7 @@ test.each([
   ['ftp://x', 'expected a port such as 9100'],
   ['http://me:secret@x', 'must not contain a password'],
   ['9100 drop=(a+)+', 'expected comma-separated metric names'],
-])('the target %s is refused in words', async (target, words) => {
+])('the target %s is rejected with a message', async (target, words) => {
   using bench = asking([target]);
   expect(await bench.run()).toMatchObject({
     state: 'error',
@@ -171,7 +171,7 @@ test.each([
   });
 });
 
-test('the check names who does not answer', async () => {
+test('the check names unresponsive targets', async () => {
   const judge = (down: string[]) =>
     judgeShipped('prometheus.answers', {
       data: { prometheus: { down } },

@@ -47,7 +47,7 @@ function verdicts(outcome: unknown) {
   );
 }
 
-test('three answers become queues, messages, memory and the cluster, and quiet checks', async () => {
+test('reports queues, messages, memory and cluster from three responses, and checks are OK', async () => {
   const asked: string[] = [];
   const outcome = await told((request, response) => {
     asked.push(`${request.url?.split('?', 1)[0]} ${request.headers.authorization}`);
@@ -90,12 +90,12 @@ test.each([
   ['queues', '"messages": 3', '"messages": 25000', /^warning: work has 25000 messages/],
   ['queues', '"messages": 3', '"messages": 250000', /^critical: work has 250000 messages/],
   ['files', '"fd_used": 39', '"fd_used": 19000', /^warning: 95\.0 % of file descriptors in use/],
-])('the check %s sees %s become %s', async (name, from, to, verdict) => {
+])('the check %s detects %s changing to %s', async (name, from, to, verdict) => {
   const outcome = await told(answers((text) => text.replaceAll(from, to)));
   expect(await verdicts(outcome).check(name)).toMatch(verdict);
 });
 
-test('queues of another virtual host have its name, and those of one client are no series', async () => {
+test('queues of other virtual hosts include the vhost name, and exclusive queues have no series', async () => {
   const outcome = await told(
     answers((text) =>
       text
@@ -106,7 +106,7 @@ test('queues of another virtual host have its name, and those of one client are 
   expect(Object.keys(Object(outcome).data.queues)).toEqual(['shop/work']);
 });
 
-test('of a server that has just begun little is known, and nothing is wrong', async () => {
+test('a newly started server has little data and no problems', async () => {
   const outcome = await told(({ url = '' }, response) => {
     if (url.startsWith('/api/nodes')) response.end('[]');
     else if (url.startsWith('/api/queues')) response.end('{"items":[]}');
@@ -122,7 +122,7 @@ test('of a server that has just begun little is known, and nothing is wrong', as
 });
 
 test.each([401, 403])(
-  'HTTP %i is told with what mends it, and without the password',
+  'HTTP %i is reported with a fix and without the password',
   async (status) => {
     const outcome = await told((_, response) => {
       response.writeHead(status).end('{"error":"not_authorized","reason":"Login failed"}');
@@ -139,14 +139,14 @@ test.each([
   ['a page of somebody else', 200, '<html>'],
   ['an answer of another form', 200, '{"rabbitmq_version": 3}'],
   ['a redirection', 302, ''],
-])('%s is an error that names the place', async (_, status, body) => {
+])('%s is an error that names its location', async (_, status, body) => {
   const outcome = told((_request, response) => {
     response.writeHead(status, { location: 'http://127.0.0.1:1/' }).end(body);
   });
   await expect(outcome).rejects.toThrow(/^http:\/\/127\.0\.0\.1:\d+ returned .* for overview$/);
 });
 
-test('an Erlang of another program is no RabbitMQ', async () => {
+test('another Erlang application is not detected as RabbitMQ', async () => {
   const couch = hostWith({ '/proc/7/comm': 'beam.smp\n', '/proc/7/cmdline': 'beam.smp\0couch\0' });
   expect(await collectWith(packParameters('rabbitmq'), rabbitmq, couch)).toMatchObject({
     kind: 'not-eligible',

@@ -37,7 +37,7 @@ function verdicts(data: object) {
   );
 }
 
-test('a primary tells its memory, clients, keys and replicas', async () => {
+test('a primary reports its memory, clients, keys and replicas', async () => {
   const { outcome, asked } = await told(bulk(recorded('redis-7.0-primary')));
   expect(asked()).toBe('*1\r\n$4\r\nINFO\r\n');
   expect(outcome).toMatchObject({
@@ -64,7 +64,7 @@ test('a primary tells its memory, clients, keys and replicas', async () => {
   expect(await checks.check('replication')).toBe('not for this machine');
 });
 
-test('a replica tells how it stands with its primary', async () => {
+test('a replica reports its replication status', async () => {
   const { outcome } = await told(bulk(recorded('redis-7.0-replica')));
   expect(outcome).toMatchObject({
     data: { role: 'slave', master: '127.0.0.1:21401', master_link_up: 1 },
@@ -86,7 +86,7 @@ test('a replica without its primary, and a disk that is full, are critical', asy
 
 const NOW = { rate: () => undefined, wallMs: 1_800_000_000_000 };
 
-test('a primary that says nothing is told before the connection breaks', async () => {
+test('an unresponsive primary is reported before the link drops', async () => {
   const text = recorded('redis-7.0-replica').replace(
     /master_last_io_seconds_ago:\d+/,
     'master_last_io_seconds_ago:75',
@@ -95,7 +95,7 @@ test('a primary that says nothing is told before the connection breaks', async (
   expect(await checks.check('replication')).toBe('warning: no data from 127.0.0.1:21401 for 75 s');
 });
 
-test('how far replicas are behind is the distance of the slowest', () => {
+test('replication lag is that of the slowest replica', () => {
   const info = parseInfo(
     'master_repl_offset:1000\nslave0:ip=::1,port=1,state=online,offset=990,lag=0\nslave1:ip=::1,port=2,state=online,offset=400,lag=1',
   );
@@ -108,7 +108,7 @@ test.each([
   ['-ERR AUTH <password> called without any password configured', 'se"cret', "redis password ''"],
   ["-NOPERM this user has no permissions to run the 'info' command", '', '+info'],
   ['-DENIED Redis is running in protected mode', '', 'Bind Redis'],
-])('%s is told with what mends it, and without the password', async (refusal, password, fix) => {
+])('%s is reported with a fix and without the password', async (refusal, password, fix) => {
   const { outcome } = await told(`${refusal}\r\n${refusal}\r\n`, { password });
   expect(outcome).toMatchObject({
     kind: 'missing-configuration',
@@ -118,7 +118,7 @@ test.each([
   expect(JSON.stringify(outcome)).not.toContain('cret');
 });
 
-test('where no Redis is nobody knocks', async () => {
+test('a host without Redis is not queried', async () => {
   const connections = { count: 0 };
   await using server = await smallServer(() => {
     connections.count += 1;
@@ -129,7 +129,7 @@ test('where no Redis is nobody knocks', async () => {
   expect(connections.count).toBe(0);
 });
 
-test('what is no answer of Redis, or only a part of one, is no data', async () => {
+test('an invalid or partial response yields no data', async () => {
   expect(parseReplies(Buffer.from('$10\r\nabc'))).toEqual([]);
   expect(parseReplies(Buffer.from('$99999999999999999999\r\nabc'))).toEqual([]);
   expect(parseReplies(Buffer.from('$-1\r\n'))).toEqual([]);

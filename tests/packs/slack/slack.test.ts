@@ -8,7 +8,7 @@ beforeEach(async () => {
 });
 afterEach(() => slack[Symbol.asyncDispose]());
 
-test('a check that changes is written to the channel, in its colour, and calls nobody', async () => {
+test('a check change is posted in its colour, without mentions', async () => {
   using handlers = new ShippedHandlers('slack', { SLACK_TOKEN: slack.botToken });
   await handlers.open({ enabled: true, api: slack.url });
   handlers.tell(checkRan('ok', 'critical', 'full <!channel> & more'));
@@ -22,7 +22,7 @@ test('a check that changes is written to the channel, in its colour, and calls n
   );
 });
 
-test('a machine in the group writes without more ado; elsewhere nothing is written', async () => {
+test('hosts in the group post by default, and others do not', async () => {
   using handlers = new ShippedHandlers('slack');
   const own = { token: slack.botToken, api: slack.url, channel: '#ops' };
   await handlers.open(own);
@@ -33,7 +33,7 @@ test('a machine in the group writes without more ado; elsewhere nothing is writt
   expect(slack.written).toMatchObject([{ channel: '#ops', attachments: [{ color: 'good' }] }]);
 });
 
-test('what stands in the way is said in words that help', async () => {
+test('delivery failures have actionable messages', async () => {
   using handlers = new ShippedHandlers('slack');
   await handlers.open({ enabled: true, api: slack.url });
   handlers.tell(checkRan('ok', 'critical', ''));

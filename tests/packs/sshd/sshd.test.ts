@@ -45,7 +45,7 @@ describe('sshd', () => {
     expect(await dataFrom(sshd, hostWith({ ...CONFIG, ...files }))).toMatchObject({ available });
   });
 
-  test('that was there is missed for an hour, whoever started it', async () => {
+  test('is reported as down for an hour after it disappears, however it was started', async () => {
     const first = hostWith({ ...CONFIG, '/proc/net/tcp': LISTENS });
     const { host, moveTo } = movingHost(first);
     expect(await dataFrom(sshd, host)).toMatchObject({ available: 1 });
@@ -55,7 +55,7 @@ describe('sshd', () => {
     expect(await dataFrom(sshd, host)).toMatchObject({ available: undefined });
   });
 
-  test('tells how many logins fail by the size of the file alone', async () => {
+  test('derives failed logins from the file size alone', async () => {
     const first = hostWith({ ...CONFIG, '/var/log/btmp': 'x'.repeat(3 * 384) });
     const later = first.later(60_000, { '/var/log/btmp': 'x'.repeat(9 * 384) });
     expect(await dataFrom(sshd, first, later)).toMatchObject({
@@ -69,7 +69,7 @@ describe('sshd', () => {
     });
   });
 
-  test('knows the version of its package, and looks again when dpkg has changed something', async () => {
+  test('reports its package version and refreshes it after dpkg changes', async () => {
     const status = (version: string) => ({
       '/var/lib/dpkg/status': `Package: dpkg\nStatus: install ok installed\nVersion: 1\nArchitecture: amd64\n\nPackage: openssh-server\nStatus: install ok installed\nArchitecture: amd64\nVersion: ${version}\n\n`,
     });
@@ -158,7 +158,7 @@ describe('the settings', () => {
     expect(accessOf(config?.settings ?? []).ports).toEqual([2200, 2201]);
   });
 
-  test('files that include themselves or one another come to an end', async () => {
+  test('include cycles terminate', async () => {
     const config = await readServerConfig(
       hostWith({
         '/etc/ssh/sshd_config': 'Port 22\nInclude /etc/ssh/sshd_config /etc/ssh/sshd_config\n',
@@ -167,7 +167,7 @@ describe('the settings', () => {
     expect(config?.settings.length).toBeLessThan(1_000);
   });
 
-  test('what stands behind a Match is not for everybody', async () => {
+  test('inside a Match block are not global', async () => {
     const text = 'PermitRootLogin no\nMatch User backup\n  PermitRootLogin yes\n  Port 1\n';
     expect(await settingsOf(text)).toMatchObject([{ keyword: 'permitrootlogin', values: ['no'] }]);
   });
@@ -192,7 +192,7 @@ describe('the settings', () => {
     });
   });
 
-  test('of who may log in add up', async () => {
+  test('for allowed logins accumulate', async () => {
     const text = 'AllowUsers anna bert@192.0.2.*\nAllowUsers carl\nMaxAuthTries 3\n';
     expect(accessOf(await settingsOf(text))).toMatchObject({
       allow_users: ['anna', 'bert@192.0.2.*', 'carl'],

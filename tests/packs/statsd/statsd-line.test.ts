@@ -6,7 +6,7 @@ import { readStatsdLine } from '@/packs/statsd/statsd-line';
 
 const plain = (name: string) => ({ name, labels: {}, path: name });
 
-describe('what the documentation of statsd shows is read as it says', () => {
+describe('parses the examples in the statsd documentation', () => {
   test.each([
     ['gorets:1|c', { name: plain('gorets'), type: 'c', values: ['1'], rate: 1 }],
     ['gorets:1|c|@0.1', { name: plain('gorets'), type: 'c', values: ['1'], rate: 0.1 }],
@@ -19,7 +19,7 @@ describe('what the documentation of statsd shows is read as it says', () => {
   });
 });
 
-describe('what the documentation of DogStatsD shows is read as it says', () => {
+describe('parses the examples in the DogStatsD documentation', () => {
   test.each([
     ['page.views:1|c', [], ['1'], 1],
     ['fuel.level:0.5|g', [], ['0.5'], 1],
@@ -41,7 +41,7 @@ describe('what the documentation of DogStatsD shows is read as it says', () => {
   test.each([
     '_e{21,36}:An exception occurred|Cannot parse CSV',
     '_sc|Redis connection|2|#env:dev',
-  ])('an event or a check is none of its metrics: %s', (line) => {
+  ])('an event or service check is not a metric: %s', (line) => {
     expect(readStatsdLine(line)).toBe('not_supported');
   });
 });
@@ -62,11 +62,11 @@ test.each([
   expect(readStatsdLine(line)).toBe('malformed');
 });
 
-test('names are made to fit as statsd does it', () => {
+test('names are sanitised as in statsd', () => {
   expect(readStatsdLine('a b/c$d..e.:1|c')).toMatchObject({ name: { name: 'a_b-cd.e' } });
 });
 
-test('tags have one order, in the name or behind it, and stand in the path', () => {
+test('tags in or after the name are sorted and included in the path', () => {
   const path = 'requests.env=prod.version=1.2';
   const labels = { env: 'prod', version: '1.2' };
   for (const line of [
@@ -88,7 +88,7 @@ test('a name of 161 characters or an eleventh tag is too long', () => {
 
 const word = fc.stringMatching(/^[a-z][a-z0-9_-]{0,10}$/);
 
-test('every line that is made by the rules is read back', () => {
+test('every valid line round-trips', () => {
   const lines = fc.record({
     names: fc.array(word, { minLength: 1, maxLength: 5 }),
     type: fc.constantFrom('c', 'g', 'h', 'd'),
@@ -110,7 +110,7 @@ test('every line that is made by the rules is read back', () => {
   );
 });
 
-test('whatever is sent is refused, or a series that every server takes', () => {
+test('any input is rejected or yields a series that the server accepts', () => {
   const piece = fc.oneof(
     fc.constantFrom(':', '|', '@', '#', ',', ';', '=', '.', '1', 'c', 'ms', 'g', 's', '__proto__'),
     fc.string({ unit: 'binary', maxLength: 20 }),

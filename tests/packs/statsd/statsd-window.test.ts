@@ -17,7 +17,7 @@ function byPath(flush: StatsdFlush): Record<string, number> {
   return Object.fromEntries(samples.map(({ series, value }) => [series.path, value]));
 }
 
-test('the packet of the documentation comes to what statsd makes of it', () => {
+test('the documented example packet gives the same result as statsd', () => {
   const { send, flush } = window();
   send('gorets:1|c\nglork:320|ms\ngaugor:333|g\nuniques:765|s');
   expect(flush(10 * SECOND)).toMatchObject({
@@ -30,26 +30,26 @@ test('the packet of the documentation comes to what statsd makes of it', () => {
   });
 });
 
-test('a counter begins anew at each flush, and one that is silent is told as none', () => {
+test('a counter resets on each flush, and an idle one reports zero', () => {
   const { send, flush } = window();
   send('gorets:1|c\ngorets:4|c');
   expect(flush(10 * SECOND)['statsd.counters.gorets.count']).toBe(5);
   expect(flush(20 * SECOND)['statsd.counters.gorets.count']).toBe(0);
 });
 
-test('a counter that is sent for every tenth event counts tenfold', () => {
+test('a counter sampled at one in ten is scaled by ten', () => {
   const { send, flush } = window();
   send('gorets:1|c|@0.1');
   expect(flush(10 * SECOND)['statsd.counters.gorets.count']).toBe(10);
 });
 
-test('a rate is that of the time that really passed', () => {
+test('a rate uses the actual elapsed time', () => {
   const { send, flush } = window();
   send('gorets:30|c');
   expect(flush(15 * SECOND)['statsd.counters.gorets.rate']).toBe(2);
 });
 
-test('a gauge keeps its value, and one with a sign changes it', () => {
+test('a gauge keeps its value, and a signed value adjusts it', () => {
   const { send, flush } = window();
   send('gaugor:333|g');
   expect(flush(10 * SECOND)['statsd.gauges.gaugor']).toBe(333);
@@ -65,7 +65,7 @@ test('a set counts different members between two flushes', () => {
   expect(flush(20 * SECOND)['statsd.sets.uniques']).toBe(0);
 });
 
-test('a timer has the figures that statsd explains its percentiles with', () => {
+test('a timer matches the statsd percentile example', () => {
   const { send, flush } = window();
   send([450, 120, 553, 994, 334, 844, 675, 496].map((ms) => `glork:${ms}|ms`).join('\n'));
   const told = flush(10 * SECOND);
@@ -81,7 +81,7 @@ test('a timer has the figures that statsd explains its percentiles with', () => 
   expect(Math.abs(timer('median') / 524.5 - 1)).toBeLessThan(0.01);
 });
 
-test('a timer without an event tells that, and no times', () => {
+test('an idle timer reports no events and no timings', () => {
   const { send, flush } = window();
   send('glork:320|ms|@0.1');
   expect(flush(10 * SECOND)['statsd.timers.glork.count']).toBe(10);
@@ -102,7 +102,7 @@ test('one name may be a counter and a timer, and other tags are another series',
   });
 });
 
-test('one who makes up names fills his own share, and a day later may name others', () => {
+test('a sender of many names fills only its own quota, which frees up after a day', () => {
   const { send, flush } = window({ perSenderMax: 2 });
   expect(send('a:1|g\nb:1|g\nc:1|g')).toEqual(['taken', 'taken', 'too_many_series']);
   expect(send('c:1|g', { source: '10.0.0.9' })).toEqual(['taken']);
@@ -112,7 +112,7 @@ test('one who makes up names fills his own share, and a day later may name other
   expect(send('d:1|g', { nowMs: 25 * HOUR })).toEqual(['taken']);
 });
 
-test('what nobody has sent for long is not told any more, until somebody does', () => {
+test('a long-idle series is not reported until it is sent again', () => {
   const { send, flush } = window({ idleMs: HOUR });
   send('gaugor:5|g');
   expect(flush(HOUR - 1)).toEqual({ 'statsd.gauges.gaugor': 5 });
@@ -121,7 +121,7 @@ test('what nobody has sent for long is not told any more, until somebody does', 
   expect(flush(2 * HOUR)).toEqual({ 'statsd.gauges.gaugor': 6 });
 });
 
-test('all sets together have 50,000 members between two flushes', () => {
+test('sets are limited to 50,000 members in total per flush', () => {
   const { send, flush } = window();
   for (let member = 0; member < 50_000; member++) send(`uniques:${member}|s`);
   expect(send('others:1|s\nuniques:1|s')).toEqual(['too_many_values', 'taken']);

@@ -9,13 +9,13 @@ import { packParameters } from '../../support/pack-parameters';
 
 const on = { enabled: true, port: 0 };
 
-test('nothing listens until somebody says so', async () => {
+test('the listener is disabled by default', async () => {
   using bench = listenerBench(statsd, packParameters('statsd'));
   expect(await bench.run()).toMatchObject({ state: 'not-eligible' });
   expect(packParameters('statsd').text('address')).toBe('127.0.0.1');
 });
 
-test('what is sent in ten seconds becomes series with path, labels, unit and kind', async () => {
+test('ten seconds of input become series with path, labels, unit and kind', async () => {
   using bench = listenerBench(statsd, packParameters('statsd', on));
   await bench.run();
   await sendPackets(bench.port(), [
@@ -42,7 +42,7 @@ test('what is sent in ten seconds becomes series with path, labels, unit and kin
   expect(bench.values()).toMatchObject({ 'statsd.taken': 5, 'statsd.senders': 1 });
 });
 
-test('checks read it', async () => {
+test('checks can read received metrics', async () => {
   using bench = listenerBench(statsd, packParameters('statsd', on));
   await bench.run();
   await sendPackets(bench.port(), ['queue.depth:7|g', 'load:3|g|#version:1.2']);
@@ -53,7 +53,7 @@ test('checks read it', async () => {
   expect(read('statsd', 'refused', 'malformed')).toBe(0);
 });
 
-test('what is refused is counted by its reason, and the latest of it is shown', async () => {
+test('rejected lines are counted by reason, and the latest is shown', async () => {
   using bench = listenerBench(statsd, packParameters('statsd', { ...on, series_max: 2 }));
   await bench.run();
   const long = `${'x'.repeat(1_100)}:1|c`;
@@ -69,7 +69,7 @@ test('what is refused is counted by its reason, and the latest of it is shown', 
   expect(bench.facts().last_refused).toBe('malformed from 127.0.0.1: nonsense [2J');
 });
 
-test('lines beyond those of a second are counted and not read', async () => {
+test('lines beyond the per-second limit are counted and dropped', async () => {
   using bench = listenerBench(statsd, packParameters('statsd', { ...on, lines_per_second: 3 }));
   await bench.run();
   await sendPackets(bench.port(), ['a:1|c\na:1|c', 'a:1|c\na:1|c\na:1|c']);
@@ -79,7 +79,7 @@ test('lines beyond those of a second are counted and not read', async () => {
   expect(bench.values()).toMatchObject({ 'statsd.taken': 4, 'statsd.refused.too_fast': 2 });
 });
 
-test('a port that is taken is told in a sentence, and had as soon as it is free', async () => {
+test('a busy port is reported, and bound once it is free', async () => {
   const other = createSocket('udp4');
   other.bind(0, '127.0.0.1');
   await once(other, 'listening');
@@ -94,7 +94,7 @@ test('a port that is taken is told in a sentence, and had as soon as it is free'
   expect(await bench.run()).toMatchObject({ state: 'ok', reason: '' });
 });
 
-test('the port is free again when the parameter says so, and when the agent stops', async () => {
+test('the port is released when disabled and on shutdown', async () => {
   const bench = listenerBench(statsd, packParameters('statsd', on));
   await bench.run();
   const port = bench.port();
@@ -107,7 +107,7 @@ test('the port is free again when the parameter says so, and when the agent stop
   await expectFree(port);
 });
 
-test('it listens in the group that a parameter names, and says what would have it do so', async () => {
+test('listens on nodes of the configured group, and otherwise explains how to enable it', async () => {
   const parameters = packParameters('statsd', { port: 0 });
   using other = listenerBench(statsd, parameters, ['web']);
   expect(await other.run()).toMatchObject({
@@ -133,7 +133,7 @@ test.each([
     ['90', 'most'],
     'statsd.percentiles: expected numbers between 0 and 100, found "most"',
   ],
-])('a wrong %s is told with what was expected', async (name, value, words) => {
+])('an invalid %s is reported with the expected format', async (name, value, words) => {
   using bench = listenerBench(statsd, packParameters('statsd', { ...on, [name]: value }));
   const { state, reason } = await bench.run();
   expect(state).toBe('error');

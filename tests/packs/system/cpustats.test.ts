@@ -23,7 +23,7 @@ test('the first run has nothing to compare with, and is empty', async () => {
   expect(await collectFrom(cpustats, host)).toEqual({ kind: 'data', data: {} });
 });
 
-test('the shares are percent of the elapsed time, guests counted once, and add up to 100', async () => {
+test('percentages of elapsed time count guests once and add up to 100', async () => {
   const data = await dataFrom<Shares>(cpustats, host, host.later(10_000, { '/proc/stat': AFTER }));
   // Of 950 jiffies 400 are user time, of which 200 belong to guests.
   expect(data.cpu_all?.['%user']).toBeCloseTo((100 * 200) / 950, 10);
@@ -38,19 +38,19 @@ test('the shares are percent of the elapsed time, guests counted once, and add u
   }
 });
 
-test('the length of the interval does not change the shares', async () => {
+test('percentages do not depend on the interval', async () => {
   const short = await dataFrom(cpustats, host, host.later(1_000, { '/proc/stat': AFTER }));
   const long = await dataFrom<Shares>(cpustats, host, host.later(60_000, { '/proc/stat': AFTER }));
   expect(long.cpu_all?.['%idle']).toBeCloseTo((short as Shares).cpu_all?.['%idle'] ?? 0, 10);
 });
 
-test('waiting time that goes back, as the kernel says it may, counts as none', async () => {
+test('decreasing iowait, which the kernel allows, counts as zero', async () => {
   const later = host.later(10_000, { '/proc/stat': 'cpu  1050 200 300 8050 90 10 20 30 400 50' });
   const data = await dataFrom<Shares>(cpustats, host, later);
   expect(data.cpu_all).toMatchObject({ '%user': 50, '%idle': 50, '%iowait': 0 });
 });
 
-test('a processor that was put back with its counters at zero is left out for one run', async () => {
+test('a CPU that returns with reset counters is omitted for one run', async () => {
   const gone = host.later(10_000, { '/proc/stat': 'cpu  1100 200 300 8100 100 10 20 30 400 50' });
   const back = gone.later(10_000, { '/proc/stat': AFTER });
   const again = back.later(10_000, {
@@ -61,12 +61,12 @@ test('a processor that was put back with its counters at zero is left out for on
   expect(await dataFrom(cpustats, host, gone, back, again)).not.toHaveProperty('cpu0');
 });
 
-test('a processor whose idle time went back is not shown as busy', async () => {
+test('a CPU whose idle time decreased is not shown as busy', async () => {
   const later = host.later(10_000, { '/proc/stat': 'cpu  1050 200 300 7990 100 10 20 30 400 50' });
   expect(await dataFrom(cpustats, host, later)).toEqual({});
 });
 
-test('beyond 128 processors there is only what all of them do together', async () => {
+test('above 128 CPUs only the total is reported', async () => {
   const stat = (count: number, jiffies: string) =>
     ['', ...Array.from({ length: count }, (_, index) => index)]
       .map((index) => `cpu${index} ${jiffies}`)
@@ -98,11 +98,11 @@ test.each([
   ['cpu', '/proc/stat: expected "cpu" and at least four numbers, found "cpu"'],
   ['cpu  1 2\nintr 0', '/proc/stat: expected "cpu" and at least four numbers, found "cpu  1 2"'],
   ['cpu  1 2 x 4', '/proc/stat: expected "cpu" and at least four numbers, found "cpu  1 2 x 4"'],
-])('the text %j is refused by name', (text, message) => {
+])('the content %j is rejected with the file name', (text, message) => {
   expect(() => parseCpuTimes(text)).toThrow(message);
 });
 
-test('other platforms give what the portable library tells', async () => {
+test('other platforms use the portable library', async () => {
   const portable = { cpuPercent: async () => ({ user: 20, system: 10, idle: 70 }) };
   const mac = hostWith({}, { platform: 'darwin', portable: portable as never });
   expect(await dataFrom(cpustats, mac)).toEqual({

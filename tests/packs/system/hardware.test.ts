@@ -30,7 +30,7 @@ describe('blockdevice', () => {
     '/sys/block/md0/md/level': 'raid1\n',
   });
 
-  test('each disk has its size in bytes, and what its maker wrote on it', async () => {
+  test('each disk has its size in bytes and its vendor information', async () => {
     expect(await dataFrom(blockdevice, host)).toEqual({
       sda: {
         size: 1_024_209_543_168,
@@ -56,7 +56,7 @@ describe('blockdevice', () => {
     expect(Object.keys(data).sort()).toEqual(devices);
   });
 
-  test.each(recordedHostNames())('lists on %s what iostats measures', async (name) => {
+  test.each(recordedHostNames())('lists the same devices as iostats on %s', async (name) => {
     const host = recordedHost(name);
     const devices = await dataFrom<object>(blockdevice, host);
     const measured = await dataFrom<object>(iostats, host, host.laterRecorded());
@@ -70,7 +70,7 @@ describe('blockdevice', () => {
     });
   });
 
-  test.each(['', '\n', 'large\n'])('the size %j is refused by name', (text) => {
+  test.each(['', '\n', 'large\n'])('the size %j is rejected with the file name', (text) => {
     expect(() => parseSize('/sys/block/sda/size', text)).toThrow(
       '/sys/block/sda/size: expected a number of sectors, found ',
     );
@@ -90,14 +90,14 @@ describe('dmidecode', () => {
     { links: { '/sys/class/dmi/id': '../../devices/virtual/dmi/id' } },
   );
 
-  test('what the agent may read and the firmware filled in is there, and nothing else', async () => {
+  test('reports only readable fields that the firmware set', async () => {
     expect(await dataFrom(dmidecode, host)).toEqual({
       sys_vendor: 'QEMU',
       product_name: 'Standard PC (Q35 + ICH9, 2009)',
     });
   });
 
-  test('a machine without it is not eligible, and stays so', async () => {
+  test('a host without DMI stays ineligible', async () => {
     const bare = hostWith({});
     const outcome = await collectFrom(dmidecode, bare, bare, bare);
     expect(outcome).toMatchObject({ kind: 'not-eligible' });

@@ -52,7 +52,7 @@ test('an interface has its state, link, speed and addresses', async () => {
   });
 });
 
-test('what a tunnel does not have is left out, and the loopback is no interface', async () => {
+test('omits loopback and the fields that a tunnel lacks', async () => {
   const data = await dataFrom<Record<string, object>>(interfaces, host);
   expect(Object.keys(data)).toEqual(['eth0', 'wg0']);
   expect(JSON.parse(JSON.stringify(data.wg0))).toEqual({
@@ -75,7 +75,7 @@ test.each(['-1\n', '65535\n', '4294967295\n', ''])(
   },
 );
 
-test('without /sys there are still the addresses', async () => {
+test('addresses are reported without /sys', async () => {
   const mac = hostWith({}, { addresses: [address('en0', '10.1.2.3', '255.255.0.0')] });
   const data = await dataFrom(interfaces, mac);
   expect(data).toMatchObject({ en0: { addresses: ['10.1.2.3/16'], mac: '02:00:00:00:00:01' } });
@@ -94,6 +94,6 @@ test.each([
   ['ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff', 128],
   ['ffc0::', 10],
   ['::', 0],
-])('the mask %s has %i ones', (netmask, length) => {
+])('the mask %s has prefix length %i', (netmask, length) => {
   expect(prefixLength(netmask)).toBe(length);
 });

@@ -39,7 +39,7 @@ test('the first run has nothing to compare with, and is empty', async () => {
   expect(await collectFrom(iostats, host)).toEqual({ kind: 'data', data: {} });
 });
 
-test('whole disks of every kind are there; partitions, loops and memory are not', async () => {
+test('includes all whole disks, but no partitions, loop devices or RAM disks', async () => {
   const disks = Object.keys(await dataFrom(iostats, host, later));
   expect(disks).toEqual(['sda', 'sdb', 'nvme0n1', 'cciss/c0d0', 'md0']);
 });
@@ -59,7 +59,7 @@ test('rates are per second, times are per request, sectors are 512 bytes', async
   });
 });
 
-test('discards and flushes are there where the kernel counts them', async () => {
+test('reports discards and flushes if the kernel counts them', async () => {
   const data = await dataFrom<Record<string, object>>(iostats, host, later);
   expect(data.nvme0n1).toMatchObject({
     'discards/s': 2,
@@ -70,7 +70,7 @@ test('discards and flushes are there where the kernel counts them', async () => 
   expect(data.sdb).not.toHaveProperty('flushes/s');
 });
 
-test('an idle disk took no time for the requests that it did not get', async () => {
+test('an idle disk has zero request latency', async () => {
   expect(await dataFrom(iostats, host, later)).toMatchObject({
     md0: { 'reads/s': 0, read_await_ms: 0, write_await_ms: 0, 'util%': 0 },
   });
@@ -83,7 +83,7 @@ test('a disk that was replaced is left out for one run', async () => {
   expect(await dataFrom(iostats, host, replaced)).not.toHaveProperty('sda');
 });
 
-test('a disk is never busier than all the time, whatever the rounding of the kernel', async () => {
+test('utilisation never exceeds 100 percent despite kernel rounding', async () => {
   const busy = host.later(10_000, {
     '/proc/diskstats': FILES['/proc/diskstats'].replace('0 1000 1200\n', '0 11020 1200\n'),
   });
@@ -95,7 +95,7 @@ test.each([
   ['8 0 sda', 'found "8 0 sda"'],
   ['8 0 sda 1 2 x', 'found "8 0 sda 1 2 x"'],
   ['nonsense', 'found "nonsense"'],
-])('the line %j is refused by name', (text, message) => {
+])('the line %j is rejected with the file name', (text, message) => {
   expect(() => parseDiskstats(text)).toThrow(
     `/proc/diskstats: expected two numbers, a name and numbers, ${message}`,
   );

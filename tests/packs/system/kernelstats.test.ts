@@ -59,12 +59,12 @@ test.each([
   ['ctxt \nbtime 1', '/proc/stat: expected a name and a number, found "ctxt "'],
   ['ctxt 1x', '/proc/stat: expected a name and a number, found "ctxt 1x"'],
   ['ctxt\nbtime 1', '/proc/stat: expected a name and a number, found "ctxt"'],
-])('the text %j is refused by name', (text, message) => {
+])('the content %j is rejected with the file name', (text, message) => {
   expect(() => readTotals('/proc/stat', text, {})).toThrow(message);
 });
 
 test.each(['', STAT.slice(0, 60)])(
-  'a text cut short is an error and not half an answer: %j',
+  'truncated content is an error, not a partial result: %j',
   async (text) => {
     await expect(collectFrom(kernelstats, hostWith({ '/proc/stat': text }))).rejects.toThrow(
       '/proc/stat: expected',

@@ -19,7 +19,7 @@ const MEMINFO = [
 
 const host = (text: string) => hostWith({ '/proc/meminfo': text });
 
-test('memory that caches hold is not called used', async () => {
+test('cached memory does not count as used', async () => {
   expect(await dataFrom(memory, host(MEMINFO))).toMatchObject({
     phys_total: 1_000_000,
     phys_free: 700_000,
@@ -38,12 +38,12 @@ test('every line is kept under its name in lower case', async () => {
   });
 });
 
-test('on kernels before 3.14 shared memory is not counted as a cache that can be given away', async () => {
+test('before kernel 3.14, shared memory does not count as reclaimable cache', async () => {
   const old = MEMINFO.replace(/MemAvailable.*\n/, '');
   expect(await dataFrom(memory, host(old))).toMatchObject({ phys_free: 700_000, phys_used: 30 });
 });
 
-test('a machine without swap has used none of it, and one that does not say has no swap keys', async () => {
+test('swap usage is zero without swap, and omitted if the kernel does not report it', async () => {
   const none = MEMINFO.replace('200000', '0').replace('SwapFree:          50000', 'SwapFree: 0');
   expect(await dataFrom(memory, host(none))).toMatchObject({ swap_total: 0, swap_used: 0 });
   const silent = await dataFrom(memory, host(MEMINFO.replace(/Swap.*\n/g, '')));
@@ -62,7 +62,7 @@ test.each([
   ['MemTotal:', '/proc/meminfo: expected "name: number kB", found "MemTotal:"'],
   ['MemTotal: many kB\n', '/proc/meminfo: expected "name: number kB", found "MemTotal: many kB"'],
   ['MemTotal\nMemFree: 1 kB', '/proc/meminfo: expected "name: number kB", found "MemTotal"'],
-])('the text %j is refused by name', (text, message) => {
+])('the content %j is rejected with the file name', (text, message) => {
   expect(() => parseMeminfo(text)).toThrow(message);
 });
 
@@ -70,7 +70,7 @@ test('a missing file is an error that names it', async () => {
   await expect(dataFrom(memory, hostWith({}))).rejects.toThrow('Cannot read /proc/meminfo');
 });
 
-test('other platforms give what the portable library tells', async () => {
+test('other platforms use the portable library', async () => {
   const portable = { memoryBytes: async () => ({ total: 4_096, free: 1_024, used: 3_072 }) };
   const mac = hostWith({}, { platform: 'darwin', portable: portable as never });
   expect(await dataFrom(memory, mac)).toEqual({ phys_total: 4, phys_free: 1, phys_used: 75 });

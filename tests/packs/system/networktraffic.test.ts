@@ -50,7 +50,7 @@ test.each([
   ['tap0a1b2c3d-4e', 'an OpenStack machine'],
   ['tap100i0', 'a Proxmox machine'],
   ['fwpr100p0', 'a firewalled Proxmox machine'],
-])('%s, the end of %s, comes and goes and has no history', (name) => {
+])('%s, the endpoint of %s, is ephemeral and has no history', (name) => {
   expect(parseNetDev(netDev(`${name}: 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16`)).size).toBe(0);
 });
 
@@ -67,7 +67,7 @@ test.each([
   'lxdbr0',
   'lxcbr0',
   'eth0.100',
-])('%s is of the machine itself', (name) => {
+])('%s is a host interface', (name) => {
   expect(parseNetDev(netDev(`${name}: 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16`)).has(name)).toBe(
     true,
   );
@@ -92,7 +92,7 @@ test('from the second run on there are rates per second, of errors and drops as 
   });
 });
 
-test('an interface that came up anew has no rates for one run, and is never negative', async () => {
+test('a reset interface has no rates for one run, and never negative ones', async () => {
   const later = host.later(10_000, {
     '/proc/net/dev': netDev('eth0: 5 1 0 0 0 0 0 0 6 1 0 0 0 0 0 0'),
   });
@@ -117,11 +117,11 @@ test.each([
     netDev('eth0: x 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16'),
     'expected a name, a colon and 16 numbers, found "eth0: x 2',
   ],
-])('the text %j is refused by name', (text, message) => {
+])('the content %j is rejected with the file name', (text, message) => {
   expect(() => parseNetDev(text)).toThrow(`/proc/net/dev: ${message}`);
 });
 
-test('other platforms give what the portable library tells', async () => {
+test('other platforms use the portable library', async () => {
   const portable = {
     interfaces: async () => [
       { name: 'lo0', receivedBytes: 1, sentBytes: 1 },

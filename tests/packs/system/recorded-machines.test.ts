@@ -14,7 +14,7 @@ import {
 describe.each(recordedHostNames())('on the recorded machine %s', (name) => {
   const host = recordedHost(name);
 
-  test('processors that did nothing for five seconds were idle, each of them', async () => {
+  test('every CPU is idle after five seconds without work', async () => {
     const stat = host.readText('/proc/stat');
     const idler = stat.replace(
       /^(cpu\d* +\d+ \d+ \d+ )(\d+)/gm,
@@ -26,7 +26,7 @@ describe.each(recordedHostNames())('on the recorded machine %s', (name) => {
     for (const shares of Object.values(data)) expect(shares['%idle']).toBe(100);
   });
 
-  test('memory in use is some of it and not all', async () => {
+  test('used memory is between zero and the total', async () => {
     const data = await dataFrom<Record<string, number>>(memory, host);
     expect(data.phys_used).toBeGreaterThan(0);
     expect(data.phys_used).toBeLessThan(100);
@@ -39,7 +39,7 @@ describe.each(recordedHostNames())('on the recorded machine %s', (name) => {
     expect(name).toContain(data.os.linux.distribution);
   });
 
-  test('the firmware says the same on every run', async () => {
+  test('firmware data is the same on every run', async () => {
     const first = await collectFrom(dmidecode, host);
     expect(await collectFrom(dmidecode, host, host.later(10_000))).toEqual(first);
   });

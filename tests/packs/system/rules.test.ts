@@ -36,7 +36,7 @@ async function said(drift: string, ...reports: readonly ComplianceReport[]): Pro
   );
 }
 
-test('people are told of rules that a node is to keep, and of others where they want it', async () => {
+test('drift alerts cover enforced rules, and other rules if configured', async () => {
   const kept = file('ssh.keys', 'enforce', 'drifted');
   const looked = file('ssh.baseline', 'audit', 'drifted');
   expect(await said('enforce', kept, looked)).toBe('warning: ssh.keys: no root');

@@ -38,7 +38,7 @@ const host = hostWith(
   { hostname: 'web-1', addresses: [address('lo', '127.0.0.1'), address('eth0', '10.0.0.5')] },
 );
 
-test('the machine is described with the keys that expressions know', async () => {
+test('host facts use the keys that expressions expect', async () => {
   expect(JSON.parse(JSON.stringify(await dataFrom(system, host)))).toEqual({
     hostname: 'web-1',
     fqdn: 'web-1.example.org',
@@ -68,7 +68,7 @@ test('the machine is described with the keys that expressions know', async () =>
   });
 });
 
-test('processors are looked at once for each host: the file costs the more the more there are', async () => {
+test('CPU information is read once per host, since its cost grows with the CPU count', async () => {
   let reads = 0;
   const counting = {
     ...host,
@@ -81,7 +81,7 @@ test('processors are looked at once for each host: the file costs the more the m
   expect(reads).toBe(1);
 });
 
-test('on other platforms the portable library names the processor, and is asked again when it failed', async () => {
+test('on other platforms the portable library names the CPU and is retried on failure', async () => {
   let calls = 0;
   const cpuModel = async () => {
     calls += 1;
@@ -93,7 +93,7 @@ test('on other platforms the portable library names the processor, and is asked 
   expect(await dataFrom(system, mac)).toMatchObject({ cpu_model_name: 'Apple M2' });
 });
 
-test.each(['', 'soon', ' '])('the uptime %j is refused by name', (text) => {
+test.each(['', 'soon', ' '])('the uptime %j is rejected with the file name', (text) => {
   expect(() => parseUptime(text)).toThrow('/proc/uptime: expected two numbers of seconds');
 });
 
@@ -106,7 +106,7 @@ describe('the distribution', () => {
     expect(parseOsRelease('NAME="').get('NAME')).toBe('"');
   });
 
-  test('has no version where it has none', () => {
+  test('omits the version if none is given', () => {
     const rolling = hostWith({ '/etc/os-release': 'ID=arch\nPRETTY_NAME="Arch Linux"\n' });
     expect(readDistribution(rolling)).toEqual({ distribution: 'arch', pretty_name: 'Arch Linux' });
   });
@@ -123,7 +123,7 @@ describe('the distribution', () => {
     });
   });
 
-  test('is unknown where nothing says it', () => {
+  test('is unknown without any source', () => {
     expect(readDistribution(hostWith({}))).toBeUndefined();
     expect(parseRedhatRelease('')).toBeUndefined();
     expect(readDistribution(hostWith({ '/etc/os-release': '' }))).toEqual({
@@ -132,7 +132,7 @@ describe('the distribution', () => {
   });
 });
 
-describe('processors', () => {
+describe('CPUs', () => {
   test.each([
     [
       'Processor\t: ARMv7 Processor rev 4 (v7l)\nprocessor\t: 0\n',
@@ -153,13 +153,13 @@ describe('processors', () => {
     });
   });
 
-  test('where they have no name, the board has one, and then the architecture', () => {
+  test('the name falls back to the board, then the architecture', () => {
     const board = { '/sys/firmware/devicetree/base/model': 'Raspberry Pi 4 Model B Rev 1.4\0' };
     expect(readProcessors(hostWith(board)).model).toBe('Raspberry Pi 4 Model B Rev 1.4');
     expect(readProcessors(hostWith({}, { arch: 'riscv64' }))).toEqual({ model: 'riscv64' });
   });
 
-  test('the clock they are made for goes before the clock of the moment', () => {
+  test('the nominal frequency takes precedence over the current one', () => {
     const rated = '/sys/devices/system/cpu/cpu0/cpufreq/cpuinfo_max_freq';
     const laptop = hostWith({ '/proc/cpuinfo': 'cpu MHz : 800.0\n', [rated]: '3400000\n' });
     expect(readProcessors(laptop).mhz).toBe(3_400);
@@ -184,7 +184,7 @@ describe('addresses', () => {
       main,
     );
 
-  test('an address of the whole Internet is public, and a private one is local', () => {
+  test('a global address is public, and a private one is local', () => {
     expect(pick(undefined, '10.0.0.5', '8.8.4.4')).toEqual({
       publicIp: '8.8.4.4',
       localIp: '10.0.0.5',
@@ -195,7 +195,7 @@ describe('addresses', () => {
     expect(pick('eth1', '172.17.0.1', '192.168.1.5')).toEqual({ localIp: '192.168.1.5' });
   });
 
-  test('a machine with a public address only is known by it to its own network as well', () => {
+  test('a host with only a public address also uses it as its local address', () => {
     expect(pick(undefined, '8.8.4.4')).toEqual({ publicIp: '8.8.4.4', localIp: '8.8.4.4' });
   });
 
@@ -218,7 +218,7 @@ describe('addresses', () => {
     expect(pick(undefined, ip).publicIp).toBeUndefined();
   });
 
-  test('an address of IPv6 is public when IPv4 has none', () => {
+  test('IPv6 provides the public address if IPv4 has none', () => {
     expect(pick(undefined, '10.0.0.1', '2606:4700::1111')).toEqual({
       publicIp: '2606:4700::1111',
       localIp: '10.0.0.1',
@@ -244,7 +244,7 @@ describe('addresses', () => {
   });
 });
 
-describe('the full name', () => {
+describe('the FQDN', () => {
   test.each([
     ['web-1', '10.0.0.5 web-1.example.org web-1', 'web-1.example.org'],
     ['web-1', '10.0.0.5 web-1 web-1.example.org', 'web-1.example.org'],

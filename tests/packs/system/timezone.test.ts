@@ -17,7 +17,7 @@ test.each([
   });
 });
 
-test('the link goes before the file of Debian, which may be out of date', async () => {
+test("the link takes precedence over Debian's file, which may be stale", async () => {
   const host = hostWith(
     { '/etc/timezone': 'Etc/UTC\n', '/usr/share/zoneinfo/Europe/Paris': PARIS },
     { ...localtime('/usr/share/zoneinfo/Europe/Paris'), wallMs: Date.UTC(2026, 6, 1) },
@@ -28,7 +28,7 @@ test('the link goes before the file of Debian, which may be out of date', async 
   });
 });
 
-test('where the zone was copied, other files say its name, or the copy its rule', async () => {
+test('for a copied zone file, the name comes from other files or the rule from the copy', async () => {
   const copy = { '/etc/localtime': PARIS };
   const named = hostWith({ ...copy, '/etc/timezone': 'Europe/Paris\n' });
   expect(await dataFrom(timezone, named)).toMatchObject({ timezone: 'Europe/Paris' });
@@ -40,7 +40,7 @@ test('where the zone was copied, other files say its name, or the copy its rule'
   });
 });
 
-test('a machine that says nothing is on UTC', async () => {
+test('a host without time zone configuration uses UTC', async () => {
   expect(await dataFrom(timezone, hostWith({}))).toEqual({
     timezone: 'UTC',
     utc_offset_seconds: 0,
@@ -53,7 +53,7 @@ test('a zone whose file is not installed has a name and no offset', async () => 
   expect(data.utc_offset_seconds).toBeUndefined();
 });
 
-test('files that say nothing are told apart from those that do', () => {
+test('files without time zone information are distinguished from valid ones', () => {
   expect(parseClock('UTC=true\n')).toBeUndefined();
   expect(parseClock('ZONE=Asia/Tokyo')).toBe('Asia/Tokyo');
   expect(parseZoneFile('')).toBeUndefined();
@@ -100,7 +100,7 @@ describe('the rule of a zone', () => {
   });
 
   test.each(['', 'CET', 'CET-1CEST,M3.5,M10.5.0', 'CET-1CEST,x,y', '12', 'A-1'])(
-    '%j is no rule',
+    '%j is an invalid rule',
     (rule) => {
       expect(offsetSeconds(rule, 0)).toBeUndefined();
     },

@@ -18,7 +18,7 @@ async function probe(...targets: string[]) {
 }
 
 describe('tcp', () => {
-  test('tells how fast a port accepts connections, and sends nothing', async () => {
+  test('reports the connect time and sends nothing', async () => {
     const received: string[] = [];
     await using server = await smallServer((socket) =>
       socket.on('data', (data) => received.push(String(data))),
@@ -30,7 +30,7 @@ describe('tcp', () => {
     expect(received).toEqual([]);
   });
 
-  test('waits for a greeting, however it comes in pieces', async () => {
+  test('waits for a greeting split into chunks', async () => {
     await using server = await smallServer((socket) => {
       socket.write('SSH-');
       setTimeout(() => socket.write('2.0-OpenSSH_9.2\r\n'), 20);
@@ -41,13 +41,13 @@ describe('tcp', () => {
   test.each([
     ['hangs up', (end: () => void) => end(), /does not contain "220"\)$/],
     ['says nothing', () => undefined, /timed out\)$/],
-  ])('one that %s when a greeting is expected is down', async (_, serve, reason) => {
+  ])('a target that %s when a greeting is expected is down', async (_, serve, reason) => {
     await using server = await smallServer((socket) => serve(() => socket.end('500 no\r\n')));
     const told = await probe(`127.0.0.1:${server.port} contains=220 timeout=200ms name=mail`);
     expect(told).toMatchObject({ down: [expect.stringMatching(reason)] });
   });
 
-  test('one that talks without an end is not listened to for ever', async () => {
+  test('stops reading an endless greeting', async () => {
     await using server = await smallServer((socket) => {
       const more = () => {
         while (socket.write('x'.repeat(16_384)));
@@ -59,7 +59,7 @@ describe('tcp', () => {
     expect(told).toMatchObject({ down: [expect.stringContaining('does not contain "220"')] });
   });
 
-  test('where nobody listens and where nobody is known, it is down with the reason', async () => {
+  test('a closed port or unknown host is down with a reason', async () => {
     expect(await probe('127.0.0.1:1 name=a', 'no-such-host.invalid:1 name=b')).toMatchObject({
       down: [
         'a (cannot connect to 127.0.0.1:1: connection refused)',
@@ -68,7 +68,7 @@ describe('tcp', () => {
     });
   });
 
-  test('asks nobody while nobody gave it a target', async () => {
+  test('sends nothing without a target', async () => {
     const outcome = await collectWith(packParameters('tcp'), tcp, hostWith({}));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
   });
@@ -80,7 +80,7 @@ describe('tcp', () => {
   });
 });
 
-test('the checks of tcp name what is down or slow', async () => {
+test('the tcp checks name targets that are down or slow', async () => {
   const parameters = { targets: ['db:5432'] };
   const at = (data: object) => ({ data: { tcp: { down: [], slow: [], ...data } }, parameters });
   expect(await judgeShipped('tcp.answers', at({}))).toMatchObject({ state: 'ok' });

@@ -59,7 +59,7 @@ async function probe(...targets: string[]) {
 }
 
 describe('tls', () => {
-  test('tells of a good certificate how long it lasts, and finds no fault', async () => {
+  test('reports the remaining validity of a valid certificate, without errors', async () => {
     await using server = await serverWith(90, ca);
     const told = await probe(`localhost:${server.port} ca=${caFile} name=shop`);
     expect(told).toMatchObject({
@@ -83,12 +83,12 @@ describe('tls', () => {
     [2, { bad: ['shop expires in 2 days'], expiring: [] }],
     [1, { bad: ['shop expires in 1 day'], expiring: [] }],
     [-6, { bad: ['shop expired 5 days ago'], expiring: [] }],
-  ])('a certificate with %i days left is said to be so', async (days, faults) => {
+  ])('reports a certificate with %i days left', async (days, faults) => {
     await using server = await serverWith(days, ca);
     expect(await probe(`localhost:${server.port} ca=${caFile} name=shop`)).toMatchObject(faults);
   });
 
-  test('one that signed itself is not trusted, unless anybody may have signed it', async () => {
+  test('a self-signed certificate is untrusted unless any issuer is allowed', async () => {
     await using server = await serverWith(90, undefined);
     const place = `localhost:${server.port}`;
     expect(await probe(`${place} name=shop`, `${place} name=any trust=any`)).toMatchObject({
@@ -97,14 +97,14 @@ describe('tls', () => {
     });
   });
 
-  test('one of a CA that nobody knows is not trusted', async () => {
+  test('a certificate from an unknown CA is untrusted', async () => {
     await using server = await serverWith(90, ca);
     expect(await probe(`localhost:${server.port} name=shop`)).toMatchObject({
       bad: [expect.stringMatching(/^shop is not trusted: (untrusted issuer|missing intermediate)/)],
     });
   });
 
-  test('one for another name is told, and the name may be given', async () => {
+  test('a name mismatch is reported, and the expected name is configurable', async () => {
     await using server = await serverWith(90, ca, 'shop.example');
     const place = `localhost:${server.port} ca=${caFile}`;
     expect(
@@ -132,7 +132,7 @@ describe('tls', () => {
     });
   });
 
-  test('asks nobody while nobody gave it a target', async () => {
+  test('sends nothing without a target', async () => {
     const outcome = await collectWith(packParameters('tls'), tls, hostWith({}));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
   });
@@ -148,7 +148,7 @@ describe('tls', () => {
   });
 });
 
-test('the checks of tls say what is wrong with which certificate', async () => {
+test('the tls checks name the certificate and its problem', async () => {
   const parameters = { targets: ['shop'] };
   const at = (data: object) => ({
     ...{ data: { tls: { down: [], bad: [], expiring: [], ...data } }, parameters },

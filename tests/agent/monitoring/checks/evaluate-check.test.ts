@@ -37,7 +37,7 @@ describe('an evaluated check', () => {
     [91.25, { state: 'warning', output: '91.2 % used', holds: true }],
     [85, { state: 'ok', output: 'fine, 85.0 %', holds: true }],
     [10, { state: 'ok', output: 'fine, 10.0 %', holds: false }],
-  ])('with %d used is judged by its conditions', async (used, expected) => {
+  ])('with %d used gets the state that its conditions define', async (used, expected) => {
     expect(await judged(MEMORY, { memory: { used } })).toEqual(expected);
   });
 
@@ -49,13 +49,13 @@ describe('an evaluated check', () => {
     });
   });
 
-  test('tells a warning that is certain while the other condition cannot be told', async () => {
+  test('reports a definite warning when the other condition is unknown', async () => {
     const text = `summary: x\ncritical_if: "{{collector.a.gone}} > 1"\nwarning_if: "{{collector.a.b}} > 1"`;
     expect((await judged(text, { a: { b: 2 } })).state).toBe('warning');
     expect((await judged(text, { a: { b: 0 } })).state).toBe('unknown');
   });
 
-  test('takes what is missing for untrue where it says so', async () => {
+  test('treats missing data as false if configured to', async () => {
     const text = `summary: x\nunknown_if_missing: false\ncritical_if: "{{collector.a.gone}} > 1"`;
     expect(await judged(text, { a: {} })).toMatchObject({ state: 'ok' });
   });
@@ -70,7 +70,7 @@ describe('an evaluated check', () => {
     });
   });
 
-  test('keeps its state when its output cannot be filled in', async () => {
+  test('keeps its state when its output cannot be rendered', async () => {
     const text = `summary: x\ncritical_if: "{{collector.a.b}} > 1"\ncritical_output: "{{collector.a.gone}}"`;
     expect(await judged(text, { a: { b: 2 } })).toMatchObject({
       state: 'critical',
@@ -78,13 +78,13 @@ describe('an evaluated check', () => {
     });
   });
 
-  test('of the original has outputs that are expressions', async () => {
+  test('in the original format uses expressions as outputs', async () => {
     const text = `critical_if: "{{collector.a.b}} > 1"\ncritical_output: "'%d is too much' % {{collector.a.b}}"`;
     expect(await judged(text, { a: { b: 2 } }, 'check')).toMatchObject({ output: '2 is too much' });
   });
 });
 
-test('a mistake is said with the file and the key', () => {
+test('an error names the file and the key', () => {
   const compile = (text: string) => () => compileCheck(checkFile('x', text), language);
   expect(compile('summary: x\ncritical_if: "1 >"')).toThrow(
     /x\.yaml:critical_if: critical_if: column/,
@@ -94,7 +94,7 @@ test('a mistake is said with the file and the key', () => {
   expect(compile('summary: x\nfoo: 1')).toThrow(/x\.yaml:foo: a check has no foo/);
 });
 
-test('a check knows which collectors it reads from, through its variables too', () => {
+test('a check tracks its collector dependencies, including through variables', () => {
   const text = `summary: x\nvariables: { v: "{{collector.b.c}}" }\nwarning_if: "{{collector.a.b|collector.d.e}} > {{variables.v}}"`;
   expect([...compileCheck(checkFile('x', text), language).collectors].sort()).toEqual([
     'a',
@@ -103,7 +103,7 @@ test('a check knows which collectors it reads from, through its variables too', 
   ]);
 });
 
-test('a check is for machines of its group where its condition is true', async () => {
+test('a check applies to hosts in its group where its condition is true', async () => {
   const around = surroundings(() => ({ a: { b: 1 } }))();
   const check = (more: string) =>
     compileCheck(checkFile('x', `summary: x\nwarning_if: "1"\n${more}`), language);

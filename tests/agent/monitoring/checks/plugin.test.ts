@@ -50,19 +50,19 @@ describe('a plugin', () => {
     [1, 'warning'],
     [2, 'critical'],
     [3, 'unknown'],
-  ])('that ends with %d is %s', async (code, state) => {
+  ])('that exits with %d is %s', async (code, state) => {
     const found = await run([script(`exit-${code}`, `echo "it says so"; exit ${code}`)]);
     expect(found).toEqual({ state, output: 'it says so', perfdata: [] });
   });
 
-  test('that ends with another code is unknown, and says which', async () => {
+  test('that exits with another code is unknown and reports the code', async () => {
     expect(await run([script('exit-7', 'echo no; exit 7')])).toMatchObject({
       state: 'unknown',
       output: 'exit code 7: no',
     });
   });
 
-  test('has performance data in its first line and behind the later ones', async () => {
+  test('can emit performance data on its first line and after later lines', async () => {
     const path = script('perf', `printf 'OK | a=1s;2;3\\nlong text\\nmore | b=2%%\\n c=3B\\n'`);
     const { output, perfdata } = await run([path]);
     expect(output).toBe('OK\nlong text\nmore');
@@ -73,7 +73,7 @@ describe('a plugin', () => {
     ]);
   });
 
-  test('is given its arguments as they are: no shell looks at them', async () => {
+  test('receives its arguments unchanged, without a shell', async () => {
     const path = script('args', `for each in "$@"; do echo "<$each>"; done`);
     const nasty = 'a b; touch /tmp/pwned $(id) `id` "\' *';
     const { output } = await run([path, '-H', '{{parameters.host}}', ''], {
@@ -82,7 +82,7 @@ describe('a plugin', () => {
     expect(output).toBe(`<-H>\n<${nasty}>\n<>`);
   });
 
-  test('of the original has its macros filled in, each into one argument', async () => {
+  test('in the original format has each macro expanded into one argument', async () => {
     const path = script('macros', `for each in "$@"; do echo "<$each>"; done`);
     const text = `script: "${path} $mode$ '$nobody | a b$' $host$"\nmode: -x`;
     const check = compileCheck(checkFile('x', text, 'check'), language);
@@ -95,14 +95,14 @@ describe('a plugin', () => {
     });
   });
 
-  test('is told nothing of the agent’s environment', async () => {
+  test("does not inherit the agent's environment", async () => {
     process.env.OPSBRO_TEST_SECRET = 'x';
     const { output } = await run([script('env', 'env')]);
     delete process.env.OPSBRO_TEST_SECRET;
     expect(output).not.toContain('OPSBRO_TEST_SECRET');
   });
 
-  test('that is not there, or lacks a value, is unknown with the reason', async () => {
+  test('that is missing or lacks a value is unknown with a reason', async () => {
     expect(await run([join(directory, 'nobody')])).toMatchObject({
       state: 'unknown',
       output: expect.stringContaining('ENOENT'),
@@ -113,7 +113,7 @@ describe('a plugin', () => {
     });
   });
 
-  test('that takes too long is ended with all that it started', async () => {
+  test('that times out is killed with its children', async () => {
     const pidFile = join(directory, 'child-pid');
     const path = script('slow', `trap '' TERM\nsleep 60 & echo $! > ${pidFile}\nwait\nsleep 60`);
     const begunMs = systemClock.nowMs();
@@ -126,20 +126,20 @@ describe('a plugin', () => {
     await expect.poll(() => isRunning(pid)).toBe(false);
   });
 
-  test('that writes without end is read to a bound', async () => {
+  test('with endless output is read up to a limit', async () => {
     const { output, state } = await run([script('loud', 'head -c 5000000 /dev/zero | tr "\\0" x')]);
     expect(state).toBe('ok');
     expect(output).toHaveLength(65_536);
   });
 
-  test('that leaves something running with its outputs open does not hold up the check', async () => {
+  test('whose child keeps its output open does not block the check', async () => {
     const begunMs = systemClock.nowMs();
     const found = await run([script('daemon', 'sleep 20 & echo done')]);
     expect(found).toMatchObject({ state: 'ok', output: 'done' });
     expect(systemClock.nowMs() - begunMs).toBeLessThan(10_000);
   });
 
-  test('is ended when the agent stops', async () => {
+  test('is killed when the agent stops', async () => {
     const stop = new AbortController();
     const running = run([script('sleeps', 'exec sleep 60')], { signal: stop.signal });
     setImmediate(() => stop.abort());

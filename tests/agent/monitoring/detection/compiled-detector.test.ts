@@ -3,7 +3,7 @@ import { compileDetector, validateDetector } from '@/agent/monitoring/detection/
 import { language } from '../checks/check-file';
 import { detectorFile } from './detection-rig';
 
-test('a detector of the original is read with its own words', () => {
+test('an original-format detector is parsed with its own keys', () => {
   const text =
     'apply_if: "file_exists(\'/etc/nginx\') and {{collector.a.b}}"\nadd_groups: [nginx, "zone::{{collector.gossip.zone}}"]\ninterval: 10s\nversion: 1';
   const detector = compileDetector(detectorFile('nginx', text, 'detector'), language);
@@ -25,10 +25,10 @@ test.each([
   [OWN.replace('web', 'two words'), /yaml:groups\.0: expected letters, .* found "two words"/],
   [`${OWN}\nsource: detected`, /source/],
   [`${OWN}\ninterval: 1ms`, /interval: expected .* at least 1s/],
-])('%j is refused with its place', (text, fault) => {
+])('%j is rejected with its position', (text, fault) => {
   expect(validateDetector(language)(detectorFile('x', text))).toMatch(fault);
 });
 
-test('a detector that is right has no fault', () => {
+test('a valid detector has no errors', () => {
   expect(validateDetector(language)(detectorFile('x', OWN))).toBeUndefined();
 });

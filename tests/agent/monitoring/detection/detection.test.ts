@@ -17,7 +17,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 const rig = (files: Readonly<Record<string, string>> = FILES) => new DetectionRig(directory, files);
 
 describe('detectors', () => {
-  test('put the node into groups when their rule holds, and take it out when it does not', async () => {
+  test('add the node to groups while their condition is true, and remove it otherwise', async () => {
     const agent = rig();
     await agent.collect('system', { os: 'linux' });
     expect(agent.groups.all()).toEqual(['linux']);
@@ -53,7 +53,7 @@ describe('detectors', () => {
     expect(agent.groups.all()).toEqual(['always', 'bsd']);
   });
 
-  test('change nothing while their rule cannot be told for want of data that nobody promises', async () => {
+  test('change nothing while their condition lacks optional data', async () => {
     const agent = rig();
     await agent.collect('system', { os: 'linux' });
     await agent.collect('system', {});
@@ -64,7 +64,7 @@ describe('detectors', () => {
     });
   });
 
-  test('hold what they gave for an hour while a rule fails, and no longer', async () => {
+  test('keep their groups for at most an hour while their condition errors', async () => {
     const agent = rig({
       ...FILES,
       bad: 'summary: x\nif: "{{collector.a.b}} + 1 > 0"\ngroups: [bad]',
@@ -82,7 +82,7 @@ describe('detectors', () => {
     );
   });
 
-  test('hold what they gave while a collector that they read from fails', async () => {
+  test('keep their groups while a source collector fails', async () => {
     const agent = rig();
     await agent.collect('system', { os: 'linux' });
     await agent.collect('system', {}, 'error');
@@ -91,7 +91,7 @@ describe('detectors', () => {
     expect(agent.groups.all()).toEqual(['bsd']);
   });
 
-  test('take lists and commas as several groups, and say which names cannot be one', async () => {
+  test('split lists and commas into groups, and report invalid names', async () => {
     const agent = rig({
       tags: 'summary: x\nif: "True"\ngroups: ["{{collector.cloud.tags}}", "zone::{{collector.cloud.zone}}", "{{collector.cloud.gone}}", "a,b"]',
     });
@@ -104,7 +104,7 @@ describe('detectors', () => {
     expect(card?.reason).toContain('has no value “gone”');
   });
 
-  test('that are gone take their groups with them; those that are read again keep their state', async () => {
+  test('lose their groups when removed, and keep their state when reloaded', async () => {
     const agent = rig({ ...FILES, more: 'summary: x\nif: "True"\ngroups: [more]' });
     await agent.collect('system', { os: 'linux' });
     expect(agent.groups.all()).toEqual(['linux', 'more']);
@@ -113,7 +113,7 @@ describe('detectors', () => {
     expect(agent.detection.cards()).toMatchObject([{ id: 'test.os', state: 'matched' }]);
   });
 
-  test('run when somebody asks, and say what is new', async () => {
+  test('run on demand and report changes', async () => {
     const agent = rig();
     agent.data = { system: { os: 'linux' } };
     agent.states = { system: 'ok' };
@@ -122,7 +122,7 @@ describe('detectors', () => {
     await expect(agent.detection.run('so')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  test('explain their condition and what each of their groups comes to', async () => {
+  test("explain their condition and each group's value", async () => {
     const agent = rig({ os: OS.replace('groups: [', 'groups: ["x::{{collector.system.gone}}", ') });
     agent.data = { system: { os: 'linux' } };
     const { condition, groups } = await agent.detection.explain('test.os');
@@ -135,8 +135,8 @@ describe('detectors', () => {
   });
 });
 
-describe('groups over a restart', () => {
-  test('stay until the detectors have an answer, and are told with the time since then', async () => {
+describe('groups across a restart', () => {
+  test('persist until detectors have a result, and are reported with their age', async () => {
     const first = rig();
     first.groups.setConfigured(['own']);
     await first.collect('system', { os: 'linux' });
@@ -155,7 +155,7 @@ describe('groups over a restart', () => {
     expect(second.groups.history()).toEqual(first.groups.history());
   });
 
-  test('stay too where a rule is false only because something is missing', async () => {
+  test('persist if a condition is false only because data is missing', async () => {
     const nginx = {
       nginx: 'summary: x\nif: "not is_missing({{collector.nginx.available}})"\ngroups: [nginx]',
     };
@@ -170,7 +170,7 @@ describe('groups over a restart', () => {
     expect(second.groups.all()).toEqual([]);
   });
 
-  test('do not stay for ever when the collector never runs again', async () => {
+  test('expire if the collector never runs again', async () => {
     const first = rig();
     await first.collect('system', { os: 'linux' });
     first.stop();
@@ -180,7 +180,7 @@ describe('groups over a restart', () => {
     expect(second.groups.all()).toEqual([]);
   });
 
-  test('are found anew when the file was damaged, with a line in the log', async () => {
+  test('are redetected if the file is corrupt, with a log entry', async () => {
     writeFileSync(join(directory, 'groups.json'), '{"version":1,"memberships":[{"group":""');
     const agent = rig();
     expect(agent.groups.all()).toEqual([]);
@@ -192,7 +192,7 @@ describe('groups over a restart', () => {
 });
 
 describe('the reasons for a group', () => {
-  test('are kept apart, and the node stays while one is left', async () => {
+  test('are tracked separately, and membership lasts while one remains', async () => {
     const agent = rig({
       ...FILES,
       cloud: 'summary: x\nsource: hosting\nif: "True"\ngroups: [linux]',

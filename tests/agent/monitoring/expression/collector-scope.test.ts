@@ -73,7 +73,7 @@ test('numbers and facts of a run are one tree', async () => {
   expect(shown('{{collector.system.os.versions.0}}')).toBe('12');
 });
 
-test('what is not there says why', () => {
+test('a missing value has a reason', () => {
   expect(shown('{{collector.redis.up}}')).toBe(
     'missing (collector redis: not-eligible, no redis here)',
   );
@@ -85,7 +85,7 @@ test('what is not there says why', () => {
   );
 });
 
-test('an explanation tells collector, age, pack and unit', async () => {
+test('an explanation includes collector, age, pack and unit', async () => {
   await clock.advance(3_000);
   const { root } = await createProgram('{{collector.diskusage./.pct_used}}', LANGUAGE).explain(
     around,
@@ -101,7 +101,7 @@ test('an explanation tells collector, age, pack and unit', async () => {
   });
 });
 
-test('after five intervals without good data the last ones say nothing any more', async () => {
+test('data goes stale after five intervals without a successful run', async () => {
   isBroken = true;
   await clock.advance(10_000);
   await runner.runNow('system');

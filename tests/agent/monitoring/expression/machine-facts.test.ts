@@ -101,7 +101,7 @@ describe('the machine', () => {
     await expect(asked("hash('x', 'crc32')")).rejects.toThrow('algorithm must be one of md5, sha1');
   });
 
-  test('a port is tried for real', async () => {
+  test('a port is probed with a real connection', async () => {
     const server = createServer((socket) => socket.end());
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as { port: number };
@@ -113,7 +113,7 @@ describe('the machine', () => {
     );
   });
 
-  test('what an agent on its own cannot know is missing, and says so', async () => {
+  test('facts unavailable to a standalone agent are missing with a reason', async () => {
     const lone = {
       cluster: standaloneClusterFacts(
         { static: () => ['web'], all: () => ['web', 'linux'] },
@@ -127,7 +127,7 @@ describe('the machine', () => {
     expect(await asked("compliance_get_state_of_rule('x')", lone)).toContain('rule x not found');
   });
 
-  test('a second question with the same words is answered once', async () => {
+  test('identical queries are evaluated once', async () => {
     const host = createMachineFacts({ cluster, environment, root });
     const paths: string[] = [];
     const counted = {
@@ -144,8 +144,8 @@ describe('the machine', () => {
   });
 });
 
-describe('what does not answer', () => {
-  test('is missing after its time, and takes no more than two threads', async () => {
+describe('a hanging query', () => {
+  test('is missing after its timeout and uses at most two threads', async () => {
     const questions = new FileQueries();
     const control = new AbortController();
     let answer: (value: number) => void = () => undefined;
@@ -162,7 +162,7 @@ describe('what does not answer', () => {
     await expect.poll(() => questions.ask(fresh, async () => 1).catch(() => 0)).toBe(1);
   });
 
-  test('an expression goes on without it', async () => {
+  test('does not block the expression', async () => {
     const clock = new FakeClock();
     const host = {
       ...createMachineFacts({ cluster, environment, root }),

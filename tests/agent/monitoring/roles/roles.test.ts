@@ -75,7 +75,7 @@ const SHOP =
   "summary: The shop\ngroup: web & !spare\nhealthy_if: \"{{checks.web.http.state}} == 'ok' and {{checks.web.disk.state}} != 'critical'\"";
 
 describe('a role', () => {
-  test('passes and fails with its checks, and names those at fault', async () => {
+  test('follows its checks and names the failing ones', async () => {
     const agent = new Running([roleFile('shop', SHOP)]);
     const passing = await agent.find(report('http', {}), report('disk', { state: 'warning' }));
     expect(passing).toMatchObject({ id: 'web.shop', health: 'passing', reason: '' });
@@ -94,7 +94,7 @@ describe('a role', () => {
     expect(agent.changes, 'one for each change, however often it was looked at').toBe(2);
   });
 
-  test('is unknown while nobody knows how its checks stand', async () => {
+  test('is unknown while its checks have no known status', async () => {
     const agent = new Running([roleFile('shop', SHOP)]);
     expect(agent.roles.descriptors()).toMatchObject([
       { health: 'unknown', reason: 'not evaluated yet' },
@@ -115,7 +115,7 @@ describe('a role', () => {
     expect((await agent.find())?.reason).toMatch(/has no value “web”/);
   });
 
-  test('may look at all checks of a pack, and at other things', async () => {
+  test('can depend on all checks of a pack and on other data', async () => {
     const all = `summary: x\nhealthy_if: "'critical' not in {{checks.web.*.state}} and {{collector.a.b}} == 1"`;
     const agent = new Running([roleFile('all', all)]);
     expect(await agent.find(report('http', {}), report('disk', {}))).toMatchObject({
@@ -126,21 +126,21 @@ describe('a role', () => {
     ).toMatchObject({ health: 'failing', reason: 'web.disk is critical' });
   });
 
-  test('tells which roles it needs, and which checks it looks at', () => {
+  test('reports its required roles and its checks', () => {
     const agent = new Running([roleFile('shop', `${SHOP}\nneeds: db.main`)]);
     expect(agent.roles.descriptors()).toMatchObject([
       { needs: ['db.main'], checks: ['web.http', 'web.disk'] },
     ]);
   });
 
-  test('is played by the nodes that it is for', async () => {
+  test('is assigned to matching nodes', async () => {
     const agent = new Running([roleFile('shop', SHOP)]);
     expect(agent.roles.descriptors()).toHaveLength(1);
     agent.groups = new Set(['web', 'spare']);
     expect(agent.roles.descriptors()).toEqual([]);
   });
 
-  test('follows its check where the original has a service', async () => {
+  test('defined as an original service follows its check', async () => {
     const text = 'if_group: web\ncheck:\n  display_name: The page\n  script: check_http';
     const agent = new Running([], [roleFile('front/page-1', text, 'service')]);
     expect(await agent.find(report('front/page-1', {}))).toMatchObject({
@@ -171,6 +171,6 @@ test.each([
     'summary: x\nhealthy_if: "1"\nneeds: db',
     /roles\/x\.yaml:needs\.0: needs\.0: .*such as db\.main/,
   ],
-])('%j is refused with its place', (text, fault) => {
+])('%j is rejected with its position', (text, fault) => {
   expect(validateRole(language)(roleFile('x', text))).toMatch(fault);
 });

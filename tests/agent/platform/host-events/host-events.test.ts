@@ -17,7 +17,7 @@ function utmp(type: number, user: string, host: string, atMs: number): Buffer {
   return entry;
 }
 
-test('packages, sign-ins and starts of a time are told, the last one first', async () => {
+test('lists package changes, logins and boots in a time range, newest first', async () => {
   const machine = new SmallMachine();
   onTestFinished(() => machine.remove());
   machine.put(
@@ -48,7 +48,7 @@ test('packages, sign-ins and starts of a time are told, the last one first', asy
   expect(await hostEvents({ ...deps, root: '/nowhere' }, AT, AT + 60_000)).toEqual([]);
 });
 
-test('dnf and pacman are read as their manuals and logs have it', () => {
+test('reads the log formats of dnf and pacman', () => {
   const atMs = Date.UTC(2026, 11, 23, 10, 0, 1);
   expect(
     readDnfLine('2026-12-23T10:00:01+0000 SUBDEBUG Installed: nginx-1:1.20.1-14.el9.x86_64'),

@@ -104,12 +104,12 @@ async function pass(): Promise<void> {
 
 const running = () => asker.rig.pushed.running();
 
-test('who is without a server has the packs of its zone, as the server calls it, from another', async () => {
+test('an agent without a server gets the packs of its server-assigned zone from a peer', async () => {
   await pass();
   await expect.poll(running).toEqual({ global: 4, own: 3 });
 });
 
-test('nobody hands on anything while the server is there, nor just after', async () => {
+test('peers share no packs while the server is reachable or just after', async () => {
   giver.standing = CONNECTED;
   await pass();
   giver.standing = ALONE;
@@ -120,7 +120,7 @@ test('nobody hands on anything while the server is there, nor just after', async
   await expect.poll(running).toEqual({ global: 4, own: 3 });
 });
 
-test.each(['left', 'dead'] as const)('who is %s gets nothing', async (state) => {
+test.each(['left', 'dead'] as const)('a member that is %s gets no packs', async (state) => {
   asker.state = state;
   await pass();
   expect(asker.letters).toBeGreaterThan(1);
@@ -130,7 +130,7 @@ test.each(['left', 'dead'] as const)('who is %s gets nothing', async (state) => 
 test.each<Standing>([
   { state: 'refused', reason: 'This node was shut out.' },
   { state: 'waiting', reason: 'Waiting for approval: an admin lets this node in.' },
-])('who hears of its server "$reason" asks nobody', async (standing) => {
+])('an agent whose server responds "$reason" does not ask peers', async (standing) => {
   asker.standing = standing;
   await pass();
   expect(asker.letters).toBe(0);

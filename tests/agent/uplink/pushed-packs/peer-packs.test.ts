@@ -36,7 +36,7 @@ function offeredInVain(order: SignedPackDeployment): Promise<{ readonly over: Pr
   });
 }
 
-test('what cannot be taken is fetched once an hour, and nobody sends its list meanwhile', async () => {
+test('a rejected revision is fetched once an hour, and its file list is not resent meanwhile', async () => {
   const faulty = signed(5, FAULTY);
   for (let count = 0; count < 3; count++) await rig.offered(faulty);
   expect(rig.asked).toHaveLength(1);
@@ -54,7 +54,7 @@ test('what cannot be taken is fetched once an hour, and nobody sends its list me
   });
 });
 
-test('a node that changes files, or the signature, keeps nobody from the true revision', async () => {
+test('a peer that tampers with files or the signature cannot block the genuine revision', async () => {
   const order = signed(5, limit(5));
   rig.texts.set(hashOfText('limit: 5\n'), 'limit: 99\n');
   await rig.offered(order);
@@ -64,7 +64,7 @@ test('a node that changes files, or the signature, keeps nobody from the true re
   expect(rig.limit).toBe(5);
 });
 
-test('the server does not wait for a slow node, and nobody does for longer than a minute', async () => {
+test('a slow peer does not delay the server and times out after a minute', async () => {
   const slow = await offeredInVain(signed(5, limit(5)));
   const [standing] = await rig.told(signed(6, limit(6)));
   expect([standing?.revision, rig.limit]).toEqual([6, 6]);
@@ -78,7 +78,7 @@ test('the server does not wait for a slow node, and nobody does for longer than 
   expect(rig.limit).toBe(7);
 });
 
-test('however many texts a letter asks for, the list of each level is read once', async () => {
+test("each level's file list is read once per request, however many files it asks for", async () => {
   const files = Object.fromEntries(
     Array.from({ length: 50 }, (_, at) => [`box/notes-${at}.md`, `note ${at}`]),
   );
@@ -90,7 +90,7 @@ test('however many texts a letter asks for, the list of each level is read once'
   expect(reads).toHaveBeenCalledTimes(2);
 });
 
-test('another node moves nobody to another zone, and numbers of two zones are not compared', async () => {
+test("a peer cannot change a node's zone, and revisions of different zones are not compared", async () => {
   await rig.told(null, signed(7, limit(7), 'zone:lyon'));
   const other = signed(8, limit(8), 'zone:oslo');
   await rig.offered(null, other, { zone: 'oslo' });

@@ -20,7 +20,7 @@ beforeEach(async () => {
 });
 afterEach(() => rig[Symbol.dispose]());
 
-test('a revision is in force as a whole, of the zone before that of all, and outlives the agent', async () => {
+test('a revision applies as a whole, zone overrides global, and it survives a restart', async () => {
   const files = { ...limit(2), 'box/checks/full.yaml': CHECK };
   const own = rig.sign(rig.order(7, limit(3), { scope: 'zone:lyon' }));
   expect(await rig.told(rig.sign(rig.order(4, files)), own)).toEqual([
@@ -37,7 +37,7 @@ test('a revision is in force as a whole, of the zone before that of all, and out
   expect([rig.limit, names()]).toEqual([2, []]);
 });
 
-test('what a revision changed is taken back with it, once, by those who had it', async () => {
+test('agents that applied a revision roll back its changes once', async () => {
   await rig.told(rig.sign(rig.order(4, limit(2))));
   await rig.told(rig.sign(rig.order(5, limit(3), { undone: [3] })));
   expect(rig.undone).toEqual([]);
@@ -166,7 +166,7 @@ const FORGED: Readonly<
 };
 
 test.each(Object.entries(FORGED))(
-  'what %s is refused, with the reason, and what runs stays',
+  'a deployment that %s is rejected with a reason, and active packs are kept',
   async (_, [forge, reason]) => {
     await rig.told(rig.sign(rig.order(IN_FORCE, limit(2))));
     const [standing] = await rig.told(forge(rig));
@@ -178,7 +178,7 @@ test.each(Object.entries(FORGED))(
   },
 );
 
-test('another node may hand on what has come to everybody, and that alone', async () => {
+test('peers may forward only fully rolled-out revisions', async () => {
   const forAll = { isForAll: true } as const;
   await rig.told(rig.sign(rig.order(IN_FORCE, limit(2), forAll)));
   await rig.offered(rig.sign(rig.order(NEXT, limit(9))));
@@ -207,7 +207,7 @@ test('another node may hand on what has come to everybody, and that alone', asyn
   expect([rig.limit, rig.pushed.running()]).toEqual([4, { global: NEXT + 1, own: 7 }]);
 });
 
-test('what is handed on is what was signed last, and nothing that others have yet to wait for', async () => {
+test('only the latest signed revision is forwarded, and none still rolling out', async () => {
   const giver = new PackPeerServer(join(rig.directory, 'packs/pushed'));
   const ask = { ask: 'orders', global: 0, own: 0 };
   await rig.told(rig.sign(rig.order(IN_FORCE, limit(2))));
@@ -223,7 +223,7 @@ test('what is handed on is what was signed last, and nothing that others have ye
   expect(giver.answer({ ask: 'texts', hashes: [hashOfText('else')] })).toBeUndefined();
 });
 
-test('a server that the node joined since counts from the start again', async () => {
+test('revision numbering restarts after joining another server', async () => {
   await rig.told(rig.sign(rig.order(IN_FORCE, limit(2))));
   const other = newKey();
   rig.pins = [fingerprintOf(other.publicKey)];
@@ -231,7 +231,7 @@ test('a server that the node joined since counts from the start again', async ()
   expect([standing?.revision, standing?.reason, rig.limit]).toEqual([1, '', 5]);
 });
 
-test('what somebody changed on the disk is as it was signed, as soon as the server is heard', async () => {
+test('files modified on disk are restored on the next server contact', async () => {
   await rig.told(rig.sign(rig.order(IN_FORCE, limit(2))));
   const folder = join(rig.directory, 'packs/pushed/global/packs/box');
   writeFileSync(join(folder, 'parameters.yaml'), 'limit: 66\n');
@@ -243,7 +243,7 @@ test('what somebody changed on the disk is as it was signed, as soon as the serv
   expect([standing?.revision, standing?.reason, rig.limit]).toEqual([IN_FORCE, '', 2]);
 });
 
-test('an agent that was killed half-way goes on with the revision before, and takes the next', async () => {
+test('an agent killed during a deployment keeps the previous revision and accepts the next', async () => {
   await rig.told(rig.sign(rig.order(IN_FORCE, limit(2))));
   const pushed = join(rig.directory, 'packs/pushed');
   mkdirSync(join(pushed, 'global.5.00000000/packs/box'), { recursive: true });
@@ -255,7 +255,7 @@ test('an agent that was killed half-way goes on with the revision before, and ta
   expect([rig.limit, readdirSync(pushed).length]).toEqual([3, 2]);
 });
 
-test('a disk that does not take it leaves what runs, and is tried again', async () => {
+test('a write failure keeps the active packs and is retried', async () => {
   await rig.told(rig.sign(rig.order(IN_FORCE, limit(2))));
   const pushed = join(rig.directory, 'packs/pushed');
   // A folder where the next link has to be made stops it as late as can be.

@@ -125,16 +125,16 @@ const PASTED: readonly (readonly [string, ChannelSettings['kind'], Record<string
 ];
 
 describe('the address of a channel', () => {
-  test.each(PASTED)('%s is understood', (text, kind, values) => {
+  test.each(PASTED)('%s is parsed', (text, kind, values) => {
     expect(parseChannelUrl(text)).toEqual({ kind, values });
   });
 
-  test.each(PASTED)('%s survives being written and read again', (text) => {
+  test.each(PASTED)('%s round-trips', (text) => {
     const settings = parseChannelUrl(text);
     expect(parseChannelUrl(formatChannelUrl(settings))).toEqual(settings);
   });
 
-  test('every kind is among them', () => {
+  test('the examples cover every channel kind', () => {
     expect(new Set(PASTED.map(([, kind]) => kind))).toEqual(new Set(CHANNEL_KIND_NAMES));
   });
 
@@ -149,11 +149,11 @@ describe('the address of a channel', () => {
     ],
     ['teams://group@tenant/alt/owner', 'Microsoft Teams: “Workflow” is invalid'],
     ['exec://tell', 'Program: “Program and arguments” is invalid'],
-  ])('%s is refused in a sentence', (text, words) => {
+  ])('%s is rejected with a message', (text, words) => {
     expect(() => parseChannelUrl(text)).toThrow(words);
   });
 
-  test('whatever is wrong, no secret is in the error, and nothing but an expected one is thrown', () => {
+  test('invalid input throws only expected errors, without secrets', () => {
     const secret = 's3cr3tS3cr3t';
     const rest = fc.string({
       unit: fc.constantFrom(...'ab1-:/?#@=&%. [],!', secret),
@@ -179,8 +179,8 @@ describe('the address of a channel', () => {
   });
 });
 
-describe('what a form sends', () => {
-  test('is tidied, and each field is told what it lacks', () => {
+describe('form input', () => {
+  test('is normalised, with errors per field', () => {
     const values = { server: ' https://ntfy.sh ', topic: 'ops', user: '', stray: 'x' };
     expect(channelSettings.parse({ kind: 'ntfy', values })).toEqual({
       kind: 'ntfy',
@@ -193,7 +193,7 @@ describe('what a form sends', () => {
     ]);
   });
 
-  test.each(PASTED)('what is shown of %s has no secret in it', (text) => {
+  test.each(PASTED)('the displayed settings of %s contain no secret', (text) => {
     const settings = parseChannelUrl(text);
     const secrets = CHANNEL_KINDS[settings.kind].fields.filter(({ isSecret }) => isSecret);
     const shown = JSON.stringify(withoutSecrets(settings)) + describeChannel(settings);

@@ -5,7 +5,7 @@ import { writeMessage } from '@/common/alerting/channels/write-message';
 import { aMessage } from './messages';
 
 test.each(Object.values(CHANNEL_KINDS))(
-  '$name sends the texts that it says, and no others',
+  '$name sends exactly the texts that it declares',
   (kind) => {
     const values = Object.fromEntries(TEXT_FIELDS.map(({ name }) => [name, `template-of-${name}`]));
     const settings = { kind: kind.name, values: { ...values, command: '/bin/true' } };

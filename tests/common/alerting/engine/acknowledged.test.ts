@@ -36,7 +36,7 @@ function take(room: Watchroom, untilMs: number | null = null): void {
   room.engine.acknowledge('1', ack, room.nowMs);
 }
 
-test('what somebody takes is taken in PagerDuty at once, so that it calls nobody else; people hear nothing', () => {
+test('an acknowledgement is sent to PagerDuty immediately, without notifying other channels', () => {
   const room = startRoom();
   take(room);
   room.pass(SECOND);
@@ -48,7 +48,7 @@ test('what somebody takes is taken in PagerDuty at once, so that it calls nobody
   expect(heard(room)).toEqual({ mail: ['recovery'], pager: ['resolve'] });
 });
 
-test('once nobody sees to it any more, PagerDuty calls people again', () => {
+test('PagerDuty pages again when the acknowledgement ends', () => {
   const room = startRoom();
   take(room, room.nowMs + HOUR);
   room.pass(HOUR - SECOND);
@@ -57,7 +57,7 @@ test('once nobody sees to it any more, PagerDuty calls people again', () => {
   expect(heard(room)).toEqual({ mail: [], pager: ['resolve', 'trigger'] });
 });
 
-test('so it does for what got worse meanwhile, which says so itself', () => {
+test('PagerDuty pages again when an acknowledged incident worsens', () => {
   const room = startRoom();
   take(room);
   room.pass(10 * MINUTE);

@@ -19,8 +19,8 @@ function ackBy(by: string, { isSticky = false, untilMs = null as number | null }
   return { by, atMs: START_MS, comment: 'on it', untilMs, isSticky };
 }
 
-describe('what is told', () => {
-  test('a problem once, after what comes with it had time to come, and its end', () => {
+describe('notifications', () => {
+  test('a problem is notified once after the group wait, then its recovery', () => {
     const room = new Watchroom();
     room.see(checkOf('db-1', DISKS, 'critical'));
     room.pass(29 * SECOND);
@@ -36,7 +36,7 @@ describe('what is told', () => {
     expect(room.engine.nextMs).toBeNull();
   });
 
-  test('what comes and goes within half a minute: nothing', () => {
+  test('a problem that resolves within 30 seconds is not notified', () => {
     const room = new Watchroom();
     room.see(checkOf('db-1', DISKS, 'critical'));
     room.pass(20 * SECOND);
@@ -45,7 +45,7 @@ describe('what is told', () => {
     expect(room.take()).toEqual([]);
   });
 
-  test('what gets worse soon, and all other changes of an incident every five minutes', () => {
+  test('worsening is notified promptly, and other changes every five minutes', () => {
     const room = new Watchroom();
     room.see(checkOf('db-1', DISKS, 'warning'));
     room.pass(MINUTE);
@@ -62,7 +62,7 @@ describe('what is told', () => {
     expect(room.take()).toEqual(['mail update: linux.disks is critical on db-1 and db-2']);
   });
 
-  test('"still", every four hours, and once somebody has taken it every week', () => {
+  test('reminders are sent every four hours, or weekly once acknowledged', () => {
     const room = new Watchroom();
     room.see(nodeOf('db-1', 'critical'));
     room.pass(9 * HOUR);
@@ -75,7 +75,7 @@ describe('what is told', () => {
     expect(room.take()).toEqual([still]);
   });
 
-  test('the next step after a quarter of an hour, unless somebody took it', () => {
+  test('an incident escalates after 15 minutes unless acknowledged', () => {
     const steps = [
       { afterMs: 0, channelIds: ['mail'] },
       { afterMs: 15 * MINUTE, channelIds: ['pager'] },
@@ -94,7 +94,7 @@ describe('what is told', () => {
     expect(taken.take()).toEqual([]);
   });
 
-  test('more than a channel takes: together, as soon as it may, with how much was held back', () => {
+  test('rate-limited notifications are batched and sent when allowed, with a suppressed count', () => {
     const channels = { mail: channelTerms.parse({ hourlyMax: 2 }) };
     const room = new Watchroom(settingsOf({ channels }));
     for (const check of ['a.a', 'b.b', 'c.c', 'd.d', 'e.e']) {
@@ -129,7 +129,7 @@ describe('a route with hours', () => {
     routeOf({ name: 'night', steps: night, repeatMs: 0 }),
   ];
 
-  test('hands what is still wrong over to the next one, and lets nobody hear of more at night', () => {
+  test('passes open problems to the next route and sends no new ones at night', () => {
     const room = new Watchroom(settingsOf({ routes, channels }));
     // 10:00 in Paris.
     room.see(checkOf('db-1', DISKS, 'warning'));
@@ -149,7 +149,7 @@ describe('a route with hours', () => {
     expect(room.take()).toEqual(['chat update: linux.disks is critical on db-1']);
   });
 
-  test('has those of the night hear of no more by day, though their route has no hours', () => {
+  test('stops new notifications to the night channel by day, although its route has no hours', () => {
     const room = new Watchroom(settingsOf({ routes, channels }));
     // 22:00 in Paris.
     room.pass(12 * HOUR);
@@ -164,7 +164,7 @@ describe('a route with hours', () => {
     expect(room.take()).toHaveLength(3);
   });
 
-  test('tells of an end at any hour, and says why nobody hears of the rest', () => {
+  test('sends recoveries at any hour and explains other suppressions', () => {
     const room = new Watchroom(settingsOf({ routes: routes.slice(0, 1), channels }));
     room.see(checkOf('db-1', DISKS, 'critical'));
     room.pass(9 * HOUR);
@@ -180,7 +180,7 @@ describe('a route with hours', () => {
 });
 
 describe('an incident', () => {
-  test('is the same check on many nodes, or many nodes of a zone', () => {
+  test('groups one check across nodes, or many nodes of a zone', () => {
     const room = new Watchroom();
     const names = Array.from({ length: 45 }, (_, at) => `web-${at + 1}`);
     room.see(...names.map((name) => checkOf(name, DISKS, 'critical')));
@@ -191,7 +191,7 @@ describe('an incident', () => {
     expect(room.take()).toEqual(['mail problem: 12 nodes in lan are down']);
   });
 
-  test('is what came after the same change, or belongs to the same role, in this order', () => {
+  test('groups by common change first, then by role', () => {
     const room = new Watchroom();
     const after = { causes: ['change:agent-started@7', 'role:web.shop'] };
     const shop = { causes: ['role:web.shop'] };
@@ -209,7 +209,7 @@ describe('an incident', () => {
     expect(room.take()).toEqual(['mail problem: 3 checks are critical or warning on a-1 and a-2']);
   });
 
-  test('begins anew for what comes much later, and goes on for what comes back soon', () => {
+  test('is new for a much later problem, and continues for a quick recurrence', () => {
     const room = new Watchroom();
     room.see(checkOf('db-1', DISKS, 'critical'));
     room.pass(10 * MINUTE);
@@ -223,7 +223,7 @@ describe('an incident', () => {
     expect(room.sent.map(({ message }) => message.incidents[0]?.id)).toEqual(['1', '2', '2', '2']);
   });
 
-  test('that somebody took for good does not swallow what is new', () => {
+  test('acknowledged indefinitely does not absorb new problems', () => {
     const room = new Watchroom();
     room.see(checkOf('db-1', DISKS, 'critical'));
     room.pass(MINUTE);
@@ -234,7 +234,7 @@ describe('an incident', () => {
     expect(room.take()).toEqual(['mail problem: linux.disks is critical on db-2']);
   });
 
-  test('that somebody took is told again once it gets worse, or their time is over', () => {
+  test('is notified again when it worsens or its acknowledgement expires', () => {
     const room = new Watchroom();
     room.see(checkOf('db-1', DISKS, 'warning'), checkOf('db-1', 'linux.load', 'warning'));
     room.pass(MINUTE);
@@ -250,8 +250,8 @@ describe('an incident', () => {
   });
 });
 
-describe('what is held back', () => {
-  test('a node that is down speaks for its checks, and has 90 s after its return', () => {
+describe('suppression', () => {
+  test('a down node inhibits its checks until 90 s after it returns', () => {
     const room = new Watchroom();
     room.see(checkOf('db-1', DISKS, 'critical'), nodeOf('db-1', 'critical'));
     room.pass(HOUR);
@@ -263,7 +263,7 @@ describe('what is held back', () => {
     expect(room.take()).toEqual(['mail problem: linux.disks is critical on db-1']);
   });
 
-  test('relays that are all down speak for the nodes behind them', () => {
+  test('nodes are inhibited when all their relays are down', () => {
     const relays = { lan: ['gw-1', 'gw-2'] };
     const room = new Watchroom(settingsOf({ fleet: { nodes: 45, relays, roles: [] } }));
     room.see(nodeOf('gw-1', 'critical'), nodeOf('gw-2', 'critical'), nodeOf('db-1', 'critical'));
@@ -274,7 +274,7 @@ describe('what is held back', () => {
     expect(room.take()).toEqual(['mail update: db-1 and gw-2 are down']);
   });
 
-  test('a silence holds problems back until it ends, and no recoveries', () => {
+  test('a silence suppresses problems until it ends, but not recoveries', () => {
     const room = new Watchroom(
       settingsOf({ silences: [silenceOf({ startsMs: START_MS + HOUR })] }),
     );
@@ -288,7 +288,7 @@ describe('what is held back', () => {
     expect(room.take()).toEqual(['mail problem: b.b is critical on db-1']);
   });
 
-  test('a silence that ends when all is well does so, a while after', () => {
+  test('a silence that ends on recovery does so after a delay', () => {
     const room = new Watchroom(settingsOf({ silences: [silenceOf({ endsWhenWell: true })] }));
     room.see(nodeOf('db-1', 'critical'));
     room.pass(10 * MINUTE);
@@ -304,7 +304,7 @@ describe('what is held back', () => {
     expect(room.take()).toEqual(['mail problem: db-1 is down']);
   });
 
-  test('what is not watched any more has an end, which is not that it is well', () => {
+  test('a subject that is no longer monitored is closed without counting as recovered', () => {
     const room = new Watchroom();
     room.see(checkOf('db-1', DISKS, 'critical'), checkOf('db-1', 'linux.load', 'critical'));
     room.pass(MINUTE);

@@ -12,14 +12,14 @@ function haveInCommon(apartMs: number): readonly boolean[] {
   });
 }
 
-test('changes within five minutes belong together at any time, and those ten minutes apart never', () => {
+test('changes within five minutes are always grouped, and those ten minutes apart never', () => {
   for (const apartMs of [0, 1, MINUTE, 5 * MINUTE]) {
     expect(haveInCommon(apartMs)).not.toContain(false);
   }
   expect(haveInCommon(10 * MINUTE)).not.toContain(true);
 });
 
-test('a common change is said once', () => {
+test('a common change is mentioned once', () => {
   const causes = [...changeCauses('agent-started', 0), 'role:web.shop', 'check:http.shop'];
   expect(sharedText(joinCauses(causes))).toEqual([
     'their agents had just started',

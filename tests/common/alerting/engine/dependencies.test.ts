@@ -16,8 +16,8 @@ function roomWith(...roles: readonly FleetRole[]): Watchroom {
 const shop = { id: 'web.shop', needs: ['db.main'], nodeIds: ['web-1', 'web-2'], checks: [SHOP] };
 const db = (...nodeIds: string[]) => ({ id: 'db.main', needs: [], nodeIds, checks: [DB] });
 
-describe('a role that needs another', () => {
-  test('is explained by its problem, of which alone people hear', () => {
+describe('a dependent role', () => {
+  test('is inhibited by its failing dependency, which alone is notified', () => {
     const room = roomWith(shop, db('db-1'));
     room.see(checkOf('web-1', SHOP, 'critical'));
     room.pass(10 * SECOND);
@@ -31,7 +31,7 @@ describe('a role that needs another', () => {
     expect([...holds].sort()).toEqual(['db-1: told', `web-1: ${why}`, `web-2: ${why}`]);
   });
 
-  test('has 90 s after that is over, and is told then', () => {
+  test('is notified 90 s after its dependency recovers', () => {
     const room = roomWith(shop, db('db-1'));
     room.see(checkOf('db-1', DB, 'critical'), checkOf('web-1', SHOP, 'critical'));
     room.pass(HOUR);
@@ -43,7 +43,7 @@ describe('a role that needs another', () => {
     expect(room.take()).toEqual(['mail problem: http.shop is critical on web-1']);
   });
 
-  test('is not explained by what is less bad, nor while another node plays that role well', () => {
+  test('is not inhibited by a less severe problem, or while another provider is healthy', () => {
     const slight = roomWith(shop, db('db-1'));
     slight.see(checkOf('db-1', DB, 'warning'), checkOf('web-1', SHOP, 'critical'));
     const replicated = roomWith(shop, db('db-1', 'db-2'));
@@ -57,7 +57,7 @@ describe('a role that needs another', () => {
     expect(replicated.take()).toEqual(['mail problem: db-2 is down']);
   });
 
-  test('is not explained by what was there long before, and has been taken by somebody', () => {
+  test('is not inhibited by an old, acknowledged problem', () => {
     const room = roomWith(shop, db('db-1'));
     room.see(checkOf('db-1', DB, 'critical'));
     room.pass(30 * MINUTE);
@@ -71,7 +71,7 @@ describe('a role that needs another', () => {
     expect(room.take()).toEqual(['mail problem: http.shop is critical on web-2']);
   });
 
-  test('that its own node plays too counts there alone', () => {
+  test('considers only the local provider if its node has that role too', () => {
     const room = roomWith(shop, db('web-1', 'web-2'));
     room.see(checkOf('web-1', DB, 'critical'));
     room.see(checkOf('web-1', SHOP, 'critical'), checkOf('web-2', SHOP, 'critical'));

@@ -19,7 +19,7 @@ function roomAfterSilence(store = new AlertStore()): Watchroom {
   return room;
 }
 
-test('a silence that ended once all was well holds nothing back after other settings change', () => {
+test('a silence ended by recovery stays ended after settings change', () => {
   const room = roomAfterSilence();
   const fleet = { ...settings.fleet, nodes: 44 };
   room.engine.configure({ ...settings, fleet }, room.nowMs);
@@ -28,7 +28,7 @@ test('a silence that ended once all was well holds nothing back after other sett
   expect(room.take()).toEqual(['mail problem: linux.disks is critical on db-1']);
 });
 
-test('nor with another engine that goes on from what was saved', () => {
+test('a silence ended by recovery stays ended in an engine restored from saved state', () => {
   const store = new AlertStore();
   const room = roomAfterSilence(store);
   room.engine = new AlertEngine({ settings, saved: store.load() });

@@ -19,7 +19,7 @@ function roomAfterStorm(): Watchroom {
   return room;
 }
 
-test('something critical is told at once, however much slighter was told before', () => {
+test('a critical problem is notified immediately after any number of minor ones', () => {
   const room = roomAfterStorm();
   const sinceMs = room.nowMs;
   room.see(checkOf('db-2', 'mysql.answers', 'critical'));
@@ -31,7 +31,7 @@ test('something critical is told at once, however much slighter was told before'
   );
 });
 
-test('of much that is critical nothing waits for long, and the channel gets no more than it takes', () => {
+test('many critical problems are notified promptly within the channel rate limit', () => {
   const room = roomAfterStorm();
   const waits: number[] = [];
   const begun = Array.from({ length: 300 }, (_, at) => {

@@ -7,7 +7,7 @@ import { previewMessage } from '@/common/alerting/channels/write-message';
 import { checkOf, MINUTE, settingsOf, Watchroom } from './fleet';
 import { eventsOf } from './pager-events';
 
-test('10,000 checks that go wrong in one second are one message that can be read', () => {
+test('10,000 checks failing in one second produce one readable message', () => {
   const room = new Watchroom();
   for (let node = 0; node < 500; node++) {
     const name = `web-${node}`;
@@ -40,7 +40,7 @@ function roomOf(kind: ChannelKindName): Watchroom {
   return room;
 }
 
-test('each of many incidents that end together is resolved in PagerDuty, which takes 120 events a minute', () => {
+test('simultaneous recoveries are all resolved in PagerDuty, within 120 events a minute', () => {
   const pager = parseChannelUrl('pagerduty:///eb243592faa24ba2a5511afdf565c889');
   const requests = roomOf('pagerduty').sent.map(({ message }) => eventsOf(pager, message));
   expect(Math.max(...requests.map(({ length }) => length))).toBeLessThanOrEqual(60);
@@ -50,7 +50,7 @@ test('each of many incidents that end together is resolved in PagerDuty, which t
   expect(keysOf('resolve').sort()).toEqual(keysOf('trigger').sort());
 });
 
-test('people are told of many in one message, with how many there are', () => {
+test('many incidents are notified in one message with a count', () => {
   const { sent } = roomOf('ntfy');
   expect(sent.map(({ message }) => message.kind)).toEqual(['problem', 'recovery']);
   const ntfy = parseChannelUrl('ntfy://ops');

@@ -5,7 +5,7 @@ function idsOf(room: Watchroom): readonly string[] {
   return room.sent.map(({ message }) => message.id);
 }
 
-test('reminders of one incident are no repetitions of those of an earlier one with the same cause', () => {
+test('reminders are not deduplicated against an earlier incident with the same cause', () => {
   const room = new Watchroom();
   for (const node of ['db-1', 'web-7']) {
     room.see(nodeOf(node, 'critical', { sinceMs: room.nowMs }));
@@ -19,7 +19,7 @@ test('reminders of one incident are no repetitions of those of an earlier one wi
   expect(new Set(idsOf(room)).size).toBe(8);
 });
 
-test('what was not watched for a while, and is wrong since before, is told anew', () => {
+test('an ongoing problem is notified again after a gap in monitoring', () => {
   const room = new Watchroom();
   const disks = checkOf('db-1', 'linux.disks', 'critical', { sinceMs: room.nowMs });
   for (let round = 0; round < 2; round++) {

@@ -39,13 +39,13 @@ describe('the hours of a route', () => {
     expect([inside, after, before].map((atMs) => isOn(night, atMs))).toEqual([true, false, false]);
   });
 
-  test('that touch are one span: a week-end does not begin again on Sunday', () => {
+  test('merge when adjacent: a weekend does not restart on Sunday', () => {
     const weekend = hoursOf({ weekdays: ['SA', 'SU'] });
     const { sinceMs, untilMs } = shiftOf(weekend, Date.UTC(2026, 5, 7, 12));
     expect(untilMs - sinceMs).toBe(48 * HOUR);
   });
 
-  test('in a zone that is not there are refused with the one that was meant', () => {
+  test('in an unknown time zone are rejected with a suggestion', () => {
     expect(() => shiftOf(hoursOf({ timeZone: 'Europe/Pairs' }), 0)).toThrow(
       'Unknown time zone "Europe/Pairs"; expected a name such as Europe/Paris.',
     );
@@ -56,7 +56,7 @@ describe('the hours of a route', () => {
     [hoursOf({ weekdays: ['SU', 'SA'] }), 'Sat, Sun in Europe/Paris'],
     [hoursOf({ from: '22:00', until: '06:00' }), '22:00–06:00 in Europe/Paris'],
     [hoursOf({}), 'always in Europe/Paris'],
-  ])('are said in words', (hours, words) => {
+  ])('are described in text', (hours, words) => {
     expect(hoursText(hours)).toBe(words);
   });
 });

@@ -22,7 +22,7 @@ function spansOf(first: string, rule: string, { hours = 1, timeZone = PARIS, cou
   return spans;
 }
 
-describe('a silence that comes again', () => {
+describe('a recurring silence', () => {
   test('keeps its hour when the clocks change', () => {
     expect(spansOf('2026-03-21T22:00', 'FREQ=WEEKLY;BYDAY=SA')).toEqual([
       '2026-03-21 22:00 – 23:00',
@@ -32,7 +32,7 @@ describe('a silence that comes again', () => {
     ]);
   });
 
-  test('comes also when its hour does not exist: as much later as the clocks went on', () => {
+  test('shifts by the DST gap when its hour does not exist', () => {
     expect(spansOf('2026-03-28T02:30', 'FREQ=DAILY', { count: 3 })).toEqual([
       '2026-03-28 02:30 – 03:30',
       '2026-03-29 03:30 – 04:30',
@@ -40,7 +40,7 @@ describe('a silence that comes again', () => {
     ]);
   });
 
-  test('comes once when its hour exists twice: the first time', () => {
+  test('starts only at the first occurrence of a repeated hour', () => {
     const startsMs = momentOf(Date.UTC(2026, 9, 24, 2, 30), PARIS);
     const recurrence = { rule: 'FREQ=DAILY', timeZone: PARIS };
     const calendar = readCalendar({ startsMs, durationMs: 30 * MINUTE, recurrence });
@@ -49,7 +49,7 @@ describe('a silence that comes again', () => {
     expect(calendar.next(second?.endMs ?? 0)?.startMs).toBe(Date.UTC(2026, 9, 26, 1, 30));
   });
 
-  test('lasts as long as it was asked for, over a change of clocks too', () => {
+  test('keeps its duration across a DST change', () => {
     expect(spansOf('2026-03-28T23:00', 'FREQ=DAILY', { hours: 6, count: 2 })).toEqual([
       '2026-03-28 23:00 – 06:00',
       '2026-03-29 23:00 – 05:00',
@@ -76,7 +76,7 @@ describe('a silence that comes again', () => {
     expect(spansOf('2026-06-03T10:00', rule).map((span) => span.slice(0, 10))).toEqual(days);
   });
 
-  test('holds without a gap where one time reaches into the next', () => {
+  test('has no gap when occurrences overlap', () => {
     const startsMs = Date.UTC(2026, 5, 1);
     const recurrence = { rule: 'FREQ=DAILY;COUNT=3', timeZone: 'UTC' };
     const calendar = readCalendar({ startsMs, durationMs: 24 * HOUR, recurrence });
@@ -92,11 +92,11 @@ describe('a silence that comes again', () => {
     ['FREQ=DAILY;BYSETPOS=1', 'with INTERVAL, BYDAY'],
     ['FREQ=DAILY;FREQ=DAILY', 'expected FREQ only once'],
     ['', 'expected FREQ=DAILY'],
-  ])('refuses %j in a sentence', (rule, sentence) => {
+  ])('rejects %j with a message', (rule, sentence) => {
     expect(() => spansOf('2026-06-03T10:00', rule)).toThrow(sentence);
   });
 
-  test('refuses a time zone that is not there in a sentence', () => {
+  test('rejects an unknown time zone with a message', () => {
     const recurrence = { rule: 'FREQ=DAILY', timeZone: 'Mars/Base' };
     const read = () => readCalendar({ startsMs: 0, durationMs: HOUR, recurrence });
     expect(read).toThrow(

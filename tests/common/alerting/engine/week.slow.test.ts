@@ -67,7 +67,7 @@ const truth: Truth = (node, check, minute) => {
   return trouble === undefined ? 'ok' : trouble.state;
 };
 
-test('a week of a small fleet sends what a person would want to read, and nothing else', {
+test('a simulated week of a small fleet sends exactly the expected notifications', {
   timeout: 60_000,
 }, () => {
   const upgrade = silenceOf({

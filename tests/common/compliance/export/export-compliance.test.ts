@@ -26,7 +26,7 @@ const STANDING: ComplianceExport = {
   ],
 };
 
-test('JUnit: what drifted failed, what cannot be told is an error, and the text is XML', () => {
+test('JUnit: drift is a failure, unknown is an error, and the output is XML', () => {
   const text = exportCompliance(STANDING, 'junit');
   expect(text).toContain('hostname="web-1" timestamp="2026-01-02T00:00:00" tests="3" failures="1"');
   expect(text).toContain('<error message="unknown"/>');
@@ -34,7 +34,7 @@ test('JUnit: what drifted failed, what cannot be told is an error, and the text 
   expect(text).not.toContain('\u0007');
 });
 
-test('SARIF: each deviation is a result of a known rule, at the file that wants it', () => {
+test('SARIF: each deviation is a result of a known rule, located at its rule file', () => {
   const { runs } = JSON.parse(exportCompliance(STANDING, 'sarif'));
   const [{ tool, results }] = runs;
   const ids = tool.driver.rules.map(({ id }: { id: string }) => id);
@@ -46,7 +46,7 @@ test('SARIF: each deviation is a result of a known rule, at the file that wants 
   expect(physicalLocation.artifactLocation.uri).toBe('file:///packs/site/compliance/x.yaml');
 });
 
-test('CSV and HTML hold every rule, and nothing of it becomes a formula or markup', () => {
+test('CSV and HTML include every rule and escape formulas and markup', () => {
   expect(exportCompliance(STANDING, 'csv').split('\r\n')[1]).toMatch(/^web-1,site\.x,'=kept,/);
   const html = exportCompliance(STANDING, 'html');
   expect(html).toContain('A &lt;rule&gt;');

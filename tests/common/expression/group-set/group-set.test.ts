@@ -46,11 +46,11 @@ test.each([
   ['()', 'column 2: expected a group name after (, found ")".'],
   ['a |\n ,', 'line 2, column 2: expected a group name after |, found ",".'],
   ['😀', 'column 1: expected a group name, found "😀".'],
-])('%j is refused with the place and what was expected', (text, sentence) => {
+])('%j is rejected with its position and what was expected', (text, sentence) => {
   expect(() => readGroupSet(text)).toThrow(expect.objectContaining({ code: 'INVALID', sentence }));
 });
 
-test('what is too long, too deep or too much is refused before it costs anything', () => {
+test('input beyond the length, depth or count limit is rejected early', () => {
   expect(() => readGroupSet('a'.repeat(1_025))).toThrow('at most 1024 are allowed');
   expect(() => readGroupSet('a'.repeat(129))).toThrow('at most 128 characters');
   expect(() => readGroupSet(`${'('.repeat(51)}a${')'.repeat(51)}`)).toThrow('exceeds 50 levels');

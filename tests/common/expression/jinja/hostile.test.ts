@@ -29,7 +29,7 @@ test.each([
   '{{ __proto__ }}{{ constructor }}{{ globalThis }}{{ process }}{{ this }}',
   "{{ xs | map(attribute='constructor', default='') | join }}",
   "{{ [a] | map(attribute='__proto__.x', default='') | join }}{{ a.get }}",
-])('%s reaches nothing but data', (source) => {
+])('%s can access only data', (source) => {
   expect(render(source)).toBe(source.includes('a.get') ? 'key' : '');
 });
 
@@ -56,13 +56,13 @@ test.each([
   [`{{ ${'('.repeat(5_000)} }}`, 'nesting exceeds'],
   [`${'{{ "\' }}'.repeat(6_500)}`, 'not closed'],
   ['x'.repeat(TEMPLATE_LIMITS.sourceLength + 1), 'at most'],
-])('a template that would grow is stopped soon (%#)', (source, words) => {
+])('runaway template growth is stopped early (%#)', (source, words) => {
   const start = performance.now();
   expect(() => render(source)).toThrow(words);
   expect(performance.now() - start).toBeLessThan(timeLimit(3_000));
 });
 
-test('any template at all is written within its limits or refused in a sentence', () => {
+test('any template renders within its limits or is rejected with a message', () => {
   const words = [
     ...[
       '{{',

@@ -22,7 +22,7 @@ function render(source: string, data = DATA) {
   return createTextTemplate(source, LANGUAGE).render(around(data));
 }
 
-test.each(JINJA_RULES)('%j is written as Jinja does', (source, text) => {
+test.each(JINJA_RULES)('%j renders as in Jinja', (source, text) => {
   expect(render(source).text).toBe(text);
 });
 
@@ -52,7 +52,7 @@ describe('the original’s templates', () => {
   });
 });
 
-test('what is missing is written as nothing and told with its place', () => {
+test('a missing value renders empty and is reported with its position', () => {
   expect(render('a\n {{ check.nmae }}{{ chekc.name }}{{ check.name }}')).toEqual({
     text: 'a\n disks',
     missing: [
@@ -85,7 +85,7 @@ describe('an error says where and what was expected', () => {
     expect(() => createTextTemplate(source, LANGUAGE)).toThrow(sentence);
   });
 
-  test('also while it runs', () => {
+  test('also at render time', () => {
     expect(() => render('a\n{{ check + 1 }}')).toThrow(
       'line 2, column 4: + is not supported between a dict and a number.',
     );
@@ -95,7 +95,7 @@ describe('an error says where and what was expected', () => {
   });
 });
 
-test('examples of filters are what they say', () => {
+test('filter examples give their documented results', () => {
   const examples = FILTERS.flatMap(({ examples }) => examples);
   const results = examples.map(([expression]) => [
     expression,

@@ -11,13 +11,13 @@ test.each([
   ['cpu[!0-3]', ['cpu4'], ['cpu0', 'cpu']],
   ['{user,sys*}_{a,b}', ['user_a', 'system_b'], ['user', 'user_c']],
   ['a+b$', ['a+b$'], ['aab$']],
-])('%s is all of %j and none of %j', (pattern, those, others = []) => {
+])('%s matches all of %j and none of %j', (pattern, those, others = []) => {
   const [word] = parsePattern(pattern);
   expect(those.filter((text) => !word?.test(text))).toEqual([]);
   expect(others.filter((text) => word?.test(text))).toEqual([]);
 });
 
-test('words without a wildcard are told, to be looked up', () => {
+test('literal segments are exposed for lookup', () => {
   expect(parsePattern('a{b,c}.d*').map(({ words }) => words)).toEqual([['ab', 'ac'], undefined]);
 });
 
@@ -27,7 +27,7 @@ test('neither many stars nor many braces take long', () => {
   expect(() => parsePattern('{a,b}'.repeat(40))).toThrow('at most 1000 alternatives');
 });
 
-test('a name has only what Grafana’s editor takes in a word, and labels are one word', () => {
+test("names use only characters that Grafana's editor accepts, and labels form one segment", () => {
   expect(asSegment('db1.example.org')).toBe('db1_example_org');
   expect(asSegment('%user')).toBe('%user');
   expect(asSegment('Küche (links)')).toBe('Küche__links_');

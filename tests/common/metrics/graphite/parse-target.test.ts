@@ -13,7 +13,7 @@ function faultOf(text: string): [message: string, at: number | undefined] {
 }
 
 describe('a target', () => {
-  test('is a pattern or a call, with its places', () => {
+  test('parses as a pattern or a call, with positions', () => {
     expect(parseTarget(' a.{b,c}.*[0-9]? ')).toEqual({
       kind: 'pattern',
       pattern: 'a.{b,c}.*[0-9]?',
@@ -35,7 +35,7 @@ describe('a target', () => {
     });
   });
 
-  test('begins a word with digits where a metric does', () => {
+  test('allows metric segments that start with digits', () => {
     const call = parseTarget('f(10_0_0_1.cpu)');
     expect(call).toMatchObject({ arguments: [{ value: { pattern: '10_0_0_1.cpu' } }] });
   });
@@ -51,11 +51,11 @@ describe('a target', () => {
     ['a|b', 'Expected a function after the |', 2],
     ['f(n=1,a)', 'Positional arguments must come before keyword arguments', 6],
     ['a.{b', 'Expected the end, found "{"', 2],
-  ])('%s is refused at its place', (text, message, at) => {
+  ])('%s is rejected with its position', (text, message, at) => {
     expect(faultOf(text)).toEqual([message, at]);
   });
 
-  test('of any depth or length is refused, not tried', () => {
+  test('that is too deep or too long is rejected without evaluation', () => {
     expect(faultOf('f('.repeat(5_000))[0]).toBe('Expected at most 32 nested calls');
     expect(faultOf('a'.repeat(20_000))[0]).toBe('Expected at most 16384 characters');
   });

@@ -24,7 +24,7 @@ test.each([
   expect(parseTime(text, NOW)).toBe(seconds);
 });
 
-test('lengths take the beginnings of units, and no m, which may be minutes or months', () => {
+test('durations accept unit prefixes, except the ambiguous m', () => {
   expect(['90s', '5minutes', '2w', '-1y', '5m', 'h', '1h '].map(parseOffset)).toEqual([
     90,
     300,

@@ -14,7 +14,7 @@ function pathsOf(svg: string): string[] {
   return [...svg.matchAll(/<path d="([^"]*)" fill="none"/g)].map(([, path = '']) => path);
 }
 
-test('a gap is a gap, and a value alone is a dot', () => {
+test('gaps are preserved, and an isolated value is a dot', () => {
   const [path = ''] = pathsOf(toSvg([series('a', [1, 2, null, 3, null])], PICTURE));
   expect(path.match(/M/g)).toHaveLength(2);
   expect(path.match(/L/g)).toHaveLength(1);
@@ -32,7 +32,7 @@ test('everything is within the image, whatever the values are', () => {
   expect(svg).not.toMatch(/NaN|Infinity|undefined/);
 });
 
-test('names are text, whatever they hold', () => {
+test('names are escaped', () => {
   const svg = toSvg([series('</text><script>alert(1)</script>', [1])], {
     ...PICTURE,
     title: '"&<',
@@ -41,6 +41,6 @@ test('names are text, whatever they hold', () => {
   expect(svg).toContain('&quot;&amp;&lt;');
 });
 
-test('nothing to draw is said', () => {
+test('an empty chart shows a message', () => {
   expect(toSvg([], PICTURE)).toContain('No data');
 });

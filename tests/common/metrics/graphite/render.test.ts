@@ -37,25 +37,25 @@ async function render(target: string) {
 }
 
 describe('series of different steps', () => {
-  test('meet on the step that fits both, each moment with its own', async () => {
+  test('are aligned by timestamp on a common step', async () => {
     expect(await render('sumSeries(fine, coarse)')).toEqual([[60, 60, [11, 22]]]);
     expect(await render('sumSeries(consolidateBy(fine, "sum"), coarse)')).toEqual([
       [60, 60, [16, 28]],
     ]);
   });
 
-  test('meet where intervals begin with the chart, too', async () => {
+  test('also align when intervals start at the chart start', async () => {
     const target = 'sumSeries(fine, smartSummarize(fine, "30s", "max"))';
     expect(await render(target)).toEqual([[60, 30, [2, 2, 4, 4]]]);
   });
 
-  test('that begin later have a gap before', async () => {
+  test('have a leading gap if they start later', async () => {
     expect(await render('diffSeries(coarse, late)')).toEqual([[60, 60, [10, -10]]]);
     expect(await render('multiplySeries(coarse, late)')).toEqual([[60, 60, [null, 600]]]);
   });
 });
 
-test('only gaps stay gaps, and are no zero', async () => {
+test('all-gap input stays a gap, not zero', async () => {
   expect(await render('sumSeries(gaps)')).toEqual([[60, 60, [null, null]]]);
   expect(await render('asPercent(coarse, gaps)')).toEqual([[60, 60, [null, null]]]);
 });
@@ -90,12 +90,12 @@ test.each([
   await expect(render(target)).rejects.toThrow(sentence);
 });
 
-test('a pattern that would take others for ever takes no time', async () => {
+test('a pathological pattern matches quickly', async () => {
   const target = `grep(alias(fine, "${'a'.repeat(5_000)}"), "^(a+)+$b")`;
   expect(await render(target)).toEqual([]);
 });
 
-test('what would take minutes is refused', async () => {
+test('an excessively expensive query is rejected', async () => {
   const heavy = `sumSeries(${Array(500).fill('*').join(',')})`;
   const wide = series('wide', 1, Array(20_000).fill(1));
   const answer = renderTargets([heavy], range, async () => [wide]);
@@ -104,8 +104,8 @@ test('what would take minutes is refused', async () => {
   await expect(more).rejects.toThrow('Query is too expensive');
 });
 
-describe('a chart with less room', () => {
-  test('gets bands that begin at multiples of their width, wherever it begins', () => {
+describe('a chart with fewer points', () => {
+  test('aligns buckets to multiples of their width, for any start time', () => {
     const list = [series('a', 10, [1, 2, 3, 4, 5, 6, 7], 50)];
     expect(fitted(list, 4)).toMatchObject([
       { startSeconds: 60, stepSeconds: 20, values: [2.5, 4.5, 6.5] },

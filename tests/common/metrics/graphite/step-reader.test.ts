@@ -7,7 +7,7 @@ import { FakeClock } from '../../../support/fake-clock';
 const HOUR = 499_000;
 const NOW_MS = HOUR * 3_600_000 + 60_000;
 
-test('a year of many series comes in their order, whichever part is read first, the running hour from its samples', async () => {
+test('a year of many series is ordered regardless of read order, with the current hour from samples', async () => {
   const running = { times: Float64Array.of(NOW_MS), values: Float64Array.of(-1) };
   const reader = new StepReader({
     clock: new FakeClock(NOW_MS),

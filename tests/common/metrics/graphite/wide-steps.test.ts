@@ -63,13 +63,13 @@ test.each(RANGES_DAYS)('a sum is the same in a chart of %i days', async (days) =
   expect(await daily('x', 'web.hits')).toBe(await daily('sumSeries(x)', 'web.hits'));
 });
 
-test.each(RANGES_DAYS)('readings of a counter are not summed up in %i days', async (days) => {
+test.each(RANGES_DAYS)('counter readings are not summed in a chart of %i days', async (days) => {
   const counter = { isCounter: true, valueAt: (seconds: number) => seconds };
   const { values } = await render('perSecond(consolidateBy(x,"sum"))', days, counter);
   expect(new Set(values)).toEqual(new Set([null, 1]));
 });
 
-test('a window of many long steps is read in hours', async () => {
+test('a window of many long steps reads hourly rollups', async () => {
   const { values } = await render('movingAverage(summarize(x,"1d","max"),9)', 1, {
     valueAt: (seconds) => (seconds === NOW - 8 * DAY ? 90 : 0),
   });
@@ -83,18 +83,18 @@ test.each(RANGES_DAYS)('a peak is the same in a chart of %i days', async (days) 
   expect(exploredRange([{ series, unit: 'count' }], wanted).series[0]?.max).toContain(100);
 });
 
-test('what a function has made is not mixed up with the samples', async () => {
+test('function results are not confused with raw samples', async () => {
   const { values } = await render('summarize(scale(x,0),"1d","max")', 9, PEAK);
   expect(values).not.toContain(100);
 });
 
-test.each([2, 7])('a window of twenty points makes no step of %i days wider', async (days) => {
+test.each([2, 7])('a 20-point window does not widen the step over %i days', async (days) => {
   const plain = await render('x', days, PEAK);
   const { startSeconds, stepSeconds } = await render('movingAverage(x,20)', days, PEAK);
   expect([startSeconds, stepSeconds]).toEqual([plain.startSeconds, plain.stepSeconds]);
 });
 
-test.each([20, 45, 90, 120, 900])('what counts evenly every %i s is even', async (everySeconds) => {
+test.each([20, 45, 90, 120, 900])('a steady count every %i s renders flat', async (everySeconds) => {
   const counter = { everySeconds, isCounter: true, valueAt: (seconds: number) => seconds };
   for (const days of [1, 3]) {
     const { values } = await render('perSecond(x)', days, counter);
@@ -102,6 +102,6 @@ test.each([20, 45, 90, 120, 900])('what counts evenly every %i s is even', async
   }
 });
 
-test('a name with tags has its words within a call too', async () => {
+test('a tagged name keeps its segments inside a call', async () => {
   expect((await render('aliasByNode(perSecond(x),0)', 1, PEAK)).name).toBe('x');
 });

@@ -4,7 +4,7 @@ import { aggregateVector } from '@/common/metrics/promql/aggregate-vector';
 test.each([
   ['topk', [9, 5, 1]],
   ['bottomk', [1, 5, 9]],
-])('%s of one moment comes in the order of its values', (name, expected) => {
+])('%s of an instant vector is ordered by value', (name, expected) => {
   const series = [5, Number.NaN, 1, 9].map((value, at) => ({
     labels: { node: `n${at}` },
     values: [value],

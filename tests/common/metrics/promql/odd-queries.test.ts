@@ -50,7 +50,7 @@ test.each([
   ['load + on (`node`) load', ['web', 'db']],
   ['clamp(load, 1, 1)', ['web', 'db']],
   ['clamp(load, 2, 1)', []],
-])('%s has series of the nodes %j', async (query, nodes) => {
+])('%s returns series of the nodes %j', async (query, nodes) => {
   const evaluation = new QueryEvaluation(
     async () => ['web', 'db'].map((node) => ({ labels: { __name__: 'load', node }, samples })),
     { startMs: 1_500, stepMs: 1_000, count: 1 },

@@ -30,7 +30,7 @@ describe('a query', () => {
     ['5m', 300],
     ['-1m # a minute', -60],
     ['- 0x1F', -31],
-  ])('has numbers as Prometheus writes them: %s', (text, value) => {
+  ])('accepts Prometheus number syntax: %s', (text, value) => {
     expect(parseQuery(text)).toEqual({ kind: 'number', value, at: 0 });
   });
 
@@ -61,7 +61,7 @@ describe('a query', () => {
   });
 });
 
-test('names are those that Prometheus can have, and node is the server’s own label', () => {
+test('names are valid for Prometheus, and the node label is reserved for the server', () => {
   expect(['cpustats.%user', 'net.recv_bytes/s', '9p.mounts', '%'].map(asMetricName)).toEqual([
     'cpustats_user',
     'net_recv_bytes_s',
@@ -81,7 +81,7 @@ test.each([
   ['a - b offset 1d * 2', 'a - ((b offset 1d) * 2)'],
   ['-a offset 5m', '-(a offset 5m)'],
   ['a offset 1m + b # before\n offset 2m - c', '((a offset 1m) + (b offset 2m)) - c'],
-])('an offset is of the selector before it: %s', (text, plain) => {
+])('an offset applies to the preceding selector: %s', (text, plain) => {
   const shape = (query: string) =>
     JSON.stringify(parseQuery(query), (key, value) => (key === 'at' ? undefined : value));
   expect(shape(text)).toBe(shape(plain));

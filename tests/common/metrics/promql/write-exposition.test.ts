@@ -12,7 +12,7 @@ const disk = (mount: string, value: number) => ({
   value,
 });
 
-test('samples are written as Prometheus reads them', () => {
+test('samples are written in the Prometheus exposition format', () => {
   const text = writeExposition([disk('/', 5), disk('/a "b"\\\n', 0.1), disk('/', 9)]);
   expect(text.split('\n').slice(0, 3)).toEqual([
     '# HELP diskusage_pct_used Space in use,\\nof all.',

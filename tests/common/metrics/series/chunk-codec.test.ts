@@ -7,7 +7,7 @@ import type { Samples } from '@/common/metrics/series/samples';
 const START_MS = Date.UTC(2026, 0, 1);
 
 describe('a sealed chunk', () => {
-  test('gives back every time and every bit of every double', () => {
+  test('round-trips timestamps and doubles bit for bit', () => {
     const anyDouble = fc.oneof(
       fc.double(),
       fc.constantFrom(-0, 0, 5e-324, -5e-324, Number.MAX_VALUE, Number.MAX_SAFE_INTEGER, 2 ** 53),
@@ -16,7 +16,7 @@ describe('a sealed chunk', () => {
     fc.assert(fc.property(samplesOf(anyDouble), survives));
   });
 
-  test('gives back numbers with few decimals, whole numbers and steps between them', () => {
+  test('round-trips short decimals, integers and transitions between them', () => {
     const decimals = fc
       .tuple(fc.integer({ min: -1e9, max: 1e9 }), fc.integer({ min: 0, max: 6 }))
       .map(([whole, places]) => whole / 10 ** places);
@@ -30,7 +30,7 @@ describe('a sealed chunk', () => {
     fc.assert(fc.property(samplesOf(rare, 400), survives));
   });
 
-  test('gives back irregular times, however far apart', () => {
+  test('round-trips irregular timestamps at any distance', () => {
     const times = fc.uniqueArray(fc.integer({ min: 0, max: 2 ** 49 }), {
       minLength: 1,
       maxLength: 300,
@@ -87,7 +87,7 @@ describe('a sealed chunk', () => {
     expect(encodeChunk(counter).length / 360).toBeLessThan(1.15 * (Math.log2(1_000) / 8));
   });
 
-  test('is refused when cut anywhere', () => {
+  test('is rejected when truncated anywhere', () => {
     const bytes = encodeChunk(steady(100, (index) => Math.sin(index)));
     for (let length = 0; length < bytes.length; length++) {
       expect(() => decodeChunk(bytes.subarray(0, length))).toThrow(ChunkError);
@@ -103,7 +103,7 @@ describe('a sealed chunk', () => {
     }
   });
 
-  test('of arbitrary bytes with a right checksum is read or refused, and never more than it may hold', () => {
+  test('of arbitrary bytes with a valid checksum is rejected or decoded within its size limit', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 200 }), (body) => {
         const bytes = withChecksum(Uint8Array.of(1, ...body));
@@ -117,13 +117,13 @@ describe('a sealed chunk', () => {
     );
   });
 
-  test('of another version says so', () => {
+  test('reports an unsupported version', () => {
     const bytes = encodeChunk(steady(2, () => 1)).slice(0, -4);
     bytes[0] = 2;
     expect(() => decodeChunk(withChecksum(bytes))).toThrow(/unsupported version 2/);
   });
 
-  test('takes neither nothing, nor too much, nor halves of a millisecond', () => {
+  test('rejects empty input, oversized input and fractional milliseconds', () => {
     const none = new Float64Array(0);
     expect(() => encodeChunk({ times: none, values: none })).toThrow(RangeError);
     const many = new Float64Array(CHUNK_SAMPLES_MAX + 1).map((_, index) => index);

@@ -6,7 +6,7 @@ type Pair = readonly [time: number, value: number];
 
 const arrivals = fc.array(fc.tuple(fc.nat(40), fc.nat(1_000)), { maxLength: 60 });
 
-test('samples in any order become ascending, and the last to arrive at a time wins', () => {
+test('samples are sorted by time, and the last one for a timestamp wins', () => {
   fc.assert(
     fc.property(arrivals, (pairs) => {
       expect(pairsOf(normalizeSamples(columnsOf(pairs)))).toEqual(naive(pairs));
@@ -14,7 +14,7 @@ test('samples in any order become ascending, and the last to arrive at a time wi
   );
 });
 
-test('merging equals arriving one after the other', () => {
+test('merging is equivalent to sequential insertion', () => {
   fc.assert(
     fc.property(arrivals, arrivals, (older, newer) => {
       const merged = mergeSamples(

@@ -35,7 +35,7 @@ function reopened(group: SeriesGroup): SeriesGroup {
   return new SeriesGroup(group.pack());
 }
 
-test('a group holds what was last put into it, to the last bit, however often it was packed between', () => {
+test('a group keeps its latest data bit for bit across repeated packing', () => {
   fc.assert(
     fc.property(changes, fc.nat(20), (some, packedEach) => {
       let group = new SeriesGroup();
@@ -60,7 +60,7 @@ test('a group holds what was last put into it, to the last bit, however often it
   );
 });
 
-test('a group has room for times of their own for each series, changed any number of times', () => {
+test('a group supports per-series timestamps across any number of updates', () => {
   let group = new SeriesGroup();
   const samplesOf = (place: number, round: number) => ({
     times: Float64Array.of(START_MS + place, START_MS + 1_000 + round),
@@ -73,7 +73,7 @@ test('a group has room for times of their own for each series, changed any numbe
   for (let place = 0; place < GROUP; place++) expect(group.get(place)).toEqual(samplesOf(place, 3));
 });
 
-test('a series that is damaged is refused, and its neighbours outlive it', () => {
+test('a corrupt series is rejected without affecting the others', () => {
   const times = Float64Array.of(START_MS, START_MS + 10_000);
   const group = new SeriesGroup();
   for (const place of [3, 4]) group.set(place, { times, values: Float64Array.of(place, 1) });

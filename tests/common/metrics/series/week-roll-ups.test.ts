@@ -21,7 +21,7 @@ const values = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), {
   maxLength: 9,
 });
 
-test('a week has the last that was said of each hour, in order, to the last bit', () => {
+test('a week keeps the latest rollup of each hour, in order and bit for bit', () => {
   const said = fc.array(fc.tuple(fc.nat(167), values), { minLength: 1, maxLength: 200 });
   fc.assert(
     fc.property(said, (some) => {
@@ -45,7 +45,7 @@ test('a week has the last that was said of each hour, in order, to the last bit'
   );
 });
 
-test('weeks that are unpacked into the same memory are what they are alone, cut to the hours asked for', () => {
+test('weeks unpacked into shared memory are unchanged and clipped to the requested hours', () => {
   const roomFor = createWeekBuffer();
   const hours = fc.uniqueArray(fc.nat(167), { minLength: 1, maxLength: 168 });
   fc.assert(
@@ -62,13 +62,13 @@ test('weeks that are unpacked into the same memory are what they are alone, cut 
   );
 });
 
-test('a week that is damaged is refused', () => {
+test('a corrupt week is rejected', () => {
   const packed = packRollUps(withRollUp(NO_ROLL_UPS, FIRST, rollUp(Float64Array.of(1, 2))));
   packed[3] = (packed[3] ?? 0) ^ 4;
   expect(() => unpackRollUps(packed)).toThrow(ChunkError);
 });
 
-test('the sum of values with few decimals has few, and of others what adding gives', () => {
+test('sums of short decimals stay short, and other sums match plain addition', () => {
   const tenths = Float64Array.from({ length: 360 }, (_, index) => (index % 7) / 10);
   expect(rollUp(tenths).sum).toBe(107.4);
   expect(rollUp(Float64Array.of(1 / 3, 1 / 7)).sum).toBe(1 / 3 + 1 / 7);

@@ -15,7 +15,7 @@ async function sent(line: string, refusal: string, isRefused: (received: Receive
   return { outcome, received: receiver.received };
 }
 
-test('a channel that takes no message at all is to be mended, and the message waits for that', async () => {
+test('a channel that rejects every message needs fixing, and the message stays queued', async () => {
   const { outcome } = await sent(
     'telegram://12:A-b@telegram?chats=5',
     'Bad Request: group chat was upgraded to a supergroup chat',
@@ -25,7 +25,7 @@ test('a channel that takes no message at all is to be mended, and the message wa
   expect(outcome.response).toContain('upgraded to a supergroup chat');
 });
 
-test('what is too much for a channel is told there in one line', async () => {
+test('a message too large for a channel falls back to one line', async () => {
   const { outcome, received } = await sent(
     'telegram://12:A-b@telegram?chats=5',
     'Bad Request: message is too long',
@@ -36,7 +36,7 @@ test('what is too much for a channel is told there in one line', async () => {
   expect(received.at(-1)?.body).toContain('linux.disks is critical on');
 });
 
-test('a program of somebody’s own may refuse a message, and is asked once', async () => {
+test('a custom receiver can reject a message and is called once', async () => {
   const { outcome, received } = await sent(
     'webhook+https://hook.example.com/in',
     'not mine',

@@ -136,10 +136,10 @@ async function sentThrough({ line, answer = '{}' }: Medium): Promise<string> {
   return receiver.received[0]?.body ?? '';
 }
 
-describe('what a machine says', () => {
+describe('untrusted host output', () => {
   const forPeople = MEDIA.filter(({ line }) => !line.startsWith('webhook'));
 
-  test.each(forPeople)('turns nothing around and hides nothing through $line', async (medium) => {
+  test.each(forPeople)('cannot reverse or hide text through $line', async (medium) => {
     const texts = textsOf(await sentThrough(medium));
     expect(texts.join(' ')).toContain('gnp.exe');
     for (const text of texts)
@@ -151,7 +151,7 @@ describe('what a machine says', () => {
     return textsOf(medium === undefined ? '' : await sentThrough(medium));
   };
 
-  test('calls nobody in Slack and makes no link', async () => {
+  test('creates no mentions or links in Slack', async () => {
     const medium = MEDIA.find(({ line }) => line.startsWith('slack://xoxb'));
     const { text, attachments } = forms.slackMessage.parse(
       JSON.parse(medium === undefined ? '' : await sentThrough(medium)),
@@ -164,7 +164,7 @@ describe('what a machine says', () => {
       expect(each).not.toMatch(/<(?!https:\/\/ops\.example\.com)/);
   });
 
-  test('is no markup in Telegram and Matrix', async () => {
+  test('is escaped in Telegram and Matrix', async () => {
     for (const start of ['telegram', 'matrix']) {
       const marked = (await through(start)).find((text) => text.includes('<b>')) ?? '';
       const rest = marked.replace(
@@ -176,7 +176,7 @@ describe('what a machine says', () => {
     }
   });
 
-  test('is no markup in Discord', async () => {
+  test('is escaped in Discord', async () => {
     const text = (await through('discord')).join('\n');
     expect(text).toContain('\\@everyone');
     expect(text).not.toMatch(/(?<!\\)@everyone|(?<!\\)\*b\\?\*|(?<!\\)\[x/);

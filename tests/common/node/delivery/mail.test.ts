@@ -58,7 +58,7 @@ function headerOf(mail: string | undefined, name: string): string | undefined {
   return new RegExp(`^${name}: (.*)$`, 'im').exec(head)?.[1];
 }
 
-test('problem and end are one conversation, as text and as HTML, over an encrypted connection', async () => {
+test('a problem and its recovery share a thread, in text and HTML, over TLS', async () => {
   await listen();
   expect(await send()).toMatchObject({ is: 'delivered' });
   expect(await send(RECOVERY)).toMatchObject({ is: 'delivered' });
@@ -69,7 +69,7 @@ test('problem and end are one conversation, as text and as HTML, over an encrypt
   expect(problem).toMatch(/text\/plain[\s\S]*\/var is 97% full[\s\S]*text\/html[\s\S]*<table/);
 });
 
-test('nothing that a machine says becomes a header or markup', async () => {
+test('host output cannot inject headers or markup', async () => {
   await listen();
   expect(await send(HOSTILE_MESSAGE)).toMatchObject({ is: 'delivered' });
   expect(headerOf(mails[0], 'X-Header')).toBeUndefined();
@@ -78,14 +78,14 @@ test('nothing that a machine says becomes a header or markup', async () => {
   expect(mails[0]?.split('text/html')[1]).not.toContain('<script>');
 });
 
-test('a wrong password is told, and the message waits', async () => {
+test('a wrong password is reported, and the message stays queued', async () => {
   await listen();
   const outcome = await send(aMessage(), { password: 'wrong' });
   expect(outcome).toMatchObject({ is: 'failed', retryAfterMs: 300_000 });
   expect(outcome.response).toMatch(/SMTP authentication failed; enter the user and password again/);
 });
 
-test('an address that is not taken waits to be mended, a mail that is not taken does not', async () => {
+test('a rejected address is retried until fixed, but a rejected mail is not', async () => {
   await listen({ onRcptTo: (_, __, done) => done(new Error('no such user')) });
   expect(await send()).toMatchObject({ is: 'failed', retryAfterMs: 300_000 });
   await new Promise<void>((resolve) => server.close(() => resolve()));
@@ -98,7 +98,7 @@ test('an address that is not taken waits to be mended, a mail that is not taken 
   expect(await send()).toEqual({ is: 'refused', response: expect.stringContaining('looks like') });
 });
 
-test('no password goes to a server that nobody vouches for, or that does not encrypt', async () => {
+test('no password is sent to an untrusted or unencrypted server', async () => {
   await listen();
   const response = 'self-signed certificate.';
   const unknown = await send(aMessage(), { isKnown: false });

@@ -25,7 +25,7 @@ async function outcomeOf(line: string, answer: Answer) {
 /** People must do something first: until then it waits. */
 const MENDABLE = { is: 'failed', retryAfterMs: 300_000 };
 
-describe('what comes of a message', () => {
+describe('delivery outcomes', () => {
   test.each<[string, Answer, object]>([
     [
       'discord://to-K_en99@123',
@@ -80,13 +80,13 @@ describe('what comes of a message', () => {
     expect(await outcomeOf(line, answer)).toMatchObject(expected);
   });
 
-  test('a receiver that says secrets back is not repeated', async () => {
+  test('secrets echoed by a receiver are redacted', async () => {
     const body = '{"message":"no webhook 123/to-K_en99"}';
     const { response } = await outcomeOf('discord://to-K_en99@123', { status: 400, body });
     expect(response).toBe('The service rejected the message (HTTP 400: no webhook 123/…).');
   });
 
-  test('a host where nothing listens, or one that hangs up, is tried again', async () => {
+  test('a refused or dropped connection is retried', async () => {
     const server = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;
@@ -104,8 +104,8 @@ describe('what comes of a message', () => {
   });
 });
 
-describe('a conversation for each incident', () => {
-  test('Slack: what follows is said in the thread of the first message', async () => {
+describe('one thread per incident', () => {
+  test('Slack: updates go to the thread of the first message', async () => {
     const ts = '1503435956.000247';
     await using receiver = await startReceiver(() => ({ body: `{"ok":true,"ts":"${ts}"}` }));
     const tools = { clock: new FakeClock(), fetch: receiver.fetch };
@@ -125,7 +125,7 @@ describe('a conversation for each incident', () => {
     ]);
   });
 
-  test('Matrix: what all should see is a reply in the room, the rest stays in the thread', async () => {
+  test('Matrix: important updates are room replies, and others stay in the thread', async () => {
     await using receiver = await startReceiver(() => ({ body: '{"event_id":"$1"}' }));
     const tools = { clock: new FakeClock(), fetch: receiver.fetch, threads: { 42: '$1' } };
     const channel = parseChannelUrl('matrix://:syt_1@m.example.com/?rooms=!a:example.com');
@@ -137,7 +137,7 @@ describe('a conversation for each incident', () => {
     expect(kinds).toEqual([undefined, undefined, undefined, 'm.thread']);
   });
 
-  test('PagerDuty: an incident is opened, taken and resolved under one key', async () => {
+  test('PagerDuty: an incident is triggered, acknowledged and resolved under one key', async () => {
     await using receiver = await startReceiver();
     const tools = { clock: new FakeClock(), fetch: receiver.fetch };
     const channel = parseChannelUrl('pagerduty:///eb243592faa24ba2a5511afdf565c889');
@@ -156,7 +156,7 @@ describe('a conversation for each incident', () => {
   });
 });
 
-test('PagerDuty: who is called anew is called last, since all events are sent again when one fails', async () => {
+test('PagerDuty: re-paging comes last, since one failure resends all events', async () => {
   await using receiver = await startReceiver();
   const tools = { clock: new FakeClock(), fetch: receiver.fetch };
   const channel = parseChannelUrl('pagerduty:///eb243592faa24ba2a5511afdf565c889');
@@ -185,7 +185,7 @@ describe('a webhook is signed', () => {
       .some(([, signature = '']) => timingSafeEqual(Buffer.from(signature, 'base64'), expected));
   }
 
-  test('so that a receiver knows it; a repeat carries the same id and a fresh time', async () => {
+  test('verifiably; a retry has the same ID and a new timestamp', async () => {
     await using receiver = await startReceiver();
     const clock = new FakeClock();
     const channel = parseChannelUrl(`webhook+https://:${secret}@hook.example.com/in`);

@@ -19,7 +19,7 @@ function write(script: string): void {
 const send = (line: string, message = aMessage(), programs = [program]) =>
   deliver(parseChannelUrl(line), message, { clock: new FakeClock(), programs, timeZone: 'UTC' });
 
-test('a program gets its arguments as they are, the message, and nothing of our surroundings', async () => {
+test('a program gets its exact arguments and the message, but not the environment', async () => {
   write(
     `printf '%s\\n' "$@" > ${folder}/argv; env > ${folder}/env; cat > ${folder}/stdin; echo told`,
   );
@@ -35,7 +35,7 @@ test('a program gets its arguments as they are, the message, and nothing of our 
   });
 });
 
-test('only what the machine itself allows is run', async () => {
+test('only locally allowed programs run', async () => {
   write(`touch ${folder}/ran`);
   const outcome = await send(`exec://${program}`, aMessage(), ['/usr/bin/other']);
   expect(outcome).toMatchObject({
@@ -57,7 +57,7 @@ test.each([
   expect(await send(`exec://${program}`)).toEqual({ is, response });
 });
 
-test('one that is not there is waited for', async () => {
+test('a missing program is retried', async () => {
   const outcome = await send('exec:///nowhere/tell', aMessage(), ['/nowhere/tell']);
   const response = 'Cannot run /nowhere/tell: ENOENT.';
   expect(outcome).toEqual({ is: 'failed', response, retryAfterMs: 300_000 });

@@ -26,7 +26,7 @@ function edit(wanted: PackEdit, present: Texts = {}, more: { from?: Texts; origi
 
 const pack = 'redis';
 
-test('a file is laid over as it is shipped, and follows that; the parameters as comments', () => {
+test('an override copies and tracks the bundled file, with parameters as comments', () => {
   const path = 'redis/checks/memory.yaml';
   const file = edit({ does: 'overload', pack, file: 'checks/memory.yaml' });
   expect(file).toMatchObject({ changes: [{ path, text: CHECK }], follows: [path] });
@@ -34,7 +34,7 @@ test('a file is laid over as it is shipped, and follows that; the parameters as 
   expect(parameters?.text).toContain('# Where it listens.\n#port: 6379\n');
 });
 
-test('values are set beside those that are there, as what they are', () => {
+test('values are added to existing ones with their types', () => {
   const path = 'redis/parameters.yaml';
   const present = { [path]: '# ours\nhost: a\nport: 1\n' };
   const set = (values: string[], there: Texts = {}) => edit({ does: 'set', pack, values }, there);
@@ -45,7 +45,7 @@ test('values are set beside those that are there, as what they are', () => {
   expect(set(['port=1'], present).changes).toEqual([]);
 });
 
-test('a copy is called otherwise, has the values in force, and looks at its own checks', () => {
+test('a copy has a new name, the effective values and references to its own checks', () => {
   const present = { 'redis/parameters.yaml': 'port: 7000\n' };
   const { changes } = edit({ does: 'copy', pack, name: 'cache' }, present);
   const texts = Object.fromEntries(changes.map(({ path, text }) => [path, text ?? '']));
@@ -60,7 +60,7 @@ test('a copy is called otherwise, has the values in force, and looks at its own 
   expect(texts['cache/roles/cache.yaml']).toContain('{{checks.cache.memory.state}}');
 });
 
-test('what is promoted adds its parameters to those that are there', () => {
+test('promotion merges parameters with existing ones', () => {
   const path = 'redis/parameters.yaml';
   const { changes } = edit(
     { does: 'promote', pack, from: 'zone:lyon' },
@@ -73,7 +73,7 @@ test('what is promoted adds its parameters to those that are there', () => {
   ]);
 });
 
-test('an update takes in what is new beside own changes', () => {
+test('an update merges upstream and local changes', () => {
   const path = 'redis/checks/memory.yaml';
   const old = CHECK.replace('30s', '10s');
   const own = old.replace('1 > 2', '1 > 9');
@@ -86,7 +86,7 @@ test('an update takes in what is new beside own changes', () => {
   });
 });
 
-test('an update shows both sides of a line that both changed, and touches nothing else', () => {
+test('an update shows both sides of a conflict and changes nothing else', () => {
   const path = 'redis/checks/memory.yaml';
   const old = CHECK.replace('30s', '10s');
   const present = {
@@ -117,6 +117,6 @@ test.each<[PackEdit, string]>([
   [{ does: 'set', pack, values: ['port=x'] }, 'port: expected an integer, found "x".'],
   [{ does: 'delete', pack }, 'Pack redis has no files at this level.'],
   [{ does: 'copy', pack, name: 'redis' }, 'Pack redis already exists: choose another name.'],
-])('%j is refused in a sentence', (wanted, sentence) => {
+])('%j is rejected with a message', (wanted, sentence) => {
   expect(() => edit(wanted)).toThrow(sentence);
 });
