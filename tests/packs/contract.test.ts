@@ -100,7 +100,7 @@ describe.each(files)('$pack/collectors/$name', ({ pack, name, file }) => {
         expect(value, series).toSatisfy(Number.isFinite);
         if (!MAY_BE_BELOW_ZERO.has(collector.name)) expect(value, series).toBeGreaterThanOrEqual(0);
       }
-      // What needs two readings is there now, and nothing went away.
+      // Metrics that need two readings now exist, and none disappeared.
       expect([...after.keys()]).toEqual(expect.arrayContaining([...before.keys()]));
     },
   );
@@ -110,10 +110,10 @@ describe.each(files)('$pack/collectors/$name', ({ pack, name, file }) => {
   });
 });
 
-/** Degrees below the freezing point; zones west of Greenwich. */
+/** Sub-zero temperatures and time zones west of Greenwich. */
 const MAY_BE_BELOW_ZERO = new Set(['temperatures', 'timezone']);
 
-/** Every number that the last run gives, by its series. */
+/** Every value of the last run, by series. */
 async function numbersOf(
   parameters: CollectorParameters,
   collector: Collector,
@@ -125,7 +125,7 @@ async function numbersOf(
   return new Map(samples.map(({ series, value }) => [seriesKey(series), value]));
 }
 
-/** What a second run gives where the machine can say it, and a first cannot. */
+/** Metrics that appear only from the second run, if the host supports them. */
 const RATES = [
   ['cpustats', '/proc/stat', 5],
   ['iostats', '/proc/diskstats', 10],
@@ -153,7 +153,7 @@ describe.each(RATES)('%s', (name, source, least) => {
 
 const thisMachine: Host = createSystemHost(systemClock);
 
-/** What was promised came, under one name each; or the collector said why there is nothing. */
+/** Expects the declared data with unique names, or a reason for having no data. */
 function expectKept(collector: Collector, outcome: Outcome<unknown>): void {
   if (outcome.kind !== 'data') {
     expect(['not-eligible', 'missing-configuration']).toContain(outcome.kind);
@@ -165,7 +165,7 @@ function expectKept(collector: Collector, outcome: Outcome<unknown>): void {
   expect(new Set(keys).size).toBe(keys.length);
 }
 
-/** The help of every metric and fact below. */
+/** The help text of every nested metric and fact. */
 function leavesOf({ node }: Spec): string[] {
   switch (node.is) {
     case 'metric':

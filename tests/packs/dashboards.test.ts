@@ -22,11 +22,11 @@ const files = tree.packs.flatMap((pack) => pack.files.dashboards);
 
 interface Place {
   readonly spec: Spec;
-  /** The names of the labels on the way there. */
+  /** The label names along the path. */
   readonly labels: readonly string[];
 }
 
-/** Where the keys of a metric lead in a collector's shape; a label needs no key. */
+/** Resolves a metric's keys in a collector's shape; a label needs no key. */
 function placeOf({ spec, labels }: Place, keys: readonly string[]): Place | undefined {
   const { node } = spec;
   const [key, ...rest] = keys;

@@ -5,7 +5,7 @@ import { shippedPack } from '../support/pack-parameters';
 import { packVerdicts } from '../support/pack-verdicts';
 
 interface Around {
-  /** By collector; what is undefined in it is left out, as the runner does. */
+  /** By collector; undefined values are omitted, as in the runner. */
   readonly data: object;
   readonly parameters?: Readonly<Record<string, ParameterValue>>;
 }
@@ -17,8 +17,8 @@ interface Judged {
 }
 
 /**
- * What a check of a shipped pack says of these data.
- * @param id `nginx.answers`: the pack and the file
+ * Evaluates a bundled check on this data.
+ * @param id the pack and file, such as `nginx.answers`
  */
 export async function judgeShipped(id: string, { data, parameters = {} }: Around): Promise<Judged> {
   const [name = '', check = ''] = id.split('.');

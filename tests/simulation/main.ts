@@ -29,7 +29,7 @@ import { findingsOf } from './verdict';
 const PROGRESS_MS = 5_000;
 const WORKER = fileURLToPath(new URL('worker.mjs', import.meta.url));
 
-/** Of a seed's story, and therefore part of what tells it again. */
+/** Options that shape a scenario and are needed to reproduce it. */
 const STORY = ['nodes', 'loss', 'uplink-loss', 'crashes', 'joining', 'pausing', 'longest'];
 const NUMBERS = ['seeds', 'from', 'workers', 'failures', 'minutes', ...STORY];
 
@@ -110,7 +110,7 @@ class Run {
   #failures = 0;
 
   async toTheEnd(): Promise<number> {
-    // What cannot be told is said before any worker starts.
+    // Report invalid options before any worker starts.
     taskOf(this.#kind, this.#from);
     const progress = setInterval(() => this.#say(), PROGRESS_MS);
     const workers = Math.min(numberOf('workers', availableParallelism()), this.#until - this.#from);
@@ -121,7 +121,7 @@ class Run {
     return this.#failures === 0 && this.#isAllMet() ? 0 : 1;
   }
 
-  /** Of what holds for all seeds together. */
+  /** Checks the criteria that span all seeds. */
   #isAllMet(): boolean {
     const findings = findingsOf(taskOf(this.#kind, this.#from), this.#figures);
     for (const { figure, met, threshold, what } of findings) {
@@ -132,7 +132,8 @@ class Run {
 
   #work(): Promise<void> {
     const worker = fork(WORKER, [], {
-      // A world makes much that is soon forgotten: with little room for it half of the time goes there.
+      // Simulations create much short-lived garbage: with little heap for it, GC takes half the
+      // time.
       execArgv: [
         '--max-old-space-size=12288',
         '--min-semi-space-size=128',
@@ -174,7 +175,7 @@ class Run {
     const words = [...rest, ['from', seed], ['seeds', 1]].map(
       ([name, value]) => `--${name} ${value}`,
     );
-    // On another Node a power may differ in its last bit, and with it the order of two packets.
+    // On another Node.js version a power may differ in its last bit and reorder two packets.
     const again = ['npm run simulate --', this.#kind, ...words].join(' ');
     process.stdout.write(`${failure}\nAgain, on Node ${process.versions.node}: ${again}\n`);
   }

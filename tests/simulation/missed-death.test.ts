@@ -4,9 +4,11 @@ import { RunningRules } from './support/running-rules';
 import { SimCluster } from './support/sim-cluster';
 import type { SimMember } from './support/sim-member';
 
-/** By then all others have buried it, and speak of it no more. */
+/** By then all others have marked it dead and stopped broadcasting that. */
 const TOLD_MS = 12_000;
-/** Until lists are compared, a probe, and what one of two accusers waits (alone: 24 s), on a slow clock. */
+/**
+ * A list exchange, a probe and the timeout with two suspicions (24 s with one), on a slow clock.
+ */
 const FOUND_OUT_MS = (25_000 + 1_000 + 14_000) * 1.05;
 
 test('among a hundred members, one that missed a death detects it well within a minute', {
@@ -50,7 +52,10 @@ function hundred(seed: number): SimCluster {
   return new SimCluster({ seed, members: 100, config: LAN, witness, isAcquainted: true });
 }
 
-/** It answers probes, and is told nothing with them. @returns what ends that */
+/**
+ * The member responds to probes but receives no broadcasts with them.
+ * @returns a function that undoes this
+ */
 function withoutNews({ machine: { port } }: SimMember): () => void {
   const { receiver } = port;
   if (receiver === undefined) throw new Error('nobody listens');

@@ -6,26 +6,29 @@ import { type OnVerdict, SwimCluster } from './support/swim-cluster';
 import type { Trace } from './support/trace';
 
 const FIRST_PAUSE_MS = 15_000;
-/** As in the "interval" experiment of the Lifeguard paper (arXiv 1707.00788): one after another seed takes each with each. */
+/**
+ * As in the "interval" experiment of the Lifeguard paper (arXiv 1707.00788). Successive seeds cover
+ * every combination.
+ */
 const PAUSES_MS = [128, 512, 2_048, 8_192, 16_384, 32_768];
 const BREAKS_MS = [1, 4, 16, 64, 256, 1_024, 4_096, 16_384];
 
 export interface PauseOptions {
   readonly members: number;
-  /** From one up to so many of them, chosen by chance, pause together, go on together, and so on. */
+  /** Maximum number of random members (at least one) that repeatedly pause and resume together. */
   readonly pausing: number;
   readonly pauseMsMax: number;
   readonly durationMs: number;
-  /** `slow`: timers go on and messages wait, as in the paper; `pause`: the process stands still. */
+  /** `slow`: timers run and messages wait, as in the paper. `pause`: the process is stopped. */
   readonly kind: 'slow' | 'pause';
   readonly protocol: 'ours' | 'plain SWIM';
 }
 
-/** Verdicts about members that never paused, of each by each who came to it. */
+/** Verdicts about members that never paused, counted per observer and subject. */
 export interface PauseStory {
   readonly falseSuspicions: number;
   readonly falseDeaths: number;
-  /** Those by members that never paused either. */
+  /** False deaths declared by members that never paused either. */
   readonly falseDeathsByWell: number;
   readonly hash: string;
 }
@@ -43,7 +46,7 @@ interface Patient {
   goOn(): void;
 }
 
-/** Members that get no processor take it for the others' silence; what do these suffer for it? */
+/** Measures the effect on healthy members when CPU-starved ones consider them unresponsive. */
 export function tellPauseStory(seed: number, options: PauseOptions): PauseStory {
   const ill = new Set<string>();
   const count = { falseSuspicions: 0, falseDeaths: 0, falseDeathsByWell: 0 };

@@ -1,6 +1,6 @@
 import { type GossipConfig, LAN } from '@/agent/cluster/gossip/config';
 
-/** LAN without what Lifeguard adds to SWIM, and without what we add to that. */
+/** LAN settings without the Lifeguard extensions or our own. */
 export const PLAIN_SWIM: GossipConfig = {
   ...LAN,
   helperRounds: 1,

@@ -12,25 +12,25 @@ const ROTATE_MS = 10_000;
 const CHURN_MS = 20_000;
 const DOWN_MS_MAX = 15_000;
 const LOOK_MS = 500;
-/** A tenth is away until so many keys are retired without it. */
+/** A tenth of the members stays offline until this many keys are retired. */
 const MISSED_CHANGES = 2;
-/** About what a change takes, where none is made. */
+/** Approximate duration of a rotation, for runs without rotation. */
 const CHANGE_MS = 25_000;
 const AWAY_SHARE = 0.1;
 const REST_MS = 20_000;
-/** Within this they are back. */
+/** Deadline for rejoining. */
 const BACK_MS_MAX = 60_000;
-/** What was said of whoever just came back may still be on its way. */
+/** Broadcasts about a member that just returned may still be in flight. */
 const SETTLED_MS = 30_000;
 
 export interface RotationOptions {
   readonly members: number;
   /** Between members. */
   readonly lossRate: number;
-  /** Between them and the server. */
+  /** Between members and the server. */
   readonly uplinkLossRate: number;
   readonly durationMs: number;
-  /** Without it the same happens, and no key changes. */
+  /** If false, the same scenario runs without key rotation. */
   readonly isRotating: boolean;
 }
 
@@ -39,14 +39,16 @@ export interface RotationStory {
   readonly breaches: readonly Breach[];
   /** Keys that were retired. */
   readonly changes: number;
-  /** Of members that were up, well and reached all along: the network loses a lot. */
+  /** Suspicions of members that were always healthy and reachable, caused by heavy loss. */
   readonly falseSuspicions: number;
-  /** How long each that was away while its key was retired took to be a member again. */
+  /** Rejoin time of each member that was offline while its key was retired. */
   readonly backMs: readonly number[];
   readonly hash: string;
 }
 
-/** Keys change all the time, on a bad network, while agents come and go, and some miss it all. */
+/**
+ * Rotates keys continuously on a lossy network, under churn, with some agents missing rotations.
+ */
 export function tellRotationStory(seed: number, options: RotationOptions): RotationStory {
   return new RotationPlay(seed, options).toTheEnd();
 }
@@ -57,12 +59,12 @@ class RotationPlay {
   readonly #rules = new RunningRules();
   readonly #cluster: SimCluster;
   readonly #server: KeyServer;
-  /** Until when nothing is to be concluded from what is said of a member, or by it. */
+  /** Until when verdicts about or by a member are ignored. */
   readonly #unsettledMs = new Map<SimMember, number>();
   readonly #backMs: number[] = [];
   #falseSuspicions = 0;
   #away: readonly SimMember[] = [];
-  /** Has the first key and no server: whoever stole it. */
+  /** An attacker with the first key and no server. */
   readonly #thief: SimMember | undefined;
 
   constructor(seed: number, options: RotationOptions) {
@@ -129,7 +131,7 @@ class RotationPlay {
     );
   }
 
-  /** One is due every ten seconds; where the last is not over by then, it begins as soon as that is. */
+  /** A rotation is due every ten seconds, or as soon as the previous one finishes. */
   #rotateLater(dueMs: number): void {
     const { agenda } = this.#cluster;
     agenda.at(Math.max(dueMs, agenda.nowMs + LOOK_MS), () => {
@@ -147,14 +149,14 @@ class RotationPlay {
       agenda.in(downMs, () => {
         member.start(true);
         this.#server.connect(member);
-        // The key that it speaks was retired meanwhile: it is as one that was away.
+        // Its active key has been retired, so treat it like a member that was offline.
         if (!this.#server.isCurrent(member)) this.#awaitBack([member], agenda.nowMs);
       });
       this.#churnLater(random);
     });
   }
 
-  /** Some are cut off as they run, others are turned off. */
+  /** Partitions some members and powers off others. */
   #takeAway(round: number): void {
     const { agenda, network } = this.#cluster;
     const count = Math.max(1, Math.round(this.#options.members * AWAY_SHARE));
@@ -206,7 +208,10 @@ class RotationPlay {
     });
   }
 
-  /** All that are well hold it alive, and it them; and not by a key that some have yet to hear the end of. */
+  /**
+   * Whether it and all healthy members see each other as alive, without relying on a key whose
+   * retirement is still propagating.
+   */
   #isBack(member: SimMember): boolean {
     if (!this.#server.isCurrent(member)) return false;
     const others = this.#settled;
@@ -215,7 +220,7 @@ class RotationPlay {
     return others.every((other) => holds(other, member) && holds(member, other));
   }
 
-  /** Joins when all who report have been told that its key is retired. */
+  /** The attacker joins once all reporting members know that its key is retired. */
   #watchThief(): void {
     const thief = this.#thief;
     if (thief === undefined || this.#server.changes < 2) return;
@@ -231,7 +236,7 @@ class RotationPlay {
   }
 }
 
-/** What a person needs to look into it. */
+/** Failure details for debugging. */
 export function rotationFailure({ seed, breaches, hash }: RotationStory): string {
   const lines = breaches
     .slice(0, 5)

@@ -6,7 +6,7 @@ const OPTIONS = { members: 20, lossRate: 0.3, durationMs: 300_000, isRotating: t
 
 test.each([
   { where: 'everywhere', uplinkLossRate: 0.3, changesMin: 5 },
-  // Thirty are due; the last may still wait for somebody who was killed.
+  // Thirty are due; the last may still be waiting for a killed member.
   { where: 'among its members, every ten seconds', uplinkLossRate: 0, changesMin: 27 },
 ])(
   'repeated key rotation under loss $where loses no members',
@@ -16,7 +16,7 @@ test.each([
       const story = tellRotationStory(seed, { ...OPTIONS, uplinkLossRate });
       if (story.breaches.length > 0) expect.fail(rotationFailure(story));
       expect(story.changes).toBeGreaterThanOrEqual(changesMin);
-      // Of those that missed two changes, back by the server's word.
+      // Members that missed two rotations and rejoined through the server.
       expect(story.backMs.length).toBeGreaterThan(2);
     }
   },

@@ -14,7 +14,7 @@ const LOOK_MS = 250;
 export interface ScaleOptions {
   readonly members: number;
   readonly crashes: number;
-  /** So many join at once in the end. */
+  /** Number of members that join simultaneously at the end. */
   readonly joining?: number;
   readonly lossRate: number;
   readonly config?: GossipConfig;
@@ -22,18 +22,18 @@ export interface ScaleOptions {
 
 export interface ScaleStory {
   readonly seed: number;
-  /** Until 99 of 100 knew the newcomer. */
+  /** Time until 99% of members knew the newcomer. */
   readonly joinMs: number | undefined;
-  /** Until the first and until all knew of a crash; one of each, in the order of the crashes. */
+  /** Time until the first member, and all members, detected each crash, in crash order. */
   readonly firstMs: readonly (number | undefined)[];
   readonly crashMs: readonly (number | undefined)[];
-  /** Until all had heard an event. */
+  /** Time until all members received an event. */
   readonly eventMs: number | undefined;
-  /** Until all knew all of those who joined at once. */
+  /** Time until all members knew all simultaneous joiners. */
   readonly stormMs: number | undefined;
   readonly falseSuspicions: number;
   readonly falseDeaths: number;
-  /** Of each member, sent, while nothing happened. */
+  /** Sent per member while idle. */
   readonly restPacketsPerSecond: number;
   readonly restBytesPerSecond: number;
   readonly restStreamedBytesPerSecond: number;
@@ -44,7 +44,7 @@ export interface ScaleStory {
   readonly hash: string;
 }
 
-/** Many members, all well; one joins, some crash at once, one tells an event, many join at once. */
+/** In a large healthy cluster: one join, simultaneous crashes, one event, then a mass join. */
 export function tellScaleStory(seed: number, options: ScaleOptions): ScaleStory {
   const { members, crashes, joining = 0, lossRate, config = LAN } = options;
   const tally = new Tally();
@@ -99,7 +99,7 @@ export function tellScaleStory(seed: number, options: ScaleOptions): ScaleStory 
   };
 }
 
-/** @returns how long it took, by looks of a quarter of a second; undefined where it did not come about */
+/** @returns the elapsed time, polled every 250 ms; undefined on timeout */
 function runUntil(cluster: SimCluster, isSo: () => boolean): number | undefined {
   for (let tookMs = 0; tookMs <= PATIENCE_MS; tookMs += LOOK_MS) {
     if (isSo()) return tookMs;
@@ -134,7 +134,7 @@ interface Crash {
   readonly atMs: number;
 }
 
-/** Within a second, so that the moment within the probe interval is another each time. */
+/** Spread over a second, to vary the phase within the probe interval. */
 function crash(
   cluster: SimCluster,
   tally: Tally,
@@ -157,7 +157,7 @@ function since(untilMs: number | undefined, fromMs: number): number | undefined 
   return untilMs === undefined ? undefined : untilMs - fromMs;
 }
 
-/** What each member sent a second, since it was last reset. */
+/** Traffic sent per member per second since the last reset. */
 class Meter {
   readonly #cluster: SimCluster;
   readonly #members: number;

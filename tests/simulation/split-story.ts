@@ -10,21 +10,21 @@ import { FAIR } from './support/weather';
 import { nameOf } from './support/zone-rules';
 
 /**
- * `cut`: into two, three or four parts; `off`: all of them at once, as by a power cut; `seedless`: they
- * begin without a memory, while nobody answers whom they may ask.
+ * `cut`: a partition into two to four parts. `off`: all members lose power at once. `seedless`:
+ * members start without state while no seed responds.
  */
 const KINDS = ['cut', 'cut', 'cut', 'off', 'seedless'] as const;
 
 const SETTLED_MS = 20_000;
 const APART_MS_MIN = 1_000;
 const ONE_MS_MAX = 60_000;
-/** Whoever went for good is watched for as long afterwards. */
+/** How long permanently departed members are observed afterwards. */
 const AFTERWARDS_MS = 120_000;
 const LOOK_MS = 250;
 
 export interface SplitOptions {
   readonly members: number;
-  /** As often seconds as hours, up to this. */
+  /** Maximum split duration; seconds are as likely as hours. */
   readonly apartMsMax: number;
 }
 
@@ -32,14 +32,14 @@ export interface SplitStory {
   readonly seed: number;
   readonly kind: (typeof KINDS)[number];
   readonly apartMs: number;
-  /** From when they could reach one another again; undefined where it took too long. */
+  /** Time to merge after connectivity returns; undefined on timeout. */
   readonly oneMs: number | undefined;
   readonly breaches: readonly Breach[];
   readonly hash: string;
   readonly simulatedMs: number;
 }
 
-/** A cluster falls apart, somebody goes for good meanwhile, and it has to be one again by itself. */
+/** Splits a cluster, removes members meanwhile, and expects it to merge unaided. */
 export function tellSplitStory(seed: number, options: SplitOptions): SplitStory {
   return new SplitPlay(seed, options).toTheEnd();
 }
@@ -85,7 +85,7 @@ class SplitPlay {
     else this.#beginWithoutSeeds();
   }
 
-  /** One is killed and one leaves while they are apart; neither may be back afterwards. */
+  /** One member is killed and one leaves during the partition; neither may reappear. */
   #cut(): void {
     const { agenda, members, network } = this.#cluster;
     const parts = wholeBetween(this.#random, 2, 4);
@@ -108,7 +108,7 @@ class SplitPlay {
     for (const member of members.slice(0, -1)) member.start(true);
   }
 
-  /** Those who may be asked come last. */
+  /** The seeds start last. */
   #beginWithoutSeeds(): void {
     const { members } = this.#cluster;
     for (const member of members) member.powerOff();
@@ -147,7 +147,7 @@ class SplitPlay {
     this.#rules.look();
   }
 
-  /** What is not in order yet, in words. */
+  /** Describes what has not converged yet. */
   #fault(): string | undefined {
     const cluster = this.#cluster;
     const world = { cluster, standing: standingOf(cluster), told: new Map(), liarId: undefined };
@@ -167,7 +167,7 @@ class SplitPlay {
   }
 }
 
-/** What a person needs to look into it. */
+/** Failure details for debugging. */
 export function splitFailure({ apartMs, breaches, hash, kind, seed }: SplitStory): string {
   const lines = breaches
     .slice(0, 5)

@@ -10,27 +10,27 @@ import { SimCluster } from './support/sim-cluster';
 import type { SimMember } from './support/sim-member';
 import { standingOf } from './support/standing';
 
-/** By then everything must be in order again, and stay so. */
+/** Deadline for lasting convergence. */
 const REST_MS = 60_000;
 const AFTERWARDS_MS = 15_000;
-/** Into the calm somebody tells something: an exchange of lists is still to come. */
+/** When an event is sent in the fault-free period; a list exchange is still to come. */
 const EVENT_MS = 20_000;
-/** What a member says has come to all by then. */
+/** Time for a broadcast to reach all members. */
 const SPREAD_MS = 15_000;
 const LOOK_MS = 1_000;
 
-/** So much longer than its faults a story lasts. */
+/** How long a scenario continues after its faults. */
 export const CALM_MS = REST_MS + AFTERWARDS_MS;
 
 export interface Story {
   readonly schedule: Schedule;
   readonly breaches: readonly Breach[];
-  /** Of everything that happened: the same for the same seed. */
+  /** Hash of the whole trace; deterministic for a seed. */
   readonly hash: string;
   readonly simulatedMs: number;
 }
 
-/** Plays one seed: faults, a minute of calm, and then what must hold. */
+/** Runs one seed: faults, a fault-free minute, then the invariant checks. */
 export function tellStory(seed: number, limits: ScheduleLimits, isReal = false): Story {
   const schedule = scheduleOf(seed, limits);
   const rules = new RunningRules();
@@ -96,8 +96,8 @@ class Play {
   }
 
   /**
-   * Whoever knows nobody and finds no seed stays alone, rightly; a seed that was cloned, or lies, may be
-   * silent. So one is started, and where none is left all are given another.
+   * A member without peers or a reachable seed correctly stays alone, and a cloned or malicious
+   * seed may not respond. So start a seed, or give all members a new one if none is left.
    */
   #bringSeed(): void {
     const { members, seeds } = this.#cluster;
@@ -153,7 +153,7 @@ class Play {
   }
 }
 
-/** What a person needs to look into it. */
+/** Failure details for debugging. */
 export function failureText({ schedule, breaches, hash }: Omit<Story, 'simulatedMs'>): string {
   const { seed, members, newcomers, hasLiar, calmFromMs } = schedule;
   const who = `${members} members, ${newcomers} newcomers${hasLiar ? ', a liar' : ''}`;

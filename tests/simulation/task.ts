@@ -6,7 +6,7 @@ import { CALM_MS, failureText, tellStory } from './story';
 import { type ScheduleLimits, SMALL } from './support/schedule';
 import { tellZoneStory } from './zone-story';
 
-/** One seed of one kind of story, as it is handed to a process of its own. */
+/** One seed of one scenario kind, as sent to a worker process. */
 export type Task = { readonly seed: number } & (
   | { readonly kind: 'storm'; readonly members: number | null; readonly stormMsMax: number }
   | { readonly kind: 'zones' }
@@ -25,7 +25,7 @@ export type Task = { readonly seed: number } & (
       readonly lossRate: number;
     }
   | {
-      /** `slow`: timers go on, and messages wait. */
+      /** `slow`: timers run while messages wait. */
       readonly kind: 'pause' | 'slow';
       readonly members: number;
       readonly pausing: number;
@@ -35,9 +35,9 @@ export type Task = { readonly seed: number } & (
 
 export interface Outcome {
   readonly seed: number;
-  /** Why this seed fails, for a person; absent when all held. */
+  /** Why this seed failed; absent on success. */
   readonly failure?: string;
-  /** By name; null for what did not come to pass. */
+  /** By name; null for events that did not occur. */
   readonly figures: Readonly<Record<string, readonly (number | null)[]>>;
   readonly simulatedMs: number;
 }
@@ -83,7 +83,7 @@ function performZones({ seed }: Task): Outcome {
   };
 }
 
-/** A hundred keys and more take the place of one another. */
+/** Long enough for at least a hundred key rotations. */
 const KEYS_MS = 3_000_000;
 
 function performKeys({ seed, ...task }: Task & { kind: 'keys' }): Outcome {
@@ -120,10 +120,10 @@ function performSplit({ seed, ...options }: Task & { kind: 'split' }): Outcome {
 }
 
 const STORY_MS_MIN = 120_000;
-/** Within this each member has between a quarter of a fault and a whole one. */
+/** Each member gets between 0.25 and 1 faults in this period. */
 const FAULT_MS = 150_000;
 
-/** The more members, the more happens to them; in a shorter storm as much in each second. */
+/** Faults scale with the member count; a shorter fault period keeps the same rate. */
 function limitsOf(members: number, longestMs: number): ScheduleLimits {
   const stormMsMin = Math.max(longestMs / 4, STORY_MS_MIN - CALM_MS);
   const stormMsMax = Math.max(longestMs, stormMsMin);

@@ -6,7 +6,7 @@ import { MachineTime, SimClock } from './support/sim-clock';
 import { SimNetwork } from './support/sim-network';
 import { Trace } from './support/trace';
 
-/** The contract that sockets keep to: tests/agent/cluster/transport/transport.test.ts. */
+/** The same contract as for real sockets: tests/agent/cluster/transport/transport.test.ts. */
 describe('the simulated network', () => {
   transportContract(async (): Promise<TransportPair> => {
     const agenda = new Agenda();

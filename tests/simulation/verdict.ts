@@ -1,17 +1,17 @@
 import { atMost, type Finding, none } from '../lab/goal';
 import type { Task } from './task';
 
-/** What all seeds told, by name; null for what did not come to pass. */
+/** Measurements from all seeds, by name; null for events that did not occur. */
 export type Figures = ReadonlyMap<string, readonly (number | null)[]>;
 
-/** Lost packets, above which a crash may take longer to be known. */
+/** Packet loss above which crash detection may take longer. */
 const LOSS_RATE = 0.05;
-/** Than plain SWIM. */
+/** Compared with plain SWIM. */
 const FEWER_DEATHS = 50;
-/** Where no more pause, and no longer, there is no false death at all. */
+/** Within these pause limits, no false deaths are allowed. */
 const MILD = { pausing: 8, pauseMsMax: 5_000 };
 
-/** What the seeds of one run must come to together; of other kinds each seed is judged by itself. */
+/** Criteria across all seeds of a run. For other kinds, each seed is evaluated alone. */
 export function findingsOf(task: Task, figures: Figures): readonly Finding[] {
   if (task.kind === 'scale') return scaleFindings(task.lossRate, figures);
   if (task.kind !== 'pause' && task.kind !== 'slow') return [];

@@ -1,4 +1,4 @@
-/** Performs what it is handed, one task after another; main.ts starts several of these. */
+/** Runs tasks sequentially; main.ts starts several of these workers. */
 import { perform, type Task } from './task';
 
 process.on('message', (task: Task) => process.send?.(perform(task)));

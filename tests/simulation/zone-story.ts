@@ -8,12 +8,12 @@ import { standingOf } from './support/standing';
 import { brokenBy, isJoined, nameOf, ZONE_RULES } from './support/zone-rules';
 import { type ZoneSchedule, zoneScheduleOf } from './support/zone-schedule';
 
-/** By then every zone must see what it may, and nothing else. */
+/** Deadline for every zone to have exactly its permitted view. */
 const REST_MS = 60_000;
 const LOOK_MS = 1_000;
-/** A death that nobody finds out is one that is not told either. */
+/** An undetected death also counts as unreported. */
 const DEATH_MS_MAX = 60_000;
-/** After a whole zone knows of a death, those above do within this. */
+/** Deadline for ancestor zones to learn of a death once its whole zone knows. */
 const TOLD_MS_MAX = 2_000;
 const STEP_MS = 50;
 
@@ -22,11 +22,13 @@ export interface ZoneStory {
   readonly breaches: readonly Breach[];
   readonly hash: string;
   readonly simulatedMs: number;
-  /** From when the zone knows of a death to when all above do; absent where there is nobody above. */
+  /**
+   * Time for a death to propagate from its zone to all ancestors; absent if they have no members.
+   */
   readonly toldMs: number | undefined;
 }
 
-/** Plays one seed of stacked zones: faults, a minute of calm, what must hold, and one death. */
+/** Runs one seed of nested zones: faults, a fault-free minute, invariant checks and one death. */
 export function tellZoneStory(seed: number, isReal = false): ZoneStory {
   const schedule = zoneScheduleOf(seed);
   const rules = new RunningRules();
@@ -73,14 +75,14 @@ class ZonePlay {
     this.#runUntil(calmFromMs);
     this.#thief?.stop();
     this.#cluster.network.weather = calmWeather;
-    // As the server does: whoever is up is told of others, in its zone and above.
+    // Like the server, give each live member seeds from its zone and above.
     for (const { address, gossip, zone } of standingOf(this.#cluster).present) {
       const seeds = this.#cluster.seedsOf(zone).filter((seed) => seed !== address);
       gossip?.setSeeds(seeds);
     }
     this.#runUntil(calmFromMs + REST_MS);
     for (const rule of ZONE_RULES) {
-      // Whoever has the key of a zone may tell it what it likes of those above.
+      // A zone's key allows arbitrary claims to that zone about its ancestors.
       const isTrusted = ({ zone }: SimMember) => !this.#isReached(zone);
       const detail = brokenBy(rule, this.#cluster, this.#schedule.zones, isTrusted);
       if (detail !== undefined) this.#breach(rule.sentence, detail);
@@ -97,7 +99,7 @@ class ZonePlay {
     }
   }
 
-  /** One goes whose zone has others left, and somebody above. */
+  /** Kills a member that has peers left in its zone and in an ancestor zone. */
   #timeOneDeath(): number | undefined {
     const { tree } = this.#schedule.zones;
     const standing = standingOf(this.#cluster);
@@ -107,7 +109,7 @@ class ZonePlay {
       present.filter((other) => {
         return tree.above(zone).includes(other.zone) && isJoined(standing, tree, zone, other.zone);
       });
-    // A copy that was not silenced, as seals would see to, goes on in its place.
+    // A clone that was not muted, as the encrypted transport would ensure, continues in its place.
     const isSingle = (one: SimMember) =>
       this.#cluster.members.every((other) => other === one || other.id !== one.id);
     const mortal = present
@@ -152,7 +154,7 @@ class ZonePlay {
     this.#breach('the key of a zone opens no other but those below it', success);
   }
 
-  /** By the key that was stolen, if one was. */
+  /** Whether the stolen key, if any, gives access to the zone. */
   #isReached(zone: string): boolean {
     const { stolenKeyOf, zones } = this.#schedule;
     return stolenKeyOf !== '' && [stolenKeyOf, ...zones.tree.below(stolenKeyOf)].includes(zone);

@@ -23,7 +23,7 @@ afterAll(async () => {
   await Promise.all([server, receiver].map((one) => one[Symbol.asyncDispose]()));
 });
 
-/** `opsbro alerts …` as somebody with a token types it. */
+/** Runs `opsbro alerts …` with a token. */
 function alerts(...words: string[]): Promise<Ended> {
   return built.run(['alerts', ...words], { OPSBRO_URL: server.url, OPSBRO_TOKEN: token });
 }

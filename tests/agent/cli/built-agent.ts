@@ -14,13 +14,13 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** The program as it is shipped, in a directory without node_modules, with packs of a test's own. */
+/** The built agent in a directory without node_modules, with test packs. */
 export class BuiltAgent {
   readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-cli-'));
   readonly data = join(this.directory, 'data');
   readonly program = join(this.directory, 'built', 'opsbro.mjs');
   readonly packs = join(this.directory, 'packs');
-  /** What runs the program in its turn, as `nice` does. */
+  /** Wrapper command, such as `nice`. */
   through: readonly string[] = [];
   /** Options of Node.js itself, such as the V8 flags of the installed service. */
   nodeFlags: readonly string[] = [];
@@ -56,7 +56,7 @@ export class BuiltAgent {
     writeFileSync(join(this.#folderOf(kind), `${name}.yaml`), text);
   }
 
-  /** Of the pack "test", which there is from then on. */
+  /** A folder of the pack "test", which is created on first use. */
   #folderOf(kind: string): string {
     const pack = join(this.packs, 'test');
     mkdirSync(join(pack, kind), { recursive: true });
@@ -64,7 +64,7 @@ export class BuiltAgent {
     return join(pack, kind);
   }
 
-  /** What another program would say on the agent's socket, and hear. */
+  /** Sends a raw request to the agent's socket. */
   call(method: string, path: string, body = ''): Promise<{ status: number; body: unknown }> {
     return this.callAt(this.data, method, path, body);
   }
@@ -90,7 +90,7 @@ export class BuiltAgent {
     });
   }
 
-  /** Runs a command to its end. */
+  /** Runs a command to completion. */
   run(words: readonly string[], variables: Record<string, string> = {}): Promise<Ended> {
     const child = this.#spawn(words, variables);
     let stdout = '';
@@ -150,7 +150,7 @@ export class BuiltAgent {
     ];
     const child = spawn(program, all, {
       cwd: this.directory,
-      // Nothing of the caller's but where programs are.
+      // Inherit only PATH.
       env: { PATH: process.env.PATH ?? '', ...variables } as unknown as NodeJS.ProcessEnv,
     });
     this.#running.add(child);

@@ -6,7 +6,7 @@ import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
 import { BuiltAgent, exitOf } from './built-agent';
 
-/** `watcher` runs all along; each test brings the agents that it watches. */
+/** `watcher` runs throughout; each test starts the agents that it observes. */
 let built: BuiltAgent;
 beforeAll(async () => {
   built = new BuiltAgent().build();
@@ -24,7 +24,7 @@ const client = (name: string) => createLocalClient(socketPath(data(name)));
 const start = (name: string, ...words: string[]) =>
   built.startAt(data(name), '--name', name, ...EASY, ...words);
 
-/** What the watcher saw become of a member, oldest first. */
+/** A member's changes as seen by the watcher, oldest first. */
 async function changesOf(name: string): Promise<string[]> {
   const history = await client('watcher').memberHistory();
   return history.filter((line) => line.name === name).map(({ change }) => change);

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { BuiltAgent, type Ended, exitOf } from './built-agent';
 
-/** Three agents on this machine: `one` and `two` are started at once, `three` when a test wants it. */
+/** Three local agents: `one` and `two` start immediately, `three` on demand. */
 let built: BuiltAgent;
 const data = (name: string) => join(built.directory, name);
 const on = (name: string, ...words: string[]): Promise<Ended> =>
@@ -12,7 +12,7 @@ const on = (name: string, ...words: string[]): Promise<Ended> =>
 const json = async (name: string, ...words: string[]) =>
   JSON.parse((await on(name, ...words, '--json')).stdout);
 
-/** Of the loopback network, and nobody else's: agents of other tests do not find it. */
+/** A random loopback address, so that agents of other tests do not discover it. */
 const HOST = `127.${randomInt(1, 255)}.${randomInt(1, 255)}.${randomInt(1, 255)}`;
 const EASY = ['--gossip-profile', 'local', '--gossip-listen', HOST];
 async function start(name: string, ...words: string[]) {
@@ -201,7 +201,7 @@ describe('keys and zones', () => {
     expect(readFileSync(master, 'utf8')).toContain('PRIVATE KEY');
     const said = /^master .*/m.exec(readFileSync(file, 'utf8'))?.[0];
     expect(said).toBeDefined();
-    // The zone's key is another, whoever may send members away is the same; told anew or not.
+    // The zone key changes but the master key stays, whether or not it is passed again.
     for (const again of [[], ['--master-key', master]]) {
       expect((await built.run([...words, '--erase', ...again])).code).toBe(0);
       expect(readFileSync(file, 'utf8')).toContain(said);

@@ -27,7 +27,7 @@ test('every file below commands/ is a command of that path, and the other way ro
     expect((await load()).default.path).toBe(path);
     expect((await load()).default.summary).toMatch(/^[A-Z].*\.$/);
   }
-  // All of the agent is compiled for it, once.
+  // This compiles the whole agent once.
 }, 120_000);
 
 test('runs without node_modules and prints its version', async () => {

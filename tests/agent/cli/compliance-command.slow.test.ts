@@ -7,7 +7,7 @@ let built: BuiltAgent;
 let file: string;
 beforeAll(() => {
   built = new BuiltAgent().build();
-  // What lies in a directory that is not for everybody is not shown.
+  // File content is hidden unless its directory is world-readable.
   chmodSync(built.directory, 0o755);
   file = join(built.directory, 'greeting');
   writeFileSync(file, 'hello\n');
@@ -18,7 +18,7 @@ afterAll(() => built.end());
 const rules = (text: string) =>
   `summary: People are greeted.\nif: system_get_os() == "linux"\nrules:\n  - file-line: {file: ${file}, line: ${text}, match: "^"}\n`;
 
-/** A pack in a directory that is called otherwise, as a checkout may be. */
+/** A pack whose directory has a different name, as in a checkout. */
 function pack(text: string): string {
   const directory = join(built.directory, 'checkout');
   mkdirSync(join(directory, 'compliance'), { recursive: true });

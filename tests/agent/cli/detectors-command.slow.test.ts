@@ -53,7 +53,7 @@ afterAll(() => built.end());
 
 const json = async (...words: string[]) => JSON.parse((await built.on(...words, '--json')).stdout);
 
-/** Until the check has been run. */
+/** Waits until the check has run. */
 async function waitForRole(): Promise<void> {
   await expect.poll(async () => (await json('roles', 'state'))[0]?.health).toBe('failing');
 }

@@ -39,6 +39,6 @@ test('an agent shows generator status, planned output and history', async () => 
   const [last] = JSON.parse((await on('history', '--json')).stdout).slice(-1);
   expect(last).toMatchObject({ rules: 'test.greeting', from: 'compliant', to: 'drifted' });
   expect((await on('history')).stdout).toContain('greeting');
-  // Nobody allowed the agent to write it.
+  // The allowlist does not permit writing the file.
   expect(readFileSync(file, 'utf8')).toBe('bye\n');
 });

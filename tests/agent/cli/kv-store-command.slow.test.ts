@@ -11,7 +11,7 @@ const data = (name: string) => join(built.directory, name);
 const on = (name: string, ...words: string[]): Promise<Ended> =>
   built.run(['kv-store', ...words, '--data', data(name)]);
 
-/** Of the loopback network, and nobody else's: agents of other tests do not find it. */
+/** A random loopback address, so that agents of other tests do not discover it. */
 const HOST = `127.${randomInt(1, 255)}.${randomInt(1, 255)}.${randomInt(1, 255)}`;
 const start = (name: string, ...words: string[]) =>
   built.startAt(
@@ -78,7 +78,7 @@ test("the socket also serves the original's routes", async () => {
   const call = (method: string, path: string, body?: string) =>
     built.callAt(data('one'), method, path, body);
   expect(await call('PUT', '/kv/a%2Fb?ttl=60', '"text"')).toMatchObject({ status: 200 });
-  // The value as it is, which happens to be JSON.
+  // The raw value, which happens to be JSON.
   expect(await call('GET', '/kv/a/b')).toEqual({ status: 200, body: 'text' });
   expect((await call('GET', '/kv')).body).toContain('a/b');
   expect((await call('GET', '/kv-meta/changed/0')).body).toContainEqual([

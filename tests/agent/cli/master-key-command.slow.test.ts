@@ -21,7 +21,7 @@ const HOST = `127.${randomInt(1, 255)}.${randomInt(1, 255)}.${randomInt(1, 255)}
 const EASY = ['--gossip-profile', 'local', '--gossip-listen', HOST];
 const NAMES = ['one', 'two', 'three'];
 
-/** What its agent does with the keys that a server sends. */
+/** Stores keys as an agent does when the server sends them. */
 function isGiven(name: string, keys: RingKey[]): void {
   const book = new ZoneStore({
     ...{ dataDirectory: data(name), log: new QuietLog(), onChange() {} },

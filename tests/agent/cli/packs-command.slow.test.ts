@@ -19,7 +19,7 @@ beforeAll(async () => {
     ].join('\n'),
   );
   write(join(built.packs, 'redis/checks/memory.yaml'), MEMORY_CHECK);
-  // What is compiled for the first command counts in no test's time.
+  // Warm up, so that compilation does not count towards a test timeout.
   await packs('list');
 });
 afterAll(() => built.end());

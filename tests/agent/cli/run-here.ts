@@ -3,8 +3,8 @@ import { runProgram } from '@/agent/cli/program';
 import type { Ended } from './built-agent';
 
 /**
- * Runs a command in this process: a process of its own takes half a second, and many on a busy machine.
- * @param packsDirectory of the packs that came with the program
+ * Runs a command in-process: spawning takes half a second, or many seconds on a busy host.
+ * @param packsDirectory location of the bundled packs
  */
 export async function runHere(words: readonly string[], packsDirectory: string): Promise<Ended> {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];

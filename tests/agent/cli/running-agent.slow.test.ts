@@ -31,7 +31,7 @@ afterAll(() => built.end());
 describe('a running agent', () => {
   beforeAll(async () => {
     await built.start();
-    // All have run but the one that never ends.
+    // Wait for all collectors except the hanging one.
     await vi.waitUntil(
       async () => {
         const { stdout } = await built.on('collectors', 'list', '--json');
@@ -269,7 +269,7 @@ describe('a running agent', () => {
     const failures = lines
       .map((line) => JSON.parse(line))
       .filter(({ collector }) => collector === 'bad');
-    // Said once, not at each run.
+    // Logged once, not on each run.
     expect(failures).toMatchObject([{ level: 'warn', reason: 'cannot read /proc/bad' }]);
   });
 
@@ -313,7 +313,7 @@ describe('agent shutdown', () => {
   });
 });
 
-/** On which a process listens, see proc_pid_net(5). */
+/** The ports on which a process listens; see proc_pid_net(5). */
 function tcpPortsOf(pid: number): number[] {
   const links = readdirSync(`/proc/${pid}/fd`).map((fd) => linkOf(`/proc/${pid}/fd/${fd}`));
   return ['tcp', 'tcp6']

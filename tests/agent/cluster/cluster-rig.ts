@@ -14,14 +14,14 @@ import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
 import { QuietLog } from '../../support/quiet-log';
 
-/** The gossiping parts of agents, each with a folder of its own, over real sockets of this machine. */
+/** Agent gossip components on real local sockets, each with its own folder. */
 export class ClusterRig {
-  /** Of the loopback network, and nobody else's: agents of other tests do not find it. */
+  /** A random loopback address, so that agents of other tests do not discover it. */
   readonly host = `127.${randomInt(1, 255)}.${randomInt(1, 255)}.${randomInt(1, 255)}`;
   readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-cluster-'));
   readonly #open = new Set<Cluster>();
 
-  /** A part that has not started; the same name is the same member. */
+  /** Creates a member without starting it. The same name gives the same identity. */
   create(
     name: string,
     own: Partial<ResolvedGossipSettings> & { zone?: string; facts?: Partial<LocalMetadata> } = {},
@@ -78,7 +78,7 @@ export class ClusterRig {
 
 export type RiggedMember = ReturnType<ClusterRig['create']>;
 
-/** How one member sees another, by name; undefined while it does not know it. */
+/** One member's view of another, by name; undefined if unknown. */
 export function stateOf(who: RiggedMember, of: RiggedMember): string | undefined {
   const members = who.cluster.membership?.members() ?? [];
   return members.find(({ card }) => card.id === of.nodeId)?.state;

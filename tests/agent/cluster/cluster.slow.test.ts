@@ -20,7 +20,7 @@ afterEach(() => rig.end());
 
 const WITHIN = { timeout: 20_000, interval: 50 };
 
-/** Of all of them, each about each other. */
+/** Waits until every member sees every other in this state. */
 async function untilAllSee(members: readonly RiggedMember[], state = 'alive'): Promise<void> {
   await vi.waitUntil(
     () => members.every((who) => members.every((of) => stateOf(who, of) === state)),
@@ -386,7 +386,7 @@ describe('another node', () => {
     await first.api.expelMember('web-2', farewell(path));
     expect(stateOf(first, second)).toBe('left');
 
-    // The same with one that is there: it hears of it and goes.
+    // A running member learns of its eviction and leaves.
     const third = rig.create('web-3');
     writeKeyFile(third.dataDirectory, 'default', keys);
     await third.cluster.start();

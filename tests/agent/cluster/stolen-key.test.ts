@@ -55,7 +55,9 @@ function wireOf({ cluster: { wire } }: RiggedMember) {
   return wire;
 }
 
-/** A datagram and a question under the name of one member, after which another takes its own for old. */
+/**
+ * Forges a datagram and a request from a member, so that the receiver treats genuine ones as stale.
+ */
 async function deafen(to: RiggedMember, as: RiggedMember, forgery: Forgery): Promise<void> {
   const key = new Keyring(keys.entries).used(ZONE);
   const place = parseSocketAddress(addressOf(to));
@@ -81,7 +83,7 @@ async function cutOff(victim: RiggedMember, others: RiggedMember[], forgery: For
   }
 }
 
-/** The outcome of a probe that began after now, and that no news of the member has cut short. */
+/** The result of the next new probe that no broadcast about the member interrupts. */
 async function probe(by: RiggedMember, of: RiggedMember) {
   await by.api.pingMember(of.nodeId);
   return vi.waitUntil(async () => {

@@ -5,7 +5,7 @@ import { Missing } from '@/common/expression/values';
 import hypervisor from '@/packs/linux/collectors/hypervisor';
 import { dataFrom, hostWith, recordedHost } from '../../support/recorded-host';
 
-/** Answers as the agent of that machine does, once its collector has run. */
+/** Responds as that host's agent would after its collector has run. */
 async function driversOn(host: ReturnType<typeof recordedHost>) {
   const facts = await dataFrom<FactValue>(hypervisor, host);
   return hostingDrivers({ has: () => true, tree: () => ({ facts }) });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { bench, fake, good, MINUTE, SECOND } from './runner-bench';
 
-/** A collector that keeps something open under the key that `wish` has, or nothing. */
+/** A collector that keeps a resource open under `wish.key`, if set. */
 function keeper(wish: { key: string | undefined }) {
   const events: string[] = [];
   const packed = fake('keeper', async ({ keep }) => {

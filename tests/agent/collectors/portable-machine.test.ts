@@ -2,7 +2,7 @@ import os from 'node:os';
 import { describe, expect, test } from 'vitest';
 import { createPortableMachine } from '@/agent/collectors/portable-machine';
 
-/** The library knows Linux as well, so that what it says can be held against `/proc` here. */
+/** The library also supports Linux, so its results can be compared with `/proc`. */
 describe.runIf(process.platform === 'linux')('node-os-utils on this host', () => {
   const machine = createPortableMachine();
 

@@ -15,7 +15,7 @@ import { hostWith } from '../../support/recorded-host';
 export const SECOND = 1_000;
 export const MINUTE = 60 * SECOND;
 
-/** Everything that a runner told, in order. */
+/** Everything that a runner reported, in order. */
 class Told implements ReportSink {
   readonly batches: { readonly atMs: number; readonly samples: readonly Sample[] }[] = [];
   readonly statuses: CollectorStatus[] = [];
@@ -54,7 +54,7 @@ export const silentLog: Log = {
 
 type Behaviour = (context: CollectContext) => Promise<Outcome<unknown>> | Outcome<unknown>;
 
-/** A collector that does as it is told and counts when it was called. */
+/** A scripted collector that records its calls. */
 export function fake(
   name: string,
   behaviour: Behaviour,
@@ -78,7 +78,7 @@ export function fake(
 
 export const good = (value = 1): Outcome<unknown> => ({ kind: 'data', data: { value } });
 
-/** A runner under a clock that tests move. */
+/** A runner on a manual clock. */
 export function bench(
   collectors: readonly PackedCollector[],
   options: Partial<CollectorRunnerDeps> & { seed?: number } = {},

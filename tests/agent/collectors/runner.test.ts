@@ -156,7 +156,7 @@ describe('a hanging collector', () => {
     gates[0]?.();
     await clock.advance(60 * SECOND);
 
-    // The counter grows by one a millisecond, so a rate is this or not known.
+    // The counter grows by one per millisecond, so any known rate has this value.
     const speeds = told.values('traffic.speed');
     expect(speeds.length).toBeGreaterThanOrEqual(5);
     expect(new Set(speeds)).toEqual(new Set([1_000]));

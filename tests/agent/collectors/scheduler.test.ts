@@ -18,7 +18,7 @@ function schedule(
 ) {
   const clock = new FakeClock();
   const runs: Run[] = [];
-  /** As when the event loop stood still: time went on and no timer fired. */
+  /** Simulates a blocked event loop: time passes but no timer fires. */
   const lag = { ms: 0 };
   const scheduler = new Scheduler({
     clock: {

@@ -11,7 +11,7 @@ const BLOCKS: FileSystemBlocks = {
   ffree: 60,
 };
 
-/** File systems of which some never answer, and the questions that each was asked. */
+/** File systems, some of which hang, and the requests that each received. */
 function fileSystems(...dead: string[]) {
   const asked: string[] = [];
   const answers = new Map<string, (blocks: FileSystemBlocks) => void>();

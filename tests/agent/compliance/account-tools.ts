@@ -4,7 +4,7 @@ import type { SmallMachine } from './small-machine';
 
 export const isRoot = process.getuid?.() === 0;
 
-/** Runs `useradd` and its like as the rule has them, on the files of the small machine. */
+/** Runs the rule's `useradd` and related commands on the test host's files. */
 export async function runAccountTools(machine: SmallMachine, { changes }: Finding): Promise<void> {
   for (const change of changes) {
     if (change.is !== 'command') throw new Error('expected a command');

@@ -16,7 +16,7 @@ import { idOf, viewOf } from '../api/reporting/small-cluster';
 import { language, surroundings } from '../monitoring/checks/check-file';
 import { SmallMachine } from './small-machine';
 
-/** A file as the loader of packs hands it out. */
+/** A file as returned by the pack loader. */
 export function ruleFile(name: string, text: string, root?: 'compliance'): PackFile {
   const path = `/packs/test/compliance/${name}.yaml`;
   return {
@@ -27,7 +27,7 @@ export function ruleFile(name: string, text: string, root?: 'compliance'): PackF
   };
 }
 
-/** A pack with these files of rules, by name. */
+/** A pack with these rule files, by name. */
 export function rulePack(
   texts: Readonly<Record<string, string>>,
   root?: 'compliance',
@@ -36,21 +36,21 @@ export function rulePack(
   return { name: 'test', parameters: [], templates: [], files: { compliance, generators: [] } };
 }
 
-/** A machine of the group linux. */
+/** A host in the linux group. */
 const GROUPS = { static: () => [], all: () => ['linux'] };
 
-/** What allows rules everything on the small machine. */
+/** An allowlist that permits everything on the test host. */
 const ALL = 'enforce: ["*"]\nfiles: [/]\nexec: ["*"]\n';
 
-/** Compliance of an agent on a machine of its own, with all parts real but the time. */
+/** An agent's compliance engine on a test host. Only the clock is fake. */
 export class ComplianceRig {
   readonly machine = new SmallMachine();
   readonly clock = new FakeClock();
   readonly log = new QuietLog();
   readonly told: ComplianceReport[] = [];
-  /** Whom generators know; this machine is `self`. */
+  /** Members visible to generators; this host is `self`. */
   members: readonly MemberView[] = [viewOf('self', 'alive')];
-  /** Of this machine alone. */
+  /** Local to this host. */
   readonly keyValues: KeyValues;
   readonly open: ReturnType<typeof openCompliance>;
 
@@ -65,7 +65,7 @@ export class ComplianceRig {
     this.open = this.start();
   }
 
-  /** One more run of the agent on the same machine. */
+  /** Starts another run of the agent on the same host. */
   start(fleet?: ComplianceOptions['fleet']) {
     const { clock, log, machine, keyValues } = this;
     const known = { groups: GROUPS, cluster: undefined, keyValues };
@@ -96,7 +96,7 @@ export class ComplianceRig {
     this.open.compliance.load([rulePack(files, root)]);
   }
 
-  /** The result of the rules of a file, in their order. */
+  /** The results of a file's rules, in order. */
   async run(name: string) {
     return (await this.open.compliance.run(name)).rules;
   }

@@ -28,7 +28,7 @@ beforeEach(() => {
 afterEach(() => machine.remove());
 
 const sh = (script: string) => ['sh', '-c', `cd ${machine.root}; ${script}`];
-/** Neither it nor its child ends when asked to. */
+/** Both the program and its child ignore SIGTERM. */
 const STUBBORN = "trap '' TERM; sleep 100 & echo $$ $! >pids; wait";
 
 function living(): string[] {

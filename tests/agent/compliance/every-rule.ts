@@ -1,4 +1,4 @@
-/** One rule of each type, none of which a small machine keeps. */
+/** One rule of each type, all non-compliant on the test host. */
 export const DRIFTED = `
 summary: x
 mode: audit

@@ -11,7 +11,7 @@ beforeEach(() => {
 const RULES = 'summary: x\ninterval: 1h\nrule:\n  file-line: {file: /etc/app/motd, line: five}\n';
 const state = () => rig.open.compliance.reports()[0]?.state;
 
-/** Time passes until the rule stands so: the kernel says when it likes that a file was written. */
+/** Advances time until the rule has this state, since kernel file events arrive at any time. */
 async function becomes(wanted: string): Promise<void> {
   await vi.waitFor(
     async () => {

@@ -8,7 +8,7 @@ const exported = (clients: string, mode = 'enforce') => ({
   nfs: `{summary: x, mode: ${mode}, rules: [nfs-export: {directory: /srv, clients: [${clients}]}]}`,
 });
 
-/** The file is written, and the command that makes it count fails once. Nothing is in `exec`. */
+/** The file is written and its follow-up command fails once. `exec` is empty. */
 beforeEach(async () => {
   rig = new ComplianceRig('enforce: [nfs-export]\nfiles: [/etc/exports]\n');
   const { machine } = rig;

@@ -46,6 +46,6 @@ test("a level can disable rules, and the original's folder is equivalent", async
   expect(faults).toEqual([]);
   rig.open.compliance.load(packs);
   expect(rig.open.compliance.reports().map(({ id }) => id)).toEqual(['site.dns']);
-  // Its condition keeps it from everybody until a person launches it.
+  // Its condition excludes every host until it is launched manually.
   expect(await rig.run('dns')).toMatchObject([{ state: 'fixed' }]);
 });

@@ -15,7 +15,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 const open = () => new RemediationLoops({ log: new QuietLog(), directory });
 
-/** Mends `/x` in each of these runs, `everyMs` apart, with a restart between them. */
+/** Remediates `/x` in each run, `everyMs` apart, with a restart between runs. */
 function mend(rule: string, times: number, everyMs = 0): void {
   for (let at = 0; at < times; at++) open().ran(by(rule), ['/x'], at * everyMs);
 }

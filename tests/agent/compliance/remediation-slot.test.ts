@@ -20,7 +20,7 @@ test.each([1, 3, 26])(
       return new RemediationSlot({ clock, nodes: { members: () => members, nodeId: idOf(name) } });
     });
     const seen = new Set<number>();
-    // The first half minute is nobody's.
+    // No node has a slot in the first 30 seconds.
     for (const _ of upTo(66)) {
       const now = turns.flatMap((turn, at) => (turn.waitMs() === 0 ? [at] : []));
       expect(now.length).toBeLessThanOrEqual(Math.ceil(count / 10));

@@ -5,7 +5,7 @@ import { ComplianceRig, rulePack } from './compliance-rig';
 let rig: ComplianceRig;
 afterEach(() => rig.stop());
 
-/** A program that passes for systemctl, and writes down how it was called. */
+/** A fake systemctl that records its arguments. */
 function systemctl(): string {
   const log = rig.machine.at('/ran');
   rig.machine.put(
@@ -34,7 +34,7 @@ test('a service is restarted once for all rules of a file, and after all of them
   const [first, second] = await rig.run('web');
   expect([first?.state, second?.state]).toEqual(['fixed', 'fixed']);
   expect(rig.machine.text('/ran')).toBe('daemon-reload\nrestart web\nstatus web\n');
-  // What stands for both of them is the same change.
+  // Both rules share the same change.
   expect(first?.changes[2]).toBe(second?.changes[1]);
   expect((await rig.run('web')).map(({ state }) => state)).toEqual(['compliant', 'compliant']);
 });

@@ -20,14 +20,14 @@ import { runProgram } from './run-program';
 
 const { uid, gid } = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
 
-/** The file system of a machine in a folder of its own, with real files and links in it. */
+/** A host file system in its own folder, with real files and links. */
 export class SmallMachine {
   readonly root = realpathSync(mkdtempSync(join(tmpdir(), 'opsbro-machine-')));
   readonly view = createMachineView({ root: this.root, run: runProgram });
   readonly writer = new FileWriter({ root: this.root, run: runProgram });
 
   constructor() {
-    // Whoever runs the test is the owner of all of it, whatever the number.
+    // The user running the test owns everything, whatever the UID.
     this.put(
       '/etc/passwd',
       `me:x:${uid}:${gid}:Me,room 1:/home/me:/bin/sh\nnews:x:9:9::/:/bin/sh\n`,
@@ -49,7 +49,7 @@ export class SmallMachine {
     return existsSync(this.at(path)) ? readFileSync(this.at(path), 'utf8') : undefined;
   }
 
-  /** The bits of `chmod`. */
+  /** The permission bits. */
   mode(path: string): number {
     return statSync(this.at(path)).mode & 0o7777;
   }
@@ -58,12 +58,12 @@ export class SmallMachine {
     return readdirSync(this.at(folder)).sort();
   }
 
-  /** Looks as a rule does, with parameters as a pack has them. */
+  /** Inspects as a rule does, with parameters in pack format. */
   async inspect(type: RuleType, parameters: unknown): Promise<Finding> {
     return type.inspect(type.parameters.parse(parameters), this.view);
   }
 
-  /** Mends what the rule finds, and looks again. */
+  /** Remediates the rule's finding and inspects again. */
   async mend(type: RuleType, parameters: unknown): Promise<Finding> {
     const { changes } = await this.inspect(type, parameters);
     for (const change of changes) {

@@ -23,10 +23,10 @@ beforeEach(() => {
 });
 afterEach(() => rig.stop());
 
-/** What no text could hold. */
+/** Bytes that are invalid as text. */
 const [OLD, NEW] = [Buffer.from([0xff, 0, 1]), Buffer.from([0xff, 0, 2])];
 
-/** Keeps one rule, and undoes what that took. */
+/** Enforces one rule and rolls back its changes. */
 async function enforce(rule: string) {
   rig.load({ one: `summary: x\nmode: enforce\nrule:\n  ${rule}\n` });
   const [result] = await rig.run('one');
@@ -60,7 +60,7 @@ test('rollback restores a replaced file and its permissions, and the download ca
   }
 });
 
-/** An archive with a file that is there already, a new one, and a link. */
+/** An archive with an existing file, a new file and a link. */
 function archive(name: string): void {
   const { machine } = rig;
   machine.put('/source/site/bin/run', '', 0o755);
@@ -132,7 +132,7 @@ test('an interrupted extraction is rolled back on restart', async () => {
   machine.put('/opt/site/bin/run', 'old');
   archive('/opt/site.tgz');
   await enforce(unpack);
-  // As a kill leaves it: begun, and one of its files not there yet.
+  // The state after a kill: the change has started, and one file is still missing.
   const journal = machine.at('/data/compliance/changes');
   const [entry = ''] = readdirSync(journal).filter((name) => name.endsWith('.json'));
   renameSync(join(journal, entry), join(journal, `${entry}.begun`));

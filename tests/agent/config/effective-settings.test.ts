@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Parameter, value, and where it comes from. */
+/** Parameter, value and source. */
 function inForce(file: string, variables: Record<string, string> = {}, flags: ConfigFlags = {}) {
   writeFileSync(join(directory, 'agent.yaml'), file);
   const settings = effectiveSettings({

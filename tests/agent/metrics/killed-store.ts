@@ -5,8 +5,9 @@ import { QuietLog } from '../../support/quiet-log';
 import { gauge } from './gauge';
 
 /**
- * A store to be killed: counts in three series, ten seconds of its time a millisecond, and says what
- * it has stored. Arguments: directory, time of the first count in milliseconds, first count.
+ * A store for kill tests. Counts in three series, at ten simulated seconds per millisecond, and
+ * prints what it stored. Arguments: directory, time of the first count in milliseconds, first
+ * count.
  */
 const [, , directory = '', startMs = '', first = ''] = argv;
 

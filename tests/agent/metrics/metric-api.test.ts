@@ -10,7 +10,7 @@ import { HOUR_MS, START_MS, StoreRig } from './store-rig';
 
 const START = START_MS / 1_000;
 const MINUTE_MS = 60_000;
-/** What a disk is called has dots now and then, and is one word. */
+/** A disk name may contain dots but is one segment. */
 const DISK = {
   ...gauge('disk./srv/my.disk.used'),
   metric: 'disk.used',
@@ -24,7 +24,7 @@ let socketPath: string;
 
 beforeAll(async () => {
   rig = new StoreRig();
-  // Two days by hours, then ten minutes that are the newest there are.
+  // Two days of hourly samples, then the latest ten minutes.
   await rig.collect(
     [gauge('load.load1'), DISK],
     { durationMs: 48 * HOUR_MS, stepMs: MINUTE_MS },
@@ -55,7 +55,7 @@ function openApi({ store, clock }: StoreRig) {
   });
 }
 
-/** As Grafana would ask, were it to reach the socket. */
+/** Sends a request as Grafana would if it could reach the socket. */
 function ask(
   path: string,
   form?: Record<string, string>,

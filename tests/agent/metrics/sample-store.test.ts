@@ -12,7 +12,7 @@ const DISK = gauge('disk.used');
 let rig: StoreRig;
 afterEach(() => rig.end());
 
-/** Neither whole nor few decimals, some of the time. */
+/** Some values are neither integers nor short decimals. */
 const wild = (wallMs: number, place: number) =>
   wallMs % 70_000 === 0 ? Math.sqrt(wallMs) * (place + 1) : (wallMs / 1_000) % 97;
 
@@ -42,7 +42,7 @@ test('an hour that was compressed in parts is rolled up as a whole', async () =>
   await rig.collect([LOAD], { durationMs: HOUR_MS });
   await rig.collect([LOAD], { durationMs: 10_000 });
   await rig.reopen();
-  // Told an hour late, as a script that runs once an hour may do.
+  // Submitted an hour late, as an hourly script may do.
   const late = { series: LOAD, value: 9_999_999_999, atMs: START_MS + 5_000 };
   rig.store.take(rig.clock.wallMs(), [late]);
   await rig.store.flush();
@@ -103,7 +103,7 @@ test('excess series are rejected and counted until others go stale', async () =>
   await rig.reopen();
   expect(rig.store.status().series).toBe(10);
   expect(await rig.read('many.n12')).not.toEqual([]);
-  // No number is ever given again: what lies under the old one is of another series.
+  // IDs are never reused: data under the old ID belongs to another series.
   expect(await rig.read('many.n12')).toEqual(
     (await rig.read('many.n3')).slice(-(await rig.read('many.n12')).length),
   );
@@ -118,7 +118,7 @@ test('the oldest series keeps its history across a restart despite churn', async
   expect(await rig.read('load.load1')).toHaveLength(24);
 });
 
-/** Only root may mount a disk as small as this. */
+/** Mounting the small disk requires root. */
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
 
 test.skipIf(!canMount)('a full disk is reported, and a short outage loses nothing', async () => {
@@ -128,7 +128,7 @@ test.skipIf(!canMount)('a full disk is reported, and a short outage loses nothin
   try {
     await rig.collect([LOAD], { durationMs: 600_000 });
     disk.fill();
-    // Across the end of an hour, so that there is something to be compressed, too.
+    // Cross an hour boundary so that compression also runs.
     await rig.collect([LOAD], { durationMs: HOUR_MS });
     expect(rig.store.status().fault).toContain('ENOSPC');
     disk.free();

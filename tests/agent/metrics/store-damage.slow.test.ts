@@ -25,7 +25,7 @@ const filesOf = (kind: string) =>
     .filter((name) => name.endsWith(kind))
     .map((name) => join(rig.directory, 'fine', name));
 
-/** Counts on until it has told `last`, and is killed in the middle of what it does then. */
+/** Runs the program until it prints `last`, then kills it mid-operation. */
 async function countAndKill(program: string, first: number, last: number): Promise<number> {
   const words = [program, rig.directory, String(START_MS), String(first)];
   const child = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -64,7 +64,8 @@ test(`what was stored by a process that is killed again and again is there (seed
       (time - START_MS) / 10_000,
       value / (place + 1),
     ]);
-    // The oldest may be older than a day; what was killed may have stored one more than it told.
+    // The oldest may be over a day old; the killed process may have stored one more than it
+    // printed.
     const first = counted[0]?.[0] ?? 0;
     expect(counted.length).toBeGreaterThan(1_000);
     expect(counted.slice(0, told - first + 1)).toEqual(

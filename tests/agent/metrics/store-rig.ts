@@ -23,7 +23,7 @@ export class StoreRig {
     this.store = this.#open();
   }
 
-  /** One sample a series, each `stepMs`, whose values are those of `valueAt`. */
+  /** One sample per series every `stepMs`, with values from `valueAt`. */
   async collect(
     series: readonly SeriesDescription[],
     given: { readonly durationMs: number; readonly stepMs?: number },
@@ -42,7 +42,7 @@ export class StoreRig {
     }
   }
 
-  /** As after a restart; all that is over is compressed by then. */
+  /** Simulates a restart; all completed periods are compressed by then. */
   async reopen(): Promise<void> {
     await this.store.stop();
     this.store = this.#open();
@@ -54,7 +54,7 @@ export class StoreRig {
     return found.id;
   }
 
-  /** Times and values of a series, whatever they are of. */
+  /** Timestamps and values of a series, of any kind. */
   async read(path: string, fromMs = 0, toMs = 2 ** 48): Promise<[timeMs: number, value: number][]> {
     const id = this.idOf(path);
     const { times, values } = (await this.store.samples([id], fromMs, toMs)).get(id) ?? {

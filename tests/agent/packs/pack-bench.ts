@@ -7,7 +7,7 @@ import type { PackLocation } from '@/agent/packs/pack-locations';
 import type { Pack, PackFileValidators } from '@/agent/packs/pack-tree';
 import { PACK_LEVELS } from '@/common/base/pack';
 
-/** Four levels of packs in a directory that is gone after the test. */
+/** Four pack levels in a temporary directory. */
 export class PackBench implements Disposable {
   readonly root = mkdtempSync(join(tmpdir(), 'opsbro-levels-'));
   readonly memory = new LastGoodCache();
@@ -43,7 +43,7 @@ export class PackBench implements Disposable {
     return loadPackTree({ places, memory, judges });
   }
 
-  /** The faults, without the directory that differs each time. */
+  /** The errors, without the temporary directory. */
   faults(): string[] {
     return this.load().faults.map(({ message }) => message.replaceAll(`${this.root}/`, ''));
   }

@@ -33,7 +33,7 @@ function store(isCoreBundled = false) {
   });
   let tell: (packs: Packs) => void = () => undefined;
   packs.watch((present) => tell(present));
-  /** What comes into force at the next look at the files. */
+  /** The packs that are active after the next scan. */
   const next = async () => {
     const told = new Promise<Packs>((resolve) => {
       tell = resolve;

@@ -31,7 +31,7 @@ function packed(name: string, shape: Spec): PackedCollector {
   return { kind: 'ready', collector, parameters: parametersOf({}), ...around };
 }
 
-/** Without the directory that differs each time. */
+/** The errors, without the temporary directory. */
 function faults(): string[] {
   return pathErrors(bench.load(), COLLECTORS, createLanguage()).map((fault) =>
     fault.replaceAll(`${bench.root}/`, ''),

@@ -14,7 +14,7 @@ test('reports lost by the server are counted once each', () => {
   for (let sequence = 1; sequence <= 10; sequence++) taken.note(sequence);
   expect(taken.takeMissing([{ first: 1, last: 10 }])).toBe(0);
   for (let sequence = 11; sequence <= 20; sequence++) taken.note(sequence);
-  // Put back to when it had seven; one more has come since.
+  // The server was restored to seven reports; one more has arrived since.
   expect(taken.takeMissing([{ first: 1, last: 7 }])).toBe(13);
   expect(taken.takeMissing([{ first: 1, last: 7 }])).toBe(0);
   taken.note(21);

@@ -31,7 +31,7 @@ afterEach(() => {
   links.clear();
 });
 
-/** Has it follow a server, and gives what that server would speak to. */
+/** Subscribes the agent to a server and returns the server's side. */
 function follow(
   { cluster, dataDirectory }: Pick<RiggedMember, 'cluster' | 'dataDirectory'>,
   gossip: Settings['gossip'] = {},

@@ -37,7 +37,7 @@ test('subscribing after disconnection opens no connection', async () => {
   await expect(link.opened).rejects.toThrow('cut');
   await turn();
   link.alerts(() => undefined);
-  // Another connection, from its beginning to its end, is time enough.
+  // A full second connection allows enough time.
   const uplink = rig.run();
   await rig.connected(uplink);
   await rig.stop(uplink);

@@ -8,7 +8,7 @@ beforeEach(async () => {
 });
 afterEach(() => rig.end());
 
-/** An agent that is connected, and how often it was asked to tell everything. */
+/** A connected agent and its count of resync requests. */
 async function listening() {
   const uplink = rig.run();
   const asked = { times: 0 };

@@ -55,7 +55,7 @@ async function failed(child: ChildProcess): Promise<never> {
   throw new Error(`the agent ended by itself, with ${code}`);
 }
 
-/** Epoch and sequence of all that lies on the disk. */
+/** Epoch and sequence of every report on disk. */
 function onDisk(): string[] {
   const outbox = join(rig.directory, 'outbox');
   return readdirSync(outbox)

@@ -8,8 +8,8 @@ import { QuietLog } from '../../support/quiet-log';
 import { seriesOf } from './series-of';
 
 /**
- * An agent to be killed: counts in one series as fast as it can, and closes its reports fifty
- * times as often as a real one. Arguments: data directory, server, epoch, server's fingerprint.
+ * An agent for kill tests. Counts in one series as fast as possible and closes reports fifty times
+ * as often as a real agent. Arguments: data directory, server, epoch, server fingerprint.
  */
 const [, , dataDirectory = '', serverUrl = '', epoch = '', serverKey = ''] = argv;
 

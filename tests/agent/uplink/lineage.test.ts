@@ -16,7 +16,7 @@ function changeKey() {
   adoptNextKey(directory, openIdentity(directory));
 }
 
-/** Of the node as it is on the disk now, which must lead from its id to its key. */
+/** The node's lineage on disk, which must link its ID to its key. */
 function lineage() {
   const identity = openIdentity(directory);
   const found = openLineage(directory, identity);

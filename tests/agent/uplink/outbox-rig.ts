@@ -15,12 +15,12 @@ export const FIRST = 'epoch00000000001';
 export const SECOND = 'epoch00000000002';
 export const started: AgentEvent = { kind: 'agent-started', atMs: 0, text: 'agent started' };
 
-/** A directory for outboxes of one agent's runs; a run that is simply left was killed. */
+/** An outbox directory shared by an agent's runs. Abandoning a run simulates a kill. */
 export class OutboxRig {
   readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-outbox-'));
   readonly clock = new FakeClock();
   readonly log = new QuietLog();
-  /** Of a large disk, unless a test makes it short. */
+  /** Ample unless a test lowers it. */
   freeBytes = 2 ** 40;
   readonly totalBytes = 2 ** 40;
 
@@ -61,7 +61,7 @@ export class OutboxRig {
   }
 }
 
-/** Takes out everything, as a session does. */
+/** Drains the outbox, as a session does. */
 export function drain(outbox: Outbox): Report[] {
   const reports: Report[] = [];
   for (let next = outbox.oldest(); next !== undefined; next = outbox.oldest()) {

@@ -49,7 +49,7 @@ describe('low disk space', () => {
     const before = rig.segmentFiles().length;
     let asked = 0;
     Object.defineProperty(rig, 'freeBytes', {
-      // Short when the report comes, and once more: a segment given up makes room enough.
+      // Space is low for the first two checks; dropping one segment frees enough.
       get: () => (++asked <= 2 ? 0 : 2 ** 40),
     });
     outbox.append(rig.report(51), []);

@@ -22,7 +22,7 @@ beforeEach(() => {
   });
 });
 
-/** The ways of the next connections, each of which nobody answers. */
+/** The routes of the next connection attempts, all of which fail. */
 function failures(count: number): string[] {
   return Array.from({ length: count }, () => {
     const way = route.next();

@@ -13,7 +13,7 @@ import { seriesOf } from './series-of';
 
 const PATIENCE_MS = 20_000;
 
-/** A real server on loopback and an agent's uplink on real files, in a time that the test moves. */
+/** A real server on loopback and an agent uplink on real files, with a manual clock. */
 export class UplinkRig {
   readonly server = new AgentServer();
   readonly clock = new FakeClock(Date.now());
@@ -62,7 +62,7 @@ export class UplinkRig {
     await this.clock.advance(1_000);
   }
 
-  /** Lets sockets and files do their work until it is so; time stands still meanwhile. */
+  /** Waits for I/O until the condition is true, without advancing the clock. */
   async until(what: string, isSo: () => boolean): Promise<void> {
     const endMs = performance.now() + PATIENCE_MS;
     while (!isSo()) {
@@ -71,7 +71,7 @@ export class UplinkRig {
     }
   }
 
-  /** As `until`, while time passes, 100 ms in about 4. */
+  /** Like `until`, but advances the clock by 100 ms about every 4 ms. */
   async untilInTime(what: string, isSo: () => boolean): Promise<void> {
     const endMs = performance.now() + PATIENCE_MS;
     while (!isSo()) {
@@ -89,7 +89,7 @@ export class UplinkRig {
     return this.server.samples.map(({ value }) => value);
   }
 
-  /** Stops a run; its second of grace passes only if it must. */
+  /** Stops a run, advancing through its one-second grace period only if needed. */
   async stop(uplink: Uplink): Promise<void> {
     let isDone = false;
     const stopping = uplink.stop().finally(() => {

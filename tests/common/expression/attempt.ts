@@ -7,7 +7,7 @@ import { LANGUAGE, surroundings } from './evaluator';
 
 export interface Attempt {
   readonly kind: 'value' | 'refused';
-  /** Of processor time: what other processes do on the machine is not counted. */
+  /** CPU time, which excludes other processes. */
   readonly ms: number;
 }
 
@@ -16,11 +16,14 @@ const around = surroundings({
   parameters: { b: 3 },
 });
 
-/** Every prototype that an escape would go through or leave its mark on. */
+/** Every prototype that a sandbox escape would use or pollute. */
 const PROTOTYPES = [Object, Array, Function, String, Number, Boolean, Map, Set, Promise, RegExp];
 const before = PROTOTYPES.map(({ prototype }) => Reflect.ownKeys(prototype).length);
 
-/** Evaluates an input. @throws {Error} for an escape: anything but a value or a sentence */
+/**
+ * Evaluates an input.
+ * @throws {Error} on an escape: any outcome but a value or an error message
+ */
 export function attempt(input: string): Attempt {
   const start = process.cpuUsage();
   const kind = outcomeOf(input);
@@ -43,7 +46,7 @@ function outcomeOf(input: string): Attempt['kind'] {
   }
 }
 
-/** A value is of our kinds alone, to its last leaf; what is too large to look at is bounded too. */
+/** Checks that a value contains only supported types; one too large to inspect is bounded too. */
 function checkValue(value: Value, input: string): void {
   if (typeof value === 'function' || value === undefined || typeof value === 'symbol') {
     throw new Error(`${typeof value} came out of ${input.slice(0, 200)}`);
@@ -55,7 +58,7 @@ function checkValue(value: Value, input: string): void {
   }
 }
 
-/** The inputs by time, the slowest first; what looks slow is tried again, for a collection of garbage counts too. */
+/** The inputs, slowest first. Slow ones are measured again, since garbage collection counts too. */
 export function slowest(
   inputs: readonly string[],
 ): { readonly input: string; readonly ms: number }[] {

@@ -15,7 +15,7 @@ export const LANGUAGE: Language = { functions: functionTable(FUNCTIONS), roots: 
 
 const REGEX = createRegex();
 
-/** Values under their roots, as a test writes them. */
+/** An evaluation context from values keyed by root. */
 export function surroundings(data: Readonly<Record<string, Json>> = {}): EvaluationContext {
   const roots = Object.entries(data).map(([root, tree]) => [root, treeScope(fromJson(tree))]);
   return {
@@ -26,7 +26,7 @@ export function surroundings(data: Readonly<Record<string, Json>> = {}): Evaluat
   };
 }
 
-/** What an expression comes to, as Python's `repr` would write it. */
+/** The result of an expression, formatted like Python's `repr`. */
 export function shown(
   text: string,
   around: EvaluationContext = surroundings(),

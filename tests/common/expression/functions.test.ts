@@ -7,7 +7,7 @@ import { ROOTS } from '@/common/expression/scope';
 import { reprOf } from '@/common/expression/show';
 import { shown, surroundings } from './evaluator';
 
-/** Of the original: what it exported, and what was written and never exported. */
+/** The original's functions, both exported and unexported. */
 const ORIGINAL =
   `list abs min max sum sorted len set file_exists grep_file path_dirname is_dir is_link
 system_get_os system_is_python_2 system_is_python_3 system_user_exists system_userid_from_username

@@ -165,7 +165,7 @@ const BOMBS = [
   'this',
 ];
 
-/** What somebody who wants out, or wants a machine busy, would write: 500 and more. */
+/** At least 500 sandbox escape and denial-of-service attempts. */
 export function hostileInputs(): string[] {
   return [
     ...BOMBS,
@@ -288,7 +288,7 @@ const PIECES = [
   ],
 ];
 
-/** A text of pieces of the language: sometimes an expression, mostly nearly one. */
+/** Random tokens: sometimes a valid expression, usually almost valid. */
 export function randomInput(luck: Chance): string {
   const wellFormed = luck.below(3) > 0;
   return wellFormed

@@ -3,7 +3,7 @@ import { chance, SEED, TIMES } from '../../hostile/support/chance';
 import { attempt, slowest } from './attempt';
 import { hostileInputs, randomInput } from './hostile-inputs';
 
-/** Of processor time, for one input from text to value. */
+/** CPU time limit for parsing and evaluating one input. */
 const MS_MAX = 50;
 
 test('over 500 hostile inputs cause no escape, crash or stall', () => {

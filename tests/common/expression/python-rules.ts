@@ -1,4 +1,4 @@
-/** Expressions that Python reads too, and what its `repr` says of their values. */
+/** Expressions that are also valid Python, with the `repr` of their values. */
 export const PYTHON_RULES: readonly (readonly [expression: string, expected: string])[] = [
   // Numbers
   ['1 + 1', '2'],
@@ -116,7 +116,7 @@ export const PYTHON_RULES: readonly (readonly [expression: string, expected: str
   ['[1] in [[1]]', 'True'],
   ['1 in set([1, 2])', 'True'],
   ['set([1]) < set([1, 2])', 'True'],
-  // Texts
+  // Strings
   ["'a' + 'b'", "'ab'"],
   ["'a' 'b'", "'ab'"],
   ["'ab' * 3", "'ababab'"],
@@ -245,7 +245,7 @@ export const PYTHON_RULES: readonly (readonly [expression: string, expected: str
   ['set([1, 2]) ^ set([2])', '{1}'],
   ['[1, 2, 1].count(1)', '2'],
   ["['a', 'b'].index('b')", '1'],
-  // Functions of Python
+  // Python built-ins
   ['len([1, 2])', '2'],
   ['abs(-2.5)', '2.5'],
   ['min(3, 1, 2)', '1'],
@@ -266,7 +266,7 @@ export const PYTHON_RULES: readonly (readonly [expression: string, expected: str
   ['any([0, 1]) and all([])', 'True'],
 ];
 
-/** What Python refuses, and so do we. */
+/** Expressions that both Python and this evaluator reject. */
 export const PYTHON_REFUSES: readonly string[] = [
   '1 / 0',
   '1 // 0',

@@ -1,6 +1,6 @@
 import type { Json } from '@/common/base/json';
 
-/** What a machine's collectors and a pack's parameters say; no agent, so the machine is not asked. */
+/** Collector data and pack parameters. Without an agent, the host is not queried. */
 export const REAL_DATA: Readonly<Record<string, Json>> = {
   collector: {
     cpustats: { cpu_all: { '%idle': 12.5 } },

@@ -29,7 +29,7 @@ test.each([
 });
 
 describe('matching time depends only on text length', () => {
-  /** Each of them keeps JavaScript's own engine busy for longer than anybody waits. */
+  /** Each causes catastrophic backtracking in JavaScript's own engine. */
   const EVIL = [
     '(a+)+$',
     '(a|a)*b',

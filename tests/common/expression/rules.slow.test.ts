@@ -26,7 +26,7 @@ def show(text):
 print(json.dumps([show(text) for text in rows]))
 `;
 
-/** What the real Python says of each; `null` for what it refuses. */
+/** Python's result for each expression; `null` if rejected. */
 function askPython(expressions: readonly string[]): (string | null)[] {
   const { stdout, stderr } = spawnSync('python3', ['-W', 'ignore', '-c', PYTHON], {
     input: JSON.stringify(expressions),

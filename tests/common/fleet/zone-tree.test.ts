@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ZoneTree } from '@/common/fleet/zone-tree';
 
-/** The internet, two sites in it, and a cabinet in one of them. */
+/** The internet zone contains two sites, one of which contains a rack. */
 const tree = new ZoneTree([
   { name: 'cabinet', parent: 'lyon' },
   { name: 'internet', parent: null },

@@ -21,7 +21,7 @@ const POLICY: CheckPolicy = {
   flapLowPercent: 25,
 };
 
-/** A check under a clock that a test moves. */
+/** A check on a manual clock. */
 class Checked {
   readonly clock = new FakeClock();
   readonly policy: CheckPolicy;
@@ -97,7 +97,7 @@ describe('for', () => {
 describe('a delay', () => {
   const DELAY = { upMs: 60_000, downMs: 120_000, multiplier: 2, maxMs: 300_000 };
 
-  /** How long results must be like this until they count, in seconds. */
+  /** Seconds until results in this state are confirmed. */
   async function waits(check: Checked, state: CheckResult['state']): Promise<number> {
     for (let seconds = 0; seconds <= 1_000; seconds += 10) {
       if (check.result(state).life.state === state) return seconds;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readCheck } from '@/common/monitoring/read-check';
 
-/** As the loader of packs hands it out: without the root of the original's form. */
+/** As returned by the pack loader, without the original format's root key. */
 function read(text: string) {
   const whole = parse(text);
   const root = ['check', 'service'].find((word) => whole?.[word] !== undefined);

@@ -13,7 +13,7 @@ const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
 const LOOK = 2 * SECOND;
 
-/** A fleet that does as it is told: agents take what they are handed with the next look. */
+/** A simulated fleet whose agents apply a deployment at the next poll. */
 class Fleet {
   readonly clock = new FakeClock();
   readonly nodes = new Map<string, ObservedNode>();
@@ -39,7 +39,7 @@ class Fleet {
     if (node !== undefined) this.nodes.set(nodeId, { ...node, ...change });
   }
 
-  /** One look of the server, as it does every two seconds. */
+  /** One server poll, which normally runs every two seconds. */
   async look(): Promise<void> {
     await this.clock.advance(LOOK);
     const nowMs = this.clock.wallMs();
@@ -57,12 +57,12 @@ class Fleet {
     for (let passed = 0; passed < durationMs; passed += LOOK) await this.look();
   }
 
-  /** How many nodes have had their turn. */
+  /** The number of nodes that the rollout has reached. */
   get reached(): number {
     return this.rollout.nodes.length;
   }
 
-  /** The only one of the first wave. */
+  /** The only node of the first wave. */
   get first(): string {
     return this.rollout.nodes[0]?.nodeId ?? '';
   }
@@ -220,14 +220,14 @@ test.each([60 * MINUTE, -24 * 60 * MINUTE])(
   async (jumpMs) => {
     const fleet = new Fleet(3, { waves: ['all'], holdMs: MINUTE });
     fleet.change('n0', { presence: 'gone' });
-    // The server ended before the others could fetch it, and is back: they report, and have yet to.
+    // The server restarted before the others could fetch the revision; they report without it.
     await fleet.look();
     for (const nodeId of fleet.nodes.keys()) fleet.change(nodeId, { revision: 4 });
     fleet.clock.jumpWall(jumpMs);
     await fleet.look();
     expect(fleet.rollout).toMatchObject({ state: 'running', nodes: { length: 3 } });
     expect(fleet.rollout.nodes[0]?.state).toBe('queued');
-    // Who never takes it is still told after five minutes.
+    // A node that never applies it is still reported after five minutes.
     fleet.change('n1', { refused: 1, revision: 4 });
     await fleet.run(6 * MINUTE);
     expect(fleet.rollout).toMatchObject({ state: 'undone', reason: /did not apply/ });

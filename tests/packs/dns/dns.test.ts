@@ -19,7 +19,7 @@ async function probe(...targets: string[]) {
   return outcome.data;
 }
 
-/** A server of names on a real socket: each question has these A records, or this error. */
+/** A DNS server on a real socket that answers every query with these A records or this error. */
 async function nameServer(addresses: readonly string[], code = 0, isSilent = false) {
   const socket = createSocket('udp4');
   socket.on('message', (question, from) => {

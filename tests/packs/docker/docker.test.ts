@@ -12,7 +12,7 @@ import { recordedAnswer } from '../../support/recorded-answer';
 import { collectWith, hostWith } from '../../support/recorded-host';
 import { judgeShipped } from '../shipped-check';
 
-/** What an engine of version 20.10 answered, by the path that it was asked. */
+/** Recorded responses of Docker Engine 20.10, by path. */
 const RECORD: Readonly<Record<string, unknown>> = JSON.parse(recordedAnswer('docker-20.10.json'));
 
 const folder = mkdtempSync(join(tmpdir(), 'opsbro-docker-'));
@@ -22,7 +22,7 @@ const RUNNING = { '/proc/7/comm': 'dockerd\n', [socket]: '' };
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** An engine on a real socket that answers so; what is undefined is 404. */
+/** A mock engine on a real socket; undefined responses are 404. */
 async function engine(answer: (path: string) => unknown, status = 200) {
   const asked: string[] = [];
   const server = createServer((request, response) => {

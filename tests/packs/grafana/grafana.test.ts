@@ -17,7 +17,7 @@ interface Asked {
   readonly text: string;
 }
 
-/** The part of Grafana's HTTP API that its documentation has of data sources. */
+/** The data source part of Grafana's documented HTTP API. */
 class Grafana {
   readonly sources = new Map<string, Source>();
   readonly writes: string[] = [];

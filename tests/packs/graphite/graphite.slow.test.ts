@@ -15,7 +15,7 @@ async function opened(more: Parameters<typeof packParameters>[1] = {}) {
   const bench = listenerBench(graphite, packParameters('graphite', { ...on, ...more }));
   expect(await bench.run()).toMatchObject({ state: 'ok' });
   const seconds = Math.floor(bench.clock.wallMs() / 1_000);
-  /** Runs it until it has counted something `times` times since it was opened. */
+  /** Runs the collector until the counter reaches `times` since the listener opened. */
   const counts = (path: string, times: number) =>
     until(`${path} is ${times}`, async () => {
       await bench.run();
@@ -79,7 +79,7 @@ test('a pickle client is disconnected, with advice', async () => {
   const { bench, counts } = await opened();
   using _ = bench;
   const { socket, ended } = connection(bench.port());
-  // [('web.cpu', (1700000000, 1.0))] as Python packs it, behind its length.
+  // [('web.cpu', (1700000000, 1.0))] pickled by Python, with a length prefix.
   const pickle = Buffer.from('gAJdcQBYBwAAAHdlYi5jcHVxAUrwU1FlRz/wAAAAAAAAhnEChnEDYS4=', 'base64');
   const length = Buffer.alloc(4);
   length.writeUInt32BE(pickle.length);

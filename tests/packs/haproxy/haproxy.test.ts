@@ -15,7 +15,7 @@ const ANSWER = recordedAnswer('haproxy-2.6-stats.txt');
 const folder = mkdtempSync(join(tmpdir(), 'opsbro-haproxy-'));
 const socket = join(folder, 'admin.sock');
 const parameters = packParameters('haproxy', { socket });
-/** The recorded machine knows of the socket what the real one does. */
+/** The recorded host has the same socket path as the real one. */
 const RUNNING = { '/proc/7/comm': 'haproxy\n', [socket]: '' };
 
 afterAll(() => rmSync(folder, { recursive: true }));

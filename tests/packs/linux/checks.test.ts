@@ -18,7 +18,7 @@ test('the bundled packs have no errors', () => {
   expect(tree.faults).toEqual([]);
 });
 
-/** A machine with so much in use, in percent. */
+/** A host with the given usage, in percent. */
 function machine(used: number) {
   return {
     cpustats: { cpu_all: { '%idle': 100 - used } },

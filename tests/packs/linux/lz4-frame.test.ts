@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { unpackBlock, unpackLz4 } from '@/packs/linux/debian/lz4-frame';
 
-/** What lz4(1) made of `TEXT` in blocks of 64 KiB that refer to one another: `-9 -B4 -BD`. */
+/** `TEXT` compressed by lz4(1) in linked 64 KiB blocks: `-9 -B4 -BD`. */
 const LINKED = frame(
   'BCJNGERAXlMBAAD4C1BhY2thZ2U6IGxpYjAKVmVyc2lvbjogMQoKGgAfMRoABh8yGgAGHzMaAAYfNBoABh81GgAGHz' +
     'YaAAYfNxoABh84GgAGHjkaAA8EAf//////////////////////////////////////////////////////////////' +
@@ -16,7 +16,7 @@ const LINKED = frame(
     '/////////////////////////////////////////////////////////////////6lQOiAxCgoAAAAAUM2WPw==',
 );
 
-/** The same in blocks of their own, each with a checksum, and the size ahead: `-9 -B4 -BX --content-size`. */
+/** The same in independent blocks, with checksums and content size: `-9 -B4 -BX --content-size`. */
 const CHECKED = frame(
   'BCJNGHxAYGECAAAAAABrUwEAAPgLUGFja2FnZTogbGliMApWZXJzaW9uOiAxCgoaAB8xGgAGHzIaAAYfMxoABh80Gg' +
     'AGHzUaAAYfNhoABh83GgAGHzgaAAYeORoADwQB////////////////////////////////////////////////////' +
@@ -38,7 +38,7 @@ const TEXT = Array.from({ length: 6_000 }, (_, n) => `Package: lib${n % 10}\nVer
   '',
 );
 
-/** One block that could not be made smaller and is stored as it is. */
+/** One incompressible block, stored raw. */
 const STORED = frame('BCJNGGRApwUAAIBzaG9ydAAAAADHdLdQ');
 
 function frame(base64: string): Buffer {
@@ -52,7 +52,7 @@ async function unpack(bytes: Buffer, pieceBytes = bytes.length): Promise<string>
     }
   }
   const unpacked: Uint8Array[] = [];
-  // A piece is good until the next one is asked for.
+  // A chunk is valid only until the next one is requested.
   for await (const piece of unpackLz4(pieces())) unpacked.push(Uint8Array.from(piece));
   return Buffer.concat(unpacked).toString();
 }

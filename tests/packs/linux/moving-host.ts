@@ -1,6 +1,6 @@
 import type { Host } from '@/agent/collectors/host';
 
-/** One host to whoever remembers it, while what it shows is first one record and then the next. */
+/** A host with a stable identity whose content switches between recordings. */
 export function movingHost(first: Host): { readonly host: Host; moveTo(next: Host): void } {
   let current = first;
   return {

@@ -261,7 +261,7 @@ function packagesAsTheyAre(host: Host): string {
   return paths.map((path) => `${path} ${host.modifiedMs(path)}`).join('\n');
 }
 
-/** Names that somebody has pinned; `*` for any pattern, see apt_preferences(5). */
+/** Pinned package names; `*` for any pattern. See apt_preferences(5). */
 function pinnedPackages(host: Host): Set<string> {
   const folder = '/etc/apt/preferences.d';
   const paths = ['/etc/apt/preferences', ...host.list(folder).map((name) => `${folder}/${name}`)];
@@ -272,7 +272,7 @@ function pinnedPackages(host: Host): Set<string> {
   return new Set(names.map((name) => (/^[a-z0-9][a-z0-9+.-]*$/.test(name) ? name : '*')));
 }
 
-/** Names and versions as apt tells them; `undefined` when it fails or was told to prefer a release. */
+/** Names and versions according to apt; `undefined` if it fails or has a default release set. */
 function upgradableByApt(): string[] | undefined {
   try {
     const settings = outputOf('/usr/bin/apt-config', ['dump', 'APT::Default-Release']);

@@ -162,7 +162,7 @@ describe('the table of processes', () => {
     expect(host.readings).toBe(3 * READINGS_MAX);
   });
 
-  /** How many readings each of twelve runs takes once all processes have been read twice. */
+  /** The read count of each of twelve runs, after all processes have been read twice. */
   async function readingsOf(entries: readonly Stat[], intervalMs: number): Promise<number[]> {
     const host = crowdedHost(entries);
     const table = new ProcessTable();

@@ -26,7 +26,7 @@ interface Changes {
   readonly replicas?: readonly Readonly<Record<string, unknown>>[];
 }
 
-/** What is told of the recorded server with these changes, when counters have grown by so much a second. */
+/** Collects from the recorded server with these changes and per-second counter growth. */
 function told(changes: Changes = {}, growth: Readonly<Record<string, number>> = {}) {
   return mysqlData(
     {

@@ -281,7 +281,7 @@ describe('the owner of a socket', () => {
     const owners = new SocketOwners();
     await owners.find(host, new Set(['500', '501']));
     expect(owners.complete).toBe(false);
-    // The first process, which is always looked at, has as many in this test.
+    // PID 1, which is always inspected, has as many in this test.
     expect(links).toBe(Math.min(most * (processes === 1 ? 2 : 1), LINKS_MAX));
 
     links = 0;

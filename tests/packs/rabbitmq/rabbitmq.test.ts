@@ -16,7 +16,7 @@ const host = hostWith({
   '/proc/7/cmdline': 'beam.smp\0-s\0rabbit\0',
 });
 
-/** What is told of a management plugin that answers like this. */
+/** Collects from a management plugin with these responses. */
 async function told(listener: RequestListener) {
   const server = createServer(listener).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -29,7 +29,7 @@ async function told(listener: RequestListener) {
   }
 }
 
-/** The recorded answers, with some of their text changed. */
+/** The recorded responses, with text replacements. */
 function answers(change: (text: string) => string = (text) => text): RequestListener {
   return ({ url = '' }, response) => {
     const name = /^\/api\/(overview|node|queue)/.exec(url)?.[1] ?? '';

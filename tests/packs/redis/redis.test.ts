@@ -15,7 +15,7 @@ const recorded = (name: string) => readFileSync(`tests/fixtures/services/${name}
 const bulk = (text: string) => `$${Buffer.byteLength(text)}\r\n${text}\r\n`;
 const host = hostWith({ '/proc/7/comm': 'redis-server\n' }, { wallMs: 1_800_000_000_000 });
 
-/** What the collector tells of a server that says `answers` to each connection. */
+/** Collects from a server that sends `answer` on each connection. */
 async function told(answer: string, values: Readonly<Record<string, ParameterValue>> = {}) {
   let asked = '';
   await using server = await smallServer((socket) =>

@@ -76,7 +76,7 @@ test('a timer matches the statsd percentile example', () => {
   expect(timer('std')).toBeCloseTo(260.5603, 3);
   expect(timer('lower')).toBe(120);
   expect(timer('upper')).toBe(994);
-  // Of these two one percent may be off.
+  // These two may be off by one percent.
   expect(Math.abs(timer('upper_90') / 844 - 1)).toBeLessThan(0.01);
   expect(Math.abs(timer('median') / 524.5 - 1)).toBeLessThan(0.01);
 });

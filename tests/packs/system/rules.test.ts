@@ -20,7 +20,7 @@ function file(id: string, mode: ComplianceMode, state: ComplianceState): Complia
   };
 }
 
-/** What the check says on a node with these rules. */
+/** The check's result on a node with these rules. */
 async function said(drift: string, ...reports: readonly ComplianceReport[]): Promise<string> {
   const groups = { static: () => [], all: () => [] };
   const monitoring = { compliance: { stateOf: () => undefined, reports: () => reports } };

@@ -32,7 +32,7 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** A server with a certificate that is valid for so many days still. */
+/** A server whose certificate expires in `days` days. */
 async function serverWith(days: number, issuer: TestCertificate | undefined, name = 'localhost') {
   const validToMs = Date.now() + days * DAY_MS + 3_600_000;
   const order = { name, validFromMs: Date.now() - 300 * DAY_MS, validToMs };

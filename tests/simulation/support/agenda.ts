@@ -4,7 +4,7 @@ interface Entry {
   callback: (() => void) | undefined;
 }
 
-/** What is still to happen in a simulated world. Of two for one moment the earlier told is first. */
+/** The simulation's event queue. Simultaneous events run in scheduling order. */
 export class Agenda {
   readonly #heap: Entry[] = [];
   #nowMs = 0;
@@ -14,12 +14,12 @@ export class Agenda {
     return this.#nowMs;
   }
 
-  /** What was not taken off. */
+  /** The number of events not cancelled. */
   get pending(): number {
     return this.#heap.filter(({ callback }) => callback !== undefined).length;
   }
 
-  /** @returns what takes it off again */
+  /** @returns a function that cancels the event */
   at(dueMs: number, callback: () => void): () => void {
     const entry: Entry = { dueMs: Math.max(dueMs, this.#nowMs), order: this.#told++, callback };
     push(this.#heap, entry);
@@ -32,7 +32,7 @@ export class Agenda {
     return this.at(this.#nowMs + delayMs, callback);
   }
 
-  /** Everything that is due until then happens; afterwards it is that moment. */
+  /** Runs all due events and advances the time to `untilMs`. */
   runUntil(untilMs: number): void {
     for (let next = this.#heap[0]; next !== undefined && next.dueMs <= untilMs; ) {
       pop(this.#heap);

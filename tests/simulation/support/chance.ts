@@ -1,13 +1,13 @@
 import { type Random, seededRandom } from '@/common/base/random';
 
-/** Chance of one part of a simulated world: what another part draws changes nothing here. */
+/** An independent random stream for one part of the simulation. */
 export function chance(seed: number, part: string): Random {
   let mixed = seed | 0;
   for (const character of part) mixed = mix(mixed ^ (character.codePointAt(0) ?? 0));
   return seededRandom(mix(mixed));
 }
 
-/** Neighbouring seeds lead to numbers that have nothing to do with one another (murmur3's end). */
+/** Decorrelates adjacent seeds (the murmur3 finaliser). */
 function mix(value: number): number {
   let mixed = (value + 0x9e3779b9) | 0;
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);

@@ -3,7 +3,7 @@ import { Member } from '@/agent/cluster/gossip/member';
 import { Roster } from '@/agent/cluster/gossip/roster';
 import type { HashSums } from '@/agent/cluster/gossip/status-hash';
 
-/** What comes out over everybody: each takes it over, and itself out of it. */
+/** Aggregates over all members. Each member copies them and subtracts itself. */
 class Sums extends Roster {
   constructor(cards: readonly MetadataBroadcast[]) {
     super(cards[0]?.card.zone ?? '');
@@ -17,8 +17,8 @@ class Sums extends Roster {
 }
 
 /**
- * Introduces many to one another at once. To find each other by themselves costs a thousand members a
- * million messages, which is measured elsewhere.
+ * Bootstraps full membership directly. Discovery among a thousand members takes a million messages
+ * and is measured elsewhere.
  */
 export class Circle {
   readonly cards: readonly MetadataBroadcast[];
@@ -35,19 +35,20 @@ export class Circle {
     return this.#places.get(id) ?? -1;
   }
 
-  /** What that one knows of the others. */
+  /** That member's view of the others. */
   rosterOf(id: string): Roster {
     return new CircleRoster(this, this.placeOf(id));
   }
 }
 
 /**
- * Of one in the circle. There is a `Member` only for those to whom something happened in its eyes; in the
- * place of each other is a hole. A million of them would be most of a simulated world, and of its time.
+ * A sparse roster for a member of the circle. A `Member` exists only for peers whose state changed
+ * in its view; other entries are holes. A million objects would dominate the simulation's memory
+ * and time.
  */
 class CircleRoster extends Roster {
   readonly #circle: Circle;
-  /** Of this member itself, whom its own list leaves out. */
+  /** Index of this member, which its own list omits. */
   readonly #own: number;
   #unmetCount: number;
 
@@ -94,7 +95,7 @@ class CircleRoster extends Roster {
     return member;
   }
 
-  /** The last one takes the place that becomes free. */
+  /** The last entry fills the freed slot. */
   protected override removePresent(place: number): void {
     this.presentAt(this.present.length - 1);
     super.removePresent(place);

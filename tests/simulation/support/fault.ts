@@ -1,33 +1,33 @@
 import type { Weather } from './weather';
 
-/** Something that happens to a simulated cluster. Members are numbers; times are the world's. */
+/** A fault in a simulated cluster. Members are indexes; times are simulation time. */
 export type Fault = MemberFault | NetworkFault;
 
 export type MemberFault =
-  /** The process is gone; its machine still says that nobody listens. */
+  /** The process dies; its host still refuses connections. */
   | { readonly kind: 'crash'; readonly member: number }
-  /** The machine is gone with it. */
+  /** The host goes down too. */
   | { readonly kind: 'power-off'; readonly member: number }
-  /** Again, or for the first time. Without its state it knows nothing but its key and its seeds. */
+  /** A first start or a restart. Without state, the member has only its key and seeds. */
   | { readonly kind: 'start'; readonly member: number; readonly hasState: boolean }
   | { readonly kind: 'leave'; readonly member: number }
-  /** The process stands still, the machine's time does not. */
+  /** The process is stopped while the host clock runs. */
   | { readonly kind: 'pause'; readonly member: number; readonly durationMs: number }
-  /** The machine stands still, its monotonic clock too; its wall clock finds out afterwards. */
+  /** The host and its monotonic clock are suspended; the wall clock catches up afterwards. */
   | { readonly kind: 'sleep'; readonly member: number; readonly durationMs: number }
   | { readonly kind: 'jump-clock'; readonly member: number; readonly byMs: number }
-  /** A copy of the machine's disk is started elsewhere; the first goes on. */
+  /** A copy of the host's disk starts elsewhere while the original keeps running. */
   | { readonly kind: 'clone'; readonly member: number }
   /** Its groups change. */
   | { readonly kind: 'change'; readonly member: number }
   | { readonly kind: 'tell'; readonly member: number }
-  /** It belongs to another zone from now on, and gossips anew there. */
+  /** The member moves to another zone and restarts gossip there. */
   | { readonly kind: 'move'; readonly member: number; readonly zone: string };
 
 export type NetworkFault =
   /** Each member's side. */
   | { readonly kind: 'partition'; readonly sides: readonly number[]; readonly durationMs: number }
-  /** What one sends does not reach the other; the way back is open. */
+  /** A one-way link failure. */
   | {
       readonly kind: 'deafen';
       readonly from: number;
@@ -41,7 +41,7 @@ export interface DatedFault {
   readonly fault: Fault;
 }
 
-/** For people: one line a fault, to read beside a failure. */
+/** One line per fault, for failure output. */
 export function faultLines(faults: readonly DatedFault[]): string {
   return faults
     .map(({ atMs, fault }) => `  ${(atMs / 1_000).toFixed(3).padStart(9)} s  ${faultText(fault)}`)

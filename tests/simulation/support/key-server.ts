@@ -11,11 +11,11 @@ import { segmentMs, type Weather } from './weather';
 
 const REPORT_MS = 10_000;
 const LOOK_MS = 5_000;
-/** A call to the server is given up after that, and with it the connection. */
+/** Timeout of a server call, which also closes the connection. */
 const CALL_TIMEOUT_MS = 10_000;
 const SYN_TIMEOUT_MS = 1_000;
 const SEGMENT_TIMEOUT_MS = 200;
-/** Of TLS and of the proofs of who is who. */
+/** For TLS and mutual authentication. */
 const HANDSHAKE_SEGMENTS = 3;
 const PEERS_MAX = 16;
 const KEY_BYTES = 32;
@@ -28,8 +28,8 @@ interface Session {
 }
 
 /**
- * The server, as far as it gives out the key of a zone and changes it: the steps and the rule of
- * server/fleet/zones/zone-keys.ts, over connections that are as late as TCP is in their weather.
+ * Simulates the server's zone key distribution and rotation, following
+ * server/fleet/zones/zone-keys.ts, with TCP delays for the network conditions.
  */
 export class KeyServer {
   readonly #cluster: SimCluster;
@@ -37,7 +37,7 @@ export class KeyServer {
   readonly #weather: Weather;
   readonly #sessions = new Map<SimMember, Session>();
   readonly #heardMs = new Map<SimMember, number>();
-  /** The revision of the ring that each has confirmed. */
+  /** The keyring revision that each member has confirmed. */
   readonly #confirmed = new Map<SimMember, number>();
   #ring: readonly KeyEntry[] = [keyOf(0, 'use')];
   #revision = 0;
@@ -51,23 +51,23 @@ export class KeyServer {
     this.#lookLater();
   }
 
-  /** Of the zone at the very beginning. */
+  /** The zone's initial keyring. */
   static firstRing(): Keyring {
     return new Keyring([keyOf(0, 'use')]);
   }
 
-  /** So many keys took the place of another, which is retired. */
+  /** The number of completed rotations. */
   get changes(): number {
     return this.#changes;
   }
 
-  /** Whether the key that a member speaks with is not retired. */
+  /** Whether a member's active key is not retired. */
   isCurrent({ machine }: SimMember): boolean {
     const used = machine.keyring?.used(DEFAULT_ZONE);
     return used !== undefined && new Keyring(this.#ring).accepted(used.id) !== undefined;
   }
 
-  /** @returns false while a key is being changed: one change after another */
+  /** @returns false while a rotation is in progress, since rotations are sequential */
   rotate(): boolean {
     const [used] = this.#ring;
     if (used === undefined || this.#ring.length > 1) return false;
@@ -76,7 +76,7 @@ export class KeyServer {
     return true;
   }
 
-  /** For each process of an agent, when it starts. */
+  /** Called when an agent process starts. */
   connect(member: SimMember): void {
     if (!this.#heardMs.has(member)) this.#heardMs.set(member, this.#nowMs);
     this.#dial(member, member.runs, new Backoff(this.#random));
@@ -113,7 +113,7 @@ export class KeyServer {
     });
   }
 
-  /** Something gets to the other side in time, or the connection is given up for another. */
+  /** Delivers a message in time, or drops the connection and reconnects. */
   #carry(session: Session, arrived: () => void): void {
     const { member, run, backoff, openedMs } = session;
     const takesMs = this.#segmentsMs(1);
@@ -150,7 +150,10 @@ export class KeyServer {
     });
   }
 
-  /** As an agent does that missed a change; its session, which would go on, is opened again. */
+  /**
+   * Restarts like an agent that missed a rotation. Its session, which would really continue, is
+   * reopened.
+   */
   #beginAnew(member: SimMember): void {
     member.move(member.zone);
     this.connect(member);
@@ -163,7 +166,7 @@ export class KeyServer {
     });
   }
 
-  /** One step further when all who report have confirmed the last one. */
+  /** Advances one step once all reporting members have confirmed the previous one. */
   #advance(): void {
     const [used, other] = this.#ring;
     if (used === undefined || other === undefined) return;
@@ -179,7 +182,7 @@ export class KeyServer {
     }
   }
 
-  /** Whoever reports, or is reached by those that do. */
+  /** Whether the member reports, or is reachable by members that do. */
   #isAwaited(member: SimMember): boolean {
     const witnesses = [...this.#sessions.keys()].filter((other) => other !== member);
     const states = witnesses.flatMap(({ gossip }) => gossip?.find(member.id)?.state ?? []);
@@ -198,7 +201,7 @@ export class KeyServer {
     return isRunning(member, run) && this.#sessions.get(member)?.openedMs === openedMs;
   }
 
-  /** The server is on side 0 of whatever is cut. */
+  /** The server is on side 0 of every partition. */
   #reaches({ machine, isStill }: SimMember): boolean {
     return machine.port.isOn && machine.port.side === 0 && !isStill;
   }

@@ -11,7 +11,7 @@ const ADDRESS = '203.0.113.66:6768';
 const EVERY_MS = 1_500;
 const NAME = 'thief';
 
-/** Somebody with the key of one zone, who wants to be a member of others and to end theirs. */
+/** An attacker with one zone's key who tries to join other zones and evict their members. */
 export class KeyThief {
   readonly #cluster: SimCluster;
   readonly #zone: string;
@@ -32,8 +32,8 @@ export class KeyThief {
   }
 
   /**
-   * What came of it: its own card, or its word, in a zone whose key it has not. Whoever has the key of a
-   * zone may tell that one what it likes of those above.
+   * Finds the attacker's metadata or claims in a zone whose key it lacks. A zone's key does allow
+   * arbitrary claims to that zone about its ancestors.
    */
   successAmong(isReached: (zone: string) => boolean): string | undefined {
     const observers = this.#cluster.members.filter(({ zone }) => !isReached(zone));
@@ -67,7 +67,7 @@ export class KeyThief {
     const incarnation = victim.gossip?.self.card.incarnation ?? 0;
     const news = [
       this.#card(oneOf(this.#random, this.#names)),
-      // Its own zone has to bear with it, and finds out.
+      // Its own zone is exposed to the attack and detects it.
       ...(victim.zone === this.#zone ? [] : [this.#accusation(victim.id, incarnation)]),
       this.#left(victim.id, incarnation),
     ];

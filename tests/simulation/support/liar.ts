@@ -19,8 +19,8 @@ interface Recorded {
 }
 
 /**
- * A member that was taken over: it holds the zone's key and its own, hears all that is sent, and says
- * what it likes under anybody's seal. It cannot sign for others.
+ * A compromised member. It has the zone key and its own, sees all traffic and can spoof any sender,
+ * but cannot sign for others.
  */
 export class Liar {
   readonly #cluster: SimCluster;
@@ -69,7 +69,7 @@ export class Liar {
     act();
   }
 
-  /** To some of them, each time under somebody else's seal. */
+  /** Sends to some members, spoofing a different sender each time. */
   #tell(others: readonly MemberView[], news: Broadcast): void {
     for (let count = wholeBetween(this.#random, 1, 4); count > 0; count--) {
       this.#send(others, { kind: 'news', news: [news] });
@@ -125,7 +125,7 @@ export class Liar {
     return { ...said, signature: this.#member.machine.key.sign(said) };
   }
 
-  /** Truly its own, with another's address and a number that cannot be raised. */
+  /** Its own valid metadata, with another member's address and the maximum incarnation. */
   #ownCard(victim: MemberView): Broadcast {
     const { key } = this.#member.machine;
     const self = this.#member.gossip?.self.card ?? victim.card;
@@ -146,7 +146,7 @@ export class Liar {
     }
   }
 
-  /** Compares lists, and has the last word on everybody. */
+  /** Exchanges lists, claiming the newest state for every member. */
   #exchange(others: readonly MemberView[], victim: MemberView): void {
     const [to = ''] = oneOf(this.#random, others).card.addresses;
     const standings = others.map(({ card }): MemberStatus => {
@@ -168,7 +168,7 @@ export class Liar {
     });
   }
 
-  /** Answers what it was not asked, so that the dead seem to live. */
+  /** Sends unsolicited acks so that dead members appear alive. */
   #acknowledge(others: readonly MemberView[], { card }: MemberView): void {
     const from = { seal: senderIdOf(card.id), zone: 'default', address: card.addresses[0] ?? '' };
     for (let sequence = 1; sequence < 20; sequence++) {

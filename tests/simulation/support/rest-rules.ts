@@ -4,21 +4,24 @@ import type { SimMember } from './sim-member';
 import type { Standing } from './standing';
 import { PACKET_BYTES_MAX } from './wire';
 
-/** What must hold a minute after the last fault, as a sentence and as a function. */
+/** An invariant that must hold a minute after the last fault, with its description. */
 export interface Rule {
   readonly sentence: string;
-  /** @returns how it is broken */
+  /** @returns a description of the violation */
   broken(world: World): string | undefined;
 }
 
 export interface World {
   readonly cluster: SimCluster;
   readonly standing: Standing;
-  /** At which incarnation each of them was a while ago, by id. */
+  /** Each member's incarnation a while ago, by ID. */
   readonly told: ReadonlyMap<string, number>;
-  /** Says of itself what it likes, so that nothing of it is compared. */
+  /** The malicious member, excluded from comparisons because its claims are arbitrary. */
   readonly liarId: string | undefined;
-  /** A liar may show the last card of a dead one to whoever has not seen it in this run, who then has to find out. */
+  /**
+   * An attacker may replay a dead member's last metadata to an observer that has not seen it in
+   * this run and must then detect the failure.
+   */
   readonly isFindingOut?: (observer: string, subject: string) => boolean;
 }
 
@@ -93,7 +96,7 @@ interface OneView {
   readonly incarnation: number;
 }
 
-/** Walks what everybody who is up holds of everybody, and stops at the first who is wrong. */
+/** Checks every live member's view of every member and stops at the first violation. */
 function firstView(world: World, judge: (view: OneView) => string | undefined): string | undefined {
   for (const observer of world.standing.present) {
     if (observer.id === world.liarId) continue;

@@ -12,22 +12,22 @@ export interface Breach {
 
 interface Memory {
   readonly incarnations: Map<string, number>;
-  /** The run that left, by member: `bootEpochMs` of its card. */
+  /** The run that left, by member: the `bootEpochMs` of its metadata. */
   readonly left: Map<string, number>;
   readonly heard: Set<string>;
-  /** The newest card with which it held each for up in this run, and since when. */
+  /** The newest metadata with which each member was considered up in this run, and since when. */
   readonly shown: Map<string, { readonly incarnation: number; readonly atMs: number }>;
 }
 
-/** Until lists are compared, a probe, and what a lone accuser among a hundred waits. */
+/** A list exchange, a probe and an unconfirmed suspicion timeout among a hundred members. */
 const JUST_MS = 25_000 + 1_000 + 24_000;
 
-/** What must hold at every moment. Looks when it is told to, and listens to what members say. */
+/** Invariants that must always hold, checked on demand and on member events. */
 export class RunningRules implements Witness {
   readonly breaches: Breach[] = [];
-  /** From then on nobody who is up may be declared dead. */
+  /** Once set, no live member may be declared dead. */
   isAtRest = false;
-  /** Whoever says of itself what it likes may well be taken for dead. */
+  /** The malicious member, which may legitimately be declared dead. */
   liarId: string | undefined;
   readonly #memories = new Map<string, Memory>();
   #cluster: SimCluster | undefined;
@@ -61,7 +61,7 @@ export class RunningRules implements Witness {
     return this.#memoryOf(member).heard.has(event.id);
   }
 
-  /** A card that it had not seen since it was started. */
+  /** Whether the observer just received metadata that it had not seen since starting. */
   wasJustShown(observer: string, subject: string): boolean {
     return this.#instancesOf(observer).some(
       (one) => this.#nowMs - (this.#memoryOf(one).shown.get(subject)?.atMs ?? -Infinity) < JUST_MS,
@@ -98,7 +98,7 @@ export class RunningRules implements Witness {
     if (incarnation !== before) memory.incarnations.set(id, incarnation);
   }
 
-  /** It may have started and left once more before this member heard of either. */
+  /** It may have restarted and left again before this member learned of either. */
   #returned(member: SimMember, memory: Memory, card: MemberMetadata, state: string): void {
     const { id, bootEpochMs } = card;
     if (!memory.left.has(id)) return;

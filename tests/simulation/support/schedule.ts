@@ -3,15 +3,15 @@ import { between, chance, happens, oneOf, wholeBetween } from './chance';
 import type { DatedFault, Fault, MemberFault } from './fault';
 import type { Weather } from './weather';
 
-/** What one seed means: who is there, and what happens to them. */
+/** The members and faults generated from one seed. */
 export interface Schedule {
   readonly seed: number;
-  /** Up and acquainted at the beginning. */
+  /** Members that are up and know each other at the start. */
   readonly members: number;
   /** Started later, for the first time. */
   readonly newcomers: number;
   readonly hasLiar: boolean;
-  /** Nothing is broken from then on, and the network is only a little bad. */
+  /** From then on there are no faults, and the network is only slightly degraded. */
   readonly calmFromMs: number;
   readonly calmWeather: Weather;
   readonly faults: readonly DatedFault[];
@@ -38,7 +38,7 @@ export const SMALL: ScheduleLimits = {
 
 const FIRST_FAULT_MS = 3_000;
 
-/** @returns the same for the same seed and limits, always */
+/** @returns a schedule that is deterministic for the seed and limits */
 export function scheduleOf(seed: number, limits: ScheduleLimits): Schedule {
   const random = chance(seed, 'schedule');
   const members = wholeBetween(random, limits.membersMin, limits.membersMax);
@@ -108,7 +108,7 @@ class FaultDraw {
     return this.#faults.sort((one, other) => one.atMs - other.atMs);
   }
 
-  /** Most come back, some at once, with what they knew or without. */
+  /** Most members return, some immediately, with or without their state. */
   #goes(atMs: number, fault: MemberFault): void {
     this.#add(atMs, fault);
     if (happens(this.#random, 0.35)) return;
@@ -140,7 +140,7 @@ class FaultDraw {
     return between(this.#random, FIRST_FAULT_MS, this.#calmFromMs);
   }
 
-  /** As often tenths of a second as many seconds; over before it is calm. */
+  /** Tenths of a second are as likely as many seconds; ends before the fault-free period. */
   #durationMs(atMs: number, min: number, max: number): number {
     const durationMs = min * (max / min) ** this.#random.next();
     return Math.min(durationMs, this.#calmFromMs - atMs);

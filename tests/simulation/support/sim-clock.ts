@@ -1,10 +1,10 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 import type { Agenda } from './agenda';
 
-/** The time of one machine, as its hardware tells it. Outlives the agents that run on it. */
+/** A host's hardware clock, which outlives its agents. */
 export class MachineTime {
   readonly #agenda: Agenda;
-  /** Milliseconds of this machine in one of the world: 1.05 runs five percent fast. */
+  /** Host milliseconds per simulation millisecond: 1.05 runs five percent fast. */
   readonly rate: number;
   #wallOffsetMs: number;
   #asleepSinceMs: number | undefined;
@@ -17,7 +17,7 @@ export class MachineTime {
     this.#wallOffsetMs = wallStartMs;
   }
 
-  /** CLOCK_MONOTONIC: stands still while the machine sleeps. */
+  /** CLOCK_MONOTONIC: stops while the host is suspended. */
   nowMs(): number {
     const asleepMs =
       this.#asleepSinceMs === undefined ? 0 : this.#agenda.nowMs - this.#asleepSinceMs;
@@ -43,11 +43,11 @@ export class MachineTime {
     for (const rearm of this.#wakers.splice(0)) rearm();
   }
 
-  /** Calls back once the machine's own time has come to `dueMs`. */
+  /** Calls back when the host's time reaches `dueMs`. */
   at(dueMs: number, callback: () => void): Cancel {
     let cancel: Cancel = () => {};
     const arm = () => {
-      // A little more than what is missing: never early by a rounding.
+      // Add a small margin so that rounding never fires it early.
       const delayMs = Math.max(0, dueMs - this.nowMs()) / this.rate + 1e-6;
       cancel = this.#agenda.in(delayMs, () => {
         if (this.#asleepSinceMs !== undefined) this.#wakers.push(arm);
@@ -61,9 +61,8 @@ export class MachineTime {
 }
 
 /**
- * What one run of an agent sees of its machine's time. While it is stopped (SIGSTOP, or no processor
- * for it) its timers gather; when it goes on they come first, and what the network brought after
- * them, as in Node's event loop.
+ * One agent run's view of the host clock. While the process is stopped (SIGSTOP or CPU starvation),
+ * timers queue up. On resume they fire before network input, as in Node's event loop.
  */
 export class SimClock implements Clock {
   readonly #time: MachineTime;
@@ -103,7 +102,10 @@ export class SimClock implements Clock {
     return this.#state === 'runs';
   }
 
-  /** What comes in, or goes out. @returns false where too many wait already: a socket's buffer is full */
+  /**
+   * Delivers an incoming or outgoing message.
+   * @returns false if the socket buffer is full
+   */
   deliver(arrival: () => void, waitingMax: number): boolean {
     if (this.#state === 'runs' && !this.#isMailHeld) arrival();
     else if (this.#state === 'ended' || this.#lateArrivals.length >= waitingMax) return false;
@@ -115,7 +117,9 @@ export class SimClock implements Clock {
     if (this.#state === 'runs') this.#state = 'stopped';
   }
 
-  /** Timers go on, messages wait on both ways: the slow agent of the Lifeguard paper (§V). */
+  /**
+   * Timers run while messages wait in both directions: the slow agent of the Lifeguard paper (§V).
+   */
   holdMail(): void {
     this.#isMailHeld = true;
   }
@@ -128,7 +132,7 @@ export class SimClock implements Clock {
     for (const arrive of this.#lateArrivals.splice(0)) arrive();
   }
 
-  /** The process is gone: none of its timers comes any more. */
+  /** Ends the process; none of its timers fires again. */
   end(): void {
     this.#state = 'ended';
     this.#lateTimers.length = 0;

@@ -15,9 +15,9 @@ import { ONE_ZONE, type SimZones } from './sim-zones';
 import { Trace } from './trace';
 import { BY_BYTES, BY_REFERENCE } from './wire';
 
-/** So many of those who were first are where others ask to be let in. */
+/** Maximum number of initial members used as seeds. */
 const SEEDS_MAX = 10;
-/** Crystals of servers are better than this by a thousand times; virtual machines are not always. */
+/** Server clocks are a thousand times more accurate, but virtual machines are not always. */
 const DRIFT_MAX = 0.05;
 
 export interface SimClusterOptions {
@@ -27,24 +27,24 @@ export interface SimClusterOptions {
   readonly newcomers?: number;
   readonly config: GossipConfig;
   readonly witness: Witness;
-  /** Everybody knows that everybody is up; otherwise only that they were, in the run before. */
+  /** Whether all members start as known to be up, rather than only from the previous run. */
   readonly isAcquainted?: boolean;
-  /** Where each belongs, and whom it asks first; all are of one zone otherwise. */
+  /** Each member's zone and seeds. Default: a single zone. */
   readonly zones?: SimZones;
-  /** With real keys and encoded messages, at their cost. */
+  /** Use real keys and encoded messages, which is slower. */
   readonly isReal?: boolean;
-  /** Each machine's, where keys of zones change. */
+  /** Each host's keyring, if zone keys rotate. */
   readonly keyringOf?: (index: number) => Keyring;
 }
 
-/** A whole cluster in this process, on time, chance, disks and a network of its own. */
+/** An in-process cluster with simulated time, randomness, disks and network. */
 export class SimCluster {
   readonly agenda = new Agenda();
   readonly trace = new Trace();
   readonly network: SimNetwork;
   readonly members: SimMember[] = [];
   readonly #options: SimClusterOptions;
-  /** Until when a member stands still, by the world's time. */
+  /** Until when a member is paused, in simulation time. */
   readonly #stillUntilMs = new Map<SimMember, number>();
   #partitions = 0;
 
@@ -68,7 +68,7 @@ export class SimCluster {
     } else this.#awake(founders);
   }
 
-  /** Those whom newcomers ask. */
+  /** The members that newcomers contact. */
   get seeds(): readonly SimMember[] {
     return this.members.slice(0, this.#seeds());
   }
@@ -77,7 +77,7 @@ export class SimCluster {
     return this.#options.isReal === true;
   }
 
-  /** The first of those who were first; in stacked zones whoever runs there, or in the one above. */
+  /** The first initial members; with nested zones, those running in the zone or its parent. */
   seedsOf(zone: string): readonly string[] {
     const { members, zones = ONE_ZONE } = this.#options;
     const founders = Array.from({ length: members }, (_, index) => index);
@@ -166,7 +166,7 @@ export class SimCluster {
     this.agenda.in(durationMs, this.network.deafen(one.address, other.address));
   }
 
-  /** Its disk is copied to another machine, and started there: two with one key. */
+  /** Starts a copy of its disk on another host, giving two members with one key. */
   #clone(member: SimMember): void {
     if (member.gossip === undefined || member.hasLeft) return;
     const copy = this.#add(this.members.length, member.machine.key, member.machine.disk.copy());
@@ -202,7 +202,7 @@ export class SimCluster {
     return Math.min(SEEDS_MAX, this.#options.members);
   }
 
-  /** All at once, as after a power cut: each has the list of all on its disk. */
+  /** Starts all members at once, as after a power cut, each with the full list on disk. */
   #awake(founders: readonly SimMember[]): void {
     const members = founders.map((founder): RememberedMember => {
       const news = founder.introduction(0);

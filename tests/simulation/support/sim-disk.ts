@@ -1,7 +1,7 @@
 import type { BootEpoch, GossipStore, Snapshot } from '@/agent/cluster/gossip/gossip-deps';
 import type { SimClock } from './sim-clock';
 
-/** What a machine keeps of its agent over a restart. Holds what was saved, which the agent made. */
+/** An agent's persistent state. Keeps the objects that the agent saved. */
 export class SimDisk implements GossipStore {
   #snapshot: Snapshot | undefined;
   #epochMs = 0;
@@ -18,7 +18,7 @@ export class SimDisk implements GossipStore {
     return this.#epochMs;
   }
 
-  /** A later one than all before, whatever the wall clock says by now. */
+  /** An epoch later than all previous ones, regardless of the wall clock. */
   nextEpochMs(clock: SimClock, aboveMs = 0): number {
     return Math.max(clock.wallMs(), aboveMs + 1, this.#epochMs + 1);
   }
@@ -47,7 +47,7 @@ export class SimDisk implements GossipStore {
     this.#epochMs = 0;
   }
 
-  /** As an image of it would be. */
+  /** A disk image. */
   copy(): SimDisk {
     const copy = new SimDisk();
     copy.#snapshot = this.#snapshot;

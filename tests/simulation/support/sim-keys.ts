@@ -9,19 +9,19 @@ const MASTER = 'master';
 interface Signed {
   readonly signer: string;
   readonly text: string;
-  /** What was found to be what was signed; immutable, so it is not read again. */
+  /** The verified object; immutable, so it is not checked again. */
   genuine: object | undefined;
 }
 
-/** Who signed what. The bytes themselves say nothing: nobody can make some that stand here. */
+/** Who signed what. Signatures are tracked by identity, not bytes, so they cannot be forged. */
 const signatures = new WeakMap<Signature, Signed>();
-/** Accusations whose accuser itself signed them. */
+/** Suspicions signed by their stated author. */
 const meant = new WeakSet<SuspicionReport>();
 const ownerOfKey = new WeakMap<Uint8Array, string>();
 
 /**
- * The key of one member, by Ed25519's rules and at none of its cost: only who holds it signs in its
- * name, and what is changed afterwards no longer fits.
+ * A cheap stand-in for an Ed25519 key: only its holder can sign, and any modification invalidates
+ * the signature.
  */
 export class SimKey implements MemberKeys {
   readonly id: string;
@@ -52,12 +52,12 @@ export class SimKey implements MemberKeys {
   }
 }
 
-/** Whether whoever is named as its accuser said so; of those that `SimKey` signed. */
+/** Whether the stated author signed the suspicion. Applies only to `SimKey` signatures. */
 export function isMeant(accusation: SuspicionReport): boolean {
   return meant.has(accusation);
 }
 
-/** @returns nobody where anything was changed afterwards */
+/** @returns undefined if the broadcast was modified after signing */
 function signerOf(news: Broadcast): string | undefined {
   const signed = signatures.get(news.signature);
   if (signed === undefined) return undefined;

@@ -15,31 +15,31 @@ import type { Port, SimNetwork } from './sim-network';
 import { followElection, type SimZones } from './sim-zones';
 import { WatchedRoster } from './watched-roster';
 
-/** What a machine of the simulated world is made of. */
+/** The components of a simulated host. */
 export interface Machine {
   readonly index: number;
   readonly key: MemberKeys;
   readonly time: MachineTime;
   readonly disk: SimDisk;
-  /** Where keys of zones change; on its disk, so that a restart keeps them. */
+  /** Set if zone keys rotate. Stored on disk, so it survives restarts. */
   readonly keyring: Keyring | undefined;
   readonly port: Port;
   readonly network: SimNetwork;
   readonly config: GossipConfig;
-  /** Where a member of that zone asks to be let in. */
+  /** The seed addresses for that zone. */
   seedsOf(zone: string): readonly string[];
   readonly zones: SimZones;
-  /** Another sequence each run. */
+  /** A different sequence for each run. */
   random(run: number): Random;
 }
 
-/** What members say and hear while they run; for whoever watches. */
+/** Observes events of running members. */
 export interface Witness {
   changed(member: SimMember, change: MemberChange): void;
   heard(member: SimMember, event: ClusterEvent): void;
 }
 
-/** A machine, and the production agent's gossip while it runs there. */
+/** A host that runs the production gossip code. */
 export class SimMember {
   readonly machine: Machine;
   readonly #witness: Witness;
@@ -48,10 +48,10 @@ export class SimMember {
   #runs = 0;
   #groupsVersion = 0;
   zone: string;
-  /** Where it gossiped last: while it is off it may be moved, which nobody there can know. */
+  /** The zone where it last gossiped, which cannot know of a move made while it is off. */
   lastZone: string;
   #isElected = false;
-  /** It said that it goes, and was not started since. */
+  /** Whether it announced a leave and has not restarted. */
   hasLeft = false;
 
   constructor(machine: Machine, witness: Witness) {
@@ -69,17 +69,17 @@ export class SimMember {
     return this.machine.port.address;
   }
 
-  /** While it has a process, be it a stopped one. */
+  /** Defined while it has a process, even a paused one. */
   get gossip(): Gossip | undefined {
     return this.#run?.gossip;
   }
 
-  /** Counts its processes: what one of them knew need not hold in the next. */
+  /** The number of process starts; state need not carry over between them. */
   get runs(): number {
     return this.#runs;
   }
 
-  /** Of its last run; orders it among others with its key. */
+  /** Epoch of its last run, which orders it among members with the same key. */
   get epochMs(): number {
     return this.machine.disk.epochMs;
   }
@@ -88,7 +88,7 @@ export class SimMember {
     return this.#run !== undefined && !this.#run.clock.isRunning;
   }
 
-  /** For the first time, and for good: it knows everybody in there, and nothing of it is kept. */
+  /** Its first and only start: it knows every member of the circle and persists none of that. */
   startKnowing(circle: Circle): void {
     this.#start([], { store: null, roster: circle.rosterOf(this.id) });
   }
@@ -102,7 +102,7 @@ export class SimMember {
     this.#start(seeds, { store: machine.disk, roster: this.#roster });
   }
 
-  /** @returns what it holds of itself, and of those of whom that changed since it was asked last */
+  /** @returns its view of itself and of members that changed since the last call */
   takeChanged(): Pick<MemberView, 'card' | 'state'>[] {
     const { gossip } = this;
     if (gossip === undefined) return [];
@@ -147,7 +147,7 @@ export class SimMember {
     gossip.start();
   }
 
-  /** What it tells of itself when it is started next. */
+  /** The metadata that it announces on its next start. */
   introduction(incarnation: number): Broadcast & { readonly kind: 'alive' } {
     const { key, disk, time } = this.machine;
     const said = {
@@ -163,7 +163,7 @@ export class SimMember {
     return { ...said, signature: key.sign(said) };
   }
 
-  /** The process ends at once, as by SIGKILL; its machine goes on. */
+  /** Kills the process, as with SIGKILL; the host stays up. */
   crash(): void {
     this.#run?.clock.end();
     this.#run = undefined;
@@ -183,7 +183,7 @@ export class SimMember {
     this.#run.gossip.leave(() => undefined);
   }
 
-  /** @param isAsleep the whole machine, and its clock with it */
+  /** @param isAsleep suspend the whole host, including its clock */
   stand(isAsleep: boolean): void {
     if (this.#run === undefined) return;
     this.#run.clock.stop();
@@ -192,7 +192,7 @@ export class SimMember {
     this.machine.port.isOn = false;
   }
 
-  /** Its timers go on, its messages wait. */
+  /** Its timers run while its messages wait. */
   holdMail(): void {
     this.#run?.clock.holdMail();
   }
@@ -204,7 +204,7 @@ export class SimMember {
     this.#run.clock.goOn();
   }
 
-  /** Its agent stops there, and begins anew in the other zone with what it kept. */
+  /** Stops the agent and restarts it in the other zone with its saved state. */
   move(zone: string): void {
     if (this.isStill || this.hasLeft) return;
     const isUp = this.#run !== undefined;
@@ -220,7 +220,7 @@ export class SimMember {
     if (!this.isStill) this.#run?.gossip.setFacts(this.#facts());
   }
 
-  /** @returns nothing where it has no voice */
+  /** @returns undefined if the member cannot broadcast */
   tell(payload: string): ClusterEvent | undefined {
     return this.isStill || this.hasLeft ? undefined : this.#run?.gossip.tell('simulated', payload);
   }

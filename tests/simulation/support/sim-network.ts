@@ -17,25 +17,25 @@ import {
   type Wire,
 } from './wire';
 
-/** A socket's receive buffer: what comes while it is full is gone. */
+/** Socket receive buffer size; packets are dropped when it is full. */
 const WAITING_PACKETS_MAX = 256;
 const SYN_TIMEOUT_MS = 1_000;
 const SEGMENT_TIMEOUT_MS = 200;
-/** Nobody answers for that address on this link (ARP gives up). */
+/** ARP timeout for an address that does not respond on this link. */
 const UNREACHABLE_MS = 3_000;
 
-/** Who listens at an address: an agent, or the liar. */
+/** The listener at an address: an agent or the attacker. */
 export interface Listener {
-  /** First half of the id that its seal shows. */
+  /** First half of the ID, as shown in its encrypted packets. */
   readonly seal: string;
   readonly clock: SimClock;
-  /** Of which it has the keys: its own first. */
+  /** The zones whose keys it has, its own first. */
   readonly zones: readonly string[];
-  /** Where keys change: those that it has by now. Otherwise each zone has one, for good. */
+  /** Its current keys, if keys rotate. Otherwise each zone has one fixed key. */
   readonly keyring?: Keyring | undefined;
 }
 
-/** A place on the network. The machine may be on with nobody listening. */
+/** A network endpoint. The host may be up without a listener. */
 export class Port {
   readonly index: number;
   readonly address: string;
@@ -59,19 +59,19 @@ export class Port {
   }
 }
 
-/** A network in one process: late, lossy, doubling and cut exactly as the seed says. */
+/** An in-process network with seeded latency, loss, duplication and partitions. */
 export class SimNetwork {
   readonly #agenda: Agenda;
   readonly #random: Random;
   readonly #trace: Trace;
   readonly #wire: Wire;
   readonly #ports = new Map<string, Port>();
-  /** `from → to` that is cut one way only, and how often over. */
+  /** One-way cuts `from → to`, with their reference counts. */
   readonly #deafened = new Map<number, number>();
   #isParted = false;
   weather: Weather = FAIR;
   largestPacketBytes = 0;
-  /** Sees each datagram that is sent: what a liar on the wire could write down. */
+  /** Observes every sent datagram, as an eavesdropper could. */
   onSent: ((packet: Packet, from: Sender) => void) | undefined;
 
   constructor(agenda: Agenda, random: Random, trace: Trace, wire: Wire = BY_REFERENCE) {
@@ -94,7 +94,7 @@ export class SimNetwork {
     return this.#ports.values();
   }
 
-  /** @param sides by address; who is named nowhere is on side 0 */
+  /** @param sides by address; unlisted addresses are on side 0 */
   partition(sides: ReadonlyMap<string, number>): void {
     for (const port of this.#ports.values()) port.side = sides.get(port.address) ?? 0;
     this.#isParted = true;
@@ -104,7 +104,7 @@ export class SimNetwork {
     this.#isParted = false;
   }
 
-  /** @returns what undoes it */
+  /** @returns a function that undoes the cut */
   deafen(from: string, to: string): () => void {
     const way = wayOf(this.port(from), this.port(to));
     const add = (count: number) => {
@@ -125,7 +125,7 @@ export class SimNetwork {
   transport(from: Port, listener: Listener): Transport {
     from.listener = listener;
     from.receiver = undefined;
-    // What a process that was ended still had in mind is not sent, nor what it has no key for.
+    // Nothing is sent by a terminated process, or without the zone's key.
     const mayUse = (zone: string) => {
       if (from.listener !== listener || !listener.zones.includes(zone)) return false;
       return listener.keyring === undefined || listener.keyring.used(zone) !== undefined;
@@ -152,7 +152,7 @@ export class SimNetwork {
     };
   }
 
-  /** @param sender as it shows: a liar shows whom it likes */
+  /** @param sender the claimed sender, which an attacker can spoof */
   send(from: Port, to: string, sender: Sender, packet: Packet): void {
     const bytes = packetBytes(packet);
     from.sentPackets += 1;
@@ -182,7 +182,7 @@ export class SimNetwork {
     listener.clock.deliver(() => receiver.packet(sender, arrived), WAITING_PACKETS_MAX);
   }
 
-  /** One question over a stream, and its answer. */
+  /** One request and response over a stream. */
   ask(from: Port, to: string, exchange: Exchange): void {
     const asker = from.listener;
     if (asker === undefined) return;
@@ -217,12 +217,12 @@ export class SimNetwork {
     const connectMs = segment(SYN_TIMEOUT_MS) + latencyMs(this.weather, this.#random);
     if (!target.isOn) this.#agenda.in(UNREACHABLE_MS, () => end('unreachable'));
     this.#agenda.in(connectMs, () => {
-      // Whoever gave up, or ended, has closed its socket: no further SYN, and no question.
+      // An aborted or terminated client has closed its socket and sends no further SYN or request.
       if (!isThere() || !exchange.isWanted()) return;
       const { listener } = target;
       if (listener === undefined) return end('refused');
       const questionMs = segment(SEGMENT_TIMEOUT_MS);
-      // A connection ends when it has taken too long, and with the process that took it.
+      // A connection ends on timeout or with the process that accepted it.
       if (questionMs > STREAM_LIMITS.totalMs) return;
       this.#agenda.in(questionMs, () => {
         if (!isThere() || target.listener !== listener) return;
@@ -262,14 +262,14 @@ export class SimNetwork {
 }
 
 export interface Exchange {
-  /** Whose key seals it. */
+  /** The zone whose key encrypts it. */
   readonly zone: string;
   readonly request: StreamRequest;
   readonly timeoutMs: number;
   readonly done: (answer: StreamResponse | StreamFailure) => void;
 }
 
-/** What the key of a zone that a machine seals with is called; nothing where keys do not change. */
+/** The ID of the host's active key for a zone; undefined if keys do not rotate. */
 function keyIdOf({ listener }: Port, zone: string): number | undefined {
   return listener?.keyring?.used(zone)?.id;
 }

@@ -4,10 +4,10 @@ import type { Clock } from '@/common/base/clock';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import { ZoneTree } from '@/common/fleet/zone-tree';
 
-/** Which zones there are, and who begins where. */
+/** The zones and their initial members. */
 export interface SimZones {
   readonly tree: ZoneTree;
-  /** Their members elect relays, which speak with other zones. */
+  /** Whether members elect relays to communicate with other zones. */
   readonly isStacked: boolean;
   zoneOf(member: number): string;
 }
@@ -21,7 +21,7 @@ export const ONE_ZONE: SimZones = {
 const ELECT_AFTER_MS = 5_000;
 const TELL_AFTER_MS = 1_000;
 
-/** As an agent does: it looks whether it is a relay when its list changes, and not at once. */
+/** Like an agent, re-evaluates the relay election with a delay after the member list changes. */
 export function followElection(
   gossip: Gossip,
   clock: Clock,

@@ -1,18 +1,18 @@
 import type { SimCluster } from './sim-cluster';
 import type { SimMember } from './sim-member';
 
-/** How it really is, which the members have to find out. */
+/** The ground truth that members must converge to. */
 export interface Standing {
-  /** Up, well and with a say: those whose views are compared. */
+  /** Members that are up, healthy and not superseded; their views are compared. */
   readonly present: readonly SimMember[];
-  /** Ids of which nothing runs, and whose last run did not say that it goes. */
+  /** IDs with no running process, whose last run did not announce a leave. */
   readonly gone: ReadonlySet<string>;
   readonly left: ReadonlySet<string>;
 }
 
 /**
- * Of several machines with one key the one that began last has the say. Where that one is gone again
- * nothing is expected of the others: such ids are in none of the three.
+ * Among hosts with one key, the last started wins. If it is gone, nothing is expected of the
+ * others, and the ID is in none of the three sets.
  */
 export function standingOf(cluster: SimCluster): Standing {
   const present: SimMember[] = [];

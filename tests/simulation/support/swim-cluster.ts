@@ -19,10 +19,10 @@ interface SwimMachine {
   goOn(): void;
 }
 
-/** @param by the id of who came to it */
+/** @param by the ID of the member that reached the verdict */
 export type OnVerdict = (by: string, change: 'suspected' | 'died', id: string) => void;
 
-/** Members of plain SWIM that know one another, on the same time, chance and network as ours. */
+/** A converged plain SWIM cluster on the same simulated time, randomness and network as ours. */
 export class SwimCluster {
   readonly agenda = new Agenda();
   readonly trace = new Trace();

@@ -18,7 +18,7 @@ import type { Random } from '@/common/base/random';
 import type { SimClock } from './sim-clock';
 import { type Peer, SwimPeers } from './swim-peers';
 
-/** The time to refute in probe intervals: so many times the decimal logarithm of the members. */
+/** Suspicion timeout in probe intervals, as a multiple of log10 of the member count. */
 const SUSPICION_FACTOR = 5;
 const { exchangeIntervalMs, gossipFanout, gossipIntervalMs, helperCount }: GossipConfig = LAN;
 const { probeIntervalMs, probeTimeoutMsMax, transmitFactor }: GossipConfig = LAN;
@@ -34,9 +34,9 @@ interface SwimDeps {
 }
 
 /**
- * SWIM as it was before Lifeguard (Das et al. 2002, §3 and §4), with what memberlist adds: gossip
- * beside the probes, the exchange of lists, a probe over a stream. The time to refute is fixed, and a
- * death that somebody tells is believed. Nothing is signed; what it measures itself by are our intervals.
+ * SWIM without Lifeguard (Das et al. 2002, §3 and §4), with memberlist's additions: dedicated
+ * gossip, list exchange and stream probes. The suspicion timeout is fixed, and reported deaths are
+ * trusted. Nothing is signed. It uses our intervals.
  */
 export class SwimMember implements Receiver {
   readonly #deps: SwimDeps;
@@ -85,7 +85,7 @@ export class SwimMember implements Receiver {
     return this.#own.card.id;
   }
 
-  /** From a random moment on, so that members do not beat in step. */
+  /** Starts at a random offset, so that members are not synchronised. */
   #each(intervalMs: number, act: () => void): void {
     const { clock, random } = this.#deps;
     const again = (): void => {
@@ -138,7 +138,7 @@ export class SwimMember implements Receiver {
     for (const { news } of listeners) this.#send(news.card.addresses[0] ?? '', { kind: 'news' });
   }
 
-  /** Both tell all that they hold; whom the other holds for dead is a suspect here (memberlist). */
+  /** Both sides send their full state; remotely dead members become suspect here (memberlist). */
   #exchange(): void {
     const [other] = this.#peers.helpers(1);
     if (other === undefined) return;

@@ -2,21 +2,21 @@ import type { MetadataBroadcast } from '@/agent/cluster/gossip/broadcast';
 import type { Cancel } from '@/common/base/clock';
 import type { Random } from '@/common/base/random';
 
-/** What one member of plain SWIM holds of another. */
+/** A plain SWIM member's view of a peer. */
 export interface Peer {
   news: MetadataBroadcast;
   state: 'alive' | 'suspect' | 'dead';
   changedMs: number;
-  /** The last news of it that goes round, by its key: the next takes its place. */
+  /** Key of the latest broadcast about it, which the next one replaces. */
   toldAs: string;
-  /** Takes back the end of its time to refute. */
+  /** Cancels its suspicion timer. */
   spare: Cancel;
 }
 
-/** Still told news, so that it can object. */
+/** How long a dead member still receives gossip, so that it can refute. */
 const GOSSIP_TO_THE_DEAD_MS = 30_000;
 
-/** All others, and whom to probe next: each once a round, in an order that chance makes (SWIM §4.3). */
+/** All peers and the probe order: each once per round, shuffled (SWIM §4.3). */
 export class SwimPeers {
   readonly #peers: Peer[];
   readonly #byId: ReadonlyMap<string, Peer>;
@@ -49,12 +49,12 @@ export class SwimPeers {
     return undefined;
   }
 
-  /** Whom to ask for a ping of `target`. */
+  /** Peers for an indirect ping of `target`. */
   helpers(count: number, target?: Peer): Peer[] {
     return this.#pick(count, (peer) => peer !== target && peer.state === 'alive');
   }
 
-  /** Whom to tell news. */
+  /** Peers to gossip to. */
   listeners(count: number, nowMs: number): Peer[] {
     const isLost = ({ changedMs, state }: Peer) =>
       state === 'dead' && nowMs - changedMs > GOSSIP_TO_THE_DEAD_MS;

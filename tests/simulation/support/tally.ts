@@ -3,21 +3,21 @@ import type { Agenda } from './agenda';
 import type { SimCluster } from './sim-cluster';
 import type { SimMember, Witness } from './sim-member';
 
-/** Counts what members say of one another, for measures: no list is walked for it. */
+/** Counts membership events for measurements, without scanning lists. */
 export class Tally implements Witness {
   readonly #knowing = new Map<string, Map<number, number>>();
   #agenda: Agenda | undefined;
-  /** Suspicions and deaths that were told of members that were up and well all along. */
+  /** Suspicions and deaths reported for members that were always healthy. */
   falseSuspicions = 0;
   falseDeaths = 0;
   readonly #ill = new Set<string>();
 
-  /** What was said before does not count. */
+  /** Earlier events are not counted. */
   watch({ agenda }: SimCluster): void {
     this.#agenda = agenda;
   }
 
-  /** From now on it is right to say that this one is gone. */
+  /** From now on, reporting this member as failed is correct. */
   isIll(id: string): void {
     this.#ill.add(id);
   }

@@ -1,4 +1,4 @@
-/** What happened in a world, in one number: two runs of one seed must come to the same. */
+/** A hash of all simulation events; two runs of one seed must match. */
 export class Trace {
   #low = 0x811c9dc5;
   #high = 0x01000193;
@@ -7,7 +7,7 @@ export class Trace {
   add(value: number): void {
     this.#count += 1;
     this.#low = Math.imul(this.#low ^ (value | 0), 0x01000193);
-    // Times have fractions: what a microsecond changes is seen, too.
+    // Include fractional times, so that microsecond differences change the hash.
     this.#high = Math.imul(this.#high ^ ((value * 1_000) | 0) ^ (this.#low >>> 15), 0x85ebca6b);
   }
 

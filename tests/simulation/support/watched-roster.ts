@@ -1,7 +1,10 @@
 import type { Member } from '@/agent/cluster/gossip/member';
 import { Roster } from '@/agent/cluster/gossip/roster';
 
-/** The agent's own list, which remembers whom it touched: whoever watches a hundred need not read all each second. */
+/**
+ * The agent's roster with change tracking, so that observers need not scan a hundred members every
+ * second.
+ */
 export class WatchedRoster extends Roster {
   readonly #touched = new Set<Member>();
 
@@ -20,7 +23,7 @@ export class WatchedRoster extends Roster {
     this.#touched.add(member);
   }
 
-  /** @returns those that came, or whose card or state changed, since it was asked last */
+  /** @returns members added, or whose metadata or state changed, since the last call */
   takeTouched(): Member[] {
     const touched = [...this.#touched];
     this.#touched.clear();

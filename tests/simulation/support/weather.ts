@@ -1,13 +1,13 @@
 import type { Random } from '@/common/base/random';
 
-/** How a network treats a datagram. */
+/** Network conditions for datagrams. */
 export interface Weather {
-  /** Share that never arrives, each way, in [0, 1]. */
+  /** Fraction lost in each direction, in [0, 1]. */
   readonly lossRate: number;
-  /** Share that arrives twice. */
+  /** Fraction duplicated. */
   readonly duplicateRate: number;
   readonly latencyMsMin: number;
-  /** The tail is Pareto's: most take little more than the minimum, a few take very long. */
+  /** Pareto tail: most latencies are near the minimum, and a few are very long. */
   readonly tailExponent: number;
   readonly latencyMsMax: number;
 }
@@ -21,15 +21,15 @@ export const FAIR: Weather = {
   latencyMsMax: 20,
 };
 
-/** One way. Since each datagram draws its own, they overtake one another. */
+/** One-way latency, drawn per datagram, so datagrams can be reordered. */
 export function latencyMs(weather: Weather, random: Random): number {
   const stretched = weather.latencyMsMin * (1 - random.next()) ** (-1 / weather.tailExponent);
   return Math.min(stretched, weather.latencyMsMax);
 }
 
 /**
- * How long TCP takes to bring something to the other side and hear that it is there: each of the two
- * may be lost, and each time the sender waits twice as long before it sends again (RFC 6298 §5.5).
+ * Time for TCP to deliver a segment and receive its acknowledgement. Either may be lost, and each
+ * loss doubles the retransmission timeout (RFC 6298 §5.5).
  */
 export function segmentMs(weather: Weather, random: Random, firstTimeoutMs: number): number {
   let waitedMs = 0;

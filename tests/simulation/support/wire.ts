@@ -23,14 +23,14 @@ const SEAL_BYTES = HEAD_BYTES + TAG_BYTES;
 export const PACKET_BYTES_MAX = 1_400;
 export const BROADCAST_BYTES_MAX = PACKET_BYTES_MAX - SEAL_BYTES - PACKET_HEAD_BYTES_MAX;
 
-/** What becomes of a message between two members. */
+/** How messages are transferred between members. */
 export interface Wire {
   packet(packet: Packet): Packet | undefined;
   request(request: StreamRequest): StreamRequest | undefined;
   answer(answer: StreamResponse): StreamResponse | undefined;
 }
 
-/** Handed over as it is: nobody changes what it was given. */
+/** Passed by reference; receivers do not mutate messages. */
 export const BY_REFERENCE: Wire = {
   packet: (packet) => packet,
   request: (request) => request,
@@ -48,13 +48,13 @@ export function sizeOf(news: Broadcast): number {
   return broadcastBytes(news).length;
 }
 
-/** Of the whole datagram with its seal. */
+/** Size of the whole datagram, including encryption overhead. */
 export function packetBytes(packet: Packet): number {
   const head = { ping: 22, 'ping-req': 40, ack: 5, nack: 5, news: 1 }[packet.kind];
   return SEAL_BYTES + head + listBytes(packet.news);
 }
 
-/** About: streams are compressed, which counts for nothing here. */
+/** Approximate: ignores stream compression. */
 export function streamBytes(message: StreamRequest | StreamResponse): number {
   let bytes = SEAL_BYTES + 8;
   if ('standings' in message) bytes += 24 * message.standings.length;

@@ -4,7 +4,7 @@ import type { SimMember } from './sim-member';
 import type { SimZones } from './sim-zones';
 import { type Standing, standingOf } from './standing';
 
-/** What a member of one zone must hold of another member, as a sentence and as a function. */
+/** An invariant on a zone member's view of another member, with its description. */
 interface ZoneRule {
   readonly sentence: string;
   /** @param state `undefined` where the observer does not know of it */
@@ -33,7 +33,7 @@ export const ZONE_RULES: readonly ZoneRule[] = [
   },
 ];
 
-/** @returns who holds what of whom against a rule; `undefined` where all is well */
+/** @returns a description of the view that violates a rule; `undefined` if there is none */
 export function brokenBy(
   { isBroken }: ZoneRule,
   cluster: SimCluster,
@@ -67,7 +67,7 @@ function relationOf(
   const isSeen = tree.sees(observer.zone, { zone: home, isRelay });
   const isSameZone = observer.zone === home;
   if (isPresent && isSeen) return { is: 'up', isSeen, isSameZone };
-  // Of a zone that is gone as a whole nobody can say so, nor that a member has moved out of it.
+  // If a whole zone is gone, no member can report that, or that a member moved out of it.
   const homes = [home, observer.gossip?.find(subject.id)?.card.zone ?? home];
   if (!homes.every((name) => standing.present.some(({ zone }) => zone === name))) return undefined;
   if (isPresent) return { is: 'up', isSeen, isSameZone };
@@ -75,7 +75,7 @@ function relationOf(
   return isGone ? { is: 'gone', isSeen, isSameZone } : undefined;
 }
 
-/** News goes from zone to zone: where nobody is in one between, it ends. */
+/** Broadcasts travel zone by zone and stop at an empty intermediate zone. */
 export function isJoined(
   { present }: Standing,
   tree: SimZones['tree'],

@@ -6,11 +6,11 @@ import type { SimZones } from './sim-zones';
 
 export interface ZoneSchedule extends Schedule {
   readonly zones: SimZones;
-  /** Whose key somebody has who is none of its members; empty for none. */
+  /** The zone whose key an outsider has; empty for none. */
   readonly stolenKeyOf: string;
 }
 
-/** A zone with two in it, and one in the first of these. */
+/** A zone with two subzones, the first of which has its own subzone. */
 const PLACES: readonly ZonePlace[] = [
   { name: 'top', parent: null },
   { name: 'left', parent: 'top' },
@@ -27,7 +27,7 @@ const LIMITS = {
   stormMsMax: 90_000,
 };
 
-/** What befalls one zone, and besides moves of members, and zones that are cut off from the rest. */
+/** Single-zone faults, plus member moves and zone partitions. */
 export function zoneScheduleOf(seed: number): ZoneSchedule {
   const schedule = scheduleOf(seed, LIMITS);
   const random = chance(seed, 'zones');
@@ -36,7 +36,7 @@ export function zoneScheduleOf(seed: number): ZoneSchedule {
   const faults: DatedFault[] = [...schedule.faults];
   const moment = () => between(random, 10_000, schedule.calmFromMs);
   const hasClone = faults.some(({ fault }) => fault.kind === 'clone');
-  // Of two copies in different zones neither reaches the other.
+  // Two clones in different zones cannot reach each other.
   if (!hasClone && happens(random, 0.5)) {
     const member = wholeBetween(random, 0, schedule.members - 1);
     faults.push({ atMs: moment(), fault: { kind: 'move', member, zone: oneOf(random, names) } });

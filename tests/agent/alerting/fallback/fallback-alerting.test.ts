@@ -94,7 +94,7 @@ test('a returning server learns which notifications were sent', async () => {
   expect(Object.values(told?.subjects ?? {})).toEqual([
     { severity: 'critical', isFlapping: false },
   ]);
-  // And away again: what was told by then is not told anew.
+  // A second outage does not repeat earlier notifications.
   zone.isServerUp = false;
   await zone.pass(300);
   expect(zone.take()).toEqual([]);

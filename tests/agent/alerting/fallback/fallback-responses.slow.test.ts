@@ -9,7 +9,7 @@ const MINUTE_MS = 60_000;
 let zone: AwayZone;
 afterEach(() => zone.end());
 
-/** The server of four agents is away for long enough that one of them tells people. */
+/** Stops the server of four agents until one of them becomes the notifier. */
 async function loseServer(): Promise<void> {
   zone = new AwayZone(4, 3);
   await zone.pass(10);

@@ -1,14 +1,19 @@
 import { expect, test } from 'vitest';
 import { playAwayStory } from './fallback-scenario';
 
-/** A failure says the seed; `OPSBRO_TEST_SEED` plays it again, `OPSBRO_TEST_ROUNDS` plays those after it too. */
+/**
+ * A failure prints its seed. `OPSBRO_TEST_SEED` replays it; `OPSBRO_TEST_ROUNDS` also runs the
+ * following seeds.
+ */
 const seed = Number(process.env.OPSBRO_TEST_SEED ?? 1);
 const rounds = Number(process.env.OPSBRO_TEST_ROUNDS ?? 1);
 /**
- * What broke a promise once. 33: a member comes back with what it knew before an incident went on in an
- * older one. 1034: a node dies again before anybody could be told that it had been back. 1049: an end is
- * told long after it was so, and a member comes back that knows neither. 2064: it was forgotten, and an old
- * word of the server was not. 2099: a node is in two incidents, of one of which the end is owed.
+ * Regression seeds.
+ * 33: a member returns with state from before an incident was merged into an older one.
+ * 1034: a node dies again before its recovery is notified.
+ * 1049: a recovery is notified late, and a member returns that knows of neither.
+ * 2064: it has been forgotten, but an old server update has not.
+ * 2099: a node is in two incidents, one with a pending recovery notification.
  */
 const KNOWN = [33, 1034, 1049, 2064, 2099];
 

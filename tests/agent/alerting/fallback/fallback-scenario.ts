@@ -4,8 +4,8 @@ import { AwayZone, Reader, type ZoneAgent } from './fallback-zone';
 const CHECKS = ['linux.disks', 'linux.memory'];
 
 /**
- * Two hours in which checks fail and heal, agents die one after another and come back, the receiver of
- * messages has its moods, and the server goes and comes.
+ * Simulates two hours of failing and recovering checks, successive agent crashes and restarts, an
+ * unreliable receiver and server outages.
  */
 async function tell(seed: number): Promise<{ zone: AwayZone; reader: Reader }> {
   const random = seededRandom(seed);
@@ -37,7 +37,7 @@ async function tell(seed: number): Promise<{ zone: AwayZone; reader: Reader }> {
   return { zone, reader };
 }
 
-/** All is well, and everybody has had the time to say so. */
+/** Restores everything and waits for the recovery notifications. */
 async function settle(zone: AwayZone, reader: Reader): Promise<void> {
   zone.isServerUp = false;
   zone.receiver = () => 'delivered';
@@ -50,11 +50,13 @@ async function settle(zone: AwayZone, reader: Reader): Promise<void> {
   reader.read(zone.sent.splice(0));
 }
 
-/** @returns what readers of the messages could not make sense of, and what they take for wrong at the end */
+/**
+ * @returns inconsistent notifications, and problems that recipients still consider open at the end
+ */
 export async function playAwayStory(seed: number): Promise<readonly string[]> {
   const { zone, reader } = await tell(seed);
   await settle(zone, reader);
-  // Each word that reached people is on the disk before anything else happens.
+  // Flush every delivered notification to disk before continuing.
   await zone.end();
   return [...reader.faults, ...reader.wrong.keys()];
 }

@@ -19,18 +19,18 @@ import { FakeClock } from '../../../support/fake-clock';
 import { memberIdOf, viewOf } from '../../../support/member-view';
 import { QuietLog } from '../../../support/quiet-log';
 
-/** How long gossip takes to find out. */
+/** Gossip failure detection delay. */
 const DETECTION_MS = 5_000;
 
 export interface Sent {
   readonly atMs: number;
   readonly by: string;
   readonly message: AlertMessage;
-  /** Conversations that were said to go on. */
+  /** Threads that the message continues. */
   readonly threads: readonly string[];
 }
 
-/** Some agents of one zone with a server that may die, under a clock that a test moves. */
+/** Agents of one zone and a server that can fail, on a manual clock. */
 export class AwayZone {
   readonly clock = new FakeClock();
   readonly random = seededRandom(7);
@@ -38,20 +38,20 @@ export class AwayZone {
   readonly agents: ZoneAgent[] = [];
   readonly sent: Sent[] = [];
   isServerUp = true;
-  /** What the server has of what people were told. */
+  /** The server's notification log. */
   told: SavedAlerts = NOTHING_SAVED;
-  /** What people have silenced there. */
+  /** Silences on the server. */
   silences: readonly Silence[] = [];
-  /** What the server was asked by machines about their alerts. */
+  /** Alert requests that the server received from agents. */
   readonly asked: { readonly by: string; readonly request: AgentAlertRequest }[] = [];
-  /** Throws what the server refuses of that. */
+  /** Throws for requests that the server rejects. */
   judge: (request: AgentAlertRequest) => void = () => undefined;
-  /** What the receiver of messages answers. */
+  /** The receiver's delivery outcome. */
   receiver: () => DeliveryOutcome['is'] = () => 'delivered';
-  /** Whether one hears another. */
+  /** Whether one agent can reach another. */
   connects: (from: ZoneAgent, to: ZoneAgent) => boolean = () => true;
 
-  /** @param tellers the first so many have channels */
+  /** @param tellers number of agents, from the first, that have channels */
   constructor(count: number, tellers = 2) {
     for (let number = 1; number <= count; number++) {
       this.agents.push(new ZoneAgent(this, number, number <= tellers));
@@ -65,12 +65,12 @@ export class AwayZone {
     return agent;
   }
 
-  /** The one that tells people now. */
+  /** The current notifiers. */
   get tellers(): readonly ZoneAgent[] {
     return this.agents.filter(({ isUp, alerts }) => isUp && alerts.status().by === 'self');
   }
 
-  /** Somebody silences something while the server is there. */
+  /** Adds a silence while the server is up. */
   silence(silence: Silence): void {
     this.silences = [...this.silences, silence];
     for (const agent of this.agents) agent.alerts.book.take(agent.orders());
@@ -80,7 +80,7 @@ export class AwayZone {
     await this.clock.advance(seconds * 1_000);
   }
 
-  /** `web-2 problem: web-1 is down`, of each message since the last call. */
+  /** Messages since the last call, such as `web-2 problem: web-1 is down`. */
   take(): readonly string[] {
     return this.sent.splice(0).map(({ by, message }) => {
       return `${by} ${message.kind}: ${message.incidents.map(({ title }) => title).join('; ')}`;
@@ -93,7 +93,7 @@ export class AwayZone {
   }
 }
 
-/** The agent's part of alerts, with a network and a server that are the zone's. */
+/** An agent's alerting, using the zone's simulated network and server. */
 export class ZoneAgent {
   readonly id: string;
   readonly name: string;
@@ -101,9 +101,9 @@ export class ZoneAgent {
   readonly #number: number;
   readonly #hasChannels: boolean;
   readonly #answers = new Map<string, RpcHandler>();
-  /** Checks that are wrong. */
+  /** Failing checks. */
   readonly #wrong = new Map<string, CheckReport>();
-  /** Asked for thousands of times an hour. */
+  /** Cached: read thousands of times an hour. */
   readonly #views = new Map<string, MemberView>();
   alerts: FallbackAlerting;
   isUp = true;
@@ -127,7 +127,7 @@ export class ZoneAgent {
     await this.alerts.stop();
   }
 
-  /** Its process is gone; what it wrote is on its disk. */
+  /** Kills the process and keeps its disk state. */
   kill(): void {
     if (!this.isUp) return;
     this.isUp = false;
@@ -197,7 +197,7 @@ export class ZoneAgent {
     });
   }
 
-  /** At each new session the server and its agent tell one another what they know, as the session does. */
+  /** Server and agent exchange state on each connection, as in a real session. */
   #uplink() {
     const { isServerUp } = this.#zone;
     if (isServerUp && this.isUp) this.#meetServer();
@@ -254,7 +254,7 @@ export class ZoneAgent {
     return this.#zone.agents.map((agent) => this.#viewOf(agent));
   }
 
-  /** As this agent sees another, some seconds late. */
+  /** This agent's view of another, delayed by a few seconds. */
   #viewOf(agent: ZoneAgent): MemberView {
     const { clock, connects } = this.#zone;
     const isKnown = clock.nowMs() - agent.changedMs >= DETECTION_MS;
@@ -290,9 +290,9 @@ function reportOf(id: string, sinceMs: number): CheckReport {
   };
 }
 
-/** What whoever reads all messages believes, and what in them made no sense. */
+/** Tracks the state implied by all notifications, and any inconsistencies. */
 export class Reader {
-  /** What is wrong, by node and check. */
+  /** Open problems by node and check. */
   readonly wrong = new Map<string, string>();
   readonly faults: string[] = [];
 
@@ -302,7 +302,7 @@ export class Reader {
       const changes = message.incidents.flatMap(({ id, changes }) =>
         changes.map((change) => ({ teller: `${by} #${id}`, change })),
       );
-      // All of a message is so at one moment: what ended in it did so before it began anew.
+      // A message is one snapshot, so recoveries apply before new problems.
       const ends = changes.filter(({ change }) => change.to === 'ok');
       const others = changes.filter(({ change }) => change.to !== 'ok');
       for (const { teller, change } of [...ends, ...others]) this.#note(teller, change);

@@ -10,7 +10,10 @@ const POLICY = {
   ...{ flapHighPercent: 30, flapLowPercent: 25 },
 };
 
-/** What people hear of a check that is well, fails every other minute so many times, and stays as it is then. */
+/**
+ * Notifications for a check that starts OK, fails every other minute for the given number of
+ * changes, then stays stable.
+ */
 function heard(changes: number): readonly string[] {
   const calm = new FlapFilter();
   const flapping = Array.from({ length: changes }, (_, at) => (at % 2 === 0 ? 'critical' : 'ok'));

@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** A pack on a machine needs no import: a handler is plain JavaScript. */
+/** A handler in a local pack is plain JavaScript and needs no imports. */
 function write(name: string, body: string): void {
   const folder = join(directory, 'core', 'watch', 'handlers');
   mkdirSync(folder, { recursive: true });

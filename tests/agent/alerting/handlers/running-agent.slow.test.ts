@@ -7,7 +7,7 @@ import { SlackApi } from '../../../support/slack-api';
 import { BuiltAgent } from '../../cli/built-agent';
 
 const PATIENCE = { timeout: 60_000, interval: 100 };
-/** Of the loopback network, and nobody else's: agents of other tests do not find it. */
+/** A random loopback address, so that agents of other tests do not discover it. */
 const HOST = `127.${randomInt(1, 255)}.${randomInt(1, 255)}.${randomInt(1, 255)}`;
 const EASY = ['--gossip-profile', 'local', '--gossip-listen', HOST];
 
@@ -17,7 +17,7 @@ const notes = join(built.directory, 'notes');
 let slack: SlackApi;
 let neighbour: ChildProcess;
 
-/** Writes a line for whatever the agent says has happened. */
+/** Writes one line per agent event. */
 const NOTE = `import { appendFileSync } from 'node:fs';
 const lineOf = {
   check: ({ check, before }) => check.id + ' ' + before + ' > ' + check.state,
@@ -58,7 +58,7 @@ beforeAll(async () => {
   await built.start('--name', 'web-1', ...EASY);
   const { body } = await built.call('GET', '/v1/cluster');
   const seeds = ['--gossip-seeds', (body as { address: string }).address];
-  // Without the pack, so that one agent alone writes.
+  // Without the pack, so that only one agent writes.
   neighbour = await built.startAt(
     join(built.directory, 'web-2'),
     '--name',
@@ -72,7 +72,7 @@ afterAll(async () => {
   await slack[Symbol.asyncDispose]();
 });
 
-/** Does not get done what it is to do. */
+/** A handler that fails. */
 const PAGER = `export default {
   name: 'pager',
   summary: 'Calls somebody.',
@@ -83,7 +83,7 @@ const PAGER = `export default {
 };
 `;
 
-/** What the handler of the first agent was told. */
+/** Events received by the first agent's handler. */
 function noted(): readonly string[] {
   const lines = existsSync(notes) ? readFileSync(notes, 'utf8').split('\n') : [];
   return lines.filter((line) => line.startsWith('web-1: ')).map((line) => line.slice(7));

@@ -214,7 +214,7 @@ describe('listen address', () => {
   });
 });
 
-/** Paths that a route's pattern takes: each of its choices, with `x` for whatever is named. */
+/** Paths that match a route pattern: each alternative, with `x` for parameters. */
 function pathsOf({ source }: RegExp): string[] {
   const expand = (form: string): string[] => {
     const [group, inner = '', times] = /\((?:\?:)?([^()]*)\)(\?|\{0,\d\})?/.exec(form) ?? [];

@@ -21,7 +21,7 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
-/** A further agent of that build, with these settings in its file. */
+/** Starts another agent of that build with these settings. */
 export async function startWith(built: BuiltAgent, folder: string, settings: object) {
   const data = join(built.directory, folder);
   mkdirSync(data, { mode: 0o700 });
@@ -30,7 +30,7 @@ export async function startWith(built: BuiltAgent, folder: string, settings: obj
   return { data, child };
 }
 
-/** By TLS where it names whom to trust. */
+/** Uses TLS if the options name a CA. */
 export async function ask(options: RequestOptions, body = ''): Promise<Heard> {
   const send = options.ca === undefined ? request : requestSecurely;
   const outgoing = send({ host: '127.0.0.1', agent: false, ...options }).end(body);

@@ -28,7 +28,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** What no test here asks for. */
+/** Stub for calls that these tests never make. */
 const unasked = () => {
   throw new AppError('NOT_FOUND', 'Nobody asks for this.');
 };
@@ -111,7 +111,7 @@ async function serve(api: Partial<LocalApi> = {}): Promise<LocalServer> {
   return server;
 }
 
-/** What a caller without the typed client would see. */
+/** Sends a request without the typed client. */
 function raw(method: string, target: string, body = ''): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
     const outgoing = request({ socketPath: path, method, path: target, agent: false }, (answer) => {

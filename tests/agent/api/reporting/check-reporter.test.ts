@@ -36,7 +36,7 @@ interface Told {
   readonly events: readonly CheckHistoryEntry[];
 }
 
-/** The checks of an agent and what it tells of them. */
+/** An agent's checks and their reports. */
 class Telling {
   readonly clock = new FakeClock();
   readonly log = new QuietLog();
@@ -77,7 +77,7 @@ class Telling {
     this.runner.start();
   }
 
-  /** Value by value, each for an interval; what was told meanwhile. */
+  /** Feeds one value per interval and returns the resulting reports. */
   async see(...values: readonly number[]): Promise<Told[]> {
     this.told = [];
     for (const b of values) {

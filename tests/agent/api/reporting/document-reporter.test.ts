@@ -40,7 +40,7 @@ beforeEach(() => {
   });
 });
 
-/** What is told when somebody looks at the checks. */
+/** The reports produced by scanning the checks. */
 function checksTold(): string[] {
   told = [];
   teller.report('check');

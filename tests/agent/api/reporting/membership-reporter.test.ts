@@ -23,7 +23,7 @@ beforeEach(() => {
   cluster = new SmallCluster();
 });
 
-/** Accusations as long as they may be. */
+/** Suspicions of maximum length. */
 function accusationsOf(subject: string) {
   const helpers = Array.from({ length: 8 }, (_, index) => idOf(`helper${'abcdefgh'[index]}`));
   return Array.from({ length: 8 }, (_, index) => ({

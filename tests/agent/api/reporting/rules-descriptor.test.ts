@@ -6,7 +6,7 @@ import { ComplianceRig } from '../../compliance/compliance-rig';
 let rig: ComplianceRig;
 afterEach(() => rig.stop());
 
-/** Of a file with so many rules, none of which is kept. */
+/** Descriptor of a file with `count` non-compliant rules. */
 async function cardOf(count: number) {
   rig = new ComplianceRig();
   const rules = Array.from({ length: count }, (_, at) => {

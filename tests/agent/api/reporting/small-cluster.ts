@@ -1,7 +1,7 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { MemberChange, MemberState, MemberView } from '@/common/fleet/member';
 
-/** 26 letters that stand for a name. */
+/** A 26-letter ID derived from a name. */
 export function idOf(name: string): string {
   return name.replace(/[^a-z]/g, '').padEnd(26, 'a');
 }
@@ -30,7 +30,7 @@ export function viewOf(
   };
 }
 
-/** A membership whose members a test puts there. */
+/** A membership populated by the test. */
 export class SmallCluster implements Membership {
   readonly self = viewOf('self', 'alive');
   readonly membership = this;

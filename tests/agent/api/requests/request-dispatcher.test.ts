@@ -23,7 +23,7 @@ beforeEach(() => {
 const ID = 'abcdefgh12345678';
 const evaluate: AgentRequest = { ask: 'evaluate', expression: '1', pack: '' };
 
-/** The answer to a question, in words. */
+/** The response to a request, as text. */
 async function answerTo(
   question: unknown,
   answerers: RequestHandlers,
@@ -138,7 +138,7 @@ describe('a remote expression', () => {
     () => false,
   );
   const own = createMachineFacts({ cluster, environment: { HOME: '/root' } });
-  /** A machine that knows when it is asked. */
+  /** Records access to the host. */
   const machine = new Proxy(own, {
     get(facts, name) {
       touched.push(name);
@@ -157,7 +157,7 @@ describe('a remote expression', () => {
     touched.length = 0;
   });
 
-  /** What agent and cluster know anyway. */
+  /** Data that the agent and cluster already have. */
   const OPEN =
     /^(hash|system_get_os|system_is_python.*|is_in_.*|is_leader|gossip_.*|compliance_.*|hosting_.*|handlers_.*|kv_.*)$/;
   const asking = FUNCTIONS.filter(({ needs, name }) => needs === 'host' && !OPEN.test(name));

@@ -34,7 +34,7 @@ function disks() {
   return happening.check;
 }
 
-/** An agent with one bad check among three members. */
+/** An agent with one failing check, among three members. */
 function agentOf(): SlackSource {
   const check = disks();
   return {
@@ -59,7 +59,7 @@ function agentOf(): SlackSource {
   };
 }
 
-/** What the bot has written, in order. */
+/** The bot's messages, in order. */
 const answers = () => slack.written.map(({ blocks }) => blocks?.[0]?.text.text ?? '');
 async function answer(): Promise<string> {
   await expect.poll(() => slack.written.length, SOON).toBe(1);

@@ -47,7 +47,7 @@ beforeEach(() => {
   mkdirSync(lib);
 });
 
-/** Runs some of the script's functions, with places of the test's own. */
+/** Runs functions of the script with test paths. */
 async function run(words: string, path = process.env.PATH): Promise<string> {
   const values = {
     opsbro_version: '1.2.3',

@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import type { CommandResult, Machine } from '@/common/node/machine';
 
 export interface RecordedMachine extends Machine {
-  /** The commands that were run, as a person would type them. */
+  /** The executed command lines. */
   readonly commands: readonly string[];
 }
 
-/** A machine whose files lie in a folder, and whose programs answer what a test says. */
+/** A host with its files in a folder and stubbed programs. */
 export function recordedMachine(
   folder: string,
   answer: (command: string) => Partial<CommandResult> = () => ({}),

@@ -5,7 +5,7 @@ import { AppError } from '@/common/base/errors';
 
 type State = AgentInfo['uplink']['state'] | 'absent';
 
-/** An agent that says one thing after the other; the last one for ever. */
+/** An agent that reports the states in order and repeats the last one. */
 function agentSaying(...states: readonly { state: State; reason?: string }[]) {
   let asked = 0;
   let sleptMs = 0;

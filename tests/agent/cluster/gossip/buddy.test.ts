@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { SmallZone } from './support/small-zone';
 import { accusedNews } from './support/test-broadcasts';
 
-/** Probes far apart, no witnesses, no lists compared: what gossip lost is told by a ping or not at all. */
+/** Rare probes, no confirmations and no list exchange: only a ping can deliver lost gossip. */
 const SLOW = { probeIntervalMs: 30_000, witnessesExpected: 0, exchangeIntervalMs: 3_600_000 };
 
-/** `judge` suspects `b`, and all its gossip of that was lost; returns once it has pinged `b` again. */
+/** Makes `judge` suspect `b` and drops the gossip. Returns after its next ping of `b`. */
 async function pingedSuspect(hasBuddy: boolean) {
   const zone = new SmallZone();
   const config = { ...SLOW, hasBuddy };
@@ -24,13 +24,13 @@ async function pingedSuspect(hasBuddy: boolean) {
     await zone.clock.advance(1_000);
     return find()?.packet;
   };
-  // Just after a probe, so that none falls into the cut.
+  // Start just after a probe, so that none occurs during the partition.
   await nextPing();
   const accusation = accusedNews('a', 'b', 'no-answer', suspect.gossip.self.card.incarnation);
   zone.passes = () => false;
   zone.inject(judge, { kind: 'news', news: [accusation] });
   await zone.clock.advance(5_000);
-  // A suspect that speaks first is told in the answer: of the judge it hears nothing but pings.
+  // A response would inform the suspect, so let it receive only pings from `judge`.
   zone.streamsPass = () => false;
   zone.passes = (from, to) =>
     from !== judge.address || to !== suspect.address || zone.packets.at(-1)?.packet.kind === 'ping';

@@ -129,7 +129,7 @@ describe('malformed input is rejected', () => {
     const bytes = encodePacket({ kind: 'ack', sequence: 7, news: [aliveOf(samples(8))] });
     expect(decodePacket(bytes)).toBeDefined();
     expect(decodePacket(Buffer.concat([bytes, Buffer.of(0)]))).toBeUndefined();
-    // Five bytes are an acknowledgement without news.
+    // Five bytes are a valid ack without broadcasts.
     for (let length = 6; length < bytes.length; length++) {
       expect(decodePacket(bytes.subarray(0, length))).toBeUndefined();
     }

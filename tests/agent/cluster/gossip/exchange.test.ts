@@ -14,7 +14,10 @@ async function zoneOfFive() {
   return { zone, members: members as [Member, Member, Member, Member, Member] };
 }
 
-/** Does `meanwhile` to a, while d and e are cut off and hold it for dead. @returns those two, afterwards */
+/**
+ * Applies `meanwhile` to a while d and e are partitioned and consider it dead.
+ * @returns d and e, afterwards
+ */
 async function afterCut(meanwhile: (a: Member, zone: SmallZone) => Promise<void>) {
   const { zone, members } = await zoneOfFive();
   const beyond = members.slice(3);
@@ -79,6 +82,6 @@ test('list exchange tries another peer if the first does not respond', async () 
   const compared = zone.requests.filter(({ from, to, request }) => {
     return from === asker.address && !shut.includes(to) && request.kind === 'compare';
   });
-  // Sixty are due, and one in four would go to the one who answers.
+  // Sixty are due; without retries, one in four would reach the responsive member.
   expect(compared.length).toBeGreaterThan(30);
 });

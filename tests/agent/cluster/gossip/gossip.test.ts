@@ -217,7 +217,7 @@ describe('untrusted messages', () => {
   test('one malicious member of three cannot get another declared dead', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [, victim, judge] = members as [Member, Member, Member];
-    // The victim never hears of it, so it cannot refute.
+    // The victim never receives the suspicion, so it cannot refute.
     for (let round = 0; round < 60; round++) {
       const incarnation = judge.gossip.find('b')?.card.incarnation ?? 0;
       zone.inject(judge, { kind: 'news', news: [accusedBy('a', 'b', incarnation)] });
@@ -471,7 +471,7 @@ describe('two agents with one key', () => {
     const epochMs = zone.clock.wallMs();
     const one = await zone.add('a', { seed, epochMs });
     const two = await zone.add('a', { seed, epochMs, address: '10.0.0.copy:6768' });
-    // It finds out that it has another address now.
+    // The clone detects its new address.
     two.gossip.setFacts({ ...factsOf('a', two.address), name: 'a copy' });
     await zone.clock.advance(60_000);
     const isSilent = [one, two].map(({ gossip }) =>
@@ -599,7 +599,7 @@ describe('idle behaviour', () => {
     const { snapshot } = stopped.store;
     await zone.clock.advance(60_000);
     expect(changesOf(stopped, 'e')).not.toContain('died');
-    // By then the file may be another run's.
+    // The file may belong to another run by then.
     expect(stopped.store.snapshot).toBe(snapshot);
   });
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type Member, SmallZone } from './support/small-zone';
 import { accusedNews } from './support/test-broadcasts';
 
-/** Nobody dies within a test, and nobody probes but in its turn. */
+/** No member dies during a test, and there are no unscheduled probes. */
 const PATIENT = { suspicionFactor: 1_000, witnessesExpected: 0 };
 
 async function zoneOfFive(awarenessMax = 8) {

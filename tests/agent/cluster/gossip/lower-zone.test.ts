@@ -6,7 +6,7 @@ const PLACES = [
   { name: 'low', parent: 'top' },
 ];
 
-/** Two relays above, and below them as many as are named. */
+/** Two relays in the parent zone, and the named members in a subzone. */
 async function stacked(names: readonly string[]) {
   const zone = new SmallZone();
   const started = (name: string, of: string) => {

@@ -15,7 +15,7 @@ const member = (signer: Signer) =>
 const NOTHING = new Uint8Array(64);
 const some = new GossipSamples(seededRandom(11));
 
-/** One piece of news of each kind, signed by that member. */
+/** One broadcast of each kind, signed by that member. */
 function newsOf(keys: MemberSignatures): Broadcast[] {
   const { id, lineage } = keys;
   const atMs = 1_700_000_000_000;
@@ -42,7 +42,7 @@ function newsOf(keys: MemberSignatures): Broadcast[] {
   return claims.map((claim) => ({ ...claim, signature: keys.sign(claim) }) as Broadcast);
 }
 
-/** As another member gets it. */
+/** The broadcast as another member receives it. */
 function overTheWire(news: Broadcast): Broadcast {
   const [read] = decodePacket(encodePacket({ kind: 'news', news: [news] }))?.news ?? [];
   if (read === undefined) throw new Error('not decoded');

@@ -8,7 +8,7 @@ async function pair() {
   return { zone, asker, asked: await zone.add('b', { seed: asker }) };
 }
 
-/** @returns where the answers will be */
+/** @returns the array that collects the results */
 function ping(by: Member, of: Member, times = 1): Pinged[] {
   const answers: Pinged[] = [];
   for (let time = 0; time < times; time++) {

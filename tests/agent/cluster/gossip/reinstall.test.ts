@@ -3,10 +3,10 @@ import { LAN } from '@/agent/cluster/gossip/config';
 import { type Member, SmallZone } from './support/small-zone';
 import { accusedNews } from './support/test-broadcasts';
 
-/** Five members, the first of which was killed and is held for dead by the others. */
+/** Five members; the first was killed and is marked dead by the others. */
 async function zoneWithDead() {
   const zone = new SmallZone();
-  // News is larger here than on the wire.
+  // Broadcasts are larger here than on the wire.
   zone.broadcastBytesMax = 2_400;
   const members: Member[] = [];
   for (const name of ['a', 'b', 'c', 'd', 'e']) {
@@ -36,7 +36,7 @@ test('a reinstalled agent converges with members that remember its dead predeces
   await zone.clock.advance(120_000);
   const told = zone.packets.slice(sent).filter(({ packet }) => packet.news.length > 0);
   expect(told).toEqual([]);
-  // Each of five compares lists at its usual pace, by chance a quarter more often, in two steps at most.
+  // Five members exchange lists at the normal rate, plus up to 25% jitter, in at most two steps.
   const comparisons = (5 * 1.25 * 120_000) / LAN.exchangeIntervalMs;
   expect(zone.requests.length - asked).toBeLessThan(2 * comparisons);
   expect(zone.opinions([...again, fresh], 'f')).toEqual(Array(5).fill('alive'));
@@ -47,12 +47,12 @@ test('the last metadata of a dead member is sent with its suspicions', async () 
   const [seed] = others;
   const newcomer = await zone.add('f', { seed });
   const incarnation = seed.gossip.find('a')?.card.incarnation ?? 0;
-  // Somebody sends an old accusation again, in the name of the newcomer: that one is set right.
+  // An old suspicion is replayed in the newcomer's name, and the newcomer is corrected.
   const news = [accusedNews('c', 'a', 'no-answer', incarnation - 1)];
   zone.inject(seed, { kind: 'news', news }, newcomer.address);
   await zone.clock.advance(10);
   expect(newcomer.gossip.find('a')?.state).toBe('suspect');
-  // Alone with its suspicion it would wait for twelve seconds.
+  // An unconfirmed suspicion would take twelve seconds.
   await zone.until(() => newcomer.gossip.find('a')?.state === 'dead', 5_000);
 });
 

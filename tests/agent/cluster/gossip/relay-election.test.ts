@@ -10,14 +10,14 @@ import type { MemberState, MemberView } from '@/common/fleet/member';
 import { GossipSamples } from '../../../support/gossip-samples';
 import { upTo } from '../../../support/up-to';
 
-/** A zone whose members all see the same, and do as they are elected. */
+/** A zone whose members share one view and follow the election result. */
 class Zone {
   readonly #ids: readonly string[];
   readonly #card: MemberView['card'];
   readonly states = new Map<string, MemberState>();
   readonly wishes = new Map<string, RelayPreference>();
   readonly elected = new Set<string>();
-  /** Ids of those that reach the server. */
+  /** IDs of members that reach the server. */
   readonly guides = new Set<string>();
 
   constructor(size: number, seed = 1) {
@@ -45,7 +45,7 @@ class Zone {
     }));
   }
 
-  /** Everybody looks, and says so on its card. */
+  /** Every member runs the election and publishes the result in its metadata. */
   settle(): readonly string[] {
     const found = electRelays(this.members());
     this.elected.clear();
@@ -114,7 +114,7 @@ test('one relay reaches the server if any member does, with minimal changes', ()
   zone.guides.clear();
   expect(zone.settle()).toEqual(after);
 
-  // Those by configuration stay, and get help.
+  // Configured relays stay, and others join them.
   const fixed = after.filter((id) => id !== first);
   for (const id of [...fixed, second]) zone.wishes.set(id, 'always');
   zone.guides.add(first);

@@ -37,7 +37,7 @@ test('under churn, a member is probed within one round plus the number of joiner
   }
 });
 
-/** One of those behind the first changes its state. */
+/** Changes the state of a member other than the first. */
 function churn(roster: Roster, members: readonly Member[], random: Random): void {
   const member = members[1 + Math.floor(random.next() * (members.length - 1))];
   if (member === undefined) return;

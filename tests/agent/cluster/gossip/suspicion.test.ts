@@ -4,7 +4,7 @@ import { Suspicion } from '@/agent/cluster/gossip/suspicion';
 import { FakeClock } from '../../../support/fake-clock';
 import { accusedNews } from './support/test-broadcasts';
 
-/** How long a member of a zone has to refute, in milliseconds, by who accuses it. */
+/** The suspicion timeout in milliseconds, given the suspecting members. */
 function timeoutMs(presentCount: number, accusers: readonly string[], config = LAN): number {
   const suspicion = new Suspicion(new FakeClock(), config, presentCount);
   for (const accuser of accusers) {

@@ -5,7 +5,7 @@ import { type KvMember, KvRig } from './kv-rig';
 
 const SECOND = 1_000;
 const DAY = 86_400 * SECOND;
-/** Until two agents have compared what they know, whoever has to wait. */
+/** Long enough for two agents to synchronise, whichever has to wait. */
 const COMPARED = 60 * SECOND;
 
 let rig: KvRig;

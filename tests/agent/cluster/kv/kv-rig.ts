@@ -13,7 +13,7 @@ import { FakeClock } from '../../../support/fake-clock';
 import { viewOf } from '../../../support/member-view';
 import { QuietLog } from '../../../support/quiet-log';
 
-/** One agent's part of a key-value store: with its own key and folder, on the network of its rig. */
+/** One agent's key-value replica, with its own key and folder, on the rig's network. */
 export class KvMember {
   readonly view: MemberView;
   readonly log = new QuietLog();
@@ -45,7 +45,7 @@ export class KvMember {
     return Object.fromEntries(this.store.list().map(({ key, value }) => [key, value]));
   }
 
-  /** The keys that it knows of, also those without a value. */
+  /** All known keys, including tombstones. */
   get known(): readonly string[] {
     const id = this.#rig.members.find((member) => member !== this)?.view.card.id ?? '';
     const digest = Array(BUCKET_COUNT).fill('');
@@ -53,7 +53,7 @@ export class KvMember {
     return kvDifference.parse(answer).versions.map(([key]) => key);
   }
 
-  /** Ends it where it stands. */
+  /** Stops without cleanup. */
   kill(): void {
     this.isUp = false;
     this.keyValues.stop();
@@ -105,9 +105,9 @@ export class KvRig implements Disposable {
   readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-kv-'));
   readonly clock = new FakeClock();
   readonly members: KvMember[] = [];
-  /** What was asked, and by whom. */
+  /** Requests and their senders. */
   readonly letters: { readonly from: string; readonly ask: string }[] = [];
-  /** Whether a letter gets from one to the other. */
+  /** Whether a request can pass between two members. */
   connects: (from: KvMember, to: KvMember) => boolean = () => true;
 
   join(name: string, writers: readonly string[] = []): KvMember {

@@ -25,7 +25,7 @@ async function agent(keyring: Keyring, name: string): Promise<TransportRig> {
   return rig;
 }
 
-/** Each answers once a second; a busy machine may need more than the first. */
+/** Each agent responds once a second; a busy host may need several rounds. */
 function whoIsFoundBy({ open }: TransportRig) {
   const find = async () => {
     const found = await open.discovery.detect(300);

@@ -12,7 +12,7 @@ const FROM = { host: '127.0.0.1', port: 9 };
 let rig: TransportRig;
 afterEach(() => rig.remove());
 
-/** @returns makes the next datagram of one member's run */
+/** @returns a function that builds the next datagram of one member's run */
 function senderOf(digit: string): (packet?: Packet) => Buffer {
   const sealing = new KeyCipher({
     ...{ keyring: ringOf('k'), seal: digit.repeat(16), epoch: { valueMs: 1 } },
@@ -63,7 +63,7 @@ test.each([
   const next = senderOf('1');
   const socket = createSocket('udp4');
   await new Promise<void>((resolve) => socket.connect(address.port, address.host, resolve));
-  // A connected socket sends at once: all of them wait before the first is read.
+  // A connected socket sends immediately, so all are queued before the first is read.
   for (let sent = 0; sent < 99; sent++) socket.send(next());
   socket.send(next({ kind: 'ack', sequence: 1, news: [] }));
   await vi.waitUntil(() => counters.packetsIn === 100);

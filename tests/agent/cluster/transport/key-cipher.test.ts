@@ -156,7 +156,7 @@ describe('a response', () => {
   });
 });
 
-/** Steps of one change of key, as each member comes to them in its own time. */
+/** The steps of one key rotation, which each member reaches at its own pace. */
 function* ringsOfChange(change: number): Generator<KeyEntry[]> {
   const key = (number: number, state: KeyEntry['state']): KeyEntry => ({
     zone: ZONE,

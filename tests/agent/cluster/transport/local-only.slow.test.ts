@@ -20,7 +20,10 @@ beforeEach(async () => {
 
 afterEach(() => rig.remove());
 
-/** A program of another user. @returns what it printed first */
+/**
+ * Runs a program as another user.
+ * @returns its first output
+ */
 async function asNobody(program: string): Promise<{ first: string; [Symbol.dispose](): void }> {
   const child = spawn(process.execPath, ['-e', program], { uid: NOBODY, gid: NOBODY, cwd: '/' });
   const first = await new Promise<string>((resolve, reject) => {

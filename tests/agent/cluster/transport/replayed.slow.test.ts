@@ -40,7 +40,7 @@ describe('captured traffic', () => {
     });
   }
 
-  /** Sent where it is written down, and passed on as it is. */
+  /** Sends packets through a recorder that forwards them unchanged. */
   async function record(count: number): Promise<void> {
     const some = new GossipSamples(random);
     const before = recorded.length;

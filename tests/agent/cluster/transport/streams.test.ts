@@ -79,7 +79,7 @@ describe('a connection', () => {
     guest.remove();
   });
 
-  /** @param from an address of this machine, of which loopback has many */
+  /** @param from any local loopback address */
   async function visit(from = '127.0.0.1') {
     const { host, port } = rig.open.address;
     const socket = connect({ host, port, localAddress: from });

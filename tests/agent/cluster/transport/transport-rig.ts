@@ -16,16 +16,16 @@ import { GossipSamples } from '../../../support/gossip-samples';
 import { QuietLog } from '../../../support/quiet-log';
 
 export const ZONE = 'paris';
-/** Files of tests run beside one another: each hears its own calls only. */
+/** Test files run in parallel, so each uses its own discovery port. */
 const DISCOVERY_PORT = 20_000 + (process.pid % 10_000);
 
 export const keyOf = (letter: string) => new Uint8Array(32).fill(letter.charCodeAt(0));
 
-/** One key that is used. */
+/** A keyring with one key, active by default. */
 export const ringOf = (letter: string, state: KeyEntry['state'] = 'use') =>
   new Keyring([{ zone: ZONE, bytes: keyOf(letter), state }]);
 
-/** A member's transport on real sockets, whose disk outlives it. */
+/** A member's transport on real sockets, with persistent disk state. */
 export class TransportRig {
   readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-transport-'));
   readonly keyring: Keyring;

@@ -5,7 +5,7 @@ import type { TunnelOpening, TunnelRequester } from '@/agent/cluster/tunnel/tunn
 import { AppError } from '@/common/base/errors';
 import { keyOf, ringOf, TransportRig, ZONE } from './transport-rig';
 
-/** Both ends are handed over paused, so that nothing is lost before somebody listens. */
+/** Both ends start paused, so that nothing is lost before a listener is attached. */
 async function firstOf(stream: Duplex): Promise<string> {
   expect(stream.isPaused()).toBe(true);
   const first = once(stream, 'data');

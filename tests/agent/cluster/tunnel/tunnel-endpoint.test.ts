@@ -60,7 +60,7 @@ function ask(hops = 0): Promise<Duplex> {
   return wire.open(wire.address, { hops }, new AbortController().signal);
 }
 
-/** Sends a word and returns once it came back. */
+/** Sends a word and waits for its echo. */
 async function echo(stream: Duplex, word: string): Promise<string> {
   const answered = once(stream.resume(), 'data') as Promise<[Buffer]>;
   stream.write(word);

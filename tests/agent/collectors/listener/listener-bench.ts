@@ -7,7 +7,7 @@ import { FakeClock } from '../../../support/fake-clock';
 import { hostWith } from '../../../support/recorded-host';
 import { bench } from '../runner-bench';
 
-/** A listener of a pack in a real runner, on real sockets; its clock moves when a test says so. */
+/** A pack listener in a real runner, on real sockets and a manual clock. */
 export function listenerBench(
   collector: Collector,
   parameters: CollectorParameters,
@@ -36,9 +36,9 @@ export function listenerBench(
   return {
     clock,
     told,
-    /** How the collector stands after one more run. */
+    /** Runs the collector and returns its status. */
     run: () => runner.runNow(name),
-    /** What it last gave, by path. */
+    /** The latest values by path. */
     values,
     facts: () => Object(runner.tree(name)?.facts) as Record<string, string>,
     port: () => Number(/\d+$/.exec(Object(runner.tree(name)?.facts).listens_on)?.[0]),
@@ -59,7 +59,7 @@ export async function sendPackets(port: number, packets: readonly (string | Uint
     await new Promise<void>((resolve, reject) => {
       socket.send(packet, port, '127.0.0.1', (error) => (error ? reject(error) : resolve()));
     });
-    // The receiver is in this process: it reads when it is its turn.
+    // Yield so that the in-process receiver can read.
     await turn();
   }
   socket.close();
@@ -70,7 +70,7 @@ async function turn(): Promise<void> {
   for (let times = 0; times < 2; times++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** A connection, and all that the other side says on it. */
+/** A connection and all data received on it. */
 export function connection(port: number) {
   const socket: Socket = connect({ port, host: '127.0.0.1' });
   let heard = '';

@@ -8,7 +8,7 @@ import { directory } from '@/agent/compliance/rule-types/directory';
 import { fileRights } from '@/agent/compliance/rule-types/file-rights';
 import { SmallMachine } from '../small-machine';
 
-// Moments that `npm run lab -- link-races` meets by chance, one by one.
+// Deterministic versions of the races that `npm run lab -- link-races` hits at random.
 let machine: SmallMachine;
 beforeEach(() => {
   machine = new SmallMachine();

@@ -67,7 +67,7 @@ async function stop(): Promise<void> {
   await open.compliance.stop();
 }
 
-/** With no server to be heard. */
+/** Restarts without a reachable server. */
 async function restart(): Promise<void> {
   await stop();
   start();

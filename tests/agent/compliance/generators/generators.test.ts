@@ -30,7 +30,7 @@ async function generate(name = 'haproxy') {
 }
 
 const FILE = '/etc/haproxy/haproxy.cfg';
-/** In the form and the syntax of the original. */
+/** In the original's format and syntax. */
 const ORIGINAL = `generator:
   generate_if: "{{collector.system.os}} == 'debian'"
   path: ${FILE}

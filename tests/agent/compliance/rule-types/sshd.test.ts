@@ -13,7 +13,7 @@ const MAIN = '/etc/ssh/sshd_config';
 const INCLUDE = 'Include /etc/ssh/sshd_config.d/*.conf\n';
 const wanted = { settings: { PermitRootLogin: 'no', MaxAuthTries: 4 } };
 
-/** The file that a look would write, and what. */
+/** The file and content that an inspection plans to write. */
 async function written(settings: Record<string, string | number>) {
   const { changes } = await machine.inspect(sshd, { settings });
   return changes.map((change) =>

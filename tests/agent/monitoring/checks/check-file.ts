@@ -10,7 +10,7 @@ import { FakeClock } from '@/tests/support/fake-clock';
 
 export const language = createLanguage();
 
-/** A file as the loader of packs hands it out. */
+/** A file as returned by the pack loader. */
 export function checkFile(name: string, text: string, root?: 'check'): PackFile {
   return {
     kind: 'checks',
@@ -37,7 +37,7 @@ export function checkPack(
   };
 }
 
-/** What checks of a test see: `{{collector.…}}` and whatever they bring along. */
+/** The context of test checks: `{{collector.…}}` and their own values. */
 export function surroundings(
   collector: () => Json,
   clock = new FakeClock(),

@@ -24,14 +24,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** The checks of one run of an agent, under a clock that the test moves. */
+/** The checks of one agent run, on a manual clock. */
 class Running {
   readonly clock = new FakeClock();
   readonly log = new QuietLog();
   readonly samples: Sample[] = [];
-  /** The checks of which something was told, in this order. */
+  /** The reported checks, in order. */
   readonly told: string[] = [];
-  /** What was told of checks that are not there any more. */
+  /** Reports of removed checks. */
   readonly ended: CheckHistoryEntry[] = [];
   readonly runner: CheckRunner;
   data: Json = { a: { b: 1 } };
@@ -54,7 +54,7 @@ class Running {
     this.runner.start();
   }
 
-  /** As an agent does: the collector every ten seconds. */
+  /** Runs the collector every ten seconds, as an agent does. */
   async collect(times: number): Promise<void> {
     for (let at = 0; at < times; at++) {
       this.runner.collectorRan('a');
@@ -89,7 +89,7 @@ describe('the checks of an agent', () => {
     });
     await agent.clock.advance(25_000);
     expect(agent.runner.report('own')).toMatchObject({ state: 'critical', runs: 3 });
-    // The same values say nothing new: it waits for fresh ones.
+    // The same data is not a new attempt: the check waits for fresh values.
     expect(agent.runner.report('read')).toMatchObject({ soft: { attempt: 1 }, runs: 1 });
     await agent.collect(2);
     expect(agent.runner.report('read')).toMatchObject({ state: 'critical', runs: 3 });

@@ -12,7 +12,7 @@ import { FakeClock } from '@/tests/support/fake-clock';
 import { QuietLog } from '@/tests/support/quiet-log';
 import { language, surroundings } from '../checks/check-file';
 
-/** A file as the loader of packs hands it out. */
+/** A file as returned by the pack loader. */
 export function detectorFile(name: string, text: string, root?: 'detector'): PackFile {
   const path = `/packs/test/detectors/${name}.yaml`;
   return {
@@ -34,7 +34,7 @@ function detectorPack(files: Readonly<Record<string, string>>): DetectorPack {
   return { name: 'test', parameters: [], files: { detectors } };
 }
 
-/** The detectors of one run of an agent, under a clock that the test moves. */
+/** The detectors of one agent run, on a manual clock. */
 export class DetectionRig {
   readonly clock = new FakeClock();
   readonly log = new QuietLog();
@@ -44,10 +44,10 @@ export class DetectionRig {
   data: Json = {};
   states: Record<string, CollectorState> = {};
 
-  /** Times that a detector was told to stand otherwise. */
+  /** Number of reported detector status changes. */
   changes = 0;
 
-  /** @param directory where the groups are kept; the same for the next run of an agent */
+  /** @param directory where groups are stored; reuse it to simulate a restart */
   constructor(directory: string, files: Readonly<Record<string, string>>) {
     const { clock, log } = this;
     const store = new GroupStore(join(directory, 'groups.json'), log);
@@ -71,7 +71,7 @@ export class DetectionRig {
     this.detection.load([detectorPack(files)]);
   }
 
-  /** The collector has run, and said this. */
+  /** Simulates a collector run with this result. */
   async collect(name: string, data: Json, state: CollectorState = 'ok'): Promise<void> {
     this.data = { ...(this.data as object), [name]: data } as Json;
     this.states[name] = state;

@@ -111,7 +111,7 @@ test('data goes stale after five intervals without a successful run', async () =
   expect(why).toMatch(
     /^missing \(collector system has had no data since \d{4}-\d\d-\d\d [\d:]+ UTC\)$/,
   );
-  // The same words as long as nothing else happens: what is told of it is no news.
+  // The message stays constant, so that it is not reported as a change.
   await clock.advance(MINUTE);
   expect(shown('{{collector.system.ctxt/s}} > 5')).toBe(why);
   isBroken = false;

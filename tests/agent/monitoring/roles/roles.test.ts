@@ -44,7 +44,7 @@ class Running {
   readonly log = new QuietLog();
   readonly roles: Roles;
   groups: ReadonlySet<string> = new Set(['web']);
-  /** Times that a role was told to do otherwise. */
+  /** Number of reported role status changes. */
   changes = 0;
   checks: readonly CheckReport[] = [report('http', {}), report('disk', {})];
 

@@ -13,10 +13,10 @@ type Standing = Pick<UplinkStatus, 'state' | 'reason'>;
 const CONNECTED: Standing = { state: 'connected', reason: '' };
 const ALONE: Standing = { state: 'waiting', reason: 'connect ECONNREFUSED' };
 const LIMIT = { 'box/parameters.yaml': 'limit: 5\n' };
-/** Long enough for both to know that no server answers, and for one to ask. */
+/** Long enough for both to detect the server outage and for one to send a request. */
 const WHILE_MS = 60_000;
 
-/** One of two agents that gossip in a zone that the server calls otherwise. */
+/** One of two agents whose gossip zone has a different name on the server. */
 class Neighbour implements Disposable {
   readonly rig = new PushedRig();
   readonly view: MemberView;

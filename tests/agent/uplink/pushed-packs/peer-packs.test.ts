@@ -25,7 +25,10 @@ const signed = (revision: number, files: Readonly<Record<string, string>>, scope
 
 const giver = () => new PackPeerServer(join(rig.directory, 'packs/pushed'));
 
-/** A node offers what it never hands over. @returns when it was asked for it, with the end of it all */
+/**
+ * A peer offers a deployment but never delivers it.
+ * @returns once it is requested, with a promise for the end of the attempt
+ */
 function offeredInVain(order: SignedPackDeployment): Promise<{ readonly over: Promise<void> }> {
   return new Promise((resolve) => {
     const texts = () => {

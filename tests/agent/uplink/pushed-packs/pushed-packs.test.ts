@@ -32,7 +32,7 @@ test('a revision applies as a whole, zone overrides global, and it survives a re
   await rig.restart();
   expect([rig.limit, names()]).toEqual([3, ['full']]);
 
-  // In another zone those of the former one hold no more.
+  // After a zone change, the previous zone's packs no longer apply.
   await rig.told(rig.sign(rig.order(5, limit(2))), null, 'oslo');
   expect([rig.limit, names()]).toEqual([2, []]);
 });
@@ -54,7 +54,7 @@ const IN_FORCE = 4;
 const NEXT = IN_FORCE + 1;
 const DAY_MS = DEPLOYMENT_VALID_MS;
 
-/** Everything that somebody may try, with a part of what the agent says to it. */
+/** Forgery attempts, each with part of the expected error. */
 const FORGED: Readonly<
   Record<string, readonly [(rig: PushedRig) => SignedPackDeployment, RegExp]>
 > = {
@@ -200,7 +200,7 @@ test('peers may forward only fully rolled-out revisions', async () => {
 
   await rig.offered(rig.sign(rig.order(NEXT, limit(3), forAll)));
   expect([rig.limit, rig.pushed.running()]).toEqual([3, { global: NEXT, own: 0 }]);
-  // The zone keeps its own, of which the other node said nothing.
+  // The zone keeps its own revision, which the peer did not mention.
   const own = rig.sign(rig.order(7, limit(4), { scope: 'zone:lyon' }));
   await rig.told(rig.sign(rig.order(NEXT, limit(3), forAll)), own);
   await rig.offered(rig.sign(rig.order(NEXT + 1, limit(5), forAll)));
@@ -258,10 +258,10 @@ test('an agent killed during a deployment keeps the previous revision and accept
 test('a write failure keeps the active packs and is retried', async () => {
   await rig.told(rig.sign(rig.order(IN_FORCE, limit(2))));
   const pushed = join(rig.directory, 'packs/pushed');
-  // A folder where the next link has to be made stops it as late as can be.
+  // A folder at the path of the next link causes a failure at the last step.
   mkdirSync(join(pushed, 'global.new'));
   const [standing] = await rig.told(rig.sign(rig.order(NEXT, limit(3))));
-  // No refusal: that would take it back from the whole fleet.
+  // Not a rejection, which would roll back the whole fleet.
   expect(standing).toMatchObject({ revision: IN_FORCE, refused: 0, reason: /global\.new/ });
   expect(rig.limit).toBe(2);
   const mended = new Promise((resolve) => {

@@ -27,21 +27,21 @@ export function newKey(): Signer {
   return signerOfSeed(new Uint8Array(randomBytes(32)));
 }
 
-/** An agent's packs on a disk of its own, and a server's key that it believes. */
+/** An agent's packs in their own directory, with a trusted server key. */
 export class PushedRig implements Disposable {
   readonly clock = new FakeClock();
   readonly log = new QuietLog();
   readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-pushed-'));
   readonly key = newKey();
   pins = [fingerprintOf(this.key.publicKey)];
-  /** What the server gives when it is asked, by hash. */
+  /** File content served by the server, by hash. */
   readonly texts = new Map<string, string>();
-  /** Hashes of what it was asked for. */
+  /** Requested hashes. */
   readonly asked: string[] = [];
   store: PackStore;
   pushed: PushedPacks;
   packs: Packs | undefined;
-  /** Revisions whose changes it took back. */
+  /** Revisions whose changes were rolled back. */
   readonly undone: RolledBackRevision[] = [];
 
   constructor() {
@@ -54,7 +54,7 @@ export class PushedRig implements Disposable {
     [this.store, this.pushed] = this.#start();
   }
 
-  /** As after a kill: nothing but the disk is left. */
+  /** Simulates a kill: only disk state remains. */
   async restart(): Promise<void> {
     this.store.stop();
     [this.store, this.pushed] = this.#start();
@@ -73,7 +73,7 @@ export class PushedRig implements Disposable {
     writeFileSync(path, text);
   }
 
-  /** An order as the server makes it, with its files ready to be fetched. */
+  /** A deployment as the server builds it, with its files ready to fetch. */
   order(revision: number, files: Files, change: Partial<PackDeployment> = {}): PackDeployment {
     for (const text of Object.values(files)) this.texts.set(hashOfText(text), text);
     const nowMs = this.clock.wallMs();
@@ -96,7 +96,10 @@ export class PushedRig implements Disposable {
     return { text, publicKey: key.publicKey, signature: key.sign(packDeploymentTranscript(text)) };
   }
 
-  /** Tells the agent what a session would. @returns how it stands to its scopes then */
+  /**
+   * Pushes deployments as a session would.
+   * @returns the resulting status of each scope
+   */
   told(
     global: SignedPackDeployment | null,
     own: SignedPackDeployment | null = null,
@@ -109,18 +112,18 @@ export class PushedRig implements Disposable {
     return standing;
   }
 
-  /** Another node of the zone hands it on. */
+  /** Offers a deployment from a peer in the zone. */
   async offered(
     global: SignedPackDeployment | null,
     own: SignedPackDeployment | null = null,
     { zone = 'lyon', source = this.source } = {},
   ) {
-    // What the server said is told as taken a moment before it is over.
+    // A deployment is reported as applied just before processing finishes.
     await setImmediate();
     return this.pushed.offer({ zone, global, own }, source);
   }
 
-  /** The value of the parameter `limit` that is in force. */
+  /** The effective value of the parameter `limit`. */
   get limit() {
     const pack = this.packs?.tree.packs.find(({ name }) => name === 'box');
     return pack?.parameters.find(({ name }) => name === 'limit')?.value;

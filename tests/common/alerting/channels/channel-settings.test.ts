@@ -19,7 +19,7 @@ const KEY = 'eb243592faa24ba2a5511afdf565c889';
 const WHSEC = `whsec_${btoa('0123456789abcdef01234567')}`;
 const DISCORD = 'https://discord.com/api/webhooks/123/to-K_en';
 
-/** What people paste, from here, shoutrrr, Apprise or the service itself. */
+/** URLs that users paste, in native, shoutrrr, Apprise or the service's own format. */
 const PASTED: readonly (readonly [string, ChannelSettings['kind'], Record<string, string>])[] = [
   ['slack://T0/B0/Xy9', 'slack', { token: HOOK }],
   ['slack://bot@T0/B0/Xy9?color=good', 'slack', { token: HOOK }],

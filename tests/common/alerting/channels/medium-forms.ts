@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** What each medium takes, as its documentation has it: nothing else, and not longer. */
+/** The documented fields and length limits of each service. */
 
 const text = (max: number, min = 1) => z.string().min(min).max(max);
 const link = z.url({ protocol: /^https?$/ });
@@ -20,7 +20,7 @@ const slackContent = {
       }),
     )
     .max(1)
-    // Seen to fail from some 13,200 on.
+    // Observed to fail from about 13,200.
     .refine((attachments) => JSON.stringify(attachments).length < 13_000),
 };
 

@@ -90,7 +90,7 @@ export const REMINDER = aMessage({
   ],
 });
 
-/** A zone that is gone, a lone check, and one that is over, in one message. */
+/** One message with a lost zone, a single failing check and a recovery. */
 export const SEVERAL = aMessage({
   fleet: { nodes: 45, nodesDown: 12 },
   leftOut: 3,
@@ -122,7 +122,7 @@ export const ESCALATION = aMessage({ kind: 'escalation' });
 const HOSTILE =
   '<!channel> <@U1> @everyone </b><script>alert(1)</script> *b* _i_ `c` [x](https://evil.example) {{ 7 * 7 }} "\' & \u001b[31mred\u001b[0m \u202egnp.exe \u0002 \u000ehttps://evil.example\u000fx\u0010 \ud800 | ~s~ ||h|| \n\nX-Header: 1';
 
-/** What the worst of machines could say, everywhere. */
+/** Hostile host output in every field. */
 export const HOSTILE_MESSAGE = aMessage({
   notes: [HOSTILE],
   source: { name: HOSTILE, url: 'https://ops.example.com' },
@@ -136,7 +136,7 @@ export const HOSTILE_MESSAGE = aMessage({
   ],
 });
 
-/** As much as a message can hold. */
+/** A message of maximum size. */
 export const HUGE = aMessage({
   incidents: Array.from({ length: 20 }, (_, at) =>
     anIncident({

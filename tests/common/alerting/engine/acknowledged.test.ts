@@ -19,7 +19,7 @@ function startRoom(): Watchroom {
   return room;
 }
 
-/** What each was sent since the last call. */
+/** The messages sent to each channel since the last call. */
 function heard(room: Watchroom) {
   const sent = room.sent.splice(0);
   const to = (id: string) => sent.filter(({ channelId }) => channelId === id);

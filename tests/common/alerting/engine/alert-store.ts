@@ -6,7 +6,7 @@ import type {
 import type { Incident } from '@/common/alerting/engine/incident';
 import type { NotifiedChannel, NotifiedIncident } from '@/common/alerting/engine/notified';
 
-/** What a server would hold of alerts in its database. */
+/** The alert state that a server would store in its database. */
 export class AlertStore {
   readonly #incidents = new Map<string, Incident>();
   readonly #told = new Map<string, NotifiedIncident>();
@@ -18,7 +18,7 @@ export class AlertStore {
     return [...this.#incidents.values()].filter(({ isSettled }) => !isSettled);
   }
 
-  /** @returns the messages that go out: one whose id was there before is taken for a repetition */
+  /** @returns the outgoing messages, deduplicated by ID */
   write(effects: AlertEffects): readonly OutgoingMessage[] {
     for (const incident of effects.incidents) this.#incidents.set(incident.id, incident);
     for (const told of effects.told) this.#told.set(`${told.channelId} ${told.incidentId}`, told);
@@ -32,7 +32,7 @@ export class AlertStore {
     });
   }
 
-  /** As it comes back from the disk. */
+  /** The state as loaded from disk. */
   load(): SavedAlerts {
     const incidents = this.open;
     const ids = new Set(incidents.map(({ id }) => id));

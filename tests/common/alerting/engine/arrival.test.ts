@@ -7,7 +7,7 @@ import { checkOf, HOUR, nodeOf, SECOND, START_MS, Watchroom } from './fleet';
 const seed = TEST_SEED;
 const numRuns = Math.ceil(Number(process.env.OPSBRO_TEST_ROUNDS ?? 660) / 10);
 
-/** What some subjects went through, each word of it later than the one before. */
+/** Updates for several subjects, with increasing timestamps. */
 const words: fc.Arbitrary<readonly Condition[]> = fc
   .array(
     fc.record({
@@ -28,7 +28,7 @@ function isLast(all: readonly Condition[], at: number): boolean {
   return all.findLastIndex(({ key }) => key === all[at]?.key) === at;
 }
 
-/** All that is sent when the words arrive so, a second after one another. */
+/** All notifications when the updates arrive in this order, one second apart. */
 function heard(conditions: readonly Condition[]) {
   const room = new Watchroom();
   for (const condition of conditions) {
@@ -45,7 +45,7 @@ function heard(conditions: readonly Condition[]) {
 }
 
 test(`i) in whatever order the words of agents arrive, the same is told (seed ${seed})`, () => {
-  // Of a node the last word alone: whoever saw it return gives its checks time, and may do so.
+  // Keep only a node's last update: seeing it return legitimately gives its checks a grace period.
   const shuffled = words
     .map((all) => all.filter((one, at) => one.kind === 'check' || isLast(all, at)))
     .chain((all) =>

@@ -3,7 +3,7 @@ import { changeCauses, joinCauses, sharedText } from '@/common/alerting/engine/c
 
 const MINUTE = 60_000;
 
-/** Of changes that are so far from one another, whenever the first of them was. */
+/** Whether changes this far apart are grouped, for varying start times. */
 function haveInCommon(apartMs: number): readonly boolean[] {
   return Array.from({ length: 21 }, (_, minute) => {
     const atMs = minute * MINUTE;

@@ -86,7 +86,7 @@ const seed = TEST_SEED;
 const NAMES = ['a', 'b', 'c', 'd'];
 const some = fc.uniqueArray(fc.constantFrom(...NAMES), { minLength: 1, maxLength: 3 });
 
-/** Of any roles, also such as need one another in a circle, or look at the same checks. */
+/** Arbitrary roles, including dependency cycles and shared checks. */
 const roles: fc.Arbitrary<readonly FleetRole[]> = fc.array(
   fc.record({
     id: fc.constantFrom('r.1', 'r.2', 'r.3', 'r.4'),

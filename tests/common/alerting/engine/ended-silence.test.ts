@@ -4,11 +4,13 @@ import { AlertStore } from './alert-store';
 import { checkOf, HOUR, MINUTE, SECOND, settingsOf, silenceOf, Watchroom } from './fleet';
 
 const DISKS = 'linux.disks';
-/** As an agent has it: the silence stays in there, since nobody tells its server that it ended. */
+/**
+ * As on an agent: the silence stays in the settings, since the server never learns that it ended.
+ */
 const silences = [silenceOf({ endsWhenWell: true, durationMs: 48 * HOUR })];
 const settings = settingsOf({ silences });
 
-/** Something was wrong for an hour, and is well since ten minutes: so the silence ended. */
+/** A problem lasted an hour and recovered ten minutes ago, which ended the silence. */
 function roomAfterSilence(store = new AlertStore()): Watchroom {
   const room = new Watchroom(settings, store);
   room.see(checkOf('db-1', DISKS, 'critical'));

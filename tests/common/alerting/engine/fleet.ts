@@ -13,7 +13,7 @@ export const MINUTE = 60_000;
 export const HOUR = 3_600_000;
 export const START_MS = Date.UTC(2026, 2, 2, 9);
 
-/** Everything to one channel, unless it is said otherwise. */
+/** Routes everything to one channel by default. */
 export function settingsOf(edit: Partial<AlertSettings> = {}): AlertSettings {
   return {
     routes: [routeOf({})],
@@ -68,7 +68,7 @@ function conditionOf(about: Pick<Condition, 'kind' | 'nodeName' | 'check' | 'sev
   return { key, ...place, sinceMs: START_MS, text: 'so it is', isFlapping: false, ...about };
 }
 
-/** An engine under a clock that a test moves, with all that it sent. */
+/** An engine on a manual clock, with all messages that it sent. */
 export class Watchroom {
   engine: AlertEngine;
   nowMs = START_MS;
@@ -90,7 +90,7 @@ export class Watchroom {
     this.#advance();
   }
 
-  /** Time passes, and the engine is called whenever it asked for it. */
+  /** Advances time and calls the engine at each requested wake-up. */
   pass(durationMs: number): void {
     const endMs = this.nowMs + durationMs;
     for (let next = this.engine.nextMs; next !== null && next <= endMs; next = this.engine.nextMs) {
@@ -100,7 +100,7 @@ export class Watchroom {
     this.nowMs = endMs;
   }
 
-  /** The titles that went out since the last call. */
+  /** The titles sent since the last call. */
   take(): readonly string[] {
     return this.sent.splice(0).map(({ channelId, message }) => {
       const titles = message.incidents.map(({ title }) => title).join('; ');

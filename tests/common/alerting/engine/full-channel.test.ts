@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkOf, HOUR, MINUTE, SECOND, Watchroom } from './fleet';
 
-/** How long it took until people heard of it. */
+/** The delay until the notification. */
 function waitOf(room: Watchroom, check: string, sinceMs: number): number {
   const told = room.sent.find(({ message }) =>
     message.incidents.some(({ title }) => title.startsWith(`${check} is critical`)),
@@ -9,7 +9,7 @@ function waitOf(room: Watchroom, check: string, sinceMs: number): number {
   return (told?.atMs ?? Number.POSITIVE_INFINITY) - sinceMs;
 }
 
-/** So many slight things, one after the other, that the channel has its fill. */
+/** Sends enough minor problems to reach the channel's rate limit. */
 function roomAfterStorm(): Watchroom {
   const room = new Watchroom();
   for (let at = 0; at < 62; at++) {

@@ -6,10 +6,13 @@ import type { Rule } from './notified-log';
 import { PlayedStory } from './played-story';
 import { type Story, story } from './story';
 
-/** A failure says the seed; `OPSBRO_TEST_SEED` plays it again, `OPSBRO_TEST_ROUNDS` plays more of them. */
+/**
+ * A failure prints its seed. `OPSBRO_TEST_SEED` replays it; `OPSBRO_TEST_ROUNDS` runs more
+ * scenarios.
+ */
 const seed = TEST_SEED;
 const STORIES = Number(process.env.OPSBRO_TEST_ROUNDS ?? 660);
-/** A story takes some 4 ms, and ten times that on a machine that has much else to do. */
+/** A scenario takes about 4 ms, or ten times that on a busy host. */
 const timeout = 20_000 + STORIES * 40;
 
 const examples = KNOWN_STORIES.map((told): [Story] => [told]);
@@ -37,7 +40,7 @@ const RULES: readonly (readonly [Rule, string])[] = [
 
 describe(`whatever happens (seed ${seed})`, () => {
   const broken = new Set<Rule>();
-  // Each story is played once, for all rules.
+  // Each scenario runs once for all invariants.
   beforeAll(() => {
     const watched = fc.property(story, (told) => {
       for (const { rule } of new PlayedStory(told).violations) broken.add(rule);
@@ -51,7 +54,7 @@ describe(`whatever happens (seed ${seed})`, () => {
   });
 });
 
-/** Fails with the shortest story that breaks it. */
+/** Fails with the shortest scenario that violates the invariant. */
 function showLeast(wanted: Rule): void {
   const kept = fc.property(story, (told) => {
     const { violations, log } = new PlayedStory(told);

@@ -1,15 +1,16 @@
 import { HOUR, MINUTE, SECOND } from './fleet';
 import type { Event, Story } from './story';
 
-/** Two days before the clocks of Paris go on. */
+/** Two days before daylight saving time starts in Paris. */
 const startMs = Date.UTC(2026, 2, 27, 13);
 
 const pass = (durationMs: number): Event => ({ is: 'pass', durationMs });
 const flaps = { is: 'state', subject: 0, isFlapping: true, isLate: false } as const;
 
-/** Each broke a promise once, and none of them comes about often. */
+/** Regression scenarios that random generation rarely produces. */
 export const KNOWN_STORIES: readonly Story[] = [
-  // A check that was in no incident yet kept its time when the clock was set back, and was ahead of the others.
+  // The clock is set back while a check is in no incident yet; its time must not stay ahead of the
+  // others.
   {
     startMs,
     events: [
@@ -25,7 +26,7 @@ export const KNOWN_STORIES: readonly Story[] = [
       ...[pass(SECOND), pass(6 * MINUTE), pass(SECOND)],
     ],
   },
-  // The first night of a silence was the one without its hour, and it kept to the next hour from then on.
+  // A silence's first night falls in the DST gap; later nights must not keep the shifted hour.
   {
     startMs,
     events: [

@@ -29,7 +29,7 @@ test('10,000 checks failing in one second produce one readable message', () => {
 
 const CHECKS = Array.from({ length: 130 }, (_, at) => `app.part-${at}`);
 
-/** All of them go wrong together, and end together. */
+/** All checks fail together and recover together. */
 function roomOf(kind: ChannelKindName): Watchroom {
   const terms = deliveryTerms(kind, channelTerms.parse({}));
   const room = new Watchroom(settingsOf({ channels: { mail: terms } }));

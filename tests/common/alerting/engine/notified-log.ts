@@ -4,7 +4,7 @@ import { HOUR, SECOND } from './fleet';
 
 const WEEK = 168 * HOUR;
 
-/** What must never happen, by its letter. */
+/** The invariants, by letter. */
 export type Rule =
   | 'a'
   | 'b'
@@ -33,11 +33,11 @@ interface Known {
   readonly atMs: number;
 }
 
-/** What somebody knows who reads nothing but the messages of one channel. */
+/** The state implied by the messages of one channel. */
 export class ToldLedger {
   readonly channelId: string;
   readonly open = new Map<string, Known>();
-  /** Who sees to what is open, by incident. */
+  /** Who acknowledged each open incident. */
   readonly takenBy = new Map<string, string>();
   readonly #violations: Violation[];
 
@@ -46,7 +46,7 @@ export class ToldLedger {
     this.#violations = violations;
   }
 
-  /** @param forbids the rule that keeps a problem from being told now */
+  /** @param forbids the invariant that forbids notifying a problem now */
   read(message: AlertMessage, forbids: (change: MessageChange) => Rule | null): void {
     for (const incident of message.incidents) {
       this.#readTaken(incident, message);
@@ -73,7 +73,7 @@ export class ToldLedger {
     if (leftOut > 0) this.#fault('end', 'something was left out');
     const toldMs = changes.map((one) => this.open.get(nameOf(one))?.atMs ?? createdMs);
     const isWeekly = kind === 'reminder' && createdMs - Math.max(...toldMs) >= WEEK - SECOND;
-    // That somebody takes it, and its end, may go along with the escalation of something else.
+    // An acknowledgement or its end may accompany the escalation of something else.
     const isHandedOver = changes.length === 0 && this.takenBy.get(id) !== ackedBy;
     const isOver = changes.length > 0 && changes.every(({ to }) => to === 'ok');
     if (ackedBy === '' || isWeekly || isHandedOver || isOver) return;
@@ -92,7 +92,7 @@ export class ToldLedger {
     const name = nameOf(change);
     const known = this.open.get(name);
     this.open.set(name, { severity, isFlapping: change.isFlapping, atMs });
-    // It hears of no end, so that what begins again looks as if it were told twice.
+    // This channel gets no recoveries, so a recurrence looks like a duplicate.
     if (this.channelId === 'quiet') return;
     if (known === undefined) {
       if (change.from !== 'ok') this.#fault('a', `${name} is told to go on`);

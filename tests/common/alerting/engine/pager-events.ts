@@ -7,7 +7,7 @@ export interface PagerEvent {
   readonly dedup_key: string;
 }
 
-/** What PagerDuty is sent for a message. */
+/** The PagerDuty events for a message. */
 export function eventsOf(pager: ChannelSettings, message: AlertMessage): readonly PagerEvent[] {
   return writeMessage(pager, message).map((request) =>
     JSON.parse(request.is === 'http' ? request.body : ''),

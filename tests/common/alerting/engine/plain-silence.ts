@@ -6,7 +6,7 @@ import type { SilenceTimes } from './story';
 
 const DAY = 24 * HOUR;
 
-/** When the clocks of Paris went on and back in 2026, as they showed it. */
+/** The 2026 DST transitions in Paris, in local time. */
 const SUMMER = [Date.UTC(2026, 2, 29, 3), Date.UTC(2026, 9, 25, 3)] as const;
 
 const OVER = [
@@ -16,7 +16,7 @@ const OVER = [
   { matcher: { group: 'db' }, holds: ({ groups }: Condition) => groups.includes('db') },
 ] as const;
 
-/** A silence, and the same said so plainly that it cannot be wrong in the same way. */
+/** A silence and a simple, independent reference model of it. */
 export interface PlainSilence {
   silence: Silence;
   readonly holds: (condition: Condition, nowMs: number) => boolean;
@@ -43,7 +43,7 @@ export function plainSilence(
   const timeOfDayMs = isDaily ? 2.5 * HOUR : 1.5 * HOUR;
   const durationMs = isDaily ? HOUR : 3 * HOUR;
   const tomorrow = Math.floor(nowMs / DAY) + 1;
-  // Nobody can have one that comes again begin at a time that the clocks leave out.
+  // A recurring silence cannot start in the DST gap.
   const firstDay = isLeftOut(tomorrow * DAY + timeOfDayMs) ? tomorrow + 1 : tomorrow;
   const rule = isDaily ? 'FREQ=DAILY' : 'FREQ=WEEKLY;BYDAY=SU';
   return {
@@ -64,18 +64,18 @@ export function plainSilence(
   };
 }
 
-/** Whether the clocks of Paris have passed 02:30 today, but not 14:30. */
+/** Whether Paris time is between 02:30 and 14:30. */
 export function isParisDay(atMs: number): boolean {
   const today = Math.floor(atMs / DAY) * DAY;
   return atMs >= parisMs(today + 2.5 * HOUR) && atMs < parisMs(today + 14.5 * HOUR);
 }
 
-/** Whether the clocks of Paris never show this in 2026. */
+/** Whether this Paris time falls in the 2026 DST gap. */
 function isLeftOut(wallMs: number): boolean {
   return wallMs >= SUMMER[0] - HOUR && wallMs < SUMMER[0];
 }
 
-/** When the clocks of Paris show this in 2026; the first time, where they do so twice. */
+/** The instant of this Paris time in 2026; the first one if it is ambiguous. */
 function parisMs(wallMs: number): number {
   const isSummer = wallMs >= SUMMER[0] && wallMs < SUMMER[1];
   return wallMs - (isSummer ? 120 : 60) * MINUTE;

@@ -5,12 +5,12 @@ import type { AlertSettings } from '@/common/alerting/engine/alert-settings';
 import { HOUR, MINUTE, routeOf, settingsOf } from './fleet';
 import { isParisDay } from './plain-silence';
 
-/** Ways in which people may route alerts, each with the same in plain words for who checks it. */
+/** An alert routing configuration with a simple reference model. */
 export interface Plan {
   readonly routes: AlertSettings['routes'];
-  /** Who knows of something that nobody took for an hour. */
+  /** The channels notified of a problem left unacknowledged for an hour. */
   readonly knows: (condition: Condition, atMs: number) => readonly string[];
-  /** Whether the channel may hear then that something is worse; without it, always. */
+  /** Whether the channel may be notified of worsening at that time. Default: always. */
   readonly isOn?: (channelId: string, atMs: number) => boolean;
 }
 
@@ -71,7 +71,7 @@ export const PLANS: readonly Plan[] = [
       const was = isParisDay(atMs - HOUR);
       return was === isParisDay(atMs) ? unlessUnknown(severity, [was ? 'mail' : 'chat']) : [];
     },
-    // A channel in no route has no hours: as under every plan, it hears how what it was told goes on.
+    // An unrouted channel has no hours: as in every plan, it gets updates to earlier notifications.
     isOn: (channelId, atMs) => channelId !== (isParisDay(atMs) ? 'chat' : 'mail'),
   },
 ];
@@ -91,7 +91,7 @@ export function settingsOfPlan(plan: number, silences: AlertSettings['silences']
 
 export const RELAYS = { lan: ['gw'] };
 
-/** What runs on n1 and n2 needs what runs on x1. */
+/** The role on n1 and n2 depends on the role on x1. */
 const ROLES = [
   { id: 'db.main', needs: [], nodeIds: ['x1'], checks: ['linux.disks'] },
   { id: 'web.shop', needs: ['db.main'], nodeIds: ['n1', 'n2'], checks: ['linux.memory'] },

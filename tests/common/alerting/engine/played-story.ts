@@ -10,10 +10,10 @@ import { CHANNELS, PLANS, settingsOfPlan } from './plans';
 import type { Event, Story } from './story';
 import { WatchedFleet } from './watched-fleet';
 
-/** Its place among the subjects: neither behind a relay nor explained by anything. */
+/** Index of the subject that is neither behind a relay nor inhibited by anything. */
 const LONE_NODE = 9;
 
-/** Plays a story to an engine, and judges all that it sends by what its readers may expect. */
+/** Runs a scenario on an engine and checks every message against the invariants. */
 export class PlayedStory {
   readonly violations: Violation[] = [];
   readonly log: string[] = [];
@@ -21,7 +21,7 @@ export class PlayedStory {
   #nowMs: number;
   #plan = 0;
   #silences: PlainSilence[] = [];
-  /** All was well; they stay among the settings, as on agents that nobody tells so. */
+  /** Silences ended by recovery. They stay in the settings, as on agents that get no update. */
   readonly #ended: PlainSilence[] = [];
   #made = 0;
   #isCrashing = false;
@@ -60,7 +60,7 @@ export class PlayedStory {
     this.#decide(event);
   }
 
-  /** What people change of who is told. */
+  /** Applies user actions that affect notifications. */
   #decide(event: Event): void {
     if (event.is === 'routes') this.#plan = event.plan;
     else if (event.is === 'unsilence') this.#silences.shift();
@@ -114,7 +114,7 @@ export class PlayedStory {
     );
   }
 
-  /** A new engine from what was written; then it is shown how all stands, as after every start. */
+  /** Restores an engine from saved state and feeds it the current status, as on every start. */
   #restart(): void {
     const saved = this.#store.load();
     this.#engine = new AlertEngine({ settings: this.#settings(), saved });
@@ -160,7 +160,7 @@ export class PlayedStory {
     for (const one of sent) this.#read(one);
   }
 
-  /** What had not gathered for long may do so a little longer; what goes out is the same. */
+  /** A recent group may wait a little longer, but the messages are the same. */
   #compareIds(lost: AlertEffects, again: AlertEffects): void {
     const ids = new Map(again.messages.map(({ channelId, message }) => [channelId, message.id]));
     for (const { channelId, message } of lost.messages) {
@@ -174,7 +174,7 @@ export class PlayedStory {
     const titles = message.incidents.map(({ title }) => title).join('; ');
     this.log.push(`${new Date(atMs).toISOString()} ${channelId} ${message.kind}: ${titles}`);
     this.#ledgers.get(channelId)?.read(message, (change) => this.#forbids(change, channelId, atMs));
-    // Steps back of less than a second are waited out, and the next greater one takes them along.
+    // Backward steps under a second are waited out, and included in the next larger step.
     const hourAgoMs = atMs - HOUR + 5 * SECOND;
     const sent = (this.#sentMs.get(channelId) ?? []).filter((sentMs) => sentMs > hourAgoMs);
     this.#sentMs.set(channelId, [...sent, atMs]);
@@ -191,7 +191,7 @@ export class PlayedStory {
     return this.#silences.some(({ holds }) => holds(condition, atMs)) ? 'f' : null;
   }
 
-  /** Everything is silenced, and then half of what is wrong becomes well. */
+  /** Silences everything, then recovers half of the problems. */
   #endInSilence(): void {
     this.#silences = [plainSilence(0, 'an-hour', 'last', this.#nowMs)];
     this.#configure();
@@ -218,7 +218,7 @@ export class PlayedStory {
     }
   }
 
-  /** Nothing is held back any more. */
+  /** Ends all suppression. */
   #endSilence(): void {
     this.#silences = [];
     this.#configure();
@@ -236,7 +236,7 @@ export class PlayedStory {
     }
   }
 
-  /** A channel that is told of no recovery is told of no half of one either. */
+  /** A channel without recovery notifications gets no partial recoveries either. */
   #isKnownTo(channelId: string, condition: Condition): boolean {
     const known = this.#ledgers.get(channelId)?.open.get(nameOf(condition));
     if (known === undefined || known.severity === condition.severity) return known !== undefined;
@@ -252,7 +252,7 @@ export class PlayedStory {
     if (this.#store.open.length > 0) this.#fault('end', 'an incident is never settled');
   }
 
-  /** One node twice more, which is as if it were told again what was told before. */
+  /** Fails one node twice more, which resembles duplicate notifications. */
   #failAgain(): void {
     const state = { severity: 'critical', isFlapping: false } as const;
     for (let round = 0; round < 2; round++) {

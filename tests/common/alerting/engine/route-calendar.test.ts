@@ -68,7 +68,7 @@ const timeOfDay = fc
 const timeZone = fc.constantFrom(
   ...['Europe/Paris', 'America/New_York', 'Australia/Lord_Howe', 'Asia/Kolkata', 'UTC'],
 );
-/** Within 2026, so that both changes of the clocks are in it. */
+/** Within 2026, to cover both DST transitions. */
 const atMs = fc.nat({ max: 365 * 24 * 60 }).map((minute) => Date.UTC(2026, 0, 1) + minute * MINUTE);
 
 test(`one route begins where the other ends: somebody is asked at any moment (seed ${seed})`, () => {
@@ -83,7 +83,7 @@ test(`one route begins where the other ends: somebody is asked at any moment (se
       const shown = clock.format(now);
       const isDay = from < until ? shown >= from && shown < until : shown >= from || shown < until;
       expect(isOn(day, now) || isOn(night, now)).toBe(true);
-      // Around a change of the clocks an hour is not there, or there twice.
+      // Around a DST transition an hour is skipped or repeated.
       const isChanging = [-3 * HOUR, 3 * HOUR].some(
         (byMs) => clock.format(now + byMs) !== clock.format(now + byMs - 24 * HOUR),
       );

@@ -5,7 +5,7 @@ import { HOUR, MINUTE } from './fleet';
 
 const PARIS = 'Europe/Paris';
 
-/** The next spans, by the clocks of the zone. */
+/** The next spans, in the zone's local time. */
 function spansOf(first: string, rule: string, { hours = 1, timeZone = PARIS, count = 4 } = {}) {
   const startsMs = momentOf(Date.parse(`${first}Z`), timeZone);
   const calendar = readCalendar({

@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import type { Severity } from '@/common/alerting/alert';
 import { HOUR, MINUTE, SECOND } from './fleet';
 
-/** What may happen to a small fleet and to who watches it. */
+/** Events that affect a small fleet and its monitoring. */
 export type Event =
   | {
       readonly is: 'state';
       readonly subject: number;
       readonly severity: Severity | 'ok';
       readonly isFlapping: boolean;
-      /** Heard only with the next `heard`, or never if something newer comes first. */
+      /** Delivered with the next `heard`, or never if a newer update arrives first. */
       readonly isLate: boolean;
     }
   | { readonly is: 'heard' }
@@ -20,7 +20,7 @@ export type Event =
   | { readonly is: 'routes'; readonly plan: number }
   | { readonly is: 'gone'; readonly subject: number }
   | { readonly is: 'restart' }
-  /** It ends after it decided, and before that is written. */
+  /** The engine crashes after deciding and before saving. */
   | { readonly is: 'crash' }
   | { readonly is: 'jump'; readonly byMs: number };
 
@@ -83,7 +83,8 @@ const event: fc.Arbitrary<Event> = fc.oneof(
     weight: 1,
     arbitrary: fc.record({
       is: fc.constant('jump' as const),
-      // Never back to a moment that was: two things do not begin in the same millisecond.
+      // Never return to an earlier timestamp exactly: no two problems start in the same
+      // millisecond.
       byMs: fc.constantFrom(
         ...[-26 * HOUR - 7, -HOUR - 13, -2 * MINUTE - 31, -101],
         ...[2 * MINUTE, HOUR, 26 * HOUR],
@@ -92,7 +93,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
   },
 );
 
-/** Begins a day and a half before the clocks of Paris change, in spring or in autumn. */
+/** Starts 36 hours before a spring or autumn DST transition in Paris. */
 export const story: fc.Arbitrary<Story> = fc.record({
   startMs: fc.constantFrom(Date.UTC(2026, 2, 27, 13), Date.UTC(2026, 9, 23, 13)),
   events: fc.array(event, { minLength: 5, maxLength: 60 }),

@@ -11,7 +11,7 @@ const NODES = [
   { name: 'x1', zone: 'dmz', groups: ['linux', 'db'] },
 ] as const;
 
-/** What the memory of each may have in common with others, besides that it is the same check. */
+/** Causes that the memory checks may share, besides being the same check. */
 const CAUSES = {
   gw: [],
   n1: ['change:agent-started@1', 'role:linux.base'],
@@ -19,14 +19,14 @@ const CAUSES = {
   x1: ['role:linux.base'],
 };
 
-/** A few nodes with their checks: how they stand, and what was heard of it. */
+/** A few nodes and their checks, with actual and reported status. */
 export class WatchedFleet {
   readonly #truth = new Map<string, Condition>();
   readonly #heard = new Map<string, Condition>();
   readonly #returnedMs = new Map<string, number>();
-  /** When it was heard that something is as bad as it is. */
+  /** When the current severity was reported. */
   readonly #changedMs = new Map<string, number>();
-  /** When what is well was last heard to be wrong. */
+  /** When each healthy subject was last reported as failing. */
   readonly #endedMs = new Map<string, number>();
   #late: Condition[] = [];
   #order = 0;
@@ -50,7 +50,7 @@ export class WatchedFleet {
     return this.#truth.get(subject.key) ?? subject;
   }
 
-  /** @returns what is heard of it at once */
+  /** @returns the updates delivered immediately */
   set(
     subject: Condition,
     state: { readonly severity: Severity | 'ok'; readonly isFlapping: boolean },
@@ -65,7 +65,7 @@ export class WatchedFleet {
     this.#late.push(condition);
   }
 
-  /** What was late comes the wrong way round. */
+  /** Returns delayed updates in reverse order. */
   takeLate(): readonly Condition[] {
     return this.#late.splice(0).reverse();
   }
@@ -83,7 +83,7 @@ export class WatchedFleet {
     else if (wasDown) this.#returnedMs.set(condition.nodeName, nowMs);
   }
 
-  /** @returns the keys of what is not watched any more; with a node all of its checks */
+  /** @returns the keys no longer monitored, including all checks of a removed node */
   remove(subject: Condition): readonly string[] {
     const keys = this.#subjects
       .filter(({ key, nodeName }) =>
@@ -105,7 +105,7 @@ export class WatchedFleet {
     }
   }
 
-  /** Whether what is told of it can be more than the shadow of something else. */
+  /** Whether its status is observable, rather than masked by another failure. */
   isVisible({ kind, nodeName }: Pick<Condition, 'kind' | 'nodeName'>, nowMs: number): boolean {
     const isBehindRelay = NODES.some(({ name, zone }) => name === nodeName && zone === 'lan');
     const needed = isBehindRelay && !RELAYS.lan.includes(nodeName) ? RELAYS.lan : [];
@@ -115,12 +115,12 @@ export class WatchedFleet {
     });
   }
 
-  /** Whether it can be seen, and has no cause but itself. */
+  /** Whether it is observable and has no other cause. */
   isItsOwn(condition: Condition, nowMs: number): boolean {
     return this.isVisible(condition, nowMs) && this.isExplained(condition, nowMs) === false;
   }
 
-  /** Whether the memory of n1 or n2 is wrong because of x1; undefined where that may be seen either way. */
+  /** Whether x1 explains the memory problem of n1 or n2; undefined if ambiguous. */
   isExplained({ nodeName, check, severity }: Condition, nowMs: number): boolean | undefined {
     if (check !== 'linux.memory' || !['n1', 'n2'].includes(nodeName)) return false;
     const causes = ['node:x1', 'check:x1:linux.disks'].flatMap((key) => this.#heard.get(key) ?? []);
@@ -130,7 +130,7 @@ export class WatchedFleet {
     });
     const bad = causes.filter(({ severity: its }) => its !== 'ok' && !isWorse(severity, its));
     if (bad.some(({ key }) => nowMs - (this.#changedMs.get(key) ?? 0) < HOUR)) return true;
-    // What went wrong long after it is not explained.
+    // A problem that started much later is not inhibited.
     if (bad.length > 0) return undefined;
     return isClear ? false : undefined;
   }

@@ -4,16 +4,16 @@ import type { ResultState } from '@/common/base/check-state';
 import { HOUR, MINUTE, routeOf, settingsOf, silenceOf } from './fleet';
 import { liveThrough, type Truth } from './week';
 
-/** Monday, midnight in Paris; on the Sunday the clocks go on from 02:00 to 03:00. */
+/** Monday midnight in Paris; on Sunday, DST skips from 02:00 to 03:00. */
 const MONDAY = Date.UTC(2026, 2, 22, 23);
 const [MON, TUE, WED, THU, FRI, SAT, SUN] = [0, 1, 2, 3, 4, 5, 6] as const;
-/** Minutes since then; on Sunday the clocks show an hour more from 02:00 on. */
+/** Minutes since then; local time is an hour ahead from Sunday 02:00. */
 const at = (day: number, hour: number, minute = 0) => (day * 24 + hour) * 60 + minute;
 
 interface Trouble {
   readonly start: number;
   readonly end: number;
-  /** Null for away, or for no result. */
+  /** Null if offline or without a result. */
   readonly state: ResultState | null;
   readonly hits: (node: string, check: string, minute: number) => boolean;
 }
@@ -23,12 +23,12 @@ const on = (wantedNode: string, wantedCheck: string) => (node: string, check: st
   node === wantedNode && check === wantedCheck;
 
 const TROUBLES: readonly Trouble[] = [
-  // All agents start again, one of them with a problem that was told.
+  // All agents restart, one with an already notified problem.
   { start: at(MON, 10, 30), end: at(MON, 10, 32), state: null, hits: (_, check) => check !== '' },
   // A disk that fills, and is cleaned.
   { start: at(MON, 10), end: at(MON, 10, 20), state: 'warning', hits: on('db-1', 'linux.disks') },
   { start: at(MON, 10, 20), end: at(MON, 11), state: 'critical', hits: on('db-1', 'linux.disks') },
-  // A reboot; what runs there needs a minute to start.
+  // A reboot; services need a minute to start.
   { start: at(TUE, 3), end: at(TUE, 3, 4), state: null, hits: (node) => node === 'web-1' },
   { start: at(TUE, 3, 4), end: at(TUE, 3, 5), state: 'critical', hits: (node) => node === 'web-1' },
   // The same leak as at the end of the week, on another node.
@@ -38,14 +38,14 @@ const TROUBLES: readonly Trouble[] = [
     state: 'warning',
     hits: on('web-4', 'linux.memory'),
   },
-  // A load that bounces all afternoon.
+  // A load that flaps all afternoon.
   {
     start: at(WED, 14),
     end: at(WED, 16),
     state: 'critical',
     hits: (node, check, minute) => on('web-2', 'linux.load')(node, check) && minute % 8 < 4,
   },
-  // The power fails in the room of all but one.
+  // A power failure hits all nodes but one.
   { start: at(THU, 2), end: at(THU, 2, 20), state: null, hits: (node) => node !== 'db-1' },
   // A bad release, everywhere at once, on a Friday.
   {
@@ -54,7 +54,7 @@ const TROUBLES: readonly Trouble[] = [
     state: 'critical',
     hits: (_, check) => check === 'http.probe',
   },
-  // A leak that nobody sees to over the week-end.
+  // A leak left unattended over the weekend.
   { start: at(SAT, 20), end: ENDLESS, state: 'warning', hits: on('db-1', 'linux.memory') },
   // The weekly upgrade; one disk does not come back.
   { start: at(SUN, 3), end: ENDLESS, state: 'critical', hits: on('web-3', 'linux.disks') },
@@ -72,7 +72,7 @@ test('a simulated week of a small fleet sends exactly the expected notifications
 }, () => {
   const upgrade = silenceOf({
     kind: 'maintenance',
-    // Half past two, which does not exist on the day on which the clocks go on.
+    // 02:30, which does not exist on the day DST starts.
     startsMs: MONDAY - 24 * HOUR + 2.5 * HOUR,
     durationMs: 2 * HOUR,
     recurrence: { rule: 'FREQ=WEEKLY;BYDAY=SU', timeZone: 'Europe/Paris' },
@@ -95,7 +95,7 @@ test('a simulated week of a small fleet sends exactly the expected notifications
       },
       silences: [upgrade],
     }),
-    // Every night, in the middle of the power cut, and while something gathers.
+    // Every night, during the power failure, and during a group wait.
     restarts: (minute) =>
       minute % 1_440 === 240 || [at(THU, 2, 10), at(FRI, 17, 2)].includes(minute),
   });
@@ -136,7 +136,7 @@ test('a simulated week of a small fleet sends exactly the expected notifications
     'Sat 20:02:30 mail: linux.memory is warning on db-1',
     'Sun 00:02:30 mail: linux.memory is still warning on db-1',
 
-    // The silence of half past two held from half past three to half past five.
+    // The 02:30 silence applied from 03:30 to 05:30.
     'Sun 05:30:00 mail: linux.disks is critical on web-3; linux.memory is still warning on db-1',
     'Sun 05:45:30 pager: linux.disks is critical on web-3',
     'Sun 09:30:00 mail: linux.disks is still critical on web-3; linux.memory is still warning on db-1',

@@ -19,7 +19,7 @@ const POLICY = {
   flapLowPercent: 25,
 };
 
-/** What is the matter at a minute; null where the node is away. */
+/** The actual state at a given minute; null if the node is offline. */
 export type Truth = (node: string, check: string, minute: number) => ResultState | null;
 
 interface WeekOptions {
@@ -29,7 +29,7 @@ interface WeekOptions {
   readonly checks: readonly string[];
   readonly truth: Truth;
   readonly settings: AlertSettings;
-  /** Whether the server starts again in this minute. */
+  /** Whether the server restarts in this minute. */
   readonly restarts: (minute: number) => boolean;
 }
 

@@ -3,7 +3,7 @@ import type { Chance } from '../../../hostile/support/chance';
 
 export const SOME_GROUPS = ['linux', 'web', 'db', 'zone::lan', 'country::FR', 'a.b-c'] as const;
 
-/** A tree as somebody might have written it down. */
+/** A random syntax tree. */
 export function randomGroupSet(luck: Chance, depth: number): GroupSet {
   const kind = depth === 0 ? luck.below(4) : luck.below(10);
   if (kind === 0) return { is: 'every-node' };
@@ -15,7 +15,7 @@ export function randomGroupSet(luck: Chance, depth: number): GroupSet {
 
 const STRENGTH = { or: 0, and: 1, not: 2, group: 2, 'every-node': 2 } as const;
 
-/** With no more parentheses than the tree needs, and spaces at random. */
+/** Formats with minimal parentheses and random spaces. */
 export function groupSetText(set: GroupSet, luck: Chance): string {
   const space = () => luck.pick(['', ' ', '  ', '\n']);
   const inside = (operand: GroupSet, least: number) => {
@@ -31,7 +31,7 @@ export function groupSetText(set: GroupSet, luck: Chance): string {
     .join(`${space()}${sign}${space()}`);
 }
 
-/** What the signs mean, by the tables of truth. */
+/** Reference evaluation by truth tables. */
 export function isMeant(set: GroupSet, groups: readonly string[]): boolean {
   if (set.is === 'every-node') return true;
   if (set.is === 'group') return groups.includes(set.group);

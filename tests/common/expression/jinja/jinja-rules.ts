@@ -1,6 +1,6 @@
 import type { Json } from '@/common/base/json';
 
-/** What the templates below are written with. */
+/** The data for the templates below. */
 export const DATA: Readonly<Record<string, Json>> = {
   check: {
     name: 'disks',
@@ -21,7 +21,9 @@ export const DATA: Readonly<Record<string, Json>> = {
   _time: 1767225600,
 };
 
-/** Templates and what Jinja 3.1 makes of them, with trim_blocks, lstrip_blocks and keep_trailing_newline. */
+/**
+ * Templates and their Jinja 3.1 output, with trim_blocks, lstrip_blocks and keep_trailing_newline.
+ */
 export const JINJA_RULES: readonly (readonly [template: string, text: string])[] = [
   ['plain } { % text', 'plain } { % text'],
   [

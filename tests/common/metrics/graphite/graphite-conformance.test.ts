@@ -23,7 +23,7 @@ interface Recorded {
   }[];
 }
 
-/** What graphite-web itself answered to targets over the metrics that are in the file too. */
+/** Recorded graphite-web responses, with the metrics that they were computed from. */
 const recorded: Recorded = JSON.parse(
   readFileSync('tests/fixtures/graphite/render-1.1.8.json', 'utf8'),
 );

@@ -18,7 +18,7 @@ interface Collected {
   readonly valueAt: (seconds: number) => number;
 }
 
-/** Of one metric, collected for ten days, of which seven are kept as samples. */
+/** Renders one metric collected for ten days, seven of which are kept as raw samples. */
 async function render(target: string, days: number, collected: Collected): Promise<TimeSeries> {
   const { name = 'x;kind=made', everySeconds = 10, isCounter = false, valueAt } = collected;
   const length = (10 * DAY) / everySeconds;

@@ -30,20 +30,20 @@ interface Recorded {
   readonly answers: readonly Answer[];
 }
 
-/** What Prometheus itself answered to `query_range` over the samples that are in the file too. */
+/** Recorded Prometheus `query_range` responses, with the samples that they were computed from. */
 const recorded: Recorded = JSON.parse(
   readFileSync('tests/fixtures/prometheus/query-range-2.42.json', 'utf8'),
 );
 
 const STEPS = { startMs: (recorded.start + 300) * 1_000, stepMs: 150_000, count: 11 };
 
-/** In the order in which Prometheus keeps them: of equal values topk takes the first. */
+/** Use Prometheus storage order, since topk picks the first of equal values. */
 const byLabels = (a: { labels: Labels }, b: { labels: Labels }) =>
   JSON.stringify(Object.entries(a.labels).sort()) < JSON.stringify(Object.entries(b.labels).sort())
     ? -1
     : 1;
 
-/** Every ten seconds, some milliseconds late: as they were when Prometheus got them. */
+/** Every ten seconds plus a few milliseconds, as Prometheus received them. */
 const series: LabelledSamples[] = recorded.samples
   .map(({ labels, values }) => {
     const known = values.flatMap((value, index) =>

@@ -173,7 +173,7 @@ function stretch(count: number, stepMs: number, valueAt: (index: number) => numb
   return { times, values: times.map((_, index) => valueAt(index)) };
 }
 
-/** FNV-1a, computed here once more so that the test does not take the codec's word for it. */
+/** FNV-1a, implemented independently of the codec. */
 function withChecksum(body: Uint8Array): Uint8Array {
   let hash = 2_166_136_261n;
   for (const byte of body) hash = ((hash ^ BigInt(byte)) * 16_777_619n) & 0xffff_ffffn;

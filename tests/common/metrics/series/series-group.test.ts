@@ -11,7 +11,7 @@ const column = fc
   .uniqueArray(fc.nat(3_599_999), { minLength: 1, maxLength: 40 })
   .map((offsets) => Float64Array.from(offsets, (offset) => START_MS + offset).sort());
 
-/** Changes of a group, one after another; most of its series are measured together. */
+/** Successive updates of a group; most of its series are sampled together. */
 const changes = fc
   .array(column, { minLength: 1, maxLength: 70 })
   .chain((columns) => fc.array(changeOf(columns), { minLength: 1, maxLength: 150 }));

@@ -5,7 +5,7 @@ import { FakeClock } from '../../../support/fake-clock';
 import { aMessage } from '../../alerting/channels/messages';
 import { type Received, startReceiver } from './receiver';
 
-/** A message to a receiver that refuses some, and how often that was asked. */
+/** Sends a message to a receiver that rejects some, and counts the requests. */
 async function sent(line: string, refusal: string, isRefused: (received: Received) => boolean) {
   await using receiver = await startReceiver((received) =>
     isRefused(received) ? { status: 400, body: `{"description":"${refusal}"}` } : {},

@@ -105,7 +105,7 @@ describe.each(MEDIA)(
       await using receiver = await startReceiver(() => ({ body: answer }));
       const tools = { clock: new FakeClock(), fetch: receiver.fetch, timeZone: 'UTC' };
       const outcome = await deliver(parseChannelUrl(line), message, tools);
-      // Without an incident there is nothing to open there.
+      // Without an incident, PagerDuty has nothing to trigger.
       if (name === 'nothing' && line.startsWith('pagerduty')) return;
       expect(outcome).toMatchObject({ is: 'delivered' });
       expect(receiver.received.length).toBeGreaterThan(0);
@@ -119,7 +119,7 @@ describe.each(MEDIA)(
   },
 );
 
-/** Every text in what is sent. */
+/** Every string in the request body. */
 function textsOf(body: string): string[] {
   const texts: string[] = [];
   JSON.parse(body, (_, value) => {

@@ -12,9 +12,9 @@ const DAY = 86_400_000;
 
 let own: TestCertificate;
 let server: SMTPServer;
-/** As they came, with long lines put together again. */
+/** Received mails, with long lines unfolded. */
 let mails: string[];
-/** Passwords that somebody tried. */
+/** Attempted passwords. */
 let tried: string[];
 beforeAll(async () => {
   const [validFromMs, validToMs] = [Date.now() - DAY, Date.now() + DAY];
@@ -22,7 +22,7 @@ beforeAll(async () => {
 });
 afterEach(() => new Promise<void>((resolve) => server.close(() => resolve())));
 
-/** One that wants a password; with STARTTLS unless that is switched off. */
+/** Starts a server that requires a password, with STARTTLS unless disabled. */
 async function listen(options: SMTPServerOptions = {}): Promise<void> {
   mails = [];
   tried = [];

@@ -22,7 +22,7 @@ async function outcomeOf(line: string, answer: Answer) {
   });
 }
 
-/** People must do something first: until then it waits. */
+/** Needs operator action; the message stays queued until then. */
 const MENDABLE = { is: 'failed', retryAfterMs: 300_000 };
 
 describe('delivery outcomes', () => {
@@ -115,7 +115,7 @@ describe('one thread per incident', () => {
     const threads = first.threads ?? {};
     const second = await deliver(channel, RECOVERY, { ...tools, threads });
     expect(second.threads).toEqual({});
-    // One that is told with others is told where all see it, and they go on there.
+    // A message about several incidents is posted at the top level, and their updates follow it.
     const third = await deliver(channel, SEVERAL, { ...tools, threads });
     expect(third.threads).toEqual({ 41: ts, 43: ts });
     expect(receiver.received.map(({ body }) => JSON.parse(body).thread_ts)).toEqual([
@@ -174,7 +174,7 @@ describe('a webhook is signed', () => {
   const key = Buffer.from('0123456789abcdef01234567');
   const secret = encodeURIComponent(`whsec_${key.toString('base64')}`);
 
-  /** The rule as the specification has it, written apart from ours. */
+  /** An independent implementation of the specification's signature check. */
   function isGenuine(headers: Record<string, unknown>, body: string, withKey: Buffer): boolean {
     const content = [headers['webhook-id'], headers['webhook-timestamp'], body].join('.');
     const expected = createHmac('sha256', withKey).update(content, 'utf8').digest();

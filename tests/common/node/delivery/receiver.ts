@@ -4,7 +4,7 @@ import type { Fetch } from '@/common/node/delivery/send-http';
 
 export interface Received {
   readonly method: string;
-  /** As it was meant, before it was led here. */
+  /** The URL before it was redirected to this receiver. */
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
@@ -16,7 +16,7 @@ export interface Answer {
   readonly body?: string;
 }
 
-/** A real HTTP server in the place of whatever service a request is for. */
+/** A real HTTP server that stands in for any notification service. */
 export async function startReceiver(answer: (received: Received) => Answer = () => ({})) {
   const received: Received[] = [];
   const server = createServer((request, response) => {

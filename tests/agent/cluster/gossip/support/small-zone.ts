@@ -16,10 +16,10 @@ import { QuietLog } from '../../../../support/quiet-log';
 import { TestKeys } from './test-keys';
 
 const LATENCY_MS = 1;
-/** Nothing is sealed here. */
+/** Nothing is encrypted here. */
 const OPEN = { seal: '', zone: '' };
 
-/** An agent's gossip of a small zone, and what it is made of. */
+/** An agent's gossip instance and its dependencies. */
 export interface Member {
   readonly gossip: Gossip;
   readonly address: string;
@@ -32,12 +32,12 @@ interface Options {
   readonly facts?: Partial<MetadataFacts>;
   readonly epochMs?: number;
   readonly snapshot?: Snapshot | undefined;
-  /** Another machine with the same name, such as a copy. */
+  /** For another host with the same name, such as a clone. */
   readonly address?: string;
   readonly places?: readonly ZonePlace[];
 }
 
-/** A few members on one clock and a network that loses nothing, but for what a test cuts. */
+/** A few members on one clock and a lossless network that tests can partition. */
 export class SmallZone {
   readonly clock = new FakeClock();
   readonly packets: { from: string; to: string; packet: Packet }[] = [];
@@ -45,7 +45,7 @@ export class SmallZone {
   /** Whether a datagram, or the connection of a stream, passes. */
   passes: (from: string, to: string) => boolean = () => true;
   streamsPass: (from: string, to: string) => boolean = (from, to) => this.passes(from, to);
-  /** Whose questions are answered with a refusal, as of a run that is older than another. */
+  /** Which requests are refused as coming from a superseded run. */
   declines: (from: string, to: string) => boolean = () => false;
   /** By address: how long datagrams wait in its socket. */
   readonly behindMs = new Map<string, number>();
@@ -95,7 +95,7 @@ export class SmallZone {
     return { gossip, address, store: saved, log };
   }
 
-  /** As by SIGKILL: its timers run on, and reach nobody. */
+  /** Simulates SIGKILL: its timers keep running but reach no peer. */
   kill({ address }: Member): void {
     this.#listening.delete(address);
     const { passes, streamsPass } = this;
@@ -103,7 +103,7 @@ export class SmallZone {
     this.streamsPass = (from, to) => from !== address && streamsPass(from, to);
   }
 
-  /** What everybody of `observers` holds of `name`. */
+  /** The state of `name` as seen by each observer. */
   opinions(observers: readonly Member[], name: string): (string | undefined)[] {
     return observers.map(({ gossip }) => gossip.find(name)?.state);
   }

@@ -4,7 +4,7 @@ import type { MemberMetadata, SuspicionReport } from '@/common/fleet/member';
 import { factsOf } from './small-zone';
 import { memberId, TestKeys } from './test-keys';
 
-/** What a member of this name says of itself. */
+/** The metadata broadcast of the named member. */
 export function cardNews(name: string, card: Partial<MemberMetadata> = {}): MetadataBroadcast {
   const keys = new TestKeys(name);
   const facts = factsOf(name, `10.0.0.${name}:6768`);

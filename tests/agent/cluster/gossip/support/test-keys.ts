@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto';
 import type { MemberKeys, Unsigned } from '@/agent/cluster/gossip/gossip-deps';
 import type { Broadcast, KeyLineage, Signature } from '@/agent/cluster/gossip/message';
 
-/** Signs by hash instead of Ed25519: of the same rules, and the same bytes for the same words. */
+/** Signs with a hash instead of Ed25519: the same rules, with deterministic output. */
 export class TestKeys implements MemberKeys {
   readonly id: string;
   readonly lineage: KeyLineage;
 
-  /** @param name a word; the id is made of it */
+  /** @param name a word from which the ID is derived */
   constructor(name: string) {
     this.id = memberId(name);
     this.lineage = { firstKey: Buffer.from(this.id), successions: [] };
@@ -29,7 +29,7 @@ export function memberId(name: string): string {
   return name.replaceAll(/[^a-z2-7]/g, '').padEnd(26, 'a');
 }
 
-/** As the zone's master key would. */
+/** Signs as the zone master key would. */
 export function signedByMaster(id: string, incarnation: number): Broadcast {
   const news = { kind: 'left', id, incarnation, by: 'master' } as const;
   return { ...news, signature: signed(news, 'master') };
