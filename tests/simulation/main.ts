@@ -1,21 +1,21 @@
 /**
- * The gossip of a whole cluster, the agent's own code, on simulated time, chance, disks and network.
+ * Runs a cluster of the agent's gossip code on simulated time, randomness, disks and network.
  *
  *     npm run simulate -- --seeds 12000                     faults of all kinds in small clusters
  *     npm run simulate -- --seeds 1000 --nodes 32           in larger ones
  *     npm run simulate -- --nodes 100 --longest 100         with at most 100 s of faults
- *     npm run simulate -- zones --seeds 1000                zones stacked in one another
- *     npm run simulate -- keys --seeds 20                   the zone's key changes a hundred times
+ *     npm run simulate -- zones --seeds 1000                nested zones
+ *     npm run simulate -- keys --seeds 20                   a hundred zone key rotations
  *     npm run simulate -- keys --uplink-loss 0              every ten seconds: only gossip loses packets
- *     npm run simulate -- split --seeds 200                 apart for up to a day, and one again
- *     npm run simulate -- scale --nodes 1000 --seeds 100    one joins, ten crash: how long, how much
+ *     npm run simulate -- split --seeds 200                 split for up to a day, then merge
+ *     npm run simulate -- scale --nodes 1000 --seeds 100    one joins, ten crash: time and traffic
  *     npm run simulate -- scale --joining 50 --seeds 3      and fifty join at once
- *     npm run simulate -- pause --seeds 200                 up to a quarter stands still, beside plain SWIM
- *     npm run simulate -- slow --seeds 48                   their messages wait, as in Lifeguard's paper
- *     npm run simulate -- --from 4711 --seeds 1             one again
+ *     npm run simulate -- pause --seeds 200                 up to 25% pause; compared with SWIM
+ *     npm run simulate -- slow --seeds 48                   delayed messages (Lifeguard paper)
+ *     npm run simulate -- --from 4711 --seeds 1             replay one seed
  *
- * It stops at the first seed that fails, or at that many with --failures, and says how to tell it again;
- * with --minutes it begins no further seed after so many.
+ * Stops at the first failing seed, or after --failures of them, and prints the replay command.
+ * With --minutes, no new seed starts after that time.
  */
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';

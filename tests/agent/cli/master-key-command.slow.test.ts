@@ -66,7 +66,7 @@ test('a zone with server-managed keys gets a master key that outlasts them and e
   expect((await on('two', ...waited, '--state', 'left')).code).toBe(0);
 }, 90_000);
 
-test('master key creation is rejected without a zone key, or with both halves or neither', async () => {
+test('setting a master key needs a zone key and exactly one valid key option', async () => {
   const file = ['--master-key', data('unmade.key')];
   const half = ['--public', randomBytes(32).toString('base64')];
   for (const [words, said] of [

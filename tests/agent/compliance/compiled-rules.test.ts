@@ -39,7 +39,7 @@ test("a rule's version depends on its content, not its position", () => {
   expect(versionOf(OWN.replace('/etc/group', '/etc/hosts'))).not.toBe(versionOf(OWN));
 });
 
-test('an original-format rule keeps its wording, uses a shell if needed and waits for a condition', () => {
+test('an original-format rule is converted, uses a shell if needed and is off without a condition', () => {
   const text = `
 name: Local relay
 mode: enforcing

@@ -20,7 +20,7 @@ beforeEach(async () => {
   machine.put('/usr/local/sbin/exportfs', `#!/bin/sh\necho "$*" >> ${machine.at('/ran')}\n`, 0o755);
 });
 
-test('a failed follow-up command is retried once, also after a restart', async () => {
+test('a failed follow-up command is completed once after a restart', async () => {
   expect(rig.machine.text('/etc/exports')).toBe('/srv db\n');
   await rig.open.compliance.stop();
   const { compliance, generators } = rig.start();

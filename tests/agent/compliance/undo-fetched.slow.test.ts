@@ -36,7 +36,7 @@ async function enforce(rule: string) {
 const bytes = (path: string) =>
   existsSync(rig.machine.at(path)) ? readFileSync(rig.machine.at(path)) : undefined;
 
-test('rollback restores a replaced file and its permissions, and the download can be repeated', async () => {
+test('rollback restores a file replaced by a download, with its permissions, and can be undone', async () => {
   const server: Server = createServer((_, response) => response.end(NEW));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   try {

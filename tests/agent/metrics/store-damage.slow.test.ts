@@ -39,7 +39,7 @@ async function countAndKill(program: string, first: number, last: number): Promi
   return told;
 }
 
-test(`what was stored by a process that is killed again and again is there (seed ${SEED})`, async () => {
+test(`stored samples survive repeated kills (seed ${SEED})`, async () => {
   await rig.store.stop();
   const program = join(rig.directory, 'killed-store.mjs');
   await build({

@@ -121,7 +121,7 @@ test('without a server, zones load from files and errors are reported', async ()
   ]);
 });
 
-test('an agent reports having no gossip peers, unless it is excluded as a relay', () => {
+test('an agent with gossip disabled reports itself as standalone, unless relay is never', () => {
   const lone = rig.create('web-1');
   expect(follow(lone).self()).toMatchObject({ isLone: false });
   expect(follow(lone, { enabled: false }).self()).toMatchObject({ mayRelay: false, isLone: true });

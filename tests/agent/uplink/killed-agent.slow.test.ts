@@ -68,7 +68,7 @@ function onDisk(): string[] {
     );
 }
 
-test(`what reached the outbox of an agent that is killed again and again arrives exactly once (seed ${SEED})`, async () => {
+test(`reports in the outbox arrive exactly once despite repeated kills (seed ${SEED})`, async () => {
   const random = seededRandom(SEED);
   let waited = 0;
   for (const round of upTo(ROUNDS)) {

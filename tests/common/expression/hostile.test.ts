@@ -13,7 +13,7 @@ test('over 500 hostile inputs cause no escape, crash or stall', () => {
 });
 
 test(
-  `random inputs reach nothing, break nothing and hold up nobody, seed ${SEED}`,
+  `random inputs cause no escape, crash or stall, seed ${SEED}`,
   () => {
     const luck = chance();
     const inputs = Array.from({ length: 20_000 * TIMES }, () => randomInput(luck));

@@ -107,7 +107,7 @@ describe.skipIf(!hasPython)('the real python3', () => {
     expect(askPython(expressions)).toEqual(PYTHON_RULES.map(([, expected]) => expected));
   });
 
-  test(`says the same of random sums and formats, seed ${SEED}`, () => {
+  test(`agrees on random arithmetic and formatting, seed ${SEED}`, () => {
     const luck = chance();
     const expressions = Array.from({ length: 3_000 * TIMES }, () => randomSum(luck));
     const ours = expressions.map((expression) => {

@@ -28,7 +28,7 @@ test('configuration of the same version is accepted unchanged', () => {
   expect(readFallbackConfig(ORDERS)).toEqual({ orders: ORDERS, unknown: [] });
 });
 
-test('unknown newer options widen routes, and disable silences and channels', () => {
+test('unknown newer options widen routes, and drop the affected silences and channels', () => {
   const later = {
     ...ORDERS,
     weather: 'fine',

@@ -90,7 +90,7 @@ test('a pickle client is disconnected, with advice', async () => {
   await counts('refused.not_supported', 1);
 });
 
-test('an endless line is not buffered indefinitely', async () => {
+test('an overlong unterminated line closes the connection', async () => {
   const { bench, counts } = await opened();
   using _ = bench;
   const { socket, ended } = connection(bench.port());

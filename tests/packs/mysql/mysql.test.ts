@@ -124,7 +124,7 @@ test('connections near the limit warn, and InnoDB buffer hits are a ratio', asyn
   expect(await check('connections', data)).toMatch(/^warning: 130 of 151 connections are in use/);
 });
 
-test('a non-MySQL listener is reported before the timeout, but not on a host without a server', async () => {
+test('a non-MySQL listener is reported, and a host without a server is not queried', async () => {
   await using web = await smallServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
   const parameters = packParameters('mysql', { port: web.port, socket: '', password: 'secret' });
   const outcome = await collectWith(

@@ -95,7 +95,7 @@ test.each([
   ['8 0 sda', 'found "8 0 sda"'],
   ['8 0 sda 1 2 x', 'found "8 0 sda 1 2 x"'],
   ['nonsense', 'found "nonsense"'],
-])('the line %j is rejected with the file name', (text, message) => {
+])('the line %j is rejected with a descriptive error', (text, message) => {
   expect(() => parseDiskstats(text)).toThrow(
     `/proc/diskstats: expected two numbers, a name and numbers, ${message}`,
   );

@@ -117,7 +117,7 @@ test.each([
     netDev('eth0: x 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16'),
     'expected a name, a colon and 16 numbers, found "eth0: x 2',
   ],
-])('the content %j is rejected with the file name', (text, message) => {
+])('the content %j is rejected with a descriptive error', (text, message) => {
   expect(() => parseNetDev(text)).toThrow(`/proc/net/dev: ${message}`);
 });
 

@@ -98,7 +98,7 @@ test('peers forward the silence of a node that is down when the server returns',
   expect(zone.asked).toMatchObject([{ by: 'web-4', request: said }]);
 });
 
-test('peers act for a node that failed just before the server returned, once the server detects it', async () => {
+test('peers retry forwarding the silence of a node that just failed until the server accepts it', async () => {
   await loseServer();
   const node = zone.agent(4);
   const { id } = (await node.alerts.ask(silence(60 * MINUTE_MS))) as { id: string };

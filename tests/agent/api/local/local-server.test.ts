@@ -272,7 +272,7 @@ describe('the state of a node', () => {
   test.each([
     ['https://ops.example', 'See https://ops.example/nodes/n2%2F/checks.'],
     [null, 'See GET /monitoring/state on that agent.'],
-  ])('is not stored for other nodes, and the response points to the server %s', async (url, words) => {
+  ])('is not stored for other nodes, and the error says where to look (server: %s)', async (url, words) => {
     await serve(api(url));
     for (const folder of ['monitoring', 'agent']) {
       const { status, text } = await raw('GET', `/${folder}/state/n2%2F`);

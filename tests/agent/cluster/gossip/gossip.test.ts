@@ -580,7 +580,7 @@ describe('idle behaviour', () => {
     expect(sent.filter(({ packet }) => packet.news.length > 0)).toEqual([]);
   });
 
-  test('a muted agent sends no requests or responses', async () => {
+  test('a stopped agent sends no requests or responses', async () => {
     const { zone, members } = await zoneOf(['a', 'b']);
     members[0]?.gossip.stop();
     await zone.clock.advance(5_000);
@@ -590,7 +590,7 @@ describe('idle behaviour', () => {
     expect(own).toEqual([]);
   });
 
-  test('a muted agent leaves pending failure detection undecided', async () => {
+  test('a stopped agent does not declare its suspects dead', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd', 'e']);
     const [stopped, killed] = [members[0] as Member, members[4] as Member];
     zone.kill(killed);

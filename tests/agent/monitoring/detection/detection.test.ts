@@ -53,7 +53,7 @@ describe('detectors', () => {
     expect(agent.groups.all()).toEqual(['always', 'bsd']);
   });
 
-  test('change nothing while their condition lacks optional data', async () => {
+  test('do not match, and give a reason, when collected data lacks a value', async () => {
     const agent = rig();
     await agent.collect('system', { os: 'linux' });
     await agent.collect('system', {});
@@ -136,7 +136,7 @@ describe('detectors', () => {
 });
 
 describe('groups across a restart', () => {
-  test('persist until detectors have a result, and are reported with their age', async () => {
+  test('persist until detectors have a result, with their history unchanged', async () => {
     const first = rig();
     first.groups.setConfigured(['own']);
     await first.collect('system', { os: 'linux' });

@@ -44,7 +44,7 @@ function heard(conditions: readonly Condition[]) {
   }));
 }
 
-test(`i) in whatever order the words of agents arrive, the same is told (seed ${seed})`, () => {
+test(`i) notifications do not depend on the arrival order of reports (seed ${seed})`, () => {
   // Keep only a node's last update: seeing it return legitimately gives its checks a grace period.
   const shuffled = words
     .map((all) => all.filter((one, at) => one.kind === 'check' || isLast(all, at)))
@@ -59,7 +59,7 @@ test(`i) in whatever order the words of agents arrive, the same is told (seed ${
   );
 });
 
-test(`j) what is over by the time that it is heard is told to nobody (seed ${seed})`, () => {
+test(`j) a problem already resolved on arrival is not notified (seed ${seed})`, () => {
   fc.assert(
     fc.property(words, (all) => {
       const newest = new Map(all.map((condition) => [condition.key, condition]));

@@ -97,7 +97,7 @@ const roles: fc.Arbitrary<readonly FleetRole[]> = fc.array(
   { maxLength: 6 },
 );
 
-test(`whatever roles there are, somebody hears of something (seed ${seed})`, () => {
+test(`role dependencies never inhibit all notifications (seed ${seed})`, () => {
   const wrong = fc.uniqueArray(fc.tuple(fc.constantFrom(...NAMES), fc.constantFrom(...NAMES)), {
     minLength: 1,
     selector: String,

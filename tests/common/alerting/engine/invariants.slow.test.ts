@@ -18,27 +18,27 @@ const timeout = 20_000 + STORIES * 40;
 const examples = KNOWN_STORIES.map((told): [Story] => [told]);
 
 const RULES: readonly (readonly [Rule, string])[] = [
-  ['a', 'nobody hears of the end of a problem that they were not told of'],
-  ['b', 'each problem that was told has one end, and only one'],
-  ['c', 'what is wrong when nothing holds it back any more is told to all who should know'],
-  ['d', 'a told problem that ends during a silence is told to have ended'],
-  ['e', 'nothing is told twice, however often the engine ends and starts, or under another name'],
-  ['f', 'a silence holds on its days and hours, also when the clocks change'],
-  ['g', 'nobody is told of what only its node or relay hides, nor right after their return'],
-  ['h', 'flapping starts and ends by turns'],
+  ['a', 'no recovery is sent for a problem that was not notified'],
+  ['b', 'each notified problem has exactly one resolution'],
+  ['c', 'open problems are notified to all routed channels once suppression ends'],
+  ['d', 'the recovery of a notified problem is sent during a silence'],
+  ['e', 'nothing is notified twice, across restarts or under another name'],
+  ['f', 'a silence applies on its days and hours, also across DST changes'],
+  ['g', 'problems behind a down or just recovered node or relay are inhibited'],
+  ['h', 'flapping starts and ends alternately'],
   [
     'ack',
-    'what somebody has taken is reminded of once a week, not escalated, nor told to be worse',
+    'an acknowledged incident gets weekly reminders, but no escalation or worsening update',
   ],
-  ['taken', 'where incidents can be taken, they are as here'],
-  ['needs', 'nobody is told of what a role explains that its own one needs'],
-  ['hours', 'nobody is told of trouble outside the hours of their routes'],
-  ['id', 'no two messages have one id, which a receiver would take for a repetition'],
-  ['cap', 'no channel is sent more messages an hour than it takes'],
-  ['end', 'once all is well, all is settled and nothing is left to do'],
+  ['taken', 'acknowledgements stay in sync with channels that support them'],
+  ['needs', 'problems explained by a role dependency are inhibited'],
+  ['hours', 'no problem is notified outside route hours'],
+  ['id', 'message IDs are unique, since receivers deduplicate by ID'],
+  ['cap', 'no channel exceeds its hourly rate limit'],
+  ['end', 'after full recovery, all incidents are final and nothing is pending'],
 ];
 
-describe(`whatever happens (seed ${seed})`, () => {
+describe(`alerting invariants (seed ${seed})`, () => {
   const broken = new Set<Rule>();
   // Each scenario runs once for all invariants.
   beforeAll(() => {

@@ -60,7 +60,7 @@ test('input beyond the length, depth or count limit is rejected early', () => {
   expect(readGroupSet(`${'('.repeat(50)}a${')'.repeat(50)}`)).toEqual(group('a'));
 });
 
-test(`a text is the tree that it was written from, and means what the tree means (seed ${SEED})`, () => {
+test(`a formatted tree parses back and evaluates correctly (seed ${SEED})`, () => {
   const luck = chance();
   for (let times = 0; times < 5_000 * TIMES; times++) {
     const set = randomGroupSet(luck, 3);
@@ -73,7 +73,7 @@ test(`a text is the tree that it was written from, and means what the tree means
   }
 });
 
-test(`whatever is typed is read or refused with a sentence (seed ${SEED})`, () => {
+test(`any input parses or is rejected with a message (seed ${SEED})`, () => {
   const luck = chance();
   const pieces = ['a', 'web', '*', '!', '&', '|', '(', ')', ' ', '::', '\0', '"', '😀', '\n'];
   for (let times = 0; times < 20_000 * TIMES; times++) {

@@ -55,7 +55,7 @@ async function fetch(pattern: string, range: QueryRange): Promise<TimeSeries[]> 
 
 const range = { fromSeconds: recorded.from, untilSeconds: recorded.until };
 
-describe(`answers are those of Graphite ${recorded.graphite}, with names, times and gaps`, () => {
+describe(`results match Graphite ${recorded.graphite}, with names, times and gaps`, () => {
   test.each(recorded.answers)('$target', async ({ target, series }) => {
     const found = await renderTargets([target], range, fetch);
     const shape = found.map(({ name, startSeconds, stepSeconds, values }) => ({

@@ -8,7 +8,7 @@ import { mutated } from '../../../support/mutate';
 
 const SEED = 20_261_224;
 
-test(`a harmed target is answered or refused, and breaks nothing (seed ${SEED})`, async () => {
+test(`a mutated target is evaluated or rejected without a crash (seed ${SEED})`, async () => {
   const { answers } = JSON.parse(
     readFileSync('tests/fixtures/graphite/render-1.1.8.json', 'utf8'),
   ) as { readonly answers: readonly { readonly target: string }[] };

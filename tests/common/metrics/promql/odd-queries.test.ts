@@ -14,7 +14,7 @@ const samples = {
   values: Float64Array.of(1, 5, 2, Number.NaN),
 };
 
-test(`a harmed query is answered or refused, and breaks nothing (seed ${SEED})`, async () => {
+test(`a mutated query is evaluated or rejected without a crash (seed ${SEED})`, async () => {
   const { answers } = JSON.parse(
     readFileSync('tests/fixtures/prometheus/query-range-2.42.json', 'utf8'),
   ) as { readonly answers: readonly { readonly query: string }[] };

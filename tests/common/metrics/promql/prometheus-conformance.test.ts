@@ -81,7 +81,7 @@ function shapeOf(outcome: Outcome) {
   }));
 }
 
-describe(`answers are those of Prometheus ${recorded.prometheus}, with labels, times and gaps`, () => {
+describe(`results match Prometheus ${recorded.prometheus}, with labels, times and gaps`, () => {
   test.each(recorded.answers)('$query', async (answer) => {
     const evaluation = new QueryEvaluation(select, STEPS);
     const found = (async () => shapeOf(await evaluation.evaluate(parseQuery(answer.query))))();

@@ -36,7 +36,7 @@ test('a message too large for a channel falls back to one line', async () => {
   expect(received.at(-1)?.body).toContain('linux.disks is critical on');
 });
 
-test('a custom receiver can reject a message and is called once', async () => {
+test('a message rejected by a custom webhook is not retried', async () => {
   const { outcome, received } = await sent(
     'webhook+https://hook.example.com/in',
     'not mine',
