@@ -15,13 +15,10 @@ const HOUR_MS = 60 * MINUTE_MS;
 const NONE = { range: null, from: null, to: null };
 
 describe('time range in the URL', () => {
-  test.each(['15m', '1h', '6h', '24h', '7d', '45m', '90s'])(
-    '%s round-trips',
-    (range) => {
-      const time = parseTimeRange({ ...NONE, range });
-      expect(timeRangeParams(time)).toEqual({ ...NONE, range });
-    },
-  );
+  test.each(['15m', '1h', '6h', '24h', '7d', '45m', '90s'])('%s round-trips', (range) => {
+    const time = parseTimeRange({ ...NONE, range });
+    expect(timeRangeParams(time)).toEqual({ ...NONE, range });
+  });
 
   test('an absolute range round-trips', () => {
     const params = { range: null, from: NOW_MS - HOUR_MS, to: NOW_MS };

@@ -49,11 +49,7 @@ const SLICES: readonly (readonly [goal: string, promise: string, words: readonly
   ['rollback', 'a bad change is rolled back after its first wave', ['--agents', '3']],
   ['interrupted-edits', 'an interrupted edit leaves the file intact', ['--kills', '8']],
   ['link-races', 'a user cannot redirect root to another file', ['--hold', '0.5']],
-  [
-    'gossip-replay',
-    'replayed gossip traffic has no effect',
-    ['--hold', '5', '--life', '1'],
-  ],
+  ['gossip-replay', 'replayed gossip traffic has no effect', ['--hold', '5', '--life', '1']],
   ['agent-disk-full', 'agents keep running with a full disk', ['--hold', '6', ...SMALL]],
 ];
 
@@ -65,7 +61,11 @@ const ALONE: typeof SLICES = [
     'the UI shows the correct status of killed and partitioned agents',
     ['--agents', '8', '--hold', '30'],
   ],
-  ['gossip-fuzzing', 'malicious packets only increment counters', ['--inputs', '20000', '--hold', '3']],
+  [
+    'gossip-fuzzing',
+    'malicious packets only increment counters',
+    ['--inputs', '20000', '--hold', '3'],
+  ],
 ];
 
 describe.concurrent('a short run of', () => {

@@ -81,14 +81,11 @@ describe.each(files)('$pack/collectors/$name', ({ pack, name, file }) => {
     for (const help of leaves) expect(help).toMatch(/^[A-Z].*\.$/s);
   });
 
-  test.each(recordedHostNames())(
-    'matches its schema on the recorded host %s',
-    async (machine) => {
-      const first = recordedHost(machine);
-      expectKept(collector, await collectWith(parameters, collector, first));
-      expectKept(collector, await collectWith(parameters, collector, first, first.later(10_000)));
-    },
-  );
+  test.each(recordedHostNames())('matches its schema on the recorded host %s', async (machine) => {
+    const first = recordedHost(machine);
+    expectKept(collector, await collectWith(parameters, collector, first));
+    expectKept(collector, await collectWith(parameters, collector, first, first.later(10_000)));
+  });
 
   test.each(recordedHostNames())(
     'returns plausible numbers a few seconds later on %s',

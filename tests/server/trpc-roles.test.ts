@@ -402,11 +402,14 @@ describe('over HTTP', () => {
     ['users.list', 'admin', 200],
     ['enrolment.tokens', 'viewer', 403],
     ['audit.list', 'operator', 403],
-  ] as const)('%s answers a %s with %d, and an anonymous caller with 401', async (path, role, status) => {
-    const query = path === 'audit.list' ? '?input=%7B%22json%22%3A%7B%7D%7D' : '';
-    expect((await ask(path, await session(role), query)).status).toBe(status);
-    expect((await ask(path, {}, query)).status).toBe(401);
-  });
+  ] as const)(
+    '%s answers a %s with %d, and an anonymous caller with 401',
+    async (path, role, status) => {
+      const query = path === 'audit.list' ? '?input=%7B%22json%22%3A%7B%7D%7D' : '';
+      expect((await ask(path, await session(role), query)).status).toBe(status);
+      expect((await ask(path, {}, query)).status).toBe(401);
+    },
+  );
 
   test('each call in a batch is authorised separately', async () => {
     const batch = '?batch=1&input=%7B%7D';

@@ -79,17 +79,22 @@ test.each([1, 2])(
   },
 );
 
-test.each(ZONES)('no member is declared dead when %s learns of a zone tree change first', (first) => {
-  const cluster = stacked(1);
-  cluster.run(MINUTE_MS);
-  const flat = new ZoneTree(ZONES.map((name) => ({ name, parent: name === 'top' ? null : 'top' })));
-  for (const { gossip, zone } of cluster.members) {
-    if (zone === first) gossip?.setPlaces(flat.seenFrom(zone));
-  }
-  cluster.run(1.5 * MINUTE_MS);
-  const told = cluster.members.flatMap(({ gossip }) => gossip?.history() ?? []);
-  expect(told.filter(({ change }) => change === 'died')).toEqual([]);
-});
+test.each(ZONES)(
+  'no member is declared dead when %s learns of a zone tree change first',
+  (first) => {
+    const cluster = stacked(1);
+    cluster.run(MINUTE_MS);
+    const flat = new ZoneTree(
+      ZONES.map((name) => ({ name, parent: name === 'top' ? null : 'top' })),
+    );
+    for (const { gossip, zone } of cluster.members) {
+      if (zone === first) gossip?.setPlaces(flat.seenFrom(zone));
+    }
+    cluster.run(1.5 * MINUTE_MS);
+    const told = cluster.members.flatMap(({ gossip }) => gossip?.history() ?? []);
+    expect(told.filter(({ change }) => change === 'died')).toEqual([]);
+  },
+);
 
 test.each([
   { wiped: ['top', 'low'], kept: 'deep' },

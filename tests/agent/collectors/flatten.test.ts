@@ -222,12 +222,9 @@ const NONSENSE: readonly [string, Spec, unknown, string][] = [
   ],
 ];
 
-test.each(NONSENSE)(
-  '%s is rejected with its path',
-  (_, spec, data, words) => {
-    expect(() => flatten('load', spec, data)).toThrow(words);
-  },
-);
+test.each(NONSENSE)('%s is rejected with its path', (_, spec, data, words) => {
+  expect(() => flatten('load', spec, data)).toThrow(words);
+});
 
 describe('received metrics', () => {
   const spec = group({ own: gauge('count', 'Own.'), told: received('Told.') });

@@ -159,22 +159,19 @@ test('a role dependency cycle is reported for each role', () => {
 });
 
 describe('the last valid version stays active while a file is invalid', () => {
-  test.each(['port: [', 'port: 99999', 'prot: 1'])(
-    'a parameter file that becomes %j',
-    (text) => {
-      bench.write('local/redis/parameters.yaml', 'port: 6380\n');
-      bench.load();
-      bench.write('local/redis/parameters.yaml', text);
+  test.each(['port: [', 'port: 99999', 'prot: 1'])('a parameter file that becomes %j', (text) => {
+    bench.write('local/redis/parameters.yaml', 'port: 6380\n');
+    bench.load();
+    bench.write('local/redis/parameters.yaml', text);
 
-      expect(bench.faults()[0]).toMatch(
-        /parameters\.yaml:1:\d.* The previous version stays active\.$/,
-      );
-      expect(parameter('port')).toMatchObject({ value: 6380, level: 'local' });
-      bench.write('local/redis/parameters.yaml', 'port: 7000\n');
-      expect(parameter('port')?.value).toBe(7000);
-      expect(bench.load().faults).toEqual([]);
-    },
-  );
+    expect(bench.faults()[0]).toMatch(
+      /parameters\.yaml:1:\d.* The previous version stays active\.$/,
+    );
+    expect(parameter('port')).toMatchObject({ value: 6380, level: 'local' });
+    bench.write('local/redis/parameters.yaml', 'port: 7000\n');
+    expect(parameter('port')?.value).toBe(7000);
+    expect(bench.load().faults).toEqual([]);
+  });
 
   test('a check that fails validation, and a manifest without a version', () => {
     bench.judges = {

@@ -36,9 +36,12 @@ describe('subsequence matching', () => {
     ['mdr', 'redis.memory'],
     ['edis.x', 'redis.memory'],
     ['zz', 'az-z'],
-  ])('%j does not find %j: order matters, and the first letter must start a word', (query, text) => {
-    expect(distance(query, text)).toBeUndefined();
-  });
+  ])(
+    '%j does not find %j: order matters, and the first letter must start a word',
+    (query, text) => {
+      expect(distance(query, text)).toBeUndefined();
+    },
+  );
 });
 
 test('ranking is exact name, prefix, word, substring, then subsequence', () => {

@@ -51,14 +51,11 @@ describe('the checks of the pack linux', () => {
     expect(found).toMatchObject({ state: 'ok', output: expect.stringMatching(/\d/) });
   });
 
-  test.each(files)(
-    '$name is critical on an exhausted host and reports the value',
-    async (file) => {
-      const found = await judge(file, machine(99.5));
-      expect(found.state).toBe('critical');
-      expect(found.output).toMatch(/(99\.5|9\.95) .+ \(threshold (99|97|95|5)( %)?\)/);
-    },
-  );
+  test.each(files)('$name is critical on an exhausted host and reports the value', async (file) => {
+    const found = await judge(file, machine(99.5));
+    expect(found.state).toBe('critical');
+    expect(found.output).toMatch(/(99\.5|9\.95) .+ \(threshold (99|97|95|5)( %)?\)/);
+  });
 
   test.each(files)('$name is unknown without data', async (file) => {
     expect((await judge(file, {})).state).toBe('unknown');

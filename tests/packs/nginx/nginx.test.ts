@@ -68,14 +68,17 @@ describe('nginx', () => {
       'HTTP/1.1 301 Moved\r\nLocation: https://x/\r\nContent-Length: 0\r\n\r\n',
       /301/,
     ],
-  ])('responding with %s produces advice on enabling the status page', async (_, answer, reason) => {
-    await using server = await replay(answer);
-    expect(await collectWith(at(server.port), nginx, hostWith(RUNNING))).toMatchObject({
-      kind: 'missing-configuration',
-      reason: expect.stringMatching(reason),
-      fix: expect.stringContaining('location = /nginx_status { stub_status;'),
-    });
-  });
+  ])(
+    'responding with %s produces advice on enabling the status page',
+    async (_, answer, reason) => {
+      await using server = await replay(answer);
+      expect(await collectWith(at(server.port), nginx, hostWith(RUNNING))).toMatchObject({
+        kind: 'missing-configuration',
+        reason: expect.stringMatching(reason),
+        fix: expect.stringContaining('location = /nginx_status { stub_status;'),
+      });
+    },
+  );
 
   test('is reported as down if expected to run, and the check is critical with the reason', async () => {
     const { port } = await closedPort();

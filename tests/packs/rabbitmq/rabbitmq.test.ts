@@ -121,19 +121,16 @@ test('a newly started server has little data and no problems', async () => {
   expect(await checks.check('alarms')).toBe('not for this machine');
 });
 
-test.each([401, 403])(
-  'HTTP %i is reported with a fix and without the password',
-  async (status) => {
-    const outcome = await told((_, response) => {
-      response.writeHead(status).end('{"error":"not_authorized","reason":"Login failed"}');
-    });
-    expect(outcome).toMatchObject({
-      kind: 'missing-configuration',
-      reason: 'RabbitMQ denied access to user guest: Login failed',
-    });
-    expect(JSON.stringify(outcome)).not.toContain('cret');
-  },
-);
+test.each([401, 403])('HTTP %i is reported with a fix and without the password', async (status) => {
+  const outcome = await told((_, response) => {
+    response.writeHead(status).end('{"error":"not_authorized","reason":"Login failed"}');
+  });
+  expect(outcome).toMatchObject({
+    kind: 'missing-configuration',
+    reason: 'RabbitMQ denied access to user guest: Login failed',
+  });
+  expect(JSON.stringify(outcome)).not.toContain('cret');
+});
 
 test.each([
   ['a page of somebody else', 200, '<html>'],

@@ -85,17 +85,14 @@ test.each([
   ['of a few samples', 32_000, plain, 50],
   ['that tell more', 2_000, withEvent, 0],
   ['that are full of samples', 2_000, plain, 19_000],
-])(
-  'the capacity for reports %s is %i and is freed on commit',
-  async (_, room, report, samples) => {
-    const committer = committerOf(new FakeClock(), []);
-    const checked = { ...checkedOf('n', report), append: { samples } } as CheckedReport;
-    const sent = Array.from({ length: 1 + room }, () => committer.commit(checked));
-    expect(() => committer.commit(checked)).toThrow(/too many reports/);
-    await Promise.all(sent);
-    await committer.commit(checked);
-  },
-);
+])('the capacity for reports %s is %i and is freed on commit', async (_, room, report, samples) => {
+  const committer = committerOf(new FakeClock(), []);
+  const checked = { ...checkedOf('n', report), append: { samples } } as CheckedReport;
+  const sent = Array.from({ length: 1 + room }, () => committer.commit(checked));
+  expect(() => committer.commit(checked)).toThrow(/too many reports/);
+  await Promise.all(sent);
+  await committer.commit(checked);
+});
 
 test('reports with more than samples use small batches, so page queries can interleave', async () => {
   expect(await batchesOf(withEvent, 40)).toEqual([16, 16, 8]);

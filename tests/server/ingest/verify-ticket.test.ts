@@ -100,22 +100,19 @@ test.each(EVERY_SEED)(
   },
 );
 
-test.each(EVERY_SEED)(
-  'clones are detected once each has connected twice (seed %i)',
-  (seed) => {
-    const random = seededRandom(seed);
-    const model = new Model();
-    const original = new Agent(model);
-    original.connect(4);
-    const copy = new Agent(model);
-    copy.disk = original.disk;
-    const verdicts = { original: [original.connect(4)], copy: [copy.connect(4)] };
-    const [last, first] = random.next() < 0.5 ? [original, copy] : [copy, original];
-    verdicts.original.push(first.connect(4));
-    verdicts.copy.push(last.connect(4));
-    expect([...verdicts.original, ...verdicts.copy]).toContain('copy');
-  },
-);
+test.each(EVERY_SEED)('clones are detected once each has connected twice (seed %i)', (seed) => {
+  const random = seededRandom(seed);
+  const model = new Model();
+  const original = new Agent(model);
+  original.connect(4);
+  const copy = new Agent(model);
+  copy.disk = original.disk;
+  const verdicts = { original: [original.connect(4)], copy: [copy.connect(4)] };
+  const [last, first] = random.next() < 0.5 ? [original, copy] : [copy, original];
+  verdicts.original.push(first.connect(4));
+  verdicts.copy.push(last.connect(4));
+  expect([...verdicts.original, ...verdicts.copy]).toContain('copy');
+});
 
 test('an agent that is ahead of a restored server is admitted', () => {
   const model = new Model();

@@ -204,14 +204,17 @@ describe('listen address', () => {
     ['an empty token', () => ({ tokenFile: file('empty', '\n') }), 'Expected a token of 20'],
     ['a missing file', () => ({ tokenFile: '/no/such' }), 'Failed to read http.tokenFile'],
     ['a port that is taken', () => ({ port }), 'EADDRINUSE'],
-  ])('with %s the agent reports an error and runs without the port', async (title, given, sentence) => {
-    const free = await freePort();
-    const other = await startWith(built, title, { ...alone, http: { port: free, ...given() } });
-    await expect.poll(() => logOf(other.data), SOON).toContain(sentence);
-    await expect(ask({ port: free })).rejects.toThrow('ECONNREFUSED');
-    expect((await built.callAt(other.data, 'GET', '/v1/agent')).status).toBe(200);
-    other.child.kill('SIGKILL');
-  });
+  ])(
+    'with %s the agent reports an error and runs without the port',
+    async (title, given, sentence) => {
+      const free = await freePort();
+      const other = await startWith(built, title, { ...alone, http: { port: free, ...given() } });
+      await expect.poll(() => logOf(other.data), SOON).toContain(sentence);
+      await expect(ask({ port: free })).rejects.toThrow('ECONNREFUSED');
+      expect((await built.callAt(other.data, 'GET', '/v1/agent')).status).toBe(200);
+      other.child.kill('SIGKILL');
+    },
+  );
 });
 
 /** Paths that match a route pattern: each alternative, with `x` for parameters. */

@@ -272,16 +272,19 @@ describe('the state of a node', () => {
   test.each([
     ['https://ops.example', 'See https://ops.example/nodes/n2%2F/checks.'],
     [null, 'See GET /monitoring/state on that agent.'],
-  ])('is not stored for other nodes, and the error says where to look (server: %s)', async (url, words) => {
-    await serve(api(url));
-    for (const folder of ['monitoring', 'agent']) {
-      const { status, text } = await raw('GET', `/${folder}/state/n2%2F`);
-      expect(status).toBe(404);
-      const { message } = JSON.parse(text).error;
-      expect(message).toContain('Checks of n2/ are not stored on this node');
-      expect(message).toContain(words);
-    }
-  });
+  ])(
+    'is not stored for other nodes, and the error says where to look (server: %s)',
+    async (url, words) => {
+      await serve(api(url));
+      for (const folder of ['monitoring', 'agent']) {
+        const { status, text } = await raw('GET', `/${folder}/state/n2%2F`);
+        expect(status).toBe(404);
+        const { message } = JSON.parse(text).error;
+        expect(message).toContain('Checks of n2/ are not stored on this node');
+        expect(message).toContain(words);
+      }
+    },
+  );
 });
 
 describe('the socket', () => {

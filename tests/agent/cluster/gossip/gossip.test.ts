@@ -521,19 +521,22 @@ describe('events', () => {
     expect(late.gossip.events()).toMatchObject([{ type: 'deploy', payload: 'v2' }]);
   });
 
-  test.each(['left', 'died'])('a late joiner receives an event although its sender %s', async (how) => {
-    const { zone, members } = await zoneOf(['a', 'b', 'c']);
-    const [sender, ...others] = members as [Member, Member, Member];
-    sender.gossip.tell('deploy', 'v2');
-    await zone.clock.advance(1_000);
-    if (how === 'left') sender.gossip.leave(() => {});
-    else zone.kill(sender);
-    const gone = how === 'left' ? 'left' : 'dead';
-    await zone.until(() => zone.opinions(others, 'a').every((state) => state === gone), 20_000);
-    const late = await zone.add('d', { seed: others[0] });
-    expect(late.gossip.events()).toMatchObject([{ type: 'deploy', payload: 'v2' }]);
-    expect(late.gossip.find('a')?.state).not.toBe('alive');
-  });
+  test.each(['left', 'died'])(
+    'a late joiner receives an event although its sender %s',
+    async (how) => {
+      const { zone, members } = await zoneOf(['a', 'b', 'c']);
+      const [sender, ...others] = members as [Member, Member, Member];
+      sender.gossip.tell('deploy', 'v2');
+      await zone.clock.advance(1_000);
+      if (how === 'left') sender.gossip.leave(() => {});
+      else zone.kill(sender);
+      const gone = how === 'left' ? 'left' : 'dead';
+      await zone.until(() => zone.opinions(others, 'a').every((state) => state === gone), 20_000);
+      const late = await zone.add('d', { seed: others[0] });
+      expect(late.gossip.events()).toMatchObject([{ type: 'deploy', payload: 'v2' }]);
+      expect(late.gossip.find('a')?.state).not.toBe('alive');
+    },
+  );
 
   test('events expire after 15 minutes and are not rebroadcast', async () => {
     const { zone, members } = await zoneOf(['a', 'b']);

@@ -26,10 +26,7 @@ const RULES: readonly (readonly [Rule, string])[] = [
   ['f', 'a silence applies on its days and hours, also across DST changes'],
   ['g', 'problems behind a down or just recovered node or relay are inhibited'],
   ['h', 'flapping starts and ends alternately'],
-  [
-    'ack',
-    'an acknowledged incident gets weekly reminders, but no escalation or worsening update',
-  ],
+  ['ack', 'an acknowledged incident gets weekly reminders, but no escalation or worsening update'],
   ['taken', 'acknowledgements stay in sync with channels that support them'],
   ['needs', 'problems explained by a role dependency are inhibited'],
   ['hours', 'no problem is notified outside route hours'],

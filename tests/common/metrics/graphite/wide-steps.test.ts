@@ -94,13 +94,16 @@ test.each([2, 7])('a 20-point window does not widen the step over %i days', asyn
   expect([startSeconds, stepSeconds]).toEqual([plain.startSeconds, plain.stepSeconds]);
 });
 
-test.each([20, 45, 90, 120, 900])('a steady count every %i s renders flat', async (everySeconds) => {
-  const counter = { everySeconds, isCounter: true, valueAt: (seconds: number) => seconds };
-  for (const days of [1, 3]) {
-    const { values } = await render('perSecond(x)', days, counter);
-    expect(new Set(values)).toEqual(new Set([null, 1]));
-  }
-});
+test.each([20, 45, 90, 120, 900])(
+  'a steady count every %i s renders flat',
+  async (everySeconds) => {
+    const counter = { everySeconds, isCounter: true, valueAt: (seconds: number) => seconds };
+    for (const days of [1, 3]) {
+      const { values } = await render('perSecond(x)', days, counter);
+      expect(new Set(values)).toEqual(new Set([null, 1]));
+    }
+  },
+);
 
 test('a tagged name keeps its segments inside a call', async () => {
   expect((await render('aliasByNode(perSecond(x),0)', 1, PEAK)).name).toBe('x');

@@ -99,19 +99,22 @@ describe('the OIDC provider', () => {
   test.each([
     ['an hour ago', 3_600],
     ['it does not say when', null],
-  ])('rejects a user who authenticated %s, on first and later sign-ins', async (_when, authAgeS) => {
-    await addUser(server, 'Ada', 'admin');
-    provider.faults = { authAgeS };
-    const first = new Browser(server);
-    expect(await signIn(first)).toContain('/login?error=unable_to_link_account');
-    expect(await me(first)).toBeNull();
-    provider.faults = {};
-    expect(await signIn(new Browser(server))).toBe('/nodes');
-    provider.faults = { authAgeS };
-    const later = new Browser(server);
-    expect(await signIn(later)).toContain('/login?error=unable_to_update_account');
-    expect(await me(later)).toBeNull();
-  });
+  ])(
+    'rejects a user who authenticated %s, on first and later sign-ins',
+    async (_when, authAgeS) => {
+      await addUser(server, 'Ada', 'admin');
+      provider.faults = { authAgeS };
+      const first = new Browser(server);
+      expect(await signIn(first)).toContain('/login?error=unable_to_link_account');
+      expect(await me(first)).toBeNull();
+      provider.faults = {};
+      expect(await signIn(new Browser(server))).toBe('/nodes');
+      provider.faults = { authAgeS };
+      const later = new Browser(server);
+      expect(await signIn(later)).toContain('/login?error=unable_to_update_account');
+      expect(await me(later)).toBeNull();
+    },
+  );
 
   test('is trusted without reauthentication if the operator configures that', async () => {
     const config = { ...provider.config, askAgain: false };

@@ -83,31 +83,37 @@ describe('the health of a server', () => {
     ],
     [{ state: 'recovering' }, CALM, 'failing', ['The database is recovering.']],
     [{ state: 'closed' }, CALM, 'failing', ['The database is closed.']],
-  ] as const)('with %j and event loop delay %j reports its state and problems', (trouble, delay, state, problems) => {
-    const service = createHealthService({
-      database: { ...real, health: () => ({ ...real.health(), ...trouble }) },
-      samples: createSampleStore({ database: real, clock, log: quietLog }),
-      committer: createCommitter({ commit: async () => [], health: real.health, clock }),
-      loop: { start: () => undefined, stop: () => undefined, delay: () => delay },
-      clock,
-      version: '0.0.0-test',
-      dataDirectory: '/var/lib/test',
-      connections: () => ({ agents: 0, pages: 0 }),
-    });
-    expect(service.server()).toMatchObject({ state, problems });
-  });
+  ] as const)(
+    'with %j and event loop delay %j reports its state and problems',
+    (trouble, delay, state, problems) => {
+      const service = createHealthService({
+        database: { ...real, health: () => ({ ...real.health(), ...trouble }) },
+        samples: createSampleStore({ database: real, clock, log: quietLog }),
+        committer: createCommitter({ commit: async () => [], health: real.health, clock }),
+        loop: { start: () => undefined, stop: () => undefined, delay: () => delay },
+        clock,
+        version: '0.0.0-test',
+        dataDirectory: '/var/lib/test',
+        connections: () => ({ agents: 0, pages: 0 }),
+      });
+      expect(service.server()).toMatchObject({ state, problems });
+    },
+  );
 
   test.each([
     [{ state: 'open', full: false }, 200, 1, 0],
     [{ state: 'open', full: true }, 200, 1, 1],
     [{ state: 'recovering', full: false }, 503, 0, 0],
     [{ state: 'closed', full: false }, 503, 0, 0],
-  ] as const)('with database state %j is reflected in the probes', async (trouble, status, ready, full) => {
-    change = trouble;
-    expect((await fetch(`${server.url}/readyz`)).status).toBe(status);
-    expect((await fetch(`${server.url}/healthz`)).status).toBe(200);
-    expect(await exposed('opsbro_server_ready')).toBe(ready);
-    expect(await exposed('opsbro_disk_full')).toBe(full);
-    change = {};
-  });
+  ] as const)(
+    'with database state %j is reflected in the probes',
+    async (trouble, status, ready, full) => {
+      change = trouble;
+      expect((await fetch(`${server.url}/readyz`)).status).toBe(status);
+      expect((await fetch(`${server.url}/healthz`)).status).toBe(200);
+      expect(await exposed('opsbro_server_ready')).toBe(ready);
+      expect(await exposed('opsbro_disk_full')).toBe(full);
+      change = {};
+    },
+  );
 });

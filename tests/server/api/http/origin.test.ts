@@ -24,9 +24,7 @@ describe('allowed host names', () => {
     'ops.example.org.evil',
     'a b',
     'localhost/x',
-  ])('exclude %j, which could be DNS rebinding', (host) =>
-    expect(hosts.allows(host)).toBe(false),
-  );
+  ])('exclude %j, which could be DNS rebinding', (host) => expect(hosts.allows(host)).toBe(false));
 });
 
 describe('a same-origin request', () => {
@@ -76,5 +74,7 @@ describe('a same-origin request', () => {
     'ws://127.0.0.1:7788',
     'http://127.0.0.1:7788/path',
     ' http://127.0.0.1:7788',
-  ])('cannot have the origin %j', (origin) => expect(isSameOrigin(origin, host, 'http:')).toBe(false));
+  ])('cannot have the origin %j', (origin) =>
+    expect(isSameOrigin(origin, host, 'http:')).toBe(false),
+  );
 });

@@ -23,10 +23,13 @@ describe('plain text', () => {
     ['by a proxy that got it in plain text', '10.0.0.5', { 'x-forwarded-proto': 'http' }, false],
     ['by two, of which one', '10.0.0.5', { 'x-forwarded-proto': 'https, http' }, false],
     ['by a proxy that does not say how', '10.0.0.5', { 'x-forwarded-for': '192.0.2.7' }, false],
-  ])('%s is evaluated by peer address and trusted proxy headers', (_how, peer, headers, allowed) => {
-    const request = { headers, socket: { remoteAddress: peer } } as unknown as IncomingMessage;
-    expect(isPrivate(request)).toBe(allowed);
-  });
+  ])(
+    '%s is evaluated by peer address and trusted proxy headers',
+    (_how, peer, headers, allowed) => {
+      const request = { headers, socket: { remoteAddress: peer } } as unknown as IncomingMessage;
+      expect(isPrivate(request)).toBe(allowed);
+    },
+  );
 });
 
 describe('an agent on a plaintext port', () => {

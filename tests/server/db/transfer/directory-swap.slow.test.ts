@@ -39,27 +39,24 @@ test('new folders are swapped in and the old ones are kept', () => {
   expect(contentOf(folder.path, 'pg.before')).toBe('old');
 });
 
-test.each([0, 1, 2, 3, 4])(
-  'a swap interrupted after %i renames is completed',
-  (done) => {
-    using folder = testFolder();
-    folders(folder.path);
-    writeFileSync(folder.file('pg.swap'), JSON.stringify(SWAPS));
-    const renames = SWAPS.flatMap(({ fresh, place, kept }) => [
-      [place, kept],
-      [fresh, place],
-    ]);
-    for (const [from = '', to = ''] of renames.slice(0, done)) {
-      renameSync(folder.file(from), folder.file(to));
-    }
-    finishSwap(folder.file('pg'));
-    for (const name of ['pg', 'keys']) {
-      expect(contentOf(folder.path, name)).toBe('new');
-      expect(contentOf(folder.path, `${name}.before`)).toBe('old');
-    }
-    expect(existsSync(folder.file('pg.swap'))).toBe(false);
-  },
-);
+test.each([0, 1, 2, 3, 4])('a swap interrupted after %i renames is completed', (done) => {
+  using folder = testFolder();
+  folders(folder.path);
+  writeFileSync(folder.file('pg.swap'), JSON.stringify(SWAPS));
+  const renames = SWAPS.flatMap(({ fresh, place, kept }) => [
+    [place, kept],
+    [fresh, place],
+  ]);
+  for (const [from = '', to = ''] of renames.slice(0, done)) {
+    renameSync(folder.file(from), folder.file(to));
+  }
+  finishSwap(folder.file('pg'));
+  for (const name of ['pg', 'keys']) {
+    expect(contentOf(folder.path, name)).toBe('new');
+    expect(contentOf(folder.path, `${name}.before`)).toBe('old');
+  }
+  expect(existsSync(folder.file('pg.swap'))).toBe(false);
+});
 
 test('an invalid swap plan aborts startup with a remedy', () => {
   using folder = testFolder();

@@ -156,11 +156,14 @@ describe('sorting', () => {
     ['age', ['amber', 'blue', 'coral'], ['coral', 'blue', 'amber']],
     ['state', ['amber', 'blue', 'coral'], ['coral', 'blue', 'amber']],
     ['version', ['coral', 'amber', 'blue'], ['blue', 'amber', 'coral']],
-  ] as const)('by %s works in both directions, with unknown values last', async (sort, up, down) => {
-    const unknown = sort === 'name' ? [] : ['dust'];
-    expect(await order(sort, false)).toEqual([...up, ...unknown]);
-    expect(await order(sort, true)).toEqual([...down, ...unknown]);
-  });
+  ] as const)(
+    'by %s works in both directions, with unknown values last',
+    async (sort, up, down) => {
+      const unknown = sort === 'name' ? [] : ['dust'];
+      expect(await order(sort, false)).toEqual([...up, ...unknown]);
+      expect(await order(sort, true)).toEqual([...down, ...unknown]);
+    },
+  );
 
   test('is stable across pages, without duplicates or omissions', async () => {
     const seen: string[] = [];

@@ -95,21 +95,24 @@ test('a late subscriber to a token still learns of its host', async () => {
   await expect.poll(() => again.heard).toEqual(['enrolled']);
 });
 
-test.skipIf(!onPostgres)('an enrolment decision on one server reaches subscribers on another', async () => {
-  await using postgres = await createTestPostgres();
-  const open = () =>
-    openDatabase({ directory: '', url: postgres.url, clock: systemClock, log: quietLog });
-  const [mine, theirs] = [await open(), await open()];
-  {
-    await using here = await startTestServer({ database: mine });
-    await using there = await startTestServer({ database: theirs, beside: here });
-    await using page = new Listener(there, {});
-    const token = await here.as(admin).enrolment.create({ needsApproval: true });
-    await using guest = new Machine();
-    const joined = await guest.join(token.joinString);
-    await here.as(admin).enrolment.approve({ nodeId: joined.nodeId });
-    await expect.poll(() => page.heard).toEqual(['pending', 'enrolled']);
-  }
-  await mine.close();
-  await theirs.close();
-});
+test.skipIf(!onPostgres)(
+  'an enrolment decision on one server reaches subscribers on another',
+  async () => {
+    await using postgres = await createTestPostgres();
+    const open = () =>
+      openDatabase({ directory: '', url: postgres.url, clock: systemClock, log: quietLog });
+    const [mine, theirs] = [await open(), await open()];
+    {
+      await using here = await startTestServer({ database: mine });
+      await using there = await startTestServer({ database: theirs, beside: here });
+      await using page = new Listener(there, {});
+      const token = await here.as(admin).enrolment.create({ needsApproval: true });
+      await using guest = new Machine();
+      const joined = await guest.join(token.joinString);
+      await here.as(admin).enrolment.approve({ nodeId: joined.nodeId });
+      await expect.poll(() => page.heard).toEqual(['pending', 'enrolled']);
+    }
+    await mine.close();
+    await theirs.close();
+  },
+);

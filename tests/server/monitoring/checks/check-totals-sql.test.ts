@@ -53,16 +53,13 @@ describe.each(['check', 'pack'] as const)('totals by %s', (by) => {
     { silent: 'only' },
     { silent: 'none' },
     { nodeId: 'n7' },
-  ] as const)(
-    'from node aggregates match a count of all checks: %j',
-    async (change) => {
-      const alike = await groupChecks(database, by, filterOf(change), NOW_MS);
-      // A search that matches every node name forces counting individual checks.
-      const counted = await groupChecks(database, by, filterOf({ ...change, query: 'n' }), NOW_MS);
-      expect(alike).toEqual(counted);
-      expect(alike.length).toBeGreaterThan(0);
-    },
-  );
+  ] as const)('from node aggregates match a count of all checks: %j', async (change) => {
+    const alike = await groupChecks(database, by, filterOf(change), NOW_MS);
+    // A search that matches every node name forces counting individual checks.
+    const counted = await groupChecks(database, by, filterOf({ ...change, query: 'n' }), NOW_MS);
+    expect(alike).toEqual(counted);
+    expect(alike.length).toBeGreaterThan(0);
+  });
 });
 
 test('the migration computes the same totals for an existing database', async () => {

@@ -104,9 +104,12 @@ test('members are paged', async () => {
   expect((await server.as(viewer).roles.get({ role: 'web.shop', page: 1 })).members).toEqual([]);
 });
 
-test.each(['web.nothing', 'odd.form', '*'])('%s is rejected as a role with a readable error', async (id) => {
-  await expect(server.as(viewer).roles.get({ role: id })).rejects.toMatchObject({
-    code: 'NOT_FOUND',
-    message: `No node has role ${id}.`,
-  });
-});
+test.each(['web.nothing', 'odd.form', '*'])(
+  '%s is rejected as a role with a readable error',
+  async (id) => {
+    await expect(server.as(viewer).roles.get({ role: id })).rejects.toMatchObject({
+      code: 'NOT_FOUND',
+      message: `No node has role ${id}.`,
+    });
+  },
+);

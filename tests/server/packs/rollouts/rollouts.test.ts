@@ -271,19 +271,22 @@ test('a waived rule neither blocks nor rolls back a wave', async () => {
 
 const AHEAD = [WAITS_FOR_TURN, LEGACY_WAITS_FOR_TURN, `${FLEET_IS_PAUSED} by Olga`];
 
-test.each(AHEAD)('a rule awaiting remediation delays the wave without failing it: %s', async (why) => {
-  await pushAndDrift(why);
-  await pass(3 * HOLD);
-  expect(await last()).toMatchObject({
-    ...{ state: 'running', wave: 1, heldMs: 0 },
-    reason: expect.stringContaining(`the rule “text” of linux.motd: ${why}`),
-  });
-  await server.database.query('DELETE FROM "NodeRule"');
-  await pass(HOLD - 2 * LOOK);
-  expect((await last())?.wave).toBe(1);
-  await pass(4 * LOOK);
-  expect((await last())?.wave).toBe(2);
-});
+test.each(AHEAD)(
+  'a rule awaiting remediation delays the wave without failing it: %s',
+  async (why) => {
+    await pushAndDrift(why);
+    await pass(3 * HOLD);
+    expect(await last()).toMatchObject({
+      ...{ state: 'running', wave: 1, heldMs: 0 },
+      reason: expect.stringContaining(`the rule “text” of linux.motd: ${why}`),
+    });
+    await server.database.query('DELETE FROM "NodeRule"');
+    await pass(HOLD - 2 * LOOK);
+    expect((await last())?.wave).toBe(1);
+    await pass(4 * LOOK);
+    expect((await last())?.wave).toBe(2);
+  },
+);
 
 test('the second of two concurrent policy changes gets a conflict', async () => {
   const before = await server.as(viewer).rollouts.policy();

@@ -119,9 +119,12 @@ describe('a filter', () => {
     [{ zone: 'default' }, ['clock of a']],
     [{ group: 'web & !redhat', topics: ['state'] }, ['clock of b']],
     [{ fromMs: 1_001, untilMs: 5_000 }, ['rule of b']],
-  ] satisfies [TimelineFilter, string[]][])('%j returns the matching entries', async (filter, texts) => {
-    expect(textsOf(await service.list({ ...filter, limit: 10 }))).toEqual(texts);
-  });
+  ] satisfies [TimelineFilter, string[]][])(
+    '%j returns the matching entries',
+    async (filter, texts) => {
+      expect(textsOf(await service.list({ ...filter, limit: 10 }))).toEqual(texts);
+    },
+  );
 
   test('that is invalid reports the error position', async () => {
     await expect(service.list({ group: 'web &', limit: 10 })).rejects.toMatchObject({
