@@ -38,6 +38,39 @@ export function spansOf(
   return spans;
 }
 
+const OUTAGES: ReadonlySet<string> = new Set([
+  'down',
+  'stale',
+  'left',
+  'quarantined',
+  'revoked',
+  'unwatched',
+]);
+
+/**
+ * Replaces OK with stale while the node or server was down. Problems remain visible, because agents
+ * report them after reconnecting.
+ * @param statuses the node's status changes, oldest first
+ */
+export function withOutages(
+  spans: readonly CheckSpan[],
+  statuses: readonly { readonly fromMs: number; readonly state: string }[],
+): CheckSpan[] {
+  const changes: { fromMs: number; state?: CheckState; isOutage?: boolean }[] = [
+    ...statuses.map(({ fromMs, state }) => ({ fromMs, isOutage: OUTAGES.has(state) })),
+    ...spans,
+  ];
+  const result: CheckSpan[] = [];
+  let current: (typeof changes)[number] | undefined;
+  for (const change of changes.sort((a, b) => a.fromMs - b.fromMs)) {
+    current = { ...current, ...change };
+    const state = current.isOutage && current.state === 'ok' ? 'stale' : current.state;
+    if (state !== undefined && state !== result.at(-1)?.state)
+      result.push({ fromMs: change.fromMs, state });
+  }
+  return result;
+}
+
 export interface Tick {
   readonly fromMs: number;
   readonly toMs: number;

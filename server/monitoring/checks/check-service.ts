@@ -59,7 +59,7 @@ function checkReads({ checks, clock }: CheckServiceDeps) {
 
     async onNode(nodeId: string): Promise<NodeCheckRow[]> {
       const [rows, notes] = await Promise.all([checks.ofNode(nodeId), checks.notesOf(nodeId)]);
-      const spans = await checks.spans(rows, clock.wallMs() - SPANS_MS);
+      const spans = await checks.observedSpans(rows, clock.wallMs() - SPANS_MS);
       return rows.map((row, index) => {
         const note = notes.get(row.check);
         const way = checkDescriptor.shape.way.safeParse(note?.way).data ?? null;
@@ -77,7 +77,7 @@ function checkReads({ checks, clock }: CheckServiceDeps) {
     /** A check's spans in node order; empty for nodes without it. */
     async spans(check: string, nodeIds: readonly string[]): Promise<(readonly CheckSpan[])[]> {
       const rows = await checks.onNodes(check, nodeIds);
-      const spans = await checks.spans(rows, clock.wallMs() - SPANS_MS);
+      const spans = await checks.observedSpans(rows, clock.wallMs() - SPANS_MS);
       const byNode = new Map(rows.map((row, index) => [row.nodeId, spans[index] ?? []]));
       return nodeIds.map((nodeId) => byNode.get(nodeId) ?? []);
     },

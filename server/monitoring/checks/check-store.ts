@@ -1,7 +1,9 @@
 import type { CheckFilter, CheckGrouping, CheckQuery } from '@/common/monitoring/check-query';
+import { type CheckSpan, withOutages } from '@/common/monitoring/check-span';
 import type { CheckRow } from '@/common/monitoring/check-view';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Database, Sql } from '@/server/db/database';
+import { findStatuses } from '@/server/fleet/nodes/node-event-store';
 import { countChecks, groupChecks } from './check-count-queries';
 import { findDefinitions } from './check-definitions';
 import { findHistory, findSpans, type HistoryQuery } from './check-history-queries';
@@ -40,6 +42,17 @@ export function createCheckStore(database: Database) {
       findDefinitions(database, check, nodeId),
     history: (query: HistoryQuery) => findHistory(database, query),
     spans: (rows: readonly CheckRow[], sinceMs: number) => findSpans(database, rows, sinceMs),
+
+    /** Spans for display, in which a check is never OK during an outage. */
+    async observedSpans(rows: readonly CheckRow[], sinceMs: number): Promise<CheckSpan[][]> {
+      const [spans, statuses] = await Promise.all([
+        findSpans(database, rows, sinceMs),
+        findStatuses(database, [...new Set(rows.map(({ nodeId }) => nodeId))], sinceMs),
+      ]);
+      return rows.map(({ nodeId }, index) =>
+        withOutages(spans[index] ?? [], statuses.get(nodeId) ?? []),
+      );
+    },
 
     /** A node's checks, most severe first and inapplicable ones last. */
     async ofNode(nodeId: string): Promise<CheckRow[]> {

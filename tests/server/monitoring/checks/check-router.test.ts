@@ -305,4 +305,31 @@ describe('check history', () => {
       ['linux.gone', '', 1],
     ]);
   });
+
+  test('is not OK while the node or server was down, and keeps problems visible', async () => {
+    const statuses = [
+      [26, 'down'],
+      [20, 'live'],
+      [3, 'unwatched'],
+      [0.5, 'live'],
+    ] as const;
+    await server.database.prisma.nodeEvent.createMany({
+      data: statuses.map(([hours, state]) => ({
+        nodeId: 'amber',
+        at: new Date(nowMs - hours * HOUR_MS),
+        state,
+      })),
+    });
+    const [spans] = await checks().spans({ check: 'linux.memory', nodeIds: ['amber'] });
+    expect(spans?.map(({ fromMs, state }) => [nowMs - fromMs, state])).toEqual([
+      [24 * HOUR_MS, 'stale'],
+      [20 * HOUR_MS, 'ok'],
+      [3 * HOUR_MS, 'stale'],
+      [2 * HOUR_MS, 'warning'],
+      [HOUR_MS, 'stale'],
+      [HOUR_MS / 2, 'ok'],
+      [5_000, 'critical'],
+    ]);
+    expect((await checks().onNode({ nodeId: 'amber' }))[0]?.spans).toEqual(spans);
+  });
 });
