@@ -53,7 +53,8 @@ export function nodeCheckFiles(
   const definition = {
     summary,
     ...(group !== '' && { if_group: group }),
-    ...(check.skipsMissing && { if: `not is_missing(${reference})` }),
+    // Unlike is_missing(), a comparison makes the check unknown if the collector fails.
+    ...(check.skipsMissing && { if: `${reference} != None` }),
     variables: { value, shown: 'round({{variables.value}}, 2)' },
     ...Object.fromEntries(conditions),
     ok_output: 'value is {{variables.shown}}',

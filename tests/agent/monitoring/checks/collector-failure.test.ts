@@ -9,6 +9,7 @@ import { collectorScope } from '@/agent/monitoring/expression/collector-scope';
 import { seededRandom } from '@/common/base/random';
 import { scopeOf } from '@/common/expression/scope';
 import type { CollectorState } from '@/common/fleet/collector';
+import { nodeCheckFiles } from '@/server/packs/forms/custom-check-files';
 import { FakeClock } from '@/tests/support/fake-clock';
 import { QuietLog } from '@/tests/support/quiet-log';
 import { checkPack, language } from './check-file';
@@ -80,4 +81,29 @@ test('a critical check does not disappear when its collector starts to fail', as
     state: 'unknown',
     output: expect.stringContaining('has had no data since'),
   });
+});
+
+test('a check from the form skips an absent metric, but not a failing collector', async () => {
+  const [file] = nodeCheckFiles(
+    {
+      kind: 'node',
+      name: 'raid',
+      summary: 'RAID',
+      path: ['raid', 'count'],
+      group: '',
+      direction: 'above',
+      warning: 1,
+      critical: null,
+      for: '1m',
+      skipsMissing: true,
+    },
+    new Map(),
+  );
+  const { clock, source, runner, afterAnHour } = start(file?.text ?? '');
+  expect(await afterAnHour()).toMatchObject({ applies: true, state: 'unknown' });
+  source.state = 'ok';
+  source.data = { atMs: clock.wallMs(), samples: [], facts: {}, factsJson: '{}' };
+  expect(await runner.run('subject')).toMatchObject({ applies: false });
+  source.data = { ...source.data, facts: { count: 0 } };
+  expect(await runner.run('subject')).toMatchObject({ applies: true });
 });
