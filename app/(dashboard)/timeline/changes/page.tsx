@@ -22,6 +22,7 @@ export default async function ChangesPage({ searchParams }: PageProps<'/timeline
   const fromMs = Math.min(pastMoment(from, nowMs) ?? nowMs - DAY_MS, toMs ?? nowMs);
   const api = await serverApi();
   const changes = await api.past.changes({ fromMs, ...(toMs === undefined ? {} : { toMs }) });
+  const isIncomplete = changes.sinceMs === null || changes.sinceMs > fromMs;
   return (
     <>
       <PageHeader
@@ -39,8 +40,11 @@ export default async function ChangesPage({ searchParams }: PageProps<'/timeline
         <ChangedNodes changes={changes} isUpToNow={toMs === undefined} />
       ) : (
         <Card flush title="Nodes">
-          <EmptyState icon={GitCompareArrows} title="No differences">
-            {changes.sinceMs === null || changes.sinceMs > fromMs
+          <EmptyState
+            icon={GitCompareArrows}
+            title={isIncomplete ? 'Not enough history' : 'No differences'}
+          >
+            {isIncomplete
               ? 'History does not cover the whole period. Snapshots are recorded every minute, starting with a node’s first report.'
               : 'Node states, groups, rules, packages, parameters and facts are identical in both snapshots.'}
           </EmptyState>

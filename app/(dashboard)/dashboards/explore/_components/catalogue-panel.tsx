@@ -105,7 +105,7 @@ function ChosenNode({ node, onNode }: ChosenNodeProps) {
       <div className="min-w-0 flex-1">
         <NodePicker
           node={node === '' ? undefined : data}
-          placeholder="all of them"
+          placeholder="All nodes"
           onPick={({ id }) => onNode(id)}
         />
       </div>

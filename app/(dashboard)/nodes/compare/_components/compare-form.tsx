@@ -52,7 +52,7 @@ function SideFields({ label, side, onChange }: SideFieldsProps) {
       <NodePicker node={node} onPick={(picked) => onChange({ node: picked, atMs })} />
       <div className="flex flex-wrap gap-2">
         <Button onClick={() => setChoosing(true)}>
-          {atMs === undefined ? 'Use the current state' : <ExactTime atMs={atMs} />}
+          {atMs === undefined ? 'Time: now' : <ExactTime atMs={atMs} />}
         </Button>
         {atMs !== undefined && (
           <Button variant="quiet" onClick={() => onChange({ node, atMs: undefined })}>

@@ -23,7 +23,7 @@ export function BackupStateCard({ state }: { state: BackupState }) {
           <p className="font-medium">{words}</p>
           {running !== null && (
             <p className="text-ink-2">
-              In progress: {running.what}, started <RelativeTime atMs={running.sinceMs} short />
+              In progress: {running.what}, started <RelativeTime atMs={running.sinceMs} />
             </p>
           )}
           {lastFailure !== null && (
