@@ -4,7 +4,7 @@ import type { LogRecord } from './log-line';
 const PROBLEMS_KEPT = 40;
 const FOLLOWED_KEPT = 1_000;
 /** A follower that has not polled for this long is gone. */
-const FOLLOW_MS = 10_000;
+const FOLLOW_MS = 60_000;
 const ALL_PARTS = '';
 
 export interface FollowedLog {

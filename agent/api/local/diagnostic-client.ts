@@ -12,6 +12,9 @@ export interface DiagnosticClient {
   docker(): Promise<DockerStatus>;
 }
 
+/** An overloaded agent responds slowly, which is when its log is needed most. */
+const FOLLOW_TIMEOUT_MS = 55_000;
+
 export function createDiagnosticClient(ask: CallAgent): DiagnosticClient {
   const get = <Answer>(path: string) => ask<Answer>({ path, method: 'GET' });
   return {
@@ -21,7 +24,7 @@ export function createDiagnosticClient(ask: CallAgent): DiagnosticClient {
     followLog(part, cursor) {
       const query = new URLSearchParams({ part });
       if (cursor !== undefined) query.set('cursor', String(cursor));
-      return get(`/v1/log/follow?${query}`);
+      return ask({ path: `/v1/log/follow?${query}`, method: 'GET', timeoutMs: FOLLOW_TIMEOUT_MS });
     },
     docker: () => get('/v1/docker'),
   };

@@ -226,6 +226,10 @@ describe('commands', () => {
     });
     try {
       await expect.poll(() => output).toContain('Following all parts');
+      // Longer than the timeout of other local requests.
+      agent.kill('SIGSTOP');
+      await new Promise((resolve) => setTimeout(resolve, 6_000));
+      agent.kill('SIGCONT');
       write('packs/local/site/checks/new.yaml', 'summary: New\ncritical_if: "False"\n');
       await expect.poll(() => output).toContain('packs loaded');
     } finally {
