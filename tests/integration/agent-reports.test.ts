@@ -115,6 +115,7 @@ const isExplained = (row: { readonly explanation: unknown } | undefined) =>
   row !== undefined && row.explanation !== null;
 
 test('the server receives a failing check with its explanation, and all packs and checks', async () => {
+  await until('the check is critical', async () => (await always())?.state === 'critical');
   await until('it is red, and explained', async () => isExplained(await always()));
   expect(await always()).toMatchObject({ state: 'critical', rank: 0, pack: 'own', applies: true });
   const explanation = (await always())?.explanation;

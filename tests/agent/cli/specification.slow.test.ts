@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { until } from '@/tests/scripts/launched';
 import { recordedAnswer } from '../../support/recorded-answer';
 import { BuiltAgent, exitOf } from './built-agent';
 import { runHere } from './run-here';
@@ -61,6 +62,11 @@ beforeAll(async () => {
   agent = await built.start('--packs', packs);
   expect(await run('agent wait-initialized --timeout 100')).toMatchObject({ code: 0 });
   address = (await built.call('GET', '/v1/cluster')).body.advertised[0];
+  // The first collection can time out on a loaded machine.
+  await until(
+    'Docker is available',
+    async () => (await built.call('GET', '/docker')).body === true,
+  );
 });
 
 afterAll(() => {

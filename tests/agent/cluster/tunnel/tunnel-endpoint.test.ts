@@ -152,8 +152,10 @@ describe('a tunnel ends', () => {
   test('when it exceeds its byte limit', async () => {
     openDoor({ streamBytes: 1_000 });
     const stream = await ask();
+    expect(stream.destroyed).toBe(false);
     stream.write(Buffer.alloc(1_001));
     await closed(stream);
+    expect(stream.destroyed).toBe(true);
   });
 });
 
