@@ -1,39 +1,39 @@
 import type { CheckCounts } from '@/common/base/check-counts';
-import type { RuleCounts, RuleFileSummary, RuleRow } from '@/common/compliance/compliance-view';
+import type { RuleCounts, RuleRow, RulesHead } from '@/common/compliance/compliance-view';
 import type { NodeStatusName } from '@/common/fleet/node';
 import type { SnapshotPart } from '@/common/fleet/node-snapshot';
 
 /** Historical status. `unwatched`: no server was running. */
-export type HistoricalStatus = NodeStatusName | 'unwatched';
+export type PastStanding = NodeStatusName | 'unwatched';
 
 /** A snapshot of a node. */
-export interface HistoricalNode {
+export interface PastNode {
   readonly id: string;
   readonly name: string;
   readonly zone: string;
   readonly os: string;
   readonly agentVersion: string;
   readonly groups: readonly string[];
-  readonly standing: HistoricalStatus;
+  readonly standing: PastStanding;
   readonly checks: CheckCounts;
 }
 
-export interface HistoricalFleet {
+export interface PastFleet {
   readonly atMs: number;
   /** Start of the recorded history; null if there is none. */
   readonly sinceMs: number | null;
   /** Most severe first. Nodes that were later removed are omitted. */
-  readonly nodes: readonly HistoricalNode[];
+  readonly nodes: readonly PastNode[];
 }
 
-export interface HistoricalCompliance {
+export interface PastCompliance {
   readonly atMs: number;
   readonly sinceMs: number | null;
   readonly counts: RuleCounts;
   /** Least compliant first. */
   readonly rows: readonly RuleRow[];
   /** The current rule files. */
-  readonly files: readonly RuleFileSummary[];
+  readonly files: readonly RulesHead[];
 }
 
 /** Changes on a node between two times. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
-import type { NodeStatusFields } from '@/common/fleet/node';
+import type { NodeSigns } from '@/common/fleet/node';
 
 /** Resource kinds covered by fleet-wide search. */
 export const SEARCH_KINDS = ['node', 'check', 'group', 'role', 'pack'] as const;
@@ -25,5 +25,5 @@ export interface SearchHit {
   /** How many nodes have it; null for a node. */
   readonly nodeCount: number | null;
   /** Status fields, for nodes only. */
-  readonly signs: NodeStatusFields | null;
+  readonly signs: NodeSigns | null;
 }

@@ -56,7 +56,7 @@ export interface ChannelRow {
 }
 
 /** Result of a test notification. */
-export interface ChannelTestResult {
+export interface ChannelTrial {
   readonly isDelivered: boolean;
   /** The receiver's response, or the error. */
   readonly response: string;

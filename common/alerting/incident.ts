@@ -120,7 +120,7 @@ export interface NoiseReport {
   /** Up to 20 checks with the most incidents; `node` stands for unreachable nodes. */
   readonly talkers: readonly NoisyCheck[];
   /** Up to 20 flapping checks, most state changes first. */
-  readonly flappers: readonly FlappingCheck[];
+  readonly flappers: readonly Flapper[];
 }
 
 export interface NoisyCheck {
@@ -136,7 +136,7 @@ export interface NoisyCheck {
   readonly advice: string;
 }
 
-export interface FlappingCheck {
+export interface Flapper {
   readonly nodeId: string;
   readonly nodeName: string;
   readonly check: string;
@@ -152,15 +152,15 @@ export interface Backtest {
   readonly untilMs: number;
   /** Number of nodes evaluated. */
   readonly nodes: number;
-  readonly was: BacktestSummary;
+  readonly was: PastAlerts;
   /** Null if no change was requested or it cannot be simulated; see `notes`. */
-  readonly would: BacktestSummary | null;
+  readonly would: PastAlerts | null;
   /** Limitations of the result. */
   readonly notes: readonly string[];
 }
 
 /** Warning and critical periods of a check. Unknown periods are omitted. */
-export interface BacktestSummary {
+export interface PastAlerts {
   readonly problems: number;
   /** Median duration. */
   readonly medianMs: number;

@@ -32,7 +32,7 @@ export const routeRequest = z.strictObject({
 export type RouteRequest = z.infer<typeof routeRequest>;
 
 /** The channels that would be notified, and why. */
-export interface RouteTestResult {
+export interface RouteAnswer {
   /** The evaluated routes, in order. */
   readonly routes: readonly {
     readonly name: string;

@@ -1,4 +1,4 @@
-import type { NodeStatusFields } from '@/common/fleet/node';
+import type { NodeSigns } from '@/common/fleet/node';
 import type { ComplianceState } from './compliance';
 import type { ReportedRule, RulesDescriptor } from './reported-rules';
 import type { WaiverEdit } from './waiver';
@@ -95,15 +95,14 @@ export interface RuleRow {
 }
 
 /** The most common version of a rule file. */
-export interface RuleFileSummary
-  extends Pick<RulesDescriptor, 'id' | 'pack' | 'summary' | 'mode'> {}
+export interface RulesHead extends Pick<RulesDescriptor, 'id' | 'pack' | 'summary' | 'mode'> {}
 
 export interface ComplianceOverview {
   readonly counts: RuleCounts;
   readonly days: readonly DayScore[];
   /** Least compliant first. */
   readonly rows: readonly RuleRow[];
-  readonly files: readonly RuleFileSummary[];
+  readonly files: readonly RulesHead[];
 }
 
 /** One column per node and one row per rule. */
@@ -125,7 +124,7 @@ export interface ComplianceMatrix {
 }
 
 export interface RuleMember
-  extends NodeStatusFields,
+  extends NodeSigns,
     Omit<ReportedRule, 'name' | 'title' | 'type' | 'why' | 'state'> {
   readonly nodeId: string;
   readonly nodeName: string;

@@ -131,7 +131,7 @@ export type EnrolmentChange =
   | 'key-asked'
   | 'key-changed';
 
-export interface EnrolmentEvent {
+export interface EnrolmentNews {
   readonly kind: EnrolmentChange;
   readonly nodeId: string;
   readonly name: string;

@@ -41,7 +41,7 @@ export interface Inventory {
 }
 
 /** A node's top processes at a past time. */
-export interface ProcessSnapshot {
+export interface PastProcesses {
   readonly atMs: number;
   /** As the `processes` collector reports them. */
   readonly facts: FactValue;

@@ -1,10 +1,10 @@
 import type { MemberChange, MemberState } from './member';
-import type { NodeStatusFields } from './node';
+import type { NodeSigns } from './node';
 import type { GoneMember, MemberSeen } from './reported-membership';
 import type { ZonePlace } from './zone-tree';
 
 /** A node in the cluster topology. */
-export interface TopologyNode extends NodeStatusFields {
+export interface TopologyNode extends NodeSigns {
   readonly id: string;
   readonly name: string;
   readonly zone: string;
@@ -34,7 +34,7 @@ export interface Topology {
 }
 
 /** One node's last reported view of another. */
-export interface PeerObservation extends Pick<GoneMember, 'state' | 'sinceMs' | 'accusations'> {
+export interface Witness extends Pick<GoneMember, 'state' | 'sinceMs' | 'accusations'> {
   readonly nodeId: string;
   readonly name: string;
   /** Report time, by the server's clock. */
@@ -63,7 +63,7 @@ export interface MembershipEvidence {
     readonly toldMs: number;
   } | null;
   /** Up to 50 peers that consider it not alive, reporting ones first. */
-  readonly heldBy: readonly PeerObservation[];
+  readonly heldBy: readonly Witness[];
   readonly heldByCount: number;
   /** Up to 20 peers that reached it in the minute before their report, nearest first. */
   readonly reachedBy: readonly Reached[];

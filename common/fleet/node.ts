@@ -68,9 +68,9 @@ export const NODE_STATUSES = [...NODE_STATES, 'waiting', 'quarantined', 'revoked
 export type NodeStatusName = (typeof NODE_STATUSES)[number];
 
 /** The fields that determine a node's status. */
-export type NodeStatusFields = Pick<NodeRow, 'admission' | 'lastReportMs' | 'peers'>;
+export type NodeSigns = Pick<NodeRow, 'admission' | 'lastReportMs' | 'peers'>;
 
-export function nodeStatus(signs: NodeStatusFields, nowMs: number): NodeStatusName {
+export function nodeStatus(signs: NodeSigns, nowMs: number): NodeStatusName {
   const { admission } = signs;
   if (admission === 'active') return nodeState(signs, nowMs);
   return admission === 'pending' ? 'waiting' : admission;

@@ -5,7 +5,7 @@ import { dashboardNameError } from './dashboard-name';
 import { TARGETS_MAX } from './target-limit';
 
 /** A multi-node panel with Graphite targets, for custom dashboards only. */
-export interface TargetPanel {
+export interface TargetPanel extends PanelLayout {
   readonly title: string;
   readonly help: string;
   readonly unit: DashboardPanel['unit'];
@@ -17,13 +17,15 @@ export interface TargetPanel {
 const PANEL_WIDTHS = ['third', 'half', 'two-thirds', 'full'] as const;
 export type PanelWidth = (typeof PANEL_WIDTHS)[number];
 
-export type ResolvedPanel = (DashboardPanel | TargetPanel) & {
+export type ShownPanel = (DashboardPanel & PanelLayout) | TargetPanel;
+
+interface PanelLayout {
   /** Share of a row on wide screens. Default: half. */
   readonly width?: PanelWidth;
-};
+}
 
 /** A pack dashboard or custom dashboard. */
-export interface ResolvedDashboard {
+export interface ShownDashboard {
   /** `<pack>.<name>` for a pack dashboard; the file name for a custom one. */
   readonly id: string;
   /** Null for a custom dashboard. */
@@ -31,16 +33,16 @@ export interface ResolvedDashboard {
   readonly title: string;
   /** Group set expression that selects nodes; empty for all. */
   readonly group: string;
-  readonly panels: readonly ResolvedPanel[];
+  readonly panels: readonly ShownPanel[];
 }
 
-export interface DashboardRow extends Omit<ResolvedDashboard, 'panels'> {
+export interface DashboardRow extends Omit<ShownDashboard, 'panels'> {
   readonly panelCount: number;
   /** Number of matching nodes. */
   readonly nodeCount: number;
 }
 
-export interface DashboardDetail extends ResolvedDashboard {
+export interface DashboardDetail extends ShownDashboard {
   /** YAML source of a custom dashboard. */
   readonly text: string | null;
   /** The matching node that reported most recently. */
@@ -103,7 +105,7 @@ export const serverDashboard = z.strictObject({
       z.unknown().transform((panel, context) => {
         const isTargets = typeof panel === 'object' && panel !== null && 'targets' in panel;
         const read = (isTargets ? targetPanel : nodePanel).safeParse(panel);
-        if (read.success) return read.data as ResolvedPanel;
+        if (read.success) return read.data as ShownPanel;
         context.addIssue({ code: 'custom', ...panelProblem(read.error) });
         return z.NEVER;
       }),

@@ -22,7 +22,7 @@ export const sentSamples = z.strictObject({
 });
 
 /** Result of a sample write. */
-export interface SampleWriteResult {
+export interface TakenSamples {
   readonly samples: number;
   /** Why samples were rejected; empty if all were stored. */
   readonly problem: string;

@@ -1,13 +1,13 @@
 import type { CheckCounts } from '@/common/base/check-counts';
 import type { CheckState, ResultState } from '@/common/base/check-state';
 import type { ReportedParameter } from '@/common/base/pack-descriptor';
-import type { NodeStatusFields } from '@/common/fleet/node';
+import type { NodeSigns } from '@/common/fleet/node';
 import type { CheckExplanationPart } from './check-report';
 import type { CheckSpan } from './check-span';
 import type { CheckDescriptor } from './check-status';
 
 /** The last reported status of a check on a node. */
-export interface CheckRow extends NodeStatusFields {
+export interface CheckRow extends NodeSigns {
   readonly nodeId: string;
   readonly nodeName: string;
   /** `linux.memory` */

@@ -1,4 +1,4 @@
-import type { NodeStatusFields } from '@/common/fleet/node';
+import type { NodeSigns } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { DetectorDescriptor, DetectorState, GroupSource } from './detection';
 
@@ -36,7 +36,7 @@ export interface GroupReason {
   readonly sinceMs: number | null;
 }
 
-export interface GroupMember extends NodeStatusFields {
+export interface GroupMember extends NodeSigns {
   readonly nodeId: string;
   readonly name: string;
   readonly reasons: readonly GroupReason[];

@@ -1,4 +1,4 @@
-import type { NodeStatusFields } from '@/common/fleet/node';
+import type { NodeSigns } from '@/common/fleet/node';
 import type { RoleDescriptor, RoleHealth } from './role';
 
 /** A role's node counts by health. */
@@ -22,7 +22,7 @@ export interface RoleRow extends RoleCounts {
 
 export const ROLES_MAX = 500;
 
-export interface RoleMember extends NodeStatusFields {
+export interface RoleMember extends NodeSigns {
   readonly nodeId: string;
   readonly name: string;
   readonly health: RoleHealth;

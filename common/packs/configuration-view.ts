@@ -6,7 +6,7 @@ import type { RoleDescriptor } from '@/common/monitoring/role';
 type PackFileError = ReportedPackErrors['faults'][number];
 
 /** A pack variant: one combination of version, levels and files. */
-export interface PackVariant {
+export interface PackForm {
   readonly card: Omit<PackDescriptor, 'parameters'>;
   readonly nodes: number;
 }
@@ -15,7 +15,7 @@ export interface PackVariant {
 export interface PackDetail {
   readonly name: string;
   /** Most common first; empty if none was reported. */
-  readonly forms: readonly PackVariant[];
+  readonly forms: readonly PackForm[];
   readonly parameters: readonly ParameterView[];
   /** File errors, with node counts. */
   readonly faults: readonly { readonly fault: PackFileError; readonly nodes: number }[];

@@ -85,7 +85,7 @@ export function legacyRolledBackText(scope: string, revision: number): string {
 }
 
 /** Result of reverting a rule's changes after a rollback. */
-export interface RolloutRevert {
+export interface RolloutUndoing {
   readonly nodeId: string;
   readonly name: string;
   /** `linux.motd: text`. */
@@ -117,7 +117,7 @@ export interface RolloutView {
   readonly fleet: number;
   readonly nodes: readonly RolloutNodeRow[];
   /** Rule changes reverted by a rollback. */
-  readonly undoings: readonly RolloutRevert[];
+  readonly undoings: readonly RolloutUndoing[];
 }
 
 export function isOpen(state: RolloutState): boolean {

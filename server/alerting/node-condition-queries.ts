@@ -1,17 +1,12 @@
 import { type Condition, type Severity, severityOfNode } from '@/common/alerting/alert';
-import {
-  type NodeState,
-  type NodeStatusFields,
-  nodeState,
-  STALE_AFTER_MS,
-} from '@/common/fleet/node';
+import { type NodeSigns, type NodeState, nodeState, STALE_AFTER_MS } from '@/common/fleet/node';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { isLiveSql, statusColumns } from '@/server/fleet/nodes/status-sql';
 import { rolesSql } from '@/server/monitoring/roles/roles-sql';
 
 /** A node's alert details and status. */
-export interface WatchedNode extends NodeStatusFields {
+export interface WatchedNode extends NodeSigns {
   readonly id: string;
   readonly name: string;
   readonly hostname: string;

@@ -3,12 +3,7 @@ import { isEverything } from '@/common/alerting/alert-matcher';
 import { compileMatcher } from '@/common/alerting/engine/matcher';
 import { audienceOf } from '@/common/alerting/engine/preview';
 import { shiftOf } from '@/common/alerting/engine/route-calendar';
-import type {
-  RouteEdit,
-  RouteRequest,
-  RouteRow,
-  RouteTestResult,
-} from '@/common/alerting/route-view';
+import type { RouteAnswer, RouteEdit, RouteRequest, RouteRow } from '@/common/alerting/route-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Database, Sql } from '@/server/db/database';
@@ -57,7 +52,7 @@ export function createRouteService(deps: RouteServiceDeps) {
      * @throws {AppError} NOT_FOUND for an unknown alert; INVALID for an invalid group expression or
      *   time zone
      */
-    async preview({ incidentId, route, atMs }: RouteRequest): Promise<RouteTestResult> {
+    async preview({ incidentId, route, atMs }: RouteRequest): Promise<RouteAnswer> {
       if (route !== undefined) checkRoute(route);
       const nowMs = atMs ?? clock.wallMs();
       const { subjects } = await findHistoricalIncident(database, incidentId);

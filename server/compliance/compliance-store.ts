@@ -1,9 +1,9 @@
 import {
   RULE_STATUSES,
-  type RuleFileSummary,
   type RuleMember,
   type RulePage,
   type RuleRow,
+  type RulesHead,
 } from '@/common/compliance/compliance-view';
 import { rulesDescriptor } from '@/common/compliance/reported-rules';
 import { ALL_KEYS } from '@/common/protocol/node-document';
@@ -43,8 +43,8 @@ export function createComplianceStore(database: Database) {
     },
 
     /** The descriptions of rule files. */
-    async heads(): Promise<RuleFileSummary[]> {
-      const { rows } = await database.query<RuleFileSummary>(
+    async heads(): Promise<RulesHead[]> {
+      const { rows } = await database.query<RulesHead>(
         `SELECT DISTINCT ON (key) key AS id, json ->> 'pack' AS pack,
            json ->> 'summary' AS summary, json ->> 'mode' AS mode
          FROM "NodeDocument" WHERE kind = 'rules' AND key <> '${ALL_KEYS}' ORDER BY key`,

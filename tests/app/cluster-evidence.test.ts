@@ -4,7 +4,7 @@ import {
   verdictOf,
 } from '@/app/(dashboard)/nodes/[nodeId]/cluster/_components/prepare-evidence';
 import type { SuspicionReport } from '@/common/fleet/member';
-import type { MembershipEvidence, PeerObservation } from '@/common/fleet/membership-view';
+import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view';
 import { suspicionText } from '@/common/fleet/suspicion-text';
 
 function accusation(
@@ -21,16 +21,16 @@ function accusation(
 function witness(
   name: string,
   accusations: readonly SuspicionReport[],
-  more: Partial<PeerObservation> = {},
+  more: Partial<Witness> = {},
 ) {
   return {
     ...{ nodeId: name, name, state: 'dead', sinceMs: 9, toldMs: 10, reports: true },
     accusations: [...accusations],
     ...more,
-  } satisfies PeerObservation;
+  } satisfies Witness;
 }
 
-function evidenceOf(heldBy: readonly PeerObservation[]): MembershipEvidence {
+function evidenceOf(heldBy: readonly Witness[]): MembershipEvidence {
   return {
     ...{ nodeId: 'db', own: null, heldBy, heldByCount: heldBy.length },
     ...{ reachedBy: [], reachedByCount: 0, names: { w1: 'web-1', w2: 'web-2' } },
@@ -47,7 +47,7 @@ describe('evidence that a node is down', () => {
     expect(failedProbes(heldBy)).toEqual([first, second]);
   });
 
-  test.each<[string, readonly PeerObservation[]]>([
+  test.each<[string, readonly Witness[]]>([
     [
       '2 peers consider it dead. The first failed probe was from web-1.',
       [witness('a', [first]), witness('b', [second]), witness('c', [], { state: 'suspect' })],

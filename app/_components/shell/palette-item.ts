@@ -1,6 +1,6 @@
 import type { LucideIcon } from 'lucide-react';
 import type { Findable } from '@/common/base/fuzzy';
-import type { NodeStatusFields } from '@/common/fleet/node';
+import type { NodeSigns } from '@/common/fleet/node';
 
 /** The order for equally good matches. */
 export const PALETTE_GROUPS = [
@@ -22,7 +22,7 @@ export interface PaletteItem extends Findable {
   /** Secondary text beside the label. */
   readonly note?: string;
   /** For nodes: rendered as a status. */
-  readonly standing?: NodeStatusFields;
+  readonly standing?: NodeSigns;
   /** Node count, shown at the end of the row. */
   readonly count?: string;
   readonly run: () => void;

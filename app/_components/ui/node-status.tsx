@@ -1,7 +1,7 @@
 'use client';
 import { useNow } from '@/app/_lib/now';
 import { formatAge } from '@/common/base/format';
-import { type NodeStatusFields, type NodeStatusName, nodeStatus } from '@/common/fleet/node';
+import { type NodeSigns, type NodeStatusName, nodeStatus } from '@/common/fleet/node';
 import { Status, type StatusKind } from './status';
 
 interface NodeStatusLook {
@@ -22,7 +22,7 @@ export const NODE_STATUS: Readonly<Record<NodeStatusName, NodeStatusLook>> = {
 };
 
 interface NodeStatusProps {
-  readonly signs: NodeStatusFields;
+  readonly signs: NodeSigns;
   /** Set if the last report's age is shown beside it. */
   readonly short?: boolean;
 }
@@ -34,7 +34,7 @@ export function NodeStatus({ signs, short = false }: NodeStatusProps) {
   return <Status kind={kind} word={word} />;
 }
 
-export function nodeStatusKind(signs: NodeStatusFields, nowMs: number): StatusKind {
+export function nodeStatusKind(signs: NodeSigns, nowMs: number): StatusKind {
   return NODE_STATUS[nodeStatus(signs, nowMs)].kind;
 }
 
@@ -42,7 +42,7 @@ export function nodeStatusKind(signs: NodeStatusFields, nowMs: number): StatusKi
  * `Live`, `Down`, `No data for 3 min`, `Not reported yet`, `Quarantined`.
  * @param short without the age
  */
-export function nodeStatusWord(signs: NodeStatusFields, nowMs: number, short = false): string {
+export function nodeStatusWord(signs: NodeSigns, nowMs: number, short = false): string {
   const standing = nodeStatus(signs, nowMs);
   const { word } = NODE_STATUS[standing];
   if (short || standing !== 'stale' || signs.lastReportMs === null) return word;

@@ -2,7 +2,7 @@ import { isWorse, type Severity } from '@/common/alerting/alert';
 import type { BacktestRequest } from '@/common/alerting/alert-query';
 import { type BacktestProblem, problemsOf } from '@/common/alerting/engine/backtest-check';
 import { countMessages } from '@/common/alerting/engine/backtest-messages';
-import type { Backtest, BacktestSummary } from '@/common/alerting/incident';
+import type { Backtest, PastAlerts } from '@/common/alerting/incident';
 import type { Clock } from '@/common/base/clock';
 import { formatPlural } from '@/common/base/format';
 import { scopeOfZone } from '@/common/packs/pack-revision';
@@ -112,7 +112,7 @@ async function summed(
   { database }: BacktestDeps,
   past: readonly BacktestSubject[],
   { sinceMs, untilMs }: Span,
-): Promise<BacktestSummary> {
+): Promise<PastAlerts> {
   const found = past.map(({ subject: { nodeId, nodeName }, conditions }) => {
     const problems = problemsOf(conditions);
     const lastedMs = problems.reduce((sum, { startMs, endMs }) => {
@@ -159,7 +159,7 @@ async function messagesOf(
   database: Database,
   past: readonly BacktestSubject[],
   untilMs: number,
-): Promise<BacktestSummary['messages']> {
+): Promise<PastAlerts['messages']> {
   const settings = await readAlertSettings(database, { name: '', url: null }, untilMs);
   const conditions = past
     .flatMap((one) => one.conditions)

@@ -1,5 +1,5 @@
 import type { AlertMessage, MessageSource } from '@/common/alerting/alert-message';
-import type { ChannelPreview, ChannelTest, ChannelTestResult } from '@/common/alerting/channel';
+import type { ChannelPreview, ChannelTest, ChannelTrial } from '@/common/alerting/channel';
 import { withoutSecrets } from '@/common/alerting/channels/channel-settings';
 import { previewMessage } from '@/common/alerting/channels/write-message';
 import { fullNotification } from '@/common/alerting/engine/full-notification';
@@ -39,7 +39,7 @@ export function channelTests(deps: ChannelTestDeps) {
      * Sends a test with the form's settings.
      * @throws {AppError} NOT_FOUND for an unknown channel or alert; INVALID for bad settings
      */
-    async test({ incidentId, ...edit }: ChannelTest, by: Actor): Promise<ChannelTestResult> {
+    async test({ incidentId, ...edit }: ChannelTest, by: Actor): Promise<ChannelTrial> {
       const { settings, before } = await editedChannel(database, seal, edit);
       const message = await triedMessage(deps, incidentId, by);
       const target = { target: `channel:${edit.id ?? 'new'}`, targetName: edit.name };

@@ -1,4 +1,4 @@
-import type { FlappingCheck, NoiseReport, NoisyCheck } from '@/common/alerting/incident';
+import type { Flapper, NoiseReport, NoisyCheck } from '@/common/alerting/incident';
 import { formatDuration } from '@/common/base/duration';
 import type { Sql } from '@/server/db/database';
 
@@ -65,10 +65,8 @@ function adviceFor({ check, incidents, medianMs, short, nodes }: Omit<NoisyCheck
   return nodes === 1 ? 'always the same node: fix it or override its threshold' : '';
 }
 
-async function findFlappers(sql: Sql, since: Date): Promise<readonly FlappingCheck[]> {
-  const { rows } = await sql.query<
-    Omit<FlappingCheck, 'advice'> & { readonly mostMs: number | null }
-  >(
+async function findFlappers(sql: Sql, since: Date): Promise<readonly Flapper[]> {
+  const { rows } = await sql.query<Omit<Flapper, 'advice'> & { readonly mostMs: number | null }>(
     `WITH event AS (
        SELECT "nodeId", "check", "to", extract(epoch FROM
          lead(at) OVER (PARTITION BY "nodeId", "check" ORDER BY at, id) - at)::float8 * 1000 AS "lastedMs"

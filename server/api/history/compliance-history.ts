@@ -1,4 +1,4 @@
-import type { HistoricalCompliance, HistoricalStatus } from '@/common/admin/history-view';
+import type { PastCompliance, PastStanding } from '@/common/admin/history-view';
 import {
   byLeastCompliant,
   NO_RULES,
@@ -19,7 +19,7 @@ import { findSnapshots } from './snapshot-store';
 export async function rulesAt(
   sql: Sql,
   atMs: number,
-): Promise<Pick<HistoricalCompliance, 'counts' | 'rows'>> {
+): Promise<Pick<PastCompliance, 'counts' | 'rows'>> {
   const statuses = await findStatusesAt(sql, atMs);
   const waivers = await findWaiversAt(sql, new Date(atMs));
   const groups = waivers.some(({ group }) => group !== '')
@@ -43,7 +43,7 @@ export async function rulesAt(
 }
 
 /** For periods without a running server, the last report applies. */
-function reported(status: HistoricalStatus | undefined): boolean {
+function reported(status: PastStanding | undefined): boolean {
   return status === undefined || status === 'live' || status === 'unwatched';
 }
 

@@ -1,4 +1,4 @@
-import type { HistoricalNode, HistoricalStatus } from '@/common/admin/history-view';
+import type { PastNode, PastStanding } from '@/common/admin/history-view';
 import { type CheckCounts, NO_CHECKS, PROBLEM_STATES } from '@/common/base/check-counts';
 import { CHECK_STATES } from '@/common/base/check-state';
 import type { SnapshotEntries } from '@/common/fleet/node-snapshot';
@@ -9,12 +9,12 @@ import { findSnapshots } from './snapshot-store';
 const NOTHING: SnapshotEntries = new Map();
 
 /** All nodes at a past time, most urgent first. */
-export async function nodesAt(sql: Sql, atMs: number): Promise<readonly HistoricalNode[]> {
+export async function nodesAt(sql: Sql, atMs: number): Promise<readonly PastNode[]> {
   const nodes = await findSnapshots(sql, 'node', atMs);
   const groups = await findSnapshots(sql, 'groups', atMs);
   const checks = await findSnapshots(sql, 'checks', atMs);
   const statuses = await findStatusesAt(sql, atMs);
-  const found = [...nodes].map(([id, { entries }]): HistoricalNode => {
+  const found = [...nodes].map(([id, { entries }]): PastNode => {
     return {
       id,
       name: entries.get('name') ?? id,
@@ -29,7 +29,7 @@ export async function nodesAt(sql: Sql, atMs: number): Promise<readonly Historic
   return found.sort((one, other) => byNeed(one, other) || one.name.localeCompare(other.name));
 }
 
-function statusOf(admission: string | undefined): HistoricalStatus {
+function statusOf(admission: string | undefined): PastStanding {
   if (admission === 'quarantined' || admission === 'revoked') return admission;
   return admission === 'pending' ? 'waiting' : 'pending';
 }
@@ -43,9 +43,9 @@ function countsOf(states: SnapshotEntries): CheckCounts {
   return counts;
 }
 
-const SILENT: readonly HistoricalStatus[] = ['down', 'stale', 'unreporting'];
+const SILENT: readonly PastStanding[] = ['down', 'stale', 'unreporting'];
 
-function byNeed(one: HistoricalNode, other: HistoricalNode): number {
+function byNeed(one: PastNode, other: PastNode): number {
   const silence = Number(SILENT.includes(other.standing)) - Number(SILENT.includes(one.standing));
   if (silence !== 0) return silence;
   for (const state of PROBLEM_STATES) {

@@ -1,11 +1,7 @@
-import type {
-  FleetChanges,
-  HistoricalCompliance,
-  HistoricalFleet,
-} from '@/common/admin/history-view';
+import type { FleetChanges, PastCompliance, PastFleet } from '@/common/admin/history-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import type { ProcessSnapshot } from '@/common/fleet/inventory';
+import type { PastProcesses } from '@/common/fleet/inventory';
 import {
   differenceOf,
   type NodeMoment,
@@ -66,10 +62,10 @@ export function createHistoryService({ database, clock }: HistoryServiceDeps) {
       return SNAPSHOT_PARTS.map((part) => differenceOf(part, one.get(part), other.get(part)));
     },
 
-    processes: (nodeId: string, atMs: number): Promise<ProcessSnapshot | null> =>
+    processes: (nodeId: string, atMs: number): Promise<PastProcesses | null> =>
       findProcesses(database, nodeId, atMs),
 
-    async fleet(atMs: number): Promise<HistoricalFleet> {
+    async fleet(atMs: number): Promise<PastFleet> {
       return {
         atMs,
         sinceMs: await firstSnapshotMs(database),
@@ -77,7 +73,7 @@ export function createHistoryService({ database, clock }: HistoryServiceDeps) {
       };
     },
 
-    async compliance(atMs: number): Promise<HistoricalCompliance> {
+    async compliance(atMs: number): Promise<PastCompliance> {
       const files = await createComplianceStore(database).heads();
       return {
         atMs,

@@ -1,5 +1,5 @@
 import type { FactValue } from '@/common/base/fact';
-import type { ProcessSnapshot } from '@/common/fleet/inventory';
+import type { PastProcesses } from '@/common/fleet/inventory';
 import type { Sql } from '@/server/db/database';
 
 const MINUTE_MS = 60_000;
@@ -36,7 +36,7 @@ export async function findProcesses(
   sql: Sql,
   nodeId: string,
   atMs: number,
-): Promise<ProcessSnapshot | null> {
+): Promise<PastProcesses | null> {
   const {
     rows: [row],
   } = await sql.query<{ at: Date; facts: string }>(

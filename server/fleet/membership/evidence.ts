@@ -1,4 +1,4 @@
-import type { MembershipEvidence, PeerObservation, Reached } from '@/common/fleet/membership-view';
+import type { MembershipEvidence, Reached, Witness } from '@/common/fleet/membership-view';
 import { goneMember, type MembershipOn } from '@/common/fleet/reported-membership';
 
 export interface EvidenceRow {
@@ -45,7 +45,7 @@ export function evidenceOf({ nodeId, own, doubters, reachers }: Found) {
   return { evidence, mentioned };
 }
 
-function witnessOf({ id, name, at, reports, told }: EvidenceRow): PeerObservation[] {
+function witnessOf({ id, name, at, reports, told }: EvidenceRow): Witness[] {
   const read = goneMember.safeParse(told);
   if (!read.success) return [];
   const { state, sinceMs, accusations } = read.data;

@@ -1,4 +1,4 @@
-import type { HistoricalStatus } from '@/common/admin/history-view';
+import type { PastStanding } from '@/common/admin/history-view';
 import { SNAPSHOT_RETENTION_MS } from '@/common/fleet/node-snapshot';
 import type { StateSince } from '@/common/monitoring/availability';
 import type { Database, Sql } from '@/server/db/database';
@@ -66,8 +66,8 @@ export async function findStatuses(
   sql: Sql,
   nodeIds: readonly string[],
   sinceMs: number,
-): Promise<ReadonlyMap<string, readonly StateSince<HistoricalStatus>[]>> {
-  const { rows } = await sql.query<{ nodeId: string; at: Date; state: HistoricalStatus }>(
+): Promise<ReadonlyMap<string, readonly StateSince<PastStanding>[]>> {
+  const { rows } = await sql.query<{ nodeId: string; at: Date; state: PastStanding }>(
     `SELECT event.* FROM unnest($1::text[]) AS wanted(id), LATERAL (
        (SELECT "nodeId", at, state, id FROM "NodeEvent"
         WHERE "nodeId" = wanted.id AND at >= $2 ORDER BY at DESC, id DESC LIMIT ${EVENTS_MAX})
@@ -77,7 +77,7 @@ export async function findStatuses(
      ORDER BY event.at, event.id`,
     [nodeIds, new Date(sinceMs)],
   );
-  const found = new Map<string, StateSince<HistoricalStatus>[]>(nodeIds.map((id) => [id, []]));
+  const found = new Map<string, StateSince<PastStanding>[]>(nodeIds.map((id) => [id, []]));
   for (const { nodeId, at, state } of rows)
     found.get(nodeId)?.push({ fromMs: at.getTime(), state });
   return found;
@@ -87,8 +87,8 @@ export async function findStatuses(
 export async function findStatusesAt(
   sql: Sql,
   atMs: number,
-): Promise<ReadonlyMap<string, HistoricalStatus>> {
-  const { rows } = await sql.query<{ id: string; state: HistoricalStatus }>(
+): Promise<ReadonlyMap<string, PastStanding>> {
+  const { rows } = await sql.query<{ id: string; state: PastStanding }>(
     `SELECT node.id, event.state FROM "Node" node, LATERAL (
        SELECT state FROM "NodeEvent" WHERE "nodeId" = node.id AND at <= $1
        ORDER BY at DESC, id DESC LIMIT 1) event`,

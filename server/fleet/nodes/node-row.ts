@@ -1,11 +1,6 @@
 import { countsOf } from '@/common/base/check-counts';
 import { MEMBER_STATES } from '@/common/fleet/member';
-import {
-  ADMISSIONS,
-  type NodeDetail,
-  type NodeRow,
-  type NodeStatusFields,
-} from '@/common/fleet/node';
+import { ADMISSIONS, type NodeDetail, type NodeRow, type NodeSigns } from '@/common/fleet/node';
 import type { NodeModel } from '@/server/db/generated/models';
 import { duplicateIdentitiesOf, duplicateView } from './duplicate-identities';
 
@@ -56,7 +51,7 @@ export function statusFieldsOf({
   lastReportAt,
   peerState,
   peerConfirmedAt,
-}: StoredStatusFields): NodeStatusFields {
+}: StoredStatusFields): NodeSigns {
   const state = MEMBER_STATES.find((one) => one === peerState);
   const confirmedMs = peerConfirmedAt?.getTime() ?? null;
   return {

@@ -1,4 +1,4 @@
-import type { EnrolmentChange, EnrolmentEvent } from '@/common/fleet/enrolment';
+import type { EnrolmentChange, EnrolmentNews } from '@/common/fleet/enrolment';
 import { ADMISSIONS, type Admission } from '@/common/fleet/node';
 import type { Database } from '@/server/db/database';
 import type { Bus, LiveEventOf } from '@/server/platform/live/bus';
@@ -24,7 +24,7 @@ export async function* watchEnrolment(
   { database, bus }: WatchDeps,
   { tokenId, nodeId }: EnrolmentFilter,
   signal: AbortSignal | undefined,
-): AsyncIterable<EnrolmentEvent> {
+): AsyncIterable<EnrolmentNews> {
   const soFar = async () => (tokenId === undefined ? [] : await cameWith(database, tokenId));
   using arriving = bus.follow(['enrolment', 'resync'], signal);
   yield* await soFar();
@@ -41,11 +41,11 @@ function isWanted(event: LiveEventOf<'enrolment'>, { tokenId, nodeId }: Enrolmen
   return nodeId === undefined || event.nodeId === nodeId;
 }
 
-function newsOf({ what: kind, nodeId, name, tokenId }: LiveEventOf<'enrolment'>): EnrolmentEvent {
+function newsOf({ what: kind, nodeId, name, tokenId }: LiveEventOf<'enrolment'>): EnrolmentNews {
   return { kind, nodeId, name, tokenId };
 }
 
-async function cameWith({ prisma }: Database, tokenId: string): Promise<EnrolmentEvent[]> {
+async function cameWith({ prisma }: Database, tokenId: string): Promise<EnrolmentNews[]> {
   const nodes = await prisma.node.findMany({
     where: { enrolmentTokenId: tokenId },
     orderBy: [{ enrolledAt: 'asc' }, { id: 'asc' }],

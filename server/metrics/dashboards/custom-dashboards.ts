@@ -1,5 +1,5 @@
 import { AppError } from '@/common/base/errors';
-import type { ResolvedDashboard, TargetPanel } from '@/common/metrics/dashboard-view';
+import type { ShownDashboard, TargetPanel } from '@/common/metrics/dashboard-view';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import { DashboardFiles } from './dashboard-files';
@@ -23,7 +23,7 @@ export class CustomDashboards {
 
   /** Sorted by name, with an error for each invalid file. */
   list(): {
-    readonly dashboards: readonly ResolvedDashboard[];
+    readonly dashboards: readonly ShownDashboard[];
     readonly faults: readonly string[];
   } {
     const read = this.#files.names().flatMap((name) => this.#files.read(name)?.dashboard ?? []);
@@ -34,7 +34,7 @@ export class CustomDashboards {
   }
 
   /** An invalid dashboard has no panels, but includes its text for editing. */
-  find(name: string): (ResolvedDashboard & { readonly text: string }) | undefined {
+  find(name: string): (ShownDashboard & { readonly text: string }) | undefined {
     const file = this.#files.read(name);
     if (file === undefined) return undefined;
     const { dashboard, text } = file;

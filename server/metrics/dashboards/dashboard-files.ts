@@ -4,7 +4,7 @@ import { messageOf } from '@/common/base/errors';
 import {
   DASHBOARD_TEXT_MAX,
   dashboardName,
-  type ResolvedDashboard,
+  type ShownDashboard,
 } from '@/common/metrics/dashboard-view';
 import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 import { readDashboardText } from './dashboard-text';
@@ -14,7 +14,7 @@ const ENDING = '.yaml';
 export interface DashboardFile {
   readonly text: string;
   /** The dashboard, or an error message if the file is invalid. */
-  readonly dashboard: ResolvedDashboard | string;
+  readonly dashboard: ShownDashboard | string;
 }
 
 /** One file per dashboard, read on every request, so that manual edits and version control work. */
@@ -67,7 +67,7 @@ export class DashboardFiles {
   }
 }
 
-function readOrSay(name: string, text: string, path: string): ResolvedDashboard | string {
+function readOrSay(name: string, text: string, path: string): ShownDashboard | string {
   try {
     return readDashboardText(name, text);
   } catch (error) {

@@ -6,7 +6,7 @@ import {
   type DashboardList,
   type DashboardRow,
   dashboardName,
-  type ResolvedDashboard,
+  type ShownDashboard,
 } from '@/common/metrics/dashboard-view';
 import type { Database } from '@/server/db/database';
 import type { DocumentStore } from '@/server/fleet/nodes/document-store';
@@ -49,7 +49,7 @@ export function createDashboardService(deps: DashboardServiceDeps) {
     },
 
     /** Dashboards with per-node panels whose group matches this node. */
-    async ofNode(nodeId: string): Promise<readonly ResolvedDashboard[]> {
+    async ofNode(nodeId: string): Promise<readonly ShownDashboard[]> {
       const node = await database.prisma.node.findUnique({ where: { id: nodeId } });
       const groups = new Set(node?.memberOf);
       const reported = (await documents.list(nodeId, 'dashboard')).map(toShownDashboard);

@@ -4,7 +4,7 @@ import { AppError } from '@/common/base/errors';
 import { parseYaml, parseYamlValue } from '@/common/base/parse-yaml';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import {
-  type ResolvedDashboard,
+  type ShownDashboard,
   serverDashboard,
   type TargetPanel,
 } from '@/common/metrics/dashboard-view';
@@ -13,7 +13,7 @@ import {
  * Parses a custom dashboard.
  * @throws {AppError} INVALID with the line and reason
  */
-export function readDashboardText(name: string, text: string): ResolvedDashboard {
+export function readDashboardText(name: string, text: string): ShownDashboard {
   const lines = new LineCounter();
   const document = parseYaml(text, lines);
   const [fault] = document.errors;

@@ -1,12 +1,10 @@
 import type { DashboardDescriptor } from '@/common/metrics/dashboard';
-import type { ResolvedDashboard } from '@/common/metrics/dashboard-view';
+import type { ShownDashboard } from '@/common/metrics/dashboard-view';
 import { ALL_KEYS, readDocument } from '@/common/protocol/node-document';
 import type { Database } from '@/server/db/database';
 
 /** All pack dashboards by ID. The latest reported version wins. */
-export async function readPackDashboards(
-  database: Database,
-): Promise<readonly ResolvedDashboard[]> {
+export async function readPackDashboards(database: Database): Promise<readonly ShownDashboard[]> {
   const { rows } = await database.query<{ json: string }>(
     `SELECT (SELECT json::text FROM "NodeDocument" one
        WHERE one.kind = 'dashboard' AND one.key = known.key ORDER BY at DESC LIMIT 1) AS json
@@ -26,6 +24,6 @@ export function toShownDashboard({
   title,
   group,
   panels,
-}: DashboardDescriptor): ResolvedDashboard {
+}: DashboardDescriptor): ShownDashboard {
   return { id, pack, title, group, panels };
 }

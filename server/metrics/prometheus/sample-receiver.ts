@@ -1,5 +1,5 @@
 import { AppError } from '@/common/base/errors';
-import type { SampleWriteResult } from '@/common/metrics/sent-samples';
+import type { TakenSamples } from '@/common/metrics/sent-samples';
 import { toStoredValue } from '@/common/metrics/series/stale-marker';
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -32,7 +32,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
   const counts = noReceivedCounts();
   let waiting = 0;
 
-  async function write(batch: SeriesBatch, source: string): Promise<SampleWriteResult> {
+  async function write(batch: SeriesBatch, source: string): Promise<TakenSamples> {
     const { ids, misnamed, problems } = await identifySeries(batch, source, { database, store });
     const append = store.prepare(framesOf(batch, ids));
     await database.transaction((sql) => store.journal(sql, append));
@@ -51,7 +51,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
    * retention are dropped.
    * @throws {AppError} INVALID for a series without a name; BUSY while nothing can be written
    */
-  async function takeFrom(source: SampleSource, batch: SeriesBatch): Promise<SampleWriteResult> {
+  async function takeFrom(source: SampleSource, batch: SeriesBatch): Promise<TakenSamples> {
     if (database.health().full) {
       throw new AppError('BUSY', 'The server’s disk is full; try again later.');
     }
@@ -71,7 +71,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
     takeFrom,
 
     /** Stores samples under the name of the caller's token or account. */
-    take: (batch: SeriesBatch, { door, user }: Actor): Promise<SampleWriteResult> =>
+    take: (batch: SeriesBatch, { door, user }: Actor): Promise<TakenSamples> =>
       takeFrom(door.kind === 'token' ? { id: door.tokenId, name: door.name } : user, batch),
 
     /** Also updated by the Graphite listener. */

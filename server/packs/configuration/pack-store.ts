@@ -1,5 +1,5 @@
 import { type PackDescriptor, reportedPackErrors } from '@/common/base/pack-descriptor';
-import type { PackDetail, PackRow, PackVariant } from '@/common/packs/configuration-view';
+import type { PackDetail, PackForm, PackRow } from '@/common/packs/configuration-view';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 import { type Counted, countedDocuments } from '@/server/monitoring/document-count-queries';
@@ -41,8 +41,8 @@ export async function findPackDetail(sql: Sql, name: string): Promise<PackDetail
 }
 
 /** Parameter values do not create variants; they are listed separately. */
-function formsOf(told: readonly Counted<PackDescriptor>[]): PackVariant[] {
-  const forms = new Map<string, PackVariant>();
+function formsOf(told: readonly Counted<PackDescriptor>[]): PackForm[] {
+  const forms = new Map<string, PackForm>();
   for (const { document, nodes } of told) {
     const { parameters: _, ...card } = document;
     const way = JSON.stringify(card);

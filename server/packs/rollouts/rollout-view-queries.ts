@@ -1,7 +1,7 @@
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import {
   legacyRolledBackText,
-  type RolloutRevert,
+  type RolloutUndoing,
   type RolloutView,
   rolledBackText,
 } from '@/common/packs/rollout';
@@ -47,13 +47,13 @@ const UNDOINGS_MAX = 200;
 async function revertedChangesOf(
   sql: Sql,
   { scope, revision, superseded, state, createdMs }: StoredRollout,
-): Promise<readonly RolloutRevert[]> {
+): Promise<readonly RolloutUndoing[]> {
   if (state !== 'undone') return [];
   const prefixes = [...superseded, revision].flatMap((number) => [
     rolledBackText(scope, number),
     legacyRolledBackText(scope, number),
   ]);
-  const { rows } = await sql.query<RolloutRevert>(
+  const { rows } = await sql.query<RolloutUndoing>(
     `SELECT event."nodeId", node.name, event.rules || ': ' || event.rule AS rule,
        substr(event.text, length(prefix) + 1) AS text, event."to" = 'error' AS "isLeft"
      FROM "RuleEvent" event JOIN "Node" node ON node.id = event."nodeId"

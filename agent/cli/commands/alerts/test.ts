@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ChannelRow, ChannelTestResult } from '@/common/alerting/channel';
+import type { ChannelRow, ChannelTrial } from '@/common/alerting/channel';
 import { AppError } from '@/common/base/errors';
 import { openAlertClient } from '../../alert-client';
 import { defineCommand } from '../../define-command';
@@ -19,11 +19,7 @@ export default defineCommand({
     const { id, kind, values, terms, isOn } = found;
     const edit = { id, name: found.name, kind, values, terms, isOn };
     const input = options.like === undefined ? edit : { ...edit, incidentId: options.like };
-    const { isDelivered, response } = await call<ChannelTestResult>(
-      'mutation',
-      'channels.test',
-      input,
-    );
+    const { isDelivered, response } = await call<ChannelTrial>('mutation', 'channels.test', input);
     out.line(`${isDelivered ? 'delivered' : 'failed'}: ${response}`);
     return isDelivered ? 0 : 2;
   },

@@ -1,11 +1,11 @@
-import type { EnrolmentEvent } from '@/common/fleet/enrolment';
+import type { EnrolmentNews } from '@/common/fleet/enrolment';
 
 /** Enrolment status of a host that used a token. */
-export interface Arrival extends Pick<EnrolmentEvent, 'nodeId' | 'name'> {
+export interface Arrival extends Pick<EnrolmentNews, 'nodeId' | 'name'> {
   readonly kind: 'enrolled' | 'pending' | 'quarantined' | 'refused';
 }
 
-type ArrivalEvent = Pick<EnrolmentEvent, 'kind' | 'nodeId' | 'name'>;
+type ArrivalEvent = Pick<EnrolmentNews, 'kind' | 'nodeId' | 'name'>;
 
 /** The latest status of each host, in order of arrival. */
 export function arrivalsWith(known: readonly Arrival[], news: ArrivalEvent): readonly Arrival[] {
@@ -20,7 +20,7 @@ export function arrivalsWith(known: readonly Arrival[], news: ArrivalEvent): rea
 }
 
 /** Omits events that do not affect admission. */
-const ARRIVALS: Readonly<Partial<Record<EnrolmentEvent['kind'], Arrival['kind']>>> = {
+const ARRIVALS: Readonly<Partial<Record<EnrolmentNews['kind'], Arrival['kind']>>> = {
   enrolled: 'enrolled',
   pending: 'pending',
   quarantined: 'quarantined',

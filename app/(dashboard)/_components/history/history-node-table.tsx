@@ -4,7 +4,7 @@ import { ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import type { HistoricalNode } from '@/common/admin/history-view';
+import type { PastNode } from '@/common/admin/history-view';
 import { formatPlural } from '@/common/base/format';
 import { HistoryStatus } from './history-status';
 
@@ -14,7 +14,7 @@ const PER_PAGE = 50;
 
 interface HistoryNodeTableProps {
   readonly title: string;
-  readonly nodes: readonly HistoricalNode[];
+  readonly nodes: readonly PastNode[];
   readonly atMs: number;
   /** 1-based. Further pages are in the node list. */
   readonly page?: number;
@@ -55,7 +55,7 @@ export function HistoryNodeTable({ title, nodes, atMs, page = 1 }: HistoryNodeTa
   );
 }
 
-function Row({ node, atMs }: { readonly node: HistoricalNode; readonly atMs: number }) {
+function Row({ node, atMs }: { readonly node: PastNode; readonly atMs: number }) {
   const { id, name, zone, os, groups, standing, checks } = node;
   return (
     <tr className="hover:bg-hover/60">

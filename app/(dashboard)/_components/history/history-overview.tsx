@@ -1,11 +1,7 @@
 import { Card } from '@/app/_components/ui/card';
 import { ExactTime } from '@/app/_components/ui/exact-time';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
-import type {
-  HistoricalCompliance,
-  HistoricalFleet,
-  HistoricalNode,
-} from '@/common/admin/history-view';
+import type { PastCompliance, PastFleet, PastNode } from '@/common/admin/history-view';
 import { PROBLEM_STATES } from '@/common/base/check-counts';
 import { formatCount } from '@/common/base/format';
 import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
@@ -15,8 +11,8 @@ import { HistoryFrame } from './history-frame';
 import { HistoryNodeTable } from './history-node-table';
 
 interface HistoryOverviewProps {
-  readonly fleet: HistoricalFleet;
-  readonly compliance: HistoricalCompliance;
+  readonly fleet: PastFleet;
+  readonly compliance: PastCompliance;
   /** The latest events before the snapshot, newest first. */
   readonly events: readonly TimelineEntry[];
 }
@@ -52,14 +48,14 @@ export function HistoryOverview({ fleet, compliance, events }: HistoryOverviewPr
   );
 }
 
-function needsPeople({ standing, checks }: HistoricalNode): boolean {
+function needsPeople({ standing, checks }: PastNode): boolean {
   return ['down', 'stale'].includes(standing) || PROBLEM_STATES.some((state) => checks[state] > 0);
 }
 
 function Numbers({
   nodes,
   compliance,
-}: Pick<HistoryOverviewProps, 'compliance'> & Pick<HistoricalFleet, 'nodes'>) {
+}: Pick<HistoryOverviewProps, 'compliance'> & Pick<PastFleet, 'nodes'>) {
   const live = nodes.filter(({ standing }) => standing === 'live').length;
   const sum = (state: 'critical' | 'warning') =>
     nodes.reduce((total, { checks }) => total + checks[state], 0);

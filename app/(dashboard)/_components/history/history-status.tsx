@@ -1,10 +1,10 @@
 'use client';
 import { NODE_STATUS } from '@/app/_components/ui/node-status';
 import { Status } from '@/app/_components/ui/status';
-import type { HistoricalStatus } from '@/common/admin/history-view';
+import type { PastStanding } from '@/common/admin/history-view';
 
 /** A node's status in a snapshot. */
-export function HistoryStatus({ standing }: { readonly standing: HistoricalStatus }) {
+export function HistoryStatus({ standing }: { readonly standing: PastStanding }) {
   if (standing === 'unwatched') return <Status kind="unknown" word="Not seen" />;
   return <Status {...NODE_STATUS[standing]} />;
 }

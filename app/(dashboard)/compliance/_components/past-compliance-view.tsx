@@ -1,13 +1,13 @@
 import { Card } from '@/app/_components/ui/card';
 import { RuleNumbers } from '@/app/_components/ui/rule-status';
-import type { HistoricalCompliance } from '@/common/admin/history-view';
+import type { PastCompliance } from '@/common/admin/history-view';
 import { formatCount } from '@/common/base/format';
 import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
 import { HistoryFrame } from '../../_components/history/history-frame';
 import { RuleTable } from './rule-table';
 
 /** Compliance in a snapshot. */
-export function ComplianceHistoryView({ past }: { readonly past: HistoricalCompliance }) {
+export function ComplianceHistoryView({ past }: { readonly past: PastCompliance }) {
   const { atMs, sinceMs, counts, rows, files } = past;
   const score = scoreOf(counts);
   const percent = scorePercent(score);

@@ -4,8 +4,8 @@ import { RuleNumbers } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { formatCount } from '@/common/base/format';
 import {
-  type RuleFileSummary,
   type RuleRow,
+  type RulesHead,
   scoreOf,
   scorePercent,
 } from '@/common/compliance/compliance-view';
@@ -13,7 +13,7 @@ import { RuleLink } from './rule-link';
 
 interface RuleTableProps {
   readonly rows: readonly RuleRow[];
-  readonly files: readonly RuleFileSummary[];
+  readonly files: readonly RulesHead[];
 }
 
 /** All rules across the fleet, least compliant first. */
@@ -40,7 +40,7 @@ export function RuleTable({ rows, files }: RuleTableProps) {
   );
 }
 
-function Row({ row, head }: { readonly row: RuleRow; readonly head: RuleFileSummary | undefined }) {
+function Row({ row, head }: { readonly row: RuleRow; readonly head: RulesHead | undefined }) {
   const { rules, rule, counts } = row;
   const score = scoreOf(counts);
   const percent = scorePercent(score);

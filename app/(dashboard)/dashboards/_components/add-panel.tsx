@@ -8,7 +8,7 @@ import { MetricField } from '@/app/_components/metric-field';
 import { Button } from '@/app/_components/ui/button';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ResolvedPanel } from '@/common/metrics/dashboard-view';
+import type { ShownPanel } from '@/common/metrics/dashboard-view';
 import type { CatalogueMetric } from '@/common/metrics/explore';
 import { patternOf } from '../explore/_components/target-text';
 
@@ -26,7 +26,7 @@ type Kind = (typeof KINDS)[number]['value'];
 /** Keeps a chart of a large fleet readable. */
 const LINES_MAX = 10;
 
-function panelOf(metric: CatalogueMetric, kind: Kind, group: string): ResolvedPanel {
+function panelOf(metric: CatalogueMetric, kind: Kind, group: string): ShownPanel {
   const base = { title: metric.metric.slice(0, 120), help: '', unit: metric.unit };
   if (kind === 'average')
     return { ...base, group, targets: [`averageSeries(${patternOf(metric)})`] };
@@ -42,7 +42,7 @@ function panelOf(metric: CatalogueMetric, kind: Kind, group: string): ResolvedPa
 interface AddPanelProps {
   readonly group: string;
   readonly isFull: boolean;
-  readonly onAdd: (panel: ResolvedPanel) => void;
+  readonly onAdd: (panel: ShownPanel) => void;
 }
 
 export function AddPanel({ group, isFull, onAdd }: AddPanelProps) {

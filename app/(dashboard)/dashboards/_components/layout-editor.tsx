@@ -12,7 +12,7 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { TextField } from '@/app/_components/ui/text-field';
 import { cx } from '@/app/_lib/cx';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { DashboardDetail, ResolvedPanel } from '@/common/metrics/dashboard-view';
+import type { DashboardDetail, ShownPanel } from '@/common/metrics/dashboard-view';
 import { panelRows } from '@/common/metrics/panel-rows';
 import { AddPanel } from './add-panel';
 import { PanelControls } from './panel-controls';
@@ -20,7 +20,7 @@ import { PANEL_GRID, Panel, WIDTH_CLASSES } from './panel-grid';
 
 interface Item {
   readonly id: number;
-  readonly panel: ResolvedPanel;
+  readonly panel: ShownPanel;
 }
 
 const PANELS_MAX = 64;
@@ -46,7 +46,7 @@ export function LayoutEditor({
     useQuery(trpc.metrics.rows.queryOptions({ nodeId: nodeId ?? '' }, { enabled: nodeId !== null }))
       .data ?? NONE;
   const save = useMutation(trpc.dashboards.save.mutationOptions({ onSuccess: onClose }));
-  const add = (panel: ResolvedPanel) =>
+  const add = (panel: ShownPanel) =>
     setItems([...items, { id: Math.max(0, ...items.map(({ id }) => id)) + 1, panel }]);
 
   function move(from: number | undefined, to: number): void {

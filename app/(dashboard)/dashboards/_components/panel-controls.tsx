@@ -5,7 +5,7 @@ import { IconButton } from '@/app/_components/ui/button';
 import { Input } from '@/app/_components/ui/input';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { TextArea } from '@/app/_components/ui/text-area';
-import type { ResolvedPanel } from '@/common/metrics/dashboard-view';
+import type { ShownPanel } from '@/common/metrics/dashboard-view';
 
 const WIDTHS = [
   { value: 'third', label: '⅓' },
@@ -15,10 +15,10 @@ const WIDTHS = [
 ] as const;
 
 interface PanelControlsProps {
-  readonly panel: ResolvedPanel;
+  readonly panel: ShownPanel;
   readonly isFirst: boolean;
   readonly isLast: boolean;
-  readonly onChange: (panel: ResolvedPanel) => void;
+  readonly onChange: (panel: ShownPanel) => void;
   readonly onMove: (step: -1 | 1) => void;
   readonly onRemove: () => void;
 }

@@ -5,7 +5,7 @@ import type { TimeRange } from '@/app/_components/chart/time-range';
 import { cx } from '@/app/_lib/cx';
 import type { CollectorView } from '@/common/fleet/node';
 import type { DashboardPanel } from '@/common/metrics/dashboard';
-import type { PanelWidth, ResolvedPanel } from '@/common/metrics/dashboard-view';
+import type { PanelWidth, ShownPanel } from '@/common/metrics/dashboard-view';
 import { panelRows } from '@/common/metrics/panel-rows';
 import type { SeriesRow } from '@/common/metrics/range';
 import { panelSpec } from './panel-spec';
@@ -22,7 +22,7 @@ export const WIDTH_CLASSES: Readonly<Record<PanelWidth, string>> = {
 };
 
 interface PanelGridProps {
-  readonly panels: readonly ResolvedPanel[];
+  readonly panels: readonly ShownPanel[];
   /** The node used by panels that define `series`. */
   readonly nodeId: string | null;
   readonly rows: readonly SeriesRow[];
@@ -33,8 +33,7 @@ interface PanelGridProps {
 
 /** A dashboard's panels. Those without data on this node are listed by name. */
 export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
-  const isEmpty = (panel: ResolvedPanel) =>
-    'series' in panel && panelRows(panel, rows).length === 0;
+  const isEmpty = (panel: ShownPanel) => 'series' in panel && panelRows(panel, rows).length === 0;
   const missing = panels.filter(isEmpty);
   return (
     <>
@@ -61,7 +60,7 @@ export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
 }
 
 interface PanelProps extends Omit<PanelGridProps, 'panels'> {
-  readonly panel: ResolvedPanel;
+  readonly panel: ShownPanel;
 }
 
 export function Panel({ panel, rows, ...rest }: PanelProps) {

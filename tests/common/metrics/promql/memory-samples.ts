@@ -4,7 +4,7 @@ import { matcherOf } from '@/common/metrics/promql/matcher';
 import { parseQuery } from '@/common/metrics/promql/parse-query';
 import type { Matcher } from '@/common/metrics/promql/syntax';
 import { keyOf, type Labels, type Outcome } from '@/common/metrics/promql/vector';
-import type { SampleWriteResult } from '@/common/metrics/sent-samples';
+import type { TakenSamples } from '@/common/metrics/sent-samples';
 import type { SeriesBatch } from '@/server/metrics/prometheus/series-batch';
 
 /** Samples in memory, added in time order, for tests of queries and rules. */
@@ -19,7 +19,7 @@ export class MemorySamples {
   }
 
   /** For batches with one sample per series. */
-  async takeFrom(_: unknown, batch: SeriesBatch): Promise<SampleWriteResult> {
+  async takeFrom(_: unknown, batch: SeriesBatch): Promise<TakenSamples> {
     for (const [place, value] of batch.values.entries()) {
       this.add(Object.fromEntries(batch.labelsAt(place)), batch.times[place] as number, value);
     }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import type { EnrolmentEvent } from '@/common/fleet/enrolment';
+import type { EnrolmentNews } from '@/common/fleet/enrolment';
 import { systemClock } from '@/common/node/system-clock';
 import { openDatabase } from '@/server/db/open-database';
 import type { EnrolmentFilter } from '@/server/ingest/enrolment/watch-enrolment';
@@ -16,7 +16,7 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 /** Collects subscription events until disposed. */
 class Listener implements AsyncDisposable {
-  readonly heard: EnrolmentEvent['kind'][] = [];
+  readonly heard: EnrolmentNews['kind'][] = [];
   readonly #stopping = new AbortController();
   readonly #listening: Promise<void>;
 
@@ -24,7 +24,7 @@ class Listener implements AsyncDisposable {
     this.#listening = this.#listen(services.enrolment.watch(wanted, this.#stopping.signal));
   }
 
-  async #listen(news: AsyncIterable<EnrolmentEvent>): Promise<void> {
+  async #listen(news: AsyncIterable<EnrolmentNews>): Promise<void> {
     for await (const { kind } of news) this.heard.push(kind);
   }
 

@@ -1,11 +1,11 @@
 import Link from 'next/link';
 import { Card } from '@/app/_components/ui/card';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import type { FlappingCheck } from '@/common/alerting/incident';
+import type { Flapper } from '@/common/alerting/incident';
 import { formatCount } from '@/common/base/format';
 
 /** Flapping checks by node. */
-export function FlappingCheckTable({ flappers }: { readonly flappers: readonly FlappingCheck[] }) {
+export function FlappingCheckTable({ flappers }: { readonly flappers: readonly Flapper[] }) {
   return (
     <Card flush title="Flapping checks">
       {flappers.length === 0 ? (

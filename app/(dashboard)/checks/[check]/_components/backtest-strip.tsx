@@ -1,4 +1,4 @@
-import type { BacktestSummary } from '@/common/alerting/incident';
+import type { PastAlerts } from '@/common/alerting/incident';
 
 const LOOKS = {
   critical: { className: 'fill-critical', y: 2, height: 20 },
@@ -7,7 +7,7 @@ const LOOKS = {
 } as const;
 
 /** Problems over time; height indicates severity. */
-export function BacktestStrip({ ticks }: Pick<BacktestSummary, 'ticks'>) {
+export function BacktestStrip({ ticks }: Pick<PastAlerts, 'ticks'>) {
   const marks = ticks.flatMap((severity, at) => (severity === null ? [] : [{ severity, at }]));
   return (
     <svg

@@ -7,7 +7,7 @@ import { Segmented } from '@/app/_components/ui/segmented';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { BacktestSummary as Alerts } from '@/common/alerting/incident';
+import type { PastAlerts as Alerts } from '@/common/alerting/incident';
 import { formatCount, formatDuration } from '@/common/base/format';
 import type { CheckDetail } from '@/common/monitoring/check-view';
 import { BacktestForm } from './backtest-form';

@@ -1,8 +1,8 @@
-import type { BacktestSummary } from '@/common/alerting/incident';
+import type { PastAlerts } from '@/common/alerting/incident';
 import { formatCount, formatDuration, formatPlural } from '@/common/base/format';
 
 /** Formats the problem count and median duration. */
-export function problemText({ problems, medianMs }: BacktestSummary): string {
+export function problemText({ problems, medianMs }: PastAlerts): string {
   if (problems === 0) return 'no problems';
   const length = formatDuration(medianMs / 1_000);
   const half = problems === 1 ? `, lasting ${length}` : `, median duration ${length}`;
@@ -10,7 +10,7 @@ export function problemText({ problems, medianMs }: BacktestSummary): string {
 }
 
 /** `12 messages to Ops room, 3 to Pager` */
-export function messageText({ messages, problems }: BacktestSummary): string {
+export function messageText({ messages, problems }: PastAlerts): string {
   if (messages === null) return 'too many messages to count';
   if (problems === 0) return '';
   if (messages.length === 0) return 'no notifications with the current routes';

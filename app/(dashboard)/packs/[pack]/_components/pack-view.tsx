@@ -11,7 +11,7 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { filesText } from '@/app/_lib/files-text';
 import { formatPlural } from '@/common/base/format';
 import type { CheckGroupRow } from '@/common/monitoring/check-view';
-import type { PackDetail, PackVariant } from '@/common/packs/configuration-view';
+import type { PackDetail, PackForm } from '@/common/packs/configuration-view';
 import type { CatalogueLevel } from '@/common/packs/pack-revision';
 import type { KnownNames } from '../../revisions/_components/file-editor';
 import { PackLevels } from './pack-levels';
@@ -143,7 +143,7 @@ function PackErrorList({ faults }: Pick<PackDetail, 'faults'>) {
 }
 
 /** The pack's variants across nodes: versions, levels and files. */
-function PackVariants({ forms }: { readonly forms: readonly PackVariant[] }) {
+function PackVariants({ forms }: { readonly forms: readonly PackForm[] }) {
   return (
     <Card
       flush

@@ -15,8 +15,8 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { formatDuration } from '@/common/base/duration';
 import {
   isOpen,
-  type RolloutRevert,
   type RolloutState,
+  type RolloutUndoing,
   type RolloutView,
 } from '@/common/packs/rollout';
 import { RolloutNodes } from './rollout-nodes';
@@ -143,7 +143,7 @@ function AbortDialog({ scope, onClose }: { readonly scope: string; readonly onCl
 }
 
 /** Changes made by rules, and their outcome after a rollback. */
-function RolloutRollbacks({ undoings }: { readonly undoings: readonly RolloutRevert[] }) {
+function RolloutRollbacks({ undoings }: { readonly undoings: readonly RolloutUndoing[] }) {
   if (undoings.length === 0) return null;
   return (
     <Table caption="Changes made by rules" className="border-t border-line">

@@ -9,7 +9,7 @@ import type {
   ChannelEdit,
   ChannelPreview,
   ChannelTest,
-  ChannelTestResult,
+  ChannelTrial,
 } from '@/common/alerting/channel';
 import type { IncidentRow } from '@/common/alerting/incident';
 import { formatMs } from '@/common/base/format';
@@ -79,11 +79,7 @@ export function TestChannel({ edit, onTried, onProblems }: TestChannelProps) {
   );
 }
 
-function Trial({
-  trial: { isDelivered, response, durationMs },
-}: {
-  readonly trial: ChannelTestResult;
-}) {
+function Trial({ trial: { isDelivered, response, durationMs } }: { readonly trial: ChannelTrial }) {
   return (
     <p className="flex items-start gap-2">
       <StatusIcon kind={isDelivered ? 'ok' : 'critical'} className="mt-0.5" />

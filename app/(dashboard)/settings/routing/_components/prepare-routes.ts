@@ -1,5 +1,5 @@
 import type { ChannelRow } from '@/common/alerting/channel';
-import type { RouteRow, RouteTestResult } from '@/common/alerting/route-view';
+import type { RouteAnswer, RouteRow } from '@/common/alerting/route-view';
 import { formatDuration, formatPlural } from '@/common/base/format';
 
 /** Moves the item at `from` to `to`. */
@@ -44,7 +44,7 @@ export function matchingText(matching: number): string {
 }
 
 /** Explains why a route does or does not match an alert. */
-export function routeMatchText({ name, takes, misses }: RouteTestResult['routes'][number]): string {
+export function routeMatchText({ name, takes, misses }: RouteAnswer['routes'][number]): string {
   if (misses !== null) return `“${name}” does not match: limited to ${misses}`;
   return `“${name}” matches: ${takes.length === 0 ? 'applies to all alerts' : `applies to ${takes.join('; ')}`}`;
 }

@@ -6,7 +6,7 @@ import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { IncidentRow } from '@/common/alerting/incident';
-import type { RouteEdit, RouteTestResult } from '@/common/alerting/route-view';
+import type { RouteAnswer, RouteEdit } from '@/common/alerting/route-view';
 import { PastAlertField } from '../../../alerts/_components/past-alert-field';
 import { routeMatchText, whenText } from './prepare-routes';
 
@@ -64,7 +64,7 @@ export function RouteTester({ route }: RouteTesterProps) {
 }
 
 interface RoutingResultProps {
-  readonly answer: RouteTestResult;
+  readonly answer: RouteAnswer;
   /** The name of the route in the form. */
   readonly tried: string | undefined;
 }

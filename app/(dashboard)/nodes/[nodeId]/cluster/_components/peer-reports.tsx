@@ -6,7 +6,7 @@ import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { formatCount } from '@/common/base/format';
 import type { MemberState } from '@/common/fleet/member';
-import type { MembershipEvidence, PeerObservation } from '@/common/fleet/membership-view';
+import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view';
 import { type FailedProbe, failedProbes, verdictOf } from './prepare-evidence';
 
 interface FailedProbesProps {
@@ -80,7 +80,7 @@ export function PeerReports({ evidence }: { evidence: MembershipEvidence }) {
   );
 }
 
-function WitnessItem({ witness }: { witness: PeerObservation }) {
+function WitnessItem({ witness }: { witness: Witness }) {
   const { nodeId, name, state, sinceMs, reports } = witness;
   return (
     <li className="flex items-center gap-2">

@@ -1,12 +1,12 @@
 import { formatPlural } from '@/common/base/format';
 import type { MemberState, SuspicionReport } from '@/common/fleet/member';
-import type { MembershipEvidence, PeerObservation } from '@/common/fleet/membership-view';
+import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view';
 
 /** A suspicion from a peer's own probe rather than from gossip. */
 export type FailedProbe = SuspicionReport & { readonly failure: 'no-answer' | 'refused' };
 
 /** Failed probes, oldest first, deduplicated across peers. */
-export function failedProbes(heldBy: readonly PeerObservation[]): readonly FailedProbe[] {
+export function failedProbes(heldBy: readonly Witness[]): readonly FailedProbe[] {
   const byAccuser = new Map<string, FailedProbe>();
   for (const accusation of heldBy.flatMap(({ accusations }) => accusations)) {
     const { accuser, atMs } = accusation;

@@ -5,12 +5,12 @@ import { ChangesButton } from '@/app/_components/chart/changes-button';
 import { TimeControls } from '@/app/_components/chart/time-controls';
 import { useTimeRange } from '@/app/_components/chart/use-time-range';
 import { EmptyState } from '@/app/_components/ui/empty-state';
-import type { ResolvedDashboard } from '@/common/metrics/dashboard-view';
+import type { ShownDashboard } from '@/common/metrics/dashboard-view';
 import { PanelsOfNode } from '../../../../dashboards/_components/dashboard-view';
 
 interface NodeDashboardsProps {
   readonly nodeId: string;
-  readonly dashboards: readonly ResolvedDashboard[];
+  readonly dashboards: readonly ShownDashboard[];
 }
 
 /** The dashboards that match a node's groups. */
