@@ -33,7 +33,8 @@ test('a rule sees what the one before it changed', async () => {
   rig = new ComplianceRig();
   rig.machine.put('/site', '');
   const owner = 'name: its owner\n    file-rights: {file: /site, owner: web}';
-  const line = 'name: a user\n    file-line: {file: /etc/passwd, line: "web:x:0:0::/:/bin/sh"}';
+  const entry = `web:x:${process.getuid?.() ?? 0}:0::/:/bin/sh`;
+  const line = `name: a user\n    file-line: {file: /etc/passwd, line: "${entry}"}`;
   const other = 'name: before\n    user: {name: me}';
   const rules = [other, line, owner].map((rule) => `  - ${rule}\n`).join('');
   rig.load({ site: `summary: x\nmode: enforce\nrules:\n${rules}` });
