@@ -82,7 +82,7 @@ async function summarize(result: Promise<QueriedUpdates>): Promise<Omit<Data, 'i
     const { updates, security } = await result;
     return { pending: updates.length, security, updates: mostUrgent(updates) };
   } catch (error) {
-    return { left_out: [error instanceof Error ? error.message : String(error)] };
+    return { incomplete: true, left_out: [error instanceof Error ? error.message : String(error)] };
   }
 }
 
@@ -101,7 +101,8 @@ const memory = perHost<Memory>(() => ({}));
 function debian(host: Host, found: PendingUpdates) {
   const installed = found.installed;
   const reboot = rebootState(host);
-  if (found.readableLists === 0) return { installed, ...reboot, left_out: [...found.leftOut] };
+  if (found.readableLists === 0)
+    return { installed, ...reboot, incomplete: true, left_out: [...found.leftOut] };
   const security = found.updates.filter((update) => update.security);
   return {
     installed,
@@ -122,7 +123,8 @@ async function rememberedUpdates(host: Host, signal: AbortSignal): Promise<Pendi
   const fingerprint = fingerprintOf(host);
   if (known.found === undefined || known.fingerprint !== fingerprint) {
     known.found = await findPendingUpdates(host, signal);
-    known.fingerprint = fingerprint;
+    // A read error can be temporary, so an incomplete result is not cached.
+    known.fingerprint = known.found.readableLists < known.found.lists ? '' : fingerprint;
   }
   return known.found;
 }

@@ -214,6 +214,7 @@ test('a missing package index is not reported as zero updates', async () => {
   const host = printing(hostWith(APK), () => '', 'WARNING: opening from cache: No such file');
   expect((await collect(packageUpdates, host)).package_updates).toEqual({
     installed: 1,
+    incomplete: true,
     left_out: [expect.stringContaining('apk failed')],
   });
 });
@@ -235,6 +236,7 @@ test.each([
   [{ pending: 3, security: 1 }, /^warning: 1 of 3/],
   [{ pending: 3 }, /^warning: 3 of 3/],
   [{ pending: 3, security: 0, incomplete: true }, /^warning: .*lists are unreadable/],
+  [{ incomplete: true }, /^unknown/],
   [{}, /^not for/],
 ])('updates of %j are %s', async (package_updates, expected) => {
   expect(await check('updates', { package_updates, reboot: { reasons: [] } })).toMatch(expected);
