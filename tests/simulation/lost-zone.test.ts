@@ -69,8 +69,8 @@ test.each([1, 2])(
     for (const member of of('low')) member.start(false);
     cluster.run(MINUTE_MS);
     expect(states()).toEqual(new Set(['left']));
-    const told = of('deep').flatMap(({ gossip }) => gossip?.history() ?? []);
-    expect(told.filter(({ change, id }) => change === 'died' && isRelay(id))).toEqual([]);
+    const historyEntries = of('deep').flatMap(({ gossip }) => gossip?.history() ?? []);
+    expect(historyEntries.filter(({ change, id }) => change === 'died' && isRelay(id))).toEqual([]);
 
     cluster.network.partition(new Map());
     cluster.network.rejoin();
@@ -91,8 +91,8 @@ test.each(ZONES)(
       if (zone === first) gossip?.setPlaces(flat.seenFrom(zone));
     }
     cluster.run(1.5 * MINUTE_MS);
-    const told = cluster.members.flatMap(({ gossip }) => gossip?.history() ?? []);
-    expect(told.filter(({ change }) => change === 'died')).toEqual([]);
+    const historyEntries = cluster.members.flatMap(({ gossip }) => gossip?.history() ?? []);
+    expect(historyEntries.filter(({ change }) => change === 'died')).toEqual([]);
   },
 );
 

@@ -90,7 +90,7 @@ describe.skipIf(!onPostgres)('an inter-server message', () => {
     expect(() => one.channel.tell('a', 'x'.repeat(8_000))).toThrow(RangeError);
   });
 
-  test('may be lost on a disconnect, so both sides are told to resync', async () => {
+  test('may be lost on a disconnect, so both sides are notified to resync', async () => {
     const first = listen(one, 'a');
     const second = listen(two, 'a');
     await asAdmin((admin) =>

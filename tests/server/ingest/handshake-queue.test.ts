@@ -56,7 +56,7 @@ test('an idle hour does not increase the burst size', async () => {
   expect(waits.filter((wait) => wait === undefined)).toHaveLength(50);
 });
 
-test('a lagging database pauses admission, and 400 agents are told to retry within ten seconds', async () => {
+test('a lagging database pauses admission, and 400 agents are asked to retry within ten seconds', async () => {
   const clock = new FakeClock();
   let waiting = 51;
   const queue = createHandshakeQueue(clock, () => waiting);

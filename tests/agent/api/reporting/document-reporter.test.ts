@@ -12,7 +12,7 @@ let checks: CheckDescriptor[];
 let files: RulesDescriptor[];
 let memberships: GroupMembership[];
 let told: NodeDocument[];
-let teller: DocumentReporter;
+let reporter: DocumentReporter;
 
 beforeEach(() => {
   checks = [cardOf('linux.cpu'), cardOf('linux.disk')];
@@ -33,7 +33,7 @@ beforeEach(() => {
     membership: () => ({ gossip: 'off' }),
     'round-trips': () => ({ ms: {} }),
   };
-  teller = new DocumentReporter({
+  reporter = new DocumentReporter({
     sink: { add: (_, ...items) => void told.push(...items) },
     sources,
     log,
@@ -43,7 +43,7 @@ beforeEach(() => {
 /** The reports produced by scanning the checks. */
 function checksTold(): string[] {
   told = [];
-  teller.report('check');
+  reporter.report('check');
   return told.map(({ key, json }) => (key === '*' ? `all: ${json}` : key));
 }
 
@@ -60,15 +60,15 @@ describe('configuration document reporting', () => {
   });
 
   test('reports an empty list to clear stale documents', () => {
-    teller.report('detector');
+    reporter.report('detector');
     expect(told).toEqual([{ kind: 'detector', key: '*', json: '[]' }]);
   });
 
   test('reports a singleton document in full', () => {
-    teller.report('groups');
+    reporter.report('groups');
     memberships = [{ group: 'redis', source: 'detected', detector: 'redis.redis', sinceMs: 1 }];
-    teller.report('groups');
-    teller.report('groups');
+    reporter.report('groups');
+    reporter.report('groups');
     expect(told.map(({ key, json }) => [key, JSON.parse(json).memberships.length])).toEqual([
       ['', 0],
       ['', 1],
@@ -77,7 +77,7 @@ describe('configuration document reporting', () => {
 
   test('resends documents on resync', () => {
     checksTold();
-    teller.forget();
+    reporter.forget();
     expect(checksTold()).toHaveLength(3);
   });
 
@@ -111,7 +111,7 @@ describe('configuration document reporting', () => {
     });
     const file = { id: 'site.all', pack: 'site', path: '/all.yaml', summary: '', intervalMs: 1 };
     files = [{ ...file, level: 'local', mode: 'audit', rules }];
-    teller.report('rules');
+    reporter.report('rules');
     expect(told.map(({ key }) => key)).toEqual(['*']);
     expect(log.lines).toMatchObject([{ message: 'failed to report a document' }]);
   });
