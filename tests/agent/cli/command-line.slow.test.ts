@@ -7,6 +7,7 @@ import { COMMANDS } from '@/agent/cli/command-list';
 import { startCommand } from '@/agent/cli/find-agent';
 import { printHelp } from '@/agent/cli/help';
 import manifest from '../../../package.json' with { type: 'json' };
+import { freePort } from '../api/http-port/port-rig';
 import { BuiltAgent } from './built-agent';
 
 let built: BuiltAgent;
@@ -39,6 +40,18 @@ test('runs without node_modules and prints its version', async () => {
   });
   const { stdout } = await built.run(['version', '--json']);
   expect(JSON.parse(stdout)).toEqual({ version: manifest.version });
+});
+
+test('"agent join" retries an unreachable server and then fails', async () => {
+  const file = join(built.directory, 'join-string');
+  const server = `127.0.0.1:${await freePort()}`;
+  writeFileSync(file, `ops1.aaaaaaaa.${'A'.repeat(43)}.${'A'.repeat(22)}@${server}`);
+  const data = join(built.directory, 'joining');
+  const { code, stderr } = await built.run(['agent', 'join', '--join-file', file, '--data', data]);
+  expect(code).toBe(1);
+  const retry = expect.stringContaining('Retrying enrolment.');
+  const failure = expect.stringContaining(`opsbro: Cannot reach the server wss://${server}`);
+  expect(stderr.trim().split('\n')).toEqual([retry, retry, retry, failure]);
 });
 
 test('an invalid data directory gives an error message', async () => {

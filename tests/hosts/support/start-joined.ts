@@ -10,6 +10,7 @@ export async function startJoined(
 ): Promise<void> {
   const { joinString } = await server.issue({ zone });
   const file = host.write('join', joinString);
-  expect(await host.run('agent', 'join', '--join-file', file)).toMatchObject({ code: 0 });
+  const { code, output } = await host.run('agent', 'join', '--join-file', file);
+  expect(code, output).toBe(0);
   await host.start();
 }

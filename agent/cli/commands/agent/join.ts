@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
@@ -32,6 +33,10 @@ export default defineCommand({
       dataDirectory,
       agentVersion: version,
       clock: systemClock,
+      async beforeRetry(error, delayMs) {
+        out.error(`Retrying enrolment. ${error.message}`);
+        await sleep(delayMs);
+      },
     });
     const holder = await createLocalClient(socketPath(dataDirectory)).holder();
     if (options.json) out.json({ ...joined, restart: holder !== undefined });
