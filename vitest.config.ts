@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { PROCESS_RETRIES, suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from './tests/support/suite-config.ts';
 
 /** Changes process state that a library reads when it is loaded. */
 const ISOLATED = 'tests/agent/collectors/portable-machine-failure.test.ts';
@@ -23,7 +23,7 @@ export default suiteConfig({
       },
     },
     { extends: true, test: { name: 'unit-isolated', include: [ISOLATED], isolate: true } },
-    { extends: true, test: { name: 'slow', include: SLOW, retry: PROCESS_RETRIES } },
+    { extends: true, test: { name: 'slow', include: SLOW } },
   ],
   // Modules hold no state, so a worker loads them once for all of its files.
   isolate: false,

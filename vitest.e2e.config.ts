@@ -1,11 +1,10 @@
-import { PROCESS_RETRIES, suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from './tests/support/suite-config.ts';
 
 /** The dashboard in Chromium, against a real server and agent. */
 export default suiteConfig({
   include: ['tests/e2e/**/*.test.ts'],
   globalSetup: ['tests/e2e/support/build.ts'],
   fileParallelism: false,
-  retry: PROCESS_RETRIES,
   // These timeouts detect a hang; they are not speed limits.
   testTimeout: 300_000,
   hookTimeout: 400_000,

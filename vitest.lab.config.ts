@@ -1,4 +1,4 @@
-import { PROCESS_RETRIES, suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from './tests/support/suite-config.ts';
 
 /** A short run of each fault scenario. `npm run lab` runs them at full length. */
 export default suiteConfig({
@@ -6,6 +6,5 @@ export default suiteConfig({
   globalSetup: ['tests/e2e/support/build.ts'],
   fileParallelism: false,
   maxConcurrency: 2,
-  retry: PROCESS_RETRIES,
   testTimeout: 900_000,
 });

@@ -1,7 +1,7 @@
 // Summarizes the suites of a CI run, and fails if a test that should have run was skipped by all.
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { summarize } from './lib/test-results.mjs';
+import { mergeRetry, summarize } from './lib/test-results.mjs';
 
 /** Test files that need something that .ci/run cannot install. */
 const MAY_SKIP = [
@@ -15,8 +15,8 @@ const MAY_SKIP = [
 const directory = process.argv[2] ?? 'var/test-results';
 const { text, skipped } = summarize(
   readdirSync(directory)
-    .filter((name) => name.endsWith('.json'))
-    .flatMap((name) => JSON.parse(readFileSync(join(directory, name), 'utf8'))),
+    .filter((name) => name.endsWith('.json') && !name.endsWith('-retry.json'))
+    .flatMap((name) => mergeRetry(read(name), read(name.replace('.json', '-retry.json')))),
 );
 const unexpected = new Set(
   skipped.map(({ file }) => file).filter((file) => !MAY_SKIP.includes(file)),
@@ -29,3 +29,12 @@ if (unexpected.size > 0 && process.getuid?.() === 0) {
   process.exitCode = 1;
 }
 process.stdout.write(text);
+
+/**
+ * @param {string} name
+ * @returns {import('./lib/test-results.mjs').TestResult[]}
+ */
+function read(name) {
+  const path = join(directory, name);
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : [];
+}

@@ -78,7 +78,6 @@ describe.skipIf(lacksSwitch() !== undefined)('five hosts without a server', () =
 
   test('resolve a role, restart it under a lock, and never have two holders', {
     timeout: 400_000,
-    retry: 0,
   }, async () => {
     const resolve = async (host: GossipHost) => {
       const dig = ['dig', '@127.0.0.1', '-p', '6766', '+short', 'site.shop.role.opsbro'];

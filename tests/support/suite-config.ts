@@ -1,17 +1,18 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { defineConfig, type TestUserConfig } from 'vitest/config';
 import type { Reporter } from 'vitest/node';
 import { summarize } from '../../scripts/lib/test-results.mjs';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-/** Suites with real processes retry once in CI. The summary lists every retry. */
-export const PROCESS_RETRIES = process.env.CI === undefined ? 0 : 1;
+function failure(file: string, name: string) {
+  return { file, name, state: 'failed' as const, retries: 0, durationMs: 0 };
+}
 
 /** Prints the summary, and saves each test's result and duration. */
 const resultsReporter: Reporter = {
-  onTestRunEnd(modules) {
+  onTestRunEnd(modules, unhandledErrors) {
     const results = modules.flatMap((module) => {
       const file = module.relativeModuleId;
       const tests = [...module.children.allTests()].map((test) => ({
@@ -22,10 +23,13 @@ const resultsReporter: Reporter = {
         durationMs: test.diagnostic()?.duration ?? 0,
       }));
       if (module.state() === 'failed' && tests.every(({ state }) => state !== 'failed')) {
-        tests.push({ file, name: 'import or hook', state: 'failed', retries: 0, durationMs: 0 });
+        tests.push(failure(file, 'import or hook'));
       }
       return tests;
     });
+    for (const { VITEST_TEST_PATH: source } of unhandledErrors) {
+      results.push(failure(source ? relative(ROOT, String(source)) : '', 'unhandled error'));
+    }
     const path = process.env.OPSBRO_TEST_RESULTS ?? join(ROOT, 'var/test-results/last.json');
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, JSON.stringify(results));
