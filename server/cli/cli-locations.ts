@@ -1,7 +1,7 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { userInfo } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { AppError, messageOf } from '@/common/base/errors';
+import { assertOwner } from '@/server/db/assert-owner';
 import { inspectDataDirectory, resolveDataDirectory } from '@/server/db/data-directory';
 import { lockDirectory } from '@/server/db/directory-lock';
 import { finishSwap } from '@/server/db/transfer/directory-swap';
@@ -101,17 +101,5 @@ function nothingThere(directory: string): AppError {
   return new AppError(
     'NOT_FOUND',
     `No database found in ${directory}; specify the data directory with --data, or PostgreSQL with --database-url-file.`,
-  );
-}
-
-/** Root-owned files in another user's directory would prevent that user's server from starting. */
-function assertOwner(directory: string): void {
-  const { uid } = userInfo();
-  if (!existsSync(directory)) return;
-  const owner = statSync(directory).uid;
-  if (uid === -1 || owner === uid) return;
-  throw new AppError(
-    'FORBIDDEN',
-    `${directory} is owned by UID ${owner}; run this as that user: sudo -u '#${owner}' opsbro server …`,
   );
 }

@@ -7,10 +7,10 @@ import { isNotListening } from '@/server/api/console/console-request';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
 import { madeAtText } from '@/server/db/transfer/backup-format';
 import { checkBackup } from '@/server/db/transfer/check-backup';
-import { keyPieces } from '@/server/db/transfer/key-files';
 import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
 import { digestDatabase, readDatabase } from '@/server/db/transfer/read-database';
-import { withKeys } from '@/server/db/transfer/stream-parts';
+import { filePieces } from '@/server/db/transfer/server-files';
+import { withFiles } from '@/server/db/transfer/stream-parts';
 import { copyFileAtomically, writeBackup } from '@/server/db/transfer/write-backup';
 import { createBackupFiles } from '@/server/platform/backups/backup-files';
 import {
@@ -106,7 +106,7 @@ async function backUpDirectly(
     const file = resolve(options.to ?? files.pathOf(files.newName('manual', madeAtMs)));
     out.step(`writing ${file}`);
     const pieces = readDatabase(session, { program: VERSION, madeAtMs });
-    const stream = withKeys(pieces, options.keys ? keyPieces(join(directory, 'keys')) : []);
+    const stream = withFiles(pieces, filePieces(directory, options.keys));
     return { file, sizeBytes: await writeBackup(file, stream.pieces) };
   });
 }
@@ -143,13 +143,14 @@ function printRestored(
   restored: Restored,
   { json, isShared }: RestoreSummary,
 ): void {
-  const { header, rows, kept, keys } = restored;
+  const { header, rows, kept, keys, dashboards } = restored;
   if (json) {
     const tables = Object.fromEntries(restored.tables);
-    out.json({ madeAtMs: header.madeAtMs, rows, tables, kept, keys });
+    out.json({ madeAtMs: header.madeAtMs, rows, tables, kept, keys, dashboards });
     return;
   }
   out.line(`Restored ${rows} rows from ${madeAtText(header)}; all tables verified.`);
+  if (dashboards.length > 0) out.line(`Restored dashboards: ${dashboards.join(', ')}.`);
   for (const name of kept) out.line(`The previous data is kept as ${name}.`);
   if (keys.length === 0) out.line('No keys were restored. The existing keys are unchanged.');
   out.line('All users must sign in again. Join tokens and API tokens are revoked. Review users');

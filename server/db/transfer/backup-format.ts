@@ -5,8 +5,12 @@ import { tableShape } from './table-shape';
  * The version of the database stream used by backup, restore and move. A backup file is this stream
  * as gzipped JSON lines. Rows are ordered by key. Each is a JSON array of PostgreSQL's text output
  * in column order, which preserves every type; only bytea uses base64 instead of hex.
+ * Version 2 adds the `folder` of a file.
  */
-export const FORMAT = 1;
+export const FORMAT = 2;
+
+/** Fits every key and dashboard file, and excludes hidden files and paths. */
+export const FILE_NAME = /^[a-z0-9][a-z0-9._-]{0,127}$/i;
 
 const migration = z.strictObject({
   name: z.string().min(1).max(255),
@@ -53,8 +57,8 @@ export const controlLine = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('sequences'), sequences: z.array(sequence).max(1_000) }),
   z.strictObject({
     kind: z.literal('file'),
-    /** The file name in the key directory. */
-    name: z.string().regex(/^[a-z0-9][a-z0-9._-]{0,63}$/i),
+    folder: z.enum(['keys', 'dashboards']).default('keys'),
+    name: z.string().regex(FILE_NAME),
     base64: z.base64().max(128 * 1024),
   }),
   /** SHA-256 of all preceding control lines, which include the row digests. */

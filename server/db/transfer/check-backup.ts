@@ -8,6 +8,8 @@ export interface BackupContent {
   readonly rows: number;
   /** The names of its key files. */
   readonly files: readonly string[];
+  /** The names of its dashboard files. */
+  readonly dashboards: readonly string[];
 }
 
 /**
@@ -20,13 +22,13 @@ export async function checkBackup(
 ): Promise<BackupContent> {
   let header: BackupHeader | undefined;
   const tables = new Map<string, TableDigest>();
-  const files: string[] = [];
+  const names: Record<'keys' | 'dashboards', string[]> = { keys: [], dashboards: [] };
   let rows = 0;
   let table = '';
   for await (const piece of readBackup(path)) {
     if (piece.kind === 'opsbro-backup') header = piece;
     if (piece.kind === 'table') table = piece.table.name;
-    if (piece.kind === 'file') files.push(piece.name);
+    if (piece.kind === 'file') names[piece.folder].push(piece.name);
     if (piece.kind === 'rows') {
       rows += piece.lines.length;
       onRows(table, rows);
@@ -36,5 +38,5 @@ export async function checkBackup(
     }
   }
   if (header === undefined) throw new Error('the backup has no header');
-  return { header, tables, rows, files };
+  return { header, tables, rows, files: names.keys, dashboards: names.dashboards };
 }

@@ -110,10 +110,10 @@ function parseControl(path: string, text: string, isFirst: boolean): ControlLine
 
 function assertFormat(path: string, value: unknown): void {
   const { kind, format } = (value ?? {}) as { kind?: unknown; format?: unknown };
-  if (kind !== 'opsbro-backup' || format === FORMAT || typeof format !== 'number') return;
+  if (kind !== 'opsbro-backup' || typeof format !== 'number' || format <= FORMAT) return;
   throw new AppError(
     'INVALID',
-    `${path} uses format ${format}, this version of OpsBro reads ${FORMAT}; restore it with the version that wrote it.`,
+    `${path} uses format ${format}, this version of OpsBro reads up to ${FORMAT}; restore it with the version that wrote it.`,
   );
 }
 

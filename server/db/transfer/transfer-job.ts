@@ -10,8 +10,9 @@ export const transferJob = z.discriminatedUnion('kind', [
     /** The directory of an embedded database that is not in use, or a connection string. */
     source: z.union([z.strictObject({ directory: path }), z.strictObject({ url: z.string() })]),
     file: path,
-    /** Null to leave the server's keys out. */
-    keysDirectory: path.nullable(),
+    /** The server's data directory, with its dashboards and keys. */
+    serverDirectory: path,
+    withKeys: z.boolean(),
     /** A user is waiting, so it runs at normal priority. */
     isUrgent: z.boolean(),
     ...reading,

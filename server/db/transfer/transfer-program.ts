@@ -6,12 +6,12 @@ import { upgradeMajor } from '../older-major/take-over';
 import { checkBackup } from './check-backup';
 import { fillDatabase } from './fill-database';
 import { openFreshDatabase } from './fresh-database';
-import { keyPieces } from './key-files';
 import { openPgliteSession } from './pglite-session';
 import { openPostgresTransfer } from './postgres-transfer-session';
 import { readBackup } from './read-backup';
 import { readDatabase } from './read-database';
-import { withKeys } from './stream-parts';
+import { filePieces } from './server-files';
+import { withFiles } from './stream-parts';
 import { type TransferEvent, type TransferJob, transferJob } from './transfer-job';
 import { writeBackup } from './write-backup';
 
@@ -50,15 +50,12 @@ async function run(job: TransferJob): Promise<{ rows: number; sizeBytes: number 
 }
 
 async function dump(job: Extract<TransferJob, { kind: 'dump' }>) {
-  const { source, file, keysDirectory } = job;
+  const { source, file, serverDirectory, withKeys } = job;
   const session =
     'url' in source
       ? await openPostgresTransfer(source.url)
       : await openPgliteSession(source.directory);
-  const stream = withKeys(
-    readDatabase(session, job),
-    keysDirectory === null ? [] : keyPieces(keysDirectory),
-  );
+  const stream = withFiles(readDatabase(session, job), filePieces(serverDirectory, withKeys));
   try {
     const sizeBytes = await writeBackup(file, stream.pieces);
     return { rows: stream.rows(), sizeBytes };

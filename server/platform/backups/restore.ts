@@ -1,19 +1,21 @@
-import { basename, dirname } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import type { Clock } from '@/common/base/clock';
+import { assertOwner } from '@/server/db/assert-owner';
 import { syncTree } from '@/server/db/create-data-directory';
 import { readMigrations } from '@/server/db/migrate';
 import { type BackupHeader, madeAtText } from '@/server/db/transfer/backup-format';
 import { type BackupContent, checkBackup } from '@/server/db/transfer/check-backup';
-import { archiveName, swapFolders } from '@/server/db/transfer/directory-swap';
+import { archiveName, type Swap, swapFolders } from '@/server/db/transfer/directory-swap';
 import {
   type FillOptions,
   fillDatabase,
   type TransferResult,
 } from '@/server/db/transfer/fill-database';
 import { openFreshDatabase } from '@/server/db/transfer/fresh-database';
-import { draftKeys } from '@/server/db/transfer/key-files';
 import { levelOf } from '@/server/db/transfer/migration-level';
 import { readBackup } from '@/server/db/transfer/read-backup';
+import { stageFolder } from '@/server/db/transfer/server-files';
 import type { TransferSession } from '@/server/db/transfer/transfer-session';
 import type { AuditLink } from '../audit/audit-chain';
 import type { AuditAuthor } from '../audit/audit-change';
@@ -38,6 +40,7 @@ export interface Restored extends TransferResult {
   /** The new names of the replaced directories. */
   readonly kept: readonly string[];
   readonly keys: readonly string[];
+  readonly dashboards: readonly string[];
 }
 
 /**
@@ -58,18 +61,21 @@ export async function restoreDirectory(options: RestoreDirectoryOptions): Promis
   }
   syncTree(draft);
   const place = basename(directory);
-  const keys = await draftKeys(file, dirname(directory), content);
   const wallMs = clock.wallMs();
+  const folder = dirname(directory);
+  const staging = { file, content, directory: folder, wallMs };
   const swaps = [
     { fresh: basename(draft), place, kept: archiveName(directory, 'before-restore', wallMs) },
-    ...keys.swap(wallMs),
+    ...(await stageFolder('keys', staging)),
+    ...(await stageFolder('dashboards', staging)),
   ];
-  swapFolders(directory, [...swaps, swapOfHead(dirname(directory), filled.log, wallMs)]);
+  swapFolders(directory, [...swaps, swapOfHead(folder, filled.log, wallMs)]);
   return {
     ...filled,
     header: content.header,
     keys: content.files,
-    kept: swaps.map(({ kept }) => kept),
+    dashboards: content.dashboards,
+    kept: keptNames(folder, swaps),
   };
 }
 
@@ -83,9 +89,20 @@ export async function restorePostgres(
   options: RestoreOptions,
 ): Promise<Restored> {
   const content = await check(options);
+  if (content.dashboards.length > 0) assertOwner(folder);
   const filled = await fill(session, content, options);
-  replaceHead(folder, filled.log, options.clock.wallMs());
-  return { ...filled, header: content.header, keys: [], kept: [] };
+  const wallMs = options.clock.wallMs();
+  const staging = { file: options.file, content, directory: folder, wallMs };
+  const swaps = await stageFolder('dashboards', staging);
+  if (swaps.length > 0) swapFolders(join(folder, 'dashboards'), swaps);
+  replaceHead(folder, filled.log, wallMs);
+  const { header, dashboards } = content;
+  return { ...filled, header, keys: [], dashboards, kept: keptNames(folder, swaps) };
+}
+
+/** A swap keeps nothing if its destination did not exist. */
+function keptNames(folder: string, swaps: readonly Swap[]): string[] {
+  return swaps.map(({ kept }) => kept).filter((name) => existsSync(join(folder, name)));
 }
 
 async function check({

@@ -45,9 +45,17 @@ export async function takeBackup(
   const { database, databaseUrl, directory, version } = deps;
   await assertSpace(deps, dirname(file));
   const write = (source: Extract<TransferJob, { kind: 'dump' }>['source']) => {
-    const keysDirectory = withKeys ? join(directory, 'keys') : null;
     return runTransferProcess(
-      { kind: 'dump', source, file, keysDirectory, isUrgent, program: version, madeAtMs },
+      {
+        kind: 'dump',
+        source,
+        file,
+        serverDirectory: directory,
+        withKeys,
+        isUrgent,
+        program: version,
+        madeAtMs,
+      },
       { onStep, signal },
     );
   };

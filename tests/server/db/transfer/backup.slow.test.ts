@@ -73,8 +73,8 @@ describe('a backup', () => {
 
   test('in a newer or foreign format is distinguished from a corrupt one', async () => {
     const other = folder.file('other.gz');
-    writeFileSync(other, gzipSync('{"kind":"opsbro-backup","format":2}\n'));
-    await expect(checkBackup(other)).rejects.toThrow(/uses format 2.*reads 1/);
+    writeFileSync(other, gzipSync('{"kind":"opsbro-backup","format":3}\n'));
+    await expect(checkBackup(other)).rejects.toThrow(/uses format 3.*reads up to 2/);
     writeFileSync(other, gzipSync('hello\n'));
     await expect(checkBackup(other)).rejects.toThrow(/not an OpsBro backup/);
   });
@@ -85,7 +85,7 @@ describe('a restore', () => {
     const directory = folder.file('restored');
     const { rows, kept } = await restore(file, directory);
     expect(rows).toBe(7 * digests.size);
-    expect(kept).toHaveLength(1);
+    expect(kept).toEqual([]);
     const session = await openPgliteSession(directory);
     const found = await digestDatabase(session);
     const { rows: next } = await session.query(`SELECT nextval('"TimelineEntry_id_seq"')`, []);
