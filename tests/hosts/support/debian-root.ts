@@ -10,12 +10,14 @@ export type RootKind = 'systemd' | 'init' | 'openrc' | 'ssh';
 
 const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
 const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps'];
-const INIT: Record<RootKind, readonly string[]> = {
+const PACKAGES: Record<RootKind, readonly string[]> = {
   systemd: ['systemd', 'systemd-sysv'],
   ssh: ['openssh-server', 'sudo'],
   init: ['sysvinit-core'],
-  openrc: ['sysvinit-core'],
+  openrc: ['openrc'],
 };
+/** Roots that extend another. OpenRC replaces sysv-rc, which debootstrap cannot do. */
+const BASE: Partial<Record<RootKind, RootKind>> = { ssh: 'systemd', openrc: 'init' };
 
 /**
  * A minimal Debian 12 without Node, built once by debootstrap and cached. It is the read-only lower
@@ -30,23 +32,14 @@ export async function debianRoot(kind: RootKind): Promise<string> {
   rmSync(draft, { recursive: true, force: true });
   // On a loaded machine, these steps take longer than `must` allows.
   const patiently = promisify(execFile);
-  if (kind === 'ssh') {
-    await patiently('cp', ['-a', await debianRoot('systemd'), draft]);
-    const install = ['apt-get', 'install', '-y', '--no-install-recommends', ...INIT.ssh];
-    await patiently('chroot', [draft, ...install]);
+  const base = BASE[kind];
+  if (base === undefined) {
+    const include = `--include=${[...PACKAGES[kind], ...ALWAYS].join(',')}`;
+    await patiently('debootstrap', ['--variant=minbase', include, 'bookworm', draft]);
   } else {
-    const packages = [...INIT[kind], ...ALWAYS].join(',');
-    await patiently('debootstrap', [
-      '--variant=minbase',
-      `--include=${packages}`,
-      'bookworm',
-      draft,
-    ]);
-  }
-  if (kind === 'openrc') {
-    // It replaces sysv-rc, which debootstrap cannot do.
-    const install = ['apt-get', 'install', '-y', '--no-install-recommends', 'openrc'];
-    await must('chroot', draft, ...install);
+    await patiently('cp', ['-a', await debianRoot(base), draft]);
+    const install = ['apt-get', 'install', '-y', '--no-install-recommends', ...PACKAGES[kind]];
+    await patiently('chroot', [draft, ...install]);
   }
   await must('chroot', draft, 'apt-get', 'clean');
   renameSync(draft, directory);
