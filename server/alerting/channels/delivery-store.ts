@@ -121,7 +121,7 @@ export async function mergeQueued(
   message: AlertMessage,
 ): Promise<void> {
   await sql.query(
-    `UPDATE "AlertDelivery" SET state = 'merged', at = $3, response = 'told with a later message'
+    `UPDATE "AlertDelivery" SET state = 'merged', at = $3, response = 'merged into a later message'
      WHERE id = ANY($1::int8[]) AND id <> $2`,
     [merged.ids, merged.into, new Date(merged.nowMs)],
   );
