@@ -14,18 +14,21 @@ const DEPTH_MAX = 8;
 /**
  * Reads JSON with keys joined by dots, or `key=value` performance data from the whole text or after
  * a `|`.
+ * @param onSkipped receives the reason for each value that cannot be read
  * @throws {SyntaxError} for malformed JSON
  */
 export function readProgramOutput(
   text: string,
   limit = VALUES_MAX,
-  onAmbiguous?: (item: string) => void,
+  onSkipped?: (problem: string) => void,
 ): PrintedValue[] {
   const trimmed = text.trim();
-  if (/^[{[]/.test(trimmed)) return [...numbersIn(JSON.parse(trimmed), [])].slice(0, limit);
+  if (/^[{[]/.test(trimmed))
+    return [...numbersIn(JSON.parse(trimmed), [], onSkipped)].slice(0, limit);
   const [first = '', ...rest] = trimmed.split('\n');
   const isPlugin = trimmed.includes('|');
   const data = isPlugin ? `${behindBar(first)} ${behindBar(rest.join('\n'))}` : trimmed;
+  const onAmbiguous = (item: string) => onSkipped?.(`ambiguous comma in ${item}`);
   return parsePerfdata(data, limit, onAmbiguous).map(({ label, value, unit: said }) => {
     const { unit, kind, factor } = measureOf(said);
     return { name: label, value: value * factor, unit, kind };
@@ -37,10 +40,18 @@ function behindBar(text: string): string {
   return at === -1 ? '' : text.slice(at + 1);
 }
 
-function* numbersIn(value: unknown, keys: readonly string[]): Generator<PrintedValue> {
+function* numbersIn(
+  value: unknown,
+  keys: readonly string[],
+  onSkipped?: (problem: string) => void,
+): Generator<PrintedValue> {
   if (typeof value === 'object' && value !== null) {
-    if (keys.length === DEPTH_MAX) return;
-    for (const [key, inner] of Object.entries(value)) yield* numbersIn(inner, [...keys, key]);
+    const entries = Object.entries(value);
+    if (keys.length === DEPTH_MAX && entries.length > 0) {
+      onSkipped?.(`${keys.join('.').slice(0, 60)} is nested more than ${DEPTH_MAX} levels deep`);
+      return;
+    }
+    for (const [key, inner] of entries) yield* numbersIn(inner, [...keys, key], onSkipped);
   } else if (typeof value === 'boolean' || Number.isFinite(coerceNumber(value))) {
     yield { name: keys.join('.'), value: Number(value), unit: 'count', kind: 'gauge' };
   }

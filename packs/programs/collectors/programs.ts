@@ -6,6 +6,7 @@ import {
 import { describeReceived, readName } from '@/agent/collectors/listener/received-name';
 import { mapConcurrently } from '@/agent/collectors/network/map-concurrently';
 import type { Sample } from '@/agent/collectors/report-sink';
+import { truncationOf } from '@/agent/collectors/service/program-output';
 import { each, fact, gauge, group, received } from '@/agent/collectors/shape';
 import { messageOf } from '@/common/base/errors';
 import { readProgramOutput, VALUES_MAX } from '../program-output';
@@ -70,24 +71,24 @@ async function runOne(
   const durationMs = host.nowMs() - begunMs;
   const failed = (problem: string) => ({ name, durationMs, samples: [], problem });
   if (end.is === 'failed') return failed(end.reason);
+  const truncation = truncationOf(end.stdout);
   try {
     const { samples, problems } = samplesOf(name, end.stdout);
+    if (truncation !== undefined) problems.unshift(truncation);
     if (problems.length > 0)
       return { name, durationMs, samples, problem: problems.slice(0, 3).join('; ') };
     if (samples.length > 0) return { name, durationMs, samples };
     const said = end.stderr.trim().slice(0, 200);
     return failed(`exit code ${end.code} and no metrics${said === '' ? '' : `: ${said}`}`);
   } catch (error) {
-    return failed(`invalid JSON output: ${messageOf(error).slice(0, 200)}`);
+    return failed(truncation ?? `invalid JSON output: ${messageOf(error).slice(0, 200)}`);
   }
 }
 
 /** For duplicate names, the last value wins. */
 function samplesOf(program: string, output: string): { samples: Sample[]; problems: string[] } {
   const problems: string[] = [];
-  const values = readProgramOutput(output, VALUES_MAX + 1, (item) =>
-    problems.push(`ambiguous comma in ${item}`),
-  );
+  const values = readProgramOutput(output, VALUES_MAX + 1, (problem) => problems.push(problem));
   if (values.length > VALUES_MAX) problems.push(`only the first ${VALUES_MAX} values are stored`);
   const samples = new Map<string, Sample>();
   for (const { name: printed, value, unit, kind } of values.slice(0, VALUES_MAX)) {

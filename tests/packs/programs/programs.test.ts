@@ -78,3 +78,16 @@ test.each([
 ])('%s is rejected with a message', async (text, words) => {
   await expect(collected(text)).rejects.toThrow(words);
 });
+
+test.each([
+  ['the output exceeds 64 KiB', "/usr/bin/printf 'a=1 %70000s' b=2"],
+  [
+    'b.0.0.0.0.0.0.0 is nested more than 8 levels deep',
+    `/bin/echo '{"a":1,"b":[[[[[[[[2]]]]]]]]}'`,
+  ],
+])('lost values are reported: %s', async (problem, command) => {
+  const parameters = packParameters('programs', { programs: [`p=${command}`] });
+  expect(await collectWith(parameters, programs, machine)).toMatchObject({
+    data: { runs: { p: { values: 1 } }, failed: [`p: ${problem}`] },
+  });
+});
