@@ -1,4 +1,5 @@
 import { isThisMachine } from '@/agent/collectors/network/service-address';
+import { partitionTargets } from '@/agent/collectors/probe/partition-targets';
 import { type ProbeTarget, readTargets } from '@/agent/collectors/probe/probe-target';
 import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from '@/agent/collectors/probe/run-probes';
 
@@ -13,11 +14,33 @@ export interface ScrapeTarget {
 }
 
 /**
+ * Parses the targets. Those that share a default name are numbered: `node`, `node-2`.
  * @param hostname replaces the ambiguous `127.0.0.1` in the `instance` label
- * @throws {Error} with the target and the expected format
  */
-export function readScrapeTargets(texts: readonly string[], hostname: string): ScrapeTarget[] {
-  const targets = readTargets(texts, {
+export function readScrapeTargets(
+  lines: readonly string[],
+  hostname: string,
+): { readonly targets: ScrapeTarget[]; readonly invalid: string[] } {
+  const names = new Set<string>();
+  const unused = (base: string): string => {
+    let name = base;
+    for (let count = 2; names.has(name); count += 1) name = `${base}-${count}`;
+    return name;
+  };
+  return partitionTargets(lines, (line) => {
+    const targets = readLine(line, hostname, unused);
+    for (const { name } of targets) names.add(name);
+    return targets;
+  });
+}
+
+/** @throws {Error} with the target and the expected format */
+function readLine(
+  line: string,
+  hostname: string,
+  unused: (name: string) => string,
+): ScrapeTarget[] {
+  const targets = readTargets([line], {
     parameter: 'prometheus.targets',
     options: ['job', 'keep', 'drop', 'timeout'],
     nameOf: (target) => target,
@@ -29,7 +52,7 @@ export function readScrapeTargets(texts: readonly string[], hostname: string): S
     const instance = `${isThisMachine(host) ? hostname : url.hostname}:${port}`;
     const job = target.option('job') ?? (isThisMachine(host) ? port : host);
     return {
-      name: target.option('name') ?? target.option('job') ?? `${url.hostname}:${port}`,
+      name: target.option('name') ?? unused(target.option('job') ?? `${url.hostname}:${port}`),
       url: url.href,
       labels: { job: job.slice(0, 120), instance: instance.slice(0, 250) },
       isWanted: wantedBy(target),

@@ -34,9 +34,9 @@ export default defineCollector({
   },
   async collect(context) {
     const { host, parameters, keep } = context;
-    const targets = readScrapeTargets(parameters.texts('targets'), host.hostname);
+    const { targets, invalid } = readScrapeTargets(parameters.texts('targets'), host.hostname);
     const hasNodeMetrics = parameters.flag('node_metrics') && host.platform === 'linux';
-    if (targets.length === 0 && !hasNodeMetrics)
+    if (targets.length + invalid.length === 0 && !hasNodeMetrics)
       return notEligible('parameter prometheus.targets is not set');
     const perSenderMax = parameters.whole('series_max');
     const book = await keep(`${perSenderMax}`, async () =>
@@ -66,7 +66,7 @@ export default defineCollector({
       kind: 'data',
       data: {
         targets: Object.fromEntries(told.map(({ name, data }) => [name, data])),
-        down: downTargets(findings),
+        down: [...invalid, ...downTargets(findings)],
         refused: { ...book.refused },
         metrics: {
           standing: samples.filter(({ value }) => !isMarker(value)),

@@ -163,11 +163,24 @@ test.each([
   ['ftp://x', 'expected a port such as 9100'],
   ['http://me:secret@x', 'must not contain a password'],
   ['9100 drop=(a+)+', 'expected comma-separated metric names'],
-])('the target %s is rejected with a message', async (target, words) => {
-  using bench = asking([target]);
-  expect(await bench.run()).toMatchObject({
-    state: 'error',
-    reason: expect.stringContaining(words),
+])('the target %s is reported as down and does not affect others', async (target, words) => {
+  using exporter = await exporting('a 1');
+  using bench = asking([target, `${exporter.port} job=x`]);
+  await bench.run();
+  expect(bench.values()['prometheus.targets.x.samples']).toBe(1);
+  expect(Object(bench.facts()).down).toEqual([expect.stringContaining(words)]);
+  expect(JSON.stringify(bench.facts())).not.toContain('secret');
+});
+
+test('targets of the same job each keep their status', async () => {
+  using broken = await exporting('');
+  broken.answer.status = 500;
+  using working = await exporting('a 1');
+  using bench = asking([`${broken.port} job=node`, `${working.port} job=node`]);
+  await bench.run();
+  expect(bench.values()).toMatchObject({
+    'prometheus.targets.node.up': 0,
+    'prometheus.targets.node-2.up': 1,
   });
 });
 
