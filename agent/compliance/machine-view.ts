@@ -1,8 +1,10 @@
+import { truncationOf } from '@/agent/collectors/service/program-output';
 import {
   createPackagesReader,
   type InstalledPackages,
 } from '@/agent/monitoring/expression/installed-packages';
 import type { PluginExit } from '@/agent/platform/plugin-process';
+import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 import { type Accounts, readAccounts } from './accounts';
 import { createFileReader, type FileReader } from './files/file-reader';
@@ -19,7 +21,10 @@ export interface MachineView {
   packages(): Promise<InstalledPackages>;
   /** A service's status; `undefined` without a supported service manager. */
   service(name: string): Promise<ServiceFacts | undefined>;
-  /** The output of `nft --handle list chain`; `undefined` if the chain does not exist. */
+  /**
+   * The output of `nft --handle list chain`; `undefined` if the chain or nft does not exist.
+   * @throws {AppError} INVALID if the chain cannot be listed completely
+   */
   firewallChain(words: readonly string[]): Promise<string | undefined>;
 }
 
@@ -48,7 +53,25 @@ export function createMachineView({ root, run }: MachineViewDeps): MachineView {
     },
     async firewallChain(words) {
       const end = await ask(['nft', '--handle', 'list', 'chain', ...words]);
-      return end.is === 'ended' && end.code === 0 ? end.stdout : undefined;
+      return chainText(end, words.join(' '));
     },
   };
+}
+
+function chainText(end: PluginExit, chain: string): string | undefined {
+  const invalid = (reason: string) =>
+    new AppError('INVALID', `nft cannot list the chain ${chain}: ${reason}`);
+  if (end.is === 'failed') {
+    if (end.reason.includes('ENOENT')) return undefined;
+    throw invalid(end.reason);
+  }
+  if (end.code === 0) {
+    const truncation = truncationOf(end.stdout);
+    if (truncation === undefined) return end.stdout;
+    throw invalid(`${truncation}; use a smaller chain`);
+  }
+  if (end.stderr.includes('No such file or directory')) return undefined;
+  if (end.stderr.includes('Operation not permitted'))
+    throw invalid('operation not permitted; the agent needs root with CAP_NET_ADMIN');
+  throw invalid(end.stderr.trim().slice(-300) || `exit code ${end.code}`);
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import type { Change } from '../change';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { present } from '../parameter-schemas';
+import { present, yesOrNo } from '../parameter-schemas';
 import { linesOf } from '../text-finding';
 
 const COMMAND_MS = 10_000;
@@ -11,7 +11,8 @@ const word = z.string().regex(/^[A-Za-z_][\w-]{0,63}$/, 'expected a name such as
 
 export const firewallRule = defineRuleType({
   name: 'firewall-rule',
-  summary: 'Manages an nftables rule. Reapplied on the first run after a reboot.',
+  summary:
+    'Manages an nftables rule. Reapplied on the first run after a reboot. Even an audit needs CAP_NET_ADMIN, which the default service sandbox denies.',
   parameters: z.strictObject({
     family: z
       .enum(['inet', 'ip', 'ip6', 'arp', 'bridge', 'netdev'])
@@ -26,7 +27,7 @@ export const firewallRule = defineRuleType({
         'expected one rule without a semicolon or comment',
       )
       .describe('In nft(8) format, such as tcp dport 22 accept.'),
-    first: z.boolean().default(false).describe('Insert first instead of appending.'),
+    first: yesOrNo.default(false).describe('Insert first instead of appending.'),
     present,
   }),
   async inspect({ family, table, chain, rule, first, present }, machine) {
@@ -41,7 +42,7 @@ export const firewallRule = defineRuleType({
     // nft rewrites rules, such as to `dport ssh`, so added rules are identified by a marker.
     const mark = `opsbro-${createHash('sha256').update(rule).digest('hex').slice(0, MARK_LENGTH)}`;
     const found = rulesOf(text).filter(
-      ({ words }) => words === rule || words.includes(`"${mark}"`),
+      ({ words }) => effectOf(words) === effectOf(rule) || words.includes(`"${mark}"`),
     );
     if (found.length > 0 === present) return COMPLIANT;
     const commands = present
@@ -61,6 +62,17 @@ export const firewallRule = defineRuleType({
     };
   },
 });
+
+/** Omits the comment, extra spaces and a counter before a verdict, which do not affect packets. */
+function effectOf(rule: string): string {
+  const effect = rule
+    .trim()
+    .replace(/ comment "[^"]*"$/, '')
+    .replace(/"[^"]*"|\s+/g, (part) => (part.startsWith('"') ? part : ' '));
+  return effect
+    .replace(/\bcounter packets \d+ bytes \d+/, 'counter')
+    .replace(/(?<=^| )counter (?=(?:accept|drop|reject|jump|goto|return)\b)/, '');
+}
 
 function rulesOf(text: string): { readonly words: string; readonly handle: string }[] {
   return linesOf(text).flatMap((line) => {

@@ -19,7 +19,9 @@ export const systemdTimer = defineRuleType({
       command: oneLine
         .regex(/^\//, 'expected a command with the absolute path of its program')
         .optional()
-        .describe('Command, such as /usr/local/bin/backup --all. No shell is used.'),
+        .describe(
+          'Command, such as /usr/local/bin/backup --all. No shell is used. Write %% for % and $$ for $, as in ExecStart.',
+        ),
       user: accountName.default('root').describe('User to run as.'),
       present,
     })

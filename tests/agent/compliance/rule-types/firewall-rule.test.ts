@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { MachineView } from '@/agent/compliance/machine-view';
+import { createMachineView, type MachineView } from '@/agent/compliance/machine-view';
 import { firewallRule } from '@/agent/compliance/rule-types/firewall-rule';
+import type { PluginExit } from '@/agent/platform/plugin-process';
 import { runProgram } from '../run-program';
 
 /** As nft 1.0.6 prints a chain. */
@@ -28,6 +29,40 @@ test('an externally created rule matches and is deleted by handle', async () => 
     differences: [{ found: 'no such chain' }],
     changes: [],
   });
+});
+
+test.each([
+  ['tcp dport 22 counter packets 3 bytes 180 accept', 1],
+  ['tcp dport 22 accept comment "for now"', 1],
+  ['tcp dport 22 counter packets 0 bytes 0 drop', 0],
+  ['ip saddr 192.0.2.1 tcp dport 22 accept', 0],
+])('a forbidden rule listed as %s gives %i differences', async (listed, count) => {
+  const chain = CHAIN.replace('tcp dport 22 accept', listed);
+  const forbidden = { rule: 'tcp  dport 22 accept', present: 'no', first: 'no' };
+  expect((await inspect(forbidden, chain)).differences).toHaveLength(count);
+});
+
+function inspectAfter(exit: PluginExit) {
+  const view = createMachineView({ root: '/', run: async () => exit });
+  const parameters = firewallRule.parameters.parse({ rule: 'accept', present: false });
+  return firewallRule.inspect(parameters, view);
+}
+
+const failure = (stderr: string): PluginExit => ({ is: 'ended', code: 1, stdout: '', stderr });
+
+test.each<[string, PluginExit]>([
+  ['CAP_NET_ADMIN', failure('Error: cache initialization failed: Operation not permitted')],
+  ['timed out', { is: 'failed', reason: 'timed out after 10 s' }],
+  ['exceeds 64 KiB', { is: 'ended', code: 0, stdout: CHAIN.padEnd(65_536), stderr: '' }],
+])('an unreadable chain is an error that mentions "%s"', async (cause, exit) => {
+  await expect(inspectAfter(exit)).rejects.toThrow(cause);
+});
+
+test.each<[string, PluginExit]>([
+  ['the chain', failure('Error: No such file or directory')],
+  ['nft', { is: 'failed', reason: 'spawn nft ENOENT' }],
+])('a forbidden rule is absent if %s does not exist', async (_, exit) => {
+  expect((await inspectAfter(exit)).differences).toEqual([]);
 });
 
 test('a rule cannot inject a second command', () => {
