@@ -115,6 +115,9 @@ const init: ServiceManager = {
     const isEnabled = starts.flat().some((link) => /^S\d\d/.test(link) && link.slice(3) === name);
     // LSB init scripts report status by exit code: 0 means running.
     const end = isThere ? await ask([`/etc/init.d/${name}`, 'status']) : undefined;
+    // A script that cannot be executed belongs to a disabled service.
+    if (end?.is === 'failed' && !/EACCES|ENOENT/.test(end.reason))
+      throw new AppError('INVALID', `/etc/init.d/${name} status failed: ${end.reason}`);
     const isRunning = end?.is === 'ended' && end.code === 0;
     return factsOf(init, [isThere, isRunning, isEnabled]);
   },

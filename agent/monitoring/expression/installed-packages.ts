@@ -126,6 +126,9 @@ function askRpm(run: RunProgram): InstalledPackages {
     const end = await run(words, RPM_MS, signal);
     if (end.is === 'failed') return new Missing(`rpm query failed: ${end.reason}`);
     if (end.code === 0) return end.stdout.split('\n', 1)[0];
+    // With an unreadable database, rpm also prints "not installed" and exits with 1.
+    const [, error] = /^error: (cannot open .*)/m.exec(end.stderr) ?? [];
+    if (error !== undefined) return new Missing(`rpm query failed: ${error}`);
     if (end.code === 1) return undefined;
     return new Missing(`rpm query failed: exit code ${end.code}`);
   };

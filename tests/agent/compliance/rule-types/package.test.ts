@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { compareApkVersions } from '@/agent/compliance/compare-versions';
+import { createMachineView } from '@/agent/compliance/machine-view';
 import { packageInstalled } from '@/agent/compliance/rule-types/package';
 import { runCommand } from '@/agent/compliance/run-command';
 import { SmallMachine } from '../small-machine';
@@ -55,6 +56,26 @@ test('pacman is detected by its binary, and its packages by their folders', asyn
   machine.put('/usr/bin/pacman', '');
   const { changes } = await machine.inspect(packageInstalled, { packages: ['gcc-libs', 'gcc'] });
   expect(changes).toMatchObject([{ object: 'package index' }, { object: 'package gcc' }]);
+});
+
+test('an unreadable rpm database does not count as "not installed"', async () => {
+  machine.put('/var/lib/rpm/rpmdb.sqlite', '');
+  const inspect = (stderr: string) => {
+    const exit = {
+      is: 'ended',
+      code: 1,
+      stdout: 'package rsh is not installed\n',
+      stderr,
+    } as const;
+    return packageInstalled.inspect(
+      packageInstalled.parameters.parse({ packages: ['rsh'], installed: false }),
+      createMachineView({ root: machine.root, run: async () => exit }),
+    );
+  };
+  expect((await inspect('')).differences).toEqual([]);
+  await expect(inspect('error: cannot open Packages database in /var/lib/rpm\n')).rejects.toThrow(
+    'cannot open Packages database',
+  );
 });
 
 test('a host without a package database cannot be evaluated', async () => {

@@ -1,6 +1,6 @@
 import { symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { MachineView } from '@/agent/compliance/machine-view';
+import { createMachineView, type MachineView } from '@/agent/compliance/machine-view';
 import { service } from '@/agent/compliance/rule-types/service';
 import { unitFacts } from '@/agent/compliance/service-managers';
 import { SmallMachine } from '../small-machine';
@@ -71,6 +71,14 @@ test('System V status comes from the init script', async () => {
     { words: ['update-rc.d', 'sshd', 'disable'] },
     { words: ['/etc/init.d/sshd', 'start'] },
   ]);
+});
+
+test('an init script that times out does not count as stopped', async () => {
+  machine.put('/etc/init.d/cups', '');
+  const exit = { is: 'failed', reason: 'timed out after 10 s' } as const;
+  const view = createMachineView({ root: machine.root, run: async () => exit });
+  const parameters = service.parameters.parse({ service: 'cups', running: false });
+  await expect(service.inspect(parameters, view)).rejects.toThrow('status failed: timed out');
 });
 
 test.each([
