@@ -30,9 +30,10 @@ export const fileLine = defineRuleType({
 });
 
 function meaning(line: string | undefined, match: string | undefined): (line: string) => boolean {
-  if (match === undefined) return (each) => each === line;
-  const isMeant = linePattern(match, 'match');
-  return (each) => isMeant(each) || each === line;
+  const matches = match === undefined ? undefined : linePattern(match, 'match');
+  const isMeant = (each: string) => matches?.(each) === true || each === line;
+  // A CRLF line ending must not hide a line.
+  return (each) => isMeant(each) || (each.endsWith('\r') && isMeant(each.slice(0, -1)));
 }
 
 /**

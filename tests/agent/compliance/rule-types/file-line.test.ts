@@ -42,3 +42,13 @@ test('an invalid pattern, a multiline value and a missing line are rejected', as
   await expect(machine.inspect(fileLine, { ...no, line: 'a\nb' })).rejects.toThrow('one line');
   expect(fileLine.parameters.safeParse({ file: FILE }).error?.message).toContain('expected a line');
 });
+
+test.each([
+  [{ line: 'debug=1', present: false }, 'debug=0\n'],
+  [{ match: '^debug=1$', present: false }, 'debug=0\n'],
+  [{ match: '^debug=\\d$', line: 'debug=0' }, 'debug=0\n'],
+])('%j finds a line that ends with CRLF', async (rule, after) => {
+  machine.put(FILE, 'debug=0\ndebug=1\r\n');
+  expect((await machine.mend(fileLine, { file: FILE, ...rule })).differences).toEqual([]);
+  expect(machine.text(FILE)).toBe(after);
+});
