@@ -14,6 +14,8 @@ export interface UserAccount {
 export interface GroupAccount {
   readonly name: string;
   readonly gid: number;
+  /** Users for whom it is a supplementary group. */
+  readonly members: readonly string[];
 }
 
 /** Local users and groups, excluding those of a directory service. */
@@ -29,7 +31,7 @@ export async function readAccounts(files: FileReader): Promise<Accounts> {
   ]);
   return {
     users: parseAccountFile(users, 'user').map(userOf),
-    groups: parseAccountFile(groups, 'group').map(({ name, id }) => ({ name, gid: id })),
+    groups: parseAccountFile(groups, 'group').map(groupOf),
   };
 }
 
@@ -40,4 +42,8 @@ function userOf({
 }: AccountEntry): UserAccount {
   const [displayName = ''] = gecos.split(',');
   return { name, uid: id, gid: Number(gid), displayName, home, shell: shell.join(':') };
+}
+
+function groupOf({ name, id, rest: [members = ''] }: AccountEntry): GroupAccount {
+  return { name, gid: id, members: members.match(/[^\s,]+/g) ?? [] };
 }

@@ -14,9 +14,14 @@ export interface SshdDirective {
   readonly values: readonly string[];
 }
 
-export interface SshdSetting extends SshdDirective {
-  readonly path: string;
+interface Block {
   readonly scope: 'global' | 'match-all' | 'conditional';
+  /** The words of all enclosing conditional Match lines, such as `User`, `ada`. */
+  readonly criteria: readonly string[];
+}
+
+export interface SshdSetting extends SshdDirective, Block {
+  readonly path: string;
 }
 
 export interface SshdConfig {
@@ -91,36 +96,36 @@ export async function readSshdConfig(files: ConfigFiles): Promise<SshdConfig> {
   let isComplete = true;
   let fileCount = 0;
 
-  async function include(patterns: readonly string[], scope: SshdSetting['scope'], depth: number) {
+  async function include(patterns: readonly string[], block: Block, depth: number) {
     for (const pattern of patterns) {
       for (const path of await expandGlob(posix.resolve('/etc/ssh', pattern), files)) {
         fileCount += 1;
         if (depth > DEPTH_MAX || fileCount > FILES_MAX) isComplete = false;
-        else await readFile(path, scope, depth);
+        else await readFile(path, block, depth);
       }
     }
   }
 
-  async function readFile(file: string, outer: SshdSetting['scope'], depth: number): Promise<void> {
+  async function readFile(file: string, outer: Block, depth: number): Promise<void> {
     const { path, text } = await files.read(file);
     isComplete &&= text !== undefined;
     // A Match block ends with its file.
-    let scope = outer;
+    let block = outer;
     for (const line of (text ?? '').split('\n').flatMap((each) => parseSshdLine(each) ?? [])) {
-      if (line.keyword === 'match') scope = scopeOf(line, outer);
-      else if (line.keyword === 'include') await include(line.values, scope, depth + 1);
-      else settings.push({ ...line, path, scope });
+      if (line.keyword === 'match') block = blockOf(line, outer);
+      else if (line.keyword === 'include') await include(line.values, block, depth + 1);
+      else settings.push({ ...line, ...block, path });
     }
   }
 
-  await readFile(SSHD_CONFIG, 'global', 0);
+  await readFile(SSHD_CONFIG, { scope: 'global', criteria: [] }, 0);
   return { settings: withoutOverridden(settings), isComplete };
 }
 
-function scopeOf({ values }: SshdDirective, outer: SshdSetting['scope']): SshdSetting['scope'] {
-  return outer !== 'conditional' && values.join().toLowerCase() === 'all'
-    ? 'match-all'
-    : 'conditional';
+function blockOf({ values }: SshdDirective, outer: Block): Block {
+  if (values.join().toLowerCase() !== 'all')
+    return { scope: 'conditional', criteria: [...outer.criteria, ...values] };
+  return outer.scope === 'conditional' ? outer : { scope: 'match-all', criteria: [] };
 }
 
 function withoutOverridden(settings: readonly SshdSetting[]): SshdSetting[] {

@@ -4,9 +4,10 @@ import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import type { UserAccount } from '../accounts';
 import { defineRuleType, joinFindings, manualFinding } from '../define-rule-type';
-import type { FileReader } from '../files/file-reader';
 import { isKeyLine, parseAuthorizedKey } from '../formats/authorized-key';
+import { valuesForLogin } from '../formats/sshd-match';
 import { readSshdSettings } from '../formats/sshd-settings';
+import type { MachineView } from '../machine-view';
 import { accountName, oneLine, yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 import { directory } from './directory';
@@ -44,7 +45,7 @@ export const authorizedKeys = defineRuleType({
         withKeys(text, keys, exclusive),
       ),
       manualFinding(
-        await otherFileDifferences(account, file, exclusive ? keys : undefined, machine.files),
+        await otherFileDifferences(account, file, exclusive ? keys : undefined, machine),
       ),
     ]);
   },
@@ -55,20 +56,24 @@ async function otherFileDifferences(
   account: UserAccount,
   file: string,
   allowed: readonly string[] | undefined,
-  files: FileReader,
+  machine: MachineView,
 ): Promise<Difference[]> {
+  const { files } = machine;
   const settings = (await readSshdSettings(files)).filter(
     ({ keyword }) => keyword === 'authorizedkeysfile',
   );
-  const global = settings.find(({ scope }) => scope !== 'conditional')?.values ?? DEFAULT_FILES;
-  const possible = [...global, ...settings.flatMap(({ values }) => values)];
-  if (!possible.some((pattern) => expandPath(pattern, account) === file)) {
-    return [{ what: 'AuthorizedKeysFile of sshd', expected: file, found: global.join(' ') }];
+  const groups = (await machine.accounts()).groups
+    .filter(({ gid, members }) => gid === account.gid || members.includes(account.name))
+    .map(({ name }) => name);
+  const patterns = valuesForLogin(settings, { user: account.name, groups }, DEFAULT_FILES).flat();
+  const paths = new Set(patterns.map((pattern) => expandPath(pattern, account)));
+  if (!paths.has(file)) {
+    return [{ what: 'AuthorizedKeysFile of sshd', expected: file, found: patterns.join(' ') }];
   }
   if (allowed === undefined) return [];
   const grants = new Set(allowed.map(grantOf));
   const differences: Difference[] = [];
-  for (const path of global.map((pattern) => expandPath(pattern, account))) {
+  for (const path of paths) {
     if (path === file) continue;
     const lines = linesOf((await files.text(path)) ?? '').filter(isKeyLine);
     if (lines.some((line) => !grants.has(grantOf(line)))) {

@@ -165,3 +165,37 @@ test.each([
     await machine.inspect(authorizedKeys, { user: 'me', keys: [A], exclusive: true }),
   ).toMatchObject({ differences: [{ found }], changes: [] });
 });
+
+withOpenSsh('key files in Match blocks agree with sshd -T', async () => {
+  const { machine } = sshServer();
+  machine.put('/etc/passwd', `${machine.text('/etc/passwd')}me:x:0:0::/home/me:/bin/sh\n`);
+  machine.put('/etc/group', 'me:x:0:\nops:x:50:other,me\nsftp:x:51:other\n');
+  machine.put(KEYS, `${A}\n`, 0o600);
+  chmodSync(machine.at('/home/me/.ssh'), 0o700);
+  machine.put('/etc/keys/me', `${B}\n`);
+  machine.put('/etc/ssh/keys.conf', 'Match Group ops\nAuthorizedKeysFile /etc/keys/%u\n');
+  const filesFrom = (address: string) =>
+    runInside(
+      machine,
+      `mount -n --bind run /run; sshd -T -h "$PWD/key" -C user=me,host=a,addr=${address}`,
+    ).match(/^authorizedkeysfile .*/m)?.[0] ?? '';
+  await expectAgreement(machine, {
+    type: authorizedKeys,
+    parameters: { user: 'me', keys: [A], exclusive: true },
+    path: MAIN,
+    texts: filesOf(
+      [
+        'Match User me\nAuthorizedKeysFile /etc/keys/%u',
+        'Match user *,!m?\nAuthorizedKeysFile /etc/keys/%u',
+        'Match Group ops\nAuthorizedKeysFile .ssh/authorized_keys /etc/keys/%u',
+        'Match Group sftp\nAuthorizedKeysFile /etc/keys/%u',
+        'Match User me Group m*\nAuthorizedKeysFile .ssh/authorized_keys',
+        'Match Address 192.0.2.1\nAuthorizedKeysFile .ssh/authorized_keys /etc/keys/%u',
+        'Match User other\nInclude keys.conf',
+      ],
+      5,
+    ),
+    isInEffect: () =>
+      !['192.0.2.1', '192.0.2.2'].some((address) => filesFrom(address).includes('/etc/keys')),
+  });
+});
