@@ -13,21 +13,26 @@ const ORDERINGS: Readonly<Record<string, (a: number, b: number) => boolean>> = {
   '>=': (a, b) => a >= b,
 };
 
-/** @param text such as `status=UP`, `queues[0].size<100`, or a path that must exist */
+/** @param text such as `status=UP`, `queues[0].size<100`, or a path whose value must not be null or false */
 export function parseJsonAssertion(text: string, fault: (problem: string) => Error): JsonAssertion {
-  const [, place, operator = '', expected = ''] =
-    /^\$?([^=!<>]+)(?:(==?|!=|[<>]=?)\s*(.+))?$/.exec(text) ?? [];
+  const [, place, operator = '', written = ''] =
+    /^\$?([^=!<>]+)(?:(={1,3}|!==?|[<>]=?)\s*([^\s=].*))?$/.exec(text.trim()) ?? [];
+  const expected = written.replace(/^'(.*)'$/, (_, inner: string) => JSON.stringify(inner));
   const ordering = ORDERINGS[operator];
   if (place === undefined || (ordering !== undefined && Number.isNaN(Number(expected)))) {
     throw fault('json=: expected an assertion such as status=UP or queue.size<100');
   }
+  // As a literal value, a second condition would make `!=` always true.
+  if (!expected.startsWith('"') && /&&|\|\||[!=]=./.test(expected)) {
+    throw fault('json=: expected one comparison; repeat json= for more, or quote the value');
+  }
   const holds = (value: unknown): boolean => {
-    if (operator === '') return value !== null;
+    if (operator === '') return value !== null && value !== false;
     if (ordering !== undefined)
       return typeof value === 'number' && ordering(value, Number(expected));
     const isEqual =
       value === expected || JSON.stringify(value) === JSON.stringify(parseJson(expected));
-    return operator === '!=' ? !isEqual : isEqual;
+    return operator.startsWith('!') ? !isEqual : isEqual;
   };
   return {
     text,
