@@ -159,7 +159,7 @@ function compileFor(statement: ForStatement, compile: CompileNode): Step {
     if (items.length === 0) return variables.within(() => otherwise(rendering));
     for (const [at, item] of items.entries()) {
       round(item, () => {
-        variables.set('loop', loopOf(at, items.length, frame));
+        variables.set('loop', loopOf(at, items, frame));
         body(rendering);
       });
     }
@@ -176,7 +176,8 @@ function iterated(value: Value): List {
   return [...items];
 }
 
-function loopOf(at: number, length: number, { meter }: Frame): Value {
+function loopOf(at: number, items: List, { meter }: Frame): Value {
+  const { length } = items;
   const facts: [string, Value][] = [
     ['index', at + 1],
     ['index0', at],
@@ -185,6 +186,11 @@ function loopOf(at: number, length: number, { meter }: Frame): Value {
     ['first', at === 0],
     ['last', at === length - 1],
     ['length', length],
+    // Recursive loops are not supported.
+    ['depth', 1],
+    ['depth0', 0],
   ];
+  if (at > 0) facts.push(['previtem', items[at - 1] as Value]);
+  if (at < length - 1) facts.push(['nextitem', items[at + 1] as Value]);
   return dictOf(facts, meter);
 }

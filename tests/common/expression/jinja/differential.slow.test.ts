@@ -73,6 +73,7 @@ describe.runIf(hasOracle)('against Jinja2 and Ansible', () => {
       list(`
       {% set a %}x{{ 1 }}{% endset %}{{ a|upper }}
       {% block a %}x{% endblock a %}
+      {% for a in [1, 2, 3] if a > 1 %}{{ loop.previtem|default('-') }}{% if loop.nextitem is defined %}{{ loop.nextitem }}{% endif %}{{ loop.depth }}{{ loop.depth0 }}{% endfor %}
       {% set n = namespace(a=0) %}{% for i in range(1, 9, 3) %}{% set n.a = n.a + i %}{% endfor %}{{ n.a }}
       {% set l = [] %}{% set m = l %}{% for i in range(2) %}{% set _ = l.append(i) %}{% endfor %}{% do l.append('x') %}{{ m }}
       {% for i in range(3, 0, -1) %}{{ i }}{{ loop.revindex0 }}{{ (',' if not loop.last) ~ ' ' }}{% endfor %}

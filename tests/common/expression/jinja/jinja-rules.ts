@@ -56,6 +56,10 @@ export const JINJA_RULES: readonly (readonly [template: string, text: string])[]
     '13,21,32',
   ],
   ['{% for x in empty %}a{% else %}none{% endfor %}{% for x in nobody %}a{% endfor %}', 'none'],
+  [
+    "{% for x in ['a', 'b'] %}{{ loop.previtem|d('<') }}{{ loop.nextitem|d('>') }}{% endfor %}",
+    '<ba>',
+  ],
   ['{% for x in xs if x > 1 %}{{ loop.length }}{{ x }}{% endfor %}', '2322'],
   [
     '{% for k, v in nodes|dictsort %}{{ k }}={{ v.name }};{% endfor %}',
