@@ -117,7 +117,8 @@ export function createPrometheusSource(index: SeriesIndex, store: SampleSource) 
   }
 }
 
-function matchersOf(selector: string): readonly Matcher[] {
+/** @throws {QueryError} unless the text is a plain selector */
+export function matchersOf(selector: string): readonly Matcher[] {
   const expression = parseQuery(selector);
   if (expression.kind === 'selector' && expression.rangeMs === undefined) {
     return expression.matchers;
