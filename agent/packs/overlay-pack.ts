@@ -67,9 +67,19 @@ interface FileAt {
   readonly role: ReturnType<typeof roleOf>;
 }
 
-function filesOf({ level, directory, isPushed }: PackPart, isOriginal: boolean): FileAt[] {
+function filesOf(
+  { level, directory, isPushed, isHostOnly }: PackPart,
+  isOriginal: boolean,
+): FileAt[] {
   const around = { level, isOriginal, isPushed };
-  return directory.files.map((entry) => ({ entry, ...around, role: roleOf(entry.name) }));
+  return directory.files.map((entry): FileAt => {
+    const role = roleOf(entry.name);
+    return {
+      entry,
+      ...around,
+      role: isHostOnly && role.is === 'server' ? { is: 'not-loaded' } : role,
+    };
+  });
 }
 
 /** @param files highest precedence first */

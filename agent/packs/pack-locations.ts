@@ -11,6 +11,8 @@ export interface PackLocation {
   readonly isPushed?: boolean;
   /** Pack sync writes it, so it is never edited. */
   readonly isSynced?: boolean;
+  /** Only this host reads it, so rule files and monitors in it never reach the server. */
+  readonly isHostOnly?: boolean;
 }
 
 /** The directory of deployed packs. Each level links to a complete revision. */
@@ -34,7 +36,11 @@ export function packLocations({
   dataDirectory,
   packsDirectory,
 }: Pick<AgentConfig, 'dataDirectory' | 'packsDirectory'>): PackLocation[] {
-  const below = (level: PackLevel) => ({ level, path: join(dataDirectory, 'packs', level) });
+  const below = (level: PackLevel) => ({
+    level,
+    path: join(dataDirectory, 'packs', level),
+    isHostOnly: true,
+  });
   const pushed = (level: PackLevel) => {
     const path = join(pushedDirectory(dataDirectory), level, REVISION_PACKS);
     return { level, path, isPushed: true };
@@ -51,7 +57,7 @@ export function packLocations({
     below('local'),
   ];
   if (dataDirectory === SYSTEM_DATA_DIRECTORY) {
-    places.push({ level: 'local', path: SYSTEM_LOCAL_PACKS });
+    places.push({ level: 'local', path: SYSTEM_LOCAL_PACKS, isHostOnly: true });
   }
   return places;
 }

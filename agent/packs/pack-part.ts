@@ -28,6 +28,8 @@ export interface PackPart {
   readonly faults: readonly string[];
   /** It came from the server. */
   readonly isPushed: boolean;
+  /** The server never sees it. */
+  readonly isHostOnly: boolean;
 }
 
 const TODAYS_MANIFESTS = ['pack.yaml', 'pack.yml'];
@@ -43,7 +45,7 @@ const originalManifest = z.looseObject({
 });
 
 export function readPart(
-  { level, isPushed }: Omit<PackLocation, 'path'>,
+  { level, isPushed, isHostOnly }: Omit<PackLocation, 'path'>,
   directory: PackDirectory,
   memory: LastGoodCache,
 ): PackPart {
@@ -57,6 +59,7 @@ export function readPart(
     level,
     directory,
     isPushed: isPushed === true,
+    isHostOnly: isHostOnly === true,
     isOriginal: today === undefined && original !== undefined,
   };
   if (entry === undefined) {
@@ -146,7 +149,7 @@ export function roleOf(file: string): PackFileRole {
   const kind = Object.hasOwn(FOLDERS, folder) ? FOLDERS[folder] : undefined;
   if (kind !== undefined && name !== undefined) return { is: 'definition', kind, name };
   return {
-    is: /\.(?:py|ya?ml(?:\.txt)?)$|^(?:checks|detectors|roles|compliance)\/.+\.(?:json|toml)$/i.test(
+    is: /\.(?:py|ya?ml(?:\.txt)?)$|^(?:checks|detectors|roles|compliance|rules)\/.+\.(?:json|toml|rules)$/i.test(
       file,
     )
       ? 'not-loaded'

@@ -3,10 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { settingsFromFile } from '@/agent/config/settings-from-file';
+import { packLocations } from '@/agent/packs/pack-locations';
 import { roleOf } from '@/agent/packs/pack-part';
 import { packDirectories } from '@/agent/packs/pack-source';
 import { parseConfiguredDuration } from '@/common/base/duration';
 import { coerceParameter } from '@/common/base/parameter';
+import { PackBench } from './pack-bench';
 
 const root = mkdtempSync(join(tmpdir(), 'opsbro-input-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -60,6 +62,20 @@ test('links are followed; loops and broken links are reported', () => {
 
 test.each(['a.YAML', 'a.yaml.txt', 'a.json'])('%s is reported as not loaded', (name) => {
   expect(roleOf(`checks/${name}`).is).toBe('not-loaded');
+});
+
+test('rule files that the server never evaluates are reported as not loaded', () => {
+  using bench = new PackBench();
+  bench.pack('core/shop');
+  bench.write('data/packs/pushed/global/packs/shop/rules/deployed.yaml', 'groups: []');
+  const ignored = ['a.yaml', 'b.rules'].map((name) =>
+    bench.write(`data/packs/local/shop/rules/${name}`, 'groups: []'),
+  );
+  const places = packLocations({
+    dataDirectory: join(bench.root, 'data'),
+    packsDirectory: join(bench.root, 'core'),
+  });
+  expect(bench.load(places).packs).toMatchObject([{ notLoaded: ignored }]);
 });
 
 test('durations accept unit words and bare seconds', () => {
