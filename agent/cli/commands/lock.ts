@@ -5,7 +5,8 @@ import { z } from 'zod';
 import { LOCK_LIMITS, lockName } from '@/agent/cluster/raft/lock-table';
 import { environmentVariables } from '@/agent/platform/env';
 import { signalGroup } from '@/agent/platform/process-group';
-import { AppError, messageOf } from '@/common/base/errors';
+import { spawnFailure } from '@/agent/platform/spawn-failure';
+import { AppError } from '@/common/base/errors';
 import { commandWords } from '@/common/fleet/exec';
 import { countOption } from '../count-option';
 import { defineCommand, type ExitCode } from '../define-command';
@@ -16,10 +17,12 @@ import { UsageError } from '../usage-error';
 /** EX_TEMPFAIL: the lock was not acquired, or was lost. */
 const EXIT_NO_LOCK = 75;
 const FORWARDED = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+/** Job control would stop the renewals but not the command, which has its own session. */
+const SUSPENDING = ['SIGTSTP', 'SIGTTIN', 'SIGTTOU'] as const;
 
 export default defineCommand({
   path: 'lock',
-  summary: 'Run a command while holding a lock of this zone.',
+  summary: 'Run a command while holding a lock of this zone. Exits 75 without the lock.',
   options: {
     limit: countOption(LOCK_LIMITS.limit).default(1).describe('Holders at a time. Default: 1.'),
     ttl: timeoutOption(15_000).describe('Lease duration, from 3s to 60s. Default: 15s.'),
@@ -33,6 +36,8 @@ export default defineCommand({
     if (ttl < LOCK_LIMITS.ttlMsMin || ttl > LOCK_LIMITS.ttlMsMax) {
       throw new UsageError('--ttl: expected 3s to 60s.');
     }
+    const words = command.length === 1 ? commandWords(command[0] ?? '') : command;
+    if (words[0] === '') throw new UsageError('command: expected the program first.');
     const lock = new HeldLock((await agent()).modules, { name, limit, ttlMs: Math.round(ttl) });
     const token = await lock.acquire(timeout, (reason) => out.progress(`Waiting: ${reason}`));
     if (typeof token === 'string') {
@@ -40,13 +45,17 @@ export default defineCommand({
       return EXIT_NO_LOCK as ExitCode;
     }
     out.write('');
+    const refuseSuspension = (signal: NodeJS.Signals) => {
+      if (signal === 'SIGTSTP') out.error(`Cannot suspend while holding ${name}. Use Ctrl-C.`);
+    };
+    for (const signal of SUSPENDING) process.on(signal, refuseSuspension);
     try {
-      const words = command.length === 1 ? commandWords(command[0] ?? '') : command;
       const code = await runLocked(words, lock, { OPSBRO_LOCK_TOKEN: String(token) });
       if (code === undefined) out.error(`Lost the lock ${name}. The command was terminated.`);
       return (code ?? EXIT_NO_LOCK) as ExitCode;
     } finally {
       await lock.release();
+      for (const signal of SUSPENDING) process.off(signal, refuseSuspension);
     }
   },
 });
@@ -73,7 +82,7 @@ async function runLocked(
     if (isLost) signalGroup(child.pid, 'SIGKILL');
     return isLost ? undefined : (code ?? 128 + constants.signals[signal]);
   } catch (cause) {
-    throw new AppError('INVALID', `Cannot run ${program}: ${messageOf(cause)}.`, { cause });
+    throw new AppError('INVALID', `${spawnFailure(program, cause)}.`, { cause });
   } finally {
     watchdog?.kill('SIGKILL');
     for (const signal of FORWARDED) process.off(signal, forward);

@@ -48,7 +48,7 @@ function warningsOf(status: Omit<RaftStatus, 'warnings'>): string[] {
   return [
     leader === null && 'No leader is reachable. Locks need a majority of the voters.',
     ![3, 5].includes(voters.length) && `Use 3 or 5 voters instead of ${voters.length}.`,
-    failureTolerance === 0 && 'One more voter failure would lose the quorum.',
+    leader !== null && failureTolerance === 0 && 'One more voter failure would lose the quorum.',
     ...voters.map(({ name, isResponsive, roundTripMs }) => {
       if (!isResponsive) return `${name} is not responding.`;
       return (roundTripMs ?? 0) > SLOW_MS && `${name} responds slowly. Check its network and disk.`;

@@ -8,7 +8,7 @@ import type { RaftStatus } from '@/common/fleet/raft-status';
 import type { ZonePeers } from '../zone-peers';
 import { initialState, newClusterId, recovered, supersedes } from './cluster-lifecycle';
 import { describeRaft, NO_CLUSTER } from './describe-raft';
-import { type LockResult, lockRequest } from './lock-table';
+import { type LockResult, lockRequest, RECOVERY_LOCK } from './lock-table';
 import { RaftClient } from './raft-client';
 import { readRaftFile, type StoredRaft } from './raft-file';
 import { TICK_MS } from './raft-node';
@@ -61,6 +61,9 @@ export class RaftModule implements AgentModule {
 
   async lock(body: unknown): Promise<LockResult> {
     const request = lockRequest.safeParse(body);
+    if (request.data?.name === RECOVERY_LOCK) {
+      throw new AppError('INVALID', `The lock name ${RECOVERY_LOCK} is reserved. Use another.`);
+    }
     if (request.success) return this.#client.submit(request.data, LOCK_MS_MAX);
     const [issue] = request.error.issues;
     throw new AppError(

@@ -1,7 +1,8 @@
-import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AgentZone } from './agent-zone';
+import { exitOf } from './built-agent';
 
 const NODES = ['a', 'b', 'c', 'd'];
 let zone: AgentZone;
@@ -60,6 +61,33 @@ test('killing the lock command kills its child, and the lease expires', async ()
   expect(await lock('a', 'orphan', 'true')).toMatchObject({ code: 0 });
 });
 
+test('Ctrl-Z does not suspend the renewals while the command keeps running', async () => {
+  const stop = zone.path('resumed');
+  const command = `kill -s TSTP $PPID; until [ -e ${stop} ]; do sleep 0.1; done`;
+  const words = ['lock', 'job', '--ttl', '60', '--data', zone.path('d'), command];
+  const holder = spawn(process.execPath, [zone.built.program, ...words]);
+  let errors = '';
+  holder.stderr.on('data', (text) => {
+    errors += text;
+  });
+  try {
+    await expect.poll(() => errors).toContain('Cannot suspend while holding job');
+    writeFileSync(stop, '');
+    expect(await exitOf(holder)).toBe(0);
+  } finally {
+    holder.kill('SIGKILL');
+  }
+});
+
+test('an empty or missing program and the reserved name are clear errors', async () => {
+  expect(await lock('d', 'job', '')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('expected the program first'),
+  });
+  expect((await lock('d', 'job', 'no-such-program')).stderr).toContain('command not found');
+  expect((await lock('d', 'opsbro/recovery', 'true')).stderr).toContain('is reserved');
+});
+
 test('tokens keep increasing after kill -9 of all voters', async () => {
   const before = await token('d');
   for (const node of ['a', 'b', 'c']) await zone.kill(node);
@@ -83,6 +111,8 @@ test('recovery needs a lost quorum, jumps the tokens and waits for unknown lease
   expect((await zone.run('a', 'raft', 'recover', '--force')).stderr).toContain('is available');
   await zone.kill('b');
   await zone.kill('c');
+  await expect.poll(async () => (await state('a')).leader).toBeNull();
+  expect((await state('a')).warnings.join()).not.toContain('One more voter failure');
   expect((await zone.run('a', 'raft', 'recover')).stderr).toContain('add --force');
   await raft('a', 'recover', '--force');
   await raft('a', 'add', 'd');
