@@ -1,8 +1,9 @@
 import { constants, readdirSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
 import { posix } from 'node:path';
 import type { ModuleConfig } from '@/agent/config/module-settings';
 import { EXEC_LIMITS, type LogTask } from '@/common/fleet/exec';
+import { hasErrno } from '@/common/node/atomic-file';
 import { matchesPattern } from './exec-allowlist';
 import type { ExecJob, JobOutcome } from './exec-job';
 import { type ProcessContext, runProcess } from './run-process';
@@ -14,11 +15,15 @@ const SEARCH_BYTES = 32 * 2 ** 20;
 const SEARCH_ENTRIES = 100_000;
 const LINE_LENGTH_MAX = 4_096;
 const UNIT = /^\w[\w@.:-]*$/;
+/** Lines that journalctl adds, such as `-- No entries --`. Entries start with a date. */
+const JOURNAL_MARKER = /^-- .* --$/;
 const OK: JobOutcome = { state: 'ok', exitCode: 0, reason: '' };
 
 export function isLogAllowed(source: string, { units, files }: AllowedLogs): boolean {
   if (source === '') return true;
   if (source.startsWith('/')) return files.some((pattern) => matchesPattern(source, pattern));
+  // The listing offers wildcard entries, which journalctl expands itself.
+  if (units.includes(source)) return true;
   const short = (unit: string) => unit.replace(/\.service$/, '');
   return UNIT.test(source) && units.some((unit) => matchesPattern(short(source), short(unit)));
 }
@@ -29,13 +34,16 @@ export async function readLog(
   job: ExecJob,
   context: ProcessContext & { readonly allowed: AllowedLogs },
 ): Promise<JobOutcome> {
-  const tail = new Tail(task);
+  const isJournal = task.source !== '' && !task.source.startsWith('/');
+  const lines = task.source === '' ? Number.POSITIVE_INFINITY : task.lines;
+  const tail = new Tail({ ...task, lines }, isJournal ? JOURNAL_MARKER : undefined);
   let outcome = OK;
   if (task.source === '') tail.push(listSources(context.allowed).join('\n'));
-  else if (task.source.startsWith('/')) await readFile(task, tail, job);
+  else if (!isJournal) await readFile(task, tail, job);
   else {
     const count = task.search === '' ? task.lines : SEARCH_ENTRIES;
-    const words = ['journalctl', '--no-pager', '--quiet', '--output=short-iso'];
+    // --quiet would also hide that the journal is missing or unreadable.
+    const words = ['journalctl', '--no-pager', '--output=short-iso'];
     const write: ExecJob['write'] = (stream, text) =>
       stream === 'stdout' ? tail.push(text) : job.write(stream, text);
     words.push(`--unit=${task.source}`, `--lines=${count}`);
@@ -46,8 +54,18 @@ export async function readLog(
 }
 
 /** Links are refused: whoever writes a log directory could point one at any file. */
+async function openLog(path: string): Promise<FileHandle> {
+  try {
+    return await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  } catch (cause) {
+    if (hasErrno(cause, 'ENOENT')) throw new Error(`${path} does not exist.`, { cause });
+    if (!hasErrno(cause, 'ELOOP')) throw cause;
+    throw new Error(`${path} is a symbolic link. Add its target to logs.files.`, { cause });
+  }
+}
+
 async function readFile({ source, search }: LogTask, tail: Tail, job: ExecJob): Promise<void> {
-  const file = await open(source, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  const file = await openLog(source);
   try {
     const stat = await file.stat();
     if (!stat.isFile()) throw new Error(`${source} is not a regular file.`);
@@ -84,10 +102,12 @@ function listSources({ units, files }: AllowedLogs): string[] {
 class Tail {
   readonly #count: number;
   readonly #search: string;
+  readonly #ignored: RegExp | undefined;
   #lines: string[] = [];
   #partial = '';
 
-  constructor({ lines, search }: LogTask) {
+  constructor({ lines, search }: LogTask, ignored: RegExp | undefined) {
+    this.#ignored = ignored;
     this.#count = lines;
     this.#search = search.toLowerCase();
   }
@@ -95,7 +115,9 @@ class Tail {
   push(text: string): void {
     const lines = (this.#partial + text).split('\n');
     this.#partial = (lines.pop() ?? '').slice(0, EXEC_LIMITS.outputLength);
-    const matches = lines.filter((line) => line.toLowerCase().includes(this.#search));
+    const matches = lines.filter(
+      (line) => line.toLowerCase().includes(this.#search) && !this.#ignored?.test(line),
+    );
     const shorten = (line: string) =>
       line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line;
     // Copied, because a substring would keep its whole chunk in memory.

@@ -31,12 +31,17 @@ export class ReplayStore {
 
   /**
    * Records the request durably.
-   * @returns false if it may have been started before
-   * @throws if it cannot be recorded; the request must not run
+   * @returns false if it was started before
+   * @throws if it cannot be checked or recorded; the request must not run
    */
   claim(id: string, expiresMs: number, nowMs: number): boolean {
     const { prunedUntilMs, expiryById } = this.#state;
-    if (Object.hasOwn(expiryById, id) || expiresMs <= prunedUntilMs) return false;
+    if (Object.hasOwn(expiryById, id)) return false;
+    if (expiresMs <= prunedUntilMs) {
+      const fix = `If the clock was wrong, wait five minutes, delete ${this.#path} and restart the agent`;
+      const reason = "The request was already used, or this node's clock went back";
+      throw new AppError('FORBIDDEN', `${reason}. ${fix}.`);
+    }
     const entries = Object.entries(expiryById);
     const valid = entries.filter(([, ms]) => ms >= nowMs);
     if (valid.length >= REQUESTS_MAX) throw new AppError('BUSY', 'Too many recent requests.');

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { signalGroup } from '@/agent/platform/process-group';
+import { spawnFailure } from '@/agent/platform/spawn-failure';
 import type { Clock } from '@/common/base/clock';
 import type { ExecJob, JobOutcome } from './exec-job';
 
@@ -29,8 +30,13 @@ export function runProcess(
   };
   job.signal.addEventListener('abort', terminate, { once: true });
   return new Promise<JobOutcome>((resolve) => {
-    child.once('error', ({ message }) =>
-      resolve({ state: 'failed', exitCode: null, reason: message }),
+    child.once('error', (error) =>
+      // The program name may be longer than a reason.
+      resolve({
+        state: 'failed',
+        exitCode: null,
+        reason: spawnFailure(program, error).slice(0, 1_024),
+      }),
     );
     for (const name of ['stdout', 'stderr'] as const) {
       child[name].setEncoding('utf8').on('data', (text: string) => job.write(name, text));

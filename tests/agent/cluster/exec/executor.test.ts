@@ -28,11 +28,11 @@ function open(): Executor {
   return new Executor({
     clock: { ...systemClock, wallMs: () => Date.now() + skewMs },
     log: new QuietLog(),
-    searchPath: process.env.PATH ?? '',
+    searchPath: `${directory}:${process.env.PATH}`,
     config: {
       dataDirectory: directory,
-      exec: { allow: ['true', 'sh -c **'], masterKeyFile: '' },
-      logs: { units: ['nginx'], files: [join(directory, '*.log')] },
+      exec: { allow: ['true', 'no-such-*', 'sh -c **'], masterKeyFile: '' },
+      logs: { units: ['nginx', 'postgresql*'], files: [join(directory, '*.log')] },
     },
     nodeId,
     trustedKeys: () => [fingerprintOf(master.publicKey)],
@@ -117,7 +117,9 @@ test('a request runs once, also after a restart and a clock that went back', () 
   skewMs = 600_000;
   expect(open().handle('peer', start()).state).toBe('running');
   skewMs = 0;
-  expect(open().handle('peer', call).reason).toContain('already used');
+  expect(open().handle('peer', call).reason).toMatch(
+    /already used.*clock went back.*requests\.json/,
+  );
   writeFileSync(join(directory, 'exec/requests.json'), '{');
   expect(open).toThrow('is damaged');
 });
@@ -158,11 +160,40 @@ test('logs are tailed and searched within the allowed sources only', async () =>
   const path = join(directory, 'app.log');
   writeFileSync(path, 'ERROR one\ninfo two\nerror three\ninfo four');
   writeFileSync(join(directory, 'secret'), 'secret');
-  expect((await log(''))?.stdout).toBe(`nginx\n${path}\n`);
+  expect((await log(''))?.stdout).toBe(`nginx\npostgresql*\n${path}\n`);
   expect((await log(path))?.stdout).toBe('error three\ninfo four\n');
   expect((await log(path, 'Error'))?.stdout).toBe('ERROR one\nerror three\n');
   expect((await log(join(directory, 'secret')))?.state).toBe('refused');
   expect((await log('sshd'))?.state).toBe('refused');
   symlinkSync(join(directory, 'secret'), join(directory, 'link.log'));
-  expect(await log(join(directory, 'link.log'))).toMatchObject({ state: 'failed', stdout: '' });
+  expect(await log(join(directory, 'link.log'))).toMatchObject({
+    state: 'failed',
+    stdout: '',
+    reason: expect.stringContaining('is a symbolic link'),
+  });
+  expect((await log(join(directory, 'none.log')))?.reason).toContain('does not exist');
+});
+
+test('a listed wildcard unit can be read, and a missing journal is reported', async () => {
+  const journalctl = (lines: string) =>
+    writeFileSync(join(directory, 'journalctl'), `#!/bin/sh\n${lines}\n`, { mode: 0o700 });
+  journalctl('echo "$*"; echo "-- Boot 1 --"');
+  expect((await log('postgresql*'))?.stdout).toMatch(/^.* --unit=postgresql\* --lines=2\n$/);
+  expect((await log('*'))?.state).toBe('refused');
+  journalctl(
+    'case "$*" in *--quiet*) exit;; esac; echo "No journal files were found." >&2; echo "-- No entries --"',
+  );
+  expect(await log('nginx')).toMatchObject({
+    stdout: '',
+    stderr: 'No journal files were found.\n',
+  });
+});
+
+test('a program that cannot start fails with a reason, however long its name', async () => {
+  const run = (program: string) => resultOf(begin({ kind: 'command', words: [program] }));
+  expect(await run('no-such-program')).toMatchObject({
+    state: 'failed',
+    reason: 'Cannot run no-such-program: command not found',
+  });
+  expect((await run(`no-such-${'x'.repeat(2_000)}`))?.state).toBe('failed');
 });
