@@ -1,4 +1,5 @@
 import { ConfigError } from '@/agent/config/config-error';
+import { RENAMED_SETTINGS } from '@/agent/config/original-settings';
 import { AppError } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
 import type { Route } from '../local/local-routes';
@@ -47,7 +48,8 @@ export const CONFIGURATION_ROUTES: readonly Route[] = [
 async function updateConfiguration(path: string, given: unknown): Promise<object> {
   if (!isMapping(given)) throw new AppError('INVALID', 'Expected a JSON object of settings.');
   const changes = leavesOf(given, '');
-  const refused = changes.find(([key]) => !UPDATABLE.includes(key.split('.')[0] ?? ''));
+  const sectionOf = (key: string) => (RENAMED_SETTINGS.get(key)?.key ?? key).split('.')[0] ?? '';
+  const refused = changes.find(([key]) => !UPDATABLE.includes(sectionOf(key)));
   if (refused !== undefined) {
     throw new AppError(
       'FORBIDDEN',

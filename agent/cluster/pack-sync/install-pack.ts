@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { PackLocation } from '@/agent/packs/pack-locations';
 import type { PackStore } from '@/agent/packs/pack-store';
@@ -36,6 +36,8 @@ export async function installPack(
       const path = join(staging, pack, name);
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       writeFileAtomic(path, text);
+      // Bundles carry no file modes.
+      if (!DEFINITION.test(name) && text.startsWith('#!')) chmodSync(path, 0o700);
     }
     const [fault] = store.validateLocation({
       level: place.level,

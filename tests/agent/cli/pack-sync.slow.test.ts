@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openMasterKey } from '@/agent/cluster/master-key';
@@ -55,11 +56,15 @@ test('local packs are copied only from a node that shares them', async () => {
 
 test('a node refuses a propagated program unless it allows programs', async () => {
   writePack('global', 'plugin', 'run: [/bin/true]');
+  mkdirSync(zone.path('a', 'packs/global/plugin/libexec'));
+  writeFileSync(zone.path('a', 'packs/global/plugin/libexec/check'), '#!/bin/sh\necho OK\n');
   expect((await zone.call('a', 'GET', '/agent/propagate/libexec')).body).toContain('global.plugin');
   await expect
     .poll(async () => (await zone.run('b', 'agent', 'modules', 'state')).stdout)
     .toMatch(/Refused global.plugin.*packSync.programs/);
   expect(await checks()).not.toContain('global plugin.one');
+  const installed = zone.path('a', 'packs/synced/global/plugin/libexec/check');
+  expect(execFileSync(installed, { encoding: 'utf8' })).toBe('OK\n');
 });
 
 test('/configuration/update writes all valid settings or none', async () => {
@@ -72,4 +77,7 @@ test('/configuration/update writes all valid settings or none', async () => {
   expect(readFileSync(zone.path('b', 'agent.yaml'), 'utf8')).toMatch(
     /name: b\n.*- web.*maxAge: 2d/s,
   );
+  expect(await update({ data: '/tmp' })).toBe(403);
+  expect(await update({ display_name: 'renamed' })).toBe(200);
+  expect((await zone.run('b', 'agent', 'parameters', 'get', 'name')).stdout).toBe('renamed\n');
 });
