@@ -33,8 +33,9 @@ export async function editList(
   const key = list === 'groups' ? 'groups' : 'gossip.seeds';
   const isNew = change === 'add' ? file.add(key, word) : file.remove(key, word);
   if (isNew) file.write();
-  const verb = change === 'add' ? 'has' : 'does not have';
-  out.line(`${file.path}: ${key} ${verb} ${word}${isNew ? ' now' : ' already'}.`);
+  const changed = change === 'add' ? `added ${word} to` : `removed ${word} from`;
+  const unchanged = `${word} is ${change === 'add' ? 'already' : 'not'} in`;
+  out.line(`${file.path}: ${isNew ? changed : unchanged} ${key}.`);
   const client = await runningAgent(given);
   if (client === undefined)
     out.line('The agent is not running. The change applies at its next start.');

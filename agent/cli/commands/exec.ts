@@ -12,7 +12,7 @@ import { UsageError } from '../usage-error';
 
 export default defineCommand({
   path: 'exec',
-  summary: 'Run an allowed command on nodes of this zone.',
+  summary: 'Run an allowed command on nodes of this zone. Exits 1 unless all succeed.',
   options: {
     masterKey: masterKeyOption,
     batch: countOption(EXEC_LIMITS.targets).default(50).describe('Nodes per batch. Default: 50.'),

@@ -112,7 +112,7 @@ describe('ping and join', () => {
 test('a seed is added to the file, and joined at once', async () => {
   const seed = await addressOf('one');
   const added = await on('two', 'agent', 'parameters', 'add', 'seeds', seed);
-  expect(added.stdout).toContain(`gossip.seeds has ${seed} now.`);
+  expect(added.stdout).toContain(`added ${seed} to gossip.seeds.`);
   expect(added.stdout).toContain(`Joining ${seed}: OK`);
   expect(readFileSync(join(data('two'), 'agent.yaml'), 'utf8')).toContain(seed);
   expect((await on('two', 'agent', 'parameters', 'remove', 'seeds', seed)).code).toBe(0);

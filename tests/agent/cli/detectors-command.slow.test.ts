@@ -163,7 +163,7 @@ describe('roles and checks', () => {
       .poll(async () => (await built.on('monitoring', 'state')).stdout, { timeout: 5_000 })
       .toMatch(/◆ warning +test\.spare/);
     const again = await built.on('agent', 'parameters', 'add', 'groups', 'spare');
-    expect(again.stdout).toContain('groups has spare already');
+    expect(again.stdout).toContain('spare is already in groups');
     await built.on('agent', 'parameters', 'remove', 'groups', 'spare');
     expect((await built.on('detectors', 'state')).stdout).not.toMatch(/^spare /m);
     const wrong = await built.on('agent', 'parameters', 'add', 'groups', 'two words');

@@ -8,11 +8,14 @@ import { packsOption, readPacks } from '../../read-packs';
 
 export default defineCommand({
   path: 'packs promote',
-  summary: "Copy a pack's files to a lower level.",
+  summary: 'Copy a pack to the zone or global level, and optionally publish it.',
   options: {
     packs: packsOption,
-    from: z.enum(OVERLOAD_LEVELS).default('local').describe('Source level.'),
-    to: z.enum(OVERLOAD_LEVELS).default('zone').describe('Target level.'),
+    from: z.enum(OVERLOAD_LEVELS).default('local').describe('Source level. Default: local.'),
+    to: z
+      .enum(OVERLOAD_LEVELS)
+      .default('zone')
+      .describe('Target level: zone or global. Default: zone.'),
     masterKey: z
       .string()
       .optional()

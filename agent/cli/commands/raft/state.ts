@@ -4,7 +4,7 @@ import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'raft state',
-  summary: 'Show the leader, voters, locks and stability warnings.',
+  summary: 'Show the leader, voters, locks and warnings. Exits 1 without a leader.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {

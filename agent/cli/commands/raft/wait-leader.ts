@@ -4,7 +4,7 @@ import { waitUntil } from '../../wait-until';
 
 export default defineCommand({
   path: 'raft wait-leader',
-  summary: 'Wait until the zone has a leader.',
+  summary: 'Wait until the zone has a leader. Exits 1 on timeout.',
   options: { timeout: timeoutOption(30_000) },
   arguments: {},
   async run({ options, agent, out }) {

@@ -11,10 +11,7 @@ export default defineCommand({
   options: {
     zone: zoneOption,
     erase: eraseOption,
-    masterKey: z
-      .string()
-      .optional()
-      .describe('Master key file, used to remove nodes. Created if missing.'),
+    masterKey: z.string().optional().describe('Private master key file. Created if missing.'),
     json: jsonOption,
   },
   arguments: {},

@@ -10,13 +10,10 @@ import { zoneOption } from '../../../../zone-key-options';
 
 export default defineCommand({
   path: 'gossip zone key master',
-  summary: 'Set the master key used to remove nodes.',
+  summary: 'Set the master key, which signs commands, packs and node removals.',
   options: {
     zone: zoneOption,
-    masterKey: z
-      .string()
-      .optional()
-      .describe('Master key file, used to remove nodes. Created if missing.'),
+    masterKey: z.string().optional().describe('Private master key file. Created if missing.'),
     public: z
       .string()
       .regex(/^[A-Za-z0-9+/]{43}=$/, 'expected a public master key of 44 characters')
