@@ -3,7 +3,6 @@ import { availablePercent } from '@/common/monitoring/availability';
 import { ticksOf } from '@/common/monitoring/check-span';
 import type {
   PublicComponent,
-  PublicPeriod,
   PublicStatus,
   StatusPageSettings,
 } from '@/common/monitoring/status-page';
@@ -18,6 +17,7 @@ import {
   readMonitorHistory,
 } from './monitor-history';
 import { ROLE_PREFIX } from './monitor-store';
+import { outagesOf } from './outages';
 import { readStatusPage, saveStatusPage } from './status-page-store';
 
 export interface StatusPageServiceDeps {
@@ -93,7 +93,14 @@ async function publicStatus(database: Database, nowMs: number): Promise<PublicSt
       .map((span) => ({ label, ...span })),
   );
   const incidents = shown
-    .flatMap(({ label, history }) => outagesOf(label, history))
+    .flatMap(({ label, history }) =>
+      history === undefined
+        ? []
+        : outagesOf(history.spans, history.maintenance, history.status.checkedMs).map((outage) => ({
+            label,
+            ...outage,
+          })),
+    )
     .filter(({ endMs }) => endMs === null || endMs > nowMs - NOTICE_MS);
   return {
     title,
@@ -137,21 +144,4 @@ function componentOf(
     uptimePercent: longest === undefined ? null : availablePercent(longest),
     days,
   };
-}
-
-function outagesOf(label: string, history: MonitorHistory | undefined): PublicPeriod[] {
-  const { spans = [], maintenance = [], status } = history ?? {};
-  const isPlanned = (startMs: number, endMs: number) =>
-    maintenance.some((span) => span.startMs <= startMs && endMs <= span.endMs);
-  return spans
-    .map(({ state, fromMs }, index) => ({
-      state,
-      startMs: fromMs,
-      endMs: spans[index + 1]?.fromMs ?? null,
-    }))
-    .filter(
-      ({ state, startMs, endMs }) =>
-        state === 'critical' && !isPlanned(startMs, endMs ?? status?.checkedMs ?? startMs),
-    )
-    .map(({ startMs, endMs }) => ({ label, startMs, endMs }));
 }
