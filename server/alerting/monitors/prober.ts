@@ -42,6 +42,8 @@ export class Prober {
   readonly #queues = new Map<string, NodeQueue>();
   /** Until when nodes that could not probe are picked last. */
   readonly #avoided = new Map<string, number>();
+  /** Nodes that have returned a result. They are picked before untried nodes, which may fail. */
+  readonly #preferred = new Set<string>();
 
   constructor(deps: ProberDeps) {
     this.#deps = deps;
@@ -83,7 +85,8 @@ export class Prober {
     const { database, clock } = this.#deps;
     for (const [id, untilMs] of this.#avoided)
       if (untilMs < clock.nowMs()) this.#avoided.delete(id);
-    return findProbingNodes(database, monitor, [...this.#avoided.keys()], clock.wallMs());
+    const order = { preferred: [...this.#preferred], avoided: [...this.#avoided.keys()] };
+    return findProbingNodes(database, monitor, order, clock.wallMs());
   }
 
   async #probe({ id, name }: ProbingNode, monitor: ProbedMonitor): Promise<NodeProbeResult> {
@@ -94,6 +97,7 @@ export class Prober {
       if (queue.requests < REQUESTS_PER_NODE) void this.#drain(id, queue);
     });
     if (result.state === 'unknown') this.#avoided.set(id, this.#deps.clock.nowMs() + AVOID_MS);
+    else this.#preferred.add(id);
     return { ...result, node: name };
   }
 

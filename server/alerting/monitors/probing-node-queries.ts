@@ -10,15 +10,21 @@ export interface ProbingNode {
   readonly name: string;
 }
 
+/** Node IDs that change the order of the automatic choice. */
+export interface ProbingOrder {
+  readonly preferred: readonly string[];
+  /** Picked only if there are no others, even if they are also preferred. */
+  readonly avoided: readonly string[];
+}
+
 /**
  * The nodes that a monitor names, or a stable choice of live nodes from its group. A name without
  * a node is returned as it is, so that its request fails visibly.
- * @param avoided picked only if there are no others
  */
 export async function findProbingNodes(
   sql: Sql,
   { nodes, group, probes }: ProbedMonitor,
-  avoided: readonly string[],
+  { preferred, avoided }: ProbingOrder,
   nowMs: number,
 ): Promise<readonly ProbingNode[]> {
   if (nodes.length > 0) {
@@ -32,11 +38,11 @@ export async function findProbingNodes(
     );
     return rows;
   }
-  const values: SqlValue[] = [new Date(nowMs - STALE_AFTER_MS), avoided, probes];
+  const values: SqlValue[] = [new Date(nowMs - STALE_AFTER_MS), avoided, preferred, probes];
   const inGroup = group === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const { rows } = await sql.query<ProbingNode>(
     `SELECT id, name FROM "Node" WHERE ${isLiveSql({ staleBefore: '$1' })} AND ${inGroup}
-     ORDER BY id = ANY($2::text[]), md5(id) LIMIT $3`,
+     ORDER BY id = ANY($2::text[]), id <> ALL($3::text[]), md5(id) LIMIT $4`,
     values,
   );
   return rows;
