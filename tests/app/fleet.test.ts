@@ -8,6 +8,11 @@ import {
   nodeKind,
   vitalsText,
 } from '@/app/(dashboard)/_components/fleet-view';
+import {
+  checkCounterStatus,
+  moodOf,
+  nodeCounterStatus,
+} from '@/app/(dashboard)/_components/health-status';
 import { mergeRows } from '@/app/(dashboard)/_components/merge-rows';
 import { noProblemsText } from '@/app/(dashboard)/_components/prepare-attention';
 import { latestOf, vitalsHistory } from '@/app/(dashboard)/_components/vitals-history';
@@ -89,6 +94,33 @@ test('the worst check of a reporting node takes precedence over its collectors',
   expect(nodeKind(well, NOW_MS)).toBe('ok');
   expect(checksText(well)).toBe('3 pending, 5 OK');
   expect(checksText(node('a'))).toBe('');
+});
+
+test('a node whose checks are all pending is not shown as healthy', () => {
+  expect(nodeKind(node('a', { checks: { ...NO_CHECKS, pending: 9 } }), NOW_MS)).toBe('pending');
+});
+
+test('a zero on the overview is green only if there are results behind it', () => {
+  const of = (counts: Partial<typeof NO_CHECKS>) =>
+    checkCounterStatus({ ...NO_CHECKS, ...counts }, 'critical');
+  expect(of({ critical: 1 })).toBe('critical');
+  expect(of({ ok: 7, pending: 2 })).toBe('ok');
+  expect(of({ pending: 9 })).toBe('pending');
+  expect(of({ unknown: 5, stale: 1 })).toBe('unknown');
+  expect(of({})).toBe('unknown');
+
+  const reportedAt = (lastReportMs: number | null) =>
+    nodeCounterStatus(countStatuses([node('a', { lastReportMs })], NOW_MS));
+  expect([NOW_MS, 0, null].map(reportedAt)).toEqual(['ok', 'critical', 'pending']);
+});
+
+test('the wall display is not all good while a monitor has a problem without an incident', () => {
+  expect(moodOf(['ok'], [], ['ok', 'pending'])).toBe('ok');
+  expect(moodOf(['ok'], [], ['critical'])).toBe('critical');
+  expect(moodOf(['ok'], [], ['stale'])).toBe('warning');
+  expect(moodOf(['ok'], ['warning'], [])).toBe('warning');
+  expect(moodOf(['ok', 'stale'], [], [])).toBe('critical');
+  expect(moodOf(['pending'], [], ['ok'])).toBe('unknown');
 });
 
 test('a check that fails on many nodes is listed once, after stale nodes', () => {

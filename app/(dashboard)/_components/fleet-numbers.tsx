@@ -9,6 +9,7 @@ import { useConnectionLost } from '@/app/_lib/use-connection-lost';
 import { formatCount, NOT_KNOWN } from '@/common/base/format';
 import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
 import type { NodeCounts } from '@/common/fleet/node';
+import { checkCounterStatus, nodeCounterStatus } from './health-status';
 import type { FleetHealth } from './use-fleet-health';
 
 /** Worst first. */
@@ -23,6 +24,7 @@ export function FleetNumbers({ counts, health }: { counts: NodeCounts; health: F
   const score = scorePercent(scoreOf(health.compliance.counts));
   // A page without live updates does not know that a zero is current.
   const zero = useConnectionLost() ? 'unknown' : 'ok';
+  const current = (kind: StatusKind): StatusKind => (kind === 'ok' ? zero : kind);
   const worst = rows[0]?.severity ?? 'ok';
   const { monitorStates } = health;
   const monitorProblem = MONITOR_PROBLEMS.find((state) => monitorStates.includes(state));
@@ -30,21 +32,21 @@ export function FleetNumbers({ counts, health }: { counts: NodeCounts; health: F
     <dl className="grid grid-cols-2 gap-px overflow-hidden rounded-lg border border-line bg-line sm:grid-cols-3 xl:grid-cols-6">
       <NumberCell
         href="/checks?state=critical"
-        kind={critical > 0 ? 'critical' : zero}
+        kind={current(checkCounterStatus(health.checks.counts, 'critical'))}
         label="Critical checks"
       >
         {formatCount(critical)}
       </NumberCell>
       <NumberCell
         href="/checks?state=warning"
-        kind={warning > 0 ? 'warning' : zero}
+        kind={current(checkCounterStatus(health.checks.counts, 'warning'))}
         label="Warnings"
       >
         {formatCount(warning)}
       </NumberCell>
       <NumberCell
         href="/nodes?sort=state&dir=desc"
-        kind={silent > 0 ? 'critical' : zero}
+        kind={current(nodeCounterStatus(counts))}
         label="Nodes not reporting"
       >
         {formatCount(silent)}
@@ -58,7 +60,7 @@ export function FleetNumbers({ counts, health }: { counts: NodeCounts; health: F
         {formatCount(monitorStates.filter((state) => state === 'critical').length)}
         <span className="text-ink-3"> / {formatCount(monitorStates.length)}</span>
       </NumberCell>
-      <NumberCell href="/alerts" kind={worst === 'ok' ? zero : worst} label="Open incidents">
+      <NumberCell href="/alerts" kind={current(worst)} label="Open incidents">
         {formatCount(incidents)}
       </NumberCell>
       <NumberCell href="/compliance" kind={undefined} label="Compliance">

@@ -30,7 +30,8 @@ export function nodeKind(node: NodeRow, nowMs: number): StatusKind {
   if (kind !== 'ok') return kind;
   const worst = worstOf(node.checks) ?? 'ok';
   if (isProblem(worst)) return CHECK_STATUS[worst].kind;
-  return node.collectorsFailing > 0 ? 'warning' : kind;
+  if (node.collectorsFailing > 0) return 'warning';
+  return worst === 'pending' && node.checks.ok === 0 ? 'pending' : kind;
 }
 
 const WORST_FIRST: readonly StatusKind[] = [

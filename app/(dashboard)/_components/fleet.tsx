@@ -96,7 +96,7 @@ const LEGEND = [
   ['warning', 'Check warning or failing collector'],
   ['unknown', 'Check in unknown state'],
   ['stale', 'No data from the node or a check'],
-  ['pending', 'Not reported yet, or awaiting approval'],
+  ['pending', 'No results yet, or awaiting approval'],
   ['revoked', 'Revoked'],
 ] as const satisfies readonly (readonly [StatusKind, string])[];
 

@@ -9,6 +9,7 @@ import { useKiosk } from '../../dashboards/_components/use-kiosk';
 import { FleetNumbers } from '../fleet-numbers';
 import { FleetTiles } from '../fleet-tiles';
 import { healthRank, nodeKind } from '../fleet-view';
+import { moodOf } from '../health-status';
 import type { FleetHealth } from '../use-fleet-health';
 import { OpenIncidents } from './open-incidents';
 import { TRIANGLE_BOX, trianglesOf } from './triangles';
@@ -45,20 +46,14 @@ interface BroWallProps {
   readonly nowMs: number;
 }
 
-function moodOf({ nodes, health, nowMs }: BroWallProps): keyof typeof MOODS {
-  const kinds = new Set([
-    ...nodes.map((node) => nodeKind(node, nowMs)),
-    ...health.incidents.rows.map(({ severity }) => severity),
-  ]);
-  if (kinds.has('critical') || kinds.has('stale')) return 'critical';
-  if (kinds.has('warning') || kinds.has('unknown')) return 'warning';
-  return kinds.has('ok') ? 'ok' : 'unknown';
-}
-
 /** The playful display mode: the fleet's mood at a glance, for a wall screen. */
-export function BroWall(props: BroWallProps) {
-  const { nodes, counts, health, nowMs } = props;
-  const { face, headline, fills } = MOODS[useConnectionLost() ? 'unknown' : moodOf(props)];
+export function BroWall({ nodes, counts, health, nowMs }: BroWallProps) {
+  const mood = moodOf(
+    nodes.map((node) => nodeKind(node, nowMs)),
+    health.incidents.rows.map(({ severity }) => severity),
+    health.monitorStates,
+  );
+  const { face, headline, fills } = MOODS[useConnectionLost() ? 'unknown' : mood];
   const openKiosk = useKiosk();
   const worst = nodes
     .toSorted((a, b) => healthRank(a, nowMs) - healthRank(b, nowMs))
