@@ -6,22 +6,17 @@ import { Card } from '@/app/_components/ui/card';
 import { Status } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatNumber } from '@/common/base/format';
-import type { CustomCheck } from '@/common/monitoring/custom-check';
+import { previewState, type Thresholds } from './check-preview';
 
-interface CurrentValuesProps extends Pick<CustomCheck, 'direction' | 'warning' | 'critical'> {
+interface CurrentValuesProps extends Thresholds {
   readonly query: string;
 }
 
 const SHOWN_MAX = 12;
 
 /** The query's series now, closest to alerting first, with the state that each would have. */
-export function CurrentValues({ query, direction, warning, critical }: CurrentValuesProps) {
-  const sign = direction === 'above' ? 1 : -1;
-  const stateOf = (value: number) => {
-    const isBeyond = (limit: number | null) => limit !== null && sign * value > sign * limit;
-    if (isBeyond(critical)) return 'critical';
-    return isBeyond(warning) ? 'warning' : 'ok';
-  };
+export function CurrentValues({ query, ...thresholds }: CurrentValuesProps) {
+  const sign = thresholds.direction === 'above' ? 1 : -1;
   // Evaluated as a rule without a threshold, so that every series is returned.
   const text = JSON.stringify({
     groups: [{ name: 'preview', rules: [{ alert: 'preview', expr: query }] }],
@@ -46,29 +41,31 @@ export function CurrentValues({ query, direction, warning, critical }: CurrentVa
     .map(({ labels: { alertname: _, ...labels }, value }) => ({
       name: Object.values(labels).join(' ') || 'Result',
       value: Number(value),
+      state: previewState(Number(value), thresholds),
     }))
     .sort((a, b) => sign * (b.value - a.value));
-  const firing = series.filter(({ value }) => stateOf(value) !== 'ok').length;
+  const firing = series.filter(({ state }) => state === 'warning' || state === 'critical').length;
+  const note =
+    series[0]?.state === undefined
+      ? 'enter a threshold to see which would alert'
+      : `${firing} of ${series.length} in the fleet would alert`;
   const empty =
     rule === undefined
       ? 'Select a metric to see its current values.'
       : 'No series has a recent value.';
   return (
-    <Card
-      title="Current values"
-      note={series.length > 0 && `${firing} of ${series.length} in the fleet would alert`}
-    >
+    <Card title="Current values" note={series.length > 0 && note}>
       {problem ? (
         <p className="text-critical [overflow-wrap:anywhere]">{problem}</p>
       ) : (
         series.length === 0 && <p className="text-ink-2">{empty}</p>
       )}
       <ul className="flex flex-col gap-2">
-        {series.slice(0, SHOWN_MAX).map(({ name, value }) => (
+        {series.slice(0, SHOWN_MAX).map(({ name, value, state }) => (
           <li key={name} className="flex items-center gap-3">
             <span className="min-w-0 flex-1 truncate">{name}</span>
             {formatNumber(value, 2)}
-            <Status kind={stateOf(value)} className="w-20" />
+            {state !== undefined && <Status kind={state} className="w-20" />}
           </li>
         ))}
       </ul>

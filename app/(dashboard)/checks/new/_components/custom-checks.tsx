@@ -11,6 +11,7 @@ import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { CustomCheckRow } from '@/common/monitoring/custom-check';
+import { ruleAlertsText } from './check-preview';
 
 /** The checks that the form has created. */
 export function CustomChecks({ first }: { first: readonly CustomCheckRow[] }) {
@@ -57,9 +58,13 @@ export function CustomChecks({ first }: { first: readonly CustomCheckRow[] }) {
                   {row.kind === 'query' &&
                     rulesOf(row.name).map(({ query, labels, alerts, lastError }) => (
                       <p key={query} className="text-small text-ink-2">
-                        {labels.severity} if <code>{query}</code>:{' '}
-                        {lastError ||
-                          `${alerts.filter(({ state }) => state === 'firing').length} firing`}
+                        {labels.severity} if <code>{query}</code>
+                        {' · '}
+                        {lastError ? (
+                          <span className="text-critical">{lastError}</span>
+                        ) : (
+                          ruleAlertsText(alerts)
+                        )}
                       </p>
                     ))}
                 </div>
