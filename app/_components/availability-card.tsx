@@ -37,7 +37,7 @@ function Spent({ downMs, maintenanceMs, unknownMs, ...spent }: Availability) {
   const parts = [
     ['down', downMs],
     ['maintenance', maintenanceMs],
-    ['no data', unknownMs],
+    ['without data', unknownMs],
   ] as const;
   return (
     <>

@@ -57,7 +57,7 @@ test('files are counted by kind, and disabled ones separately', () => {
   const file = (kind: 'checks' | 'collectors', enabled: boolean) =>
     ({ kind, name: 'a', level: 'core', path: '/a', enabled }) as const;
   const files = [file('collectors', true), file('checks', true), file('checks', false)];
-  expect(filesText({ files })).toBe('checks 1, collectors 1, 1 disabled');
+  expect(filesText({ files })).toBe('checks: 1, collectors: 1, 1 disabled');
 });
 
 test('assigned groups reflect the current assignment instead of the last report', () => {

@@ -73,8 +73,8 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await link('Monitors').click();
   await open(button('Status page'), dialog());
   await dialog().getByLabel('Publish at /status').check();
-  await dialog().getByLabel('shop', { exact: true }).check();
-  await dialog().getByLabel('Public name of shop').fill('Online <b>store</b>');
+  await dialog().getByLabel('Shop', { exact: true }).check();
+  await dialog().getByLabel('Public name of Shop').fill('Online <b>store</b>');
   await button('Save').click();
   await page.getByRole('row', { name: /Shop.*Down.*HTTP 503/ }).waitFor();
   await expectAccessible(page);
@@ -169,6 +169,8 @@ test('a chart creates a check on each node, and a query alerts for the fleet', a
   await page.goBack();
   await link('Create alert for Load').click();
   expect(await page.getByLabel('Metric', { exact: true }).inputValue()).toMatch(/^loadaverage\./);
+  await page.getByText('enter a threshold to see which would alert').waitFor();
+  await page.getByLabel('Warning').fill('100000');
   await page.getByText('0 of 1 in the fleet would alert').waitFor();
   await page.getByLabel('Warning').fill('-1');
   await page.getByText('1 of 1 in the fleet would alert').waitFor();
@@ -261,6 +263,20 @@ test('a node shows its processes now and in the past, and explains absent servic
     .getByText('No container data')
     .or(page.getByRole('table', { name: 'Containers' }))
     .waitFor();
+});
+
+test('on a phone, the active tab of a node is scrolled into view', async () => {
+  await openNode();
+  await page.setViewportSize({ width: 375, height: 800 });
+  await page.goto(`${page.url()}/timeline`);
+  const tab = page
+    .getByRole('navigation', { name: 'Node sections' })
+    .getByRole('link', { name: 'Timeline' });
+  const box = await until(
+    () => tab.boundingBox(),
+    (found) => found !== null && found.x + found.width <= 375,
+  );
+  expect(box?.x).toBeGreaterThanOrEqual(0);
 });
 
 test('a pack form rejects a foreign option, and a failing URL is deployed at once and alerts', async () => {

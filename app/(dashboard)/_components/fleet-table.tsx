@@ -112,10 +112,11 @@ const FleetRow = memo(function FleetRow({ node, isLive }: { node: NodeRow; isLiv
         !isLive && 'text-ink-3 [&_.fill-meter]:fill-ink-3',
       )}
     >
-      <RowTh className="max-w-44 truncate">
+      <RowTh className="max-w-60 truncate">
         <Link
           href={`/nodes/${id}`}
           prefetch={false}
+          title={name}
           className="font-medium text-ink hover:underline"
         >
           {name}
@@ -135,7 +136,7 @@ const FleetRow = memo(function FleetRow({ node, isLive }: { node: NodeRow; isLiv
       </Td>
       {(['cpu', 'memory', 'disk'] as const).map((vital) => (
         <Td key={vital}>
-          <span className="flex min-w-20 items-center gap-2">
+          <span className="flex min-w-18 items-center gap-2">
             <span className="w-9 shrink-0 text-right text-small whitespace-nowrap">
               {percentOrUnknown(usage[vital])}
             </span>

@@ -166,7 +166,7 @@ function CheckLine({ item, incidents }: LineProps) {
     <AttentionLine href={`/checks/${item.check}?node=${item.nodeId}`} title={item.text}>
       <span className="max-w-full truncate font-medium">{item.check}</span>
       <span className="max-w-full truncate text-small text-ink-3">
-        {item.nodes === 1 ? item.nodeName : `on ${formatPlural(item.nodes, 'node')}`}
+        {item.nodes === 1 ? item.nodeName : `${formatPlural(item.nodes, 'node')} not OK`}
         {item.sinceMs !== null && (
           <>
             {' · '}

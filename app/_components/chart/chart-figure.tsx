@@ -159,7 +159,7 @@ const Figure = memo(function Figure(props: FigureProps) {
           />
           {range !== undefined && !isEmpty && <ChartMenu {...{ spec, range, rows, span }} />}
         </span>
-        <p className="sr-only">{summary}</p>
+        {range !== undefined && <p className="sr-only">{summary}</p>}
       </figcaption>
       <div className="relative">
         {!asTable && (
@@ -198,7 +198,7 @@ function ChartMoment({ range, cursor, isFromNode }: ChartMomentProps) {
   const { firstMs, stepMs } = range;
   const text =
     cursor === undefined
-      ? `per ${step(stepMs)}${isFromNode ? ', gaps filled by the node' : ''}`
+      ? `${step(stepMs)} resolution${isFromNode ? ', gaps filled by the node' : ''}`
       : formatExact(firstMs + cursor * stepMs);
   return <span className="min-w-0 truncate text-small text-ink-3">{text}</span>;
 }

@@ -1,7 +1,7 @@
 'use client';
 import Link from 'next/link';
 import { usePathname } from 'next/navigation';
-import { useEffect, useRef } from 'react';
+import { useActiveTab } from '@/app/_lib/use-active-tab';
 
 export interface PageTab {
   readonly href: string;
@@ -20,21 +20,16 @@ interface PageTabsProps {
 export function PageTabs({ label, tabs, openHref }: PageTabsProps) {
   const path = usePathname();
   const open = openHref ?? path;
-  const list = useRef<HTMLUListElement>(null);
-
-  // Tabs overflow on phones, so scroll the active one into view.
-  useEffect(() => {
-    const here = list.current?.querySelector(`a[href="${open}"]`);
-    here?.scrollIntoView({ block: 'nearest', inline: 'center' });
-  }, [open]);
+  const container = useActiveTab(open);
 
   return (
     <nav
+      ref={container}
       aria-label={label}
       className="-mx-4 -mt-2 overflow-x-auto border-b border-line px-4 sm:-mx-6 sm:px-6"
     >
       {/* Full content width, so that padding also follows the last tab. */}
-      <ul ref={list} className="flex w-max gap-5">
+      <ul className="flex w-max gap-5">
         {tabs.map((tab) => (
           <li key={tab.href}>
             <Link

@@ -45,6 +45,10 @@ export function StatusPageDialog({ first, monitors, onClose }: StatusPageDialogP
     ...first.components,
   ];
   const choices = [...new Map(offers.map((offer) => [keyOf(offer), offer])).values()];
+  const nameOf = ({ kind, id }: Component): string =>
+    kind === 'role'
+      ? `Role ${id}`
+      : (monitors.find(({ name }) => name === id)?.title ?? `${id} (removed)`);
   const setComponents = (next: Component[]) => setSettings({ ...settings, components: next });
 
   function submit(event: FormEvent): void {
@@ -80,7 +84,7 @@ export function StatusPageDialog({ first, monitors, onClose }: StatusPageDialogP
                 className="grid items-start gap-x-3 [overflow-wrap:anywhere] sm:grid-cols-2"
               >
                 <CheckField
-                  label={choice.kind === 'role' ? `Role ${choice.id}` : choice.id}
+                  label={nameOf(choice)}
                   checked={chosen !== undefined}
                   onChange={(isOn) =>
                     setComponents(
@@ -90,7 +94,8 @@ export function StatusPageDialog({ first, monitors, onClose }: StatusPageDialogP
                 />
                 {chosen !== undefined && (
                   <Input
-                    aria-label={`Public name of ${choice.id}`}
+                    aria-label={`Public name of ${nameOf(choice)}`}
+                    placeholder="Public name"
                     required
                     maxLength={120}
                     value={chosen.label}

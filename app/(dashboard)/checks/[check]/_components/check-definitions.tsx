@@ -37,7 +37,9 @@ function Definition({ definition: { card, nodes }, isOnly }: DefinitionProps) {
     <section className="border-line px-4 py-3 not-first:border-t">
       <p className="mb-2 flex flex-wrap items-center gap-2 text-small text-ink-3">
         <Badge title="Pack that defines this check">{card.pack}</Badge>
-        <Badge title="core < global < zone < local">level {card.level}</Badge>
+        <Badge title="Pack levels, each overriding the previous: core (built in), global, zone, local">
+          pack level: {card.level}
+        </Badge>
         {!isOnly && <span>{formatPlural(nodes, 'node')}</span>}
         <code className="font-mono [overflow-wrap:anywhere]">{card.path}</code>
       </p>

@@ -2,6 +2,7 @@
 import Link from 'next/link';
 import { usePathname, useSearchParams } from 'next/navigation';
 import { cx } from '@/app/_lib/cx';
+import { useActiveTab } from '@/app/_lib/use-active-tab';
 
 const TABS = [
   { path: '', label: 'Summary' },
@@ -23,8 +24,10 @@ const TABS = [
 export function NodeTabs({ nodeId }: { nodeId: string }) {
   const path = usePathname();
   const kept = keptParams(useSearchParams());
+  const container = useActiveTab(path);
   return (
     <nav
+      ref={container}
       aria-label="Node sections"
       className="-mx-4 flex gap-1 overflow-x-auto border-b border-line px-4 sm:-mx-6 sm:px-6"
     >

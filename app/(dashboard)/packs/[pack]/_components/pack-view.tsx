@@ -161,7 +161,9 @@ function PackVariants({ forms }: { readonly forms: readonly PackForm[] }) {
             </p>
             {card.directories.map(({ level, path }) => (
               <p key={path} className="flex items-baseline gap-2 text-small text-ink-2">
-                <Badge>{level}</Badge>
+                <span className="shrink-0">
+                  <Badge>{level}</Badge>
+                </span>
                 <code className="min-w-0 font-mono [overflow-wrap:anywhere]">{path}</code>
               </p>
             ))}
