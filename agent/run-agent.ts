@@ -112,7 +112,7 @@ async function live(
     clock: systemClock,
     log: log.part('packs'),
     places: packLocations(config),
-    judges: packValidators,
+    validators: packValidators,
     isCoreBundled: sources.settings.some(
       ({ parameter, source }) => parameter === 'packs' && source === 'default',
     ),

@@ -105,9 +105,11 @@ function textOf(path) {
     return undefined;
   }
   const lines = text.split('\n').filter((line) => isWelcome(line));
-  const told = fiction.tell(path, lines.slice(0, FILE_LINES_MAX).join('\n'));
+  const anonymized = fiction.anonymize(path, lines.slice(0, FILE_LINES_MAX).join('\n'));
   const kept =
-    told.length <= FILE_BYTES_MAX ? told : told.slice(0, told.lastIndexOf('\n', FILE_BYTES_MAX));
+    anonymized.length <= FILE_BYTES_MAX
+      ? anonymized
+      : anonymized.slice(0, anonymized.lastIndexOf('\n', FILE_BYTES_MAX));
   return kept === '' || kept.endsWith('\n') || !text.endsWith('\n') ? kept : `${kept}\n`;
 }
 

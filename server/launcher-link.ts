@@ -39,7 +39,7 @@ export interface LauncherRequests {
   /** Creates missing zones and enables gossip in all of them. */
   addZones(zones: readonly ZoneEdit[]): Promise<void>;
   /** Shows the demo notice and its status on every page. */
-  demonstrate(told: Demonstration): void;
+  demonstrate(state: Demonstration): void;
 }
 
 const request = z.discriminatedUnion('kind', [
@@ -62,7 +62,7 @@ export function createLauncherLink() {
   const send = process.send?.bind(process);
 
   return {
-    tell(message: LauncherMessage): void {
+    send(message: LauncherMessage): void {
       if (send !== undefined) send(message);
       else print(message);
     },

@@ -51,8 +51,8 @@ async function main(): Promise<void> {
     log,
     version: VERSION,
     projectDirectory: projectDirectoryOf(dirname(fileURLToPath(import.meta.url))),
-    onListening: (url) => launcher.tell({ kind: 'listening', url }),
-    onStep: (step) => launcher.tell({ kind: 'step', step }),
+    onListening: (url) => launcher.send({ kind: 'listening', url }),
+    onStep: (step) => launcher.send({ kind: 'step', step }),
     onFatal: (error) => {
       log.error('database lost', { reason: messageOf(error) });
       void stop('database lost', EXIT_FAILED);
@@ -61,10 +61,10 @@ async function main(): Promise<void> {
   const { url, port, requests, onWish } = running;
   log.info('ready', { url, version: VERSION });
   launcher.serve(requests);
-  onWish((wish) => launcher.tell({ kind: 'wish', wish }));
+  onWish((wish) => launcher.send({ kind: 'wish', wish }));
   const setUpLink = await running.setUpLink();
   const { serverKey, agentUrl, ownCertificate } = running;
-  launcher.tell({ kind: 'ready', url, port, setUpLink, serverKey, agentUrl, ownCertificate });
+  launcher.send({ kind: 'ready', url, port, setUpLink, serverKey, agentUrl, ownCertificate });
 }
 
 function openLog({ dataDirectory, logLevel }: ServerConfig): LogOutput {
@@ -80,7 +80,7 @@ function openLog({ dataDirectory, logLevel }: ServerConfig): LogOutput {
 }
 
 main().catch((error: unknown) => {
-  createLauncherLink().tell({ kind: 'failed', message: messageOf(error) });
+  createLauncherLink().send({ kind: 'failed', message: messageOf(error) });
   if (!AppError.is(error))
     process.stderr.write(`${error instanceof Error ? error.stack : error}\n`);
   process.exit(AppError.is(error) && error.code === 'INVALID' ? EXIT_CONFIGURATION : EXIT_FAILED);

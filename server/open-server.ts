@@ -67,7 +67,7 @@ export interface OpenServer {
   /** Operations available to the launcher. */
   readonly requests: LauncherRequests;
   /** Subscribes to demo control requests. */
-  onWish(hear: (wish: DemonstrationRequest) => void): void;
+  onWish(listener: (wish: DemonstrationRequest) => void): void;
   /** Finishes pending requests, then closes the sockets and the database. */
   close(): Promise<void>;
 }
@@ -100,12 +100,12 @@ export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
     origin: url,
     connections: () => ({
       agents: listeners?.agents.sockets.clients.size ?? 0,
-      pages: listeners?.people.sockets.clients.size ?? 0,
+      pages: listeners?.userApi.sockets.clients.size ?? 0,
     }),
   });
   const opened = openListeners(deps, { services, sessions, database, pages });
   listeners = opened;
-  const { people, agents, stopWatching } = opened;
+  const { userApi, agents, stopWatching } = opened;
 
   const setUpLink = async () => {
     const code = await services.setUp.issueCode();
@@ -126,9 +126,9 @@ export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
     async close() {
       stopWatching();
       await local.close();
-      people.requestReconnect();
+      userApi.requestReconnect();
       http.server.close();
-      for (const socket of [...people.sockets.clients, ...agents.sockets.clients]) {
+      for (const socket of [...userApi.sockets.clients, ...agents.sockets.clients]) {
         socket.close(1012, 'the server is stopping');
       }
       await stop();
@@ -154,7 +154,7 @@ function launcherRequests({ nodes, zones, demonstration }: Services): LauncherRe
         await zones.switchGossip(zone.name, true, by);
       }
     },
-    demonstrate: demonstration.tell,
+    demonstrate: demonstration.update,
   };
 }
 
@@ -168,7 +168,7 @@ interface Rooms {
 /** Creates all handlers for the port. */
 function openListeners(deps: OpenServerDeps, { services, sessions, database, pages }: Rooms) {
   const { http, log, addressOf, isPrivate, clock, hosts } = deps;
-  const people = createUserApi(services, log.part('api'));
+  const userApi = createUserApi(services, log.part('api'));
   const agents = createAgentApi(sessions, log.part('agents'), {
     hasOwnCertificate: deps.tls?.().mode === 'own',
     addressOf,
@@ -178,7 +178,7 @@ function openListeners(deps: OpenServerDeps, { services, sessions, database, pag
     hosts,
     addressOf,
     isPrivate,
-    people: people.sockets,
+    userSockets: userApi.sockets,
     agents: agents.sockets,
     development: deps.development ? pages.upgrades : undefined,
     clock,
@@ -186,10 +186,10 @@ function openListeners(deps: OpenServerDeps, { services, sessions, database, pag
   });
   const install = createInstallHandler({
     files: createAgentFiles(join(deps.projectDirectory, 'dist/agent')),
-    door: () => listenerOf(deps.url, deps.tls?.()),
+    endpoint: () => listenerOf(deps.url, deps.tls?.()),
   });
-  http.serve(createHandlers({ services, database, people, pages, install }));
-  return { people, agents, stopWatching };
+  http.serve(createHandlers({ services, database, userApi, pages, install }));
+  return { userApi, agents, stopWatching };
 }
 
 /** The endpoint for agents, which pin the certificate if no CA can verify it. */

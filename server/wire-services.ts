@@ -208,9 +208,9 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     log: log.part('enrolment'),
   });
   const questionPart = openRequestModule({ ...shared, log: log.part('requests') });
-  const { door, questions } = questionPart;
+  const { endpoint, questions } = questionPart;
   const { identity } = enrolmentPart;
-  const told = await openPushedTopics({
+  const pushed = await openPushedTopics({
     ...deps,
     ...shared,
     timeline,
@@ -218,9 +218,14 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     identity,
     questions,
   });
-  const { zonePart, alerting, revisionPart } = told;
+  const { zonePart, alerting, revisionPart } = pushed;
   const ingestTools = { ...enrolmentPart, log: log.part('agents') };
-  const ingest = openIngestModule({ ...shared, ...told.doors, questions: door, ...ingestTools });
+  const ingest = openIngestModule({
+    ...shared,
+    ...pushed.doors,
+    questions: endpoint,
+    ...ingestTools,
+  });
   const scopes = scopesOf(appRouter._def.procedures);
   const accountPart = openAccessModule({ ...deps, bus, audit, timeline, scopes });
   const memberTools = { claims, questions, log: log.part('membership') };
@@ -253,7 +258,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
       clock,
       audit,
       ...accountPart.services,
-      ...told.services,
+      ...pushed.services,
       ...enrolmentPart.services,
       ...backupPart.services,
       ...monitorPart.services,

@@ -29,15 +29,15 @@ export class Reactions {
     });
     this.handlers.use(deps.packs.handlers);
     this.alerts = createFallbackAlerting(deps, sources);
-    cluster.onChange((change) => this.handlers.tell({ on: 'node', change }));
+    cluster.onChange((change) => this.handlers.dispatch({ on: 'node', change }));
     const flaps = new FlapFilter();
     bus.on('checkChanged', (check, changes) => {
       const before = flaps.before(check, changes);
-      if (check.applies) this.handlers.tell({ on: 'check', check, before });
+      if (check.applies) this.handlers.dispatch({ on: 'check', check, before });
     });
-    bus.on('groupChanged', (change) => this.handlers.tell({ on: 'group', change }));
+    bus.on('groupChanged', (change) => this.handlers.dispatch({ on: 'group', change }));
     bus.on('complianceChanged', (rules, before) =>
-      this.handlers.tell({ on: 'compliance', rules, before }),
+      this.handlers.dispatch({ on: 'compliance', rules, before }),
     );
   }
 

@@ -47,8 +47,8 @@ export async function auditLocally(directory: string, given: Given): Promise<Aud
     ];
     const { functions, faults } = await loadFunctions(places);
     const added = functions.map((each) => each.function);
-    const judges = packValidators(createLanguage(added));
-    const tree = loadPackTree({ places, memory: new LastGoodCache(), judges });
+    const validators = packValidators(createLanguage(added));
+    const tree = loadPackTree({ places, memory: new LastGoodCache(), validators });
     const own = (path: string) => path.startsWith(place.path);
     const shown = (text: string) => text.replaceAll(place.path, place.shown);
     const wrong = [...faults, ...tree.faults].filter(({ path }) => own(path));

@@ -39,7 +39,7 @@ export function createOutput(
   const paint = (code: Paint, text: string) =>
     colors ? `\u001b[${CODES[code]}m${text}\u001b[0m` : text;
   const progress = progressLine(stderr);
-  const say = (text: string) => {
+  const print = (text: string) => {
     progress.clear();
     stdout.write(text);
   };
@@ -48,11 +48,11 @@ export function createOutput(
     width: stdout.isTTY === true ? stdout.columns : Number.POSITIVE_INFINITY,
     isTerminal: stdout.isTTY === true,
     write: (text) => void stdout.write(text),
-    line: (text = '') => say(`${terminalText(text)}\n`),
-    json: (value) => say(`${terminalJson(value)}\n`),
+    line: (text = '') => print(`${terminalText(text)}\n`),
+    json: (value) => print(`${terminalJson(value)}\n`),
     async table(table) {
       const { renderTable } = await import('./format/table');
-      say(renderTable(table, output));
+      print(renderTable(table, output));
     },
     progress: progress.show,
     error(sentence) {

@@ -64,7 +64,7 @@ export async function readPacks(
   const tree = loadPackTree({
     places,
     memory: new LastGoodCache(),
-    judges: packValidators(language),
+    validators: packValidators(language),
   });
   return { tree: { ...tree, faults: [...faults, ...tree.faults] }, places, added, language };
 }

@@ -9,7 +9,7 @@ export interface SilenceTimes {
   readonly recurrence: SilenceEdit['recurrence'];
 }
 
-interface SaidTimes {
+interface TimeOptions {
   /** `2027-01-03 22:00` */
   readonly from: string | undefined;
   /** `weekly`, or a rule of RFC 5545. */
@@ -24,17 +24,17 @@ const MOMENT = /^(\d{4}-\d{2}-\d{2})[ T](\d{2}:\d{2})$/;
  * A silence's start and recurrence. The server validates the recurrence rule.
  * @throws {UsageError} for an invalid time; {AppError} INVALID for an unknown time zone
  */
-export function silenceTimes({ from, repeat, timeZone }: SaidTimes): SilenceTimes {
+export function silenceTimes({ from, repeat, timeZone }: TimeOptions): SilenceTimes {
   const usual: Readonly<Record<string, string>> = RECURRENCE_PRESETS;
   const rule = repeat === undefined ? undefined : (usual[repeat.toLowerCase()] ?? repeat);
   return {
-    startsMs: from === undefined ? undefined : momentSaid(from, timeZone, rule !== undefined),
+    startsMs: from === undefined ? undefined : parseMoment(from, timeZone, rule !== undefined),
     recurrence: rule === undefined ? null : { rule, timeZone },
   };
 }
 
-function momentSaid(said: string, timeZone: string, comesAgain: boolean): number {
-  const [, day, time] = MOMENT.exec(said.trim()) ?? [];
+function parseMoment(text: string, timeZone: string, comesAgain: boolean): number {
+  const [, day, time] = MOMENT.exec(text.trim()) ?? [];
   const wallMs = Date.parse(`${day}T${time}Z`);
   if (Number.isNaN(wallMs)) {
     throw new UsageError(`--from: expected a date and a time such as "2027-01-03 22:00".`);

@@ -16,12 +16,12 @@ import type { ZoneCommandContext } from './install-zone-key';
  */
 export function zonesOnDisk(given: ZoneCommandContext): readonly ZoneView[] {
   const { dataDirectory, zone } = loadConfig({ ...given, flags: agentFlags(given) });
-  const told = readKnownZones(dataDirectory);
+  const known = readKnownZones(dataDirectory);
   const { places, faults } =
-    told === undefined
+    known === undefined
       ? readZoneFiles(join(dataDirectory, 'zones'))
-      : { places: told.zones, faults: [] };
+      : { places: known.zones, faults: [] };
   if (faults.length > 0) throw new AppError('INVALID', faults.join(' '));
   const keys = { zones: () => [...readKeyFiles(dataDirectory).keys()] };
-  return zoneViews({ own: zone || told?.zone || DEFAULT_ZONE, places, members: [], keys });
+  return zoneViews({ own: zone || known?.zone || DEFAULT_ZONE, places, members: [], keys });
 }

@@ -118,7 +118,7 @@ export class Cluster {
   /** Handles peer requests of a topic, also after gossip restarts. */
   serve(topic: string, handler: RpcHandler): void {
     this.#rpcHandlers.set(topic, handler);
-    this.wire?.letters.serve(topic, handler);
+    this.wire?.rpc.serve(topic, handler);
   }
 
   start(): Promise<void> {
@@ -134,7 +134,7 @@ export class Cluster {
 
   /** Broadcasts a leave, then stays silent until the next join or restart. */
   async leave(): Promise<void> {
-    await this.#sayGoodbye(this.requireGossip());
+    await this.#announceLeave(this.requireGossip());
     const reason = `This agent has left its cluster; ${COMES_BACK}`;
     await this.#then(() => this.#close({ state: 'left', reason }));
   }
@@ -216,7 +216,7 @@ export class Cluster {
     const live = this.#live;
     this.#status = { state: 'off', reason: 'Gossip is restarting.' };
     const hasMoved = live !== undefined && live.gossip.self.card.zone !== this.#zone;
-    if (hasMoved) await this.#sayGoodbye(live);
+    if (hasMoved) await this.#announceLeave(live);
     await this.#close(this.#status);
     await this.#open();
   }
@@ -240,7 +240,7 @@ export class Cluster {
     }
   }
 
-  #sayGoodbye({ gossip }: LiveMembership): Promise<void> {
+  #announceLeave({ gossip }: LiveMembership): Promise<void> {
     this.#isLeaving = true;
     return new Promise((resolve) => gossip.leave(resolve));
   }
@@ -258,7 +258,7 @@ export class Cluster {
 
   #use(wire: ClusterTransport): void {
     const { log, directory } = this.#deps;
-    for (const [topic, handler] of this.#rpcHandlers) wire.letters.serve(topic, handler);
+    for (const [topic, handler] of this.#rpcHandlers) wire.rpc.serve(topic, handler);
     this.#live = new LiveMembership({
       ...this.#deps,
       wire,
@@ -266,10 +266,10 @@ export class Cluster {
       path: join(directory, 'members.json'),
       places: () => this.#places(),
       onChange: (change) => {
-        tell(this.#changeListeners, change);
+        emit(this.#changeListeners, change);
         this.#closeIfEvicted();
       },
-      onEvent: (event) => tell(this.#eventListeners, event),
+      onEvent: (event) => emit(this.#eventListeners, event),
     });
     this.#status = { state: 'on', reason: '' };
     log.info('gossip started', { zone: this.#zone, address: wire.address, sealed: wire.isSealed });
@@ -305,6 +305,6 @@ export class Cluster {
   }
 }
 
-function tell<Told>(listeners: ReadonlySet<(told: Told) => void>, told: Told): void {
-  for (const listener of listeners) listener(told);
+function emit<Event>(listeners: ReadonlySet<(event: Event) => void>, value: Event): void {
+  for (const listener of listeners) listener(value);
 }

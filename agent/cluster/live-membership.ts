@@ -53,7 +53,7 @@ export class LiveMembership {
   readonly #store: SnapshotFile;
   readonly #search: NeighbourSearch;
   #seeds: readonly string[] = [];
-  #told: string;
+  #published: string;
   #places: string;
   #cancelFacts: Cancel | undefined;
   #cancelLook: Cancel | undefined;
@@ -69,7 +69,7 @@ export class LiveMembership {
     this.wire = wire;
     this.#store = new SnapshotFile({ path, log, zone });
     const facts = this.#facts();
-    this.#told = JSON.stringify(facts);
+    this.#published = JSON.stringify(facts);
     const places = deps.places();
     this.#places = JSON.stringify(places);
     this.gossip = new Gossip({
@@ -136,9 +136,9 @@ export class LiveMembership {
   /** Call when the zone hierarchy may have changed. */
   placesChanged(): void {
     const places = this.#deps.places();
-    const told = JSON.stringify(places);
-    if (told === this.#places) return;
-    this.#places = told;
+    const serialized = JSON.stringify(places);
+    if (serialized === this.#places) return;
+    this.#places = serialized;
     this.gossip.setPlaces(places);
   }
 
@@ -163,9 +163,9 @@ export class LiveMembership {
   #reportFacts(): void {
     if (this.#mayElect) this.#elect();
     const facts = this.#facts();
-    const told = JSON.stringify(facts);
-    if (told === this.#told) return;
-    this.#told = told;
+    const serialized = JSON.stringify(facts);
+    if (serialized === this.#published) return;
+    this.#published = serialized;
     this.gossip.setFacts(facts);
     // The new metadata may change whether it is elected.
     this.factsChanged();

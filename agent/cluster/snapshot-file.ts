@@ -144,22 +144,22 @@ function stored({ news, left, state, sinceMs }: RememberedMember): z.input<typeo
 function remembered(entry: unknown): RememberedMember | undefined {
   const { data } = storedMember.safeParse(entry);
   if (data === undefined) return undefined;
-  const news = newsOf(data.news);
-  const left = data.left === null ? null : newsOf(data.left);
-  if (news?.kind !== 'alive' || (left !== null && left?.kind !== 'left')) return undefined;
+  const broadcast = decodeBroadcast(data.news);
+  const left = data.left === null ? null : decodeBroadcast(data.left);
+  if (broadcast?.kind !== 'alive' || (left !== null && left?.kind !== 'left')) return undefined;
   const { state, sinceMs } = data;
-  return { news, state, sinceMs, left };
+  return { news: broadcast, state, sinceMs, left };
 }
 
-function textOf(news: Broadcast): string {
-  return Buffer.from(broadcastBytes(news)).toString('base64');
+function textOf(broadcast: Broadcast): string {
+  return Buffer.from(broadcastBytes(broadcast)).toString('base64');
 }
 
-function newsOf(text: string): Broadcast | undefined {
+function decodeBroadcast(text: string): Broadcast | undefined {
   return unlessMalformed(() => {
     const reader = new ByteReader(Buffer.from(text, 'base64'));
-    const news = readBroadcast(reader);
+    const broadcast = readBroadcast(reader);
     reader.end();
-    return news;
+    return broadcast;
   });
 }

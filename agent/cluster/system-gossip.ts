@@ -62,7 +62,7 @@ async function openWire(
   return {
     transport,
     tunnels,
-    letters: new SignedPeerRpc({ streams: opened.letters, keys, epoch }),
+    rpc: new SignedPeerRpc({ streams: opened.rpc, keys, epoch }),
     keys,
     epoch,
     address: socketAddressText(address),

@@ -16,7 +16,7 @@ export interface ClusterTransport {
   /** Streams of bytes between members. */
   readonly tunnels: TunnelTransport;
   /** Peer requests between agent components. */
-  readonly letters: PeerRpc;
+  readonly rpc: PeerRpc;
   /** Sets this agent's discovery response. */
   announce(self: () => Omit<DetectedMember, 'address'>): void;
   /**

@@ -49,6 +49,6 @@ export class ZonePeers {
     const { gossip, wire } = this.#cluster.requireGossip();
     const member = gossip.find(id);
     if (member === undefined) throw new AppError('UNREACHABLE', `Member ${id} not found.`);
-    return wire.letters.send(member.card, topic, body);
+    return wire.rpc.send(member.card, topic, body);
   }
 }

@@ -21,8 +21,8 @@ const RELATIONS: Record<ZoneRelation, ZoneView['relation']> = {
 export function zoneViews({ own, places, members, keys }: ZoneSources): readonly ZoneView[] {
   const tree = new ZoneTree(places);
   const withKey = new Set(keys.zones());
-  const told = places.map(({ name }) => name);
-  const names = new Set([own, ...told, ...withKey, ...members.map(({ card }) => card.zone)]);
+  const zoneNames = places.map(({ name }) => name);
+  const names = new Set([own, ...zoneNames, ...withKey, ...members.map(({ card }) => card.zone)]);
   return [...names].sort().map((name) => ({
     name,
     subZones: tree.childrenOf(name),

@@ -27,11 +27,11 @@ export interface EnforcerDeps {
    * Read before each change.
    * @throws {AppError} if the allowlist is invalid
    */
-  readonly ceiling: () => Allowlist;
+  readonly readAllowlist: () => Allowlist;
   /** Why this process's sandbox prevents an allowlisted change. */
   readonly confinement: (change: Change) => string | undefined;
   readonly budget: ChangeBudget;
-  readonly fights: RemediationLoops;
+  readonly loops: RemediationLoops;
   readonly journal: ChangeJournal;
 }
 
@@ -73,11 +73,11 @@ export class Enforcer {
 
   /** Why a change would be refused now. */
   refusal(change: Change, author: ChangeAuthor, ruleType: string | undefined): string | undefined {
-    const { pause, ceiling, confinement, budget, fights, clock } = this.#deps;
+    const { pause, readAllowlist, confinement, budget, loops, clock } = this.#deps;
     const paused = pause.reason();
     if (paused !== undefined) return paused;
     try {
-      const refusal = allowlistRefusal(ceiling(), change, ruleType) ?? confinement(change);
+      const refusal = allowlistRefusal(readAllowlist(), change, ruleType) ?? confinement(change);
       if (refusal !== undefined) return refusal;
     } catch (error) {
       if (!AppError.is(error)) throw error;
@@ -85,18 +85,18 @@ export class Enforcer {
     }
     const wallMs = clock.wallMs();
     if (ruleType === undefined) return budget.interruption(change, wallMs);
-    return fights.refusal(objectOf(change), author, wallMs) ?? budget.refusal(change, wallMs);
+    return loops.refusal(objectOf(change), author, wallMs) ?? budget.refusal(change, wallMs);
   }
 
   /** Records a compliant run and the changes that it needed. */
   ran(author: ChangeAuthor, remediated: readonly Change[]): void {
-    const { fights, clock } = this.#deps;
-    fights.ran(author, remediated.map(objectOf), clock.wallMs());
+    const { loops, clock } = this.#deps;
+    loops.ran(author, remediated.map(objectOf), clock.wallMs());
   }
 
   /** Clears detected remediation loops, so that their rules may make changes again. */
   resetLoops(): void {
-    this.#deps.fights.forget();
+    this.#deps.loops.forget();
   }
 
   /**
@@ -120,9 +120,9 @@ export class Enforcer {
    * @throws {AppError} CONFLICT if the target has changed or the change is irreversible
    */
   async revert(entry: JournalEntry): Promise<Enforced> {
-    const { pause, ceiling } = this.#deps;
+    const { pause, readAllowlist } = this.#deps;
     const change = undoOf(entry);
-    const reason = pause.reason() ?? allowlistRefusal(ceiling(), change, entry.type);
+    const reason = pause.reason() ?? allowlistRefusal(readAllowlist(), change, entry.type);
     if (reason !== undefined) return { is: 'refused', reason };
     return { is: 'made', id: await this.#carryOut(change, { rule: UNDO + entry.id }) };
   }
@@ -133,8 +133,8 @@ export class Enforcer {
    * @throws {AppError} if it fails
    */
   async repeat({ change, rule, version = '' }: JournalEntry): Promise<Enforced> {
-    const { pause, ceiling, budget, clock } = this.#deps;
-    const reason = pause.reason() ?? allowlistRefusal(ceiling(), change, undefined);
+    const { pause, readAllowlist, budget, clock } = this.#deps;
+    const reason = pause.reason() ?? allowlistRefusal(readAllowlist(), change, undefined);
     if (reason !== undefined) return { is: 'refused', reason };
     if (interruptedBy(change).length > 0) budget.record(change, clock.wallMs());
     return { is: 'made', id: await this.#carryOut(change, { rule, version }) };

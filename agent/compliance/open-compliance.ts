@@ -113,8 +113,11 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
         compile: (file, pack) => compileGenerator(file, pack, evaluator.language, nodes),
       },
       (report, events, before) => {
-        const told = events.map((event) => ({ ...event, rules: reportedGeneratorId(event.rules) }));
-        options.onRun(report, told, before);
+        const reported = events.map((event) => ({
+          ...event,
+          rules: reportedGeneratorId(event.rules),
+        }));
+        options.onRun(report, reported, before);
       },
     ),
     ...{ enforcer, machine, turn, pause, waivers },
@@ -145,11 +148,11 @@ function createEnforcer(
     }),
     run: detachedPrograms({ run, directory, isService: service === 'free' }),
     pause,
-    ceiling: () => readAllowlist(join(ownerDirectory, ALLOWLIST_FILE)),
+    readAllowlist: () => readAllowlist(join(ownerDirectory, ALLOWLIST_FILE)),
     confinement: (change) =>
       service === 'confined' ? confinementRefusal(change, root) : undefined,
     budget: new ChangeBudget({ log, directory, limits: options.limits }),
-    fights: new RemediationLoops({
+    loops: new RemediationLoops({
       log,
       directory,
       remediationsMax: options.limits?.remediationsMax,

@@ -16,7 +16,7 @@ export interface ChangeAuthor {
  * alike.
  */
 const RUNS_KEPT = 10;
-const MENDS_MAX = 3;
+const REMEDIATIONS_MAX = 3;
 const FROZEN_HOURS = 6;
 const FROZEN_MS = FROZEN_HOURS * 3_600_000;
 
@@ -51,7 +51,7 @@ export class RemediationLoops {
   readonly #runs: Map<string, State['runs'][string]>;
   readonly #loops: Map<string, Loop>;
 
-  constructor({ log, directory, remediationsMax = MENDS_MAX }: RemediationLoopsDeps) {
+  constructor({ log, directory, remediationsMax = REMEDIATIONS_MAX }: RemediationLoopsDeps) {
     this.#remediationsMax = remediationsMax;
     this.#stored = new StoredState({ log, path: join(directory, 'fights.json'), form: state });
     const { runs = {}, fights = {} } = this.#stored.read() ?? {};
@@ -94,9 +94,9 @@ export class RemediationLoops {
   /** Clears expired loops, and those in which this rule had a different desired state. */
   #resetLoops(rule: string, version: string, wallMs: number): boolean {
     const before = this.#loops.size;
-    for (const [object, fight] of this.#loops) {
-      const { [rule]: fought = version } = fight.versions;
-      if (fought !== version || !isFrozen(fight, wallMs)) this.#loops.delete(object);
+    for (const [object, loop] of this.#loops) {
+      const { [rule]: fought = version } = loop.versions;
+      if (fought !== version || !isFrozen(loop, wallMs)) this.#loops.delete(object);
     }
     return this.#loops.size < before;
   }
@@ -118,8 +118,8 @@ export class RemediationLoops {
   }
 
   #write(): void {
-    const [runs, fights] = [Object.fromEntries(this.#runs), Object.fromEntries(this.#loops)];
-    this.#stored.write({ version: 1, runs, fights });
+    const [runs, loops] = [Object.fromEntries(this.#runs), Object.fromEntries(this.#loops)];
+    this.#stored.write({ version: 1, runs, fights: loops });
   }
 }
 

@@ -9,7 +9,7 @@ export interface RunCommandDeps {
 }
 
 /** Enough program output to show the cause of a failure. */
-const SAID_LENGTH = 500;
+const OUTPUT_LENGTH_MAX = 500;
 
 /**
  * Runs a change's command.
@@ -27,7 +27,7 @@ export async function runCommand(
   const end =
     target === undefined ? await run(words, timeoutMs) : await writer.within(target, runAt);
   if (end.is === 'ended' && (okCodes === 'any' || [0, ...okCodes].includes(end.code))) return;
-  const said = end.is === 'failed' ? end.reason : end.stderr.trim() || end.stdout.trim();
+  const output = end.is === 'failed' ? end.reason : end.stderr.trim() || end.stdout.trim();
   const how = end.is === 'failed' ? 'failed' : `exited with code ${end.code}`;
-  throw new AppError('INVALID', `${words.join(' ')} ${how}: ${said.slice(-SAID_LENGTH)}`);
+  throw new AppError('INVALID', `${words.join(' ')} ${how}: ${output.slice(-OUTPUT_LENGTH_MAX)}`);
 }

@@ -192,10 +192,10 @@ export function resolveConfig(layers: readonly Settings[], defaults: ConfigDefau
 
 function resolveStore(layers: readonly Settings[]): AgentConfig['store'] {
   const { enabled, maxBytes } = DEFAULT_SETTINGS.store;
-  const said = layers.map(({ store }) => store ?? {});
+  const configured = layers.map(({ store }) => store ?? {});
   return {
-    enabled: said.find((store) => store.enabled !== undefined)?.enabled ?? enabled,
-    bytes: said.find((store) => store.maxBytes !== undefined)?.maxBytes ?? maxBytes,
+    enabled: configured.find((store) => store.enabled !== undefined)?.enabled ?? enabled,
+    bytes: configured.find((store) => store.maxBytes !== undefined)?.maxBytes ?? maxBytes,
   };
 }
 

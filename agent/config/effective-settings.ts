@@ -30,10 +30,10 @@ export function effectiveSettings(inputs: ConfigInputs): EffectiveSetting[] {
   );
   return settings.flatMap(({ parameter, help }): EffectiveSetting[] => {
     const path = parameter.split('.');
-    const said = layers.find(({ values }) => valueAt(values, path) !== undefined);
-    if (said !== undefined) {
-      const value = shownValue(config, parameter) ?? valueAt(said.values, path);
-      return [{ parameter, value, source: said.origin, place: said.placeOf(path), help }];
+    const layer = layers.find(({ values }) => valueAt(values, path) !== undefined);
+    if (layer !== undefined) {
+      const value = shownValue(config, parameter) ?? valueAt(layer.values, path);
+      return [{ parameter, value, source: layer.origin, place: layer.placeOf(path), help }];
     }
     if (path[0] === 'collectors') return [];
     const value = defaultText(config, parameter);

@@ -7,7 +7,7 @@ function token(start: string) {
   return z.string().trim().regex(form, `expected a token starting with ${start}`);
 }
 
-const people = setting('Slack user IDs, such as [U012AB3CD]', (value) => {
+const userIds = setting('Slack user IDs, such as [U012AB3CD]', (value) => {
   const ids = typeof value === 'string' ? value.split(',').map((id) => id.trim()) : value;
   if (!Array.isArray(ids) || ids.length > 1_000) return undefined;
   const isId = (id: unknown): id is string =>
@@ -25,7 +25,7 @@ export const slackSettings = z.strictObject({
   botToken: token('xoxb-')
     .optional()
     .describe('Bot token of the same app (app_mentions:read, im:history, chat:write).'),
-  people: people
+  people: userIds
     .optional()
     .describe('Slack user IDs allowed to make changes. Default: none. Anyone can query.'),
   serverToken: token('opsk_')

@@ -177,10 +177,10 @@ export class SampleTier {
     if (damagedBytes > 0) {
       this.#warn('skipping damaged samples', journal.path, { bytes: damagedBytes });
     }
-    const told = this.#options.onSeal?.();
+    const pending = this.#options.onSeal?.();
     const path = join(this.#options.directory, `${nameOf(journal.sequence)}.chunks`);
-    const file = await writeChunks(path, frames, told?.visit);
-    told?.done();
+    const file = await writeChunks(path, frames, pending?.visit);
+    pending?.done();
     if (file === undefined) return;
     const { sequence } = journal;
     const known = this.#sealed.findIndex((sealed) => sealed.sequence === sequence);

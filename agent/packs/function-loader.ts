@@ -67,18 +67,19 @@ export async function loadFunctions(
     const last = before.find(({ path }) => path === file.entry.path);
     const loaded = await load(file, last);
     const { pack, level, entry } = file;
-    const tell = (message: string) => faults.push({ pack, level, path: entry.path, message });
+    const reportError = (message: string) =>
+      faults.push({ pack, level, path: entry.path, message });
     if (typeof loaded === 'string') {
       const goesOn = last === undefined ? '' : ' The previous version stays active.';
-      tell(`${entry.path}:1:1: ${loaded}.${goesOn}`);
+      reportError(`${entry.path}:1:1: ${loaded}.${goesOn}`);
       if (last !== undefined) functions.set(last.function.name, last);
       continue;
     }
-    const twin = functions.get(loaded.function.name);
-    if (twin === undefined) functions.set(loaded.function.name, loaded);
+    const duplicate = functions.get(loaded.function.name);
+    if (duplicate === undefined) functions.set(loaded.function.name, loaded);
     else {
-      tell(
-        `${entry.path}:1:1: the packs ${twin.pack} and ${pack} both have a function ${loaded.function.name}; using the one from ${twin.pack}.`,
+      reportError(
+        `${entry.path}:1:1: the packs ${duplicate.pack} and ${pack} both have a function ${loaded.function.name}; using the one from ${duplicate.pack}.`,
       );
     }
   }

@@ -16,7 +16,7 @@ import { didYouMean } from './schema-error';
 
 interface Laying {
   readonly memory: LastGoodCache;
-  readonly judges: PackFileValidators;
+  readonly validators: PackFileValidators;
   /** Collects errors. */
   readonly faults: PackError[];
 }
@@ -87,7 +87,7 @@ function layKind(
   kind: PackFileKind,
   pack: string,
   files: readonly FileAt[],
-  { memory, judges, faults }: Laying,
+  { memory, validators, faults }: Laying,
 ): PackFile[] {
   const versions = new Map<string, PackFileVersion[]>();
   for (const { entry, level, isOriginal, isPushed, role } of files) {
@@ -99,7 +99,7 @@ function layKind(
       level,
       isOriginal,
       isPushed,
-      judge: judges[kind],
+      validator: validators[kind],
     };
     const { read, faults: wrong } = readPackFile(entry, memory, around);
     faults.push(...wrong.map((message) => ({ pack, level, path: entry.path, message })));

@@ -27,7 +27,7 @@ export function overlayParameters(
   memory: LastGoodCache,
 ): { readonly parameters: PackParameter[]; readonly faults: PackError[] } {
   const definitions = new Map<string, ParameterDefinition>();
-  const said = new Map<string, LevelEntry[]>();
+  const declared = new Map<string, LevelEntry[]>();
   const faults: PackError[] = [];
   for (const { level, entry, isOriginal, isPushed } of files) {
     const { read = [], faults: wrong } = readLastGood(entry, memory, (text) => {
@@ -41,10 +41,10 @@ export function overlayParameters(
     faults.push(...wrong.map((message) => ({ pack, level, path: entry.path, message })));
     for (const each of read) {
       definitions.set(each.name, each.definition);
-      said.set(each.name, [{ ...each, level }, ...(said.get(each.name) ?? [])]);
+      declared.set(each.name, [{ ...each, level }, ...(declared.get(each.name) ?? [])]);
     }
   }
-  const parameters = [...said.values()].flatMap(parameterOf).sort(byName);
+  const parameters = [...declared.values()].flatMap(parameterOf).sort(byName);
   return { parameters, faults };
 }
 

@@ -12,21 +12,21 @@ export interface PackLoaderDeps {
   /** Lowest precedence first. The first must exist. */
   readonly places: readonly PackLocation[];
   readonly memory: LastGoodCache;
-  readonly judges: PackFileValidators;
+  readonly validators: PackFileValidators;
 }
 
 /**
  * Reads all packs and merges their levels. Broken files are reported and do not affect others.
  * @throws {AppError} INVALID if the core pack directory is unreadable
  */
-export function loadPackTree({ places, memory, judges }: PackLoaderDeps): PackTree {
+export function loadPackTree({ places, memory, validators }: PackLoaderDeps): PackTree {
   const faults: PackError[] = [];
   const parts = places.flatMap((place) => partsAt(place, memory, faults));
   const packs: Pack[] = [];
   const lost: LostPack[] = [];
   for (const [name, own] of partsByPack(parts)) {
     for (const part of own) faults.push(...faultsOf(name, part));
-    const pack = overlayPack(name, own, { memory, judges, faults });
+    const pack = overlayPack(name, own, { memory, validators, faults });
     if (pack !== undefined) packs.push(pack);
     else lost.push(lostPack(name, own, packNames(parts), faults));
   }

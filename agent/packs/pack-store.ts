@@ -26,7 +26,7 @@ export interface PackStoreDeps {
   readonly log: Log;
   /** Lowest precedence first. */
   readonly places: readonly PackLocation[];
-  readonly judges: MakeValidators;
+  readonly validators: MakeValidators;
   /** The core packs are part of the installation, so they rarely change and are scanned less often. */
   readonly isCoreBundled?: boolean;
 }
@@ -55,7 +55,7 @@ const BUNDLED_SCAN_INTERVAL_MS = 300_000;
 export class PackStore {
   readonly #deps: PackStoreDeps;
   readonly #memory = new LastGoodCache();
-  readonly #faultsTold = new Set<string>();
+  readonly #reportedErrors = new Set<string>();
   #packs: Packs | undefined;
   /** Per location, as of the last load. */
   #fingerprints: readonly string[] = [];
@@ -113,26 +113,26 @@ export class PackStore {
 
   /** Validates a location's files as if it had the highest precedence in its level. */
   validateLocation(added: PackLocation): readonly string[] {
-    const { places: present, judges } = this.#deps;
+    const { places: present, validators } = this.#deps;
     const at = present.findLastIndex(({ level }) => level === added.level) + 1;
     const places = present.toSpliced(at, 0, added);
     const language = createLanguage((this.#packs?.functions ?? []).map((each) => each.function));
-    return loadPackTree({ places, memory: new LastGoodCache(), judges: judges(language) })
+    return loadPackTree({ places, memory: new LastGoodCache(), validators: validators(language) })
       .faults.filter(({ path }) => path.startsWith(added.path))
       .map(({ message }) => message.replaceAll(`${added.path}/`, ''));
   }
 
   /** All packs as they would be with that revision. */
   draft(level: PackLevel, revision: string): Draft {
-    const { judges } = this.#deps;
+    const { validators: makeValidators } = this.#deps;
     const path = join(revision, REVISION_PACKS);
     const places = this.#deps.places.map((place) =>
       place.level === level && place.isPushed ? { ...place, path } : place,
     );
     const functions = this.#packs?.functions ?? [];
     const language = createLanguage(functions.map((each) => each.function));
-    const { templates = () => [], ...validators } = judges(language);
-    const tree = loadPackTree({ places, memory: new LastGoodCache(), judges: validators });
+    const { templates = () => [], ...validators } = makeValidators(language);
+    const tree = loadPackTree({ places, memory: new LastGoodCache(), validators });
     const present = new Set(templates(this.#packs?.tree ?? { packs: [] }));
     const faults = [
       ...tree.faults.filter((fault) => fault.path.startsWith(path)).map(({ message }) => message),
@@ -161,11 +161,11 @@ export class PackStore {
   }
 
   async #loadOnce(): Promise<Packs> {
-    const { places, judges } = this.#deps;
+    const { places, validators } = this.#deps;
     this.#fingerprints = places.map(fingerprintOf);
     const { functions, faults } = await loadFunctions(places, this.#packs?.functions);
     const language = createLanguage(functions.map((each) => each.function));
-    const read = loadPackTree({ places, memory: this.#memory, judges: judges(language) });
+    const read = loadPackTree({ places, memory: this.#memory, validators: validators(language) });
     const tree = { ...read, faults: [...faults, ...read.faults] };
     const collectors = await loadCollectors(tree, this.#packs?.collectors);
     const handlers = await loadHandlers(tree, this.#packs?.handlers);
@@ -184,10 +184,10 @@ export class PackStore {
       ),
     ];
     for (const fault of faults) {
-      if (!this.#faultsTold.has(fault)) this.#deps.log.warn('invalid pack', { reason: fault });
+      if (!this.#reportedErrors.has(fault)) this.#deps.log.warn('invalid pack', { reason: fault });
     }
-    this.#faultsTold.clear();
-    for (const fault of faults) this.#faultsTold.add(fault);
+    this.#reportedErrors.clear();
+    for (const fault of faults) this.#reportedErrors.add(fault);
   }
 
   #lookLater(): void {

@@ -22,7 +22,7 @@ export interface PackFileContext {
   readonly level: PackLevel;
   readonly isOriginal: boolean;
   readonly isPushed: boolean;
-  readonly judge: PackFileValidator | undefined;
+  readonly validator: PackFileValidator | undefined;
 }
 
 /** The root keys of definitions in the original's format. */
@@ -48,7 +48,7 @@ export function readPackFile(
     unknownKeys ??= unknownOriginalKeys(version);
     const fault = version.isSwitch
       ? undefined
-      : (pushedFault(version, around) ?? around.judge?.({ ...version, hides: [] }));
+      : (pushedFault(version, around) ?? around.validator?.({ ...version, hides: [] }));
     return fault === undefined
       ? { read: version, faults: [] }
       : { read: undefined, faults: [fault] };

@@ -53,8 +53,8 @@ export function readParameters(yaml: YamlText, around: ParametersContext): Param
   }
   const entries: ParameterEntry[] = [];
   const faults: string[] = [];
-  for (const [name, said] of Object.entries(value)) {
-    const read = readParameter(name, said, yaml, around);
+  for (const [name, raw] of Object.entries(value)) {
+    const read = readParameter(name, raw, yaml, around);
     if (typeof read === 'string') faults.push(read);
     else entries.push(read);
   }
@@ -63,7 +63,7 @@ export function readParameters(yaml: YamlText, around: ParametersContext): Param
 
 function readParameter(
   name: string,
-  said: unknown,
+  raw: unknown,
   yaml: YamlText,
   around: ParametersContext,
 ): ParameterEntry | string {
@@ -71,38 +71,38 @@ function readParameter(
   if (!PARAMETER_NAME_FORM.test(name)) {
     return `${place}: ${shown(name)} is not a valid parameter name; expected letters, digits, _ and -.`;
   }
-  if (isMap(said)) return readDefinition(name, said, yaml);
-  const definition = around.known.get(name) ?? inferred(name, said, yaml, around);
-  if (definition === undefined) return `${place}: ${unknownParameter(name, said, around)}`;
-  const value = coerceParameter(definition, said);
+  if (isMap(raw)) return readDefinition(name, raw, yaml);
+  const definition = around.known.get(name) ?? inferred(name, raw, yaml, around);
+  if (definition === undefined) return `${place}: ${unknownParameter(name, raw, around)}`;
+  const value = coerceParameter(definition, raw);
   const misfit = parameterMismatch(definition, value);
   if (misfit !== undefined)
-    return `${place}: ${name}: expected ${misfit}, found ${foundIn(definition, said)}.`;
+    return `${place}: ${name}: expected ${misfit}, found ${foundIn(definition, raw)}.`;
   return { name, definition, value: value as ParameterValue, place };
 }
 
-function readDefinition(name: string, said: object, yaml: YamlText): ParameterEntry | string {
-  const fault = schemaError(parameterDefinition, said, (keys) => yaml.at([name, ...keys]), name);
+function readDefinition(name: string, raw: object, yaml: YamlText): ParameterEntry | string {
+  const fault = schemaError(parameterDefinition, raw, (keys) => yaml.at([name, ...keys]), name);
   if (fault !== undefined) return fault;
-  const definition = parameterDefinition.parse(said);
+  const definition = parameterDefinition.parse(raw);
   const misfit = parameterMismatch(definition, definition.default);
   if (misfit === undefined) {
     return { name, definition, value: definition.default, place: yaml.at([name, 'default']) };
   }
-  return `${yaml.at([name, 'default'])}: ${name}.default: expected ${misfit}, found ${foundIn(definition, said)}.`;
+  return `${yaml.at([name, 'default'])}: ${name}.default: expected ${misfit}, found ${foundIn(definition, raw)}.`;
 }
 
-function inferred(name: string, said: unknown, yaml: YamlText, { isOriginal }: ParametersContext) {
-  return isOriginal ? definitionOf(said, yaml.commentAbove(name)) : undefined;
+function inferred(name: string, raw: unknown, yaml: YamlText, { isOriginal }: ParametersContext) {
+  return isOriginal ? definitionOf(raw, yaml.commentAbove(name)) : undefined;
 }
 
 function unknownParameter(
   name: string,
-  said: unknown,
+  raw: unknown,
   { pack, known, isOriginal }: ParametersContext,
 ) {
   if (isOriginal)
-    return `${name}: expected a number, a string, true or false, or a list of strings, found ${shown(said)}.`;
+    return `${name}: expected a number, a string, true or false, or a list of strings, found ${shown(raw)}.`;
   if (known.size === 0) {
     return `${name}: the pack ${pack} defines no parameters; a definition is { type, default, help }.`;
   }
@@ -110,10 +110,10 @@ function unknownParameter(
 }
 
 /** Secrets never appear in messages. */
-function foundIn({ secret }: ParameterDefinition, said: unknown): string {
+function foundIn({ secret }: ParameterDefinition, raw: unknown): string {
   return secret === true
     ? 'something else'
-    : shown(isMap(said) && 'default' in said ? said.default : said);
+    : shown(isMap(raw) && 'default' in raw ? raw.default : raw);
 }
 
 function isMap(value: unknown): value is object {

@@ -9,11 +9,11 @@ export interface AlertFollower {
   /** Notifications that the server may lack, if any. */
   readonly unreported: SavedAlerts | undefined;
   /** Records that the server has received these notifications. */
-  reported(told: SavedAlerts): void;
+  reported(saved: SavedAlerts): void;
   /** Calls the listener when there are unreported notifications. */
-  onUnreported(tell: () => void): Cancel;
-  /** @param said the unvalidated configuration */
-  take(said: unknown): void;
+  onUnreported(listener: () => void): Cancel;
+  /** @param payload the unvalidated configuration */
+  take(payload: unknown): void;
 }
 
 interface FollowAlerts {
@@ -28,11 +28,11 @@ interface FollowAlerts {
 export async function followAlerts(link: ServerLink, { alerts, log }: FollowAlerts): Promise<void> {
   if (alerts === undefined) return;
   const report = async () => {
-    const told = alerts.unreported;
-    if (told === undefined) return;
+    const saved = alerts.unreported;
+    if (saved === undefined) return;
     try {
-      await link.alertsTold(told);
-      alerts.reported(told);
+      await link.alertsTold(saved);
+      alerts.reported(saved);
     } catch (error) {
       log.warn('failed to upload the notification log', { reason: messageOf(error) });
     }
@@ -40,5 +40,5 @@ export async function followAlerts(link: ServerLink, { alerts, log }: FollowAler
   if (alerts.unreported !== undefined) await report();
   const cancel = alerts.onUnreported(() => void report());
   void link.ended.then(cancel);
-  link.alerts((said) => alerts.take(said));
+  link.alerts((payload) => alerts.take(payload));
 }

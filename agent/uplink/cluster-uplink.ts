@@ -49,7 +49,7 @@ export class ClusterUplink {
       dataDirectory,
       log: log.part('zones'),
       self: () => this.#self(),
-      onChange: (known, keyZones) => this.#told(known, keyZones),
+      onChange: (known, keyZones) => this.#applyZones(known, keyZones),
     });
     this.#endpoint = new TunnelEndpoint({
       clock,
@@ -63,7 +63,7 @@ export class ClusterUplink {
   /** Call before the cluster starts, so that it uses the last assigned zone. */
   start(): void {
     const { cluster, uplink } = this.#deps;
-    if (this.#store.known !== undefined) this.#told(this.#store.known, []);
+    if (this.#store.known !== undefined) this.#applyZones(this.#store.known, []);
     uplink.follow({ zones: this.#store });
     uplink.onKeyChanged(() => cluster.identityChanged());
     cluster.setPlaces(() => this.#store.known?.zones ?? this.#zonesOfFiles());
@@ -91,7 +91,7 @@ export class ClusterUplink {
     return this.#endpoint.counts();
   }
 
-  #told({ zone, peers }: KnownZones, keyZones: readonly string[]): void {
+  #applyZones({ zone, peers }: KnownZones, keyZones: readonly string[]): void {
     const { cluster } = this.#deps;
     cluster.setServerZone(zone);
     cluster.placesChanged();

@@ -2,7 +2,7 @@ import { AppError } from '@/common/base/errors';
 import type { ConfigTopic, ConfigTopics } from '@/common/protocol/pushed-config';
 import type { Connection } from './connection';
 
-type OnOrder = (said: unknown) => void;
+type OnOrder = (payload: unknown) => void;
 
 /** Follows pushed configuration. Topics requested in one tick share a subscription. */
 export class ConfigFeed {
@@ -34,9 +34,9 @@ export class ConfigFeed {
   }
 
   #take(order: unknown): void {
-    const [topic, said] = Array.isArray(order) ? order : [];
+    const [topic, payload] = Array.isArray(order) ? order : [];
     const onOrder = this.#followers.get(topic);
-    if (onOrder !== undefined) onOrder(said);
+    if (onOrder !== undefined) onOrder(payload);
     else
       this.#connection.end(new AppError('UNREACHABLE', 'Invalid configuration from the server.'));
   }

@@ -79,7 +79,7 @@ export class Connection {
   }
 
   /** A subscription and its connection end together. */
-  following(onData: (said: unknown) => void) {
+  following(onData: (payload: unknown) => void) {
     return {
       onData,
       onError: (error: unknown) => this.end(asAppError(error)),

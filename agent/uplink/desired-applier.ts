@@ -38,10 +38,10 @@ export class DesiredApplier {
   /**
    * Accepts even a lower revision: updates arrive in order, and a reinstalled server restarts its
    * count.
-   * @param said the unvalidated state
+   * @param payload the unvalidated state
    */
-  take(said: unknown): void {
-    const parsed = desiredState.safeParse(said);
+  take(payload: unknown): void {
+    const parsed = desiredState.safeParse(payload);
     if (!parsed.success) {
       this.#log.error('invalid desired state', { reason: parsed.error.message });
       return;

@@ -9,10 +9,10 @@ export interface EnforcementFollower {
   /** The current kill switch state. */
   readonly held: SignedSwitch | null;
   /**
-   * @param said the unvalidated configuration
+   * @param payload the unvalidated configuration
    * @param clockSkewMs the local wall clock minus the server's
    */
-  take(said: unknown, clockSkewMs: number): void;
+  take(payload: unknown, clockSkewMs: number): void;
   /** Calls the listener when the switch or waivers change, from any source. */
   onChange(listener: () => void): Cancel;
 }
@@ -44,8 +44,8 @@ export function followEnforcement(
     });
   };
   void link.ended.then(follower.onChange(confirm));
-  link.enforcement((said) => {
-    follower.take(said, clockSkewMs);
+  link.enforcement((payload) => {
+    follower.take(payload, clockSkewMs);
     confirm();
   });
 }

@@ -87,8 +87,8 @@ export async function performHandshake(
 
 /** @throws UNREACHABLE if there is another key to try, otherwise the server's error */
 function turnToFormerKey(error: unknown, { credentials, log }: HandshakeOptions): never {
-  const isStranger = AppError.is(error) && error.code === 'UNAUTHENTICATED';
-  if (!isStranger || !credentials.turnToFormerKey()) throw error;
+  const isUnknown = AppError.is(error) && error.code === 'UNAUTHENTICATED';
+  if (!isUnknown || !credentials.turnToFormerKey()) throw error;
   log.warn('key unknown to the server, trying the previous key', { reason: error.message });
   throw new AppError(
     'UNREACHABLE',
@@ -123,12 +123,12 @@ async function changeKey(
   const next = isAsked ? credentials.makeNextKey() : credentials.nextKey();
   if (next === undefined) return;
   const { identity } = credentials;
-  const said = agentKeyTranscript(nonces, identity.publicKey, next.publicKey);
+  const transcript = agentKeyTranscript(nonces, identity.publicKey, next.publicKey);
   try {
     await link.changeKey({
       publicKey: next.publicKey,
-      oldSignature: identity.sign(said),
-      newSignature: next.sign(said),
+      oldSignature: identity.sign(transcript),
+      newSignature: next.sign(transcript),
     });
   } catch (error) {
     if (!AppError.is(error) || error.code !== 'INVALID') throw error;

@@ -14,10 +14,10 @@ export interface PackServer {
 
 /** Receives server-managed packs. */
 export interface PackFollower {
-  /** @param said the unvalidated deployments */
-  take(said: unknown, server: PackServer): void;
+  /** @param payload the unvalidated deployments */
+  take(payload: unknown, server: PackServer): void;
   /** Calls the listener when a deployment is applied or rejected. */
-  onTaken(tell: (taken: PacksApplied) => void): Cancel;
+  onTaken(listener: (taken: PacksApplied) => void): Cancel;
 }
 
 interface FollowPacks {
@@ -47,5 +47,5 @@ export function followPacks(
     nowMs: () => clock.nowMs() + aheadMs,
     texts: (hashes) => link.packTexts(hashes),
   };
-  link.packs((said) => packs.take(said, server));
+  link.packs((payload) => packs.take(payload, server));
 }

@@ -45,13 +45,15 @@ export function serverErrorOf(error: unknown): ServerError | undefined {
 /** Converts to an `AppError`. Internal server errors are retryable. */
 export function asAppError(error: unknown): AppError {
   if (AppError.is(error)) return error;
-  const said = serverErrorOf(error);
-  if (said === undefined) {
+  const response = serverErrorOf(error);
+  if (response === undefined) {
     return new AppError('UNREACHABLE', messageOf(error), { cause: error });
   }
-  const { message, retryAfterMs } = said;
+  const { message, retryAfterMs } = response;
   if (retryAfterMs !== undefined) return tryLater(message, retryAfterMs, { cause: error });
-  return new AppError(said.code === 'FAILED' ? 'BUSY' : said.code, message, { cause: error });
+  return new AppError(response.code === 'FAILED' ? 'BUSY' : response.code, message, {
+    cause: error,
+  });
 }
 
 function codeOf({ code, appCode }: z.infer<typeof errorData>): ServerError['code'] {

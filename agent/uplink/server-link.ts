@@ -64,7 +64,7 @@ export interface ServerLink {
   /** `onOrders` receives unvalidated alert configuration until the connection ends. */
   alerts(onOrders: (orders: unknown) => void): void;
   /** Reports notifications sent while the server was offline. */
-  alertsTold(told: SavedAlerts): Promise<void>;
+  alertsTold(saved: SavedAlerts): Promise<void>;
   /** `onOrders` receives unvalidated pack deployments until the connection ends. */
   packs(onOrders: (orders: unknown) => void): void;
   /** The contents of as many of these files as the server returns at once, in order. */
@@ -112,8 +112,8 @@ export const connectServer: Connect = (url, clock, dial) => {
       await connection.call('confirmZones', () => client.confirmZones.mutate(taken));
     },
     alerts: (onOrders) => orders.follow('alerts', true, onOrders),
-    async alertsTold(told) {
-      await connection.call('alertsTold', () => client.alertsTold.mutate({ told }));
+    async alertsTold(saved) {
+      await connection.call('alertsTold', () => client.alertsTold.mutate({ told: saved }));
     },
     packs: (onOrders) => orders.follow('packs', { handsOn: true }, onOrders),
     async packTexts(hashes) {
@@ -169,10 +169,10 @@ async function sendReport(client: Client, report: Report): Promise<ReportRespons
     acknowledgementResponse.parse(await client.report.mutate(report));
     return { kind: 'taken', reason: '' };
   } catch (error) {
-    const said = serverErrorOf(error);
-    if (said?.code === 'BUSY') return { kind: 'busy', reason: said.message };
-    if (said?.code === 'FAILED') return { kind: 'failed', reason: said.message };
-    if (said?.code === 'INVALID') return { kind: 'refused', reason: said.message };
+    const response = serverErrorOf(error);
+    if (response?.code === 'BUSY') return { kind: 'busy', reason: response.message };
+    if (response?.code === 'FAILED') return { kind: 'failed', reason: response.message };
+    if (response?.code === 'INVALID') return { kind: 'refused', reason: response.message };
     throw error;
   }
 }

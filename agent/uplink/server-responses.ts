@@ -35,9 +35,9 @@ const challengeAnswer = z.object({
  * Checks the protocol version first, because older servers use another format.
  * @throws {AppError} INVALID for a protocol that is no longer supported
  */
-export function parseChallenge(said: unknown): Challenge {
-  const { protocol } = protocolAnswer.parse(said);
-  if (protocol >= PROTOCOL_MIN) return challengeAnswer.parse(said);
+export function parseChallenge(payload: unknown): Challenge {
+  const { protocol } = protocolAnswer.parse(payload);
+  if (protocol >= PROTOCOL_MIN) return challengeAnswer.parse(payload);
   throw new AppError(
     'INVALID',
     `The server uses protocol ${protocol}, this agent needs at least ${PROTOCOL_MIN}; update the server.`,

@@ -3,7 +3,7 @@ import { AppError } from '@/common/base/errors';
 
 /** The read limit for an unexpected, unauthenticated response. */
 const BYTES_MAX = 1_024;
-const LETTERS_MAX = 200;
+const LENGTH_MAX = 200;
 
 /** The error that a server or proxy returned instead of a WebSocket upgrade. */
 export async function upgradeRefusal(response: IncomingMessage): Promise<AppError> {
@@ -37,5 +37,5 @@ async function beginningOf(response: IncomingMessage): Promise<string> {
 /** Sanitises control characters that could affect a terminal or forge a log line. */
 function firstLine(text: string): string {
   const [line = ''] = text.split('\n', 1);
-  return line.replace(/\p{C}/gu, ' ').trim().slice(0, LETTERS_MAX);
+  return line.replace(/\p{C}/gu, ' ').trim().slice(0, LENGTH_MAX);
 }

@@ -125,7 +125,10 @@ class LinkedUplink implements Uplink {
       log,
     });
     this.#applier = new DesiredApplier(store, log, (revision) => {
-      this.#tell('desired-state-applied', `applied revision ${revision} of the desired state`);
+      this.#recordEvent(
+        'desired-state-applied',
+        `applied revision ${revision} of the desired state`,
+      );
     });
     this.#collector = this.#makeCollector();
     this.sink = this.#sinkOf(this.#collector);
@@ -146,9 +149,9 @@ class LinkedUplink implements Uplink {
           clock,
           random,
           log,
-          onDesired: (said) => this.#applier.take(said),
+          onDesired: (payload) => this.#applier.take(payload),
           onDrained: () => this.#reportLoss(),
-          onMissing: (reports) => this.#tell('samples-lost', describeMissing(reports)),
+          onMissing: (reports) => this.#recordEvent('samples-lost', describeMissing(reports)),
           onForgotten: () => this.#reportAll(),
           ...this.#followers,
           onQuestion: (asked) => this.#answer(asked),
@@ -277,13 +280,13 @@ class LinkedUplink implements Uplink {
   #reportLoss(): void {
     const loss = this.#outbox.unreportedLoss;
     if (loss === null || this.#stopping) return;
-    this.#tell('samples-lost', describeLoss(loss));
+    this.#recordEvent('samples-lost', describeLoss(loss));
     if (loss.reports > 0) this.#reportAll();
     this.#collector.close();
     this.#outbox.markLossReported();
   }
 
-  #tell(kind: AgentEvent['kind'], text: string): void {
+  #recordEvent(kind: AgentEvent['kind'], text: string): void {
     this.#collector.event({ kind, atMs: this.#options.clock.wallMs(), text });
   }
 

@@ -9,12 +9,12 @@ export interface ZoneFollower {
   /** Sent to the server at the start of each session. */
   self(): GossipSelf;
   /**
-   * @param said the unvalidated configuration
+   * @param payload the unvalidated configuration
    * @returns the applied state; undefined if it was rejected
    */
-  take(said: unknown): ZonesApplied | undefined;
+  take(payload: unknown): ZonesApplied | undefined;
   /** Calls the listener when the applied state must be reported again. */
-  onTaken(tell: (taken: ZonesApplied) => void): Cancel;
+  onTaken(listener: (taken: ZonesApplied) => void): Cancel;
 }
 
 interface FollowZones {
@@ -33,8 +33,8 @@ export function followZones(link: ServerLink, protocol: number, { zones, log }: 
   };
   const cancel = zones.onTaken(confirm);
   void link.ended.then(cancel);
-  link.zones(understoodBy(protocol, zones.self()), (said) => {
-    const taken = zones.take(said);
+  link.zones(understoodBy(protocol, zones.self()), (payload) => {
+    const taken = zones.take(payload);
     if (taken !== undefined) confirm(taken);
   });
 }

@@ -60,9 +60,9 @@ export class ZoneStore implements ZoneFollower {
     return this.#options.self();
   }
 
-  take(said: unknown): ZonesApplied | undefined {
+  take(payload: unknown): ZonesApplied | undefined {
     const { log } = this.#options;
-    const parsed = zoneConfig.safeParse(said);
+    const parsed = zoneConfig.safeParse(payload);
     if (!parsed.success) {
       // Omit the parser's messages, because the values are secret.
       const places = parsed.error.issues.map(({ path }) => path.join('.'));
@@ -83,16 +83,16 @@ export class ZoneStore implements ZoneFollower {
     return this.#taken();
   }
 
-  onTaken(tell: (taken: ZonesApplied) => void): Cancel {
-    this.#listeners.add(tell);
-    return () => this.#listeners.delete(tell);
+  onTaken(listener: (taken: ZonesApplied) => void): Cancel {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   /** Reports this agent's state if it has changed. */
   selfChanged(): void {
     if (this.#held === undefined || JSON.stringify(this.self()) === this.#reportedSelf) return;
     const taken = this.#taken();
-    for (const tell of this.#listeners) tell(taken);
+    for (const listener of this.#listeners) listener(taken);
   }
 
   #taken(): ZonesApplied {
@@ -102,11 +102,11 @@ export class ZoneStore implements ZoneFollower {
   }
 
   /** The list is written after adding keys and before removing them, so every listed key exists. */
-  #keep({ rings, ...told }: ZoneConfig): void {
+  #keep({ rings, ...config }: ZoneConfig): void {
     const changed = rings.filter((ring) => this.#writeRing(ring)).map(({ zone }) => zone);
     const keyZones = rings.map(({ zone }) => zone);
     const gone = (this.#known?.keyZones ?? []).filter((zone) => !keyZones.includes(zone));
-    const known = { ...told, keyZones };
+    const known = { ...config, keyZones };
     if (changed.length === 0 && JSON.stringify(known) === JSON.stringify(this.#known)) return;
     const { dataDirectory, log, onChange } = this.#options;
     mkdirSync(join(dataDirectory, 'gossip'), { recursive: true, mode: 0o700 });

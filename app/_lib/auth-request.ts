@@ -64,8 +64,8 @@ export function authErrorMessage(
   words: Readonly<Record<string, string>>,
 ): string {
   if (answer.status === 0) return NO_RESPONSE;
-  const said = Object.hasOwn(words, answer.code) ? words[answer.code] : undefined;
-  if (said !== undefined) return said;
+  const message = Object.hasOwn(words, answer.code) ? words[answer.code] : undefined;
+  if (message !== undefined) return message;
   if (answer.message !== '') return answer.message;
   return `The server rejected the request (HTTP ${answer.status}).`;
 }

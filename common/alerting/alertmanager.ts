@@ -6,11 +6,11 @@ import { storable } from '@/common/base/text';
 const text = z.string().transform((whole) => storable(whole.slice(0, 1_024)));
 const labels = z.record(z.string(), text);
 /** A link shown to users. Anything other than a web URL is discarded. */
-const page = z.unknown().transform((said) => {
+const page = z.unknown().transform((payload) => {
   const found = z
     .url({ protocol: /^https?$/ })
     .max(2_048)
-    .safeParse(said);
+    .safeParse(payload);
   return found.success ? storable(found.data) : '';
 });
 

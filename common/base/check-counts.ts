@@ -24,8 +24,8 @@ export function rankOf(state: CheckState): number {
 
 /** @param counts indexed by rank; missing entries are zero */
 export function countsOf(counts: readonly number[]): CheckCounts {
-  const told = CHECK_STATES.map((state) => [state, counts[rankOf(state)] ?? 0]);
-  return Object.fromEntries(told) as CheckCounts;
+  const entries = CHECK_STATES.map((state) => [state, counts[rankOf(state)] ?? 0]);
+  return Object.fromEntries(entries) as CheckCounts;
 }
 
 export function sumOfCounts(

@@ -16,7 +16,7 @@ export function suspicionText(
   nameOf: NameOf,
   namesMax = NAMES_SHOWN,
 ): string {
-  const told = FAILURE_ORDER.flatMap((failure) => {
+  const parts = FAILURE_ORDER.flatMap((failure) => {
     const accusers = accusations.filter((one) => one.failure === failure);
     if (accusers.length === 0) return [];
     const names = accusers.map(({ accuser }) => nameOf(accuser));
@@ -27,7 +27,7 @@ export function suspicionText(
   const others = [...new Set(helpers)].filter((id) => !accusers.has(id)).map(nameOf);
   const asked =
     others.length === 0 ? '' : `, and indirect probes via ${listed(others, namesMax)} failed`;
-  return `${told.join('; ')}${asked}`;
+  return `${parts.join('; ')}${asked}`;
 }
 
 /** `no-answer` is last, so that indirect probers follow the members that requested them. */

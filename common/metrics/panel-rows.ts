@@ -31,8 +31,8 @@ function isMeant(wanted: PanelSeries, { metric, labels, path }: Identified): boo
 
 function labelOf(wanted: PanelSeries, { labels, metric }: Identified, isOneOfMany: boolean) {
   const fixed = 'labels' in wanted ? wanted.labels : {};
-  const said = Object.entries(labels).filter(([name]) => !(name in fixed));
-  const told = said.map(([, value]) => value).join(' ');
-  if (isOneOfMany && told !== '') return wanted.name === '' ? told : `${told} ${wanted.name}`;
-  return wanted.name || told || metric.slice(metric.indexOf('.') + 1);
+  const varying = Object.entries(labels).filter(([name]) => !(name in fixed));
+  const text = varying.map(([, value]) => value).join(' ');
+  if (isOneOfMany && text !== '') return wanted.name === '' ? text : `${text} ${wanted.name}`;
+  return wanted.name || text || metric.slice(metric.indexOf('.') + 1);
 }

@@ -53,7 +53,7 @@ function attentionOfNode(node: NodeRow, nowMs: number): Attention[] {
   // Planned maintenance needs no attention.
   if (silence !== undefined && (node.maintenance?.untilMs ?? 0) > nowMs) return [];
   if (silence !== undefined) return [{ ...about, ...silence, sinceMs: node.lastReportMs }];
-  return state === 'live' ? complaintsOf(node).map((told) => ({ ...told, ...about })) : [];
+  return state === 'live' ? complaintsOf(node).map((problem) => ({ ...problem, ...about })) : [];
 }
 
 /** A node that left gracefully needs no attention. */
@@ -83,14 +83,14 @@ function attentionOfCheck({ state, check, output, nodes, ...at }: CheckProblem):
 }
 
 function complaintsOf(node: NodeRow): Pick<Attention, 'kind' | 'text'>[] {
-  const told: Pick<Attention, 'kind' | 'text'>[] = [];
+  const problems: Pick<Attention, 'kind' | 'text'>[] = [];
   const skew = skewText(node.clockSkewMs);
-  if (skew !== undefined) told.push({ kind: 'clock-skew', text: skew });
+  if (skew !== undefined) problems.push({ kind: 'clock-skew', text: skew });
   if (node.collectorsFailing > 0) {
     const fail = node.collectorsFailing === 1 ? 'failing collector' : 'failing collectors';
-    told.push({ kind: 'collectors-failing', text: `${node.collectorsFailing} ${fail}` });
+    problems.push({ kind: 'collectors-failing', text: `${node.collectorsFailing} ${fail}` });
   }
-  return told;
+  return problems;
 }
 
 function admissionInWords(admission: Admission): Pick<Attention, 'kind' | 'text'> | undefined {

@@ -84,7 +84,7 @@ export function afterResult(
   const soft = turn === null ? untilEnough(life, found, policy, at) : untilDue(life, turn, at);
   if (soft === null) return confirmed({ ...life, turn, last }, found, policy, at);
   const { state, attempt } = soft;
-  const event = { kind: 'attempt', state, attempt, ...told(result, at) } as const;
+  const event = { kind: 'attempt', state, attempt, ...submitted(result, at) } as const;
   return { life: { ...life, turn, soft, last }, events: [event] };
 }
 
@@ -165,7 +165,7 @@ function confirmed(
   at: Instant,
 ): CheckStep {
   const events: CheckEvent[] = [];
-  const about = told(life.last, at);
+  const about = submitted(life.last, at);
   if (found !== life.state) events.push({ kind: 'state', from: life.state, to: found, ...about });
   const recent = [...life.recent, found].slice(-FLAP_RESULTS);
   const percent = changePercent(recent);
@@ -197,6 +197,6 @@ function flapsAt(percent: number, wasFlapping: boolean, policy: CheckPolicy): bo
   return wasFlapping && percent > policy.flapLowPercent;
 }
 
-function told(result: { readonly output: string } | null, { wallMs }: Instant) {
+function submitted(result: { readonly output: string } | null, { wallMs }: Instant) {
   return { atMs: wallMs, output: result?.output ?? '' };
 }

@@ -134,8 +134,8 @@ function trueText({ text, tree }: Program, { scope }: EvaluationContext): string
     const isNumber = typeof value === 'number' || value instanceof WholeFloat;
     if (isNumber) values.set(pathText(path), reprOf(value, new Meter()));
   }
-  const told = [...values].slice(0, VALUES_MAX).map(([name, value]) => `${name} is ${value}`);
-  return told.length === 0 ? `${text} is true` : `${text} is true: ${told.join(', ')}`;
+  const parts = [...values].slice(0, VALUES_MAX).map(([name, value]) => `${name} is ${value}`);
+  return parts.length === 0 ? `${text} is true` : `${text} is true: ${parts.join(', ')}`;
 }
 
 function evaluateConditions(
@@ -144,18 +144,21 @@ function evaluateConditions(
   around: EvaluationContext,
 ): CheckEvaluation {
   const holds = recover !== null && !(recover instanceof Missing) && !isTrue(recover);
-  const say = (state: 'ok' | 'warning' | 'critical', program: Program | null): CheckEvaluation => {
+  const conclude = (
+    state: 'ok' | 'warning' | 'critical',
+    program: Program | null,
+  ): CheckEvaluation => {
     const otherwise = program === null ? check.definition.summary : trueText(program, around);
     return { state, holds, output: check.outputs[state]?.fill(around) ?? otherwise };
   };
-  if (isMet(critical)) return say('critical', check.criticalIf);
-  if (isMet(warning)) return say('warning', check.warningIf);
+  if (isMet(critical)) return conclude('critical', check.criticalIf);
+  if (isMet(warning)) return conclude('warning', check.warningIf);
   const { way } = check.definition;
   const missing = [critical, warning, recover].find((value) => value instanceof Missing);
   if (missing !== undefined && way.is === 'evaluated' && way.unknownIfMissing) {
     return { state: 'unknown', output: missing.reason, holds: false };
   }
-  return say('ok', null);
+  return conclude('ok', null);
 }
 
 function isMet(value: Value | null): boolean {

@@ -68,20 +68,24 @@ const explanation = z.object({ text, outcome, root: explainedNode });
 const parts = z.array(z.object({ key: machineText(80, 1), explanation })).max(64);
 
 /** @returns the agent's explanation; `undefined` if invalid */
-export function readExplanation(told: unknown): Explanation | undefined {
-  return isDeep(told) ? undefined : (explanation.safeParse(told).data as Explanation | undefined);
+export function readExplanation(payload: unknown): Explanation | undefined {
+  return isDeep(payload)
+    ? undefined
+    : (explanation.safeParse(payload).data as Explanation | undefined);
 }
 
 /** @returns the parts of a check's explanation; `undefined` if invalid */
-export function readExplanationParts(told: unknown): readonly CheckExplanationPart[] | undefined {
-  return isDeep(told)
+export function readExplanationParts(
+  payload: unknown,
+): readonly CheckExplanationPart[] | undefined {
+  return isDeep(payload)
     ? undefined
-    : (parts.safeParse(told).data as readonly CheckExplanationPart[] | undefined);
+    : (parts.safeParse(payload).data as readonly CheckExplanationPart[] | undefined);
 }
 
 /** Whether data is nested too deeply for a recursive schema. */
-function isDeep(told: unknown): boolean {
-  let level: unknown[] = [told];
+function isDeep(payload: unknown): boolean {
+  let level: unknown[] = [payload];
   for (let depth = 0; level.length > 0; depth += 1) {
     if (depth > DEPTH_MAX) return true;
     level = level.flatMap((value) =>

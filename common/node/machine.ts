@@ -60,9 +60,9 @@ export async function runOrThrow(
 ): Promise<void> {
   const { code, output } = await machine.run(program, words);
   if (code === 0) return;
-  const said = output === '' ? '' : `: ${output}`;
+  const detail = output === '' ? '' : `: ${output}`;
   throw new AppError(
     'INVALID',
-    `"${[program, ...words].join(' ')}" ended with code ${code}${said}`,
+    `"${[program, ...words].join(' ')}" ended with code ${code}${detail}`,
   );
 }

@@ -144,9 +144,9 @@ function takes(
   if (presence === 'gone') return ['queued', ''];
   const isLate = presence === 'here' && nowMs - sinceMs >= APPLY_MS_MAX;
   // Ignore rejections of other revisions.
-  const trouble = refused === 0 && refusal !== '' ? `: ${refusal}` : '';
-  if (!isLate) return ['handed', `${NOT_APPLIED}${trouble}`];
-  return ['failed', `online, but did not apply the revision within five minutes${trouble}`];
+  const detail = refused === 0 && refusal !== '' ? `: ${refusal}` : '';
+  if (!isLate) return ['handed', `${NOT_APPLIED}${detail}`];
+  return ['failed', `online, but did not apply the revision within five minutes${detail}`];
 }
 
 /** A node's health on the revision. */

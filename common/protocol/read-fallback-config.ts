@@ -29,8 +29,8 @@ const parts = z.looseObject({
  * matches more and continues, a silence suppresses nothing, and a channel is omitted. Empty unknown
  * fields are ignored.
  */
-export function readFallbackConfig(said: unknown): ParsedFallbackConfig {
-  const read = parts.safeParse(said);
+export function readFallbackConfig(payload: unknown): ParsedFallbackConfig {
+  const read = parts.safeParse(payload);
   if (!read.success) return { orders: undefined, unknown: placesOf(read.error) };
   const { routes, silences, channels, ...rest } = read.data;
   const found = {
@@ -58,10 +58,10 @@ interface ReadPart<Part> {
   readonly unknown: readonly string[];
 }
 
-function readPart<Part>(schema: z.ZodType<Part>, said: unknown): ReadPart<Part> {
-  const read = schema.safeParse(said);
+function readPart<Part>(schema: z.ZodType<Part>, payload: unknown): ReadPart<Part> {
+  const read = schema.safeParse(payload);
   if (read.success) return { part: read.data, unknown: [] };
-  const rest = structuredClone(said);
+  const rest = structuredClone(payload);
   const unknown = read.error.issues.flatMap((issue) => {
     if (issue.code === 'unrecognized_keys') {
       const places = issue.keys.map((key) => [...issue.path, key]);

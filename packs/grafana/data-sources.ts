@@ -97,6 +97,6 @@ async function call(
     throw new GrafanaAccessError(`Grafana returned HTTP ${status}`);
   }
   if (status === 200 || (status === 404 && change === undefined)) return answer;
-  const said = answer.text.replace(/\s+/g, ' ').slice(0, 200);
-  throw new Error(`Grafana returned HTTP ${status} for ${path}: ${said}`);
+  const detail = answer.text.replace(/\s+/g, ' ').slice(0, 200);
+  throw new Error(`Grafana returned HTTP ${status} for ${path}: ${detail}`);
 }

@@ -12,8 +12,8 @@ const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 
 /** Parses carbon's `name;tag=value 42.5 1700000000`. A missing timestamp or -1 means now. */
 export function readGraphiteLine(line: string): GraphiteLine | Refusal {
-  const [path = '', said = '', time = '-1', ...more] = line.split(/\s+/);
-  const value = numberOf(said);
+  const [path = '', valueText = '', time = '-1', ...more] = line.split(/\s+/);
+  const value = numberOf(valueText);
   const atSeconds = numberOf(time);
   if (more.length > 0 || value === undefined || atSeconds === undefined) return 'malformed';
   const [own = '', ...tags] = path.split(';');

@@ -67,16 +67,16 @@ export class GraphiteWindow {
 
   /** Returns the points since the last flush and the latest value of each series. */
   flush(nowMs: number): Received {
-    const standing: Sample[] = [];
-    const news: Sample[] = [];
+    const current: Sample[] = [];
+    const updates: Sample[] = [];
     for (const track of this.#registry.present(nowMs)) {
       const { series, newest } = track;
-      if (newest !== undefined) standing.push({ series, ...newest });
-      for (const [atMs, value] of track.news) news.push({ series, atMs, value });
+      if (newest !== undefined) current.push({ series, ...newest });
+      for (const [atMs, value] of track.news) updates.push({ series, atMs, value });
       track.news.clear();
     }
     this.#points = 0;
-    return { standing, news };
+    return { standing: current, news: updates };
   }
 
   /** The last value within a second wins, as in carbon. */

@@ -29,8 +29,8 @@ export function readProgramOutput(
   const isPlugin = trimmed.includes('|');
   const data = isPlugin ? `${behindBar(first)} ${behindBar(rest.join('\n'))}` : trimmed;
   const onAmbiguous = (item: string) => onSkipped?.(`ambiguous comma in ${item}`);
-  return parsePerfdata(data, limit, onAmbiguous).map(({ label, value, unit: said }) => {
-    const { unit, kind, factor } = measureOf(said);
+  return parsePerfdata(data, limit, onAmbiguous).map(({ label, value, unit: unitText }) => {
+    const { unit, kind, factor } = measureOf(unitText);
     return { name: label, value: value * factor, unit, kind };
   });
 }

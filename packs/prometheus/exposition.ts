@@ -50,18 +50,18 @@ export function readExposition(text: string, isOpenMetrics: boolean): Exposition
 }
 
 function noteFamily(families: Map<string, { type: string; help: string }>, line: string): void {
-  const [, what, name, said = ''] = COMMENT.exec(line) ?? [];
+  const [, what, name, content = ''] = COMMENT.exec(line) ?? [];
   if (name === undefined) return;
   const family = families.get(name) ?? { type: 'unknown', help: '' };
   families.set(name, family);
-  if (what === 'TYPE') family.type = said.trim();
-  else family.help = unescaped(said);
+  if (what === 'TYPE') family.type = content.trim();
+  else family.help = unescaped(content);
 }
 
 function readSample(line: string, timeFactor: number): ExposedSample | undefined {
   if (line.length > LINE_LENGTH_MAX) return undefined;
-  const [, series, said = '', time] = SAMPLE.exec(line) ?? [];
-  const value = numberOf(said);
+  const [, series, valueText = '', time] = SAMPLE.exec(line) ?? [];
+  const value = numberOf(valueText);
   const at = time === undefined ? undefined : numberOf(time);
   if (series === undefined || value === undefined) return undefined;
   if (time !== undefined && !Number.isFinite(at)) return undefined;

@@ -30,8 +30,8 @@ export function readStatsdLine(line: string): StatsdLine | Refusal {
   const colon = head.indexOf(':');
   if (colon === -1 || type === '') return 'malformed';
   if (!isType(type)) return 'not_supported';
-  const said = head.slice(colon + 1);
-  const values = type === 's' ? [said] : said.split(':');
+  const valueText = head.slice(colon + 1);
+  const values = type === 's' ? [valueText] : valueText.split(':');
   if (!values.every((value) => isValue(type, value))) return 'malformed';
   const rate = rateOf(fields);
   if (rate === undefined) return 'malformed';

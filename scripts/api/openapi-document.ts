@@ -95,8 +95,8 @@ function schemaOf({ inputs }: Definition): z.ZodType | undefined {
 }
 
 function inputSchema(schema: z.ZodType): JsonSchema {
-  const { $schema: _dialect, ...told } = z.toJSONSchema(schema, { io: 'input' });
-  return told as JsonSchema;
+  const { $schema: _dialect, ...converted } = z.toJSONSchema(schema, { io: 'input' });
+  return converted as JsonSchema;
 }
 
 function isRequired(schema: z.ZodType): boolean {

@@ -17,7 +17,7 @@ const definition = z.object({
 });
 
 function builtInPacks(): PackTree {
-  const tree = loadPackTree({ places: BUILT_IN, memory: new LastGoodCache(), judges: {} });
+  const tree = loadPackTree({ places: BUILT_IN, memory: new LastGoodCache(), validators: {} });
   if (tree.faults.length > 0) throw new Error(tree.faults.map(({ message }) => message).join('\n'));
   return tree;
 }

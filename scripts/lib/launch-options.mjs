@@ -42,8 +42,8 @@ export function launchOptions(words) {
   const flags = parse(words);
   /** @type {(flag: string | undefined, variable: string | undefined, usual: string) => string} */
   // An empty variable counts as unset.
-  const said = (flag, variable, usual) => flag ?? (variable || usual);
-  const port = said(flags.port, env.OPSBRO_PORT, '7788');
+  const option = (flag, variable, usual) => flag ?? (variable || usual);
+  const port = option(flags.port, env.OPSBRO_PORT, '7788');
   if (!/^\d{1,5}$/.test(port) || Number(port) > 65_535) {
     const name = flags.port === undefined ? 'OPSBRO_PORT' : '--port';
     throw new ScriptError(
@@ -59,9 +59,9 @@ export function launchOptions(words) {
   return {
     port,
     demo: Number(demo),
-    host: said(flags.host, env.OPSBRO_HOST, '127.0.0.1'),
-    data: resolve(said(flags.data, env.OPSBRO_DATA, DEFAULT_DATA)),
-    name: said(flags.name, env.OPSBRO_NAME, ''),
+    host: option(flags.host, env.OPSBRO_HOST, '127.0.0.1'),
+    data: resolve(option(flags.data, env.OPSBRO_DATA, DEFAULT_DATA)),
+    name: option(flags.name, env.OPSBRO_NAME, ''),
     open: flags.open === true || env.OPSBRO_OPEN === '1',
     help: flags.help === true,
   };

@@ -15,7 +15,7 @@ export class Anonymiser {
   #replacements;
   #addresses = new AddressAnonymiser();
   #uuids = new Numbers();
-  #people = new Numbers();
+  #users = new Numbers();
 
   /** File-specific rules by path suffix. The first match wins. */
   #rules = [
@@ -26,7 +26,7 @@ export class Anonymiser {
     [/_key\.pub$/, (text) => blurKey(text, this.#fictionalHostname)],
     [/^\/etc\/passwd$/, (text) => this.#passwd(text)],
     [/^\/etc\/group$/, (text) => text.replace(/:[^:\n]*$/gm, ':')],
-    [/^\/etc\/ssh\//, (text) => blurPeople(text)],
+    [/^\/etc\/ssh\//, (text) => anonymizeUsers(text)],
     [/\/net\/(tcp|udp)6?$/, (text) => this.#sockets(text)],
     [/\/net\/route$/, (text) => this.#routes(text)],
     [/\/if_inet6$/, (text) => text.replace(/^\w{32}/gm, (hex) => this.#addresses.ipv6Hex(hex))],
@@ -40,10 +40,10 @@ export class Anonymiser {
   }
 
   /** Anonymises the content of the file at `path`. */
-  tell(path, text) {
-    const told = this.#general(text);
+  anonymize(path, text) {
+    const replaced = this.#general(text);
     const rule = this.#rules.find(([ending]) => ending.test(path));
-    return rule === undefined ? told : rule[1](told);
+    return rule === undefined ? replaced : rule[1](replaced);
   }
 
   /** Anonymises a path or symlink target. */
@@ -64,18 +64,19 @@ export class Anonymiser {
   }
 
   #general(text) {
-    let told = text;
-    for (const [from, to = ''] of this.#replacements) told = told.replaceAll(from, to);
+    let replaced = text;
+    for (const [from, to = ''] of this.#replacements) replaced = replaced.replaceAll(from, to);
     // A short hostname such as `vm` matches unrelated text, so only file-specific rules replace it.
-    if (this.#hostname.length > 4) told = told.replaceAll(this.#hostname, this.#fictionalHostname);
-    return told
+    if (this.#hostname.length > 4)
+      replaced = replaced.replaceAll(this.#hostname, this.#fictionalHostname);
+    return replaced
       .replace(/(?<=\/home\/)[^/\s:"']+/g, (name) => this.#person(name))
       .replace(UUID, (uuid) => this.#uuid(uuid))
       .replace(MAC, (mac) => this.mac(mac));
   }
 
   #person(name) {
-    return /^user\d+$/.test(name) ? name : `user${this.#people.of(name)}`;
+    return /^user\d+$/.test(name) ? name : `user${this.#users.of(name)}`;
   }
 
   #uuid(uuid) {
@@ -132,7 +133,7 @@ function blurLabel(text) {
 }
 
 /** Anonymises users and groups in the sshd configuration, keeping the keywords. */
-function blurPeople(text) {
+function anonymizeUsers(text) {
   return text.replace(/^(\s*#?\s*(?:Allow|Deny)(?:Users|Groups)\s+).*$/gim, '$1someone');
 }
 

@@ -40,8 +40,8 @@ export class AddressAnonymiser {
   /** 8 or 32 hex digits as 32-bit words in host byte order, as in `/proc/net/tcp`. */
   kernelHex(hex) {
     const plain = swapWords(hex.toLowerCase());
-    const told = plain.length === 8 ? this.#ipv4Hex(plain) : this.ipv6Hex(plain);
-    return swapWords(told).toUpperCase();
+    const replaced = plain.length === 8 ? this.#ipv4Hex(plain) : this.ipv6Hex(plain);
+    return swapWords(replaced).toUpperCase();
   }
 
   /** Uses the documentation range (RFC 7042). Null and broadcast addresses are preserved. */

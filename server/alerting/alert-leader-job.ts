@@ -24,7 +24,7 @@ export class AlertLeaderJob {
   readonly #deps: AlertLeaderJobDeps;
   readonly #stop = new AbortController();
   #dispatcher: AlertDispatcher | undefined;
-  readonly #news = new PendingEvents();
+  readonly #pending = new PendingEvents();
   readonly #notifiers: NotifierReturn;
   /** Since when reports have arrived, while waiting for fallback notifiers. */
   #listening: Listening | undefined;
@@ -59,7 +59,7 @@ export class AlertLeaderJob {
 
   async #follow(): Promise<void> {
     for await (const events of this.#deps.bus.follow(WATCHED_EVENTS, this.#stop.signal)) {
-      const reasons = events.filter((event) => this.#news.hear(event));
+      const reasons = events.filter((event) => this.#pending.receive(event));
       if (reasons.length > 0) this.#arm(Math.max(BATCH_DELAY_MS, this.#spentMs));
     }
   }
@@ -98,7 +98,7 @@ export class AlertLeaderJob {
       this.#listening ??= { nowMs, wallMs: this.#deps.clock.wallMs() };
       return;
     }
-    const before = this.#news.consumeFallbackLog() ? undefined : this.#dispatcher;
+    const before = this.#pending.consumeFallbackLog() ? undefined : this.#dispatcher;
     const isNew = before === undefined;
     const dispatcher =
       before ??
@@ -106,9 +106,9 @@ export class AlertLeaderJob {
     this.#dispatcher = dispatcher;
     this.#listening = undefined;
     if (!isNew && nowMs - this.#lookedMs > STALL_MS) dispatcher.restartGracePeriod();
-    const isAll = isNew || this.#news.isAll;
-    const news = this.#news.take(nowMs);
-    const found = isAll ? { ...news, ...(await dispatcher.everything()) } : news;
+    const isAll = isNew || this.#pending.isAll;
+    const events = this.#pending.take(nowMs);
+    const found = isAll ? { ...events, ...(await dispatcher.everything()) } : events;
     if (await dispatcher.evaluate(found)) this.#deps.onMessages();
     this.#lookedMs = this.#deps.clock.nowMs();
   }

@@ -25,7 +25,7 @@ export function createAvailabilityService({ database, checks, clock }: Availabil
   /** The nodes' history over the whole period. */
   async function pastOf(nodeIds: readonly string[], nowMs: number) {
     const sinceMs = nowMs - PAST_MS;
-    const [nodes, standings, silences] = await Promise.all([
+    const [nodes, statuses, silences] = await Promise.all([
       database.prisma.node.findMany({
         where: { id: { in: [...nodeIds] } },
         select: { id: true, memberOf: true },
@@ -39,7 +39,7 @@ export function createAvailabilityService({ database, checks, clock }: Availabil
     });
     return nodes.map((node) => ({
       id: node.id,
-      node: standings.get(node.id) ?? [],
+      node: statuses.get(node.id) ?? [],
       maintenanceOf: (check?: string) => maintenanceOf(node, check),
     }));
   }

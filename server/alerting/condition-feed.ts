@@ -143,12 +143,12 @@ export class ConditionFeed {
     const found = await findCheckConditions(database, nodes, before);
     const known = new Map(before.map((one) => [one.key, one]));
     const fresh = found.filter(({ key, severity }) => severity !== 'ok' && !known.has(key));
-    const told = found.flatMap((one) => {
+    const reported = found.flatMap((one) => {
       const { causes } = known.get(one.key) ?? {};
       if (fresh.includes(one)) return [];
       return [causes === undefined ? one : { ...one, causes }];
     });
-    return this.#compared([...told, ...(await withCauses(database, fresh))], before);
+    return this.#compared([...reported, ...(await withCauses(database, fresh))], before);
   }
 
   /** @param before the previous problems of the same subjects */

@@ -59,7 +59,7 @@ export class EffectsWriter {
     for (const { channelId, message } of effects.messages) {
       messages.push({ channelId, message: await withRelated(message, entries, find) });
     }
-    const told = timelineOf(effects.history, find);
+    const timeline = timelineOf(effects.history, find);
     const { members, incidents } = this.#record.changes(effects.incidents, holds);
     if (isNothing(effects) && acks.length === 0 && incidents.length === 0) return;
     // Safe to write early, because recovery re-evaluates the subjects.
@@ -77,7 +77,7 @@ export class EffectsWriter {
       await writeNotified(sql, effects);
       await addDeliveries(sql, messages, names);
       await this.#writeHistory(sql, withoutDone(effects, acks), names);
-      return entries.add(sql, told);
+      return entries.add(sql, timeline);
     });
     for (const entry of added) bus.publish({ kind: 'timeline', entry });
     this.#publish(incidents, effects);

@@ -17,8 +17,11 @@ export async function findExternalConditions(
   sql: Sql,
   nowMs: number,
 ): Promise<readonly Condition[]> {
-  const [told, failing] = await Promise.all([findNotified(sql, nowMs), findFailing(sql, nowMs)]);
-  return [...told, ...failing, ...(await findRollbackConditions(sql, nowMs))];
+  const [notified, failing] = await Promise.all([
+    findNotified(sql, nowMs),
+    findFailing(sql, nowMs),
+  ]);
+  return [...notified, ...failing, ...(await findRollbackConditions(sql, nowMs))];
 }
 
 async function findRollbackConditions(sql: Sql, nowMs: number): Promise<readonly Condition[]> {
@@ -63,8 +66,8 @@ async function findNotified(sql: Sql, nowMs: number): Promise<readonly Condition
 }
 
 /** Maps external hosts to nodes, so that a node's routes, silences and maintenance apply. */
-async function findHosts(sql: Sql, told: readonly StoredExternal[]) {
-  const names = [...new Set(told.map(hostOf))].filter(Boolean);
+async function findHosts(sql: Sql, alerts: readonly StoredExternal[]) {
+  const names = [...new Set(alerts.map(hostOf))].filter(Boolean);
   const nodes = names.length === 0 ? [] : await findNodesNamed(sql, names);
   return new Map(
     names.flatMap((name) => {

@@ -20,31 +20,31 @@ export class PendingEvents {
   #nodeIds = new Set<string>();
   /** Events may have been missed, so everything needs evaluation. */
   isAll = true;
-  #isTold = false;
+  #hasChanges = false;
   #isOutside = true;
   #isSettings = true;
   #settingsMs = 0;
 
   /** @returns whether the event requires an evaluation */
-  hear(event: WatchedEvent): boolean {
+  receive(event: WatchedEvent): boolean {
     if (event.kind === 'resync') this.isAll = true;
-    else if (event.kind === 'alerts') return this.#hearOfAlerts(event);
+    else if (event.kind === 'alerts') return this.#onAlertEvent(event);
     else this.#nodeIds.add(event.nodeId);
     return true;
   }
 
-  #hearOfAlerts({ what }: LiveEventOf<'alerts'>): boolean {
+  #onAlertEvent({ what }: LiveEventOf<'alerts'>): boolean {
     if (what === 'settings') this.#isSettings = true;
     if (what === 'outside') this.#isOutside = true;
-    if (what === 'told') this.#isTold = true;
+    if (what === 'told') this.#hasChanges = true;
     return !IGNORED_EVENTS.includes(what);
   }
 
   /** Whether a fallback log has arrived, which makes the current dispatcher outdated. */
   consumeFallbackLog(): boolean {
-    const isTold = this.#isTold;
-    this.#isTold = false;
-    return isTold;
+    const hasChanges = this.#hasChanges;
+    this.#hasChanges = false;
+    return hasChanges;
   }
 
   take(nowMs: number): DispatchInput {

@@ -103,8 +103,14 @@ interface MemberFound extends StoredStatusFields {
   readonly detail: unknown;
 }
 
-function memberOf({ nodeId, name, standing, detail: told, ...node }: MemberFound): RuleMember[] {
-  const read = detail.safeParse(told);
+function memberOf({
+  nodeId,
+  name,
+  standing,
+  detail: detailText,
+  ...node
+}: MemberFound): RuleMember[] {
+  const read = detail.safeParse(detailText);
   if (!read.success) return [];
   const { state, sinceMs, reason, differences, version } = read.data;
   return [

@@ -4,7 +4,7 @@ import type { Sql } from '@/server/db/database';
 /** Indexes a node's reported rule status for fleet counts. */
 export async function saveRules(sql: Sql, nodeId: string): Promise<void> {
   await sql.query(
-    `DELETE FROM "NodeRule" old WHERE "nodeId" = $1 AND NOT EXISTS (${TOLD}
+    `DELETE FROM "NodeRule" old WHERE "nodeId" = $1 AND NOT EXISTS (${REPORTED}
       AND doc.key = old.rules AND item ->> 'name' = old.rule)`,
     [nodeId],
   );
@@ -22,4 +22,4 @@ export async function saveRules(sql: Sql, nodeId: string): Promise<void> {
 const DOCUMENTS = `"NodeDocument" doc, jsonb_array_elements(doc.json -> 'rules') AS item
   WHERE doc."nodeId" = $1 AND doc.kind = 'rules' AND doc.key <> '${ALL_KEYS}'`;
 
-const TOLD = `SELECT FROM ${DOCUMENTS}`;
+const REPORTED = `SELECT FROM ${DOCUMENTS}`;

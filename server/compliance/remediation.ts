@@ -60,8 +60,12 @@ export function remediation({ ask, audit, clock, timeline }: RemediationDeps) {
         await timeline.record({ kind: 'execution', nodeId, actor: by.user.name, text });
       };
       try {
-        const said = await ask(nodeId, { ask: 'enforce-rules', rules }, { timeoutMs: ENFORCE_MS });
-        const answer = enforcedRules.safeParse(said);
+        const response = await ask(
+          nodeId,
+          { ask: 'enforce-rules', rules },
+          { timeoutMs: ENFORCE_MS },
+        );
+        const answer = enforcedRules.safeParse(response);
         if (!answer.success) throw notUnderstood();
         const states = answer.data.map(({ name, state }) => `${name}: ${state}`);
         await ended({ rules, states }, states.join(', ').slice(0, OUTCOME_LENGTH));

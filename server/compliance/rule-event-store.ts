@@ -22,7 +22,7 @@ export async function addRuleEvents(
   await sql.query(
     `INSERT INTO "RuleEvent" ("nodeId", rules, rule, at, "from", "to", text, changes)
      SELECT $1, rules, rule, at, "from", "to", text, changes
-     FROM jsonb_to_recordset($2::jsonb) AS told(rules text, rule text, at timestamptz,
+     FROM jsonb_to_recordset($2::jsonb) AS reported(rules text, rule text, at timestamptz,
        "from" text, "to" text, text text, changes text[])`,
     [nodeId, JSON.stringify(rows)],
   );

@@ -8,21 +8,21 @@ const WAIVABLE = WAIVABLE_STATES.map((state) => `'${state}'`).join(', ');
  * now. Reporting nodes and active waivers are computed once rather than per rule.
  */
 export const RULE_STATUS_SQL = `(
-  WITH told AS MATERIALIZED (
+  WITH reported AS MATERIALIZED (
     SELECT id, name, "memberOf", zone, ${isLiveSql({ staleBefore: '$1' })} AS reports
     FROM "Node" WHERE admission = 'active'),
   waived AS MATERIALIZED (
     SELECT rules, rule, "nodeId", "group" FROM "RuleWaiver"
     WHERE "endedAt" IS NULL AND "expiresAt" > $2)
-  SELECT one."nodeId", one.rules, one.rule, one.state, one.since, told.name, told."memberOf", told.zone,
+  SELECT one."nodeId", one.rules, one.rule, one.state, one.since, reported.name, reported."memberOf", reported.zone,
     CASE WHEN one.state = 'not-eligible' THEN one.state
-         WHEN NOT told.reports THEN 'no-report'
+         WHEN NOT reported.reports THEN 'no-report'
          WHEN one.state IN (${WAIVABLE}) AND EXISTS (SELECT FROM waived
            WHERE waived.rules = one.rules AND waived.rule IN ('', one.rule)
              AND waived."nodeId" IN ('', one."nodeId")
-             AND (waived."group" = '' OR waived."group" = ANY (told."memberOf"))) THEN 'waived'
+             AND (waived."group" = '' OR waived."group" = ANY (reported."memberOf"))) THEN 'waived'
          ELSE one.state END AS standing
-  FROM "NodeRule" one JOIN told ON told.id = one."nodeId") standing_rules`;
+  FROM "NodeRule" one JOIN reported ON reported.id = one."nodeId") standing_rules`;
 
 /** SQL for a status's position in `RULE_STATUSES`. */
 export function rankOf(status: string): string {

@@ -70,7 +70,7 @@ export async function recordScores(sql: Sql, nowMs: number): Promise<void> {
   await sql.query(
     `INSERT INTO "ComplianceDay" (by, key, day, kept, counted)
      SELECT by, key, day, kept, counted
-     FROM jsonb_to_recordset($1::jsonb) AS told(by text, key text, day int4, kept int4, counted int4)
+     FROM jsonb_to_recordset($1::jsonb) AS reported(by text, key text, day int4, kept int4, counted int4)
      ON CONFLICT (by, key, day) DO UPDATE SET kept = excluded.kept, counted = excluded.counted`,
     [JSON.stringify(rows)],
   );

@@ -3,7 +3,7 @@ import type { Sql } from './database';
 
 export interface Follower {
   /** Receives another server's message. */
-  hear(body: string): void;
+  receive(body: string): void;
   /** Messages may have been lost, so reload from the database. */
   missed(): void;
 }
@@ -34,7 +34,7 @@ export interface Channel {
   /** Announces this server's key to the others while it runs. */
   showKey(keyId: string): Promise<void>;
   /** Publishes asynchronously. A body has at most `BODY_BYTES_MAX`. */
-  tell(topic: string, body: string): void;
+  publish(topic: string, body: string): void;
   /** Publishes only if the transaction commits. */
   publishWithin(sql: Sql, topic: string, body: string): Promise<void>;
   follow(topic: string, follower: Follower): Cancel;
@@ -49,7 +49,7 @@ export const SINGLE_SERVER_CHANNEL: Channel = {
   id: 'only',
   others: [],
   showKey: async () => undefined,
-  tell: () => undefined,
+  publish: () => undefined,
   publishWithin: async () => undefined,
   follow: () => () => undefined,
 };

@@ -81,14 +81,14 @@ export class Maintenance {
     return tables.map(({ name }) => onTable(task.command, name));
   }
 
-  async #run(chore: string, statement: string): Promise<void> {
+  async #run(task: string, statement: string): Promise<void> {
     await this.#quietMoment();
     if (this.#stopped) return;
     const { ask, clock, log } = this.#options;
     const startedMs = clock.nowMs();
     await ask(statement, TASK_LIMIT_MS);
     const tookMs = Math.round(clock.nowMs() - startedMs);
-    log.debug('database maintenance', { chore, statement, tookMs });
+    log.debug('database maintenance', { chore: task, statement, tookMs });
   }
 
   async #quietMoment(): Promise<void> {

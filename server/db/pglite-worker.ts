@@ -44,7 +44,7 @@ async function serve({ directory, wasm }: WorkerData): Promise<void> {
   parentPort?.on('message', (request: ThreadRequest) => {
     void answer(pglite, statements, request);
   });
-  say({ kind: 'ready', version: rows[0]?.version ?? '' });
+  post({ kind: 'ready', version: rows[0]?.version ?? '' });
 }
 
 async function answer(
@@ -55,17 +55,17 @@ async function answer(
   try {
     if (request.kind === 'close') {
       await pglite.close();
-      return say({ kind: 'result', result: NOTHING });
+      return post({ kind: 'result', result: NOTHING });
     }
     const result =
       request.kind === 'query'
         ? await statements.query(request.text, request.values)
         : await statements.script(request.text);
-    say(toReply(result));
+    post(toReply(result));
   } catch (error) {
     const failure = toFailure(error);
     if (failure.severity === 'FATAL' || failure.severity === 'PANIC') return die(failure.message);
-    say({ kind: 'failure', failure });
+    post({ kind: 'failure', failure });
   }
 }
 
@@ -87,15 +87,15 @@ function toFailure(error: unknown): StatementFailure {
 
 /** Memory may be corrupt, so no further responses or writes are allowed. */
 function die(reason: string): never {
-  say({ kind: 'crashed', reason });
+  post({ kind: 'crashed', reason });
   process.exit(70);
 }
 
 function onLog(line: string): void {
-  say({ kind: 'log', line });
+  post({ kind: 'log', line });
 }
 
-function say(message: ThreadMessage): void {
+function post(message: ThreadMessage): void {
   parentPort?.postMessage(message);
 }
 

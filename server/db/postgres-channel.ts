@@ -66,7 +66,7 @@ export class PostgresChannel implements Channel {
     await client?.query(rename, [this.#name]).catch((error) => this.#lose(client, error));
   }
 
-  tell(topic: string, body: string): void {
+  publish(topic: string, body: string): void {
     if (this.#outgoing.length >= OUTGOING_MAX) this.#outgoing = [this.#envelope(GAP, '')];
     this.#outgoing.push(this.#envelope(topic, body));
     void this.#publishAll();
@@ -110,7 +110,7 @@ export class PostgresChannel implements Channel {
     });
     client.on('error', (error) => this.#lose(client, error));
     client.on('end', () => this.#lose(client, new Error('connection closed')));
-    client.on('notification', ({ payload = '' }) => this.#hear(payload));
+    client.on('notification', ({ payload = '' }) => this.#receive(payload));
     try {
       await client.connect();
       await client.query(`LISTEN ${NAME}`);
@@ -146,7 +146,7 @@ export class PostgresChannel implements Channel {
     }
     if (this.#isClosed) return void this.#client?.end();
     this.#deps.log.info('event channel restored');
-    this.tell(GAP, '');
+    this.publish(GAP, '');
     this.#missed();
   }
 
@@ -197,12 +197,12 @@ export class PostgresChannel implements Channel {
     this.#isPublishing = false;
   }
 
-  #hear(message: string): void {
+  #receive(message: string): void {
     const [server = '', topic = ''] = message.split(' ', 2);
     if (server === this.id) return;
     if (topic === GAP) this.#missed();
     const body = message.slice(server.length + topic.length + 2);
-    for (const follower of this.#followers.get(topic) ?? []) follower.hear(body);
+    for (const follower of this.#followers.get(topic) ?? []) follower.receive(body);
   }
 
   #missed(): void {

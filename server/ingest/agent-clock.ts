@@ -36,7 +36,7 @@ export function createAgentClock(clock: Clock, skewAtOpenMs: number): AgentClock
       const nowMs = clock.wallMs();
       const timeOf = (atMs: number) =>
         isDatedWrongly(atMs - nowMs, skew) ? Math.max(0, atMs - Math.round(skew)) : atMs;
-      return { ...moved(straight, timeOf), checks: straight.checks.map(standingBy(timeOf)) };
+      return { ...moved(straight, timeOf), checks: straight.checks.map(statusMapper(timeOf)) };
     },
   };
 }
@@ -79,7 +79,7 @@ function moved(report: Report, timeOf: (atMs: number) => number): Report {
 }
 
 /** A check's state can be older than any backlog. */
-function standingBy(timeOf: (atMs: number) => number) {
+function statusMapper(timeOf: (atMs: number) => number) {
   return (status: ReportedCheckStatus): ReportedCheckStatus => {
     const { sinceMs, lastResultMs } = status;
     const resultMs = lastResultMs === null ? null : timeOf(lastResultMs);

@@ -43,11 +43,11 @@ export function createAgentProofs(
 
   function check(
     publicKey: Uint8Array,
-    said: Uint8Array,
+    transcript: Uint8Array,
     signature: Uint8Array,
     why = 'The signature does not match the key.',
   ): void {
-    if (isSignedBy(publicKey, said, signature)) return;
+    if (isSignedBy(publicKey, transcript, signature)) return;
     throw new AppError('UNAUTHENTICATED', why);
   }
 
@@ -71,15 +71,15 @@ export function createAgentProofs(
 
     checkEnrolment(request, tokenKey) {
       checkProtocol(request.protocol);
-      const said = enrolmentTranscript(agreed(), request);
-      check(request.publicKey, said, request.signature);
-      check(tokenKey, said, request.tokenSignature, WRONG_SECRET);
+      const transcript = enrolmentTranscript(agreed(), request);
+      check(request.publicKey, transcript, request.signature);
+      check(tokenKey, transcript, request.tokenSignature, WRONG_SECRET);
     },
 
     checkNewKey({ publicKey, oldSignature, newSignature }, oldPublicKey) {
-      const said = agentKeyTranscript(agreed(), oldPublicKey, publicKey);
-      check(oldPublicKey, said, oldSignature);
-      check(publicKey, said, newSignature);
+      const transcript = agentKeyTranscript(agreed(), oldPublicKey, publicKey);
+      check(oldPublicKey, transcript, oldSignature);
+      check(publicKey, transcript, newSignature);
     },
   };
 }

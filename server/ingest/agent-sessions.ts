@@ -65,8 +65,8 @@ const EPOCHS_MAX = 64;
 export function createAgentSessions(deps: AgentSessionsDeps) {
   const tick = createTick(deps.clock);
   const { database } = deps;
-  const standing = (ids: readonly string[]) => statusOf(database, ids);
-  const live = createLiveSessions({ ...deps, standing });
+  const statusesOf = (ids: readonly string[]) => statusOf(database, ids);
+  const live = createLiveSessions({ ...deps, standing: statusesOf });
   const unproven = createUnauthenticatedPool(deps.clock);
   const opener = createSessionOpener({ ...deps, tick, live });
   const queue = createHandshakeQueue(

@@ -24,14 +24,14 @@ export async function commitReports(
   deps: CommitReportsDeps,
   batch: readonly CheckedReport[],
 ): Promise<readonly CheckedReport[]> {
-  const { fresh, told } = await deps.database.transaction(async (sql) => {
+  const { fresh, timeline } = await deps.database.transaction(async (sql) => {
     const written = await deps.writer.write(sql, batch, deps.clock.wallMs());
     await deps.samples.journal(sql, ...written.fresh.map(({ append }) => append));
     return written;
   });
   deps.samples.apply(...fresh.map(({ append }) => append));
   for (const checked of fresh) publishUpdates(deps, checked);
-  for (const entry of told) deps.bus.publish({ kind: 'timeline', entry });
+  for (const entry of timeline) deps.bus.publish({ kind: 'timeline', entry });
   return fresh;
 }
 

@@ -54,11 +54,11 @@ async function writeSetUp(
   { origin, report }: Arrival,
 ): Promise<boolean> {
   const { nodeId } = origin;
-  const { told, illFormed } = readReported(report.documents);
+  const { valid, illFormed } = readReported(report.documents);
   if (illFormed > 0) log.warn('invalid documents', { nodeId, documents: illFormed });
-  await documents.save(sql, origin, told);
-  if (told.some(({ kind }) => kind === 'groups')) await saveMemberOf(sql, nodeId);
-  if (told.some(({ kind }) => kind === 'rules')) await saveRules(sql, nodeId);
+  await documents.save(sql, origin, valid);
+  if (valid.some(({ kind }) => kind === 'groups')) await saveMemberOf(sql, nodeId);
+  if (valid.some(({ kind }) => kind === 'rules')) await saveRules(sql, nodeId);
   await addRuleEvents(sql, nodeId, report.ruleEvents);
-  return told.some(({ kind, key }) => kind === 'check' && key === ALL_KEYS);
+  return valid.some(({ kind, key }) => kind === 'check' && key === ALL_KEYS);
 }

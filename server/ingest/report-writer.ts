@@ -23,7 +23,7 @@ export interface Written {
   /** The new reports. Duplicates changed nothing. */
   readonly fresh: readonly CheckedReport[];
   /** The new timeline entries. */
-  readonly told: readonly TimelineEntry[];
+  readonly timeline: readonly TimelineEntry[];
 }
 
 export type ReportWriter = ReturnType<typeof createReportWriter>;
@@ -37,16 +37,16 @@ export function createReportWriter(deps: ReportWriterDeps) {
     /** @throws {NotAdmittedError} if a node was blocked or removed meanwhile */
     async write(sql: Sql, batch: readonly CheckedReport[], nowMs: number): Promise<Written> {
       const fresh: CheckedReport[] = [];
-      const told: TimelineEntry[] = [];
+      const entries: TimelineEntry[] = [];
       for (const wave of wavesOf(batch)) {
         const reports = await claimSequences(sql, wave);
-        const news = reports.map(({ checked }) => checked);
-        fresh.push(...news);
-        const withParts = news.filter(({ report }) => hasParts(report));
-        told.push(...(await writeParts(deps, sql, withParts)));
+        const checkedReports = reports.map(({ checked }) => checked);
+        fresh.push(...checkedReports);
+        const withParts = checkedReports.filter(({ report }) => hasParts(report));
+        entries.push(...(await writeParts(deps, sql, withParts)));
         await saveNodeRows(sql, reports, nowMs);
       }
-      return { fresh, told };
+      return { fresh, timeline: entries };
     },
   };
 }

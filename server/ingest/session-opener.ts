@@ -38,7 +38,7 @@ export function createSessionOpener(deps: SessionOpenerDeps) {
     async open(proof: SessionProof, place: SessionPlace): Promise<OpenedSession> {
       const moment = live.moment();
       const result = await openSession(deps, { proof, ...place });
-      for (const entry of result.told) bus.publish({ kind: 'timeline', entry });
+      for (const entry of result.timeline) bus.publish({ kind: 'timeline', entry });
       if (result.kind === 'refused') {
         if (result.isFound) publishQuarantine(result.nodeId, proof.hostname);
         throw result.error;
@@ -48,7 +48,7 @@ export function createSessionOpener(deps: SessionOpenerDeps) {
       live.add({ nodeId, sessionId, admission, ticket, close: place.close }, moment);
       bus.publish({ kind: 'agent-session', nodeId, holder: sessionId, reason: REPLACED });
       bus.publish({ kind: 'node', nodeId });
-      if (result.told.some(({ kind }) => kind === 'node-key-rotated')) {
+      if (result.timeline.some(({ kind }) => kind === 'node-key-rotated')) {
         publishEnrolment('key-changed', nodeId, proof.hostname);
       }
       log.info('session opened', { nodeId, admission, agentVersion: proof.agentVersion });

@@ -37,7 +37,7 @@ export type OpenResult =
       readonly opened: SessionOpened;
       /** The clock skew in the previous session; null for the first. */
       readonly skewMsBefore: number | null;
-      readonly told: Reported;
+      readonly timeline: Reported;
     }
   | {
       readonly kind: 'refused';
@@ -46,7 +46,7 @@ export type OpenResult =
       readonly error: AppError;
       /** Whether this attempt revealed a clone. */
       readonly isFound: boolean;
-      readonly told: Reported;
+      readonly timeline: Reported;
     };
 
 /** The new timeline entries. */
@@ -112,8 +112,8 @@ async function openActive(
       return refuse(node.id, 'FORBIDDEN', OTHER_CHOSEN);
     case 'copy': {
       const doubt = { node, suspect: suspectOf(asking), nowMs: deps.clock.wallMs() };
-      const told = await quarantine(sql, deps, doubt);
-      return { ...refuse(node.id, 'FORBIDDEN', IN_USE_TWICE), isFound: true, told };
+      const entries = await quarantine(sql, deps, doubt);
+      return { ...refuse(node.id, 'FORBIDDEN', IN_USE_TWICE), isFound: true, timeline: entries };
     }
   }
 }
@@ -134,8 +134,8 @@ async function letIn(
   const reported = isOldKey ? [] : await adoptKey(sql, deps, node);
   const received = await receivedOf(sql, node.id);
   const isKeyAsked = node.rotateKeyAsked && isOldKey;
-  const said = answer(deps, node, { admission: 'active', ticket, received, isKeyAsked });
-  return opened(node, said, reported);
+  const response = answer(deps, node, { admission: 'active', ticket, received, isKeyAsked });
+  return opened(node, response, reported);
 }
 
 /** The first session with a new key invalidates the previous key. */
@@ -231,14 +231,14 @@ function suspectOf({ proof, address }: SessionRequest): Suspect {
 function opened(
   { clockSkewMs }: NodeRecord,
   answered: SessionOpened,
-  told: Reported = [],
+  entries: Reported = [],
 ): OpenResult {
-  return { kind: 'opened', opened: answered, skewMsBefore: clockSkewMs, told };
+  return { kind: 'opened', opened: answered, skewMsBefore: clockSkewMs, timeline: entries };
 }
 
 function refuse(nodeId: string, code: AppError['code'], message: string) {
   const error = new AppError(code, message);
-  return { kind: 'refused', nodeId, error, isFound: false, told: [] } as const;
+  return { kind: 'refused', nodeId, error, isFound: false, timeline: [] } as const;
 }
 
 function unknown({ publicKey }: SessionProof): string {

@@ -25,8 +25,8 @@ export async function countedDocuments<Kind extends DocumentKind>(
   const { rows } = await sql.query<{ json: string; nodes: number }>(
     `SELECT json::text AS json, count(*)::int4 AS nodes
      FROM (SELECT json FROM "NodeDocument" WHERE kind = $1 AND "key" = $2 ${ofNode}
-           LIMIT ${NODES_MAX}) told
-     GROUP BY told.json ORDER BY nodes DESC, json LIMIT 50`,
+           LIMIT ${NODES_MAX}) reported
+     GROUP BY reported.json ORDER BY nodes DESC, json LIMIT 50`,
     values,
   );
   return rows.flatMap(({ json, nodes }) => {

@@ -30,12 +30,12 @@ function checkEntry(event: CheckHistoryEntry): Reported[] {
   if (event.kind !== 'state' || isProblem(event.from) === isProblem(event.to)) return [];
   const { check, to, atMs, output } = event;
   const [line = ''] = output.split('\n', 1);
-  const said = cut(line);
+  const excerpt = cut(line);
   // A check that no longer runs ends as pending, and its output gives the reason.
-  const isEnded = to === 'pending' && said !== '';
+  const isEnded = to === 'pending' && excerpt !== '';
   const text = isEnded
-    ? `check ${check} is ${said}`
-    : `check ${check} is ${to}${said === '' ? '' : `: ${said}`}`;
+    ? `check ${check} is ${excerpt}`
+    : `check ${check} is ${to}${excerpt === '' ? '' : `: ${excerpt}`}`;
   return [{ kind: 'check-state', atMs, text }];
 }
 
@@ -46,15 +46,15 @@ function ruleEntry(event: RuleEvent, isGenerator: boolean): Reported[] {
   if (isWrong(from) === isWrong(to) && changes.length === 0) return [];
   // The first audit of a node is its starting point. The compliance score summarises it.
   if (from === 'pending' && to === 'drifted' && !isGenerator && changes.length === 0) return [];
-  const said = text === '' ? '' : `: ${cut(text)}`;
+  const excerpt = text === '' ? '' : `: ${cut(text)}`;
   const hasChanged = changes.length > 0;
   if (isGenerator) {
     const kind = hasChanged ? 'generator-wrote' : 'generator-state';
-    return [{ kind, atMs, text: `generator ${rules} is ${to}${said}` }];
+    return [{ kind, atMs, text: `generator ${rules} is ${to}${excerpt}` }];
   }
   const label = title === undefined ? rule : `"${title}"`;
   const kind = hasChanged ? 'rule-fixed' : 'rule-state';
-  return [{ kind, atMs, text: `rule ${rules} ${label} is ${to}${said}` }];
+  return [{ kind, atMs, text: `rule ${rules} ${label} is ${to}${excerpt}` }];
 }
 
 const BY: Readonly<Record<GroupChange['source'], string>> = {

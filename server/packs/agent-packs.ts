@@ -47,18 +47,18 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
       using changes = bus.follow(['packs', 'zones', 'resync'], signal, (event) => {
         return event.kind !== 'zones' || event.nodeId === '' || event.nodeId === receiver.nodeId;
       });
-      let told = '';
-      const news = async () => {
+      let lastSent = '';
+      const nextUpdate = async () => {
         const orders = await ordersOf(receiver);
         const text = JSON.stringify([orders?.zone, orders?.global?.text, orders?.own?.text]);
-        if (text === told) return undefined;
-        told = text;
+        if (text === lastSent) return undefined;
+        lastSent = text;
         return orders;
       };
-      const first = await news();
+      const first = await nextUpdate();
       if (first !== undefined) yield first;
       for await (const _ of changes) {
-        const next = await news();
+        const next = await nextUpdate();
         if (next !== undefined) yield next;
       }
     },

@@ -51,14 +51,14 @@ export class DeploymentSigner {
     const { revision, isForAll } = await revisionFor(this.#deps.database, scope, receiver.nodeId);
     if (revision === 0) return undefined;
     // Older agents reject unknown fields.
-    const maySay = isForAll && receiver.handsOn;
-    const key = `${scope} ${revision} ${maySay}`;
+    const maySign = isForAll && receiver.handsOn;
+    const key = `${scope} ${revision} ${maySign}`;
     const before = this.#handedOut.get(key);
     const known = await before;
     if (known !== undefined && this.#isGood(known)) return known;
     // After a change, concurrent callers share the first caller's signature.
     const isBegun = this.#handedOut.get(key) !== before;
-    const signing = (isBegun && this.#handedOut.get(key)) || this.#sign(scope, revision, maySay);
+    const signing = (isBegun && this.#handedOut.get(key)) || this.#sign(scope, revision, maySign);
     this.#handedOut.set(key, signing);
     signing.catch(() => this.#handedOut.delete(key));
     this.#forget(scope);

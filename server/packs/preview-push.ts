@@ -37,8 +37,8 @@ export async function previewPush(
     for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
       const { nodeId, name } = node;
       try {
-        const told = await ask(nodeId, { ask: 'preview-packs', ...draft });
-        const preview = packPreview.parse(told);
+        const response = await ask(nodeId, { ask: 'preview-packs', ...draft });
+        const preview = packPreview.parse(response);
         const key = JSON.stringify(preview);
         const same = answers.get(key) ?? { nodes: [], preview };
         same.nodes.push({ nodeId, name });

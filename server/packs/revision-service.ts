@@ -115,8 +115,8 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       nodeId,
       ...asked
     }: PackDraft & { readonly nodeId: string; readonly path: string }) {
-      const told = await deps.questions.ask(nodeId, { ask: 'explain-draft', ...asked });
-      return parseResponse(told, readExplanationParts);
+      const response = await deps.questions.ask(nodeId, { ask: 'explain-draft', ...asked });
+      return parseResponse(response, readExplanationParts);
     },
 
     /**
@@ -124,8 +124,8 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * @throws {AppError} if the node request fails
      */
     async record(nodeId: string, pack: string): Promise<PackDataSnapshot> {
-      const told = await deps.questions.ask(nodeId, { ask: 'record-pack', pack });
-      return parseResponse(told, bySchema(packDataSnapshot));
+      const response = await deps.questions.ask(nodeId, { ask: 'record-pack', pack });
+      return parseResponse(response, bySchema(packDataSnapshot));
     },
 
     /**

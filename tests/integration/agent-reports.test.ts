@@ -68,7 +68,7 @@ async function createAgent(config: AgentConfig, identity: ReturnType<typeof open
     clock,
     log,
     places: packLocations(config),
-    judges: packValidators,
+    validators: packValidators,
   });
   const uplink = createUplink({
     clock,
@@ -176,7 +176,7 @@ test('the server returns the raw samples stored on a node', async () => {
 
 test('a passive result submitted through the server sets the check status on the node', async () => {
   const tell = (check: string, state: 'ok' | 'critical') =>
-    server.services.checks.tell(nodeId, check, { state, output: 'the backup of today' });
+    server.services.checks.submit(nodeId, check, { state, output: 'the backup of today' });
   await until('the check is known', async () => {
     const found = await server.services.checks.list(checkQuery.parse({ check: 'own.backup' }));
     return found.rows.length > 0;

@@ -108,7 +108,7 @@ class RelayedMachine {
   async takePacks(): Promise<void> {
     const { directory: dataDirectory, log } = this.machine;
     const places = packLocations({ dataDirectory, packsDirectory: join(process.cwd(), 'packs') });
-    const store = new PackStore({ clock: systemClock, log, places, judges: packValidators });
+    const store = new PackStore({ clock: systemClock, log, places, validators: packValidators });
     await store.open();
     ends.push(() => store.stop());
     this.packs = new PushedPacks({

@@ -92,7 +92,7 @@ export class SmallFleet implements AsyncDisposable {
       clock,
       log,
       places: packLocations(config),
-      judges: packValidators,
+      validators: packValidators,
     });
     const uplink = createUplink({
       ...{ clock, random, log, identity, hostname, dataDirectory: directory },

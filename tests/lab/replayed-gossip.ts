@@ -83,7 +83,7 @@ class RecordedZone {
     const endMs = performance.now() + recordMs;
     while (performance.now() < endMs && !isOver()) {
       const [teller, other] = shuffled(this.#members, random);
-      teller?.gossip.tell('lab', `at ${Math.round(performance.now())}`);
+      teller?.gossip.sendEvent('lab', `at ${Math.round(performance.now())}`);
       if (other !== undefined) teller?.gossip.join(other.plug.address, () => undefined);
       await sleep(TELL_MS);
     }

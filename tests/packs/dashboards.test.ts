@@ -11,7 +11,7 @@ import { dashboardDescriptor } from '@/common/metrics/dashboard';
 const tree = loadPackTree({
   places: [{ level: 'core', path: 'packs' }],
   memory: new LastGoodCache(),
-  judges: {},
+  validators: {},
 });
 const collectors = new Map<string, Collector>(
   (await loadCollectors(tree)).flatMap((each) =>

@@ -16,7 +16,7 @@ const language = createLanguage();
 const tree = loadPackTree({
   places: [{ level: 'core', path: 'packs' }],
   memory: new LastGoodCache(),
-  judges: { detectors: validateDetector(language) },
+  validators: { detectors: validateDetector(language) },
 });
 const SHIPPED = ['system', 'linux'];
 const detectors = tree.packs

@@ -12,8 +12,8 @@ test('the demo pack is valid', () => {
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-demo-'));
   writeDemoPack(directory);
   const places = [{ level: 'local', path: join(directory, 'packs/local') }] as const;
-  const judges = packValidators(createLanguage([]));
-  const tree = loadPackTree({ places, memory: new LastGoodCache(), judges });
+  const validators = packValidators(createLanguage([]));
+  const tree = loadPackTree({ places, memory: new LastGoodCache(), validators });
   expect(tree.faults).toEqual([]);
   expect(tree.packs.map(({ name, notLoaded }) => [name, notLoaded])).toEqual([['demo', []]]);
   rmSync(directory, { recursive: true });

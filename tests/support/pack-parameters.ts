@@ -8,7 +8,7 @@ import type { ParameterValue } from '@/common/base/parameter';
 /** The built-in packs, as the agent loads them. */
 export function shippedPacks(): readonly Pack[] {
   const places = [{ level: 'core' as const, path: 'packs' }];
-  return loadPackTree({ places, memory: new LastGoodCache(), judges: {} }).packs;
+  return loadPackTree({ places, memory: new LastGoodCache(), validators: {} }).packs;
 }
 
 export function shippedPack(name: string): Pack {

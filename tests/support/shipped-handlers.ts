@@ -39,7 +39,7 @@ export class ShippedHandlers implements Disposable {
       { level: 'core', path: 'packs' },
       { level: 'local', path: this.#local },
     ] as const;
-    const { packs, faults } = loadPackTree({ places, memory: new LastGoodCache(), judges: {} });
+    const { packs, faults } = loadPackTree({ places, memory: new LastGoodCache(), validators: {} });
     expect(faults).toEqual([]);
     const own = packs.filter(({ name }) => name === this.#pack);
     this.#runner.use(await loadHandlers({ packs: own }));
@@ -50,7 +50,7 @@ export class ShippedHandlers implements Disposable {
   }
 
   tell(happening: HandlerEvent): void {
-    this.#runner.tell(happening);
+    this.#runner.dispatch(happening);
   }
 
   /** Waits until this many events were handled, successfully or not. */

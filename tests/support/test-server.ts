@@ -129,7 +129,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     version: '0.0.0-test',
     connections: () => ({ agents: agents.sockets.clients.size, pages: 0 }),
   });
-  const people = createUserApi(wired.services, log);
+  const userApi = createUserApi(wired.services, log);
   const agents = createAgentApi(wired.sessions, log, {
     addressOf,
     hasOwnCertificate: tls?.view().mode === 'own',
@@ -138,7 +138,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     hosts,
     addressOf,
     isPrivate: createPlaintextPolicy(options.trustedProxies ?? []),
-    people: people.sockets,
+    userSockets: userApi.sockets,
     agents: agents.sockets,
     development: undefined,
     clock,
@@ -150,16 +150,17 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   };
   const install = createInstallHandler({
     files: createAgentFiles('dist/agent'),
-    door: () => ({ isEncrypted: false, spkiPin: null }),
+    endpoint: () => ({ isEncrypted: false, spkiPin: null }),
   });
-  http.serve(createHandlers({ services: wired.services, database, people, pages, install }));
+  http.serve(createHandlers({ services: wired.services, database, userApi, pages, install }));
 
   let isStopped = false;
   async function stop(): Promise<void> {
     if (isStopped) return;
     isStopped = true;
     stopWatching();
-    for (const socket of [...people.sockets.clients, ...agents.sockets.clients]) socket.terminate();
+    for (const socket of [...userApi.sockets.clients, ...agents.sockets.clients])
+      socket.terminate();
     tls?.stop();
     door.close();
     http.server.closeAllConnections();

@@ -66,8 +66,8 @@ export class AlertConfigStore implements AlertFollower {
     return () => this.#listeners.delete(notify);
   }
 
-  take(said: unknown): void {
-    const { orders, unknown } = readFallbackConfig(said);
+  take(payload: unknown): void {
+    const { orders, unknown } = readFallbackConfig(payload);
     const places = unknown.join(' ');
     if (orders === undefined) {
       this.#log.error('invalid alert configuration from the server', { places });

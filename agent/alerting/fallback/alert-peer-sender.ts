@@ -7,11 +7,11 @@ import { ALERTS, type AlertPeerRequest } from './alert-peer-protocol';
 /** Membership and peer RPC, available while gossip is running. */
 export interface PeerRequestLink {
   readonly membership: Pick<Membership, 'self' | 'find'>;
-  readonly letters: PeerRpc;
+  readonly rpc: PeerRpc;
 }
 
 export interface SentRequest {
-  readonly letter: AlertPeerRequest;
+  readonly request: AlertPeerRequest;
   /** Changes whenever the request does. */
   readonly mark: unknown;
   /** Send even if the same request was already accepted. */
@@ -34,12 +34,12 @@ export class AlertPeerSender {
   send(
     live: PeerRequestLink,
     to: string,
-    { letter, mark, isRepeated, onTaken }: SentRequest,
+    { request, mark, isRepeated, onTaken }: SentRequest,
   ): void {
-    const place = `${to} ${letter.kind}`;
+    const place = `${to} ${request.kind}`;
     if (this.#open.has(place) || (isRepeated !== true && this.#taken.get(place) === mark)) return;
     this.#open.add(place);
-    void this.deliver(live, to, letter).then((isTaken) => {
+    void this.deliver(live, to, request).then((isTaken) => {
       this.#open.delete(place);
       if (!isTaken) return;
       this.#taken.set(place, mark);
@@ -60,11 +60,11 @@ export class AlertPeerSender {
   }
 
   /** @returns undefined if there is no response */
-  async ask({ membership, letters }: PeerRequestLink, to: string, request: AlertPeerRequest) {
+  async ask({ membership, rpc }: PeerRequestLink, to: string, request: AlertPeerRequest) {
     const receiver = membership.find(to)?.card;
     if (receiver === undefined) return undefined;
     try {
-      return await letters.send(receiver, ALERTS, request);
+      return await rpc.send(receiver, ALERTS, request);
     } catch (error) {
       this.#log.info('failed to send alert state to a peer', { to, reason: messageOf(error) });
       return undefined;

@@ -26,7 +26,7 @@ export interface AlertRequestsDeps {
   readonly members: {
     known(): Promise<KnownAlerts>;
     /** Sends this node's current silences to them immediately. */
-    saySilences(): Promise<void>;
+    broadcastSilences(): Promise<void>;
     /** @throws {AppError} with the reason why the acknowledgement failed */
     take(incidentId: string, ack: Acknowledgement | null): Promise<void>;
   };
@@ -82,14 +82,14 @@ export class AlertRequests {
   async #silence(wish: Extract<NodeAlertRequest, { ask: 'silence' }>) {
     const { self, silences, members } = this.#deps;
     const { id } = silences.add(self().card.id, wish);
-    await members.saySilences();
+    await members.broadcastSilences();
     return { id };
   }
 
   async #unsilence(id: string | undefined) {
     const { self, silences, members } = this.#deps;
     const ended = silences.end(self().card.id, id);
-    if (ended > 0) await members.saySilences();
+    if (ended > 0) await members.broadcastSilences();
     return { ended };
   }
 

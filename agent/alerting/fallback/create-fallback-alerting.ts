@@ -38,7 +38,7 @@ export function createFallbackAlerting(deps: AgentDeps, sources: AlertSources): 
           .map(({ id, needs, checks }) => ({ id, needs, checks, nodeIds: [uplink.nodeId] })),
       }),
   });
-  uplink.follow({ alerts: alerts.book });
+  uplink.follow({ alerts: alerts.configStore });
   return alerts;
 }
 

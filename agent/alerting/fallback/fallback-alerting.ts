@@ -31,7 +31,7 @@ export interface FallbackAlertingDeps extends Pick<ServerWatchDeps, 'clock' | 'a
   readonly courier: ChannelSender;
   readonly cluster: {
     readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
-    readonly wire: { readonly letters: PeerRpc } | undefined;
+    readonly wire: { readonly rpc: PeerRpc } | undefined;
     factsChanged(): void;
   };
   readonly checks: () => readonly CheckReport[];
@@ -62,7 +62,7 @@ const REPEAT_MS = 60_000;
  * that nothing is sent twice and no recovery is lost.
  */
 export class FallbackAlerting {
-  readonly book: AlertConfigStore;
+  readonly configStore: AlertConfigStore;
   readonly #deps: FallbackAlertingDeps;
   readonly #server: ServerWatch;
   readonly #problems = new ProblemRegistry();
@@ -72,10 +72,10 @@ export class FallbackAlerting {
   readonly #asked: MemberAlerts;
   readonly #questions: AlertRequests;
   #wire: PeerRpc | undefined;
-  #teller: NotifierState = 'none';
+  #notifierState: NotifierState = 'none';
   #role: AlertRole = { is: 'rest' };
   #roleMs = 0;
-  #saidMs = 0;
+  #loggedMs = 0;
   /**
    * This agent sent notifications, possibly before a restart, that the current notifier may lack.
    */
@@ -85,24 +85,30 @@ export class FallbackAlerting {
   constructor(deps: FallbackAlertingDeps) {
     this.#deps = deps;
     this.#server = new ServerWatch(deps);
-    this.book = new AlertConfigStore(deps.dataDirectory, deps.log);
-    this.#isOwing = this.book.unreported !== undefined;
+    this.configStore = new AlertConfigStore(deps.dataDirectory, deps.log);
+    this.#isOwing = this.configStore.unreported !== undefined;
     this.#post = new AlertPeerSender(deps.log);
     this.#silences = new LocalSilenceStore(deps);
     this.#notifier = new FallbackNotifier({
       ...deps,
       problems: this.#problems,
-      told: () => this.book.told,
+      told: () => this.configStore.told,
       notes: () => this.#notes(),
       onNotified: (notified) => {
-        this.book.keep(notified);
+        this.configStore.keep(notified);
         this.#spread(this.#members());
       },
     });
     const [silences, post] = [this.#silences, this.#post];
     this.#asked = new MemberAlerts({
-      ...{ book: this.book, post, silences, self: deps.self, telling: this.#notifier },
-      silencePost: new SilenceForwarder({ ...deps, book: silences, post }),
+      ...{
+        configStore: this.configStore,
+        post,
+        silences,
+        self: deps.self,
+        fallbackNotifier: this.#notifier,
+      },
+      silencePost: new SilenceForwarder({ ...deps, silenceStore: silences, post }),
       members: () => this.#members(),
       role: () => this.#role,
       live: () => this.#live(),
@@ -113,7 +119,7 @@ export class FallbackAlerting {
 
   /** The notifier state in this agent's metadata. */
   get teller(): NotifierState {
-    return this.#teller;
+    return this.#notifierState;
   }
 
   /** This agent's alerting status. */
@@ -148,7 +154,7 @@ export class FallbackAlerting {
 
   #look(): void {
     const { clock, cluster, self } = this.#deps;
-    const rpc = cluster.wire?.letters;
+    const rpc = cluster.wire?.rpc;
     if (rpc !== this.#wire) rpc?.serve(ALERTS, (from, body) => this.#handlePeerRequest(from, body));
     this.#wire = rpc;
     this.#server.look();
@@ -162,15 +168,15 @@ export class FallbackAlerting {
     this.#cancel = clock.after(LOOK_EVERY_MS, () => this.#look());
   }
 
-  #show(teller: NotifierState): void {
-    if (teller === this.#teller) return;
-    this.#teller = teller;
+  #show(notifierState: NotifierState): void {
+    if (notifierState === this.#notifierState) return;
+    this.#notifierState = notifierState;
     this.#deps.cluster.factsChanged();
   }
 
   /** A server's configuration overrides the local one. */
   #plan(): AlertPlan {
-    const orders = this.#server.hasServer ? this.book.orders : undefined;
+    const orders = this.#server.hasServer ? this.configStore.orders : undefined;
     return orders ?? this.#deps.ownPlan();
   }
 
@@ -203,7 +209,7 @@ export class FallbackAlerting {
   #act(members: readonly MemberView[]): void {
     const role = this.#role;
     const { clock, self, checks } = this.#deps;
-    if (role.is === 'say') this.#say(role.to);
+    if (role.is === 'say') this.#logTransition(role.to);
     if (role.is !== 'tell' || clock.nowMs() - this.#roleMs < SETTLE_MS) return;
     const watched = role.isWhole && members.length > 0 ? members : [self()];
     this.#problems.note(self().card.id, problemsOf(checks()));
@@ -211,30 +217,37 @@ export class FallbackAlerting {
     this.#spread(members);
   }
 
-  #say(to: string): void {
+  #logTransition(to: string): void {
     const { clock, checks } = this.#deps;
     const live = this.#live();
     if (live === undefined) return;
-    const isRepeated = clock.nowMs() - this.#saidMs >= REPEAT_MS;
-    if (isRepeated) this.#saidMs = clock.nowMs();
+    const isRepeated = clock.nowMs() - this.#loggedMs >= REPEAT_MS;
+    if (isRepeated) this.#loggedMs = clock.nowMs();
     const problems = [...problemsOf(checks())];
     const mark = JSON.stringify(problems);
-    this.#post.send(live, to, { letter: { kind: 'problems', problems }, mark, isRepeated });
-    const told = this.#isOwing ? this.book.unreported : undefined;
-    if (told === undefined) return;
+    this.#post.send(live, to, { request: { kind: 'problems', problems }, mark, isRepeated });
+    const unreported = this.#isOwing ? this.configStore.unreported : undefined;
+    if (unreported === undefined) return;
     const onTaken = () => {
       this.#isOwing = false;
     };
-    this.#post.send(live, to, { letter: { kind: 'told', told }, mark: told, onTaken });
+    this.#post.send(live, to, {
+      request: { kind: 'told', told: unreported },
+      mark: unreported,
+      onTaken,
+    });
   }
 
   /** Replicates the notification log to the standbys. */
   #spread(members: readonly MemberView[]): void {
     const live = this.#live();
-    const told = this.book.unreported;
-    if (live === undefined || told === undefined) return;
+    const unreported = this.configStore.unreported;
+    if (live === undefined || unreported === undefined) return;
     for (const heir of standbysOf(notifierRanking(members), live.membership.self.card.id)) {
-      this.#post.send(live, heir, { letter: { kind: 'told', told }, mark: told });
+      this.#post.send(live, heir, {
+        request: { kind: 'told', told: unreported },
+        mark: unreported,
+      });
     }
   }
 
@@ -242,23 +255,23 @@ export class FallbackAlerting {
   #handlePeerRequest({ id }: RpcSender, body: unknown): unknown {
     const parsed = alertPeerRequest.safeParse(body);
     if (!parsed.success) return false;
-    const letter = parsed.data;
+    const request = parsed.data;
     const sender = this.#members().find(({ card }) => card.id === id);
     if (sender === undefined) return false;
-    switch (letter.kind) {
+    switch (request.kind) {
       case 'problems':
-        this.#problems.note(id, letter.problems);
+        this.#problems.note(id, request.problems);
         return true;
       case 'silences':
-        this.#silences.replace(id, letter.silences);
+        this.#silences.replace(id, request.silences);
         return true;
       case 'ask':
         return this.#asked.knownOf(sender);
       case 'take':
-        return this.#asked.acknowledgeForPeer(id, letter);
+        return this.#asked.acknowledgeForPeer(id, request);
       case 'told':
         if (sender.card.teller === 'none') return false;
-        void this.#inherit(letter.told);
+        void this.#inherit(request.told);
         return true;
     }
   }
@@ -266,7 +279,7 @@ export class FallbackAlerting {
   /** An active notifier continues from the merged state. */
   async #inherit(notified: SavedAlerts): Promise<void> {
     await this.#notifier.close();
-    this.book.keep(mergeSaved(this.book.told, notified));
+    this.configStore.keep(mergeSaved(this.configStore.told, notified));
   }
 
   /** Notes added to fallback notifications. */
@@ -284,6 +297,6 @@ export class FallbackAlerting {
 
   #live(): PeerRequestLink | undefined {
     const { membership, wire } = this.#deps.cluster;
-    return membership && wire && { membership, letters: wire.letters };
+    return membership && wire && { membership, rpc: wire.rpc };
   }
 }

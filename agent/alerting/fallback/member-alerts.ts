@@ -13,11 +13,11 @@ import { notifierRanking } from './notifier-ranking';
 import type { Receivers, SilenceForwarder } from './silence-forwarder';
 
 export interface MemberAlertsDeps {
-  readonly book: AlertConfigStore;
+  readonly configStore: AlertConfigStore;
   readonly silences: LocalSilenceStore;
   readonly silencePost: SilenceForwarder;
   readonly post: AlertPeerSender;
-  readonly telling: FallbackNotifier;
+  readonly fallbackNotifier: FallbackNotifier;
   readonly self: () => MemberView;
   /** The members of this agent's zone. */
   readonly members: () => readonly MemberView[];
@@ -47,8 +47,8 @@ export class MemberAlerts {
   }
 
   knownOf({ card }: Pick<MemberView, 'card'>): KnownAlerts {
-    const { book, silences, plan } = this.#deps;
-    const { told } = book;
+    const { configStore, silences, plan } = this.#deps;
+    const { told } = configStore;
     const incidents = told.incidents.filter(({ subjects }) =>
       subjects.some(({ condition }) => condition.nodeId === card.id),
     );
@@ -69,16 +69,16 @@ export class MemberAlerts {
     silencePost.look(self().card.id, live(), this.#receivers());
   }
 
-  saySilences(): Promise<void> {
+  broadcastSilences(): Promise<void> {
     const { silencePost, self, live } = this.#deps;
     return silencePost.sendToPeers(self().card.id, live(), this.#receivers());
   }
 
   /** @throws {AppError} with the reason why the acknowledgement failed */
   async take(incidentId: string, ack: Acknowledgement | null): Promise<void> {
-    const { live, post, role, self, telling } = this.#deps;
+    const { live, post, role, self, fallbackNotifier } = this.#deps;
     const [present, now] = [live(), role()];
-    if (now.is === 'tell') return telling.take(incidentId, ack, self().card.id);
+    if (now.is === 'tell') return fallbackNotifier.take(incidentId, ack, self().card.id);
     const request = { kind: 'take', incidentId, ack } as const;
     const answer =
       now.is === 'say' && present !== undefined
@@ -95,7 +95,7 @@ export class MemberAlerts {
     { incidentId, ack }: Extract<AlertPeerRequest, { kind: 'take' }>,
   ) {
     try {
-      this.#deps.telling.take(incidentId, ack, nodeId);
+      this.#deps.fallbackNotifier.take(incidentId, ack, nodeId);
       return true;
     } catch (error) {
       return messageOf(error);

@@ -31,8 +31,8 @@ export class NotificationLog {
     this.#saved = applyEffects(this.#saved, effects, nowMs);
     const messages = effects.messages.filter(({ channelId }) => !this.#unreached.has(channelId));
     for (const { channelId } of messages) {
-      const told = before.filter((one) => one.channelId === channelId);
-      this.#unreached.set(channelId, { told, retryMs: null });
+      const notified = before.filter((one) => one.channelId === channelId);
+      this.#unreached.set(channelId, { told: notified, retryMs: null });
     }
     return messages;
   }
@@ -43,8 +43,8 @@ export class NotificationLog {
     if (unreached === undefined) return;
     const isPart = (one: NotifiedIncident) => incidentIds.includes(one.incidentId);
     const known = this.#saved.told.filter((one) => one.channelId === channelId && isPart(one));
-    const told = [...unreached.told.filter((one) => !isPart(one)), ...known];
-    this.#unreached.set(channelId, { ...unreached, told });
+    const notified = [...unreached.told.filter((one) => !isPart(one)), ...known];
+    this.#unreached.set(channelId, { ...unreached, told: notified });
   }
 
   reached(channelId: string): void {
@@ -57,8 +57,8 @@ export class NotificationLog {
     const failures = this.#failures.get(channelId) ?? 0;
     this.#failures.set(channelId, failures + 1);
     const pauseMs = PAUSES_MS[Math.min(failures, PAUSES_MS.length - 1)] ?? 0;
-    const told = this.#unreached.get(channelId)?.told ?? [];
-    this.#unreached.set(channelId, { told, retryMs: nowMs + Math.max(pauseMs, waitMs) });
+    const notified = this.#unreached.get(channelId)?.told ?? [];
+    this.#unreached.set(channelId, { told: notified, retryMs: nowMs + Math.max(pauseMs, waitMs) });
   }
 
   /** @returns whether a channel is due for a retry, in which case an engine resumes from `known` */
@@ -74,15 +74,15 @@ export class NotificationLog {
 
   /** The state to transfer to another engine, agent or server. */
   known(): SavedAlerts {
-    const told = [
+    const notified = [
       ...this.#saved.told.filter(({ channelId }) => !this.#unreached.has(channelId)),
       ...[...this.#unreached.values()].flatMap((one) => one.told),
     ];
-    const owed = new Set(told.filter(isOpen).map(({ incidentId }) => incidentId));
+    const owed = new Set(notified.filter(isOpen).map(({ incidentId }) => incidentId));
     const incidents = this.#saved.incidents.map((incident) =>
       incident.isSettled && owed.has(incident.id) ? { ...incident, isSettled: false } : incident,
     );
-    return { ...this.#saved, told, incidents };
+    return { ...this.#saved, told: notified, incidents };
   }
 }
 

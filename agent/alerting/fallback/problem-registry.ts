@@ -7,11 +7,11 @@ import { nodeFieldsOf } from './node-conditions';
 
 /** The problems that members have reported. */
 export class ProblemRegistry {
-  readonly #said = new Map<string, readonly Problem[]>();
+  readonly #reported = new Map<string, readonly Problem[]>();
 
   /** Replaces all of the node's problems. */
   note(nodeId: string, problems: readonly Problem[]): void {
-    this.#said.set(nodeId, problems);
+    this.#reported.set(nodeId, problems);
   }
 
   /**
@@ -24,12 +24,12 @@ export class ProblemRegistry {
     nowMs: number,
   ): readonly Condition[] {
     const wrong = members.flatMap((member) => {
-      const problems = this.#said.get(member.card.id) ?? [];
+      const problems = this.#reported.get(member.card.id) ?? [];
       return problems.map((problem) => conditionOf(problem, member));
     });
     const keys = new Set(wrong.map(({ key }) => key));
     const over = before
-      .filter(({ kind, nodeId }) => kind === 'check' && this.#said.has(nodeId ?? ''))
+      .filter(({ kind, nodeId }) => kind === 'check' && this.#reported.has(nodeId ?? ''))
       .filter(({ key }) => !keys.has(key))
       .map((condition) => ({ ...condition, ...WELL, sinceMs: nowMs }));
     return [...wrong, ...over];

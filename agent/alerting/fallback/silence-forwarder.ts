@@ -15,7 +15,7 @@ export interface SilenceForwarderDeps {
     status(): Pick<UplinkStatus, 'serverUrl' | 'state'>;
     askAlerts(request: AgentAlertRequest): Promise<unknown>;
   };
-  readonly book: LocalSilenceStore;
+  readonly silenceStore: LocalSilenceStore;
   readonly post: AlertPeerSender;
 }
 
@@ -46,21 +46,21 @@ export class SilenceForwarder {
   }
 
   look(selfId: string, live: PeerRequestLink | undefined, receivers: Receivers): void {
-    const { book, clock, post, uplink } = this.#deps;
+    const { silenceStore, clock, post, uplink } = this.#deps;
     const isConnected = uplink.status().state === 'connected';
     this.#connectedMs = isConnected ? (this.#connectedMs ?? clock.nowMs()) : undefined;
     if (isConnected) {
       // By then, all live nodes have reported to the server themselves.
-      if (clock.nowMs() - (this.#connectedMs ?? 0) >= RETURN_MS_MAX) book.keepOnly(selfId);
+      if (clock.nowMs() - (this.#connectedMs ?? 0) >= RETURN_MS_MAX) silenceStore.keepOnly(selfId);
       void this.#forwardToServer(selfId, receivers);
       return;
     }
     this.#handed.clear();
-    const silences = [...book.of(selfId)];
+    const silences = [...silenceStore.of(selfId)];
     if (live === undefined || (silences.length === 0 && !this.#hasEnded)) return;
     const mark = JSON.stringify(silences);
     for (const id of receivers.ids)
-      post.send(live, id, { letter: { kind: 'silences', silences }, mark });
+      post.send(live, id, { request: { kind: 'silences', silences }, mark });
   }
 
   /**
@@ -68,8 +68,8 @@ export class SilenceForwarder {
    * down.
    */
   async sendToPeers(selfId: string, live: PeerRequestLink | undefined, { ids }: Receivers) {
-    const { book, post } = this.#deps;
-    const silences = [...book.of(selfId)];
+    const { silenceStore, post } = this.#deps;
+    const silences = [...silenceStore.of(selfId)];
     this.#hasEnded ||= silences.length === 0;
     if (live === undefined) return;
     await Promise.all(ids.map((id) => post.deliver(live, id, { kind: 'silences', silences })));
@@ -80,12 +80,12 @@ export class SilenceForwarder {
    * gone down.
    */
   async #forwardToServer(selfId: string, { isSilent }: Receivers): Promise<void> {
-    const { book } = this.#deps;
+    const { silenceStore } = this.#deps;
     if (this.#isHanding) return;
     this.#isHanding = true;
-    const others = book.nodeIds.filter((id) => id !== selfId && isSilent(id));
+    const others = silenceStore.nodeIds.filter((id) => id !== selfId && isSilent(id));
     const silences = [selfId, ...others].flatMap((nodeId) =>
-      book.of(nodeId).map((one) => ({ nodeId, one })),
+      silenceStore.of(nodeId).map((one) => ({ nodeId, one })),
     );
     for (const { nodeId, one } of silences) {
       if (this.#handed.has(one.id)) continue;
@@ -93,7 +93,7 @@ export class SilenceForwarder {
       const answer = await this.#forwardOne(nodeId, one, isOwn);
       if (answer === 'none') break;
       if (answer === 'early') continue;
-      if (isOwn) book.end(selfId, one.id);
+      if (isOwn) silenceStore.end(selfId, one.id);
       else this.#handed.add(one.id);
     }
     this.#hasEnded = false;

@@ -66,7 +66,7 @@ export class HandlerQueue {
     this.#packed = packed;
   }
 
-  tell(happening: HandlerEvent): void {
+  enqueue(happening: HandlerEvent): void {
     if (!this.#concerns(happening)) return;
     if (this.#waiting.length >= WAITING_MAX) {
       this.#waiting.shift();

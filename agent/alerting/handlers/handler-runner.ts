@@ -23,8 +23,8 @@ export class HandlerRunner {
     );
   }
 
-  tell(happening: HandlerEvent): void {
-    for (const lane of this.#lanes.values()) lane.tell(happening);
+  dispatch(happening: HandlerEvent): void {
+    for (const lane of this.#lanes.values()) lane.enqueue(happening);
   }
 
   reports(): readonly HandlerReport[] {

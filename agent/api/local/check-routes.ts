@@ -6,12 +6,12 @@ import type { LocalApi } from './local-api';
 import type { Route } from './local-routes';
 import { originalServices } from './role-routes';
 
-const told = z.strictObject({
+const submissionBody = z.strictObject({
   state: z.enum(RESULT_STATES),
   output: z.string().max(4_096).default(''),
 });
 
-const heartbeat = told.pick({ output: true });
+const heartbeat = submissionBody.pick({ output: true });
 
 /**
  * Check routes: native under `/v1`, and compatible with the original OpsBro. Its specification uses
@@ -29,7 +29,7 @@ export const CHECK_ROUTES: readonly Route[] = [
   {
     method: 'POST',
     path: /^\/v1\/checks\/([^/]+)\/result$/,
-    answer: (api, name, body) => api.submitResult(name, formOf(told, body, RESULT_FORM)),
+    answer: (api, name, body) => api.submitResult(name, formOf(submissionBody, body, RESULT_FORM)),
   },
   {
     method: 'POST',
@@ -151,8 +151,8 @@ function originalHistory(entries: readonly CheckHistoryEntry[]) {
     if (entry.kind !== 'state') continue;
     const date = Math.floor(entry.atMs / 1_000);
     const { check, from, to, output } = entry;
-    const told = { type: 'check-state', name: check, old_state: from, state: to, output };
-    bySecond.set(date, [...(bySecond.get(date) ?? []), told]);
+    const event = { type: 'check-state', name: check, old_state: from, state: to, output };
+    bySecond.set(date, [...(bySecond.get(date) ?? []), event]);
   }
-  return [...bySecond].map(([date, told]) => ({ date, entries: told }));
+  return [...bySecond].map(([date, ofSecond]) => ({ date, entries: ofSecond }));
 }

@@ -7,7 +7,7 @@ const expelling = z.strictObject({
   incarnation: z.number().int().min(0),
   signature: z.base64().length(88),
 });
-const telling = z.strictObject({ type: z.string(), payload: z.string().default('') });
+const eventBody = z.strictObject({ type: z.string(), payload: z.string().default('') });
 const detecting = z.strictObject({ timeoutMs: z.number().min(100).max(60_000).default(5_000) });
 const zoning = z.strictObject({ zone: z.string().max(200) });
 
@@ -76,7 +76,7 @@ export const CLUSTER_ROUTES: readonly Route[] = [
     method: 'POST',
     path: /^\/v1\/events$/,
     answer(api, _name, body) {
-      const { type, payload } = formOf(telling, body, '{"type": "deploy", "payload": "…"}');
+      const { type, payload } = formOf(eventBody, body, '{"type": "deploy", "payload": "…"}');
       return api.broadcastEvent(type, payload);
     },
   },

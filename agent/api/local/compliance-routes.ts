@@ -136,8 +136,13 @@ function originalHistory(events: readonly RuleEvent[]) {
   const bySecond = new Map<number, object[]>();
   for (const { rules, rule, atMs, from, to, text } of events) {
     const date = Math.floor(atMs / 1_000);
-    const told = { compliance_name: rules, name: rule, old_state: STATES[from], state: STATES[to] };
-    bySecond.set(date, [...(bySecond.get(date) ?? []), { ...told, infos: [{ text }] }]);
+    const event = {
+      compliance_name: rules,
+      name: rule,
+      old_state: STATES[from],
+      state: STATES[to],
+    };
+    bySecond.set(date, [...(bySecond.get(date) ?? []), { ...event, infos: [{ text }] }]);
   }
   return [...bySecond].map(([date, entries]) => ({ date, entries }));
 }

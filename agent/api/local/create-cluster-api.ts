@@ -55,7 +55,7 @@ export function createClusterApi({ cluster, nodeId, keys, resolve }: ClusterApiP
     },
     reloadZoneKey: (zone) => cluster.keysChanged(zone),
     clusterEvents: () => gossip().events(),
-    broadcastEvent: (type, payload) => gossip().tell(type, payload),
+    broadcastEvent: (type, payload) => gossip().sendEvent(type, payload),
   };
 }
 

@@ -91,8 +91,8 @@ function originalHistory(changes: readonly GroupChange[], api: LocalApi) {
   for (const { atMs, change, group } of changes) {
     const date = Math.floor(atMs / 1_000);
     const type = change === 'added' ? 'group-add' : 'group-remove';
-    const told = { type, name: hostname, display_name: name, uuid, group };
-    bySecond.set(date, [...(bySecond.get(date) ?? []), told]);
+    const event = { type, name: hostname, display_name: name, uuid, group };
+    bySecond.set(date, [...(bySecond.get(date) ?? []), event]);
   }
   return [...bySecond].map(([date, entries]) => ({ date, entries }));
 }

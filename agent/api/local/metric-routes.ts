@@ -79,8 +79,8 @@ async function prometheus(api: LocalApi, path: string, body: string, query: URLS
   } catch (error) {
     if (!AppError.is(error)) throw error;
     const status = error.code === 'NOT_FOUND' ? 404 : 400;
-    const told = { status: 'error', errorType: 'bad_data', error: error.message };
-    return new RawResponse(status, 'application/json', `${JSON.stringify(told)}\n`);
+    const body = { status: 'error', errorType: 'bad_data', error: error.message };
+    return new RawResponse(status, 'application/json', `${JSON.stringify(body)}\n`);
   }
 }
 

@@ -55,9 +55,9 @@ export function readRecording(path: string): RecordingFile {
 export function acceptReplay(path: string, found: readonly ReplayedMoment[]): void {
   const document = parseDocument(readFileSync(path, 'utf8'));
   for (const [at, moment] of found.entries()) {
-    const said = Object.entries(moment).filter(([, part]) => Object.keys(part ?? {}).length > 0);
+    const parts = Object.entries(moment).filter(([, part]) => Object.keys(part ?? {}).length > 0);
     if (!isMap(document.getIn(['moments', at]))) continue;
-    document.setIn(['moments', at, 'expect'], document.createNode(Object.fromEntries(said)));
+    document.setIn(['moments', at, 'expect'], document.createNode(Object.fromEntries(parts)));
   }
   writeFileAtomic(path, String(document));
 }

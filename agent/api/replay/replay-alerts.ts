@@ -4,7 +4,7 @@ import { alertRoute, channelTerms } from '@/common/alerting/alert-route';
 import { AlertEngine } from '@/common/alerting/engine/alert-engine';
 import type { CheckReport } from '@/common/monitoring/check-report';
 
-const PEOPLE = 'people';
+const RECIPIENTS = 'people';
 const SOURCE = { name: 'replay', url: null };
 
 /** Simulates one node's notifications with the default routes. */
@@ -16,16 +16,16 @@ export class ReplayAlerts {
         alertRoute.parse({
           name: 'all',
           matcher: alertMatcher.parse({}),
-          steps: [{ afterMs: 0, channelIds: [PEOPLE] }],
+          steps: [{ afterMs: 0, channelIds: [RECIPIENTS] }],
         }),
       ],
-      channels: { [PEOPLE]: channelTerms.parse({}) },
+      channels: { [RECIPIENTS]: channelTerms.parse({}) },
       silences: [],
       source: SOURCE,
       fleet: { nodes: 1, relays: {}, roles: [] },
     },
   });
-  #told: string[] = [];
+  #notifications: string[] = [];
 
   constructor(node: string) {
     this.#node = node;
@@ -50,14 +50,16 @@ export class ReplayAlerts {
     });
     this.#engine.observe(conditions, wallMs);
     for (const { message } of this.#engine.advance(wallMs).messages) {
-      this.#told.push(...message.incidents.map(({ title }) => `${message.kind}: ${title}`));
+      this.#notifications.push(
+        ...message.incidents.map(({ title }) => `${message.kind}: ${title}`),
+      );
     }
   }
 
   /** Notifications since the previous call. */
   take(): readonly string[] {
-    const told = this.#told;
-    this.#told = [];
-    return told;
+    const notifications = this.#notifications;
+    this.#notifications = [];
+    return notifications;
   }
 }

@@ -75,7 +75,8 @@ export class CheckReporter {
   changed(report: CheckReport, events: readonly CheckHistoryEntry[]): void {
     const { id } = report;
     const reported = this.#reported.get(id);
-    if (events.length > 0 || reported?.news !== urgentFieldsOf(report)) this.#tell(report, events);
+    if (events.length > 0 || reported?.news !== urgentFieldsOf(report))
+      this.#report(report, events);
     else if (reported.text !== textOf(report)) this.#reportLater(report, reported.atMs);
     if (isProblem(report.state)) this.#askWhy(report);
     else this.#why.delete(id);
@@ -87,7 +88,7 @@ export class CheckReporter {
     this.#dueMs.clear();
   }
 
-  #tell(report: CheckReport, events: readonly CheckHistoryEntry[]): void {
+  #report(report: CheckReport, events: readonly CheckHistoryEntry[]): void {
     const { id } = report;
     const why = this.#why.get(id);
     const json = why?.problem === problemOf(report) ? why.json : '';
@@ -111,7 +112,7 @@ export class CheckReporter {
         why.json = explanationJson(parts);
         if (why.json === '' || this.#why.get(id) !== why) return;
         const present = this.#deps.report(id);
-        if (problemOf(present) === problem) this.#tell(present, []);
+        if (problemOf(present) === problem) this.#report(present, []);
       })
       .catch((error: unknown) => {
         this.#deps.log.warn('failed to explain a check', { check: id, reason: messageOf(error) });
@@ -137,7 +138,7 @@ export class CheckReporter {
     this.#armedMs = Number.POSITIVE_INFINITY;
     const nowMs = this.#deps.clock.nowMs();
     for (const [id, dueMs] of [...this.#dueMs]) {
-      if (dueMs <= nowMs) this.#tell(this.#deps.report(id), []);
+      if (dueMs <= nowMs) this.#report(this.#deps.report(id), []);
     }
     const next = Math.min(...this.#dueMs.values());
     if (next < Number.POSITIVE_INFINITY) this.#arm(next);

@@ -50,10 +50,10 @@ export function roundTripsDocument(
   membership: Membership | undefined,
   sinceWallMs: number,
 ): ReportedRoundTrips {
-  const heard = (membership?.members() ?? [])
+  const lastSeen = (membership?.members() ?? [])
     .filter(({ heardMs, state }) => state === 'alive' && (heardMs ?? 0) >= sinceWallMs)
     .sort((a, b) => (b.heardMs ?? 0) - (a.heardMs ?? 0));
-  const reported = heard.flatMap(({ card, roundTripMs }) =>
+  const reported = lastSeen.flatMap(({ card, roundTripMs }) =>
     roundTripMs === null ? [] : [[card.id, rounded(roundTripMs)] as const],
   );
   return { ms: Object.fromEntries(reported.slice(0, ROUND_TRIPS_REPORTED_MAX)) };

@@ -56,8 +56,8 @@ export class Reporter {
     if (this.#cancelAgain !== undefined) return;
     const { clock } = this.#deps;
     const delayMs = this.#fullReportMs + ALL_EVERY_MS - clock.nowMs();
-    if (delayMs <= 0) this.#tellAll();
-    else this.#cancelAgain = clock.after(delayMs, () => this.#tellAll());
+    if (delayMs <= 0) this.#reportAll();
+    else this.#cancelAgain = clock.after(delayMs, () => this.#reportAll());
   }
 
   /** Marks a document kind as changed. A short delay batches related changes. */
@@ -89,7 +89,7 @@ export class Reporter {
     for (const kind of kinds) this.#documents.report(kind);
   }
 
-  #tellAll(): void {
+  #reportAll(): void {
     this.#cancelAgain = undefined;
     this.#fullReportMs = this.#deps.clock.nowMs();
     this.#documents.forget();

@@ -76,13 +76,13 @@ export class RequestDispatcher {
   }
 
   /**
-   * @param said the unvalidated request
+   * @param payload the unvalidated request
    * @returns undefined if the request is too malformed for an error response
    */
-  async answer(said: unknown): Promise<AgentResponse | undefined> {
+  async answer(payload: unknown): Promise<AgentResponse | undefined> {
     const { log } = this.#deps;
-    const asked = requestEnvelope.safeParse(said).data;
-    const id = asked?.id ?? onlyId.safeParse(said).data?.id;
+    const asked = requestEnvelope.safeParse(payload).data;
+    const id = asked?.id ?? onlyId.safeParse(payload).data?.id;
     if (id === undefined) {
       log.warn('invalid server request');
       return undefined;

@@ -14,8 +14,8 @@ export async function openAlerts(call: CallServer): Promise<string> {
     { limit: SHOWN_MAX },
   );
   const lines = rows.map(({ id, title, ack, held }) => {
-    const people = ack === null ? held : `acknowledged by ${ack.by}`;
-    return `#${id} ${title}${people === '' ? '' : ` (${people})`}`;
+    const handling = ack === null ? held : `acknowledged by ${ack.by}`;
+    return `#${id} ${title}${handling === '' ? '' : ` (${handling})`}`;
   });
   if (total > rows.length) lines.push(`and ${total - rows.length} more`);
   return lines.join('\n') || 'No open incidents.';
@@ -32,8 +32,8 @@ export async function acknowledgeAlert(
 ): Promise<string> {
   const [, id = '', comment = ''] = /^#?(\d+)\s*(.*)$/s.exec(words) ?? [];
   if (id === '') return 'Expected an incident number, such as: ack 42 freeing disk space';
-  const said = [comment, `(${user} in Slack)`].filter(Boolean).join(' ');
-  await call('mutation', 'alerts.acknowledge', { id, comment: said });
+  const note = [comment, `(${user} in Slack)`].filter(Boolean).join(' ');
+  await call('mutation', 'alerts.acknowledge', { id, comment: note });
   return `Acknowledged #${id}. Reminders are sent at most weekly.`;
 }
 

@@ -31,16 +31,16 @@ export class SlackLink {
       this.#socket.on('error', ({ message }) => resolve(message));
       this.#socket.on('close', (code) => resolve(`connection closed (${code})`));
     });
-    this.#socket.on('ping', () => this.#heard());
+    this.#socket.on('ping', () => this.#markActive());
     this.#socket.on('message', (data) => {
-      this.#heard();
+      this.#markActive();
       const envelope = readEnvelope(String(data));
       if (envelope === undefined) return;
       if (envelope.id !== undefined)
         this.#socket.send(JSON.stringify({ envelope_id: envelope.id }));
       take(envelope);
     });
-    this.#heard();
+    this.#markActive();
   }
 
   close(): void {
@@ -48,7 +48,7 @@ export class SlackLink {
     this.#socket.terminate();
   }
 
-  #heard(): void {
+  #markActive(): void {
     this.#cancel();
     this.#cancel = this.#clock.after(SILENCE_MS, () => this.close());
   }

@@ -41,8 +41,8 @@ export function incidentLines(
 function status({ ack, closedMs, held, openedMs, severity }: IncidentDetail, nowMs: number) {
   const lasted = formatDuration((closedMs ?? nowMs) - openedMs);
   if (closedMs !== null) return `resolved ${formatAgo(closedMs, nowMs)}, after ${lasted}`;
-  const people = ack === null ? held : `acknowledged by ${ack.by}`;
-  return [`${severity} for ${lasted}`, people].filter(Boolean).join('; ');
+  const handling = ack === null ? held : `acknowledged by ${ack.by}`;
+  return [`${severity} for ${lasted}`, handling].filter(Boolean).join('; ');
 }
 
 function memberLine({ check, nodeName, severity, text, why }: IncidentMember): string {

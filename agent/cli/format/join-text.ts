@@ -5,6 +5,6 @@ import type { Output } from '../output';
 export function joinText(seed: string, answer: JoinResponse, out: Output): string {
   const { joined, members, reason } = answer;
   if (!joined) return `Joining ${seed}: ${out.paint('red', 'FAILED')}, ${reason}`;
-  const told = members === 1 ? 'one member' : `${members} members`;
-  return `Joining ${seed}: ${out.paint('green', 'OK')}, found ${told}.`;
+  const countText = members === 1 ? 'one member' : `${members} members`;
+  return `Joining ${seed}: ${out.paint('green', 'OK')}, found ${countText}.`;
 }

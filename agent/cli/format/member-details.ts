@@ -35,7 +35,7 @@ function rowsOf(
   { nowMs, selfId }: MemberTableOptions,
 ): (readonly [string, string])[] {
   const checks = Object.entries(card.checks).filter(([, count]) => count > 0);
-  const heard = heardMs === null ? 'not by this agent' : formatAgo(heardMs, nowMs);
+  const lastSeen = heardMs === null ? 'not by this agent' : formatAgo(heardMs, nowMs);
   const lasted = formatDuration(Math.max(0, nowMs - sinceMs));
   const more = card.groupsLeftOut === 0 ? '' : ` and ${card.groupsLeftOut} more`;
   const rows: readonly (readonly [string, string])[] = [
@@ -44,7 +44,7 @@ function rowsOf(
     ['zone', card.zone],
     ['addresses', card.addresses.join(', ')],
     ['since', `${timestampText(sinceMs)} UTC, for ${lasted}`],
-    ['last seen', card.id === selfId ? '' : heard],
+    ['last seen', card.id === selfId ? '' : lastSeen],
     ['round trip', roundTripText(roundTripMs)],
     ['relay', relayText(card)],
     ['groups', `${card.groups.join(', ')}${more}`],

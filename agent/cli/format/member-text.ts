@@ -62,9 +62,9 @@ export function evidenceText(
   if (accusations.length === 0 || state === 'left') return '';
   const accusers = unique(accusations.map(({ accuser }) => nameOf(accuser)));
   const isRefused = accusations.some(({ failure }) => failure === 'refused');
-  const isJudged = accusations.every(({ failure }) => failure === 'judged');
+  const isInferred = accusations.every(({ failure }) => failure === 'judged');
   const reached = isRefused ? 'got connection refused' : 'could not reach it';
-  const what = isJudged ? 'reported it for its zone' : reached;
+  const what = isInferred ? 'reported it for its zone' : reached;
   const asked = unique(accusations.flatMap((each) => each.helpers.map(nameOf)));
   const helpers = asked.filter((name) => !accusers.includes(name));
   const accused = `${someOf(accusers)} ${what}`;

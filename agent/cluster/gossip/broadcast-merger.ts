@@ -38,11 +38,11 @@ const UNKNOWN = '';
 interface LearnerParts {
   readonly roster: Roster;
   readonly horizon: ZoneVisibility;
-  readonly strangers: RemoteMembers;
+  readonly remoteMembers: RemoteMembers;
   readonly mail: PacketSender;
   readonly own: LocalMember;
-  readonly twin: DuplicateIdentity;
-  readonly judge: FailureDetector;
+  readonly duplicateIdentity: DuplicateIdentity;
+  readonly failureDetector: FailureDetector;
   readonly limit: SuspicionLimit;
   readonly events: EventLog;
   readonly history: History;
@@ -80,12 +80,12 @@ export class BroadcastMerger {
    */
   handleProof(proof: Broadcast): void {
     if (proof.kind !== 'alive') return;
-    const { horizon, own, roster, twin } = this.#parts;
+    const { horizon, own, roster, duplicateIdentity } = this.#parts;
     const { bootEpochMs, id, zone } = proof.card;
     if (id !== own.card.id) {
       if (zone !== horizon.zone && roster.get(id) !== undefined) this.learn(proof);
     } else if (bootEpochMs > own.card.bootEpochMs) {
-      if (this.#deps.keys.verify(proof, proof.lineage)) twin.hear(proof);
+      if (this.#deps.keys.verify(proof, proof.lineage)) duplicateIdentity.receive(proof);
     }
   }
 
@@ -126,7 +126,7 @@ export class BroadcastMerger {
   }
 
   #ofSelf(broadcast: MetadataBroadcast): MergeResult {
-    const { own, twin } = this.#parts;
+    const { own, duplicateIdentity } = this.#parts;
     const order = compareMetadata(broadcast, own.news);
     // Runs must not share an incarnation, or peers could not distinguish them.
     const isShared = order < 0 && broadcast.card.incarnation === own.card.incarnation;
@@ -134,7 +134,7 @@ export class BroadcastMerger {
     if (order === 0 && Buffer.compare(broadcast.signature, own.news.signature) === 0)
       return 'known';
     if (!this.#deps.keys.verify(broadcast, broadcast.lineage)) return this.#drop('signature');
-    twin.hear(broadcast);
+    duplicateIdentity.receive(broadcast);
     return 'known';
   }
 
@@ -149,10 +149,10 @@ export class BroadcastMerger {
 
   #objection(broadcast: MetadataBroadcast, known: Member | undefined): DropReason | null {
     const { card, lineage } = broadcast;
-    const { horizon, strangers } = this.#parts;
+    const { horizon, remoteMembers } = this.#parts;
     if (known === undefined && !horizon.sees(card)) return 'zone';
     if (!isProtocolCompatible(card)) return 'protocol';
-    if (known === undefined && !strangers.hasRoomFor(card)) return 'full';
+    if (known === undefined && !remoteMembers.hasRoomFor(card)) return 'full';
     return this.#deps.keys.verify(broadcast, lineage) ? null : 'signature';
   }
 
@@ -162,34 +162,35 @@ export class BroadcastMerger {
     history.add(broadcast.card, 'joined', '');
   }
 
-  #update(member: Member, news: MetadataBroadcast): void {
-    const { counters, history, horizon, judge, mail, onMoved, onReturned, roster } = this.#parts;
+  #update(member: Member, broadcast: MetadataBroadcast): void {
+    const { counters, history, horizon, failureDetector, mail, onMoved, onReturned, roster } =
+      this.#parts;
     const { state, isRemembered, news: former } = member;
-    judge.close(member);
+    failureDetector.close(member);
     member.left = null;
     member.verdict = null;
     member.isRemembered = false;
-    const isSeen = horizon.sees(news.card);
+    const isSeen = horizon.sees(broadcast.card);
     const nowMs = this.#deps.clock.nowMs();
-    roster.change(member, { news, state: isSeen ? 'alive' : 'left', nowMs });
+    roster.change(member, { news: broadcast, state: isSeen ? 'alive' : 'left', nowMs });
     if (state === 'suspect') {
       counters.suspicionsRefuted += 1;
-      history.add(news.card, 'refuted', 'suspect → alive');
+      history.add(broadcast.card, 'refuted', 'suspect → alive');
     } else if (state !== 'alive' && isSeen && !isRemembered) {
-      history.add(news.card, 'returned', `${state} → alive`);
+      history.add(broadcast.card, 'returned', `${state} → alive`);
     }
-    for (const [change, detail] of metadataChanges(former.card, news.card)) {
-      history.add(news.card, change, detail);
+    for (const [change, detail] of metadataChanges(former.card, broadcast.card)) {
+      history.add(broadcast.card, change, detail);
     }
     // It lost its last incarnation in a power cut. This makes it increment and announce the new
     // run.
-    if (isOfTwoRuns(former, news)) mail.send(member.address, { kind: 'news' }, [former]);
+    if (isOfTwoRuns(former, broadcast)) mail.send(member.address, { kind: 'news' }, [former]);
     if (roster.isRemote(member)) onMoved(member);
     else if (state === 'dead') onReturned(member);
   }
 
   #left(broadcast: LeftBroadcast, isSpread: boolean): MergeResult {
-    const { history, judge, mail, own, roster } = this.#parts;
+    const { history, failureDetector, mail, own, roster } = this.#parts;
     if (broadcast.id === own.card.id) return this.#leftOfSelf(broadcast);
     const member = roster.get(broadcast.id);
     if (member === undefined || member.state === 'left') return 'known';
@@ -199,7 +200,7 @@ export class BroadcastMerger {
     const isSigned = maySend && this.#deps.keys.verify(broadcast, member.news.lineage);
     if (!isSigned) return this.#drop('signature');
     const { state } = member;
-    judge.close(member);
+    failureDetector.close(member);
     member.left = broadcast;
     member.isRemembered = false;
     roster.change(member, { state: 'left', nowMs: this.#deps.clock.nowMs() });
@@ -223,19 +224,19 @@ export class BroadcastMerger {
   }
 
   #accused(broadcast: SuspectBroadcast): MergeResult {
-    const { own, roster, strangers } = this.#parts;
+    const { own, roster, remoteMembers } = this.#parts;
     const { accuser, failure, incarnation, subject } = broadcast.accusation;
     if (subject === own.card.id) return this.#accusedSelf(broadcast);
     const member = roster.get(subject);
-    const isJudged = failure === 'judged';
-    if (accuser === own.card.id && !isJudged) return this.#handleOwnSuspicion(broadcast, member);
+    const isInferred = failure === 'judged';
+    if (accuser === own.card.id && !isInferred) return this.#handleOwnSuspicion(broadcast, member);
     if (member === undefined || member.isRemembered || incarnation > member.incarnation) {
       return 'behind';
     }
     if (incarnation < member.incarnation || member.state === 'left') return 'stale';
     if (member.state === 'dead') return 'known';
-    return isJudged
-      ? strangers.handleDeathClaim(member, broadcast)
+    return isInferred
+      ? remoteMembers.handleDeathClaim(member, broadcast)
       : this.#charge(member, broadcast);
   }
 
@@ -263,7 +264,7 @@ export class BroadcastMerger {
   }
 
   #charge(member: Member, broadcast: SuspectBroadcast): MergeResult {
-    const { judge, limit, roster } = this.#parts;
+    const { failureDetector, limit, roster } = this.#parts;
     const { accuser, failure } = broadcast.accusation;
     // Second-hand suspicions would fill the evidence list and displace first-hand ones.
     if (failure === 'told') return this.#drop('accuser');
@@ -276,7 +277,7 @@ export class BroadcastMerger {
     if (!this.#deps.keys.verify(broadcast, witness.news.lineage)) return this.#drop('signature');
     const nowMs = this.#deps.clock.nowMs();
     if (!limit.open(accuser, roster.presentCount, nowMs)) return this.#drop('accuser');
-    judge.handleSuspicion(member, broadcast);
+    failureDetector.handleSuspicion(member, broadcast);
     return 'new';
   }
 
@@ -286,12 +287,12 @@ export class BroadcastMerger {
     if (events.recognise(broadcast)) return 'known';
     const sender = from === own.card.id ? own.news : roster.get(from)?.news;
     if (sender !== undefined && sender.card.zone !== own.card.zone) return this.#drop('zone');
-    const teller = sender === undefined ? UNKNOWN : from;
-    if (!events.isWithinQuota(teller)) return this.#drop('sender');
+    const reporter = sender === undefined ? UNKNOWN : from;
+    if (!events.isWithinQuota(reporter)) return this.#drop('sender');
     // A late joiner may never have known the sender. For a known sender, use its latest key.
     const { lineage } = sender ?? broadcast;
     if (!this.#deps.keys.verify(broadcast, lineage)) return this.#drop('signature');
-    events.add(broadcast, teller);
+    events.add(broadcast, reporter);
     if (isSpread) mail.spread(broadcast, RANKS.other);
     return 'new';
   }

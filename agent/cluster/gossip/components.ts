@@ -51,21 +51,21 @@ export function createComponents(deps: GossipDeps, ends: Ends) {
   const callOn = (member: Member) => rendezvous.soon(member.address);
   const prober: Prober = new Prober(deps, {
     ...basis,
-    onFailure: (member, outcome) => judge.suspect(member, outcome),
+    onFailure: (member, outcome) => detector.suspect(member, outcome),
     onRevenant: callOn,
   });
   const probe = prober.probeAlso.bind(prober);
-  const judge = new FailureDetector(deps, {
+  const detector = new FailureDetector(deps, {
     ...basis,
     probe,
     onBuried: (member) => border.forwardDeath(member),
   });
-  const twin = new DuplicateIdentity(deps, { ...basis, ...ends, own });
-  const strangers = new RemoteMembers(deps, basis);
+  const duplicateIdentity = new DuplicateIdentity(deps, { ...basis, ...ends, own });
+  const remoteMembers = new RemoteMembers(deps, basis);
   const learner = new BroadcastMerger(deps, {
     ...basis,
     ...ends,
-    ...{ own, twin, judge, strangers },
+    ...{ own, duplicateIdentity, failureDetector: detector, remoteMembers },
     onReturned: (member) => {
       callOn(member);
       prober.probeNext(member);
@@ -76,11 +76,11 @@ export function createComponents(deps: GossipDeps, ends: Ends) {
     ...basis,
     own,
     learner,
-    onDoubted: (member) => judge.verify(member),
+    onDoubted: (member) => detector.verify(member),
     onRevived: (member) => prober.pingDead(member),
   });
   const rendezvous = new SyncScheduler(deps, { ...basis, own, exchange });
-  const { border, ...abroad } = createBorder(deps, { ...basis, own, learner, strangers });
+  const { border, ...abroad } = createBorder(deps, { ...basis, own, learner, remoteMembers });
   const post = new PacketReceiver(deps, {
     ...basis,
     ...abroad,
@@ -93,8 +93,17 @@ export function createComponents(deps: GossipDeps, ends: Ends) {
   });
   memory.recall(snapshot);
   border.recall(snapshot?.members ?? []);
-  const core = { own, memory, prober, judge, learner, exchange, rendezvous, post };
-  return { ...basis, ...core, border, strangers, silent: abroad.silent };
+  const core = {
+    own,
+    memory,
+    prober,
+    failureDetector: detector,
+    learner,
+    exchange,
+    rendezvous,
+    post,
+  };
+  return { ...basis, ...core, border, remoteMembers, silent: abroad.silent };
 }
 
 /** Creates the cross-zone components. */
@@ -103,11 +112,11 @@ function createBorder(
   parts: ReturnType<typeof createBasis> & {
     readonly own: LocalMember;
     readonly learner: BroadcastMerger;
-    readonly strangers: RemoteMembers;
+    readonly remoteMembers: RemoteMembers;
   },
 ) {
-  const tell = (zone: string, broadcast: Broadcast) => border.enqueue(zone, broadcast);
-  const crossing = new CrossZoneFilter(deps, { ...parts, tell });
+  const enqueue = (zone: string, broadcast: Broadcast) => border.enqueue(zone, broadcast);
+  const crossing = new CrossZoneFilter(deps, { ...parts, enqueue });
   const silent = new UnreachableZones(deps, parts);
   const borderExchange = new CrossZoneExchange(deps, { ...parts, crossing, silent });
   const unlisted = new UnlistedMembers(deps, parts);
@@ -118,7 +127,7 @@ function createBorder(
     unlisted,
   });
   parts.mail.follow(
-    (news) => border.forward(news),
+    (broadcast) => border.forward(broadcast),
     (proof) => parts.learner.handleProof(proof),
   );
   return { border, borderExchange, crossing, silent };
@@ -134,7 +143,9 @@ function createBasis(deps: GossipDeps, snapshot: Snapshot | undefined) {
     transport,
   } = deps;
   const counters = noCounts();
-  const queue = new Dissemination(transport.broadcastBytesMax, (news) => transport.sizeOf(news));
+  const queue = new Dissemination(transport.broadcastBytesMax, (broadcast) =>
+    transport.sizeOf(broadcast),
+  );
   return {
     counters,
     roster,

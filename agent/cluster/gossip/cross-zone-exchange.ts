@@ -149,12 +149,12 @@ export class CrossZoneExchange {
     const { own, roster } = this.#parts;
     const statuses = new Map(theirs.map((status) => [status.id, status]));
     const wanted = new Set(buckets);
-    const news = this.#selfLackedBy(zone, statuses.get(own.card.id), wanted);
+    const broadcasts = this.#selfLackedBy(zone, statuses.get(own.card.id), wanted);
     for (const member of roster.all()) {
       if (member.isRemembered || !wanted.has(bucketOf(member.id))) continue;
-      news.push(...this.#broadcastOf(member, zone, statuses.get(member.id)));
+      broadcasts.push(...this.#broadcastOf(member, zone, statuses.get(member.id)));
     }
-    return fitting(news, this.#deps.transport);
+    return fitting(broadcasts, this.#deps.transport);
   }
 
   #selfLackedBy(

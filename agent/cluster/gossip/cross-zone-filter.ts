@@ -15,7 +15,7 @@ interface CrossingParts {
   readonly learner: BroadcastMerger;
   readonly counters: GossipCounters;
   /** Sends to the relays of a neighbouring zone. */
-  readonly tell: (zone: string, broadcast: Broadcast) => void;
+  readonly enqueue: (zone: string, broadcast: Broadcast) => void;
 }
 
 /**
@@ -88,24 +88,24 @@ export class CrossZoneFilter {
    * Forwards a rejected death claim about a live member towards its zone, where it can be refuted.
    */
   #passOn(broadcast: SuspectBroadcast): void {
-    const { horizon, roster, tell } = this.#parts;
+    const { horizon, roster, enqueue } = this.#parts;
     const { incarnation, subject } = broadcast.accusation;
     const member = roster.get(subject);
     if (member?.state !== 'alive' || member.incarnation !== incarnation) return;
     const zone = horizon.wayTo(member.news.card.zone);
     if (zone === undefined) return;
-    if (zone !== horizon.above || this.#isDue(member)) tell(zone, broadcast);
+    if (zone !== horizon.above || this.#isDue(member)) enqueue(zone, broadcast);
   }
 
   /** Forwards old metadata to a parent member that lost its state, so that it can supersede it. */
   #passUp(broadcast: MetadataBroadcast): void {
-    const { horizon, roster, tell } = this.#parts;
+    const { horizon, roster, enqueue } = this.#parts;
     const member = roster.get(broadcast.card.id);
     if (member?.state !== 'alive' || member.incarnation >= broadcast.card.incarnation) return;
     const { zone } = member.news.card;
     const { above } = horizon;
     const isAbove = zone === broadcast.card.zone && horizon.wayTo(zone) === above;
-    if (above !== null && isAbove && this.#isDue(member)) tell(above, broadcast);
+    if (above !== null && isAbove && this.#isDue(member)) enqueue(above, broadcast);
   }
 
   /** Rate-limits refutations, so that a key from a descendant zone cannot flood its ancestors. */

@@ -56,11 +56,11 @@ export class Dissemination {
     return this.#large.size;
   }
 
-  add(news: Broadcast, rank: Rank): void {
-    const key = broadcastKey(news);
+  add(broadcast: Broadcast, rank: Rank): void {
+    const key = broadcastKey(broadcast);
     this.drop(key);
     if (this.#items.size >= ITEMS_MAX) this.#dropOften();
-    const item = { key, news, sizeBytes: this.#sizeOf(news), rank, transmits: 0 };
+    const item = { key, news: broadcast, sizeBytes: this.#sizeOf(broadcast), rank, transmits: 0 };
     this.#items.set(key, item);
     this.#place(item);
   }

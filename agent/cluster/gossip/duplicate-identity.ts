@@ -34,7 +34,7 @@ export class DuplicateIdentity {
   }
 
   /** Handles metadata signed with this member's key that is not older than its own. */
-  hear(broadcast: MetadataBroadcast): void {
+  receive(broadcast: MetadataBroadcast): void {
     const { own } = this.#parts;
     const { bootEpochMs, incarnation } = broadcast.card;
     if (broadcast.lineage.successions.length > own.news.lineage.successions.length) {

@@ -80,17 +80,21 @@ export class EventLog {
   }
 
   /** Adds an event and charges it to a sender's quota. */
-  add(news: EventBroadcast, sender = news.event.from): void {
+  add(broadcast: EventBroadcast, sender = broadcast.event.from): void {
     const { clock, transport } = this.#deps;
-    const key = broadcastKey(news);
+    const key = broadcastKey(broadcast);
     const nowMs = clock.nowMs();
     this.#count(sender, nowMs);
     this.#seen.set(key, nowMs);
-    const sizeBytes = transport.sizeOf(news);
-    this.#kept.set(key, { news, untilMs: nowMs + this.#keptMs(news.event), sizeBytes });
+    const sizeBytes = transport.sizeOf(broadcast);
+    this.#kept.set(key, {
+      news: broadcast,
+      untilMs: nowMs + this.#keptMs(broadcast.event),
+      sizeBytes,
+    });
     this.#bytes += sizeBytes;
     this.prune();
-    for (const listener of this.#listeners) listener(news.event);
+    for (const listener of this.#listeners) listener(broadcast.event);
   }
 
   onEvent(listener: (event: ClusterEvent) => void): Cancel {

@@ -135,12 +135,12 @@ export class Exchange {
     const differing = ALL_BUCKETS.filter((at) => own[at] !== buckets[at] || at === asked);
     const known = new Set(events);
     const lacked = this.#parts.events.news.filter(({ event }) => !known.has(event.id));
-    const news = isJoining ? [...this.#lackedBy([], differing), ...lacked] : lacked;
+    const broadcasts = isJoining ? [...this.#lackedBy([], differing), ...lacked] : lacked;
     return {
       kind: 'compared',
       buckets: differing,
       standings: this.#statuses(differing),
-      news: fitting(news, this.#deps.transport),
+      news: fitting(broadcasts, this.#deps.transport),
     };
   }
 
@@ -189,14 +189,14 @@ export class Exchange {
    * Corrects stale broadcasts. A member that lost its latest incarnation is ignored until it learns
    * it.
    */
-  #learnAll(broadcasts: readonly Broadcast[], isSpread: boolean, toldBy: string): void {
+  #learnAll(broadcasts: readonly Broadcast[], isSpread: boolean, senderId: string): void {
     const { learner, mail, roster } = this.#parts;
     const stale = broadcasts.filter((piece) => learner.learn(piece, isSpread) === 'stale');
     const better = stale
       .slice(0, CORRECTIONS_MAX)
       .flatMap((piece) => learner.correctionFor(piece) ?? []);
-    const told = better.flatMap((piece) => withEvidence(piece, roster));
-    if (told.length > 0) mail.send(toldBy, { kind: 'news' }, told);
+    const corrections = better.flatMap((piece) => withEvidence(piece, roster));
+    if (corrections.length > 0) mail.send(senderId, { kind: 'news' }, corrections);
   }
 
   /** Other members resolve the rest: after a partition heals, each exchange handles a share. */

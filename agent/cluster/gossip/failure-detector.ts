@@ -137,9 +137,9 @@ export class FailureDetector {
     if (member.suspicion !== suspicion || member.state !== 'suspect') return;
     const { keys } = this.#deps;
     const seenMs = member.roundTrip?.heardMs ?? Number.NEGATIVE_INFINITY;
-    const isJudged = suspicion.hasAccuser(keys.id) || suspicion.accusations.length > 1;
+    const isConfirmed = suspicion.hasAccuser(keys.id) || suspicion.accusations.length > 1;
     if (seenMs > suspicion.sinceMs) this.#clearSuspicion(member);
-    else if (isJudged) this.#bury(member, suspicion);
+    else if (isConfirmed) this.#bury(member, suspicion);
     else this.#confirmByProbe(member, suspicion);
   }
 

@@ -54,14 +54,14 @@ export class Gossip implements Membership {
   stop(): void {
     if (this.#isSilent) return;
     this.#isSilent = true;
-    const { border, judge, mail, memory, own, post, prober, rendezvous } = this.#parts;
+    const { border, failureDetector, mail, memory, own, post, prober, rendezvous } = this.#parts;
     post.close();
     mail.close();
     own.stop();
     prober.stop();
     rendezvous.stop();
     border.stop();
-    judge.stop();
+    failureDetector.stop();
     memory.stop();
   }
 
@@ -72,9 +72,9 @@ export class Gossip implements Membership {
 
   /** Updates the zone hierarchy. Newly visible members appear with their next broadcast. */
   setPlaces(places: readonly ZonePlace[]): void {
-    const { border, horizon, strangers } = this.#parts;
+    const { border, horizon, remoteMembers } = this.#parts;
     horizon.setPlaces(places);
-    strangers.refreshVisibility();
+    remoteMembers.refreshVisibility();
     border.soon();
   }
 
@@ -168,8 +168,8 @@ export class Gossip implements Membership {
     mail.spread(own.left ?? own.leave(), RANKS.own);
     const endMs = clock.nowMs() + LEAVE_MS_MAX;
     const step = (): void => {
-      const isTold = !queue.has(own.card.id) || roster.presentCount === 1;
-      if (!(isTold && border.isTold) && clock.nowMs() < endMs) {
+      const isAnnounced = !queue.has(own.card.id) || roster.presentCount === 1;
+      if (!(isAnnounced && border.isAnnounced) && clock.nowMs() < endMs) {
         clock.after(LEAVE_STEP_MS, step);
         return;
       }
@@ -192,12 +192,12 @@ export class Gossip implements Membership {
     } else prober.ask(member, (outcome) => done(pingedOf(outcome, clock.nowMs() - startMs)));
   }
 
-  tell(type: string, payload: string): ClusterEvent {
+  sendEvent(type: string, payload: string): ClusterEvent {
     const { events, mail } = this.#parts;
-    const news = events.create(type, payload);
-    events.add(news);
-    mail.spread(news);
-    return news.event;
+    const broadcast = events.create(type, payload);
+    events.add(broadcast);
+    mail.spread(broadcast);
+    return broadcast.event;
   }
 
   events(): readonly ClusterEvent[] {

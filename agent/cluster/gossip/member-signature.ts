@@ -15,8 +15,8 @@ import { isEndorsed, memberIdOf, newestKeyOf } from './key-lineage';
 import type { Broadcast, KeyLineage, Signature } from './message';
 
 /** A broadcast before it is signed. */
-type Unsigned<Told> = Told extends { readonly signature: Signature }
-  ? Omit<Told, 'signature'>
+type Unsigned<Signed> = Signed extends { readonly signature: Signature }
+  ? Omit<Signed, 'signature'>
   : never;
 
 export interface SigningKey {

@@ -24,7 +24,7 @@ export interface Membership {
    * Broadcasts an event.
    * @throws {AppError} INVALID for an invalid event, BUSY if rate-limited
    */
-  tell(type: string, payload: string): ClusterEvent;
+  sendEvent(type: string, payload: string): ClusterEvent;
   /** Events of the last few minutes, oldest first. */
   events(): readonly ClusterEvent[];
   /** Bounded history of this and earlier runs, oldest first. */

@@ -72,7 +72,7 @@ export class PacketReceiver implements Receiver {
     const { counters, mail, own, prober } = this.#parts;
     counters.packetsReceived += 1;
     if (!this.#isOfZone(from)) {
-      this.#hearNeighbour(from, packet);
+      this.#receiveFromNeighbour(from, packet);
       return;
     }
     const learned = this.#learn(packet.news, (piece) => this.#parts.learner.learn(piece));
@@ -145,7 +145,7 @@ export class PacketReceiver implements Receiver {
   }
 
   /** Members of a child zone may only send broadcasts, under their zone's key. */
-  #hearNeighbour({ address, zone }: Sender, { kind, news }: Packet): void {
+  #receiveFromNeighbour({ address, zone }: Sender, { kind, news }: Packet): void {
     const { border, counters, crossing, horizon } = this.#parts;
     if (kind !== 'news' || !horizon.isNeighbour(zone)) {
       counters.dropped.zone += 1;

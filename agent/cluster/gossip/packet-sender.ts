@@ -134,10 +134,16 @@ export class PacketSender {
     if (this.#queue.largeCount === 0) return;
     const [member] = this.#roster.pick(1, this.#deps.random);
     if (member === undefined) return;
-    const news = this.#queue.takeLarge(LARGE_BYTES_MAX, this.#transmitsMax);
+    const broadcasts = this.#queue.takeLarge(LARGE_BYTES_MAX, this.#transmitsMax);
     const { exchangeTimeoutMs } = this.#deps.config;
     const { zone } = this.#deps.facts;
-    const request = { kind: 'exchange', zone, buckets: [], standings: [], news } as const;
+    const request = {
+      kind: 'exchange',
+      zone,
+      buckets: [],
+      standings: [],
+      news: broadcasts,
+    } as const;
     this.ask(member.address, request, exchangeTimeoutMs, () => {});
   }
 

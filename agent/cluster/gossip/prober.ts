@@ -103,7 +103,7 @@ export class Prober {
     const sequence = this.#awaited.add({
       ack: () => {
         this.#awaited.remove(sequence);
-        this.#heard(member, clock.nowMs() - startMs);
+        this.#markSeen(member, clock.nowMs() - startMs);
         if (member.state === 'dead') this.#parts.onRevenant(member);
       },
       nack: () => {},
@@ -212,7 +212,7 @@ export class Prober {
     const finish = (outcome: ProbeOutcome): void => {
       this.#ended(member, outcome);
       if (outcome.is === 'failed') counters.probesFailed += 1;
-      else this.#heard(member, outcome.roundTripMs);
+      else this.#markSeen(member, outcome.roundTripMs);
       done(outcome);
     };
     const timeoutMs = this.#timeoutMs(member);
@@ -225,10 +225,10 @@ export class Prober {
     const askers = this.#askers.get(member) ?? [];
     this.#probes.delete(member);
     this.#askers.delete(member);
-    for (const tell of askers) tell(outcome);
+    for (const notify of askers) notify(outcome);
   }
 
-  #heard(member: Member, roundTripMs: number | null): void {
+  #markSeen(member: Member, roundTripMs: number | null): void {
     const nowMs = this.#deps.clock.nowMs();
     if (roundTripMs === null) {
       if (member.roundTrip !== null) member.roundTrip.heardMs = nowMs;

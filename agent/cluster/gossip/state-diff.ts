@@ -100,8 +100,8 @@ function* membersIn(buckets: readonly number[], roster: Roster): Iterable<Member
 function lackedOf(member: Member, status: MemberStatus | undefined): Broadcast | undefined {
   if (status === undefined) return isPresent(member.state) ? member.news : undefined;
   if (member.state === 'left') {
-    const isTold = status.state === 'left' || status.incarnation > member.incarnation;
-    return isTold ? undefined : (member.left ?? member.news);
+    const isNewer = status.state === 'left' || status.incarnation > member.incarnation;
+    return isNewer ? undefined : (member.left ?? member.news);
   }
   if (member.state === 'dead' && status.state === 'dead') return undefined;
   return member.incarnation > status.incarnation ? member.news : undefined;

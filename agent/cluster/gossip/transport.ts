@@ -43,7 +43,7 @@ export interface Transport extends ZoneTransport {
   readonly broadcastBytesMax: number;
 
   /** A broadcast's encoded size, cached. */
-  sizeOf(news: Packet['news'][number]): number;
+  sizeOf(broadcast: Packet['news'][number]): number;
 
   /** Whether received packets are waiting to be processed. */
   isBehind(): boolean;

@@ -13,7 +13,7 @@ interface Missed {
 
 interface UnlistedParts {
   readonly roster: Roster;
-  readonly strangers: RemoteMembers;
+  readonly remoteMembers: RemoteMembers;
 }
 
 /**
@@ -37,18 +37,18 @@ export class UnlistedMembers {
    */
   note(zone: string, cards: readonly MetadataBroadcast[]): void {
     const { clock, config } = this.#deps;
-    const { roster, strangers } = this.#parts;
+    const { roster, remoteMembers } = this.#parts;
     const nowMs = clock.nowMs();
     const last = this.#missed.get(zone);
     const isRecent = last !== undefined && nowMs - last.notedMs < GAP_MAX * config.borderIntervalMs;
     const earlier = isRecent ? last.sinceMs : undefined;
-    const missed = new Map(cards.map((news) => [news, earlier?.get(news) ?? nowMs]));
+    const missed = new Map(cards.map((broadcast) => [broadcast, earlier?.get(broadcast) ?? nowMs]));
     this.#missed.set(zone, { notedMs: nowMs, sinceMs: missed });
-    for (const [news, sinceMs] of missed) {
+    for (const [broadcast, sinceMs] of missed) {
       // One miss is no proof: the metadata may be in transit, or the relay may be joining.
       if (nowMs - sinceMs < config.borderIntervalMs) continue;
-      const member = roster.get(news.card.id);
-      if (member?.news === news && member.state === 'alive') strangers.declareGone(member);
+      const member = roster.get(broadcast.card.id);
+      if (member?.news === broadcast && member.state === 'alive') remoteMembers.declareGone(member);
     }
   }
 }

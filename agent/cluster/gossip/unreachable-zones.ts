@@ -13,7 +13,7 @@ interface SilentZonesParts {
   readonly horizon: ZoneVisibility;
   readonly roster: Roster;
   readonly mail: PacketSender;
-  readonly strangers: RemoteMembers;
+  readonly remoteMembers: RemoteMembers;
 }
 
 /**
@@ -56,7 +56,7 @@ export class UnreachableZones {
    * @param onGone receives all members that were considered up there
    */
   missed(zone: string, onGone: (members: readonly Member[]) => void): void {
-    const { roster, strangers } = this.#parts;
+    const { roster, remoteMembers } = this.#parts;
     if (!this.#seenMs.has(zone)) this.recordContact(zone);
     this.#links.set(zone, false);
     if (!this.#isSilent(zone)) return;
@@ -65,7 +65,7 @@ export class UnreachableZones {
     if (first === undefined) return;
     this.#queryOtherRelays(first, this.#fellows(), () => {
       const lost = this.#isSilent(zone) ? [...roster.all()].filter(isLost) : [];
-      for (const member of lost) strangers.declareGone(member);
+      for (const member of lost) remoteMembers.declareGone(member);
       onGone(lost);
     });
   }
@@ -83,8 +83,8 @@ export class UnreachableZones {
     const { probeIntervalMs } = this.#deps.config;
     const request = { kind: 'ping', target: lost.id } as const;
     this.#parts.mail.ask(fellow.address, request, probeIntervalMs, (answer) => {
-      const isHeard = typeof answer === 'object' && answer.kind === 'pong';
-      if (!isHeard) this.#queryOtherRelays(lost, others, onNone);
+      const hasResponded = typeof answer === 'object' && answer.kind === 'pong';
+      if (!hasResponded) this.#queryOtherRelays(lost, others, onNone);
     });
   }
 

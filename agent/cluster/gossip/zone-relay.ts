@@ -135,7 +135,7 @@ export class ZoneRelay {
   }
 
   /** Nothing is queued for other zones. */
-  get isTold(): boolean {
+  get isAnnounced(): boolean {
     return this.#cancelForward === null;
   }
 
@@ -174,7 +174,7 @@ export class ZoneRelay {
       const way = transport.wayTo(this.#parts.horizon.keyZoneOf(zone));
       const packets = packed([...waiting.values()], transport);
       for (const { address } of this.#relaysOf(zone).slice(0, RELAY_FANOUT)) {
-        for (const news of packets) way.send(address, { kind: 'news', news });
+        for (const batch of packets) way.send(address, { kind: 'news', news: batch });
       }
     }
     this.#waiting.clear();
@@ -218,7 +218,7 @@ export class ZoneRelay {
     exchange.begin(zone, address, (outcome) => {
       if (outcome.is === 'failed') return this.#compareWith(zone, others, lacked);
       silent.recordContact(zone);
-      const still = outcome.unlisted.filter((news) => lacked?.has(news) ?? true);
+      const still = outcome.unlisted.filter((broadcast) => lacked?.has(broadcast) ?? true);
       this.#compareWith(zone, others, new Set(still));
     });
   }

@@ -30,7 +30,7 @@ export interface KvStatus {
 
 interface OpenStore {
   readonly zone: string;
-  readonly book: KvReplica;
+  readonly replica: KvReplica;
   readonly store: KvStore;
 }
 
@@ -46,7 +46,7 @@ export class KeyValues {
     this.#deps = deps;
     this.#cluster = cluster;
     const log = deps.log.part('kv');
-    this.#peers = new KvPeers({ ...deps, log, cluster, book: () => this.#open().book });
+    this.#peers = new KvPeers({ ...deps, log, cluster, replica: () => this.#open().replica });
   }
 
   get zone(): string {
@@ -59,8 +59,8 @@ export class KeyValues {
 
   /** The store's size and the counts of rejected peer entries. */
   status(): KvStatus {
-    const { book, store } = this.#open();
-    return { keys: store.list().length, sizeBytes: book.sizeBytes, refused: book.refusals };
+    const { replica, store } = this.#open();
+    return { keys: store.list().length, sizeBytes: replica.sizeBytes, refused: replica.refusals };
   }
 
   /** Follows local and replicated writes, including deletions. */
@@ -84,18 +84,18 @@ export class KeyValues {
     if (this.#opened?.zone === zone) return this.#opened;
     const log = this.#deps.log.part('kv');
     const file = new KvFile(join(config.dataDirectory, 'kv', `${zone}.jsonl`));
-    const book = new KvReplica({
+    const replica = new KvReplica({
       ...{ clock, log, file, zone, nodeId, writers: config.kv.writers },
       onChange: (entry) => {
         for (const listener of this.#listeners) listener(entry);
       },
     });
     const store = new KvStore({
-      ...{ clock, zone, nodeId, book, sign: (text) => this.#sign(text) },
+      ...{ clock, zone, nodeId, replica, sign: (text) => this.#sign(text) },
       nameOf: (id) => this.#cluster.membership?.find(id)?.card.name ?? id,
       written: (entry) => this.#peers.broadcast(entry),
     });
-    this.#opened = { zone, book, store };
+    this.#opened = { zone, replica, store };
     return this.#opened;
   }
 

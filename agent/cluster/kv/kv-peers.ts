@@ -28,10 +28,10 @@ export interface KvPeersDeps {
   /** Membership and peer RPC, available while gossip is running. */
   readonly cluster: {
     readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
-    readonly wire: { readonly letters: PeerRpc } | undefined;
+    readonly wire: { readonly rpc: PeerRpc } | undefined;
   };
   /** The replica of this agent's current zone. */
-  readonly book: () => KvReplica;
+  readonly replica: () => KvReplica;
 }
 
 const LOOK_MS = 1_000;
@@ -40,7 +40,7 @@ const COMPARE_MS = 30_000;
 /** Writes within this window are batched. */
 const GATHER_MS = 50;
 /** Most members already have older writes. The rest get them through anti-entropy. */
-const NEWS_MS = 60_000;
+const RECENT_MS = 60_000;
 /** Invalid signatures tolerated in an unsolicited request. */
 const FORGED_MAX = 10;
 /** Fan-out of a new write. It reaches about 98% of the members. */
@@ -84,10 +84,10 @@ export class KvPeers {
 
   /** Never rejects. */
   async #look(): Promise<void> {
-    const { clock, book } = this.#deps;
+    const { clock, replica } = this.#deps;
     this.#serve();
     if (clock.nowMs() < this.#compareMs) return;
-    book().prune();
+    replica().prune();
     const [other] = this.#neighbours(1);
     if (other === undefined) return;
     const isNew = await this.#compare(other);
@@ -97,7 +97,7 @@ export class KvPeers {
   /** Gossip reopens its transport when its zone or keys change. */
   #serve(): void {
     const { clock, cluster } = this.#deps;
-    const rpc = cluster.wire?.letters;
+    const rpc = cluster.wire?.rpc;
     if (rpc === this.#served) return;
     rpc?.serve(KV, ({ id }, body) => {
       const asker = cluster.membership?.find(id);
@@ -111,7 +111,7 @@ export class KvPeers {
   #answer(body: unknown): unknown {
     const read = kvRequest.safeParse(body);
     if (!read.success) return undefined;
-    const replica = this.#deps.book();
+    const replica = this.#deps.replica();
     const asked = read.data;
     switch (asked.ask) {
       case 'compare':
@@ -125,7 +125,7 @@ export class KvPeers {
 
   /** @returns whether either side received new entries. Never rejects. */
   async #compare(other: MemberMetadata): Promise<boolean> {
-    const replica = this.#deps.book();
+    const replica = this.#deps.replica();
     try {
       const compared = await this.#ask(other, { ask: 'compare', digest: [...replica.digest()] });
       const { parts, versions, wallMs } = kvDifference.parse(compared);
@@ -166,31 +166,31 @@ export class KvPeers {
   }
 
   #take(given: readonly unknown[], forgedMax?: number): number {
-    const replica = this.#deps.book();
+    const replica = this.#deps.replica();
     const taken = replica.mergeAll(given, forgedMax);
-    const newsMs = this.#deps.clock.wallMs() - NEWS_MS;
-    for (const entry of taken) if (stampMs(entry.stamp) > newsMs) this.broadcast(entry);
+    const recentMs = this.#deps.clock.wallMs() - RECENT_MS;
+    for (const entry of taken) if (stampMs(entry.stamp) > recentMs) this.broadcast(entry);
     return taken.length;
   }
 
   /** Members that miss the broadcast catch up through anti-entropy. */
   #broadcastPending(): void {
     this.#cancelBroadcast = undefined;
-    const { book, log } = this.#deps;
-    const pending = [...this.#pending].flatMap((key) => book().find(key) ?? []);
-    const told = fittingEntries(pending);
+    const { replica, log } = this.#deps;
+    const pending = [...this.#pending].flatMap((key) => replica().find(key) ?? []);
+    const batch = fittingEntries(pending);
     this.#pending.clear();
-    for (const entry of pending.slice(told.length)) this.broadcast(entry);
-    if (told.length === 0) return;
+    for (const entry of pending.slice(batch.length)) this.broadcast(entry);
+    if (batch.length === 0) return;
     for (const other of this.#neighbours(FANOUT)) {
-      this.#ask(other, { ask: 'take', entries: told }).catch((error) => {
+      this.#ask(other, { ask: 'take', entries: batch }).catch((error) => {
         log.debug('failed to replicate a value', { to: other.name, reason: messageOf(error) });
       });
     }
   }
 
   async #ask(other: MemberMetadata, question: KvRequest): Promise<unknown> {
-    return this.#deps.cluster.wire?.letters.send(other, KV, question);
+    return this.#deps.cluster.wire?.rpc.send(other, KV, question);
   }
 
   /** Picks `count` peers at random. */

@@ -11,7 +11,7 @@ export interface KvStoreDeps {
   /** This node's ID. It signs writes with its own key. */
   readonly nodeId: string;
   readonly sign: SignText;
-  readonly book: KvReplica;
+  readonly replica: KvReplica;
   /** A node's display name. */
   readonly nameOf: (nodeId: string) => string;
   /** Called after each local write. */
@@ -41,12 +41,12 @@ export class KvStore {
   }
 
   get(key: string): KvRecord | undefined {
-    return this.#live(this.#deps.book.find(key));
+    return this.#live(this.#deps.replica.find(key));
   }
 
   /** All records with this prefix, by key. */
   list(prefix = ''): readonly KvRecord[] {
-    const found = this.#deps.book.all().filter(({ key }) => key.startsWith(prefix));
+    const found = this.#deps.replica.all().filter(({ key }) => key.startsWith(prefix));
     return found.flatMap((entry) => this.#live(entry) ?? []);
   }
 
@@ -76,15 +76,15 @@ export class KvStore {
 
   /** @param value null to delete */
   #write(key: string, value: string | null, expiresMs: number | null): KvEntry {
-    const { book, clock, nodeId, sign, written, zone } = this.#deps;
-    const known = book.find(key);
-    const before = known === undefined || book.isMisdated(known) ? undefined : known.stamp;
+    const { replica, clock, nodeId, sign, written, zone } = this.#deps;
+    const known = replica.find(key);
+    const before = known === undefined || replica.isMisdated(known) ? undefined : known.stamp;
     const stamp = nextStamp(clock.wallMs(), before);
     const endsMs = value === null ? stampMs(stamp) : expiresMs;
     const coversMs = endsMs === null ? null : coverOf(known, endsMs);
     const head = { zone, key, stamp, writer: nodeId, endsMs, coversMs };
     const entry = writeEntry(head, value, sign);
-    book.write(entry);
+    replica.write(entry);
     written(entry);
     return entry;
   }

@@ -168,10 +168,10 @@ function broadcastAddresses(isSealed: boolean): string[] {
 
 /** The last address of each IPv4 network (RFC 919 §7). */
 export function broadcastsOf(all: readonly InterfaceAddress[], isSealed: boolean): string[] {
-  const heard = all
+  const responses = all
     .filter(({ family, internal }) => family === 'IPv4' && (isSealed || internal))
     .map(({ address, netmask }) => broadcastOf(address, netmask));
-  return [...new Set(heard)];
+  return [...new Set(responses)];
 }
 
 function broadcastOf(address: string, netmask: string): string {

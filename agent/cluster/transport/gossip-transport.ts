@@ -78,8 +78,8 @@ export class GossipTransport implements Transport {
     return this.#options.queue.isStanding;
   }
 
-  sizeOf(news: Broadcast): number {
-    return broadcastBytes(news).length;
+  sizeOf(broadcast: Broadcast): number {
+    return broadcastBytes(broadcast).length;
   }
 
   send(to: string, packet: Packet): void {

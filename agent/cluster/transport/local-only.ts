@@ -66,7 +66,8 @@ export class LocalOnly implements PeerFilter {
 
   againstHost(socket: Socket): DropCause | undefined {
     const { there } = endsOf(socket);
-    const isIts = ({ local, state }: SocketRow) => state === 'listening' && hears(local, there);
+    const isIts = ({ local, state }: SocketRow) =>
+      state === 'listening' && isReachable(local, there);
     return causeOf(this.#validate(this.#read('tcp'), isIts));
   }
 
@@ -112,6 +113,6 @@ function isSame(one: SocketAddress, other: SocketAddress): boolean {
 }
 
 /** Whether a socket bound to `local` receives traffic for `address`. */
-function hears(local: SocketAddress, address: SocketAddress): boolean {
+function isReachable(local: SocketAddress, address: SocketAddress): boolean {
   return local.port === address.port && (local.host === address.host || isWildcard(local.host));
 }

@@ -47,7 +47,7 @@ export interface OpenTransport {
   /** Byte streams tunnelled through this agent or its peers. */
   readonly tunnels: TunnelStreams;
   /** Peer requests of other agent components. */
-  readonly letters: RpcStreams;
+  readonly rpc: RpcStreams;
   /** The UDP and TCP listen address. */
   readonly address: SocketAddress;
   readonly counters: TransportCounters;
@@ -84,8 +84,8 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
     otherDatagram: (opened, from) => discovery.datagram(opened, from),
   });
   const tunnels = new TunnelStreams({ ...wire, zone });
-  const letters = new RpcStreams({ ...wire, zone });
-  const takers = { question: transport, tunnel: tunnels, letter: letters };
+  const rpcStreams = new RpcStreams({ ...wire, zone });
+  const takers = { question: transport, tunnel: tunnels, letter: rpcStreams };
   const discovery = new Discovery({
     clock,
     keyring,
@@ -116,7 +116,7 @@ export async function openTransport(options: TransportOptions): Promise<OpenTran
     transport,
     discovery,
     tunnels,
-    letters,
+    rpc: rpcStreams,
     address,
     counters,
     isSealed,

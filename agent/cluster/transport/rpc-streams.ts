@@ -47,8 +47,8 @@ export class RpcStreams {
         if (answer === 'unanswered') return fail('key mismatch or unsupported request');
         if (typeof answer === 'string') return fail(STREAM_FAILURES[answer]);
         answer.socket.destroy();
-        const [answered, said] = readPeerRequest(answer.bytes) ?? [];
-        if (answered === topic) resolve(said);
+        const [answered, payload] = readPeerRequest(answer.bytes) ?? [];
+        if (answered === topic) resolve(payload);
         else fail('invalid response');
       });
     });
@@ -59,8 +59,8 @@ export class RpcStreams {
     isStale,
     body,
   }: Pick<IncomingRequest, 'isStale' | 'body'>): Uint8Array | undefined {
-    const [topic = '', said] = readPeerRequest(body.bytes) ?? [];
-    const answer = isStale ? undefined : this.#answers.get(topic)?.(said);
+    const [topic = '', payload] = readPeerRequest(body.bytes) ?? [];
+    const answer = isStale ? undefined : this.#answers.get(topic)?.(payload);
     return answer === undefined ? undefined : bytesOf([topic, answer]);
   }
 }

@@ -82,10 +82,10 @@ export function requestByStream(
     reader.push(chunk);
     const complete = reader.done();
     if (reader.isTooLarge) return drop('too-large');
-    if (complete !== undefined) hear(complete.record, complete.rest);
+    if (complete !== undefined) onRecord(complete.record, complete.rest);
   });
 
-  const hear = (record: Buffer, rest: Buffer) => {
+  const onRecord = (record: Buffer, rest: Buffer) => {
     const opened = sealed.open(record);
     if (typeof opened === 'string') return drop(opened);
     if (opened.plaintext.length === 0 && !isChallenged) {

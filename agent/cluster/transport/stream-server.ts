@@ -166,7 +166,7 @@ export class StreamServer {
   #answer(socket: Socket, { opened, body, rest }: ReadRequest): void {
     const { seal, zone, epochMs, challenge } = opened;
     const from = { seal, zone, address: addressOf(socket) };
-    const say = (bytes: Uint8Array) => this.#say(socket, opened, { ...body, bytes });
+    const send = (bytes: Uint8Array) => this.#send(socket, opened, { ...body, bytes });
     const answer = this.#options.asked({
       from,
       isStale: challenge?.cause === 'stale' && this.#options.isOutrun(from, epochMs),
@@ -174,7 +174,7 @@ export class StreamServer {
       take: (bytes) => {
         this.#visitors.get(socket)?.cancelDeadline();
         this.#visitors.remove(socket);
-        say(bytes);
+        send(bytes);
         if (rest.length > 0) socket.unshift(rest);
         return socket;
       },
@@ -184,13 +184,13 @@ export class StreamServer {
       this.#refuse(socket, 'malformed');
       return;
     }
-    say(answer);
+    send(answer);
     // Discard further input, so that the peer's close is detected.
     socket.resume();
     socket.end();
   }
 
-  #say(socket: Socket, opened: DecryptedRequest, body: StreamBody): void {
+  #send(socket: Socket, opened: DecryptedRequest, body: StreamBody): void {
     const frame = opened.answer(encodeBody(body));
     if (frame !== undefined) this.#write(socket, frame);
   }

@@ -91,7 +91,7 @@ class Sender {
     this.#options = options;
     this.#seenMs = options.clock.nowMs();
     socket.unref();
-    socket.on('data', (bytes: Buffer) => this.#hear(bytes));
+    socket.on('data', (bytes: Buffer) => this.#receive(bytes));
     // The last line may be unterminated.
     socket.on('end', () => options.intake.packet(this.#rest, source));
   }
@@ -104,7 +104,7 @@ class Sender {
     if (this.#options.clock.nowMs() - this.#seenMs > IDLE_MS_MAX) this.close();
   }
 
-  #hear(piece: Buffer): void {
+  #receive(piece: Buffer): void {
     const { clock, intake, refuse } = this.#options;
     this.#seenMs = clock.nowMs();
     const bytes = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece]);

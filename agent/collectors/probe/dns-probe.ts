@@ -42,7 +42,7 @@ export async function probeDns(probe: DnsProbe, { nowMs, signal }: ProbeRun): Pr
       ? resolver.reverse(probe.name)
       : resolver.resolve(probe.name, probe.type));
     const answers = [records].flat().map(recordText).toSorted();
-    return judge(probe, answers, nowMs() - beganMs);
+    return evaluate(probe, answers, nowMs() - beganMs);
   } catch (cause) {
     throw dnsFault(probe, cause, signal);
   } finally {
@@ -50,9 +50,13 @@ export async function probeDns(probe: DnsProbe, { nowMs, signal }: ProbeRun): Pr
   }
 }
 
-function judge({ expected }: DnsProbe, answers: readonly string[], latencyMs: number): DnsFinding {
-  const said = answers.map((each) => each.toLowerCase());
-  const missing = expected.filter((each) => !said.includes(each.toLowerCase()));
+function evaluate(
+  { expected }: DnsProbe,
+  answers: readonly string[],
+  latencyMs: number,
+): DnsFinding {
+  const actual = answers.map((each) => each.toLowerCase());
+  const missing = expected.filter((each) => !actual.includes(each.toLowerCase()));
   const reported = answers
     .slice(0, REPORTED_ANSWERS_MAX)
     .map((each) => each.slice(0, ANSWER_LENGTH_MAX));

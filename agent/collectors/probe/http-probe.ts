@@ -37,7 +37,7 @@ export async function probeHttp(probe: HttpProbe, run: ProbeRun): Promise<HttpFi
     } = answer.response;
     if (probe.follow === 0 || !REDIRECTS.includes(status) || !location) {
       const body = await bodyOf(answer, request, run);
-      return judge(probe, answer, { ...body, totalMs: run.nowMs() - beganMs });
+      return evaluate(probe, answer, { ...body, totalMs: run.nowMs() - beganMs });
     }
     answer.response.destroy();
     if (hops === probe.follow) return { status, ...downFor(`too many redirects (follow=${hops})`) };
@@ -86,7 +86,7 @@ async function bodyOf({ response }: TimedResponse, request: HttpRequest, { signa
   return { sizeBytes, text: Buffer.concat(pieces).toString('utf8') };
 }
 
-function judge(
+function evaluate(
   { isExpected, contains, json }: HttpProbe,
   { response, times, firstByteMs }: TimedResponse,
   { sizeBytes, text, totalMs }: { sizeBytes: number; text: string; totalMs: number },

@@ -59,7 +59,7 @@ export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFindi
       ...{ up: 1, handshakeMs: nowMs() - beganMs },
       distrust: distrustOf(socket),
       misnamed: checkServerIdentity(servername, certificate)?.message,
-      ...toldOf(certificate),
+      ...describeCertificate(certificate),
       protocol: socket.getProtocol() ?? '',
     };
   } catch (cause) {
@@ -87,7 +87,7 @@ function distrustOf({ authorized, authorizationError }: TLSSocket): string | und
   return REASONS[code] ?? code;
 }
 
-function toldOf({ valid_to, subject, issuer, fingerprint256 }: PeerCertificate) {
+function describeCertificate({ valid_to, subject, issuer, fingerprint256 }: PeerCertificate) {
   const nameOf = (name: PeerCertificate['subject'] | undefined) =>
     [name?.CN ?? name?.O ?? ''].flat().join(', ').slice(0, 200);
   return {

@@ -182,8 +182,8 @@ export class FileWriter {
     const words = check.map((word) => (word === '{file}' ? pathOfOpen(file) : word));
     const end = await this.#deps.run(words);
     if (end.is === 'ended' && end.code === 0) return;
-    const said = end.is === 'failed' ? end.reason : `${end.stderr}${end.stdout}`.trim();
-    const message = `${path} was not changed because ${check[0]} rejected the new content: ${said.slice(0, OUTPUT_LENGTH_MAX)}`;
+    const output = end.is === 'failed' ? end.reason : `${end.stderr}${end.stdout}`.trim();
+    const message = `${path} was not changed because ${check[0]} rejected the new content: ${output.slice(0, OUTPUT_LENGTH_MAX)}`;
     throw new AppError('INVALID', message);
   }
 }

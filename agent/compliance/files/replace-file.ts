@@ -110,8 +110,8 @@ async function copyAttributes({ source, target, path }: Copying, run: Run): Prom
     const { mode, uid, gid } = await source.stat();
     return setPermissions(target, { mode: mode & 0o7777, uid, gid });
   }
-  const said = end.is === 'failed' ? end.reason : end.stderr.trim();
-  const message = `${path} was not changed: failed to preserve its attributes (requires cp from GNU coreutils): ${said}`;
+  const output = end.is === 'failed' ? end.reason : end.stderr.trim();
+  const message = `${path} was not changed: failed to preserve its attributes (requires cp from GNU coreutils): ${output}`;
   throw new AppError('INVALID', message);
 }
 

@@ -95,8 +95,8 @@ export class FleetRestrictions implements EnforcementFollower {
     return this.#waivers.reason(rules, rule);
   }
 
-  take(said: unknown, clockSkewMs: number): void {
-    const { data, error } = enforcementConfig.safeParse(said);
+  take(payload: unknown, clockSkewMs: number): void {
+    const { data, error } = enforcementConfig.safeParse(payload);
     if (data === undefined) {
       this.#deps.log.error('invalid kill switch or waivers', { reason: error.message });
       return;

@@ -15,7 +15,7 @@ export interface SwitchPeersDeps {
   /** Membership and peer RPC, available while gossip is running. */
   readonly cluster: {
     readonly membership: Pick<Membership, 'self' | 'members'> | undefined;
-    readonly wire: { readonly letters: PeerRpc } | undefined;
+    readonly wire: { readonly rpc: PeerRpc } | undefined;
   };
   readonly isConnected: () => boolean;
   readonly held: () => SignedSwitch | null;
@@ -69,11 +69,11 @@ export class SwitchPeers {
 
   /** Gossip reopens its transport when its zone or keys change. */
   #serve(): void {
-    const rpc = this.#deps.cluster.wire?.letters;
+    const rpc = this.#deps.cluster.wire?.rpc;
     if (rpc === this.#served) return;
     this.#served = rpc;
     rpc?.serve(TOPIC, (_, body) => {
-      this.#hear(body);
+      this.#receive(body);
       return { held: this.#deps.held() };
     });
   }
@@ -96,14 +96,14 @@ export class SwitchPeers {
   async #compare(other: MemberMetadata): Promise<void> {
     const { held, log } = this.#deps;
     try {
-      this.#hear(await this.#served?.send(other, TOPIC, { held: held() }));
+      this.#receive(await this.#served?.send(other, TOPIC, { held: held() }));
     } catch (error) {
       log.debug('kill switch sync failed', { with: other.name, reason: messageOf(error) });
     }
   }
 
-  #hear(said: unknown): void {
-    this.#deps.offer(storedSwitch.safeParse(said).data?.held ?? null);
+  #receive(payload: unknown): void {
+    this.#deps.offer(storedSwitch.safeParse(payload).data?.held ?? null);
   }
 
   /** The zone members that may respond, in ring order starting after this agent. */

@@ -11,7 +11,7 @@ export function reportedGeneratorId(id: string): string {
 }
 
 /** The generator's ID; undefined for a rule file. */
-export function parseGeneratorId(told: string): string | undefined {
-  const [, pack, name] = REPORTED_ID.exec(told) ?? [];
+export function parseGeneratorId(text: string): string | undefined {
+  const [, pack, name] = REPORTED_ID.exec(text) ?? [];
   return name && `${pack}.${name}`;
 }

@@ -39,7 +39,7 @@ export class CheckEntry {
   variant: CheckVariant | undefined;
   #runs = 0;
   /** The monotonic time of the last result, or of the start of the wait for one. */
-  #heardMs: number;
+  #submittedMs: number;
   #applicability: Applicability;
   #isSettled: boolean;
 
@@ -51,7 +51,7 @@ export class CheckEntry {
   ) {
     this.#isSettled = former?.isSettled ?? !isKept;
     this.#applicability = former === undefined ? { applies: true } : former.#applicability;
-    this.#heardMs = nowMs;
+    this.#submittedMs = nowMs;
     this.check = check;
     this.parameters = parameters;
     this.life = life;
@@ -64,7 +64,7 @@ export class CheckEntry {
     const result = { ...found, output };
     this.#runs += 1;
     this.#isSettled = true;
-    this.#heardMs = at.nowMs;
+    this.#submittedMs = at.nowMs;
     return this.#step(afterResult(this.life, result, this.check.policy, at));
   }
 
@@ -74,9 +74,9 @@ export class CheckEntry {
    * @returns the resulting events
    */
   look(lostMs: number, at: Instant): readonly CheckEvent[] {
-    this.#heardMs = Math.min(at.nowMs, this.#heardMs + lostMs);
+    this.#submittedMs = Math.min(at.nowMs, this.#submittedMs + lostMs);
     if (!this.#applicability.applies) return [];
-    const silentMs = at.nowMs - this.#heardMs;
+    const silentMs = at.nowMs - this.#submittedMs;
     const { way } = this.check.definition;
     if (way.is !== 'passive') {
       return this.#step(afterStale(this.life, silentMs, this.check.policy, at));
@@ -87,7 +87,7 @@ export class CheckEntry {
 
   /** Records a run that had no data yet. */
   wait({ nowMs }: Instant): void {
-    this.#heardMs = nowMs;
+    this.#submittedMs = nowMs;
   }
 
   /** False while its state is restored from an earlier run. */
@@ -107,7 +107,7 @@ export class CheckEntry {
     const before = this.#applicability.applies;
     this.#applicability = applicability;
     if (applicability.applies || !(before || this.life.state !== 'pending')) return [];
-    this.#heardMs = at.nowMs;
+    this.#submittedMs = at.nowMs;
     return this.#step(afterEnd(this.life, applicability.reason, at));
   }
 
@@ -157,7 +157,7 @@ export class CheckEntry {
 
   /** Skips soft attempts, which apply to results. The check is already overdue. */
   #missed(expectEveryMs: number, at: Instant): readonly CheckEvent[] {
-    const silent = formatDuration(at.nowMs - this.#heardMs);
+    const silent = formatDuration(at.nowMs - this.#submittedMs);
     const output = `no result for ${silent}, expected every ${formatDuration(expectEveryMs)}`;
     const result = {
       state: 'critical',

@@ -49,10 +49,10 @@ function pluginResult(end: PluginExit): PluginResult {
   if (end.is === 'failed') return unknown(end.reason);
   const { code, stdout, stderr } = end;
   const { text, perfdata } = parseOutput(stdout);
-  const said = text === '' ? stderr.trim() : text;
+  const output = text === '' ? stderr.trim() : text;
   const state = RESULT_STATES[code];
-  if (state === undefined) return { ...unknown(`exit code ${code}: ${said}`), perfdata };
-  return { state, output: said === '' ? '(no output)' : said, perfdata };
+  if (state === undefined) return { ...unknown(`exit code ${code}: ${output}`), perfdata };
+  return { state, output: output === '' ? '(no output)' : output, perfdata };
 }
 
 export function parseOutput(stdout: string): { text: string; perfdata: PerfValue[] } {

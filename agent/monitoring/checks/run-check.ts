@@ -29,8 +29,10 @@ async function runProgram(check: CompiledCheck, around: EvaluationContext, deps:
 }
 
 async function evaluated(check: CompiledCheck, around: CheckContext) {
-  const judged = check.needsHost ? await resolveCheck(check, around) : evaluateCheck(check, around);
-  return { ...judged, perfdata: [] };
+  const evaluation = check.needsHost
+    ? await resolveCheck(check, around)
+    : evaluateCheck(check, around);
+  return { ...evaluation, perfdata: [] };
 }
 
 async function timed(

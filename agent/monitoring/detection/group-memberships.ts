@@ -62,15 +62,15 @@ export class GroupMemberships {
     this.#memberships = [...kept, ...added].slice(0, MEMBERSHIPS_MAX);
     this.#look();
     const after = this.#names;
-    const told = (change: GroupChange['change']) => (group: string) => ({
+    const toChange = (change: GroupChange['change']) => (group: string) => ({
       atMs,
       change,
       group,
       ...giver,
     });
     return [
-      ...[...after].filter((group) => !before.has(group)).map(told('added')),
-      ...[...before].filter((group) => !after.has(group)).map(told('removed')),
+      ...[...after].filter((group) => !before.has(group)).map(toChange('added')),
+      ...[...before].filter((group) => !after.has(group)).map(toChange('removed')),
     ];
   }
 

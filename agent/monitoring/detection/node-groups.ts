@@ -48,7 +48,7 @@ export class NodeGroups {
     if (this.#ledger.memberships === before) return;
     this.#history = [...this.#history, ...changes].slice(-HISTORY_MAX);
     this.#stateWriter.remember(true);
-    for (const change of changes) this.#tell(change);
+    for (const change of changes) this.#publish(change);
   }
 
   /** @param listener called when the node joins or leaves a group; must not throw */
@@ -96,7 +96,7 @@ export class NodeGroups {
     this.#stateWriter.stop();
   }
 
-  #tell(change: GroupChange): void {
+  #publish(change: GroupChange): void {
     const { group, source, detector } = change;
     const message = change.change === 'added' ? 'group joined' : 'group left';
     this.#deps.log.info(message, { group, source, detector });

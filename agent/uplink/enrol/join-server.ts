@@ -75,13 +75,13 @@ async function ask(
   const { protocol, nonces, pins } = await authenticateServer(link, [join.fingerprint], clock);
   const { publicKey } = identity;
   const claim = { tokenId: join.tokenId, publicKey, factsJson: JSON.stringify(facts) };
-  const said = enrolmentTranscript(nonces, claim);
+  const transcript = enrolmentTranscript(nonces, claim);
   const enrolled = await link.enrol({
     ...claim,
     protocol,
     agentVersion,
-    tokenSignature: signerOfSeed(join.seed).sign(said),
-    signature: identity.sign(said),
+    tokenSignature: signerOfSeed(join.seed).sign(transcript),
+    signature: identity.sign(transcript),
   });
   return { ...enrolled, pins };
 }

@@ -41,7 +41,7 @@ export class LossLedger {
     return this.#samplesTotal;
   }
 
-  get untold(): Loss | null {
+  get unreported(): Loss | null {
     return addLoss(this.#entries.earlier, this.#entries.last?.loss ?? null);
   }
 

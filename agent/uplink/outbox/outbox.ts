@@ -70,7 +70,7 @@ export class Outbox {
 
   /** What was lost since the last `markLossReported`. */
   get unreportedLoss(): Loss | null {
-    return this.#ledger.untold;
+    return this.#ledger.unreported;
   }
 
   markLossReported(): void {

@@ -26,7 +26,7 @@ export function stripSegment(segment: Segment, isHeld: (sequence: number) => boo
       continue;
     }
     loss = addLoss(loss, samplesOf(stored));
-    if (saysMore(stored)) records.push(recordOf({ ...stored, frames: [] }));
+    if (hasOtherSections(stored)) records.push(recordOf({ ...stored, frames: [] }));
   }
   return { records, loss };
 }
@@ -66,6 +66,6 @@ export function samplesOf({ frames }: Report): Loss | null {
   );
 }
 
-function saysMore({ frames: _frames, ...rest }: Report): boolean {
+function hasOtherSections({ frames: _frames, ...rest }: Report): boolean {
   return Object.values(rest).some((part) => Array.isArray(part) && part.length > 0);
 }

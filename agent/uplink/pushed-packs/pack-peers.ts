@@ -20,7 +20,7 @@ export interface PackPeersDeps {
   readonly cluster: {
     readonly serverZone: string;
     readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
-    readonly wire: { readonly letters: PeerRpc } | undefined;
+    readonly wire: { readonly rpc: PeerRpc } | undefined;
   };
   readonly uplink: { status(): Pick<UplinkStatus, 'state' | 'reason'> };
   readonly packs: Pick<PushedPacks, 'running' | 'refused' | 'offer'>;
@@ -52,7 +52,7 @@ export class PackPeers {
 
   start(): void {
     const { clock, cluster } = this.#deps;
-    const rpc = cluster.wire?.letters;
+    const rpc = cluster.wire?.rpc;
     if (rpc !== this.#served) {
       rpc?.serve(PACKS, ({ id }, body) => {
         const asker = cluster.membership?.find(id);
@@ -94,7 +94,7 @@ export class PackPeers {
     const card = others[Math.floor(random.next() * others.length)]?.card;
     if (card === undefined || wire === undefined) return;
     try {
-      const ask = (question: PackRequest) => write(wire.letters, card, question);
+      const ask = (question: PackRequest) => write(wire.rpc, card, question);
       const known = { ...packs.running(), refused: [...packs.refused()] };
       const held = availablePacks.parse(await ask({ ask: 'orders', ...known }));
       if (held.global === null && held.own === null) return;

@@ -52,7 +52,7 @@ interface Wanted {
   readonly isHandedOn: boolean;
 }
 
-interface Said {
+interface Received {
   readonly said: unknown;
   readonly server: PackServer;
 }
@@ -66,12 +66,12 @@ export class PushedPacks implements PackFollower {
   readonly #folders: Readonly<Record<PushedLevel, RevisionFolder>>;
   readonly #taken = new Map<PushedLevel, ScopeApplied>();
   readonly #refused: RejectedDeployments;
-  #next: Said | undefined;
+  #next: Received | undefined;
   /** Aborts a transfer from a peer. */
   #offer: AbortController | undefined;
   #working = false;
   #retry: Cancel | undefined;
-  #tell: ((taken: PacksApplied) => void) | undefined;
+  #listener: ((taken: PacksApplied) => void) | undefined;
 
   constructor(deps: PushedPacksDeps) {
     this.#deps = deps;
@@ -84,17 +84,17 @@ export class PushedPacks implements PackFollower {
     for (const level of LEVELS) this.#clean(this.#folders[level]);
   }
 
-  take(said: unknown, server: PackServer): void {
+  take(payload: unknown, server: PackServer): void {
     this.#retry?.();
-    this.#next = { said, server };
+    this.#next = { said: payload, server };
     this.#offer?.abort(new AppError('BUSY', 'The server is reachable again.'));
     if (!this.#working) void this.#work();
   }
 
-  onTaken(tell: (taken: PacksApplied) => void): Cancel {
-    this.#tell = tell;
+  onTaken(listener: (taken: PacksApplied) => void): Cancel {
+    this.#listener = listener;
     return () => {
-      if (this.#tell === tell) this.#tell = undefined;
+      if (this.#listener === listener) this.#listener = undefined;
     };
   }
 
@@ -156,7 +156,7 @@ export class PushedPacks implements PackFollower {
     this.#working = false;
   }
 
-  async #follow({ said, server }: Said): Promise<void> {
+  async #follow({ said, server }: Received): Promise<void> {
     const read = packDeployments.safeParse(said);
     if (!read.success) {
       this.#deps.log.error('invalid packs from the server', { reason: read.error.message });
@@ -167,10 +167,10 @@ export class PushedPacks implements PackFollower {
       await this.#followLevel('global', global, server),
       await this.#followLevel(scopeOfZone(zone), own, server),
     ];
-    this.#tell?.({ scopes: [...this.#taken.values()] });
+    this.#listener?.({ scopes: [...this.#taken.values()] });
     if (isDone.every(Boolean)) return;
     this.#retry = this.#deps.clock.after(RETRY_MS, () => {
-      if (this.#tell !== undefined) this.take(said, server);
+      if (this.#listener !== undefined) this.take(said, server);
     });
   }
 
@@ -280,8 +280,8 @@ function undoneBy(
 
 /** The unverified revision number, for the rejection message. */
 function claimedRevision({ text }: SignedPackDeployment): number {
-  const [, said = '0'] = /"revision":(\d{1,9})\b/.exec(text) ?? [];
-  return Number(said);
+  const [, revisionText = '0'] = /"revision":(\d{1,9})\b/.exec(text) ?? [];
+  return Number(revisionText);
 }
 
 /** Wraps a source so that aborting `signal` rejects pending calls with its reason. */

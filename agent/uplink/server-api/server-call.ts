@@ -44,10 +44,10 @@ async function ask(url: string, options: RequestInit): Promise<string> {
     return await response.text();
   } catch (cause) {
     const { host } = new URL(url);
-    const told = isDistrusted(cause)
+    const message = isDistrusted(cause)
       ? `The certificate of ${host} is not trusted. If it is self-signed, add its file to NODE_EXTRA_CA_CERTS.`
       : `The server at ${host} is not responding.`;
-    throw new AppError('UNREACHABLE', told, { cause });
+    throw new AppError('UNREACHABLE', message, { cause });
   }
 }
 

@@ -73,8 +73,8 @@ export function byGroup(nodes: readonly NodeRow[]): FleetGroup[] {
 
 /** Groups nodes by status. Unadmitted nodes are neither live nor stale. */
 export function countStatuses(nodes: readonly NodeRow[], nowMs: number): NodeCounts {
-  const standings = nodes.map((node) => nodeStatus(node, nowMs));
-  const counts = NODE_STATUSES.map((one) => [one, standings.filter((of) => of === one).length]);
+  const statuses = nodes.map((node) => nodeStatus(node, nowMs));
+  const counts = NODE_STATUSES.map((one) => [one, statuses.filter((of) => of === one).length]);
   return Object.fromEntries(counts) as NodeCounts;
 }
 
@@ -92,12 +92,12 @@ export function fleetTotals(overview: Overview, nowMs: number): FleetTotals {
 
 /** Text alternative for the usage bars: `CPU 12%, memory 45%, disk 71%`. */
 export function vitalsText({ vitals }: NodeRow): string {
-  const said = [
+  const parts = [
     ['CPU', vitals.cpuPercent],
     ['memory', vitals.memoryPercent],
     ['disk', vitals.diskPercent],
   ] as const;
-  return said.map(([name, percent]) => `${name} ${percentOrUnknown(percent)}`).join(', ');
+  return parts.map(([name, percent]) => `${name} ${percentOrUnknown(percent)}`).join(', ');
 }
 
 /**

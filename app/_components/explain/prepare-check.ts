@@ -23,19 +23,19 @@ export function decidingPart(state: CheckState, parts: Parts): DecidingExpressio
   const of = (key: string) => parts.find((part) => part.key === key);
   switch (state) {
     case 'critical':
-      return judged(of('critical_if'), isTrue);
+      return toEvaluation(of('critical_if'), isTrue);
     case 'warning':
-      return judged(of('warning_if'), isTrue);
+      return toEvaluation(of('warning_if'), isTrue);
     case 'unknown':
       return undeterminedPart(parts);
     case 'ok':
-      return judged(worstOf(of('critical_if'), of('warning_if')), (part) => !isTrue(part));
+      return toEvaluation(worstOf(of('critical_if'), of('warning_if')), (part) => !isTrue(part));
     default:
       return undefined;
   }
 }
 
-function judged(
+function toEvaluation(
   part: CheckExplanationPart | undefined,
   holds: (part: CheckExplanationPart) => boolean,
 ): DecidingExpression | undefined {
@@ -52,8 +52,8 @@ function worstOf(
 
 /** Prefers a condition to a variable, since it identifies the variable involved. */
 function undeterminedPart(parts: Parts): DecidingExpression | undefined {
-  const told = parts.filter(({ explanation }) => explanation.outcome.is !== 'value');
-  const part = told.find(({ key }) => key.endsWith('_if')) ?? told[0];
+  const unresolved = parts.filter(({ explanation }) => explanation.outcome.is !== 'value');
+  const part = unresolved.find(({ key }) => key.endsWith('_if')) ?? unresolved[0];
   return part === undefined ? undefined : { part, holds: true };
 }
 

@@ -23,8 +23,8 @@ export function useSetText(value: string, onChange: (value: string) => void) {
 
   function commit(wanted: string): void {
     setOffering(false);
-    const said = wanted.trim();
-    if (problemOf(said) === undefined && said !== value) onChange(said);
+    const trimmed = wanted.trim();
+    if (problemOf(trimmed) === undefined && trimmed !== value) onChange(trimmed);
   }
 
   function take(name: string): void {

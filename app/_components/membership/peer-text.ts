@@ -6,7 +6,7 @@ import { suspicionText } from '@/common/fleet/suspicion-text';
 /**
  * Summarises the peers that consider a node down, or those that reach it and the lowest latency.
  */
-export function peerText(evidence: MembershipEvidence, standing: NodeStatusName): string {
+export function peerText(evidence: MembershipEvidence, status: NodeStatusName): string {
   const { heldBy, reachedBy, reachedByCount, names } = evidence;
   const witnesses = heldBy.filter(({ reports }) => reports);
   const [witness] = witnesses;
@@ -14,8 +14,7 @@ export function peerText(evidence: MembershipEvidence, standing: NodeStatusName)
     const { state } = witness;
     const same = witnesses.filter((one) => one.state === state).length;
     const why = suspicionText(witness.accusations, (id) => names[id] ?? id.slice(0, 8), 2);
-    const still =
-      standing === 'live' && state !== 'suspect' ? '; still reporting to the server' : '';
+    const still = status === 'live' && state !== 'suspect' ? '; still reporting to the server' : '';
     return `${STATES[state]} according to ${formatPlural(same, 'peer')}${why === '' ? '' : `: ${why}`}${still}`;
   }
   const [nearest] = reachedBy;

@@ -43,8 +43,8 @@ export function nodeStatusKind(signs: NodeSigns, nowMs: number): StatusKind {
  * @param short without the age
  */
 export function nodeStatusWord(signs: NodeSigns, nowMs: number, short = false): string {
-  const standing = nodeStatus(signs, nowMs);
-  const { word } = NODE_STATUS[standing];
-  if (short || standing !== 'stale' || signs.lastReportMs === null) return word;
+  const status = nodeStatus(signs, nowMs);
+  const { word } = NODE_STATUS[status];
+  if (short || status !== 'stale' || signs.lastReportMs === null) return word;
   return `${word} for ${formatAge(nowMs - signs.lastReportMs)}`;
 }

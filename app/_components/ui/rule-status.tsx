@@ -30,12 +30,12 @@ export function RuleStatus({ standing }: { readonly standing: RuleStatusName }) 
 
 /** Statuses shown as counts. The score already covers compliant rules. */
 const COUNTED: readonly RuleStatusName[] = RULE_STATUSES.filter(
-  (standing) => standing !== 'compliant' && standing !== 'not-eligible',
+  (status) => status !== 'compliant' && status !== 'not-eligible',
 );
 
 /** Result counts by status, worst first. */
 export function RuleNumbers({ counts }: { readonly counts: RuleCounts }) {
-  const shown = COUNTED.filter((standing) => counts[standing] > 0);
+  const shown = COUNTED.filter((status) => counts[status] > 0);
   if (shown.length === 0) {
     const kept = counts.compliant;
     return (
@@ -44,13 +44,13 @@ export function RuleNumbers({ counts }: { readonly counts: RuleCounts }) {
   }
   return (
     <span className="inline-flex flex-wrap items-center gap-x-3 gap-y-0.5">
-      {shown.map((standing) => (
+      {shown.map((status) => (
         <span
-          key={standing}
-          className={`inline-flex items-center gap-1 whitespace-nowrap ${STATUS_TEXT[RULE_STATUS[standing].kind]}`}
+          key={status}
+          className={`inline-flex items-center gap-1 whitespace-nowrap ${STATUS_TEXT[RULE_STATUS[status].kind]}`}
         >
-          <StatusIcon kind={RULE_STATUS[standing].kind} className="size-3.5" />
-          {formatCount(counts[standing])} {RULE_STATUS[standing].word.toLowerCase()}
+          <StatusIcon kind={RULE_STATUS[status].kind} className="size-3.5" />
+          {formatCount(counts[status])} {RULE_STATUS[status].word.toLowerCase()}
         </span>
       ))}
     </span>

@@ -20,9 +20,9 @@ export function writeMessage(
   message: AlertMessage,
   { threads = {}, timeZone }: WriteOptions = {},
 ): readonly ChannelRequest[] {
-  const told = ofTheWorst(message);
-  const texts = messageTexts(told, { templates: values, timeZone });
-  return CHANNEL_KINDS[kind].requests({ message: told, values, texts, threads });
+  const worst = ofTheWorst(message);
+  const texts = messageTexts(worst, { templates: values, timeZone });
+  return CHANNEL_KINDS[kind].requests({ message: worst, values, texts, threads });
 }
 
 /** Channels that receive every incident get split messages, which stay below this limit. */

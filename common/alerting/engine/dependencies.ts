@@ -78,9 +78,9 @@ export class Dependencies {
   explaining(wrong: FailingSubject): Explained | null {
     for (const id of this.#rolesOf.get(wrong.condition.key) ?? []) {
       for (const need of this.#roles.get(id)?.needs ?? []) {
-        const trouble = this.#troubleOf(need, wrong);
-        if (trouble === undefined) continue;
-        const { condition: cause, untilMs } = trouble;
+        const outage = this.#outageOf(need, wrong);
+        if (outage === undefined) continue;
+        const { condition: cause, untilMs } = outage;
         return { by: 'dependency', role: need, cause: causeWords(cause), untilMs };
       }
     }
@@ -118,26 +118,26 @@ export class Dependencies {
     return this.#roles.size > 0 && (kind === 'node' || this.#rolesOf.has(key));
   }
 
-  #troubleOf(need: string, wrong: FailingSubject): Outage | undefined {
+  #outageOf(need: string, wrong: FailingSubject): Outage | undefined {
     const checks = this.#roles.get(need)?.checks ?? new Map<string, readonly string[]>();
     const nodeId = wrong.condition.nodeId ?? '';
     const own = checks.get(nodeId);
-    if (own !== undefined) return this.#troubleOn(nodeId, own, wrong);
+    if (own !== undefined) return this.#outageOn(nodeId, own, wrong);
     let first: Outage | undefined;
     for (const [id, keys] of checks) {
-      const trouble = this.#troubleOn(id, keys, wrong);
-      if (trouble === undefined) return undefined;
-      first ??= trouble;
+      const outage = this.#outageOn(id, keys, wrong);
+      if (outage === undefined) return undefined;
+      first ??= outage;
     }
     return first;
   }
 
-  #troubleOn(nodeId: string, checks: readonly string[], wrong: FailingSubject): Outage | undefined {
+  #outageOn(nodeId: string, checks: readonly string[], wrong: FailingSubject): Outage | undefined {
     const height = this.#heightOf(wrong.condition.key);
     return [`node:${nodeId}`, ...checks]
       .filter((one) => this.#heightOf(one) < height)
       .map((one) => this.#troubles.find(one))
-      .find((trouble) => trouble !== undefined && mayExplain(trouble, wrong));
+      .find((outage) => outage !== undefined && mayExplain(outage, wrong));
   }
 }
 

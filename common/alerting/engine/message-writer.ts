@@ -28,23 +28,23 @@ export interface NotificationDraft {
 /** Builds a channel's message after its notification logs are updated. */
 export function writeMessage(
   pending: readonly PendingNotification[],
-  telling: NotificationDraft,
+  draft: NotificationDraft,
 ): AlertMessage {
   const each = Math.max(1, Math.floor(CHANGES_MAX / pending.length));
   const incidents = pending
-    .map((one) => writeIncident(one, telling, each))
+    .map((one) => writeIncident(one, draft, each))
     .sort((one, other) => byWorst(one.severity, other.severity) || other.open - one.open);
-  const { source, fleet } = telling.settings;
+  const { source, fleet } = draft.settings;
   return {
-    id: idOf(pending, telling.channelId),
+    id: idOf(pending, draft.channelId),
     kind: kindOf(pending),
     severity: incidents[0]?.severity ?? 'ok',
-    createdMs: telling.nowMs,
+    createdMs: draft.nowMs,
     source,
     incidents: detailed(incidents),
     leftOut: 0,
-    fleet: { nodes: Math.max(fleet.nodes, telling.nodesDown), nodesDown: telling.nodesDown },
-    notes: telling.notes,
+    fleet: { nodes: Math.max(fleet.nodes, draft.nodesDown), nodesDown: draft.nodesDown },
+    notes: draft.notes,
   };
 }
 
@@ -78,18 +78,18 @@ function idOf(pending: readonly PendingNotification[], channelId: string): strin
 
 function writeIncident(
   pending: PendingNotification,
-  telling: NotificationDraft,
+  draft: NotificationDraft,
   changesMax: number,
 ): MessageIncident {
   const { incident, kind } = pending;
-  const ledger = incident.notificationLogOf(telling.channelId);
+  const ledger = incident.notificationLogOf(draft.channelId);
   const open = openOf(incident, ledger);
   const changes = kind === 'reminder' ? open.map(unchanged) : pending.changes.map(changeOf);
-  const { url } = telling.settings.source;
+  const { url } = draft.settings.source;
   const ended = pending.changes.map(({ subject }) => subject.changedMs);
   return {
     id: incident.id,
-    title: titleFor(pending, open, telling),
+    title: titleFor(pending, open, draft),
     severity: open.reduce<Severity | 'ok'>(
       (worst, { severity }) => (isWorse(severity, worst) ? severity : worst),
       'ok',
@@ -113,9 +113,9 @@ function writeIncident(
 function titleFor(
   { kind, changes, incident, isReleased }: PendingNotification,
   open: readonly Named[],
-  telling: NotificationDraft,
+  draft: NotificationDraft,
 ): string {
-  const { fleet } = telling.settings;
+  const { fleet } = draft.settings;
   const zone = incident.subjects.values().next().value?.condition.zone ?? '';
   const relays = Object.hasOwn(fleet.relays, zone) ? fleet.relays[zone] : [];
   if (open.length > 0 && changes.length > 0) return titleOf(open, 'now', relays);

@@ -71,7 +71,7 @@ export class Notifier {
         notified.add(one.incident);
       }
       const notes = notesOf(queue.send(nowMs, pending), pending.length, terms);
-      const telling = {
+      const draft = {
         channelId: queue.channelId,
         nowMs,
         settings: this.#settings,
@@ -79,7 +79,7 @@ export class Notifier {
         notes,
       };
       for (const part of terms.hearsAll ? chunked(pending, PART_MAX) : [pending]) {
-        effects.send(queue.channelId, writeMessage(part, telling));
+        effects.send(queue.channelId, writeMessage(part, draft));
       }
     }
     for (const queue of this.#queues.values()) effects.writeChannel(queue);

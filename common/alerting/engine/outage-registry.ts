@@ -76,7 +76,7 @@ export class OutageRegistry {
     }
   }
 
-  #end(id: string, trouble: Omit<Outage, 'untilMs'>, endedMs: number): void {
-    this.#troubles.set(id, { ...trouble, untilMs: endedMs + RETURN_GRACE_MS });
+  #end(id: string, outage: Omit<Outage, 'untilMs'>, endedMs: number): void {
+    this.#troubles.set(id, { ...outage, untilMs: endedMs + RETURN_GRACE_MS });
   }
 }

@@ -80,9 +80,9 @@ export function compareWithNotified(incident: OpenIncident, court: ComparisonCon
     if (hold === null) drafts.addRecipients(subject);
     else if (hold.by === 'acknowledgement') drafts.remember(subject);
   }
-  const news = drafts.toPending();
+  const pending = drafts.toPending();
   incident.isRestored = false;
-  return { news, nextMs: drafts.nextMs };
+  return { news: pending, nextMs: drafts.nextMs };
 }
 
 class Drafts {

@@ -21,9 +21,9 @@ export class Reachability {
   hiding({ kind, nodeId, zone }: Condition): Hidden | null {
     if (nodeId === null || kind === 'external') return null;
     if (kind === 'check') {
-      const trouble = this.nodes.find(nodeId);
-      if (trouble?.untilMs === null) return NODE_DOWN;
-      if (trouble !== undefined) return { by: 'node-returned', untilMs: trouble.untilMs };
+      const outage = this.nodes.find(nodeId);
+      if (outage?.untilMs === null) return NODE_DOWN;
+      if (outage !== undefined) return { by: 'node-returned', untilMs: outage.untilMs };
     }
     return this.#isCutOff(nodeId, zone) ? RELAYS_DOWN : null;
   }

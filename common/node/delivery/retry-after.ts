@@ -5,11 +5,11 @@ const HOUR_MS = 3_600_000;
 
 /** Retry delay from the Retry-After header (RFC 9110 §10.2.3) or the response body. */
 export function retryAfterMs(headers: Headers, answer: Json): number | undefined {
-  const told =
+  const text =
     headers.get('retry-after') ??
     textIn(answer, 'retry_after') ??
     textIn(answer, 'parameters', 'retry_after');
-  const seconds = Number(told ?? Number.NaN);
+  const seconds = Number(text ?? Number.NaN);
   // HTTP dates are rare, and fall back to the default delay.
   return Number.isFinite(seconds) && seconds >= 0 ? Math.min(seconds * 1_000, HOUR_MS) : undefined;
 }

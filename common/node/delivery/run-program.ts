@@ -64,7 +64,7 @@ export async function runProgram(
 }
 
 function outcomeOf(code: number | null, output: string, isLate: boolean): DeliveryOutcome {
-  const said = output
+  const detail = output
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim()
     .slice(0, 300);
@@ -73,10 +73,10 @@ function outcomeOf(code: number | null, output: string, isLate: boolean): Delive
       is: 'failed',
       response: `The program timed out after ${TIMEOUT_MS / 1_000} s and was terminated.`,
     };
-  if (code === 0) return { is: 'delivered', response: said || 'exit code 0' };
+  if (code === 0) return { is: 'delivered', response: detail || 'exit code 0' };
   const words = code === null ? 'The program was killed' : `The program exited with code ${code}`;
   const is = code === 75 || code === null ? 'failed' : 'refused';
-  return { is, response: said === '' ? `${words}.` : `${words}: ${said}` };
+  return { is, response: detail === '' ? `${words}.` : `${words}: ${detail}` };
 }
 
 function killGroup(pid: number | undefined): void {

@@ -59,27 +59,27 @@ async function readResponseBody({ body }: Response): Promise<string> {
 function outcomeOf(response: Response, text: string, { judge }: HttpRequest): DeliveryOutcome {
   const { status } = response;
   const answer = jsonOf(text);
-  const said = wordsOf(answer, text);
-  if (response.ok) return outcomeOfVerdict(judge?.(answer) ?? {}, said || `HTTP ${status}`);
+  const detail = wordsOf(answer, text);
+  if (response.ok) return outcomeOfVerdict(judge?.(answer) ?? {}, detail || `HTTP ${status}`);
   if (status >= 500 || TRANSIENT_STATUSES.has(status)) {
     const wait = retryAfterMs(response.headers, answer);
     const words =
       status === 429 ? 'Rate limited by the service' : 'The service returned a server error';
-    const outcome: DeliveryOutcome = { is: 'failed', response: sentence(words, status, said) };
+    const outcome: DeliveryOutcome = { is: 'failed', response: sentence(words, status, detail) };
     return wait === undefined ? outcome : { ...outcome, retryAfterMs: wait };
   }
   const wrong = status < 400 ? MOVED : CONFIGURATION_ERRORS[status];
-  if (wrong !== undefined) return misconfigured(sentence(wrong, status, said));
+  if (wrong !== undefined) return misconfigured(sentence(wrong, status, detail));
   const words = status === 413 ? 'The message is too large' : 'The service rejected the message';
-  return { is: 'refused', response: sentence(words, status, said) };
+  return { is: 'refused', response: sentence(words, status, detail) };
 }
 
 /** Some services report a rejection in the response body. */
-function outcomeOfVerdict(judgement: ResponseVerdict, said: string): DeliveryOutcome {
-  const { refusal, isBusy, isFixable, threads } = judgement;
+function outcomeOfVerdict(excerpt: ResponseVerdict, detail: string): DeliveryOutcome {
+  const { refusal, isBusy, isFixable, threads } = excerpt;
   if (refusal !== undefined && isFixable) return misconfigured(refusal);
   if (refusal !== undefined) return { is: isBusy ? 'failed' : 'refused', response: refusal };
-  const taken: DeliveryOutcome = { is: 'delivered', response: said };
+  const taken: DeliveryOutcome = { is: 'delivered', response: detail };
   return threads === undefined ? taken : { ...taken, threads };
 }
 
@@ -96,8 +96,8 @@ const CONFIGURATION_ERRORS: Readonly<Record<number, string>> = {
   410: 'The endpoint no longer exists; create it again and enter the new URL',
 };
 
-function sentence(words: string, status: number, said: string): string {
-  return `${words} (HTTP ${status}${said === '' ? '' : `: ${said}`}).`;
+function sentence(words: string, status: number, detail: string): string {
+  return `${words} (HTTP ${status}${detail === '' ? '' : `: ${detail}`}).`;
 }
 
 function jsonOf(text: string): Json {

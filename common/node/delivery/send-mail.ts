@@ -82,23 +82,23 @@ export async function sendMail(
 
 function outcomeOf(error: unknown): DeliveryOutcome {
   const { code, responseCode, response } = (error ?? {}) as SmtpError;
-  const said = (response ?? '')
+  const detail = (response ?? '')
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim()
     .slice(0, 300);
   // A 4xx reply to AUTH is a temporary failure, not a wrong password.
   if (code === 'EAUTH' && (responseCode ?? 500) >= 500) {
     return misconfigured(
-      `SMTP authentication failed; enter the user and password again (${said}).`,
+      `SMTP authentication failed; enter the user and password again (${detail}).`,
     );
   }
   if (code === 'ETLS' && responseCode !== undefined) {
     return misconfigured(
-      `The mail server does not support encryption; change the “Security” setting (${said}).`,
+      `The mail server does not support encryption; change the “Security” setting (${detail}).`,
     );
   }
   if (responseCode !== undefined) {
-    const words = `The mail server rejected the message: ${said}`;
+    const words = `The mail server rejected the message: ${detail}`;
     // 4xx is temporary. 5xx permanently rejects the message, sender or recipient (RFC 5321 §4.2.1).
     if (responseCode < 500) return { is: 'failed', response: words };
     return code === 'EMESSAGE' ? { is: 'refused', response: words } : misconfigured(words);

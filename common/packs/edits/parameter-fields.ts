@@ -40,11 +40,11 @@ export function parameterFields(pack: string, { present, below }: Levels): Param
     .filter(([, { program }]) => program !== true)
     .map(([name, definition]) => {
       const { type, help, secret: isSecret = false } = definition;
-      const said = weaker.findLast((level) => level.has(name))?.get(name);
+      const inherited = weaker.findLast((level) => level.has(name))?.get(name);
       return {
         ...{ name, type, help, isSecret, isSet: own.has(name), ...boundsOf(definition) },
         own: isSecret ? null : declaredValue(coerceParameter(definition, own.get(name))),
-        inherited: isSecret ? null : declaredValue(coerceParameter(definition, said)),
+        inherited: isSecret ? null : declaredValue(coerceParameter(definition, inherited)),
       };
     });
 }
@@ -61,16 +61,16 @@ function boundsOf({ unit, min, max, choices }: ParameterDefinition): ParameterBo
 type DeclaredValues = ReadonlyMap<string, unknown>;
 
 function parametersAt(pack: string, texts: PackTexts): DeclaredValues {
-  const said: unknown = parse(texts.get(`${pack}/${PARAMETERS_FILE}`) ?? '');
-  return new Map(Object.entries(Object(said)));
+  const parsed: unknown = parse(texts.get(`${pack}/${PARAMETERS_FILE}`) ?? '');
+  return new Map(Object.entries(Object(parsed)));
 }
 
 function definitionsOf(
   levels: readonly DeclaredValues[],
 ): ReadonlyMap<string, ParameterDefinition> {
   const found = levels.flatMap((level) =>
-    [...level].flatMap(([name, said]) => {
-      const definition = parameterDefinition.safeParse(said).data;
+    [...level].flatMap(([name, declared]) => {
+      const definition = parameterDefinition.safeParse(declared).data;
       return definition === undefined ? [] : [[name, definition] as const];
     }),
   );
@@ -78,7 +78,7 @@ function definitionsOf(
 }
 
 /** Reads a plain value or a definition's default. */
-function declaredValue(said: unknown): ParameterValue | null {
-  if (said === undefined) return null;
-  return parameterDefinition.safeParse(said).data?.default ?? (said as ParameterValue);
+function declaredValue(declared: unknown): ParameterValue | null {
+  if (declared === undefined) return null;
+  return parameterDefinition.safeParse(declared).data?.default ?? (declared as ParameterValue);
 }

@@ -57,8 +57,8 @@ function ofMachine(name: string): AppError {
 }
 
 function definitionsIn(text: string): readonly (readonly [string, ParameterDefinition])[] {
-  const said: unknown = parse(text);
-  return Object.entries(Object(said)).flatMap(([name, definition]) => {
+  const parsed: unknown = parse(text);
+  return Object.entries(Object(parsed)).flatMap(([name, definition]) => {
     const read = parameterDefinition.safeParse(definition).data;
     return read === undefined ? [] : [[name, read] as const];
   });

@@ -42,11 +42,11 @@ export default defineCollector({
     const findings = await runProbes(targets, context, ({ question }, run) =>
       probeDns(question, run),
     );
-    const told = [...findings].map(([{ name }, finding]) => [name, metricsOf(finding)] as const);
+    const entries = [...findings].map(([{ name }, finding]) => [name, metricsOf(finding)] as const);
     return {
       kind: 'data',
       data: {
-        targets: Object.fromEntries(told),
+        targets: Object.fromEntries(entries),
         down: [...invalid, ...downTargets(findings)],
         slow: slowTargets(findings, ({ latencyMs }: Partial<DnsFinding>) => latencyMs),
       },

@@ -45,11 +45,11 @@ export default defineCollector({
     if (targets.length + invalid.length === 0)
       return notEligible('parameter http.targets is not set');
     const findings = await runProbes(targets, context, probeHttp);
-    const told = [...findings].map(([{ name }, finding]) => [name, metricsOf(finding)] as const);
+    const entries = [...findings].map(([{ name }, finding]) => [name, metricsOf(finding)] as const);
     return {
       kind: 'data',
       data: {
-        targets: Object.fromEntries(told),
+        targets: Object.fromEntries(entries),
         down: [...invalid, ...downTargets(findings)],
         slow: slowTargets(findings, ({ totalMs }: HttpFinding) => totalMs),
       },

@@ -42,10 +42,10 @@ export function findPackageLists(host: Host): { lists: PackageList[]; unreadable
  */
 export function parseArchive(header: string, name: string) {
   const [fields = ''] = header.split(/^(?:MD5Sum|SHA\d+):/m, 1);
-  const says = (field: string) => new RegExp(`^${field}: *yes`, 'im').test(fields);
+  const isSet = (field: string) => new RegExp(`^${field}: *yes`, 'im').test(fields);
   const isSecurity = /[-_]security[_-]/.test(name) || /^Label: .*security/im.test(fields);
-  if (!says('NotAutomatic')) return { isSecurity, priority: 'normal' as const };
-  const isReluctant = says('ButAutomaticUpgrades');
+  if (!isSet('NotAutomatic')) return { isSecurity, priority: 'normal' as const };
+  const isReluctant = isSet('ButAutomaticUpgrades');
   return { isSecurity, priority: isReluctant ? ('reluctant' as const) : ('manual' as const) };
 }
 

@@ -46,13 +46,13 @@ export default defineCollector({
     if (programs.length === 0) return notEligible('parameter programs.programs is not set');
     const runs = await mapConcurrently(AT_ONCE, programs, (program) => runOne(program, context));
     const samples = runs.flatMap((run) => run.samples);
-    const told = runs.map(({ name, durationMs, samples: { length } }) => {
+    const entries = runs.map(({ name, durationMs, samples: { length } }) => {
       return [name, { values: length, duration_ms: durationMs }] as const;
     });
     return {
       kind: 'data',
       data: {
-        runs: Object.fromEntries(told),
+        runs: Object.fromEntries(entries),
         failed: runs.flatMap(({ name, problem }) =>
           problem === undefined ? [] : [`${name}: ${problem}`],
         ),
@@ -78,8 +78,8 @@ async function runOne(
     if (problems.length > 0)
       return { name, durationMs, samples, problem: problems.slice(0, 3).join('; ') };
     if (samples.length > 0) return { name, durationMs, samples };
-    const said = end.stderr.trim().slice(0, 200);
-    return failed(`exit code ${end.code} and no metrics${said === '' ? '' : `: ${said}`}`);
+    const detail = end.stderr.trim().slice(0, 200);
+    return failed(`exit code ${end.code} and no metrics${detail === '' ? '' : `: ${detail}`}`);
   } catch (error) {
     return failed(truncation ?? `invalid JSON output: ${messageOf(error).slice(0, 200)}`);
   }

@@ -39,7 +39,7 @@ export default defineCollector({
     if (targets.length + invalid.length === 0 && !hasNodeMetrics)
       return notEligible('parameter prometheus.targets is not set');
     const perSenderMax = parameters.whole('series_max');
-    const book = await keep(`${perSenderMax}`, async () =>
+    const registry = await keep(`${perSenderMax}`, async () =>
       Object.assign(new ExporterRegistry({ perSenderMax, idleMs: 0 }), { close: () => undefined }),
     );
     const bytesMax = parameters.whole('size_max') * MIB;
@@ -47,30 +47,30 @@ export default defineCollector({
       scrape(target, { ...run, bytesMax }),
     );
     const at = { nowMs: host.nowMs(), wallMs: host.wallMs() };
-    const told = [...findings].map(([target, finding]) => {
+    const entries = [...findings].map(([target, finding]) => {
       const { up, problem, exposition, durationMs }: ScrapeFinding = finding;
-      const samples = exposition === undefined ? [] : book.samples({ target, exposition }, at);
+      const samples = exposition === undefined ? [] : registry.samples({ target, exposition }, at);
       const malformed = exposition?.malformed;
       const data = { up, problem, malformed, duration_ms: durationMs, samples: samples.length };
-      return { name: target.name, data, samples, up: book.up(target, up) };
+      return { name: target.name, data, samples, up: registry.up(target, up) };
     });
-    const own = hasNodeMetrics ? await nodeSamples(host, book) : [];
-    book.forget(at.nowMs);
-    const scraped = [...told.flatMap((each) => each.samples), ...own];
+    const own = hasNodeMetrics ? await nodeSamples(host, registry) : [];
+    registry.forget(at.nowMs);
+    const scraped = [...entries.flatMap((each) => each.samples), ...own];
     // An exporter's own `up` is kept. Of targets with the same labels, one that is down wins.
-    const statuses = told.flatMap((each) => each.up).sort((a, b) => b.value - a.value);
+    const statuses = entries.flatMap((each) => each.up).sort((a, b) => b.value - a.value);
     const up = new Map(statuses.map((sample) => [sample.series.path, sample]));
     for (const { series } of scraped) up.delete(series.path);
     const samples = [...scraped, ...up.values()];
     return {
       kind: 'data',
       data: {
-        targets: Object.fromEntries(told.map(({ name, data }) => [name, data])),
+        targets: Object.fromEntries(entries.map(({ name, data }) => [name, data])),
         down: [...invalid, ...downTargets(findings)],
-        refused: { ...book.refused },
+        refused: { ...registry.refused },
         metrics: {
           standing: samples.filter(({ value }) => !isMarker(value)),
-          news: [...samples, ...book.staleMarkers(samples)],
+          news: [...samples, ...registry.staleMarkers(samples)],
         },
       },
     };

@@ -139,10 +139,10 @@ function isEnd(replies: readonly Reply[], wanted: number): boolean {
 export function refused(replies: readonly Reply[], hasPassword: boolean): MissingConfiguration {
   const first = replies.find((reply) => 'refusal' in reply);
   const refusal = first === undefined || !('refusal' in first) ? '' : first.refusal;
-  const said = `Redis denied access: ${refusal.slice(0, 200)}`;
+  const message = `Redis denied access: ${refusal.slice(0, 200)}`;
   if (/^DENIED/.test(refusal)) {
     return missingConfiguration(
-      said,
+      message,
       'Bind Redis to an address that the agent can use, or give it a password.',
     );
   }
@@ -150,14 +150,17 @@ export function refused(replies: readonly Reply[], hasPassword: boolean): Missin
     throw new ServiceError('broken', `Redis is rejecting requests: ${refusal.slice(0, 200)}`);
   }
   if (/^NOPERM/.test(refusal)) {
-    return missingConfiguration(said, 'Grant the permission in Redis: ACL SETUSER <user> +info.');
+    return missingConfiguration(
+      message,
+      'Grant the permission in Redis: ACL SETUSER <user> +info.',
+    );
   }
   if (/without any password configured/.test(refusal)) {
-    return missingConfiguration(said, setParameterFix('redis', 'password', "''"));
+    return missingConfiguration(message, setParameterFix('redis', 'password', "''"));
   }
   if (/^(?:NOAUTH|WRONGPASS|ERR invalid password)/.test(refusal)) {
     const what = hasPassword ? 'incorrect password' : 'password required';
-    return missingConfiguration(`${said} (${what})`, setSecretFix('redis', 'password'));
+    return missingConfiguration(`${message} (${what})`, setSecretFix('redis', 'password'));
   }
-  throw new Error(said);
+  throw new Error(message);
 }

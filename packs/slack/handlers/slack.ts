@@ -29,9 +29,9 @@ export default defineHandler({
       { channel, attachments },
       { authorization: `Bearer ${token}` },
     );
-    const judge = (answer: Parameters<typeof slackRefusal>[0]) => slackRefusal(answer) ?? {};
+    const evaluate = (answer: Parameters<typeof slackRefusal>[0]) => slackRefusal(answer) ?? {};
     const { is, response } = await sendHttp(
-      { ...request, judge },
+      { ...request, judge: evaluate },
       { clock: { wallMs: () => wallMs }, fetch: globalThis.fetch },
     );
     if (is !== 'delivered') throw new Error(response);

@@ -28,16 +28,16 @@ export default defineCollector({
     const settings = readSettings(parameters);
     const listener = await keep(JSON.stringify(settings), () => open(settings, host));
     const { counters, gauges, timers, sets, histograms } = listener.window.flush(host.nowMs());
-    const told = (samples: typeof counters) => ({ standing: samples, news: samples });
+    const toSamples = (samples: typeof counters) => ({ standing: samples, news: samples });
     return {
       kind: 'data',
       data: {
         ...listenerData(listener.intake, listener.at, { host, rate }),
-        counters: told(counters),
-        gauges: told(gauges),
-        timers: told(timers),
-        sets: told(sets),
-        histograms: told(histograms),
+        counters: toSamples(counters),
+        gauges: toSamples(gauges),
+        timers: toSamples(timers),
+        sets: toSamples(sets),
+        histograms: toSamples(histograms),
       },
     };
   },

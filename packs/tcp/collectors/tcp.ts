@@ -44,7 +44,7 @@ export default defineCollector({
     if (targets.length + invalid.length === 0)
       return notEligible('parameter tcp.targets is not set');
     const findings = await runProbes(targets, context, probeTcp);
-    const told = [...findings].map(([{ name }, finding]) => {
+    const entries = [...findings].map(([{ name }, finding]) => {
       const { up, problem, times }: Partial<TcpFinding> & typeof finding = finding;
       const { address, dnsMs, connectMs } = times ?? {};
       return [name, { up, problem, address, dns_ms: dnsMs, connect_ms: connectMs }] as const;
@@ -52,7 +52,7 @@ export default defineCollector({
     return {
       kind: 'data',
       data: {
-        targets: Object.fromEntries(told),
+        targets: Object.fromEntries(entries),
         down: [...invalid, ...downTargets(findings)],
         slow: slowTargets<TcpFinding>(findings, ({ times }) =>
           times?.connectMs === undefined ? undefined : times.connectMs + (times.dnsMs ?? 0),

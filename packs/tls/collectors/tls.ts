@@ -55,13 +55,13 @@ export default defineCollector({
       return notEligible('parameter tls.targets is not set');
     const findings = await runProbes(targets, context, probeTls);
     const wallMs = host.wallMs();
-    const told = [...findings].map(
+    const entries = [...findings].map(
       ([{ name }, finding]) => [name, metricsOf(finding, wallMs)] as const,
     );
     return {
       kind: 'data',
       data: {
-        targets: Object.fromEntries(told),
+        targets: Object.fromEntries(entries),
         down: [...invalid, ...downTargets(findings)],
         ...certificateErrors(findings, {
           wallMs,

@@ -17,8 +17,8 @@ export class Demo {
 
   /** @param {DemoOptions & { server: import('../server-process.mjs').ServerProcess }} options */
   async start(options) {
-    await stage('demo', async (say) => {
-      for await (const agent of startDemoFleet({ ...options, say })) {
+    await stage('demo', async (report) => {
+      for await (const agent of startDemoFleet({ ...options, say: report })) {
         this.#agents.push(agent);
         if (this.#isOver) return;
       }
@@ -54,7 +54,8 @@ function playOn(agents, server) {
       const timer = setTimeout(act, delayMs);
       return () => clearTimeout(timer);
     },
-    show: (told) => server.demonstrate({ agents: agents.length, incidents: OFFERED, ...told }),
+    show: (progress) =>
+      server.demonstrate({ agents: agents.length, incidents: OFFERED, ...progress }),
   });
 }
 

@@ -55,8 +55,10 @@ export async function stillAllowed(
   nowMs: number,
 ): Promise<ReadonlySet<Actor>> {
   const doors = actors.map(({ door }) => door);
-  const sessionIds = doors.flatMap((door) => (door.kind === 'browser' ? [door.sessionId] : []));
-  const tokenIds = doors.flatMap((door) => (door.kind === 'token' ? [door.tokenId] : []));
+  const sessionIds = doors.flatMap((source) =>
+    source.kind === 'browser' ? [source.sessionId] : [],
+  );
+  const tokenIds = doors.flatMap((source) => (source.kind === 'token' ? [source.tokenId] : []));
   const rows = await findValidCredentials(database, {
     sessionIds,
     tokenIds,

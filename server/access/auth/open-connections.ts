@@ -129,10 +129,10 @@ function concerns(event: LiveEventOf<'access'>, { user, door }: Actor): boolean 
 }
 
 /** Two absent IDs must not compare equal. */
-function sessionIdOf(door: ActorSource): string | null {
-  return door.kind === 'browser' ? door.sessionId : null;
+function sessionIdOf(source: ActorSource): string | null {
+  return source.kind === 'browser' ? source.sessionId : null;
 }
 
-function tokenIdOf(door: ActorSource): string | null {
-  return door.kind === 'token' ? door.tokenId : null;
+function tokenIdOf(source: ActorSource): string | null {
+  return source.kind === 'token' ? source.tokenId : null;
 }

@@ -55,8 +55,11 @@ export function createSessionLookup({ clock, log, sessions }: RecognitionDeps) {
     if (untilMs <= nowMs || (user.disabledAt ?? null) !== null) return undefined;
     if (nowMs - seenMs > SEEN_EVERY_MS) await seen(session.id, address, nowMs);
     const provenMs = (session.provenAt ?? session.createdAt).getTime();
-    const door = { kind: 'browser', sessionId: session.id, provenMs } as const;
-    return { actor: { user: userOf(user), door, address }, untilMs } satisfies AuthenticatedSession;
+    const source = { kind: 'browser', sessionId: session.id, provenMs } as const;
+    return {
+      actor: { user: userOf(user), door: source, address },
+      untilMs,
+    } satisfies AuthenticatedSession;
   };
 }
 

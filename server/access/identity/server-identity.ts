@@ -128,7 +128,7 @@ class KeptIdentity implements ServerIdentity {
     // An existing next key may already be in the database if the COMMIT response was lost.
     const next = this.#files.next() ?? this.#files.makeNext();
     const [before, after] = [old, next].map(({ publicKey }) => fingerprintOf(publicKey));
-    const told = await database.transaction(async (sql) => {
+    const timeline = await database.transaction(async (sql) => {
       await lockServerKeys(sql);
       if ((await serverKeys(sql)).some((key) => isKeyOf(key, next))) return [];
       await addServerKey(sql, endorsed(next, old), clock.wallMs());
@@ -153,7 +153,7 @@ class KeptIdentity implements ServerIdentity {
     this.#chain = undefined;
     await database.channel.showKey(this.fingerprint);
     log.info('server key rotated', { key: after });
-    return told;
+    return timeline;
   }
 
   async #retire(keyId: string, by: Actor): Promise<void> {

@@ -48,13 +48,13 @@ export function createTokenLookup(deps: TokenLookupDeps) {
     const refused = refusalOf(found, address, nowMs);
     if (refused !== undefined) throw new AppError('UNAUTHENTICATED', refused);
     await used(found, address, nowMs);
-    const door = {
+    const source = {
       kind: 'token',
       tokenId: found.id,
       name: found.name,
       scopes: found.scopes,
     } as const;
-    const actor = { user: userOf(ownerOf(found)), door, address };
+    const actor = { user: userOf(ownerOf(found)), door: source, address };
     return { actor, untilMs: found.expiresAt.getTime() };
   };
 }

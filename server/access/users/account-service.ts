@@ -86,8 +86,8 @@ function accountChanges({ database, users, sessions, audit, bus }: AccountServic
       await database.transaction(async (sql) => {
         await users.rename(sql, by.user.id, name);
         const target = { target: `user:${by.user.id}`, targetName: name };
-        const told = { before: { name: before }, after: { name } };
-        await audit.record(sql, { by, action: 'user.edit', ...target, ...told });
+        const change = { before: { name: before }, after: { name } };
+        await audit.record(sql, { by, action: 'user.edit', ...target, ...change });
       });
     },
   };

@@ -33,12 +33,12 @@ interface Change {
 
 /** Account administration. A permission change closes the user's connections. */
 export function createUserService(deps: UserServiceDeps) {
-  const desk = createAccountWriter(deps);
+  const writer = createAccountWriter(deps);
   return {
     list: (): Promise<readonly UserRow[]> => deps.users.list(),
-    ...linkChanges(deps, desk),
-    ...rightChanges(deps, desk),
-    ...accessChanges(deps, desk),
+    ...linkChanges(deps, writer),
+    ...rightChanges(deps, writer),
+    ...accessChanges(deps, writer),
   };
 }
 
@@ -55,12 +55,17 @@ function createAccountWriter({ database, clock, users, audit, timeline, origin }
     ): Promise<UserRow> =>
       database.transaction(async (sql) => {
         const user = (await users.find(sql, userId)) ?? missing();
-        const told = await work(sql, user);
-        await audit.record(sql, { by, target: `user:${user.id}`, targetName: user.name, ...told });
+        const result = await work(sql, user);
+        await audit.record(sql, {
+          by,
+          target: `user:${user.id}`,
+          targetName: user.name,
+          ...result,
+        });
         return user;
       }),
 
-    tell: (by: Actor, text: string): Promise<void> =>
+    recordEvent: (by: Actor, text: string): Promise<void> =>
       timeline.record({ kind: 'user-edited', nodeId: null, actor: by.user.name, text }),
 
     async link(sql: Sql, userId: string, kind: LinkKind): Promise<OneTimeLink> {
@@ -73,7 +78,7 @@ function createAccountWriter({ database, clock, users, audit, timeline, origin }
 
 function linkChanges(
   { database, users, audit }: UserServiceDeps,
-  { change, tell, link }: AccountWriter,
+  { change, recordEvent, link }: AccountWriter,
 ) {
   return {
     /** @throws {AppError} CONFLICT when the address has an account */
@@ -88,7 +93,7 @@ function linkChanges(
         await audit.record(sql, { by, action: 'user.invite', ...target, after });
         return link(sql, user.id, 'invite');
       });
-      await tell(by, `${by.user.name} invited ${name} as ${role}`);
+      await recordEvent(by, `${by.user.name} invited ${name} as ${role}`);
       return made;
     },
 
@@ -104,7 +109,7 @@ function linkChanges(
   };
 }
 
-function rightChanges(deps: UserServiceDeps, { change, tell }: AccountWriter) {
+function rightChanges(deps: UserServiceDeps, { change, recordEvent }: AccountWriter) {
   const { clock, users, sessions, bus } = deps;
   return {
     /** @throws {AppError} NOT_FOUND; CONFLICT if no admin would remain */
@@ -117,7 +122,7 @@ function rightChanges(deps: UserServiceDeps, { change, tell }: AccountWriter) {
         return { action: 'user.edit', ...difference(before, { role, grants, disabled }) };
       });
       bus.publish({ kind: 'access', userId });
-      await tell(by, `${by.user.name} changed the permissions of ${user.name}`);
+      await recordEvent(by, `${by.user.name} changed the permissions of ${user.name}`);
     },
 
     /** @throws {AppError} NOT_FOUND; CONFLICT if no admin would remain */
@@ -129,7 +134,7 @@ function rightChanges(deps: UserServiceDeps, { change, tell }: AccountWriter) {
         return { action: 'user.remove', before: { email, role } };
       });
       bus.publish({ kind: 'access', userId });
-      await tell(by, `${by.user.name} removed the account of ${name}`);
+      await recordEvent(by, `${by.user.name} removed the account of ${name}`);
     },
   };
 }

@@ -39,7 +39,7 @@ export async function findHistoricalRuns(
     dueMs = atMs + intervalMs * 0.9;
     turns += 1;
     if (turns % AT_ONCE === 0) await othersFirst();
-    const { state, holds } = past.judge(atMs);
+    const { state, holds } = past.evaluate(atMs);
     if (state === 'unknown') continue;
     const lastMs = Math.max(atMs, atMs + coversMs - intervalMs);
     join(runs, { state, holds, firstMs: atMs, lastMs }, GAP_INTERVALS * intervalMs);
@@ -71,7 +71,7 @@ class HistoricalEvaluation {
     this.#values = new HistoricalCollectors(series.map((one) => new Cursor(one, coversMs)));
   }
 
-  judge(atMs: number): CheckEvaluation {
+  evaluate(atMs: number): CheckEvaluation {
     const isChanged = this.#values.moveTo(atMs);
     if (this.#last !== undefined && !isChanged && !this.#clock.isRead) return this.#last;
     this.#clock.atMs = atMs;

@@ -77,6 +77,10 @@ async function triedMessage(
   const nowMs = clock.wallMs();
   if (incidentId === undefined) return testMessage(source, by.user.name, nowMs);
   const incident = await findHistoricalIncident(database, incidentId);
-  const told = fullNotification(incident, await readAlertSettings(database, source, nowMs), nowMs);
-  return asTest(await withRelated(told, entries, () => incident), by.user.name);
+  const notification = fullNotification(
+    incident,
+    await readAlertSettings(database, source, nowMs),
+    nowMs,
+  );
+  return asTest(await withRelated(notification, entries, () => incident), by.user.name);
 }

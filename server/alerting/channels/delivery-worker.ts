@@ -204,7 +204,7 @@ export class DeliveryWorker {
       if (outcome.is === 'delivered') await recordDelivery(sql, channel.id, nowMs);
       else await recordDeliveryFailure(sql, channel.id, { reason: response, nowMs });
     });
-    this.#tell(channel, outcome, end.state);
+    this.#recordOutcome(channel, outcome, end.state);
   }
 
   /** Avoids reporting a resolved problem as open to a channel that got no recovery. */
@@ -229,7 +229,7 @@ export class DeliveryWorker {
     }
   }
 
-  #tell(channel: StoredChannel, { is, response }: DeliveryOutcome, state: string): void {
+  #recordOutcome(channel: StoredChannel, { is, response }: DeliveryOutcome, state: string): void {
     const { bus, log } = this.#deps;
     const wasFailing = channel.trouble !== null;
     if (is !== 'delivered') log.warn('delivery failed', { channel: channel.name, response, state });

@@ -36,9 +36,9 @@ export function mergeMessages(
 }
 
 /** Deduplicates incidents, keeping the latest status. */
-function joined(told: readonly MessageIncident[]): readonly MessageIncident[] {
+function joined(notified: readonly MessageIncident[]): readonly MessageIncident[] {
   const incidents = new Map<string, MessageIncident>();
-  for (const incident of told) {
+  for (const incident of notified) {
     const before = incidents.get(incident.id);
     incidents.set(incident.id, before === undefined ? incident : merged(before, incident));
   }

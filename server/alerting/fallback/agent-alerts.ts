@@ -21,8 +21,8 @@ export function createAgentAlerts(deps: FallbackConfigCacheDeps & NodeAlertsDeps
     ask: createNodeAlerts(deps),
     follow: (nodeId, signal) => feed.follow(nodeId, signal),
 
-    async told(nodeId, told) {
-      await saveFallbackLog(database, { nodeId, told, atMs: clock.wallMs() });
+    async told(nodeId, saved) {
+      await saveFallbackLog(database, { nodeId, told: saved, atMs: clock.wallMs() });
       bus.publish({ kind: 'alerts', what: 'told', id: nodeId });
     },
   };

@@ -14,7 +14,7 @@ interface Follower {
   readonly nodeId: string;
   /** Its current configuration; absent before the first. */
   text?: string;
-  readonly tell: (orders: FallbackConfig) => void;
+  readonly send: (orders: FallbackConfig) => void;
 }
 
 /**
@@ -35,7 +35,7 @@ export class FallbackConfigFeed {
   /** Streams a node's configuration until `signal` aborts. */
   async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<FallbackConfig> {
     using mailbox = new Mailbox<FallbackConfig>(signal);
-    const follower: Follower = { nodeId, tell: (orders) => mailbox.put('', orders) };
+    const follower: Follower = { nodeId, send: (orders) => mailbox.put('', orders) };
     using _ = this.#enlist(follower);
     hand(follower, await this.#cache.read(this.#deps.clock.nowMs()));
     for await (const orders of mailbox) yield* orders;
@@ -82,6 +82,6 @@ export class FallbackConfigFeed {
 
 function hand(follower: Follower, ordersOf: FallbackConfigOf): void {
   const { orders, text } = ordersOf(follower.nodeId);
-  if (text !== follower.text) follower.tell(orders);
+  if (text !== follower.text) follower.send(orders);
   follower.text = text;
 }

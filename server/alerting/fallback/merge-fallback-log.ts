@@ -55,15 +55,15 @@ async function join(
   const saved = await readSavedAlerts(sql, ids);
   const joined = mergeSaved(saved, trustedEntries(fallbackLog, saved, nowMs));
   const incidents = changedOf(saved.incidents, joined.incidents, ({ id }) => id);
-  const told = changedOf(saved.told, joined.told, notificationKey);
+  const notified = changedOf(saved.told, joined.told, notificationKey);
   const channels = changedOf(saved.channels, joined.channels, ({ channelId }) => channelId);
   const rows = new IncidentRecord([]).changes(incidents, new Map());
   await replaceMembers(sql, incidents, rows.members);
   await writeIncidents(sql, rows.incidents);
-  await writeNotified(sql, { told, channels });
-  await addEvents(sql, await linesOf(sql, fallbackLog, told));
-  const { nodeIds, told: said } = fallbackLog;
-  await endSilencesOf(sql, said.endedSilenceIds, { nodeIds: [...nodeIds], nowMs });
+  await writeNotified(sql, { told: notified, channels });
+  await addEvents(sql, await linesOf(sql, fallbackLog, notified));
+  const { nodeIds, told: notifications } = fallbackLog;
+  await endSilencesOf(sql, notifications.endedSilenceIds, { nodeIds: [...nodeIds], nowMs });
   return incidents;
 }
 
@@ -83,11 +83,11 @@ function changedOf<Item>(
 /** Incident history entries: who was notified, and by whom. */
 async function linesOf(
   sql: Sql,
-  { nodeName, told: said }: FallbackLog,
+  { nodeName, told: notifications }: FallbackLog,
   changed: readonly NotifiedIncident[],
 ): Promise<readonly NewEvent[]> {
   const names = new Map((await listChannels(sql)).map(({ id, name }) => [id, name]));
-  const spoken = new Set(said.told.map((one) => `${notificationKey(one)} ${one.lastMs}`));
+  const spoken = new Set(notifications.told.map((one) => `${notificationKey(one)} ${one.lastMs}`));
   return changed
     .filter((one) => spoken.has(`${notificationKey(one)} ${one.lastMs}`))
     .map(({ incidentId, channelId, lastMs }) => ({

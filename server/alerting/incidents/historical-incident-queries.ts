@@ -40,13 +40,13 @@ interface Known {
 function atWorst(subject: IncidentSubject, { incident, outputs }: Known): IncidentSubject {
   const { condition, worst } = subject;
   if (condition.severity === worst) return subject;
-  const said = outputs.get(condition.key);
+  const output = outputs.get(condition.key);
   const words = { node: nodeText(worst), check: '', external: condition.text };
   const then = {
     severity: worst,
     isFlapping: false,
-    sinceMs: said?.at.getTime() ?? incident.openedMs,
-    text: said?.output ?? words[condition.kind],
+    sinceMs: output?.at.getTime() ?? incident.openedMs,
+    text: output?.output ?? words[condition.kind],
   };
   return { ...subject, isGone: false, condition: { ...condition, ...then } };
 }

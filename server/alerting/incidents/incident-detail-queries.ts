@@ -76,13 +76,13 @@ function memberOf({ condition, isGone, hold, output, toldTo }: StoredMember): In
 
 function whyOf(
   severity: Severity | 'ok',
-  toldTo: readonly string[],
+  recipients: readonly string[],
   { hold, isGone }: Pick<StoredMember, 'hold' | 'isGone'>,
 ): string {
   if (isGone) return 'no longer monitored';
   if (hold !== null) return suppressionText(hold, utcText);
-  if (severity === 'ok') return toldTo.length > 0 ? 'resolved notification pending' : 'OK';
-  return toldTo.length > 0 ? '' : 'notification pending';
+  if (severity === 'ok') return recipients.length > 0 ? 'resolved notification pending' : 'OK';
+  return recipients.length > 0 ? '' : 'notification pending';
 }
 
 async function findEvents(database: Database, id: bigint): Promise<readonly IncidentEvent[]> {

@@ -144,7 +144,7 @@ function columnsOf(incident: Incident, holds: Suppressions): IncidentColumns {
   const { id, cause, title, severity, isSettled, subjects, ack } = incident;
   const { closedMs, waitingMs } = incident;
   const open = subjects.filter(({ condition }) => condition.severity !== 'ok');
-  const standing = statusOf(incident, open, holds);
+  const status = statusOf(incident, open, holds);
   const first = (open[0] ?? subjects[0])?.condition;
   const isOneCheck = subjects.every(({ condition }) => condition.check === first?.check);
   return {
@@ -159,7 +159,7 @@ function columnsOf(incident: Incident, holds: Suppressions): IncidentColumns {
     joinedAt: dateOf(incident.joinedMs),
     waitingAt: waitingMs === null ? null : dateOf(waitingMs),
     ack,
-    standing,
+    standing: status,
     hold: holdOf(open, holds),
     open: open.length,
     members: subjects.length,

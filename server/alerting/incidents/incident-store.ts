@@ -44,7 +44,7 @@ export async function readSavedAlerts(
   settledIds: readonly string[] = [],
 ): Promise<SavedAlerts> {
   const incidents = await readIncidents(sql, 'NOT "isSettled" OR id = ANY($1::int8[])', settledIds);
-  const { rows: told } = await sql.query<StoredNotification>(
+  const { rows: notifications } = await sql.query<StoredNotification>(
     `SELECT "incidentId", "channelId", messages, "lastAt", "takenBy", members
      FROM "AlertTold"
      WHERE "incidentId" = ANY($1::int8[])`,
@@ -53,7 +53,7 @@ export async function readSavedAlerts(
   return {
     lastNumber: await readLastNumber(sql),
     incidents,
-    told: told.map(({ incidentId, lastAt, members, ...row }) => ({
+    told: notifications.map(({ incidentId, lastAt, members, ...row }) => ({
       ...row,
       incidentId: String(incidentId),
       lastMs: lastAt.getTime(),

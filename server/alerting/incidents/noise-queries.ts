@@ -22,14 +22,14 @@ export async function reportNoise(sql: Sql, days: number, nowMs: number): Promis
     [since],
   );
   const counts = rows[0] ?? { incidents: 0, messages: 0 };
-  const [talkers, flappers] = [
-    await findTalkers(sql, since, nowMs),
+  const [noisiest, flappers] = [
+    await findNoisiest(sql, since, nowMs),
     await findFlappers(sql, since),
   ];
-  return { sinceMs, ...counts, talkers, flappers };
+  return { sinceMs, ...counts, talkers: noisiest, flappers };
 }
 
-async function findTalkers(sql: Sql, since: Date, nowMs: number): Promise<readonly NoisyCheck[]> {
+async function findNoisiest(sql: Sql, since: Date, nowMs: number): Promise<readonly NoisyCheck[]> {
   const { rows } = await sql.query<Omit<NoisyCheck, 'advice'>>(
     `WITH problem AS (
        SELECT member."incidentId", member."check", member."nodeId",

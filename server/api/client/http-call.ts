@@ -102,9 +102,9 @@ function parsed(text: string): Answer | undefined {
 
 /** @param error the output of the server's error formatter; other shapes are not from OpsBro */
 function failure(error: unknown, status: number, url: URL): OpsbroError {
-  const told = error as { message?: unknown; data?: { code?: unknown } } | undefined;
-  const code = told?.data?.code;
-  if (typeof code === 'string') return new OpsbroError(code, String(told?.message));
+  const details = error as { message?: unknown; data?: { code?: unknown } } | undefined;
+  const code = details?.data?.code;
+  if (typeof code === 'string') return new OpsbroError(code, String(details?.message));
   const message = `${url.origin} returned HTTP ${status} without a valid OpsBro response: check the url.`;
   return new OpsbroError('UNREACHABLE', message);
 }

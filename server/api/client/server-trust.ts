@@ -46,13 +46,13 @@ class PinnedAgent extends Agent {
     done: (error: Error | null, socket: Duplex) => void,
   ): null {
     const socket = connect({ ...options, rejectUnauthorized: false });
-    const told = (error: Error | null) => {
-      socket.removeListener('error', told);
+    const onDone = (error: Error | null) => {
+      socket.removeListener('error', onDone);
       done(error, socket);
     };
-    socket.once('error', told);
+    socket.once('error', onDone);
     socket.once('secureConnect', () => {
-      if (this.#isPinned(socket)) return told(null);
+      if (this.#isPinned(socket)) return onDone(null);
       const message = 'The server key does not match the pin.';
       socket.destroy(new OpsbroError('UNREACHABLE', message));
     });

@@ -101,7 +101,7 @@ async function pidAt(path: string): Promise<string | undefined> {
 }
 
 function actorOf({ headers }: IncomingMessage): Actor {
-  const said = headers[CONSOLE_USER_HEADER];
-  const isName = typeof said === 'string' && /^[\w.@-]+$/.test(said);
-  return consoleActor(isName ? said : userInfo().username);
+  const header = headers[CONSOLE_USER_HEADER];
+  const isName = typeof header === 'string' && /^[\w.@-]+$/.test(header);
+  return consoleActor(isName ? header : userInfo().username);
 }

@@ -6,7 +6,7 @@ export type DemonstrationService = ReturnType<typeof createDemonstrationService>
 
 /** Connects the launcher, which simulates a fleet, to the UI, which must label it as a demo. */
 export function createDemonstrationService() {
-  const watchers = new Set<(told: Demonstration) => void>();
+  const watchers = new Set<(state: Demonstration) => void>();
   let shown: Demonstration | null = null;
   let grant: ((wish: DemonstrationRequest) => void) | undefined;
 
@@ -15,19 +15,19 @@ export function createDemonstrationService() {
     now: () => shown,
 
     /** Receives a status update from the launcher. */
-    tell(told: Demonstration): void {
-      shown = told;
-      for (const watcher of watchers) watcher(told);
+    update(state: Demonstration): void {
+      shown = state;
+      for (const watcher of watchers) watcher(state);
     },
 
     /** Yields the current status, then each change. */
     async *watch(signal: AbortSignal | undefined): AsyncGenerator<Demonstration | null, void> {
       using mailbox = new Mailbox<Demonstration>(signal);
-      const watcher = (told: Demonstration) => mailbox.put('', told);
+      const watcher = (state: Demonstration) => mailbox.put('', state);
       watchers.add(watcher);
       try {
         yield shown;
-        for await (const told of mailbox) yield* told;
+        for await (const state of mailbox) yield* state;
       } finally {
         watchers.delete(watcher);
       }

@@ -27,13 +27,13 @@ export async function rulesAt(
     : undefined;
   const counts = new Map<string, Record<RuleStatusName, number>>();
   for (const [nodeId, { entries }] of await findSnapshots(sql, 'rules', atMs)) {
-    const isHeard = reported(statuses.get(nodeId));
+    const hasReported = reported(statuses.get(nodeId));
     const own = waivers.filter((one) => isOn(one, nodeId, groups?.get(nodeId)?.entries));
     for (const [key, state] of entries) {
       const ofRule = counts.get(key) ?? { ...NO_RULES };
       counts.set(key, ofRule);
       const isWaived = () => own.some((one) => isFor(one, key));
-      ofRule[statusOf(state, isHeard, isWaived)] += 1;
+      ofRule[statusOf(state, hasReported, isWaived)] += 1;
     }
   }
   const rows = [...counts].map(([key, counts]: [string, RuleCounts]) => {
@@ -47,9 +47,9 @@ function reported(status: PastStanding | undefined): boolean {
   return status === undefined || status === 'live' || status === 'unwatched';
 }
 
-function statusOf(state: string, isHeard: boolean, isWaived: () => boolean): RuleStatusName {
+function statusOf(state: string, hasReported: boolean, isWaived: () => boolean): RuleStatusName {
   if (state === 'not-eligible') return state;
-  if (!isHeard) return 'no-report';
+  if (!hasReported) return 'no-report';
   if (WAIVABLE_STATES.some((one) => one === state) && isWaived()) return 'waived';
   return RULE_STATUSES.find((one) => one === state) ?? 'unknown';
 }

@@ -162,11 +162,12 @@ async function record(
         byPart.set(part, ofPart.set(nodeId, entries));
       }
     }
-    for (const [part, now] of byPart) await addSnapshots(sql, await newsOf(sql, part, now, clock));
+    for (const [part, now] of byPart)
+      await addSnapshots(sql, await changesOf(sql, part, now, clock));
   });
 }
 
-async function newsOf(
+async function changesOf(
   sql: Sql,
   part: SnapshotPart,
   now: ReadonlyMap<string, SnapshotEntries>,

@@ -91,18 +91,18 @@ export interface NewSnapshot {
 }
 
 /** Writes deltas, or a full snapshot once the deltas have reached its size. */
-export async function addSnapshots(sql: Sql, news: readonly NewSnapshot[]): Promise<void> {
-  if (news.length === 0) return;
+export async function addSnapshots(sql: Sql, snapshots: readonly NewSnapshot[]): Promise<void> {
+  if (snapshots.length === 0) return;
   await sql.query(
     `INSERT INTO "NodePast" ("nodeId", part, at, "wholeAt", changes)
      SELECT * FROM unnest($1::text[], $2::text[], $3::timestamptz[], $4::timestamptz[], $5::text[])
      ON CONFLICT DO NOTHING`,
     [
-      news.map(({ nodeId }) => nodeId),
-      news.map(({ part }) => part),
-      news.map(({ atMs }) => new Date(atMs)),
-      news.map((one) => new Date(isWhole(one) ? one.atMs : (one.before?.wholeMs ?? one.atMs))),
-      news.map((one) =>
+      snapshots.map(({ nodeId }) => nodeId),
+      snapshots.map(({ part }) => part),
+      snapshots.map(({ atMs }) => new Date(atMs)),
+      snapshots.map((one) => new Date(isWhole(one) ? one.atMs : (one.before?.wholeMs ?? one.atMs))),
+      snapshots.map((one) =>
         JSON.stringify(isWhole(one) ? Object.fromEntries(one.entries) : one.changes),
       ),
     ],
@@ -110,9 +110,9 @@ export async function addSnapshots(sql: Sql, news: readonly NewSnapshot[]): Prom
 }
 
 /** The result that `findSnapshots` returns after the write. */
-export function recordedAfter(news: NewSnapshot): Recorded {
-  const { before, entries, atMs, changes } = news;
-  if (before === undefined || isWhole(news)) {
+export function recordedAfter(snapshots: NewSnapshot): Recorded {
+  const { before, entries, atMs, changes } = snapshots;
+  if (before === undefined || isWhole(snapshots)) {
     const whole = JSON.stringify(Object.fromEntries(entries)).length;
     return { entries, wholeMs: atMs, lastMs: atMs, rows: 0, changed: 0, whole };
   }

@@ -13,7 +13,7 @@ import { createRemoteWriteHandler, REMOTE_WRITE_PATH } from './remote-write-hand
 export interface HandlersDeps {
   readonly services: Services;
   readonly database: Database;
-  readonly people: { readonly http: Handler };
+  readonly userApi: { readonly http: Handler };
   readonly pages: Pick<Pages, 'handle'>;
   readonly install: Handler;
 }
@@ -22,7 +22,7 @@ export interface HandlersDeps {
 export function createHandlers({
   services,
   database,
-  people,
+  userApi,
   pages,
   install,
 }: HandlersDeps): Handlers {
@@ -34,7 +34,7 @@ export function createHandlers({
   const exposition = createExposition(services);
   return {
     pages: pages.handle,
-    trpc: people.http,
+    trpc: userApi.http,
     auth: services.auth.handle,
     alertmanager: createAlertmanagerHandler(services),
     heartbeat: createHeartbeatHandler(services),

@@ -19,7 +19,7 @@ export interface UpgradeDeps {
   readonly addressOf?: ClientAddress;
   /** By default, plaintext is allowed only locally. */
   readonly isPrivate?: PlaintextPolicy;
-  readonly people: WebSocketServer;
+  readonly userSockets: WebSocketServer;
   readonly agents: WebSocketServer;
   /** Next's own, for its development tools; never listens. `undefined` in production. */
   readonly development: Server | undefined;
@@ -60,15 +60,15 @@ export function acceptUpgrades(server: Server, deps: UpgradeDeps): () => void {
 }
 
 function socketsFor(
-  { hosts, people, agents, isPrivate = createPlaintextPolicy([]) }: UpgradeDeps,
+  { hosts, userSockets, agents, isPrivate = createPlaintextPolicy([]) }: UpgradeDeps,
   path: string,
   request: IncomingMessage,
 ): WebSocketServer | string {
   const { headers } = request;
   if (!hosts.allows(headers.host)) return 'host name not allowed';
   if (path === '/ws') {
-    if (headers.origin === undefined && announcesToken(request)) return people;
-    return hosts.isOwnPage(request) ? people : 'origin not allowed';
+    if (headers.origin === undefined && announcesToken(request)) return userSockets;
+    return hosts.isOwnPage(request) ? userSockets : 'origin not allowed';
   }
   if (path !== '/agent') return 'socket not found';
   if (headers.origin !== undefined) return 'browsers cannot connect as agents';
@@ -93,10 +93,10 @@ function refuse(socket: Duplex, reason: string): void {
   );
 }
 
-function watchSlowReaders({ people, agents, clock, log }: UpgradeDeps): () => void {
+function watchSlowReaders({ userSockets, agents, clock, log }: UpgradeDeps): () => void {
   let cancel = clock.after(POLL_INTERVAL_MS, look);
   function look(): void {
-    for (const socket of [...people.clients, ...agents.clients]) {
+    for (const socket of [...userSockets.clients, ...agents.clients]) {
       if (socket.bufferedAmount <= BUFFERED_BYTES_MAX) continue;
       log.warn('slow client disconnected', { bufferedBytes: socket.bufferedAmount });
       socket.terminate();

@@ -12,7 +12,7 @@ import { type InstallEndpoint, installScript } from './install-script';
 export interface InstallHandlerDeps {
   readonly files: () => AgentFiles;
   /** A function, because certificates are renewed. */
-  readonly door: () => InstallEndpoint;
+  readonly endpoint: () => InstallEndpoint;
 }
 
 const YEAR_S = 31_536_000;
@@ -21,11 +21,11 @@ const YEAR_S = 31_536_000;
  * Serves `/install.sh`, `/agent/manifest.json` and the files it lists. They contain no secrets and
  * are intentionally public.
  */
-export function createInstallHandler({ files, door }: InstallHandlerDeps): Handler {
+export function createInstallHandler({ files, endpoint }: InstallHandlerDeps): Handler {
   return async (request, response) => {
     const answering = { request, response };
     try {
-      await answer(answering, pathOf(request), { files: files(), door: door() });
+      await answer(answering, pathOf(request), { files: files(), endpoint: endpoint() });
     } catch (error) {
       if (!AppError.is(error)) throw error;
       sendText(response, 503, `${error.message}\n`);
@@ -36,11 +36,11 @@ export function createInstallHandler({ files, door }: InstallHandlerDeps): Handl
 async function answer(
   answering: Answering,
   path: string,
-  { files, door }: { readonly files: AgentFiles; readonly door: InstallEndpoint },
+  { files, endpoint }: { readonly files: AgentFiles; readonly endpoint: InstallEndpoint },
 ): Promise<void> {
   const { script, manifest, manifestText } = files;
   if (path === '/install.sh') {
-    return sendBuilt(answering, 'text/x-shellscript', installScript(script, manifest, door));
+    return sendBuilt(answering, 'text/x-shellscript', installScript(script, manifest, endpoint));
   }
   if (path === '/agent/manifest.json') {
     return sendBuilt(answering, 'application/json', manifestText);

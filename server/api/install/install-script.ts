@@ -17,14 +17,14 @@ export interface InstallEndpoint {
 export function installScript(
   template: string,
   manifest: AgentManifest,
-  door: InstallEndpoint,
+  endpoint: InstallEndpoint,
 ): string {
   const { version, nodeMin, archive, executables } = manifest;
   const values: Readonly<Record<string, string>> = {
     version,
     nodeMin,
-    scheme: door.isEncrypted ? 'https' : 'http',
-    pin: door.spkiPin ?? '',
+    scheme: endpoint.isEncrypted ? 'https' : 'http',
+    pin: endpoint.spkiPin ?? '',
     archive: archive.name,
     archiveSum: archive.sha256,
     archiveKb: String(kilobytes(archive)),

@@ -56,15 +56,19 @@ async function move(tools: CliTools, options: MoveOptions): Promise<void> {
     }),
   );
   out.done();
-  tell(tools, filled, options);
+  printResult(tools, filled, options);
 }
 
-function tell({ out }: CliTools, { tables, rows }: TransferResult, options: MoveOptions): void {
+function printResult(
+  { out }: CliTools,
+  { tables, rows }: TransferResult,
+  options: MoveOptions,
+): void {
   if (options.json) out.json({ rows, tables: Object.fromEntries(tables) });
-  else tellPeople(out, tables, rows, options.toPostgres === true);
+  else printSummary(out, tables, rows, options.toPostgres === true);
 }
 
-function tellPeople(
+function printSummary(
   out: CliTools['out'],
   tables: TransferResult['tables'],
   rows: number,

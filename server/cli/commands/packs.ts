@@ -75,7 +75,7 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
   }
   const source = sourceOf(folder);
   const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout });
-  told(tools, options, pushed, `${draft.changes.length} changed`);
+  printRevision(tools, options, pushed, `${draft.changes.length} changed`);
 }
 
 async function rollback(tools: CliTools, revision: number, options: ReasonOptions): Promise<void> {
@@ -85,10 +85,10 @@ async function rollback(tools: CliTools, revision: number, options: ReasonOption
   const [newest] = await api.packs.history.query({ scope });
   const base = newest?.number ?? 0;
   const pushed = await api.packs.restore.mutate({ scope, base, revision, reason, rollout });
-  told(tools, options, pushed, `restored from ${revision}`);
+  printRevision(tools, options, pushed, `restored from ${revision}`);
 }
 
-function told(
+function printRevision(
   { out }: CliTools,
   { json, scope, ...plan }: ReasonOptions,
   { revision }: { readonly revision: number },
@@ -157,11 +157,11 @@ function sourceOf(folder: string): string {
 /** @returns undefined without git or outside a repository */
 function git(folder: string, ...words: readonly string[]): string | undefined {
   try {
-    const said = execFileSync('git', ['-C', folder, ...words], {
+    const output = execFileSync('git', ['-C', folder, ...words], {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-    return said.trim();
+    return output.trim();
   } catch {
     return undefined;
   }

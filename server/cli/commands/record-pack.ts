@@ -42,13 +42,13 @@ async function record(
   const { api } = client(options);
   const { id: nodeId, name } = await findNode(api, node);
   const beginsMs = clock.wallMs();
-  const heard: PackDataSnapshot[] = [];
+  const snapshots: PackDataSnapshot[] = [];
   for (let leftMs = options.for; ; leftMs -= options.every) {
-    heard.push(await api.packs.record.query({ nodeId, pack }));
+    snapshots.push(await api.packs.record.query({ nodeId, pack }));
     if (leftMs <= 0) break;
     await sleep(options.every);
   }
-  const [first] = heard;
+  const [first] = snapshots;
   if (first === undefined) return;
   const { platform, groups, parameters } = first;
   const day = new Date(beginsMs).toISOString().slice(0, 10);
@@ -56,24 +56,24 @@ async function record(
   const text = stringify({
     summary: `${name} on ${day}.`,
     ...{ node: name, platform, begins: new Date(beginsMs).toISOString(), groups, parameters },
-    moments: momentsOf(heard, options.every),
+    moments: momentsOf(snapshots, options.every),
   });
   writeNew(path, text);
-  if (options.json) return out.json({ path, moments: heard.length });
+  if (options.json) return out.json({ path, moments: snapshots.length });
   out.line(
     `Wrote ${path}. Run "opsbro packs test ${pack} --folder ${options.folder} --accept" to add the expected results.`,
   );
 }
 
 /** Keeps only new collector results. */
-function momentsOf(heard: readonly PackDataSnapshot[], everyMs: number) {
-  return heard.map(({ collected }, at) => {
-    const before = heard[at - 1]?.collected ?? {};
+function momentsOf(snapshots: readonly PackDataSnapshot[], everyMs: number) {
+  return snapshots.map(({ collected }, at) => {
+    const before = snapshots[at - 1]?.collected ?? {};
     const gone = Object.keys(before).filter((name) => !Object.hasOwn(collected, name));
     const anew = Object.entries(collected).filter(
       ([name, tree]) => JSON.stringify(tree) !== JSON.stringify(before[name]),
     );
-    const isLast = at === heard.length - 1;
+    const isLast = at === snapshots.length - 1;
     return {
       lasts: `${(isLast ? LAST_MS : everyMs) / 1_000}s`,
       collected: Object.fromEntries([...anew, ...gone.map((name) => [name, null])]),

@@ -32,23 +32,23 @@ export async function fillDatabase(
   const level = levelOf(header, readMigrations(migrationsDirectory));
   const onMigration = (name: string) => onStep(`applying migration ${name}`);
   await migrate(session, migrationsDirectory, onMigration, level);
-  const told = await loadDatabase(session, pieces, {
+  const loaded = await loadDatabase(session, pieces, {
     onRows: (table, rows) => onStep(`writing ${table}: ${rows} rows`),
   });
   const found = await digestDatabase(session, (table) => onStep(`comparing ${table}`));
-  assertSame(told, found, session.name);
+  assertSame(loaded, found, session.name);
   await migrate(session, migrationsDirectory, onMigration);
-  return { tables: told, rows: [...told.values()].reduce((sum, { rows }) => sum + rows, 0) };
+  return { tables: loaded, rows: [...loaded.values()].reduce((sum, { rows }) => sum + rows, 0) };
 }
 
 /** @throws {AppError} INVALID naming the first table that differs. */
 function assertSame(
-  told: ReadonlyMap<string, TableDigest>,
+  digests: ReadonlyMap<string, TableDigest>,
   found: ReadonlyMap<string, TableDigest>,
   name: string,
 ): void {
-  for (const table of new Set([...told.keys(), ...found.keys()])) {
-    const [expected, got] = [told.get(table), found.get(table)];
+  for (const table of new Set([...digests.keys(), ...found.keys()])) {
+    const [expected, got] = [digests.get(table), found.get(table)];
     if (expected !== undefined && got?.sha256 === expected.sha256) continue;
     // A table that the source did not have yet is empty here.
     if (expected === undefined && got?.rows === 0) continue;

@@ -30,10 +30,10 @@ async function main(): Promise<void> {
 async function answer(line: string): Promise<void> {
   try {
     const done = await run(transferJob.parse(JSON.parse(line)));
-    say({ kind: 'done', ...done }, () => process.exit(0));
+    post({ kind: 'done', ...done }, () => process.exit(0));
   } catch (error) {
     const code = AppError.is(error) ? error.code : 'UNREACHABLE';
-    say({ kind: 'failed', code, message: messageOf(error) }, () => process.exit(1));
+    post({ kind: 'failed', code, message: messageOf(error) }, () => process.exit(1));
   }
 }
 
@@ -83,10 +83,10 @@ let steps = 0;
 
 function reportStep(step: string): void {
   steps += 1;
-  if (steps % STEP_EVERY === 1) say({ kind: 'step', step });
+  if (steps % STEP_EVERY === 1) post({ kind: 'step', step });
 }
 
-function say(progress: TransferEvent, then: () => void = () => undefined): void {
+function post(progress: TransferEvent, then: () => void = () => undefined): void {
   process.stdout.write(`${JSON.stringify(progress)}\n`, then);
 }
 

@@ -31,9 +31,9 @@ const GIVING = `
   WITH alike AS MATERIALIZED (
     SELECT DISTINCT memberships FROM "Node" WHERE "memberOf" @> ARRAY[$1::text]
   )
-  SELECT told.detector AS key
-  FROM alike, jsonb_to_recordset(memberships) AS told("group" text, detector text)
-  WHERE told."group" = $1 AND told.detector <> ''
+  SELECT reported.detector AS key
+  FROM alike, jsonb_to_recordset(memberships) AS reported("group" text, detector text)
+  WHERE reported."group" = $1 AND reported.detector <> ''
   UNION
   SELECT key FROM "NodeDocument" WHERE kind = 'detector' AND json -> 'groups' ? $1
     AND "nodeId" = ANY(ARRAY(SELECT id FROM "Node" ORDER BY id LIMIT ${SAMPLED_NODES}))`;

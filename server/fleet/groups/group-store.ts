@@ -97,18 +97,18 @@ export function createGroupStore(database: Database) {
 function reasonsSql(node: string): string {
   return `
     SELECT given.name, 'given' AS source, '' AS detector,
-      (SELECT (told.value ->> 'sinceMs')::float8 FROM "NodeDocument" doc,
-         jsonb_path_query(doc.json, 'lax $.memberships[*]') AS told(value)
+      (SELECT (reported.value ->> 'sinceMs')::float8 FROM "NodeDocument" doc,
+         jsonb_path_query(doc.json, 'lax $.memberships[*]') AS reported(value)
        WHERE doc."nodeId" = ${node}.id AND doc.kind = 'groups' AND doc.key = ''
-         AND told.value ->> 'group' = given.name AND told.value ->> 'source' = 'given'
+         AND reported.value ->> 'group' = given.name AND reported.value ->> 'source' = 'given'
        LIMIT 1) AS "sinceMs"
     FROM unnest(${node}.groups) AS given(name)
     UNION ALL
-    SELECT told.value ->> 'group', told.value ->> 'source', told.value ->> 'detector',
-      (told.value ->> 'sinceMs')::float8
-    FROM "NodeDocument" doc, jsonb_path_query(doc.json, 'lax $.memberships[*]') AS told(value)
+    SELECT reported.value ->> 'group', reported.value ->> 'source', reported.value ->> 'detector',
+      (reported.value ->> 'sinceMs')::float8
+    FROM "NodeDocument" doc, jsonb_path_query(doc.json, 'lax $.memberships[*]') AS reported(value)
     WHERE doc."nodeId" = ${node}.id AND doc.kind = 'groups' AND doc.key = ''
-      AND told.value ->> 'source' <> 'given'`;
+      AND reported.value ->> 'source' <> 'given'`;
 }
 
 /** Each node counts once for each source, however many detectors agree. */
@@ -126,9 +126,9 @@ const LIST = `
   ), reason AS MATERIALIZED (
     SELECT id, nodes, unnest(groups) AS name, 'given' AS source, '' AS detector FROM alike
     UNION ALL
-    SELECT id, nodes, told."group", told.source, told.detector
+    SELECT id, nodes, reported."group", reported.source, reported.detector
     FROM alike, jsonb_to_recordset(memberships)
-      AS told("group" text, source text, detector text)
+      AS reported("group" text, source text, detector text)
   ), member AS (
     SELECT name, nodes, ${GROUP_SOURCES.map((source) => `bool_or(source = '${source}') AS ${source}`).join(', ')}
     FROM reason GROUP BY name, id, nodes

@@ -53,7 +53,7 @@ export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) 
     await audit.recordAlone({ by, action, ...target, ...values });
   }
 
-  function tell(nodeId: string, by: Actor, text: string): Promise<void> {
+  function recordChange(nodeId: string, by: Actor, text: string): Promise<void> {
     return timeline.record({ kind: 'configuration-pushed', nodeId, actor: by.user.name, text });
   }
 
@@ -73,7 +73,7 @@ export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) 
         await ask(nodeId, { ask: 'kv-put', ...write }),
         bySchema(kvFound),
       );
-      await tell(nodeId, by, `wrote ${key} in the key-value store of its zone`);
+      await recordChange(nodeId, by, `wrote ${key} in the key-value store of its zone`);
       return written;
     },
 
@@ -81,7 +81,11 @@ export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) 
     async delete(nodeId: string, deletion: KvDeletion, by: Actor): Promise<void> {
       await record(nodeId, deletion.key, null, by);
       await ask(nodeId, { ask: 'kv-delete', ...deletion });
-      await tell(nodeId, by, `deleted ${deletion.key} from the key-value store of its zone`);
+      await recordChange(
+        nodeId,
+        by,
+        `deleted ${deletion.key} from the key-value store of its zone`,
+      );
     },
   };
 }

@@ -89,14 +89,14 @@ export class LivenessProbes {
   #askNext(): void {
     const asking = this.#waiting.shift();
     if (asking === undefined) return;
-    const asker = this.#hear(asking).then(() => {
+    const asker = this.#awaitResponse(asking).then(() => {
       this.#askers.delete(asker);
       this.#askNext();
     });
     this.#askers.add(asker);
   }
 
-  async #hear(asking: Asking): Promise<void> {
+  async #awaitResponse(asking: Asking): Promise<void> {
     const { clock, log, onAnswer } = this.#deps;
     try {
       asking.answer = { isHere: await this.#answers(asking.id), atMs: clock.nowMs() };

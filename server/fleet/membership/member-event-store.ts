@@ -22,7 +22,7 @@ export async function listMemberEvents(
     `SELECT event.id, event."subjectId", event.name, event.zone, event.change, event.incarnation,
        event.at, event.detail, event.accusations,
        ARRAY(SELECT coalesce(node.name, left(witness, 8))
-         FROM unnest(event.witnesses) WITH ORDINALITY AS told(witness, place)
+         FROM unnest(event.witnesses) WITH ORDINALITY AS reported(witness, place)
          LEFT JOIN "Node" node ON node.id = witness ORDER BY place) AS witnesses
      FROM "MemberEvent" event
      WHERE ($1::text IS NULL OR event."subjectId" = $1) AND ($2::int8 IS NULL OR event.id < $2)
@@ -86,13 +86,13 @@ export function createMemberRecorder(
     });
     if (shown.length === 0) return [];
     const { nameOf, isNode } = await namesOf(sql, rows);
-    const said = shown.map(({ row, entry }) => ({
+    const described = shown.map(({ row, entry }) => ({
       row,
       kind: entry.kind,
       nodeId: isNode(row.subjectId) ? row.subjectId : null,
       text: entry.text(nameOf, isNode(row.subjectId)),
     }));
-    const fresh = said.filter(({ row }) => row.timelineId === null);
+    const fresh = described.filter(({ row }) => row.timelineId === null);
     const added = await entries.add(
       sql,
       fresh.map(({ row, kind, nodeId, text }) => {
@@ -111,7 +111,7 @@ export function createMemberRecorder(
       fresh.map(({ row }) => row.id),
       added.map(({ id }) => id),
     );
-    const known = said.filter(({ row }) => row.timelineId !== null);
+    const known = described.filter(({ row }) => row.timelineId !== null);
     const reworded = await entries.reword(
       sql,
       known.map(({ row, text }) => ({ id: String(row.timelineId), text })),
@@ -139,8 +139,8 @@ function rowOf({ id, accusations, atMs, ...change }: MemberChange, place: number
 
 async function link(sql: Sql, ids: readonly bigint[], timelineIds: readonly string[]) {
   await sql.query(
-    `UPDATE "MemberEvent" event SET "timelineId" = told.entry
-     FROM unnest($1::int8[], $2::int8[]) AS told(id, entry) WHERE event.id = told.id`,
+    `UPDATE "MemberEvent" event SET "timelineId" = reported.entry
+     FROM unnest($1::int8[], $2::int8[]) AS reported(id, entry) WHERE event.id = reported.id`,
     [[...ids], timelineIds.map(BigInt)],
   );
 }
@@ -172,15 +172,15 @@ const RECORD = `
   SELECT "subjectId", name, zone, change, incarnation, at, detail, accusations, ARRAY[$1]
   FROM (
     SELECT DISTINCT ON ("subjectId", incarnation, change) *
-    FROM jsonb_to_recordset($2::jsonb) AS told(place int4, "subjectId" text, name text, zone text,
+    FROM jsonb_to_recordset($2::jsonb) AS reported(place int4, "subjectId" text, name text, zone text,
       change text, incarnation int8, at timestamptz, detail text, accusations jsonb)
     ORDER BY "subjectId", incarnation, change, place
-  ) told
+  ) reported
   WHERE change NOT IN ('joined', 'returned') OR coalesce((
     SELECT before.change IN ('died', 'left', 'forgotten') FROM "MemberEvent" before
-    WHERE before."subjectId" = told."subjectId"
+    WHERE before."subjectId" = reported."subjectId"
       AND before.change IN ('joined', 'returned', 'died', 'left', 'forgotten')
-    ORDER BY before.id DESC LIMIT 1), told.change = 'joined')
+    ORDER BY before.id DESC LIMIT 1), reported.change = 'joined')
   ORDER BY place
   ON CONFLICT ("subjectId", incarnation, change) DO UPDATE
   SET witnesses = event.witnesses || excluded.witnesses, accusations = (

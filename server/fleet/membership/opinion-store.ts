@@ -79,7 +79,7 @@ const LISTS = `SELECT doc."nodeId", doc.json
     AND ${isLiveSql({ node: 'witness', staleBefore: '$1' })}`;
 
 /** The non-alive members of a list. */
-const HELD = `jsonb_each(list.json -> 'states') AS told(state, ids), jsonb_array_elements_text(told.ids) AS id`;
+const HELD = `jsonb_each(list.json -> 'states') AS reported(state, ids), jsonb_array_elements_text(reported.ids) AS id`;
 
 const SUSPECTED = `WITH list AS MATERIALIZED (${LISTS}), gone AS (
     SELECT DISTINCT id FROM list, ${HELD}

@@ -42,7 +42,7 @@ export class PeerFailureDetector {
   #cancel: Cancel | undefined;
   #dueMs = Number.POSITIVE_INFINITY;
   /** A report has arrived since the last round began. */
-  #isTold = false;
+  #isLogged = false;
 
   constructor(deps: PeerFailureDetectorDeps) {
     this.#deps = deps;
@@ -71,7 +71,7 @@ export class PeerFailureDetector {
   }
 
   #reported(): void {
-    this.#isTold = true;
+    this.#isLogged = true;
     this.#arm(BATCH_DELAY_MS);
   }
 
@@ -82,14 +82,14 @@ export class PeerFailureDetector {
     this.#cancel?.();
     this.#dueMs = dueMs;
     this.#cancel = clock.after(delayMs, () => {
-      this.#isTold = false;
+      this.#isLogged = false;
       this.#looking = this.#look()
         .catch((error: unknown) => {
           this.#deps.log.warn('failed to evaluate peer reports', { reason: messageOf(error) });
         })
         .then(() => {
           this.#dueMs = Number.POSITIVE_INFINITY;
-          this.#arm(this.#isTold ? BATCH_DELAY_MS : ROUND_MS);
+          this.#arm(this.#isLogged ? BATCH_DELAY_MS : ROUND_MS);
         });
     });
   }

@@ -86,9 +86,9 @@ function isUnlisted(kind: string, key: string): string {
 }
 
 const SAVE = `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)
-  SELECT $1, told.kind, told.key, told.content, $5, $2, $3
-  FROM jsonb_to_recordset($6::jsonb) AS told(kind text, key text, content jsonb)
-  WHERE told.key = '${ALL_KEYS}' OR NOT ${isUnlisted('told.kind', 'told.key')}
+  SELECT $1, reported.kind, reported.key, reported.content, $5, $2, $3
+  FROM jsonb_to_recordset($6::jsonb) AS reported(kind text, key text, content jsonb)
+  WHERE reported.key = '${ALL_KEYS}' OR NOT ${isUnlisted('reported.kind', 'reported.key')}
   ON CONFLICT ("nodeId", kind, key) DO UPDATE
   SET json = excluded.json, at = excluded.at, epoch = excluded.epoch, sequence = excluded.sequence
   WHERE ${isNewer({ epoch: '"NodeDocument".epoch', sequence: '"NodeDocument".sequence' })}`;

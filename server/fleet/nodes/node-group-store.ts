@@ -9,8 +9,8 @@ export function memberOfSql(given: string): string {
   return `ARRAY(SELECT name FROM (
       SELECT unnest(${given}) AS name
       UNION SELECT membership->>'group'
-        FROM "NodeDocument" told, jsonb_array_elements(told.json->'memberships') AS membership
-        WHERE told."nodeId" = "Node".id AND told.kind = 'groups' AND told.key = ''
+        FROM "NodeDocument" reported, jsonb_array_elements(reported.json->'memberships') AS membership
+        WHERE reported."nodeId" = "Node".id AND reported.kind = 'groups' AND reported.key = ''
           AND membership->>'source' <> 'given'
     ) AS every ORDER BY name COLLATE "C")`;
 }
@@ -18,8 +18,8 @@ export function memberOfSql(given: string): string {
 /** SQL for a node's reported membership reasons, in a stable order. */
 const MEMBERSHIPS = `coalesce((
     SELECT jsonb_agg(DISTINCT membership - 'sinceMs')
-    FROM "NodeDocument" told, jsonb_array_elements(told.json->'memberships') AS membership
-    WHERE told."nodeId" = "Node".id AND told.kind = 'groups' AND told.key = ''
+    FROM "NodeDocument" reported, jsonb_array_elements(reported.json->'memberships') AS membership
+    WHERE reported."nodeId" = "Node".id AND reported.kind = 'groups' AND reported.key = ''
       AND membership->>'source' <> 'given'
   ), '[]')`;
 

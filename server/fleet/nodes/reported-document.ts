@@ -20,15 +20,15 @@ export interface ReportedDocument {
  * @returns the documents and the number omitted
  */
 export function readReported(documents: readonly NodeDocument[]): {
-  readonly told: readonly ReportedDocument[];
+  readonly valid: readonly ReportedDocument[];
   readonly illFormed: number;
 } {
   const byKey = new Map(documents.map((one) => [`${one.kind} ${one.key}`, one]));
   const read = [...byKey.values()].map(({ kind, key, json }) => {
     return { kind, key, content: contentOf(kind, key, json) };
   });
-  const told = read.filter(({ content }) => content !== undefined);
-  return { told, illFormed: read.length - told.length };
+  const reported = read.filter(({ content }) => content !== undefined);
+  return { valid: reported, illFormed: read.length - reported.length };
 }
 
 function contentOf(kind: DocumentKind, key: string, json: string): unknown {

@@ -88,8 +88,8 @@ export function startStalenessWatch(deps: StalenessWatchDeps): StalenessWatch {
 async function absenceBefore({ database, clock, log }: StalenessWatchDeps) {
   const nowMs = clock.wallMs();
   try {
-    const heardMs = (await lastSeenMs(database)) ?? nowMs;
-    return nowMs - heardMs > STALE_AFTER_MS ? heardMs : undefined;
+    const seenMs = (await lastSeenMs(database)) ?? nowMs;
+    return nowMs - seenMs > STALE_AFTER_MS ? seenMs : undefined;
   } catch (error) {
     log.warn('failed to determine server downtime', { reason: messageOf(error) });
     return undefined;
@@ -125,7 +125,7 @@ async function publishChanges({
 }: StalenessWatchDeps): Promise<void> {
   const now = new Date(clock.wallMs());
   const before = new Date(now.getTime() - STALE_AFTER_MS);
-  const told = await database.transaction(async (sql) => {
+  const timeline = await database.transaction(async (sql) => {
     await claim.assertHeld(sql);
     const silent = (await markStale(sql, before, now)).map(
       ({ id, lastReportMs }): NewEntry => ({
@@ -143,7 +143,7 @@ async function publishChanges({
     );
     return entries.add(sql, [...silent, ...returned]);
   });
-  for (const entry of told) {
+  for (const entry of timeline) {
     bus.publish({ kind: 'timeline', entry });
     if (entry.nodeId !== null) bus.publish({ kind: 'node', nodeId: entry.nodeId });
   }

@@ -105,10 +105,10 @@ async function compose(
   const tree = new ZoneTree(zones);
   const { zone } = asker;
   const isGossiping = (name: string) => zones.some((one) => one.name === name && one.hasGossip);
-  const heard = [zone, ...(asker.mayRelay ? tree.childrenOf(zone) : [])]
+  const visible = [zone, ...(asker.mayRelay ? tree.childrenOf(zone) : [])]
     .filter(isGossiping)
     .slice(0, RINGS_MAX);
-  const rings = heard.map((name) => {
+  const rings = visible.map((name) => {
     const own = allKeys.filter((key) => key.zone === name);
     return { zone: name, keys: [...deps.keys.ringOf(own)] };
   });
@@ -119,7 +119,7 @@ async function compose(
     rings: rings.filter(({ keys }) => keys.length > 0),
     peers: isGossiping(zone) ? await registry.peersOf({ ...asker, parent }) : [],
   };
-  return { orders, keys: allKeys.filter((key) => heard.includes(key.zone)).map(issuedKey) };
+  return { orders, keys: allKeys.filter((key) => visible.includes(key.zone)).map(issuedKey) };
 }
 
 /** A node's zone may have no database row. */

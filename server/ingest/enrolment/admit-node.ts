@@ -79,7 +79,7 @@ async function enter(deps: AdmitNodeDeps, newcomer: Newcomer): Promise<Enrolled>
     const known = await nodeOfKey(sql, newcomer.request.publicKey);
     if (known !== undefined) {
       if (known.admission === 'active' || known.admission === 'pending') {
-        return { nodeId: known.id, admission: known.admission, told: [] };
+        return { nodeId: known.id, admission: known.admission, timeline: [] };
       }
       throw new AppError(
         'FORBIDDEN',
@@ -90,9 +90,9 @@ async function enter(deps: AdmitNodeDeps, newcomer: Newcomer): Promise<Enrolled>
       throw refused(whyUnusable(newcomer.token, now));
     return add(sql, deps, newcomer, now);
   });
-  const { nodeId, admission, told } = done;
-  for (const entry of told) bus.publish({ kind: 'timeline', entry });
-  if (told.length > 0) {
+  const { nodeId, admission, timeline } = done;
+  for (const entry of timeline) bus.publish({ kind: 'timeline', entry });
+  if (timeline.length > 0) {
     const { token, facts } = newcomer;
     const what = admission === 'pending' ? 'pending' : 'enrolled';
     bus.publish({ kind: 'node', nodeId });
@@ -129,7 +129,7 @@ async function add(sql: Sql, deps: AdmitNodeDeps, newcomer: Newcomer, now: Date)
     targetName: facts.hostname,
     after: { admission, address, token: token.id, note: token.note, groups: token.groups },
   });
-  const told = await deps.entries.add(sql, [
+  const entries = await deps.entries.add(sql, [
     {
       atMs: now.getTime(),
       kind: admission === 'pending' ? 'node-pending' : 'node-enrolled',
@@ -138,7 +138,7 @@ async function add(sql: Sql, deps: AdmitNodeDeps, newcomer: Newcomer, now: Date)
       text: `${admission === 'pending' ? 'requested approval' : 'was enrolled'}, from ${address}`,
     },
   ]);
-  return { nodeId, admission, told } as const;
+  return { nodeId, admission, timeline: entries } as const;
 }
 
 function factsOf(json: string): EnrolmentFacts {

@@ -91,8 +91,8 @@ export const enrolmentRouter = router({
         .optional(),
     )
     .subscription(async function* ({ ctx, input, signal }) {
-      for await (const news of ctx.services.enrolment.watch(input ?? {}, signal)) {
-        yield tracked(`${news.nodeId}@${news.kind}`, news);
+      for await (const event of ctx.services.enrolment.watch(input ?? {}, signal)) {
+        yield tracked(`${event.nodeId}@${event.kind}`, event);
       }
     }),
 });

@@ -165,7 +165,7 @@ async function change(
   wanted: Change,
 ): Promise<void> {
   const { database, bus } = deps;
-  const { node, told } = await database.transaction(async (sql) => {
+  const { node, timeline } = await database.transaction(async (sql) => {
     const found = await nodeOfId(sql, nodeId);
     if (found === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
     if (!wanted.from.includes(found.admission)) {
@@ -175,10 +175,10 @@ async function change(
       );
     }
     await wanted.apply(sql, found);
-    return { node: found, told: await writeDown(sql, deps, found, { by, ...wanted }) };
+    return { node: found, timeline: await writeDown(sql, deps, found, { by, ...wanted }) };
   });
   const { name, enrolmentTokenId: tokenId } = node;
-  for (const entry of told) bus.publish({ kind: 'timeline', entry });
+  for (const entry of timeline) bus.publish({ kind: 'timeline', entry });
   bus.publish({ kind: 'agent-session', nodeId, holder: '', reason: wanted.reason });
   bus.publish({ kind: 'node', nodeId });
   bus.publish({ kind: 'zones', nodeId: '' });

@@ -35,7 +35,7 @@ export function createRejectionLog(deps: {
   let windowEndMs = 0;
   let rows = 0;
   let beyond = 0;
-  let strangers = 0;
+  let unknownCount = 0;
 
   async function write(target: string, name: string, after: object): Promise<void> {
     const change = { by: 'server', action: 'node.enrol-refused', target, targetName: name, after };
@@ -50,16 +50,16 @@ export function createRejectionLog(deps: {
     if (nowMs < windowEndMs) return;
     const counts = {
       ...(beyond > 0 && { refusedWithoutARow: beyond }),
-      ...(strangers > 0 && { withUnknownToken: strangers }),
+      ...(unknownCount > 0 && { withUnknownToken: unknownCount }),
     };
-    [windowEndMs, rows, beyond, strangers] = [nowMs + WINDOW_MS, 0, 0, 0];
+    [windowEndMs, rows, beyond, unknownCount] = [nowMs + WINDOW_MS, 0, 0, 0];
     if (Object.keys(counts).length > 0) await write('enrolment', '', counts);
   }
 
   return {
     async countUnknownToken() {
       await recordCounts();
-      strangers += 1;
+      unknownCount += 1;
     },
 
     async note({ tokenId, hostname, ...refusal }) {

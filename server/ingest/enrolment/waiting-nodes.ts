@@ -19,9 +19,9 @@ export async function waitingNodes({ prisma }: Database): Promise<WaitingNodes> 
     prisma.node.findMany({ where: { machineId: { in: machineIds }, admission: 'active' } }),
   ]);
   const notes = new Map(tokens.map(({ id, note }) => [id, note]));
-  const byMachine = new Map(twins.map((twin) => [twin.machineId, twin]));
+  const byMachine = new Map(twins.map((duplicate) => [duplicate.machineId, duplicate]));
   const view = (node: NodeModel): WaitingNode => {
-    const twin = byMachine.get(node.machineId);
+    const duplicate = byMachine.get(node.machineId);
     return {
       nodeId: node.id,
       name: node.name,
@@ -34,7 +34,7 @@ export async function waitingNodes({ prisma }: Database): Promise<WaitingNodes> 
       sinceMs: node.admissionAt.getTime(),
       reason: node.admissionReason,
       claimants: duplicateIdentitiesOf(node.claimants).map(duplicateView),
-      sameMachine: twin === undefined ? null : { nodeId: twin.id, name: twin.name },
+      sameMachine: duplicate === undefined ? null : { nodeId: duplicate.id, name: duplicate.name },
     };
   };
   const of = (admission: string) => nodes.filter((node) => node.admission === admission).map(view);

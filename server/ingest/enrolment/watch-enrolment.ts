@@ -31,7 +31,7 @@ export async function* watchEnrolment(
   for await (const events of arriving) {
     for (const event of events) {
       if (event.kind === 'resync') yield* await soFar();
-      else if (isWanted(event, { tokenId, nodeId })) yield newsOf(event);
+      else if (isWanted(event, { tokenId, nodeId })) yield eventOf(event);
     }
   }
 }
@@ -41,7 +41,7 @@ function isWanted(event: LiveEventOf<'enrolment'>, { tokenId, nodeId }: Enrolmen
   return nodeId === undefined || event.nodeId === nodeId;
 }
 
-function newsOf({ what: kind, nodeId, name, tokenId }: LiveEventOf<'enrolment'>): EnrolmentNews {
+function eventOf({ what: kind, nodeId, name, tokenId }: LiveEventOf<'enrolment'>): EnrolmentNews {
   return { kind, nodeId, name, tokenId };
 }
 

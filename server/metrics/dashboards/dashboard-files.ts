@@ -46,7 +46,7 @@ export class DashboardFiles {
         return { text: '', dashboard: `${path}: it is larger than ${DASHBOARD_TEXT_MAX} bytes.` };
       }
       const text = readFileSync(path, 'utf8');
-      return { text, dashboard: readOrSay(name, text, path) };
+      return { text, dashboard: readOrError(name, text, path) };
     } catch (error) {
       if (hasErrno(error, 'ENOENT')) return undefined;
       throw error;
@@ -67,7 +67,7 @@ export class DashboardFiles {
   }
 }
 
-function readOrSay(name: string, text: string, path: string): ShownDashboard | string {
+function readOrError(name: string, text: string, path: string): ShownDashboard | string {
   try {
     return readDashboardText(name, text);
   } catch (error) {

@@ -75,7 +75,7 @@ export class CatalogueBuilder {
 /** Separates the metric's own path components from label values. */
 function pathWords(metric: string, path: string, labels: Labels): PathWord[] {
   const own = metric.toLowerCase().split('.').map(asSegment);
-  const said = Object.entries(labels).map(([label, value]) => ({
+  const labelList = Object.entries(labels).map(([label, value]) => ({
     label,
     word: asSegment(value.toLowerCase()),
   }));
@@ -84,8 +84,8 @@ function pathWords(metric: string, path: string, labels: Labels): PathWord[] {
       own.shift();
       return word;
     }
-    const index = said.findIndex((one) => one.word === word);
-    const [found] = index < 0 ? [] : said.splice(index, 1);
+    const index = labelList.findIndex((one) => one.word === word);
+    const [found] = index < 0 ? [] : labelList.splice(index, 1);
     return found === undefined ? word : { label: found.label };
   });
 }

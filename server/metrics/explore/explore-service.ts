@@ -73,17 +73,17 @@ export function createExploreService({ database, graphite, clock }: ExploreServi
       // Graphite's start is exclusive, while this range includes its first step.
       const range = { fromSeconds: Math.floor(fromMs / 1_000) - 1, untilSeconds: toMs / 1_000 };
       const lines: TargetLine[] = [];
-      const told: ExploredTarget[] = [];
+      const explored: ExploredTarget[] = [];
       for (const [target, text] of targets.slice(0, TARGETS_MAX).entries()) {
         const answer = await answerTo(() => render(text, range));
-        told.push({ problem: answer.problem, found: answer.series.length });
+        explored.push({ problem: answer.problem, found: answer.series.length });
         if (answer.problem !== null) continue;
         const unit = unitOfTarget(parseTarget(text), found.takeUnit());
         lines.push(...highest(answer.series).map((series) => ({ series, unit, target })));
       }
       return {
         ...exploredRange(lines, { fromMs, toMs, points }),
-        targets: told,
+        targets: explored,
         targetOf: lines.map(({ target }) => target),
         nodeIds: await idsOf(database, found.names),
       };

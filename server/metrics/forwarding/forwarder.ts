@@ -43,7 +43,7 @@ export class Forwarder {
   #isSending = false;
   #isClosed = false;
   #retryMs = RETRY_MS_MIN;
-  #trouble: { readonly sinceMs: number; readonly reason: string } | undefined;
+  #failure: { readonly sinceMs: number; readonly reason: string } | undefined;
 
   constructor(deps: ForwarderDeps) {
     this.#deps = deps;
@@ -56,7 +56,7 @@ export class Forwarder {
       this.#waiting += frame.seriesIds.length;
     }
     while (this.#waiting > this.#waitingMax) this.#stats.dropped += this.#shift();
-    if (this.#trouble === undefined && this.#waiting >= BATCH_MAX) this.#sendAfter(0);
+    if (this.#failure === undefined && this.#waiting >= BATCH_MAX) this.#sendAfter(0);
     else if (this.#cancel === undefined) this.#sendAfter(BATCH_DELAY_MS);
   }
 
@@ -67,9 +67,9 @@ export class Forwarder {
   /** A user-facing message while forwarding fails. */
   problem(): string | undefined {
     const { target, clock } = this.#deps;
-    const forMs = clock.nowMs() - (this.#trouble?.sinceMs ?? Number.POSITIVE_INFINITY);
-    if (this.#trouble === undefined || forMs < PROBLEM_AFTER_MS) return undefined;
-    return `${target.name} has accepted no samples for ${formatDuration(forMs)}: ${this.#trouble.reason}`;
+    const forMs = clock.nowMs() - (this.#failure?.sinceMs ?? Number.POSITIVE_INFINITY);
+    if (this.#failure === undefined || forMs < PROBLEM_AFTER_MS) return undefined;
+    return `${target.name} has accepted no samples for ${formatDuration(forMs)}: ${this.#failure.reason}`;
   }
 
   close(): void {
@@ -107,7 +107,7 @@ export class Forwarder {
       return;
     }
     this.#retryMs = RETRY_MS_MIN;
-    this.#trouble = undefined;
+    this.#failure = undefined;
     this.#stats[end.is === 'taken' ? 'sent' : 'refused'] += samples;
     const { log, target } = this.#deps;
     if (end.is === 'refused') {
@@ -127,9 +127,9 @@ export class Forwarder {
 
   #failed(reason: string): void {
     const { log, target, clock } = this.#deps;
-    if (this.#trouble === undefined)
+    if (this.#failure === undefined)
       log.warn('forwarding failed, samples queued', { target: target.name, reason });
-    this.#trouble = { sinceMs: this.#trouble?.sinceMs ?? clock.nowMs(), reason };
+    this.#failure = { sinceMs: this.#failure?.sinceMs ?? clock.nowMs(), reason };
     this.#sendAfter(this.#retryMs);
     this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS_MAX);
   }

@@ -64,7 +64,7 @@ function seriesOf(samples: readonly ForwardedSample[]): WrittenSeries[] {
 }
 
 async function outcomeOf(response: Response): Promise<ForwardEnd> {
-  const said = (await response.text()).replace(/\s+/g, ' ').trim().slice(0, RESPONSE_LENGTH_MAX);
+  const detail = (await response.text()).replace(/\s+/g, ' ').trim().slice(0, RESPONSE_LENGTH_MAX);
   if (response.ok) return { is: 'taken' };
   if (response.status < 400) {
     return {
@@ -75,6 +75,6 @@ async function outcomeOf(response: Response): Promise<ForwardEnd> {
   const isLater = response.status === 429 || response.status >= 500;
   // Keep the samples until an operator fixes the credentials or URL.
   const isOurs = [401, 403, 404].includes(response.status);
-  const reason = `returned HTTP ${response.status}${said === '' ? '' : `: ${said}`}`;
+  const reason = `returned HTTP ${response.status}${detail === '' ? '' : `: ${detail}`}`;
   return { is: isLater || isOurs ? 'later' : 'refused', reason };
 }

@@ -41,7 +41,7 @@ export async function identifySeries(
     const sign = batch.labelBytesAt(place);
     return (sign && signs.get(sign)) ?? NOT_STORED;
   });
-  const { strangers, misnamed } = describeStrangers(batch, ids);
+  const { strangers, misnamed } = describeUnknown(batch, ids);
   const problems = new Set(misnamed.length === 0 ? [] : ['some names or labels are too long']);
   if (strangers.length === 0) return { ids, misnamed, problems };
   const descriptions = strangers.map(({ description }) => description);
@@ -65,20 +65,20 @@ export function droppedOf(ids: readonly number[]): number[] {
   return places;
 }
 
-interface Stranger {
+interface UnknownSeries {
   readonly place: number;
   readonly description: SeriesDescription;
 }
 
-function describeStrangers(batch: SeriesBatch, ids: readonly number[]) {
-  const strangers: Stranger[] = [];
+function describeUnknown(batch: SeriesBatch, ids: readonly number[]) {
+  const unknownSeries: UnknownSeries[] = [];
   const misnamed: number[] = [];
   for (const place of droppedOf(ids)) {
     const description = describe(batch.labelsAt(place));
     if (description === undefined) misnamed.push(place);
-    else strangers.push({ place, description });
+    else unknownSeries.push({ place, description });
   }
-  return { strangers, misnamed };
+  return { strangers: unknownSeries, misnamed };
 }
 
 /** @returns `undefined` for one that is too long for the store */

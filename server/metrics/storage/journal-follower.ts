@@ -31,7 +31,7 @@ const SEALED_TOPIC = 'sealed';
 export class JournalFollower {
   readonly #deps: JournalFollowerDeps;
   readonly #cancels: Cancel[] = [];
-  #told: number[] = [];
+  #announced: number[] = [];
   #reading: Promise<void> | undefined;
   #checks = 0;
   #cancelCheck: Cancel = () => undefined;
@@ -46,13 +46,13 @@ export class JournalFollower {
     if (!channel.isShared) return;
     const missed = () => void this.check();
     this.#cancels.push(
-      channel.follow(ROW_TOPIC, { hear: (body) => this.#hearRow(Number(body)), missed }),
+      channel.follow(ROW_TOPIC, { receive: (body) => this.#onRow(Number(body)), missed }),
       channel.follow(REPLACED_TOPIC, {
-        hear: (body) => void this.check(parseReplacement(body)),
+        receive: (body) => void this.check(parseReplacement(body)),
         missed: () => undefined,
       }),
       channel.follow(SEALED_TOPIC, {
-        hear: (body) => void this.#release(Number(body)),
+        receive: (body) => void this.#release(Number(body)),
         missed: () => void this.#release(undefined),
       }),
     );
@@ -61,7 +61,7 @@ export class JournalFollower {
 
   /** Announces that the hours before `hour`, which may be infinite, are sealed. */
   publishSealed(hour: number): void {
-    this.#deps.database.channel.tell(SEALED_TOPIC, String(hour));
+    this.#deps.database.channel.publish(SEALED_TOPIC, String(hour));
   }
 
   /** Compares memory with the journal. */
@@ -94,16 +94,16 @@ export class JournalFollower {
     this.#arm();
   }
 
-  #hearRow(id: number): void {
-    if (Number.isSafeInteger(id)) this.#told.push(id);
-    this.#reading ??= this.#readTold().finally(() => {
+  #onRow(id: number): void {
+    if (Number.isSafeInteger(id)) this.#announced.push(id);
+    this.#reading ??= this.#readAnnounced().finally(() => {
       this.#reading = undefined;
     });
   }
 
-  async #readTold(): Promise<void> {
-    while (this.#told.length > 0 && !this.#stopped) {
-      const ids = this.#told.splice(0, ROWS_AT_ONCE);
+  async #readAnnounced(): Promise<void> {
+    while (this.#announced.length > 0 && !this.#stopped) {
+      const ids = this.#announced.splice(0, ROWS_AT_ONCE);
       await this.#attempt('failed to read journal rows', async () => {
         // Missing rows were replaced by a snapshot before they could be read.
         if (!(await this.#deps.journal.read(ids))) void this.check();

@@ -298,15 +298,15 @@ export class JournaledSampleStore implements SampleStore {
 
 /** Logs each damaged chunk once, although pages read it repeatedly. */
 function createCorruptionLog(log: Log): { report: DamageReport; count(): number } {
-  const told = new Set<string>();
+  const announced = new Set<string>();
   return {
     report({ seriesId, startMs, error }) {
       const chunk = `${seriesId}/${startMs}`;
-      if (told.has(chunk)) return;
-      told.add(chunk);
+      if (announced.has(chunk)) return;
+      announced.add(chunk);
       log.error('skipping damaged chunk', { seriesId, startMs, error: messageOf(error) });
     },
-    count: () => told.size,
+    count: () => announced.size,
   };
 }
 

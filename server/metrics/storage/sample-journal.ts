@@ -193,8 +193,8 @@ export class SampleJournal {
       await claim.assertHeld(sql);
       const inserted = new Map<number, Uint8Array>();
       for (const data of packed) inserted.set(await insertRow(sql, data), data);
-      const news = replacementText(await deleteRows(sql, ids), [...inserted.keys()]);
-      await database.channel.publishWithin(sql, REPLACED_TOPIC, news);
+      const notification = replacementText(await deleteRows(sql, ids), [...inserted.keys()]);
+      await database.channel.publishWithin(sql, REPLACED_TOPIC, notification);
       return inserted;
     });
     for (const id of ids) this.#drop(id);

@@ -91,7 +91,7 @@ export class SeriesIndex {
   /** Starts following other servers' series changes. */
   follow(): Cancel {
     return this.#database.channel.follow(TOPIC, {
-      hear: (nodeId) => this.#change(nodeId),
+      receive: (nodeId) => this.#change(nodeId),
       missed: () => {
         this.#nodes.clear();
         this.#versionOfAll += 1;
@@ -160,7 +160,7 @@ export class SeriesIndex {
 
   forget(nodeId: string): void {
     this.#change(nodeId);
-    this.#database.channel.tell(TOPIC, nodeId);
+    this.#database.channel.publish(TOPIC, nodeId);
   }
 
   /** In days since 1970. */
@@ -220,7 +220,7 @@ export class SeriesIndex {
     const { channel } = this.#database;
     for (const nodeId of changed) {
       this.#versions.set(nodeId, (this.#versions.get(nodeId) ?? 0) + 1);
-      if (sql === this.#database) channel.tell(TOPIC, nodeId);
+      if (sql === this.#database) channel.publish(TOPIC, nodeId);
       else await channel.publishWithin(sql, TOPIC, nodeId);
     }
   }

@@ -29,7 +29,7 @@ export async function addCheckEvents(
      SELECT "nodeId", "check", at, kind, "from", "to", output
      FROM ROWS FROM (jsonb_to_recordset($1::jsonb) AS ("nodeId" text, "check" text, at timestamptz,
        kind text, "from" text, "to" text, output text))
-       WITH ORDINALITY AS told("nodeId", "check", at, kind, "from", "to", output, place)
+       WITH ORDINALITY AS reported("nodeId", "check", at, kind, "from", "to", output, place)
      ORDER BY place`,
     [JSON.stringify(rows)],
   );

@@ -69,7 +69,7 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
      * @throws {AppError} NOT_FOUND; CONFLICT for an active or inapplicable check; or the request's
      *   failure
      */
-    tell: (nodeId: string, check: string, result: SubmittedCheck): Promise<Reported> =>
+    submit: (nodeId: string, check: string, result: SubmittedCheck): Promise<Reported> =>
       done(nodeId, { ask: 'tell-check', check, ...result }),
   };
 

@@ -15,7 +15,7 @@ const submit = operatorProcedure
     z.strictObject({ nodeId, check, state: z.enum(RESULT_STATES), output: output.default('') }),
   )
   .mutation(({ ctx, input: { nodeId, check, ...result } }) =>
-    ctx.services.checks.tell(nodeId, check, result),
+    ctx.services.checks.submit(nodeId, check, result),
   );
 
 export const checkRouter = router({
@@ -103,7 +103,7 @@ export const checkRouter = router({
   heartbeat: operatorProcedure
     .input(z.strictObject({ nodeId, check, output: output.default('') }))
     .mutation(({ ctx, input: { nodeId, check, output } }) =>
-      ctx.services.checks.tell(nodeId, check, { state: 'ok', output }),
+      ctx.services.checks.submit(nodeId, check, { state: 'ok', output }),
     ),
 
   /** Stream the nodes whose checks changed, at most twice a second. */

@@ -50,11 +50,11 @@ function checkReads({ checks, clock }: CheckServiceDeps) {
 
     /** A check across the fleet or on one node. The result is empty for an unknown check. */
     async get(check: string, nodeId: string | undefined): Promise<CheckDetail> {
-      const [totals, told] = await Promise.all([
+      const [totals, reported] = await Promise.all([
         checks.counts({ ...EVERYTHING, check }, clock.wallMs()),
         checks.definitions(check, nodeId),
       ]);
-      return { check, ...totals, ...told };
+      return { check, ...totals, ...reported };
     },
 
     async onNode(nodeId: string): Promise<NodeCheckRow[]> {

@@ -124,13 +124,13 @@ const SAVE = `WITH said AS (
     WHERE "nodeId" = ANY($1) AND kind IS NOT DISTINCT FROM 'check' AND key = '${ALL_KEYS}'
   )
   INSERT INTO "NodeCheck" ("nodeId", "check", ${NAMES.join(', ')}, "softSince", epoch, sequence)
-  SELECT said."nodeId", told."check", ${NAMES.map((name) => `told.${name}`).join(', ')},
-    CASE WHEN told."softState" IS NULL THEN NULL ELSE told."lastResultAt" END,
+  SELECT said."nodeId", reported."check", ${NAMES.map((name) => `reported.${name}`).join(', ')},
+    CASE WHEN reported."softState" IS NULL THEN NULL ELSE reported."lastResultAt" END,
     said.epoch, said.sequence
   FROM said, jsonb_to_recordset(said.standings::jsonb)
-    AS told("check" text, ${COLUMNS.map(([name, type]) => `"${name}" ${type}`).join(', ')})
+    AS reported("check" text, ${COLUMNS.map(([name, type]) => `"${name}" ${type}`).join(', ')})
   WHERE NOT EXISTS (
-    SELECT FROM list WHERE list."nodeId" = said."nodeId" AND NOT list.json ? told."check"
+    SELECT FROM list WHERE list."nodeId" = said."nodeId" AND NOT list.json ? reported."check"
       AND NOT (${isNewer(
         { epoch: 'list.epoch', sequence: 'list.sequence' },
         { epoch: 'said.epoch', sequence: 'said.sequence', current: CURRENT },

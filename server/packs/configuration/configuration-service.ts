@@ -22,7 +22,7 @@ export function createConfigurationService({ database, documents }: Configuratio
     },
 
     async onNode(nodeId: string): Promise<NodeConfiguration> {
-      const [packs, faults, groups, detectors, roles, told] = await Promise.all([
+      const [packs, faults, groups, detectors, roles, reported] = await Promise.all([
         documents.list(nodeId, 'pack'),
         documents.find(nodeId, 'pack-faults', ''),
         documents.find(nodeId, 'groups', ''),
@@ -37,7 +37,7 @@ export function createConfigurationService({ database, documents }: Configuratio
         memberships: memberships.sort((a, b) => a.group.localeCompare(b.group)),
         detectors,
         roles,
-        toldMs: told._max.at?.getTime() ?? null,
+        toldMs: reported._max.at?.getTime() ?? null,
       };
     },
   };

@@ -30,20 +30,20 @@ export async function listPacks(sql: Sql): Promise<PackRow[]> {
 
 /** A pack's variants across nodes. The result is empty for an unknown pack. */
 export async function findPackDetail(sql: Sql, name: string): Promise<PackDetail> {
-  const told = await countedDocuments(sql, 'pack', name);
+  const reported = await countedDocuments(sql, 'pack', name);
   return {
     name,
-    forms: formsOf(told),
-    parameters: effectiveParameters(told),
+    forms: formsOf(reported),
+    parameters: effectiveParameters(reported),
     faults: await faultsOf(sql, name),
-    nodesLookedAt: told.reduce((sum, { nodes }) => sum + nodes, 0),
+    nodesLookedAt: reported.reduce((sum, { nodes }) => sum + nodes, 0),
   };
 }
 
 /** Parameter values do not create variants; they are listed separately. */
-function formsOf(told: readonly Counted<PackDescriptor>[]): PackForm[] {
+function formsOf(reported: readonly Counted<PackDescriptor>[]): PackForm[] {
   const forms = new Map<string, PackForm>();
-  for (const { document, nodes } of told) {
+  for (const { document, nodes } of reported) {
     const { parameters: _, ...card } = document;
     const way = JSON.stringify(card);
     forms.set(way, { card, nodes: nodes + (forms.get(way)?.nodes ?? 0) });

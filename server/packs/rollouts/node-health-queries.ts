@@ -57,9 +57,9 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
 
 /** The last reported reason why recent drift was not remediated. */
 const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN (
-  SELECT told ->> 'reason' FROM "NodeDocument" file, jsonb_array_elements(file.json -> 'rules') AS told
+  SELECT reported ->> 'reason' FROM "NodeDocument" file, jsonb_array_elements(file.json -> 'rules') AS reported
   WHERE file."nodeId" = rule."nodeId" AND file.kind = 'rules' AND file.key = rule.rules
-    AND told ->> 'name' = rule.rule LIMIT 1) END`;
+    AND reported ->> 'name' = rule.rule LIMIT 1) END`;
 
 /**
  * Health signals: failing or possibly failing checks, and rules that cannot be satisfied, have

@@ -55,7 +55,7 @@ export class RolloutDriver {
     for (const scope of await scopesWithActiveRollout(database)) {
       try {
         const step = await database.transaction((sql) => this.#advance(sql, scope));
-        if (step !== undefined) await this.#tell(scope, step);
+        if (step !== undefined) await this.#publishStep(scope, step);
       } catch (error) {
         // Other rollouts must still advance or roll back.
         log.warn('failed to check a rollout', { scope, reason: messageOf(error) });
@@ -89,7 +89,7 @@ export class RolloutDriver {
     return { before, after };
   }
 
-  async #tell(scope: string, { before, after }: Step): Promise<void> {
+  async #publishStep(scope: string, { before, after }: Step): Promise<void> {
     const { bus, timeline, log } = this.#deps;
     if (turnsOf(before) !== turnsOf(after) || before.state !== after.state) {
       bus.publish({ kind: 'packs', scope });
@@ -108,8 +108,10 @@ export class RolloutDriver {
  * server stopped before publishing.
  */
 function turnsOf({ nodes, lookedMs }: Rollout): string {
-  const told = (sinceMs: number) => Math.floor((lookedMs - sinceMs) / REPUBLISH_MS);
-  return nodes.map(({ state, sinceMs }) => (state === 'handed' ? told(sinceMs) : state)).join();
+  const periodsSince = (sinceMs: number) => Math.floor((lookedMs - sinceMs) / REPUBLISH_MS);
+  return nodes
+    .map(({ state, sinceMs }) => (state === 'handed' ? periodsSince(sinceMs) : state))
+    .join();
 }
 
 function wordsOf(before: Rollout, after: Rollout): string | undefined {

@@ -125,7 +125,7 @@ async function fill(
   const filled = await fillDatabase(session, header, readBackup(options.file), options);
   const atMs = options.clock.wallMs();
   for (const text of FORGET) await session.query(text, []);
-  await session.query(TELL, [
+  await session.query(ADD_TIMELINE_ENTRY, [
     new Date(atMs).toISOString(),
     `the database was restored from the backup of ${madeAtText(header)}`,
   ]);
@@ -161,5 +161,5 @@ const FORGET = [
 const REVOKE_TOKENS = `UPDATE "ApiToken" SET "revokedAt" = now()
   WHERE "revokedAt" IS NULL RETURNING id`;
 
-const TELL = `INSERT INTO "TimelineEntry" (at, kind, actor, text)
+const ADD_TIMELINE_ENTRY = `INSERT INTO "TimelineEntry" (at, kind, actor, text)
   VALUES ($1::timestamptz, 'server-restored', 'server', $2)`;

@@ -81,7 +81,7 @@ export class Claims {
     const { channel } = this.#deps.database;
     if (!channel.isShared) return;
     const look = () => void this.#lookSoon();
-    this.#unfollow = channel.follow(TOPIC, { hear: look, missed: look });
+    this.#unfollow = channel.follow(TOPIC, { receive: look, missed: look });
     await this.#lookSoon();
   }
 
@@ -96,7 +96,7 @@ export class Claims {
     await this.#store.giveBack().catch((error: unknown) => {
       this.#deps.log.warn('failed to release job leases', { reason: messageOf(error) });
     });
-    this.#deps.database.channel.tell(TOPIC, '');
+    this.#deps.database.channel.publish(TOPIC, '');
   }
 
   #lookSoon(): Promise<void> {

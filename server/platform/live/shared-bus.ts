@@ -41,10 +41,10 @@ export async function shareBus({ bus, database, entries, log }: SharedBusDeps): 
   if (!channel.isShared) return { stop: () => undefined };
   const timeline = await TimelineRelay.start({ bus, database, entries, log });
 
-  function hear(body: string): void {
-    const told = JSON.parse(body) as Told;
-    if (told.kind === 'timeline') timeline.hear(told.id);
-    else bus.deliver(told);
+  function receive(body: string): void {
+    const message = JSON.parse(body) as BusMessage;
+    if (message.kind === 'timeline') timeline.receive(message.id);
+    else bus.deliver(message);
   }
 
   async function lookAgain(): Promise<void> {
@@ -57,7 +57,7 @@ export async function shareBus({ bus, database, entries, log }: SharedBusDeps): 
   }
 
   const unfollow = channel.follow(TOPIC, {
-    hear,
+    receive,
     missed: () => {
       lookAgain().catch((error: unknown) => {
         log.warn('failed to read events from other servers', { reason: messageOf(error) });
@@ -66,8 +66,8 @@ export async function shareBus({ bus, database, entries, log }: SharedBusDeps): 
   });
   bus.forwardTo((event) => {
     if (event.kind === 'timeline') timeline.saw(event.entry.id);
-    const body = JSON.stringify(toldOf(event));
-    if (Buffer.byteLength(body) <= BODY_BYTES_MAX) channel.tell(TOPIC, body);
+    const body = JSON.stringify(toMessage(event));
+    if (Buffer.byteLength(body) <= BODY_BYTES_MAX) channel.publish(TOPIC, body);
     else log.error('event too large to relay to other servers', { kind: event.kind });
   });
   return {
@@ -78,10 +78,10 @@ export async function shareBus({ bus, database, entries, log }: SharedBusDeps): 
   };
 }
 
-type Told =
+type BusMessage =
   | Exclude<LiveEvent, { readonly kind: 'timeline' }>
   | { readonly kind: 'timeline'; readonly id: string };
 
-function toldOf(event: LiveEvent): Told {
+function toMessage(event: LiveEvent): BusMessage {
   return event.kind === 'timeline' ? { kind: 'timeline', id: event.entry.id } : event;
 }

@@ -21,7 +21,7 @@ export class TimelineRelay {
   readonly #seen = new Set<string>();
   /** Entries up to this ID were already published. */
   #floor: string;
-  #told: string[] = [];
+  #announced: string[] = [];
   #reading: Promise<void> | undefined;
 
   static async start(deps: TimelineRelayDeps): Promise<TimelineRelay> {
@@ -44,9 +44,9 @@ export class TimelineRelay {
   }
 
   /** An entry that was published on another server. */
-  hear(id: string): void {
-    this.#told.push(id);
-    this.#reading ??= this.#readTold().finally(() => {
+  receive(id: string): void {
+    this.#announced.push(id);
+    this.#reading ??= this.#readAnnounced().finally(() => {
       this.#reading = undefined;
     });
   }
@@ -56,10 +56,10 @@ export class TimelineRelay {
     this.#deliver(await this.#deps.entries.since(this.#floor, {}, MISSED_MAX));
   }
 
-  async #readTold(): Promise<void> {
+  async #readAnnounced(): Promise<void> {
     const { entries, log } = this.#deps;
-    while (this.#told.length > 0) {
-      const ids = this.#told.splice(0, MISSED_MAX);
+    while (this.#announced.length > 0) {
+      const ids = this.#announced.splice(0, MISSED_MAX);
       try {
         this.#deliver(await entries.find(ids));
       } catch (error) {

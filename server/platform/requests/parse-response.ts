@@ -8,8 +8,8 @@ import type { Json } from '@/common/base/json';
  * @throws {AppError} UNREACHABLE
  */
 export function parseResponse<T>(answer: Json, read: (answer: Json) => T | undefined): T {
-  const told = read(answer);
-  if (told !== undefined) return told;
+  const parsed = read(answer);
+  if (parsed !== undefined) return parsed;
   const text = 'The agent returned an invalid response.';
   throw new AppError('UNREACHABLE', text);
 }

@@ -10,7 +10,7 @@ const PER_NODE_MAX = 16;
 const ALL_MAX = 512;
 
 interface Listener {
-  readonly hear: (asked: RequestEnvelope) => void;
+  readonly onRequest: (asked: RequestEnvelope) => void;
 }
 
 interface Pending {
@@ -39,7 +39,7 @@ export class PendingRequests {
     const waiting: RequestEnvelope[] = [];
     let wake = () => {};
     const listener: Listener = {
-      hear(asked) {
+      onRequest(asked) {
         waiting.push(asked);
         wake();
       },
@@ -76,7 +76,7 @@ export class PendingRequests {
       };
       const cancel = this.#clock.after(timeoutMs, () => settle(noResponse(timeoutMs)));
       this.#pending.set(asked.id, { nodeId, listener, settle });
-      listener.hear(asked);
+      listener.onRequest(asked);
     });
   }
 

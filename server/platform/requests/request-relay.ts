@@ -8,7 +8,7 @@ import type { RequestStore } from './request-store';
 
 export interface RequestRelayDeps {
   readonly store: RequestStore;
-  readonly desk: PendingRequests;
+  readonly pendingRequests: PendingRequests;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
@@ -39,9 +39,9 @@ export class RequestRelay {
   }
 
   start(): void {
-    void this.#hearQuestions();
-    void this.#hearAnswers();
-    void this.#hearGaps();
+    void this.#receiveRequests();
+    void this.#receiveResponses();
+    void this.#recoverGaps();
   }
 
   stop(): void {
@@ -92,13 +92,14 @@ export class RequestRelay {
     });
   }
 
-  async #hearQuestions(): Promise<void> {
+  async #receiveRequests(): Promise<void> {
     for await (const events of this.#deps.bus.follow('question', this.#stopping.signal)) {
-      for (const event of events) if (this.#deps.desk.has(event.nodeId)) void this.#answer(event);
+      for (const event of events)
+        if (this.#deps.pendingRequests.has(event.nodeId)) void this.#answer(event);
     }
   }
 
-  async #hearAnswers(): Promise<void> {
+  async #receiveResponses(): Promise<void> {
     for await (const events of this.#deps.bus.follow('answer', this.#stopping.signal)) {
       for (const { id, isTaken } of events) {
         if (isTaken) this.#pending.get(id)?.taken();
@@ -107,7 +108,7 @@ export class RequestRelay {
     }
   }
 
-  async #hearGaps(): Promise<void> {
+  async #recoverGaps(): Promise<void> {
     for await (const _ of this.#deps.bus.follow('resync', this.#stopping.signal)) {
       for (const id of [...this.#pending.keys()]) await this.#look(id);
     }
@@ -125,12 +126,12 @@ export class RequestRelay {
 
   /** Handles another server's request from the database. */
   async #answer({ nodeId, id }: LiveEventOf<'question'>): Promise<void> {
-    const { store, desk, bus } = this.#deps;
+    const { store, pendingRequests, bus } = this.#deps;
     try {
       const asked = await store.find(nodeId, id);
-      if (asked === undefined || !desk.has(nodeId)) return;
+      if (asked === undefined || !pendingRequests.has(nodeId)) return;
       bus.publish({ kind: 'answer', nodeId, id, isTaken: true });
-      const answer = await desk.ask(nodeId, asked, ANSWER_MS).catch(refusalOf);
+      const answer = await pendingRequests.ask(nodeId, asked, ANSWER_MS).catch(refusalOf);
       await store.answer(nodeId, id, answer);
       bus.publish({ kind: 'answer', nodeId, id, isTaken: false });
     } catch (error) {

@@ -44,7 +44,7 @@ export interface RequestEndpoint {
 
 export interface RequestModule {
   readonly questions: RequestService;
-  readonly door: RequestEndpoint;
+  readonly endpoint: RequestEndpoint;
   stop(): void;
 }
 
@@ -54,9 +54,9 @@ const TIMEOUT_MS_MAX = 50_000;
 /** Routes requests to agents and their responses back. */
 export function openRequestModule(deps: RequestServiceDeps): RequestModule {
   const { database, clock } = deps;
-  const desk = new PendingRequests(clock);
+  const pending = new PendingRequests(clock);
   const store = createRequestStore(database);
-  const relay = new RequestRelay({ ...deps, desk, store });
+  const relay = new RequestRelay({ ...deps, pendingRequests: pending, store });
   const { isShared } = database.channel;
   if (isShared) relay.start();
 
@@ -71,16 +71,16 @@ export function openRequestModule(deps: RequestServiceDeps): RequestModule {
   }
 
   async function answerOf(nodeId: string, asked: RequestEnvelope, limitMs: number) {
-    if (desk.has(nodeId)) return desk.ask(nodeId, asked, limitMs);
+    if (pending.has(nodeId)) return pending.ask(nodeId, asked, limitMs);
     return isShared ? relay.ask(nodeId, asked, limitMs) : undefined;
   }
 
   return {
     questions: { ask },
-    door: {
-      follow: (nodeId, signal) => desk.follow(nodeId, signal),
+    endpoint: {
+      follow: (nodeId, signal) => pending.follow(nodeId, signal),
       answer(nodeId, answer) {
-        if (desk.answer(nodeId, answer)) return;
+        if (pending.answer(nodeId, answer)) return;
         throw new AppError('INVALID', 'Unknown or expired request.');
       },
     },

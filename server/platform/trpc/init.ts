@@ -21,8 +21,8 @@ const trpc = initTRPC
     // Stacks go only to the log. Errors other than AppError are bugs, and may contain secrets.
     errorFormatter({ shape, error }) {
       const { stack: _stack, ...data } = shape.data;
-      const told = AppError.is(error.cause) || error.code !== 'INTERNAL_SERVER_ERROR';
-      const message = told ? messageFor(error.cause, shape.message) : 'Internal error';
+      const isExposed = AppError.is(error.cause) || error.code !== 'INTERNAL_SERVER_ERROR';
+      const message = isExposed ? messageFor(error.cause, shape.message) : 'Internal error';
       return { ...shape, message, data: { ...data, reason: reasonOf(error.cause) } };
     },
   });

@@ -21,7 +21,7 @@ async function started(name: string) {
   return member;
 }
 
-const lettersOf = ({ cluster }: RiggedMember) => cluster.requireGossip().wire.letters;
+const lettersOf = ({ cluster }: RiggedMember) => cluster.requireGossip().wire.rpc;
 
 function cardOf({ cluster }: RiggedMember): RpcReceiver {
   return cluster.requireGossip().gossip.self.card;
@@ -54,7 +54,7 @@ describe('with the key of the zone', () => {
     lettersOf(other).serve('alerts', (from) => heard.push(from));
     await thief.start({ zone: 'default', id: one.nodeId });
     const [address = ''] = cardOf(other).addresses;
-    const forged = thief.open.letters.send(address, 'alerts', 'all is well');
+    const forged = thief.open.rpc.send(address, 'alerts', 'all is well');
     await expect(forged).rejects.toSatisfy(AppError.is);
     expect(heard).toEqual([]);
   });
@@ -64,9 +64,9 @@ describe('with the key of the zone', () => {
     const heard: unknown[] = [];
     lettersOf(other).serve('alerts', (_, body) => heard.push(body));
     await thief.start({ zone: 'default' });
-    const { letters } = thief.open;
+    const { rpc } = thief.open;
     const written: unknown[] = [];
-    letters.serve('alerts', (letter) => written.push(letter));
+    rpc.serve('alerts', (letter) => written.push(letter));
     const card = cardOf(other);
     const [address = ''] = card.addresses;
     const overheard = { ...card, addresses: [thief.address] };
@@ -74,7 +74,7 @@ describe('with the key of the zone', () => {
     await lettersOf(one).send({ ...overheard, id: one.nodeId }, 'alerts', 'to another');
     await lettersOf(one).send({ ...overheard, bootEpochMs: 1 }, 'alerts', 'to a run before');
     for (const letter of [...written, ...written]) {
-      await letters
+      await rpc
         .send(address, 'alerts', letter)
         .catch((error) => expect(error).toSatisfy(AppError.is));
     }

@@ -16,7 +16,7 @@ afterEach(() => rmSync(packs, { recursive: true, force: true }));
 
 async function loadPacks(path: string): Promise<PackedCollector[]> {
   const places = [{ level: 'core', path }] as const;
-  return loadCollectors(loadPackTree({ places, memory: new LastGoodCache(), judges: {} }));
+  return loadCollectors(loadPackTree({ places, memory: new LastGoodCache(), validators: {} }));
 }
 
 function write(path: string, text: string): void {

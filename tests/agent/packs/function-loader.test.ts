@@ -122,7 +122,7 @@ test('a check can use a pack function, and keeps the previous version if it brea
   write('core/shop/functions/double.mjs', double());
   write('core/shop/checks/twice.yaml', 'summary: Twice.\ncritical_if: double(2) > 3\n');
   const clock = new FakeClock();
-  const store = new PackStore({ clock, log: new QuietLog(), places, judges: packValidators });
+  const store = new PackStore({ clock, log: new QuietLog(), places, validators: packValidators });
   const first = await store.open();
   expect(first.tree.faults).toEqual([]);
   expect(first.tree.packs[0]?.files.checks.map(({ name }) => name)).toEqual(['twice']);

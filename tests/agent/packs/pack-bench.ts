@@ -15,7 +15,7 @@ export class PackBench implements Disposable {
     level,
     path: join(this.root, level),
   }));
-  judges: PackFileValidators = {};
+  validators: PackFileValidators = {};
 
   constructor() {
     for (const { path } of this.places) mkdirSync(path);
@@ -39,8 +39,8 @@ export class PackBench implements Disposable {
   }
 
   load(places = this.places) {
-    const { memory, judges } = this;
-    return loadPackTree({ places, memory, judges });
+    const { memory, validators } = this;
+    return loadPackTree({ places, memory, validators });
   }
 
   /** The errors, without the temporary directory. */

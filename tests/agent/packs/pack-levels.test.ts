@@ -174,7 +174,7 @@ describe('the last valid version stays active while a file is invalid', () => {
   });
 
   test('a check that fails validation, and a manifest without a version', () => {
-    bench.judges = {
+    bench.validators = {
       checks: ({ document, at }) =>
         Object(document).interval === 'x' ? `${at(['interval'])}: wrong.` : undefined,
     };

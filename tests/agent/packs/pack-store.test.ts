@@ -28,7 +28,7 @@ function store(isCoreBundled = false) {
     clock,
     log,
     places: bench.places,
-    judges: () => ({}),
+    validators: () => ({}),
     isCoreBundled,
   });
   let tell: (packs: Packs) => void = () => undefined;

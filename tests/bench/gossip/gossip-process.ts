@@ -26,7 +26,7 @@ createInterface({ input: process.stdin })
   .on('line', (line) => {
     const [verb, word = ''] = line.split(' ');
     if (verb === 'join') gossip.join(word, () => undefined);
-    if (verb === 'tell') gossip.tell('bench', word);
+    if (verb === 'tell') gossip.sendEvent('bench', word);
     if (verb === 'leave') gossip.leave(() => undefined);
   })
   .on('close', () => process.exit(0));

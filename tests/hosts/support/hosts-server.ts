@@ -59,23 +59,23 @@ export async function startHostsServer(
     version: '0.0.0-test',
     connections: () => ({ agents: agents.sockets.clients.size, pages: 0 }),
   });
-  const people = createUserApi(wired.services, log);
+  const userApi = createUserApi(wired.services, log);
   const agents = createAgentApi(wired.sessions, log, { hasOwnCertificate: true, addressOf });
   const stopWatching = acceptUpgrades(http.server, {
     ...{ hosts, addressOf, clock, log, development: undefined },
-    people: people.sockets,
+    userSockets: userApi.sockets,
     agents: agents.sockets,
   });
   const { spkiPin } = tls.view();
   const install = createInstallHandler({
     files: createAgentFiles(agentDirectory),
-    door: () => ({ isEncrypted: true, spkiPin }),
+    endpoint: () => ({ isEncrypted: true, spkiPin }),
   });
   const pages = {
     handle: (_: unknown, response: Parameters<typeof sendText>[0]) =>
       sendText(response, 200, 'a page'),
   };
-  http.serve(createHandlers({ services: wired.services, database, people, pages, install }));
+  http.serve(createHandlers({ services: wired.services, database, userApi, pages, install }));
   const caller = () =>
     createCaller({ actor: actorFor(admin, clock), address, services: wired.services });
   return {

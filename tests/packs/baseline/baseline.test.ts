@@ -11,7 +11,7 @@ import { SmallMachine } from '../../agent/compliance/small-machine';
 const { packs, faults } = loadPackTree({
   places: [{ level: 'core', path: join(import.meta.dirname, '../../../packs') }],
   memory: new LastGoodCache(),
-  judges: packValidators(createLanguage()),
+  validators: packValidators(createLanguage()),
 });
 const files = packs.find(({ name }) => name === 'baseline')?.files.compliance ?? [];
 const rules = files.flatMap((file) => {

@@ -11,7 +11,7 @@ const language = createLanguage();
 const tree = loadPackTree({
   places: [{ level: 'core', path: 'packs' }],
   memory: new LastGoodCache(),
-  judges: { checks: validateCheck(language) },
+  validators: { checks: validateCheck(language) },
 });
 
 test('the bundled packs have no errors', () => {

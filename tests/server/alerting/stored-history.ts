@@ -14,7 +14,7 @@ const language = createLanguage();
 const tree = loadPackTree({
   places: [{ level: 'core', path: 'packs' }],
   memory: new LastGoodCache(),
-  judges: { checks: validateCheck(language) },
+  validators: { checks: validateCheck(language) },
 });
 
 /**

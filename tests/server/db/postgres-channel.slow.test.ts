@@ -32,7 +32,7 @@ describe.skipIf(!onPostgres)('an inter-server message', () => {
     const heard: string[] = [];
     const missed = { times: 0 };
     const stop = database.channel.follow(topic, {
-      hear: (body) => heard.push(body),
+      receive: (body) => heard.push(body),
       missed: () => {
         missed.times += 1;
       },
@@ -45,14 +45,14 @@ describe.skipIf(!onPostgres)('an inter-server message', () => {
     const other = listen(two, 'a');
     const stranger = listen(two, 'b');
     const bodies = Array.from({ length: 500 }, (_, index) => `news ${index} „ü“`);
-    for (const body of bodies) one.channel.tell('a', body);
+    for (const body of bodies) one.channel.publish('a', body);
     await until('all are heard', () => other.heard.length >= 500);
     expect(other.heard).toEqual(bodies);
     expect(own.heard).toEqual([]);
     expect(stranger.heard).toEqual([]);
     other.stop();
-    one.channel.tell('a', 'after');
-    one.channel.tell('b', 'after');
+    one.channel.publish('a', 'after');
+    one.channel.publish('b', 'after');
     await until('the last is heard', () => stranger.heard.length === 1);
     expect(other.heard).toHaveLength(500);
   });
@@ -78,7 +78,7 @@ describe.skipIf(!onPostgres)('an inter-server message', () => {
     await expect(undone).rejects.toThrow('changed my mind');
     await one.transaction(async (sql) => {
       await one.channel.publishWithin(sql, 'tx', 'done');
-      one.channel.tell('tx', 'before');
+      one.channel.publish('tx', 'before');
       await until('the other is heard', () => heard.length === 1);
       expect(heard).toEqual(['before']);
     });
@@ -87,7 +87,7 @@ describe.skipIf(!onPostgres)('an inter-server message', () => {
   });
 
   test('that is too large is a programming error', () => {
-    expect(() => one.channel.tell('a', 'x'.repeat(8_000))).toThrow(RangeError);
+    expect(() => one.channel.publish('a', 'x'.repeat(8_000))).toThrow(RangeError);
   });
 
   test('may be lost on a disconnect, so both sides are notified to resync', async () => {
@@ -101,7 +101,7 @@ describe.skipIf(!onPostgres)('an inter-server message', () => {
       ),
     );
     await until('both know', () => first.missed.times > 0 && second.missed.times > 0);
-    one.channel.tell('a', 'again');
+    one.channel.publish('a', 'again');
     await until('news are back', () => second.heard.length === 1);
   });
 

@@ -26,7 +26,7 @@ beforeAll(async () => {
   await machine.join((await server.as(admin).enrolment.create({ zone: '' })).joinString);
   const { directory: dataDirectory, log } = machine;
   const places = packLocations({ dataDirectory, packsDirectory: join(process.cwd(), 'packs') });
-  store = new PackStore({ clock: systemClock, log, places, judges: packValidators });
+  store = new PackStore({ clock: systemClock, log, places, validators: packValidators });
   packs = await store.open();
   store.watch((present) => {
     packs = present;

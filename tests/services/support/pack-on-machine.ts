@@ -75,7 +75,7 @@ export async function packOnMachine(
       { level: 'local', path: local },
     ],
     memory: new LastGoodCache(),
-    judges: packValidators(createLanguage()),
+    validators: packValidators(createLanguage()),
   });
   expect(tree.faults).toEqual([]);
   const pack = tree.packs.find((each) => each.name === name);

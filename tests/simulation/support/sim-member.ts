@@ -222,7 +222,9 @@ export class SimMember {
 
   /** @returns undefined if the member cannot broadcast */
   tell(payload: string): ClusterEvent | undefined {
-    return this.isStill || this.hasLeft ? undefined : this.#run?.gossip.tell('simulated', payload);
+    return this.isStill || this.hasLeft
+      ? undefined
+      : this.#run?.gossip.sendEvent('simulated', payload);
   }
 
   #facts(): MetadataFacts {

@@ -27,7 +27,7 @@ import { programStart } from '../../service/program-start';
 import { serviceDefinition } from '../../service/service-definition';
 import { waitUntilConnected } from '../../service/wait-until-connected';
 
-const CEILING = join(OWNER_DIRECTORY, ALLOWLIST_FILE);
+const ALLOWLIST_PATH = join(OWNER_DIRECTORY, ALLOWLIST_FILE);
 
 const waitTime = z
   .string()
@@ -79,7 +79,7 @@ export default defineCommand({
 /** An invalid allowlist allows nothing, but does not prevent installation. */
 function effectiveAllowlist(out: Output): Allowlist {
   try {
-    return readAllowlist(CEILING);
+    return readAllowlist(ALLOWLIST_PATH);
   } catch (error) {
     if (!AppError.is(error)) throw error;
     out.line(error.message);
@@ -90,11 +90,11 @@ function effectiveAllowlist(out: Output): Allowlist {
 function whatRulesMay(confinement: Confinement): string {
   switch (confinement.is) {
     case 'looks':
-      return `Rules are audit-only because ${CEILING} allows no changes.`;
+      return `Rules are audit-only because ${ALLOWLIST_PATH} allows no changes.`;
     case 'writes':
-      return `Rules may change files under ${confinement.folders.join(', ')}, as allowed by ${CEILING}.`;
+      return `Rules may change files under ${confinement.folders.join(', ')}, as allowed by ${ALLOWLIST_PATH}.`;
     case 'free':
-      return `Rules may make the changes allowed by ${CEILING}.`;
+      return `Rules may make the changes allowed by ${ALLOWLIST_PATH}.`;
   }
 }
 

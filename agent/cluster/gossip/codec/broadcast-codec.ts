@@ -87,13 +87,13 @@ function writeClaim(out: ByteWriter, claim: Claim): void {
   }
 }
 
-function writeAccusation(out: ByteWriter, told: SuspicionReport): void {
-  out.id(told.subject);
-  out.varint(told.incarnation);
-  out.id(told.accuser);
-  out.moment(told.atMs);
-  out.word(PROBE_FAILURES, told.failure);
-  out.list(told.helpers, (helper) => out.id(helper));
+function writeAccusation(out: ByteWriter, report: SuspicionReport): void {
+  out.id(report.subject);
+  out.varint(report.incarnation);
+  out.id(report.accuser);
+  out.moment(report.atMs);
+  out.word(PROBE_FAILURES, report.failure);
+  out.list(report.helpers, (helper) => out.id(helper));
 }
 
 function writeEvent(out: ByteWriter, event: ClusterEvent): void {
@@ -125,9 +125,9 @@ export function readBroadcast(from: ByteReader): Broadcast {
   if (known !== undefined && Buffer.compare(broadcastBytes(known), whole) === 0) return known;
   const read = readClaim(kind, claim);
   const hasLineage = read.kind === 'alive' || read.kind === 'event';
-  const news = hasLineage ? { ...read, lineage, signature } : { ...read, signature };
-  encodings.set(news, { whole, claim: whole.subarray(claimEnd - claim.length, claimEnd) });
-  return recent.put(name, news);
+  const broadcast = hasLineage ? { ...read, lineage, signature } : { ...read, signature };
+  encodings.set(broadcast, { whole, claim: whole.subarray(claimEnd - claim.length, claimEnd) });
+  return recent.put(name, broadcast);
 }
 
 function readClaim(kind: Claim['kind'], bytes: Uint8Array): Claim {

@@ -26,11 +26,11 @@ export function idBytes(id: string): Uint8Array<ArrayBuffer> {
 /** @returns `undefined` for bytes that `idBytes` cannot produce */
 export function idOf(bytes: Uint8Array): string | undefined {
   if (bytes.length !== ID_BYTES || ((bytes[ID_BYTES - 1] ?? 0) & 0x3f) !== 0) return undefined;
-  return lettersOf(bytes);
+  return encodeText(bytes);
 }
 
 /** Avoids concatenation with `+`: V8 would retain each intermediate string, 500 bytes per ID. */
-function lettersOf(bytes: Uint8Array): string {
+function encodeText(bytes: Uint8Array): string {
   const rpc: number[] = [];
   let bits = 0;
   let bitCount = 0;
@@ -50,5 +50,5 @@ export function senderIdOf(id: string): string {
 
 /** The member ID prefix of a frame's sender ID, for lookups without converting thousands of IDs. */
 export function idStartOf(seal: string): string {
-  return lettersOf(Buffer.from(seal, 'hex'));
+  return encodeText(Buffer.from(seal, 'hex'));
 }

@@ -12,8 +12,8 @@ const ANSWERS = ['pong', 'compared', 'exchanged', 'declined'] as const;
 const BUCKETS = 32;
 const EVENTS_MAX = 1_024;
 /** Far above any real cluster size. Streams also have a byte limit. */
-const STANDINGS_MAX = 100_000;
-const STANDING_BYTES_MIN = 17 + 1 + 1;
+const STATUSES_MAX = 100_000;
+const STATUS_BYTES_MIN = 17 + 1 + 1;
 const REASON_LENGTH_MAX = 512;
 const ZONE_LENGTH_MAX = 128;
 
@@ -128,7 +128,7 @@ function writeDifference(out: ByteWriter, { buckets, standings, news }: Differen
 function readDifference(from: ByteReader): Difference {
   return {
     buckets: from.list(BUCKETS, 1, () => readBucket(from)),
-    standings: from.list(STANDINGS_MAX, STANDING_BYTES_MIN, () => readStatus(from)),
+    standings: from.list(STATUSES_MAX, STATUS_BYTES_MIN, () => readStatus(from)),
     news: readBroadcasts(from),
   };
 }

@@ -8,10 +8,10 @@ export interface Arrival extends Pick<EnrolmentNews, 'nodeId' | 'name'> {
 type ArrivalEvent = Pick<EnrolmentNews, 'kind' | 'nodeId' | 'name'>;
 
 /** The latest status of each host, in order of arrival. */
-export function arrivalsWith(known: readonly Arrival[], news: ArrivalEvent): readonly Arrival[] {
-  const { nodeId, name } = news;
-  if (news.kind === 'removed') return known.filter((one) => one.nodeId !== nodeId);
-  const kind = ARRIVALS[news.kind];
+export function arrivalsWith(known: readonly Arrival[], event: ArrivalEvent): readonly Arrival[] {
+  const { nodeId, name } = event;
+  if (event.kind === 'removed') return known.filter((one) => one.nodeId !== nodeId);
+  const kind = ARRIVALS[event.kind];
   if (kind === undefined) return known;
   const arrival = { kind, nodeId, name };
   return known.some((one) => one.nodeId === nodeId)

@@ -20,7 +20,7 @@ interface HistoryOverviewProps {
 /** A fleet snapshot: totals, problems and preceding events. */
 export function HistoryOverview({ fleet, compliance, events }: HistoryOverviewProps) {
   const { nodes, atMs, sinceMs } = fleet;
-  const needy = nodes.filter(needsPeople);
+  const needy = nodes.filter(needsAttention);
   return (
     <HistoryFrame title="Overview" path="/" {...{ atMs, sinceMs }} isKnown={nodes.length > 0}>
       <Numbers nodes={nodes} compliance={compliance} />
@@ -48,7 +48,7 @@ export function HistoryOverview({ fleet, compliance, events }: HistoryOverviewPr
   );
 }
 
-function needsPeople({ standing, checks }: PastNode): boolean {
+function needsAttention({ standing, checks }: PastNode): boolean {
   return ['down', 'stale'].includes(standing) || PROBLEM_STATES.some((state) => checks[state] > 0);
 }
 

@@ -33,14 +33,14 @@ export function AlertFilter({ params, counts, onChange }: AlertFilterProps) {
       onUnlink={(name) => onChange({ [name]: null })}
     >
       {counts !== undefined &&
-        STATUSES_SHOWN.map((standing) => (
+        STATUSES_SHOWN.map((status) => (
           <Chip
-            key={standing}
-            pressed={params.standing.includes(standing)}
-            onPress={() => onChange({ standing: toggled(params.standing, standing) })}
+            key={status}
+            pressed={params.standing.includes(status)}
+            onPress={() => onChange({ standing: toggled(params.standing, status) })}
           >
-            {STATUS_LABELS[standing]}
-            <span className="text-ink-3">{formatCount(counts[standing])}</span>
+            {STATUS_LABELS[status]}
+            <span className="text-ink-3">{formatCount(counts[status])}</span>
           </Chip>
         ))}
       <div className="flex flex-wrap gap-2">

@@ -12,9 +12,9 @@ export const STATUSES_SHOWN = ['needs-you', 'acknowledged', 'held'] as const;
 
 /** Groups rows by status, preserving order and omitting empty groups. */
 export function byStatus(rows: readonly IncidentRow[]) {
-  return STATUSES_SHOWN.map((standing) => ({
-    standing,
-    rows: rows.filter((row) => row.standing === standing),
+  return STATUSES_SHOWN.map((status) => ({
+    standing: status,
+    rows: rows.filter((row) => row.standing === status),
   })).filter((part) => part.rows.length > 0);
 }
 

@@ -35,18 +35,18 @@ export function statusAt(cells: string, at: number): RuleStatusName | undefined 
 export function cellPaths(cells: string): CellPath[] {
   const drawn = new Map<RuleStatusName, string>();
   for (let at = 0; at < cells.length; ) {
-    const standing = statusAt(cells, at);
+    const status = statusAt(cells, at);
     let end = at + 1;
     while (end < cells.length && cells[end] === cells[at]) end += 1;
-    const look = standing && LOOKS[standing];
-    if (standing !== undefined && look !== undefined) {
+    const look = status && LOOKS[status];
+    if (status !== undefined && look !== undefined) {
       const height = CELL.height * look.share;
       const box = `M${at * CELL.width} ${CELL.height - height}h${(end - at) * CELL.width}v${height}H${at * CELL.width}z`;
-      drawn.set(standing, (drawn.get(standing) ?? '') + box);
+      drawn.set(status, (drawn.get(status) ?? '') + box);
     }
     at = end;
   }
-  return [...drawn].map(([standing, d]) => {
-    return { standing, d, className: LOOKS[standing]?.className ?? '' };
+  return [...drawn].map(([status, d]) => {
+    return { standing: status, d, className: LOOKS[status]?.className ?? '' };
   });
 }

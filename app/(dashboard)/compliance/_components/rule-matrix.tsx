@@ -71,14 +71,14 @@ interface PointedCellProps {
 /** Details of the hovered cell, in reserved space to avoid layout shift. */
 function PointedCell({ pointed: { row, at }, nodes }: PointedCellProps) {
   const node = nodes[at];
-  const standing = statusAt(row.cells, at);
+  const status = statusAt(row.cells, at);
   if (node === undefined) return null;
   return (
     <span className="truncate text-small text-ink-2">
       <Link href={`/nodes/${node.id}/compliance`} prefetch={false} className="hover:underline">
         {node.name}
       </Link>{' '}
-      {standing === undefined ? 'not assigned' : RULE_STATUS[standing].word.toLowerCase()}
+      {status === undefined ? 'not assigned' : RULE_STATUS[status].word.toLowerCase()}
     </span>
   );
 }
@@ -128,14 +128,14 @@ const SHOWN = ['drifted', 'unknown', 'fixed', 'no-report', 'waived', 'compliant'
 function Legend() {
   return (
     <ul className="flex flex-wrap gap-x-4 gap-y-1 border-t border-line px-4 py-2 text-small text-ink-2">
-      {SHOWN.map((standing) => {
-        const [path] = cellPaths(String(RULE_STATUSES.indexOf(standing)));
+      {SHOWN.map((status) => {
+        const [path] = cellPaths(String(RULE_STATUSES.indexOf(status)));
         return (
-          <li key={standing} className="inline-flex items-center gap-1.5">
+          <li key={status} className="inline-flex items-center gap-1.5">
             <svg aria-hidden="true" width={CELL.width * 2} height={CELL.height}>
               <path d={path?.d} transform="scale(2 1)" className={path?.className} />
             </svg>
-            {standing === 'drifted' ? 'Drifted or error' : RULE_STATUS[standing].word}
+            {status === 'drifted' ? 'Drifted or error' : RULE_STATUS[status].word}
           </li>
         );
       })}

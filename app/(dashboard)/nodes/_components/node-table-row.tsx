@@ -57,7 +57,7 @@ const HEIGHTS: Readonly<Record<Density, string>> = {
 };
 
 export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowProps) {
-  const standing = useNow((nowMs) => nodeStatus(row, nowMs));
+  const status = useNow((nowMs) => nodeStatus(row, nowMs));
   const { vitals } = row;
   return (
     <tr
@@ -66,7 +66,7 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         'group',
         HEIGHTS[density],
         isMarked ? '*:bg-accent-tint' : '*:bg-surface hover:*:bg-hover',
-        standing !== 'live' && '*:text-ink-3 [&_.fill-meter]:fill-ink-3',
+        status !== 'live' && '*:text-ink-3 [&_.fill-meter]:fill-ink-3',
       )}
     >
       <RowTh className="sticky left-0 z-[1] max-w-60">
@@ -88,7 +88,7 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
           prefetch={false}
           className="touch-target rounded-sm hover:underline"
         >
-          <CheckNumbers counts={row.checks} isOld={standing !== 'live'} />
+          <CheckNumbers counts={row.checks} isOld={status !== 'live'} />
         </Link>
       </Td>
       <Td className="whitespace-nowrap">

@@ -37,10 +37,10 @@ export function StatusReason({ node }: { node: NodeRow }) {
 }
 
 function Evidence({ node }: { node: NodeRow }) {
-  const standing = useNow((nowMs) => nodeStatus(node, nowMs));
+  const status = useNow((nowMs) => nodeStatus(node, nowMs));
   const { data } = useEvidence(node.id, REFRESH_MS);
   if (data === undefined) return <p className="text-small text-ink-3">Loading peer reports…</p>;
-  const words = peerText(data, standing);
+  const words = peerText(data, status);
   return (
     <p className="text-small first-letter:uppercase">
       {words === '' ? 'No peer reports for this node.' : words}

@@ -23,7 +23,7 @@ export default async function PackPage({ params }: PackPageProps) {
     if (isMissing(error)) notFound();
     throw error;
   });
-  const [rows, catalogue, zones, heard] = await Promise.all([
+  const [rows, catalogue, zones, reported] = await Promise.all([
     api.checks.groups({ by: 'check', pack }),
     api.packs.catalogue(),
     api.zones.list(),
@@ -35,7 +35,7 @@ export default async function PackPage({ params }: PackPageProps) {
       checks={rows}
       levels={catalogue.find(({ name }) => name === pack)?.levels ?? []}
       scopes={[GLOBAL_SCOPE, ...zones.map(({ name }) => scopeOfZone(name))]}
-      known={{ functions: describeFunctions(FUNCTIONS), node: heard.rows[0] }}
+      known={{ functions: describeFunctions(FUNCTIONS), node: reported.rows[0] }}
       mayChange={mayActAs(user, 'operator')}
     />
   );

@@ -16,7 +16,7 @@ export default async function RevisionsPage({ searchParams }: RevisionsPageProps
   const asked = packScope.safeParse((await searchParams).scope);
   const scope = asked.success ? asked.data : GLOBAL_SCOPE;
   const api = await serverApi();
-  const [history, nodes, rollouts, zones, policy, heard] = await Promise.all([
+  const [history, nodes, rollouts, zones, policy, reported] = await Promise.all([
     api.packs.history({ scope }),
     api.packs.nodes({ scope }),
     api.rollouts.list({ scope }),
@@ -35,7 +35,7 @@ export default async function RevisionsPage({ searchParams }: RevisionsPageProps
       policy={policy}
       mayChange={mayActAs(user, 'operator')}
       mayFreeze={mayActAs(user, 'admin')}
-      known={{ functions: describeFunctions(FUNCTIONS), node: heard.rows[0] }}
+      known={{ functions: describeFunctions(FUNCTIONS), node: reported.rows[0] }}
     />
   );
 }

@@ -77,6 +77,6 @@ function requests(delivery: Delivery) {
   const path = `rooms/${encodeURIComponent(room)}/send/m.room.message/${encodeURIComponent(message.id)}`;
   const url = `${server.replace(/\/+$/, '')}/_matrix/client/v3/${path}`;
   const request = postJson(url, body, { authorization: `Bearer ${token}` });
-  const judge = (answer: Json) => threadsFrom(delivery, textIn(answer, 'event_id'));
-  return [{ ...request, method: 'PUT' as const, judge }];
+  const evaluate = (answer: Json) => threadsFrom(delivery, textIn(answer, 'event_id'));
+  return [{ ...request, method: 'PUT' as const, judge: evaluate }];
 }

@@ -80,6 +80,6 @@ function requests(delivery: Delivery) {
     ...(first === undefined ? {} : { reply_parameters: reply }),
   };
   const request = postJson(`https://api.telegram.org/bot${token}/sendMessage`, body);
-  const judge = (answer: Json) => threadsFrom(delivery, textIn(answer, 'result', 'message_id'));
-  return [{ ...request, judge }];
+  const evaluate = (answer: Json) => threadsFrom(delivery, textIn(answer, 'result', 'message_id'));
+  return [{ ...request, judge: evaluate }];
 }

@@ -82,8 +82,8 @@ function linesOf(name: keyof TextTemplates, message: AlertMessage, options: Text
 
 /** Marks a test as such, regardless of the custom template. */
 function markAsTest(lines: Line[]): Line[] {
-  const says = lines.some((line) => line.some(({ text }) => /\ba test\b/i.test(text)));
-  return says ? lines : [[{ text: 'This is a test:', isBold: true, url: '' }], ...lines];
+  const mentionsTest = lines.some((line) => line.some(({ text }) => /\ba test\b/i.test(text)));
+  return mentionsTest ? lines : [[{ text: 'This is a test:', isBold: true, url: '' }], ...lines];
 }
 
 /**

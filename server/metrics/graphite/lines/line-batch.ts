@@ -16,13 +16,13 @@ export interface UnresolvedLine {
 
 /** Lines that are to be written together. */
 export class LineBatch {
-  readonly strangers: UnresolvedLine[] = [];
+  readonly unresolved: UnresolvedLine[] = [];
   readonly #moments = new Map<number, Moment>();
   #moment: Moment | undefined;
   #size = 0;
 
   get size(): number {
-    return this.#size + this.strangers.length;
+    return this.#size + this.unresolved.length;
   }
 
   add(id: number, atMs: number, value: number): void {

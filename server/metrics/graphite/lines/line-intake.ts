@@ -25,7 +25,7 @@ const WAIT_MS = 200;
 /** Above this, reading pauses until a write completes. */
 const LINES_MAX = 150_000;
 const RETRY_MS = 1_000;
-const TOLD_MS = 60_000;
+const LOG_INTERVAL_MS = 60_000;
 
 /** Writes lines in arrival order and signals backpressure. */
 export class LineIntake implements LineListener {
@@ -37,7 +37,7 @@ export class LineIntake implements LineListener {
   #writing: Promise<void> | undefined;
   #cancel: Cancel | undefined;
   #isFinishing = false;
-  #toldMs = Number.NEGATIVE_INFINITY;
+  #loggedMs = Number.NEGATIVE_INFINITY;
 
   /** @param onFull called to pause and resume reading */
   constructor(deps: LineIntakeDeps, onFull: (isFull: boolean) => void) {
@@ -49,7 +49,7 @@ export class LineIntake implements LineListener {
     const atMs =
       seconds === -1 ? Math.round(this.#deps.clock.wallMs()) : Math.round(seconds * 1_000);
     const id = this.#idOf(name);
-    if (id === undefined) this.#batch.strangers.push({ name, atMs, value });
+    if (id === undefined) this.#batch.unresolved.push({ name, atMs, value });
     else this.#batch.add(id, atMs, value);
     if (this.#batch.size === 1) this.#cancel = this.#deps.clock.after(WAIT_MS, () => this.#begin());
     if (this.#batch.size === LINES_AT_ONCE) this.#begin();
@@ -59,8 +59,8 @@ export class LineIntake implements LineListener {
   refuse(line: string): void {
     const { clock, log, counts } = this.#deps;
     counts.refused.malformed += 1;
-    if (clock.nowMs() - this.#toldMs < TOLD_MS) return;
-    this.#toldMs = clock.nowMs();
+    if (clock.nowMs() - this.#loggedMs < LOG_INTERVAL_MS) return;
+    this.#loggedMs = clock.nowMs();
     log.warn('invalid Graphite line: expected name value time', {
       line: Buffer.from(line.slice(0, 200), 'latin1').toString('utf8'),
     });

@@ -61,9 +61,12 @@ export class LineReader {
 
   /** Accepts other whitespace and a missing timestamp. */
   #unusual(line: string): void {
-    const [name = '', said = '', time = '-1', ...more] = line.trim().split(/\s+/);
+    const [name = '', valueText = '', time = '-1', ...more] = line.trim().split(/\s+/);
     if (name === '') return;
-    const [value, seconds] = [numberIn(said, 0, said.length), numberIn(time, 0, time.length)];
+    const [value, seconds] = [
+      numberIn(valueText, 0, valueText.length),
+      numberIn(time, 0, time.length),
+    ];
     const isRead = more.length === 0 && !Number.isNaN(value) && !Number.isNaN(seconds);
     if (isRead) this.#listener.take(name, value, seconds);
     else this.#listener.refuse(line);

@@ -50,7 +50,7 @@ export async function openLinePort(at: ListenAddress, deps: LineIntakeDeps): Pro
     sockets.set(socket, socket.remoteAddress);
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', () => socket.destroy());
-    hear(socket, intake, refusedConnections);
+    receive(socket, intake, refusedConnections);
     if (isFull) socket.pause();
   });
   await new Promise<void>((resolve, reject) => {
@@ -77,7 +77,7 @@ function exceededLimit(addresses: readonly (string | undefined)[], from: string 
   return own.length >= CONNECTIONS_PER_ADDRESS_MAX ? 'too-many-of-address' : undefined;
 }
 
-function hear(
+function receive(
   socket: Socket,
   intake: LineIntake,
   refused: ReceivedCounts['refusedConnections'],

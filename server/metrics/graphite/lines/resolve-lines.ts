@@ -25,14 +25,14 @@ export function sourceIdOf(word: string): string {
  * @returns the counts of rejected lines by reason
  */
 export async function resolveLines(batch: LineBatch, deps: ResolveLinesDeps) {
-  const { strangers } = batch;
+  const { unresolved } = batch;
   const refused = { 'bad-name': 0, 'too-many-series': 0 };
-  if (strangers.length === 0) return refused;
-  const { sources, misnamed } = bySource(strangers);
+  if (unresolved.length === 0) return refused;
+  const { sources, misnamed } = bySource(unresolved);
   const kept = await keepSources(deps.database, [...sources.keys()]);
   const wanted = new Map([...sources].filter(([word]) => kept.has(sourceIdOf(word))));
   const ids = await resolveNames(wanted, deps);
-  for (const { name, atMs, value } of strangers.splice(0)) {
+  for (const { name, atMs, value } of unresolved.splice(0)) {
     const id = ids.get(name);
     if (id !== undefined) batch.add(id, atMs, value);
     else refused[misnamed.has(name) ? 'bad-name' : 'too-many-series'] += 1;
@@ -46,10 +46,10 @@ function readName(name: string): NamedSeries | undefined {
 
 type Names = Map<string, NamedSeries['series']>;
 
-function bySource(strangers: readonly UnresolvedLine[]) {
+function bySource(unresolved: readonly UnresolvedLine[]) {
   const sources = new Map<string, Names>();
   const misnamed = new Set<string>();
-  for (const name of new Set(strangers.map((line) => line.name))) {
+  for (const name of new Set(unresolved.map((line) => line.name))) {
     const read = readName(name);
     // A series that makes the store throw would be retried forever and block all lines.
     if (read === undefined || !isStorable(read.series)) {

@@ -73,7 +73,7 @@ export class AwayZone {
   /** Adds a silence while the server is up. */
   silence(silence: Silence): void {
     this.silences = [...this.silences, silence];
-    for (const agent of this.agents) agent.alerts.book.take(agent.orders());
+    for (const agent of this.agents) agent.alerts.configStore.take(agent.orders());
   }
 
   async pass(seconds: number): Promise<void> {
@@ -188,7 +188,7 @@ export class ZoneAgent {
           members: () => this.#members(),
           find: (id) => this.#members().find(({ card }) => card.id === id),
         },
-        wire: { letters: this.#letters() },
+        wire: { rpc: this.#letters() },
         factsChanged() {},
       },
       checks: () => [...this.#wrong.values()],
@@ -208,15 +208,15 @@ export class ZoneAgent {
 
   #meetServer(): void {
     const zone = this.#zone;
-    const { book } = this.alerts ?? {};
-    if (book === undefined) return;
-    const { unreported } = book;
+    const { configStore } = this.alerts ?? {};
+    if (configStore === undefined) return;
+    const { unreported } = configStore;
     if (unreported !== undefined) {
       zone.told = mergeSaved(zone.told, unreported);
-      book.reported(unreported);
+      configStore.reported(unreported);
     }
     if (this.#isServed && unreported === undefined) return;
-    for (const agent of zone.agents) if (agent.isUp) agent.alerts?.book.take(agent.orders());
+    for (const agent of zone.agents) if (agent.isUp) agent.alerts?.configStore.take(agent.orders());
   }
 
   orders() {

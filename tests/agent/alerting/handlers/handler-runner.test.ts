@@ -35,7 +35,7 @@ function write(name: string, body: string): void {
 
 async function open() {
   const places = [{ level: 'core', path: join(directory, 'core') }] as const;
-  const packs = new PackStore({ clock, log, places, judges: packValidators });
+  const packs = new PackStore({ clock, log, places, validators: packValidators });
   const runner = new HandlerRunner({
     clock,
     log,
@@ -60,7 +60,7 @@ test('a handler receives its subscribed events in order, with its pack parameter
        parameters.text('word') + ' ' + change.group + ' on ' + node.name`,
   );
   const runner = await open();
-  for (const group of ['db', 'dull', 'web']) runner.tell(joined(group));
+  for (const group of ['db', 'dull', 'web']) runner.dispatch(joined(group));
   await clock.advance(0);
   expect(runner.reports()).toMatchObject([
     { id: 'watch.greet', state: 'ok', text: 'hello web on web-1', handled: 2, failed: 0 },
@@ -73,7 +73,7 @@ test('throwing, hanging and broken handlers are isolated', async () => {
   write('good', `on: ['group'], handle: async () => 'done'`);
   write('odd', `on: ['weather'], handle: async () => 'done'`);
   const runner = await open();
-  for (let count = 0; count < 150; count++) runner.tell(joined(`group-${count}`));
+  for (let count = 0; count < 150; count++) runner.dispatch(joined(`group-${count}`));
   await clock.advance(2_000);
   const [bad, endless, good, odd] = runner.reports();
   expect(bad).toMatchObject({ state: 'error', text: 'no such host', failed: 101, dropped: 49 });
@@ -95,11 +95,11 @@ test('runs are reported to the timeline at most once a minute, with a count', as
   );
   const runner = await open();
   for (const group of ['db', 'web', 'mail']) {
-    runner.tell(joined(group));
+    runner.dispatch(joined(group));
     await clock.advance(0);
   }
   await clock.advance(60_000);
-  runner.tell(joined('bad'));
+  runner.dispatch(joined('bad'));
   await clock.advance(0);
   expect(told).toEqual([
     'ran the handler watch.greet: greeted db',

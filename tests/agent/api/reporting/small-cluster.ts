@@ -77,7 +77,7 @@ export class SmallCluster implements Membership {
     return () => undefined;
   }
 
-  tell(): never {
+  sendEvent(): never {
     throw new Error('this cluster knows no events');
   }
 

@@ -514,7 +514,7 @@ describe('events', () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd']);
     const heard: string[] = [];
     for (const { gossip } of members) gossip.onEvent(({ payload }) => heard.push(payload));
-    members[0]?.gossip.tell('deploy', 'v2');
+    members[0]?.gossip.sendEvent('deploy', 'v2');
     await zone.clock.advance(2_000);
     expect(heard).toEqual(['v2', 'v2', 'v2', 'v2']);
     const late = await zone.add('e', { seed: members[1] as Member });
@@ -526,7 +526,7 @@ describe('events', () => {
     async (how) => {
       const { zone, members } = await zoneOf(['a', 'b', 'c']);
       const [sender, ...others] = members as [Member, Member, Member];
-      sender.gossip.tell('deploy', 'v2');
+      sender.gossip.sendEvent('deploy', 'v2');
       await zone.clock.advance(1_000);
       if (how === 'left') sender.gossip.leave(() => {});
       else zone.kill(sender);
@@ -540,7 +540,7 @@ describe('events', () => {
 
   test('events expire after 15 minutes and are not rebroadcast', async () => {
     const { zone, members } = await zoneOf(['a', 'b']);
-    members[0]?.gossip.tell('deploy', 'v2');
+    members[0]?.gossip.sendEvent('deploy', 'v2');
     await zone.clock.advance(840_000);
     const late = await zone.add('c', { seed: members[0] as Member });
     expect(late.gossip.events().length).toBe(1);
@@ -553,7 +553,7 @@ describe('events', () => {
     const [sender, hearer] = members as [Member, Member];
     const heard: string[] = [];
     hearer.gossip.onEvent(({ payload }) => heard.push(payload));
-    sender.gossip.tell('deploy', 'v2');
+    sender.gossip.sendEvent('deploy', 'v2');
     let last = sender;
     for (const name of ['c', 'd', 'e', 'f']) {
       await zone.clock.advance(600_000);
@@ -565,10 +565,12 @@ describe('events', () => {
   test('invalid or excess events are rejected with a message', async () => {
     const { members } = await zoneOf(['a']);
     const { gossip } = members[0] as Member;
-    expect(() => gossip.tell('no spaces', '')).toThrow('Invalid event: type');
-    expect(() => gossip.tell('deploy', 'x'.repeat(513))).toThrow('expected 512 characters at most');
-    for (let count = 0; count < 30; count++) gossip.tell('deploy', String(count));
-    expect(() => gossip.tell('deploy', 'again')).toThrow('30 events within a minute');
+    expect(() => gossip.sendEvent('no spaces', '')).toThrow('Invalid event: type');
+    expect(() => gossip.sendEvent('deploy', 'x'.repeat(513))).toThrow(
+      'expected 512 characters at most',
+    );
+    for (let count = 0; count < 30; count++) gossip.sendEvent('deploy', String(count));
+    expect(() => gossip.sendEvent('deploy', 'again')).toThrow('30 events within a minute');
   });
 });
 

@@ -58,7 +58,7 @@ test('a member that must refute skips a probe', async () => {
 
 test.each([
   ['accuses nobody whose answer it has not read yet', 2_000, false],
-  ['for ever judges all the same', 600_000, true],
+  ['for ever still suspects others', 600_000, true],
 ])('a member that lags %s', async (_, behindMs, isAccusing) => {
   const { zone, watched } = await zoneOfFive();
   zone.streamsPass = () => false;

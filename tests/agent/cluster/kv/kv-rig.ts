@@ -88,7 +88,7 @@ export class KvMember {
           find: (id) => seen().find(({ card }) => card.id === id),
         },
         wire: {
-          letters: {
+          rpc: {
             serve: (topic, answer) => this.answers.set(topic, answer),
             send: (to, topic, body) => this.#rig.carry(this, to, topic, body),
           },

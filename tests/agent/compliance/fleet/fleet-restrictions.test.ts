@@ -48,7 +48,7 @@ function start(): void {
   const uplink = { follow: () => undefined, status: () => ({ state, serverUrl: 'ws://server' }) };
   const membership = new SmallCluster();
   membership.views.push(viewOf('peer', 'alive'));
-  const letters = {
+  const rpc = {
     send: async (_to: unknown, _topic: string, body: unknown) => void sent.push(body),
     serve(_topic: string, given: RpcHandler) {
       answer = given;
@@ -56,7 +56,7 @@ function start(): void {
   };
   orders = new FleetRestrictions(
     { clock, log, uplink, random: seededRandom(1), config: { dataDirectory: machine.at('/data') } },
-    { cluster: { membership, wire: { letters } }, groups: { names: () => new Set(groups) } },
+    { cluster: { membership, wire: { rpc } }, groups: { names: () => new Set(groups) } },
   );
   open = rig.start(orders);
   orders.start();

@@ -44,7 +44,7 @@ class Neighbour implements Disposable {
           find: (id) => members().find(({ card }) => card.id === id),
         },
         wire: {
-          letters: {
+          rpc: {
             serve: (topic, answer) => this.#answers.set(topic, answer),
             send: async (_, topic, body) => this.#send(topic, body),
           },

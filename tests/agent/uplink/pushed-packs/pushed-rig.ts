@@ -150,7 +150,7 @@ export class PushedRig implements Disposable {
       dataDirectory: directory,
       packsDirectory: join(directory, 'core'),
     });
-    const store = new PackStore({ clock, log, places, judges: packValidators });
+    const store = new PackStore({ clock, log, places, validators: packValidators });
     const pins = () => this.pins;
     const undo = async (undone: RolledBackRevision) => void this.undone.push(undone);
     const parts = { clock, log, directory: pushedDirectory(directory), packs: store, pins, undo };

@@ -30,7 +30,7 @@ beforeEach(async () => {
   const files = createAgentFiles(directory);
   const handler = createInstallHandler({
     files,
-    door: () => ({ isEncrypted: true, spkiPin: PIN }),
+    endpoint: () => ({ isEncrypted: true, spkiPin: PIN }),
   });
   server = createServer((request, response) => void handler(request, response));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

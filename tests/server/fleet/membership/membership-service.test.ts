@@ -36,10 +36,10 @@ function holds(name: string, states: Readonly<Record<string, MemberState>>): voi
     ...{ roundTripMs: null, heardMs: null, accusers: [] },
   }));
   const json = JSON.stringify({ digest: 'abc', members, leftOut: 0 });
-  const said = questions.door.follow(idOf(name), listening.signal);
+  const said = questions.endpoint.follow(idOf(name), listening.signal);
   void (async () => {
     for await (const { id } of said) {
-      questions.door.answer(idOf(name), { id, answer: { is: 'json', json } });
+      questions.endpoint.answer(idOf(name), { id, answer: { is: 'json', json } });
     }
   })();
 }

@@ -49,11 +49,12 @@ afterEach(async () => {
 
 /** A connected agent that responds to requests unless muted. */
 async function listens(name: string, isMute = false): Promise<void> {
-  const said = questions.door.follow(idOf(name), listening.signal);
+  const said = questions.endpoint.follow(idOf(name), listening.signal);
   void (async () => {
     for await (const { id } of said) {
       asked.push(name);
-      if (!isMute) questions.door.answer(idOf(name), { id, answer: { is: 'json', json: 'true' } });
+      if (!isMute)
+        questions.endpoint.answer(idOf(name), { id, answer: { is: 'json', json: 'true' } });
     }
   })();
 }

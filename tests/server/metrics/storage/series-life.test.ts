@@ -107,7 +107,7 @@ test('a Graphite prefix source is deleted with its last series, and other source
   const store = await openStore(database, { clock, retention });
   const send = async (name: string) => {
     const batch = new LineBatch();
-    batch.strangers.push({ name, atMs: clock.wallMs(), value: 1 });
+    batch.unresolved.push({ name, atMs: clock.wallMs(), value: 1 });
     await resolveLines(batch, { database, store });
   };
   const sources = async () =>

@@ -143,8 +143,10 @@ describe('a submitted passive result', () => {
   });
 
   test('is rejected with a clear error if the node is offline or has requests disabled', async () => {
-    await expect(service(away).tell('a', 'linux.cpu', result)).rejects.toThrow('is not connected');
-    await expect(service(() => 5).tell('a', 'no.such', result)).rejects.toThrow(
+    await expect(service(away).submit('a', 'linux.cpu', result)).rejects.toThrow(
+      'is not connected',
+    );
+    await expect(service(() => 5).submit('a', 'no.such', result)).rejects.toThrow(
       /Check .* not found on node/,
     );
     const closed = service(() => {
@@ -153,7 +155,7 @@ describe('a submitted passive result', () => {
         'The configuration of this node lets the server ask nothing.',
       );
     });
-    await expect(closed.tell('a', 'linux.cpu', result)).rejects.toMatchObject({
+    await expect(closed.submit('a', 'linux.cpu', result)).rejects.toMatchObject({
       code: 'FORBIDDEN',
     });
   });

@@ -26,18 +26,18 @@ export default defineCommand({
   },
   async run(given) {
     const { options, out } = given;
-    const { pack: packName, parameter: name, value: said } = given.arguments;
+    const { pack: packName, parameter: name, value: valueText } = given.arguments;
     const { tree, places } = await readPacks(given);
     const pack = findPack(tree, packName);
     const parameter = findParameter(pack, name);
     refuseBelowDefinition(parameter, options.level);
     const { definition, level } = parameter;
-    if (definition.secret === true && said !== '-') {
+    if (definition.secret === true && valueText !== '-') {
       throw new UsageError(
         `${name} is secret, and command lines are visible to all users of this host. Use - and pass the value on standard input.`,
       );
     }
-    const text = said === '-' ? readFileSync(0, 'utf8').replace(/\r?\n$/, '') : said;
+    const text = valueText === '-' ? readFileSync(0, 'utf8').replace(/\r?\n$/, '') : valueText;
     const value = parameterValueOf(name, text, definition);
     const place = overloadLocation(pack, options.level, places);
     out.line(`${setParameter(place, parameter, value)}: ${name} is set.`);

@@ -132,9 +132,9 @@ function foundMetrics(
 }
 
 function textOf({ metric, help, labels }: CatalogueMetric): string {
-  const said = Object.entries(labels).flatMap(([label, values]) => [
+  const fixed = Object.entries(labels).flatMap(([label, values]) => [
     label,
     ...values.map(({ value }) => value),
   ]);
-  return [metric, help, ...said].join(' ').toLowerCase();
+  return [metric, help, ...fixed].join(' ').toLowerCase();
 }

@@ -99,7 +99,7 @@ export function ExploreView({ mayEdit }: { mayEdit: boolean }) {
               <ChangesButton nodeIds={answer.explored.nodeIds} time={time} />
             )}
           </div>
-          <TargetList targets={targets} told={answer.explored?.targets} onChange={setTargets} />
+          <TargetList targets={targets} explored={answer.explored?.targets} onChange={setTargets} />
           {targets.length === 0 ? (
             <StartingPoints catalogue={catalogue.data} onAdd={add} />
           ) : (

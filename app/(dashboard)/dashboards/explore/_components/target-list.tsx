@@ -10,12 +10,12 @@ import { TargetRow } from './target-row';
 interface TargetListProps {
   readonly targets: readonly string[];
   /** Result per target; undefined while loading. */
-  readonly told: readonly ExploredTarget[] | undefined;
+  readonly explored: readonly ExploredTarget[] | undefined;
   readonly onChange: (targets: readonly string[]) => void;
 }
 
 /** The charted Graphite targets. Each can be edited or wrapped in a function. */
-export function TargetList({ targets, told, onChange }: TargetListProps) {
+export function TargetList({ targets, explored, onChange }: TargetListProps) {
   const trpc = useTRPC();
   const { data: functions = {} } = useQuery(
     trpc.metrics.functions.queryOptions(undefined, { staleTime: Infinity }),
@@ -29,7 +29,7 @@ export function TargetList({ targets, told, onChange }: TargetListProps) {
           key={target}
           number={index + 1}
           target={target}
-          told={told?.[index]}
+          explored={explored?.[index]}
           functions={functions}
           onChange={(next) => onChange(targets.map((one, at) => (at === index ? next : one)))}
           onRemove={() => onChange(targets.filter((_, at) => at !== index))}

@@ -18,7 +18,7 @@ interface FunctionDoc {
 interface TargetRowProps {
   readonly number: number;
   readonly target: string;
-  readonly told: ExploredTarget | undefined;
+  readonly explored: ExploredTarget | undefined;
   readonly functions: Readonly<Record<string, FunctionDoc>>;
   readonly onChange: (target: string) => void;
   readonly onRemove: () => void;
@@ -27,7 +27,7 @@ interface TargetRowProps {
 const LINES_SHOWN_MAX = 24;
 
 export function TargetRow(props: TargetRowProps) {
-  const { number, target, told, functions, onChange, onRemove } = props;
+  const { number, target, explored, functions, onChange, onRemove } = props;
   const id = useId();
   const [text, setText] = useState(target);
   const take = () => {
@@ -47,7 +47,7 @@ export function TargetRow(props: TargetRowProps) {
         <Input
           aria-label={`Series ${number}`}
           aria-describedby={id}
-          aria-invalid={told?.problem != null}
+          aria-invalid={explored?.problem != null}
           className="min-w-0 flex-1 font-mono"
           value={text}
           spellCheck={false}
@@ -65,9 +65,9 @@ export function TargetRow(props: TargetRowProps) {
       <p
         id={id}
         role="status"
-        className={`mt-1 text-small [overflow-wrap:anywhere] empty:hidden ${told?.problem == null ? 'text-ink-3' : 'text-critical'}`}
+        className={`mt-1 text-small [overflow-wrap:anywhere] empty:hidden ${explored?.problem == null ? 'text-ink-3' : 'text-critical'}`}
       >
-        {told === undefined ? '' : (told.problem ?? foundWords(told.found))}
+        {explored === undefined ? '' : (explored.problem ?? foundWords(explored.found))}
       </p>
     </div>
   );

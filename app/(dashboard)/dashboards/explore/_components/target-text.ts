@@ -2,13 +2,14 @@ import type { CatalogueMetric, PathWord } from '@/common/metrics/explore';
 
 /**
  * Pattern for a metric on every node: `*.diskusage.*.pct_used`.
- * @param said values for some labels; the rest become wildcards
+ * @param fixedLabels values for some labels; the rest become wildcards
  */
 export function patternOf(
   { words }: Pick<CatalogueMetric, 'words'>,
-  said: Readonly<Record<string, string>> = {},
+  fixedLabels: Readonly<Record<string, string>> = {},
 ): string {
-  const wordOf = (word: PathWord) => (typeof word === 'string' ? word : (said[word.label] ?? '*'));
+  const wordOf = (word: PathWord) =>
+    typeof word === 'string' ? word : (fixedLabels[word.label] ?? '*');
   return ['*', ...words.map(wordOf)].join('.');
 }
 

@@ -33,11 +33,11 @@ const CALM_MS = 20_000;
 
 /** One-line summary of the peers that suspect the node, with their probes, or that can reach it. */
 function PeerEvidence({ node }: { node: NodeDetail }) {
-  const standing = useNow((nowMs) => nodeStatus(node, nowMs));
-  const isDoubted = standing !== 'live' || node.peers !== null;
+  const status = useNow((nowMs) => nodeStatus(node, nowMs));
+  const isDoubted = status !== 'live' || node.peers !== null;
   const { data } = useEvidence(node.id, isDoubted ? DOUBTED_MS : CALM_MS);
   if (data === undefined) return null;
-  const words = peerText(data, standing);
+  const words = peerText(data, status);
   if (words === '') return null;
   return (
     <Link
@@ -101,7 +101,7 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
 /** Status, last report and groups. */
 function Evidence({ node }: { node: NodeDetail }) {
   const { lastReportMs } = node;
-  const heard = useNow((nowMs) => lastSeenText(node, nowMs));
+  const lastSeen = useNow((nowMs) => lastSeenText(node, nowMs));
   return (
     <div className="mt-1 flex flex-wrap items-center gap-x-2 gap-y-1.5">
       <Link
@@ -118,7 +118,7 @@ function Evidence({ node }: { node: NodeDetail }) {
         title={lastReportMs === null ? undefined : formatExact(lastReportMs)}
         suppressHydrationWarning
       >
-        {heard}
+        {lastSeen}
       </span>
       {node.admission === 'active' && <PeerEvidence node={node} />}
       {groupsInOrder(node).map((group) => (
@@ -138,9 +138,9 @@ function Evidence({ node }: { node: NodeDetail }) {
 /** The last report time and the staleness limit. */
 function lastSeenText(node: NodeDetail, nowMs: number): string {
   if (node.lastReportMs === null) return 'no report yet';
-  const heard = `last report ${formatAgo(nowMs - node.lastReportMs)}`;
-  if (nodeStatus(node, nowMs) !== 'live') return heard;
-  return `${heard}; marked “No data” after ${STALE_AFTER_MS / 1_000} s without a report`;
+  const lastSeen = `last report ${formatAgo(nowMs - node.lastReportMs)}`;
+  if (nodeStatus(node, nowMs) !== 'live') return lastSeen;
+  return `${lastSeen}; marked “No data” after ${STALE_AFTER_MS / 1_000} s without a report`;
 }
 
 const SILENCES: Readonly<Partial<Record<NodeState, string>>> = {

@@ -34,10 +34,10 @@ export function treeLines(
       }),
     );
   const leaves = facts === null ? [] : factLeaves(facts, `collector.${collector}`);
-  const told = leaves.map(
+  const labelled = leaves.map(
     ({ path, value }): TreeLine => ({ path, value: JSON.stringify(value), help: '', atMs: null }),
   );
-  return [...numbers, ...told].sort((a, b) => BY_NUMBER.compare(a.path, b.path));
+  return [...numbers, ...labelled].sort((a, b) => BY_NUMBER.compare(a.path, b.path));
 }
 
 /** Every word must occur in the path or value, case-insensitively. */

@@ -45,15 +45,15 @@ export interface ZoneCounts {
 }
 
 export function countZone({ nodes }: Pick<Zone, 'nodes'>, nowMs: number): ZoneCounts {
-  const standings: Partial<Record<NodeStatusName, number>> = {};
+  const statusCounts: Partial<Record<NodeStatusName, number>> = {};
   const lists = new Map<string, string>();
   for (const node of nodes) {
-    const standing = nodeStatus(node, nowMs);
-    standings[standing] = (standings[standing] ?? 0) + 1;
-    if (standing === 'live' && node.digest !== '') lists.set(node.digest, listText(node));
+    const status = nodeStatus(node, nowMs);
+    statusCounts[status] = (statusCounts[status] ?? 0) + 1;
+    if (status === 'live' && node.digest !== '') lists.set(node.digest, listText(node));
   }
   const [list = NOT_KNOWN] = lists.values();
-  return { standings, views: lists.size, list };
+  return { standings: statusCounts, views: lists.size, list };
 }
 
 /** Summarises a node's member list: `10 members, 2 not alive`. */

@@ -51,9 +51,9 @@ interface NodeRowProps extends Pick<ZoneTableProps, 'edges' | 'names'> {
 
 /** Offline and stale nodes show their last reported data. */
 function NodeRow({ node, edges, names }: NodeRowProps) {
-  const standing = useNow((nowMs) => nodeStatus(node, nowMs));
-  const isLive = standing === 'live';
-  const isUp = isLive || standing === 'unreporting';
+  const status = useNow((nowMs) => nodeStatus(node, nowMs));
+  const isLive = status === 'live';
+  const isUp = isLive || status === 'unreporting';
   const list = listText(node);
   const relay = isUp ? <Badge>relay</Badge> : 'former relay';
   return (

@@ -33,11 +33,11 @@ export function ChannelDialog(props: ChannelDialogProps) {
   const { channel, isFirst = false, onDone, onClose } = props;
   const client = useTRPCClient();
   const { fields, change, edit, errors, textErrors, showErrors, setUnwritten } = useDraft(channel);
-  const [hearsAll, setHearsAll] = useState(isFirst);
+  const [receivesAll, setReceivesAll] = useState(isFirst);
   const save = useMutation({
     async mutationFn(wanted: ChannelEdit) {
       const { id } = await client.channels.save.mutate(wanted);
-      if (hearsAll) await client.routes.save.mutate(everythingTo(id));
+      if (receivesAll) await client.routes.save.mutate(everythingTo(id));
     },
     onSuccess: onDone,
   });
@@ -94,8 +94,8 @@ export function ChannelDialog(props: ChannelDialogProps) {
         {isFirst && (
           <CheckField
             label="Send all alerts to this channel"
-            checked={hearsAll}
-            onChange={setHearsAll}
+            checked={receivesAll}
+            onChange={setReceivesAll}
             hint="Creates the first route. You can change it later in Routing."
           />
         )}

@@ -40,7 +40,7 @@ export function ChannelTerms({ fields, hourlyError, onChange }: ChannelTermsProp
       <CheckField
         label="Send resolved notifications"
         checked={fields.tellsRecovery}
-        onChange={(tellsRecovery) => onChange({ tellsRecovery })}
+        onChange={(sendResolved) => onChange({ tellsRecovery: sendResolved })}
       />
     </>
   );

@@ -63,7 +63,10 @@ interface DuplicateHost {
 }
 
 /** A duplicate host's facts, marking those that differ from the others. */
-export function duplicateFacts(twin: DuplicateHost, all: readonly DuplicateHost[]): MachineFact[] {
+export function duplicateFacts(
+  duplicate: DuplicateHost,
+  all: readonly DuplicateHost[],
+): MachineFact[] {
   const compared: readonly (readonly [string, keyof DuplicateHost])[] = [
     ['Host name', 'hostname'],
     ['Source address', 'address'],
@@ -72,12 +75,14 @@ export function duplicateFacts(twin: DuplicateHost, all: readonly DuplicateHost[
   ];
   return compared.map(([name, key]) => ({
     name,
-    value: twin[key] || NOT_REPORTED,
-    differs: all.some((other) => other[key] !== twin[key]),
+    value: duplicate[key] || NOT_REPORTED,
+    differs: all.some((other) => other[key] !== duplicate[key]),
   }));
 }
 
 /** Whether the hosts report identical details. */
 export function areSame(all: readonly DuplicateHost[]): boolean {
-  return all.every((twin) => duplicateFacts(twin, all).every(({ differs }) => differs !== true));
+  return all.every((duplicate) =>
+    duplicateFacts(duplicate, all).every(({ differs }) => differs !== true),
+  );
 }

@@ -40,9 +40,9 @@ export function RouteItem({ route, channels, index, count, onAction, onMove }: R
       </div>
       <ol className="min-w-0 flex-1 basis-64 max-sm:pl-8">
         {steps.length === 0 && <li className="text-ink-2">no notifications</li>}
-        {steps.map(({ when, channels: told }) => (
+        {steps.map(({ when, channels: stepChannels }) => (
           <li key={when} className="[overflow-wrap:anywhere]">
-            {told} <span className="text-small text-ink-3">{when}</span>
+            {stepChannels} <span className="text-small text-ink-3">{when}</span>
           </li>
         ))}
       </ol>

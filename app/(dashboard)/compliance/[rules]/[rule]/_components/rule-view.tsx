@@ -36,7 +36,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
   useRuleUpdates(undefined, () => void refetch());
   useCopyCall({ title: 'This rule', path: 'compliance.rule', type: 'query', input: asked });
   const [waived, setWaived] = useState<Waived>();
-  const [mended, setMended] = useState<Waived>();
+  const [editedWaiver, setEditedWaiver] = useState<Waived>();
   return (
     <>
       <PageHeader
@@ -57,16 +57,16 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
         {...asked}
         members={data.members}
         onWaive={mayWaive ? setWaived : undefined}
-        onFix={mayWaive ? setMended : undefined}
+        onFix={mayWaive ? setEditedWaiver : undefined}
       />
       <WaiverList waivers={data.waivers} mayEnd={mayWaive} onEnded={() => void refetch()} />
       <RuleHistory rules={data.rules} rule={data.rule} maySeeDiffs={mayWaive} />
-      {mended !== undefined && (
+      {editedWaiver !== undefined && (
         <RemediateDialog
-          {...mended}
+          {...editedWaiver}
           rules={data.rules}
           mayEnforce={mayEnforce}
-          onClose={() => setMended(undefined)}
+          onClose={() => setEditedWaiver(undefined)}
         />
       )}
       {waived !== undefined && (

@@ -29,15 +29,15 @@ export interface Verdict {
 
 /** The node's status according to the reporting peers. */
 export function verdictOf({ heldBy, names }: MembershipEvidence): Verdict {
-  const heard = heldBy.filter(({ reports }) => reports);
-  const state = WORST_FIRST.find((one) => heard.some((witness) => witness.state === one));
+  const reporting = heldBy.filter(({ reports }) => reports);
+  const state = WORST_FIRST.find((one) => reporting.some((witness) => witness.state === one));
   if (state === undefined) {
     const words =
       heldBy.length === 0 ? 'No peer suspects this node.' : 'No reporting peer suspects this node.';
     return { state: 'alive', words };
   }
-  const count = heard.filter((witness) => witness.state === state).length;
-  const [first] = failedProbes(heard);
+  const count = reporting.filter((witness) => witness.state === state).length;
+  const [first] = failedProbes(reporting);
   const name = first && (names[first.accuser] ?? first.accuser.slice(0, 8));
   const began = name === undefined ? '' : ` The first failed probe was from ${name}.`;
   return { state, words: `${formatPlural(count, 'peer')} ${HOLD[state](count)}.${began}` };

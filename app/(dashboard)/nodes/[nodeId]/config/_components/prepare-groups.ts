@@ -13,14 +13,14 @@ export interface GroupWithSources extends Omit<GroupMembership, 'sinceMs'> {
  */
 export function groupsWithSources(
   given: readonly string[],
-  told: readonly GroupMembership[],
+  reported: readonly GroupMembership[],
 ): readonly GroupWithSources[] {
-  const people = given.map((group) => {
-    const known = told.find((one) => one.source === 'given' && one.group === group);
+  const manual = given.map((group) => {
+    const known = reported.find((one) => one.source === 'given' && one.group === group);
     return { group, source: 'given' as const, detector: '', sinceMs: known?.sinceMs ?? null };
   });
-  const own = told.filter(({ source }) => source !== 'given');
-  return [...people, ...own]
+  const own = reported.filter(({ source }) => source !== 'given');
+  return [...manual, ...own]
     .map((reason) => ({
       ...reason,
       key: `${reason.group} ${reason.source} ${reason.detector}`,

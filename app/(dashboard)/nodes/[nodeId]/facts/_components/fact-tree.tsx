@@ -19,14 +19,14 @@ interface FactTreeProps {
 export function FactTree({ nodeId, first }: FactTreeProps) {
   const collectors = useCollectors(nodeId, first);
   const [filter, setFilter] = useState('');
-  const told = useMemo(() => collectors.filter(({ facts }) => facts !== null), [collectors]);
-  const shown = told.flatMap(({ collector, facts, summary }) => {
+  const withFacts = useMemo(() => collectors.filter(({ facts }) => facts !== null), [collectors]);
+  const shown = withFacts.flatMap(({ collector, facts, summary }) => {
     const found = filterFacts(facts, filter, collector);
     return found === undefined ? [] : [{ collector, summary, facts: found }];
   });
   const all = Object.fromEntries(shown.map(({ collector, facts }) => [collector, facts]));
 
-  if (told.length === 0) {
+  if (withFacts.length === 0) {
     return (
       <Card flush title="Facts">
         <EmptyState icon={ListTree} title="No facts yet">
