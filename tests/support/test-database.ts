@@ -88,7 +88,11 @@ export const quietLog: Log = {
 
 /** Test files run in parallel processes: one makes the template, the others wait for it. */
 export async function findTestTemplate(): Promise<string> {
-  const template = join(tmpdir(), `opsbro-test-template-${templateKey()}`);
+  // Only its owner can read a data directory, so each user has a template.
+  const template = join(
+    tmpdir(),
+    `opsbro-test-template-${process.getuid?.() ?? 0}-${templateKey()}`,
+  );
   while (!existsSync(template)) {
     try {
       await makeTemplate(template);

@@ -20,6 +20,9 @@ test('an audit of every rule type detects drift and changes nothing, regardless 
   rig = new ComplianceRig();
   rig.machine.put('/var/lib/dpkg/status', '');
   rig.machine.put('/proc/sys/vm/swappiness', '60\n');
+  // The real nft would list the firewall of the machine that runs the test, and needs root.
+  const noChain = '#!/bin/sh\necho "Error: No such file or directory" >&2\nexit 1\n';
+  rig.machine.put('/usr/local/sbin/nft', noChain, 0o755);
   rig.load({ all: DRIFTED });
   const before = snapshot(rig.machine.root);
   const rules = await rig.run('all');
