@@ -134,11 +134,11 @@ describe('a submitted passive result', () => {
 
   test('is forwarded to the agent, which returns the new check status', async () => {
     const asked: AgentRequest[] = [];
-    const { tell } = service((question) => {
+    const { submit } = service((question) => {
       asked.push(question);
       return { state: 'ok', output: 'one of two', soft: { state: 'critical', attempt: 1 } };
     });
-    expect(await tell('a', 'linux.cpu', result)).toEqual({ state: 'ok', output: 'one of two' });
+    expect(await submit('a', 'linux.cpu', result)).toEqual({ state: 'ok', output: 'one of two' });
     expect(asked).toEqual([{ ask: 'tell-check', check: 'linux.cpu', ...result }]);
   });
 
