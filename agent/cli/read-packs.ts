@@ -9,6 +9,7 @@ import { type PackLocation, packLocations } from '@/agent/packs/pack-locations';
 import type { PackTree } from '@/agent/packs/pack-tree';
 import { packValidators } from '@/agent/runtime/pack-validators';
 import { AppError } from '@/common/base/errors';
+import { formatPlural } from '@/common/base/format';
 import { outranks, PACK_LEVELS, type PackLevel } from '@/common/base/pack';
 import type { ExpressionFunction } from '@/common/expression/define-function';
 import { createLanguage } from '@/common/expression/function-table';
@@ -42,11 +43,25 @@ export interface LocalPacks {
   readonly language: Language;
 }
 
+/** Like `loadPacks`, and warns about errors, because the output omits the invalid definitions. */
+export async function readPacks(
+  given: CommandTools & { readonly options: PackOptions },
+  upTo: PackLevel = 'local',
+): Promise<LocalPacks> {
+  const packs = await loadPacks(given, upTo);
+  const { length } = packs.tree.faults;
+  if (length > 0) {
+    const errors = formatPlural(length, 'error');
+    given.out.error(`The packs have ${errors}. Run "opsbro packs check" for details.`);
+  }
+  return packs;
+}
+
 /**
  * Reads the packs from disk, whether or not an agent runs.
  * @param upTo the highest level to read
  */
-export async function readPacks(
+export async function loadPacks(
   given: CommandTools & { readonly options: PackOptions },
   upTo: PackLevel = 'local',
 ): Promise<LocalPacks> {

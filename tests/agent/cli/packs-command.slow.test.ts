@@ -189,6 +189,15 @@ test('errors include file, line and column, in human and machine output', async 
   expect((await packs('list', '--names')).stdout).toBe('redis\ntest\n');
 });
 
+test('commands that skip an invalid file warn about it, and its pack fails its tests', async () => {
+  write(local('redis/parameters.yaml'), '\nprot: 1\n');
+  const stderr = 'opsbro: The packs have 1 error. Run "opsbro packs check" for details.\n';
+  for (const words of ['show redis', 'list --json', 'parameters get redis port --value'])
+    expect(await packs(...words.split(' '))).toMatchObject({ code: 0, stderr });
+  expect(await packs('test', 'redis')).toMatchObject({ code: 1, stderr });
+  expect(await packs('test', 'test')).toMatchObject({ code: 0 });
+});
+
 test('SIGHUP reloads packs, keeps collector state and exposes parameters to expressions', async () => {
   built.collector('fine', `return { kind: 'data', data: { value: 1 } };`);
   const child = await built.start();

@@ -2,7 +2,7 @@ import { loadCollectors } from '@/agent/packs/collector-loader';
 import { pathErrors } from '@/agent/runtime/path-errors';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
-import { folderOption, packsOption, readPacks } from '../../read-packs';
+import { folderOption, loadPacks, packsOption } from '../../read-packs';
 
 export default defineCommand({
   path: 'packs check',
@@ -11,7 +11,7 @@ export default defineCommand({
   arguments: {},
   async run(given) {
     const { options, out } = given;
-    const { tree, language } = await readPacks(given);
+    const { tree, language } = await loadPacks(given);
     const collectors = await loadCollectors(tree);
     // Each collector of an unreadable pack repeats the pack's error.
     const reasons = collectors.flatMap((each) => (each.kind === 'broken' ? [each.reason] : []));

@@ -43,11 +43,6 @@ export default defineCommand({
         return [pack.name, version, levels.join(' > '), ...numbers, summary];
       }),
     });
-    const wrong = tree.faults.length;
-    if (wrong > 0) {
-      out.line();
-      out.line(out.paint('red', `${wrong} invalid; run "opsbro packs check" for details.`));
-    }
     return 0;
   },
 });

@@ -11,7 +11,7 @@ import { folderOption, packsOption, readPacks } from '../../read-packs';
 
 export default defineCommand({
   path: 'packs test',
-  summary: 'Test packs against recordings. Exits 1 on a mismatch.',
+  summary: 'Test packs against recordings. Exits 1 on a mismatch or an invalid pack.',
   options: {
     packs: packsOption,
     folder: folderOption,
@@ -38,7 +38,9 @@ export default defineCommand({
       const wrong = tested.filter((each) => each.faults.length > 0).length;
       out.line(`${tested.length} recordings, ${wrong === 0 ? 'all passed' : `${wrong} failed`}.`);
     }
-    return faults.length === 0 ? 0 : 1;
+    // An invalid definition is skipped, so a recording cannot fail on it.
+    const isValid = !tree.faults.some(({ pack }) => name === undefined || pack === name);
+    return faults.length === 0 && isValid ? 0 : 1;
   },
 });
 
