@@ -48,13 +48,14 @@ function ruleEntry(event: RuleEvent, isGenerator: boolean): Reported[] {
   if (from === 'pending' && to === 'drifted' && !isGenerator && changes.length === 0) return [];
   const excerpt = text === '' ? '' : `: ${cut(text)}`;
   const hasChanged = changes.length > 0;
+  const status = to === 'error' ? 'has an error' : `is ${to}`;
   if (isGenerator) {
     const kind = hasChanged ? 'generator-wrote' : 'generator-state';
-    return [{ kind, atMs, text: `generator ${rules} is ${to}${excerpt}` }];
+    return [{ kind, atMs, text: `generator ${rules} ${status}${excerpt}` }];
   }
   const label = title === undefined ? rule : `"${title}"`;
   const kind = hasChanged ? 'rule-fixed' : 'rule-state';
-  return [{ kind, atMs, text: `rule ${rules} ${label} is ${to}${excerpt}` }];
+  return [{ kind, atMs, text: `rule ${rules} ${label} ${status}${excerpt}` }];
 }
 
 const BY: Readonly<Record<GroupChange['source'], string>> = {

@@ -1,8 +1,9 @@
 import { constants } from 'node:fs';
 import { type FileHandle, lstat, open, readlink } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { AppError, messageOf } from '@/common/base/errors';
+import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
+import { failureReason } from './failure-reason';
 
 const { O_RDONLY, O_DIRECTORY, O_NOFOLLOW } = constants;
 
@@ -93,7 +94,8 @@ export async function openSubdirectory(
 }
 
 async function whyNot(folder: DirectoryHandle, name: string, path: string, cause: unknown) {
-  if (!hasErrno(cause, 'ENOTDIR', 'ELOOP')) return `${path} cannot be opened: ${messageOf(cause)}`;
+  if (!hasErrno(cause, 'ENOTDIR', 'ELOOP'))
+    return `${path} cannot be opened: ${failureReason(cause)}`;
   const found = await lstat(folder.at(name)).catch(() => undefined);
   if (found?.isSymbolicLink() !== true) return `${path} is not a directory`;
   const target = await readlink(folder.at(name)).catch(() => 'elsewhere');

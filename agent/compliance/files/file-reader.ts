@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, lstat, open, readdir, readlink } from 'node:fs/promises';
-import { AppError, messageOf } from '@/common/base/errors';
+import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { isWindows } from '@/common/node/is-windows';
 import type { FileHash } from '../change';
 import { openParent, type PathHandle } from './directory-handle';
+import { failureReason } from './failure-reason';
 
 /** A path's attributes, without following a final link. */
 export interface FileFacts {
@@ -134,7 +135,7 @@ async function orNothing<Found>(path: string, read: () => Promise<Found>) {
   } catch (cause) {
     if (hasErrno(cause, 'ENOENT')) return undefined;
     if (AppError.is(cause)) throw cause;
-    const why = hasErrno(cause, 'ELOOP') ? 'symlinks are not followed' : messageOf(cause);
+    const why = hasErrno(cause, 'ELOOP') ? 'symlinks are not followed' : failureReason(cause);
     throw new AppError('INVALID', `${path} cannot be read: ${why}`, { cause });
   }
 }

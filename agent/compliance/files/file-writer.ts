@@ -13,7 +13,7 @@ import {
 import { posix } from 'node:path';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { missingBytes, type ReadSpace, readSpace } from '@/agent/uplink/outbox/disk-floor';
-import { AppError, messageOf } from '@/common/base/errors';
+import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import type {
   DownloadChange,
@@ -27,6 +27,7 @@ import type {
 } from '../change';
 import { openParent, type PathHandle } from './directory-handle';
 import { download, writePieces } from './download';
+import { failureReason } from './failure-reason';
 import { openFile } from './file-reader';
 import { requireContent, requireHash, requireOneName, requireRights } from './preconditions';
 import {
@@ -82,7 +83,7 @@ export class FileWriter {
       return made;
     } catch (cause) {
       if (AppError.is(cause)) throw cause;
-      const why = hasErrno(cause, 'ELOOP') ? 'it is a symlink' : messageOf(cause);
+      const why = hasErrno(cause, 'ELOOP') ? 'it is a symlink' : failureReason(cause);
       throw new AppError('INVALID', `${path} cannot be changed: ${why}`, { cause });
     }
   }

@@ -53,6 +53,13 @@ test('the timeline distinguishes generators from rules', () => {
   ]);
 });
 
+test('the timeline gives the reason why a rule cannot be evaluated', () => {
+  const event = { rule: 'x', atMs: 1, from: 'pending', to: 'error', text: 'no access' } as const;
+  expect(texts({ ruleEvents: [{ ...event, rules: 'linux.passwd', changes: [] }] })).toEqual([
+    'rule linux.passwd x has an error: no access',
+  ]);
+});
+
 test('host changes by a rule or generator are recorded separately from its status', () => {
   const fixed = { rule: 'x', atMs: 1, from: 'drifted', to: 'fixed', text: '' } as const;
   const ruleEvents = ['haproxy.haproxy', 'linux.passwd'].map((rules) => {

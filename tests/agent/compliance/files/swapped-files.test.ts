@@ -41,7 +41,7 @@ test('a file swapped in for a directory does not get its permissions', async () 
   fs.rmdirSync(machine.at('/home'));
   machine.put('/home', '');
   await expect(machine.writer.apply(changes[0] as FilesChange, '.fresh')).rejects.toThrow(
-    'ENOTDIR',
+    '/home cannot be changed: not a directory',
   );
   expect(machine.mode('/home')).toBe(0o644);
 });
