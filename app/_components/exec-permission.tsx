@@ -7,8 +7,8 @@ export function ExecPermission({ isAdmin }: { isAdmin: boolean }) {
       title="The “Run commands” permission is required"
       action={isAdmin && <ButtonLink href="/settings/users">Manage users</ButtonLink>}
     >
-      It covers commands and logs, and no role includes it. An admin can grant it to operators and
-      admins in Settings → Users.
+      It allows remote commands and log reading on nodes, and no role includes it. An admin can
+      grant it to operators and admins in Settings → Users.
     </EmptyState>
   );
 }

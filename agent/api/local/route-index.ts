@@ -29,7 +29,7 @@ const DOCS: readonly (readonly [RegExp, string])[] = [
   [/\/history/, 'List recent state changes.'],
   [/\/docker/, 'Read container and image data from the docker collector.'],
   [/\/threads$/, 'List threads with their CPU time.'],
-  [/\/log\/parts$/, 'List the parts of the agent log.'],
+  [/\/log\/parts$/, 'List the agent components whose log can be followed.'],
   [/\/log\/problems$/, 'List recent warnings and errors.'],
   [/\/log\/follow$/, 'Poll for new log records at all levels. Query: part, cursor.'],
   [/ \/packs$/, 'List packs by level.'],

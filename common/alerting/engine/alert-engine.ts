@@ -1,8 +1,8 @@
 import { byWorst, type Condition, isWorse } from '../alert';
 import type { Acknowledgement } from '../silence';
+import { Dependencies } from './alert-dependencies';
 import type { AlertEffects, SavedAlerts } from './alert-effects';
 import type { AlertSettings } from './alert-settings';
-import { Dependencies } from './dependencies';
 import { EffectsDraft } from './effects-draft';
 import { EngineClock } from './engine-clock';
 import { explain, type OpenProblem } from './explanation';

@@ -8,7 +8,7 @@ import type { Bus } from '@/server/platform/live/bus';
 import type { PasswordHash } from '../auth/password-hash';
 import { checkPassword } from '../auth/password-rules';
 import type { SessionStore } from '../auth/session-store';
-import { type LinkKind, linkStore } from './link-store';
+import { type LinkKind, linkStore } from './one-time-link-store';
 import type { UserStore } from './user-store';
 
 export interface InviteServiceDeps {

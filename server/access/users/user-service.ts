@@ -9,7 +9,7 @@ import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import type { LoginLimiter } from '../auth/login-limiter';
 import type { SessionStore } from '../auth/session-store';
-import { LINK_LIFE_MS, type LinkKind, linkStore } from './link-store';
+import { LINK_LIFE_MS, type LinkKind, linkStore } from './one-time-link-store';
 import type { UserStore } from './user-store';
 
 export interface UserServiceDeps {

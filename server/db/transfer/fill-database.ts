@@ -1,8 +1,8 @@
 import { AppError } from '@/common/base/errors';
 import { migrate, readMigrations } from '../migrate';
 import type { BackupHeader, Piece, TableDigest } from './backup-format';
+import { levelOf } from './backup-schema-version';
 import { loadDatabase } from './load-database';
-import { levelOf } from './migration-level';
 import { digestDatabase } from './read-database';
 import type { TransferSession } from './transfer-session';
 

@@ -5,6 +5,7 @@ import { assertOwner } from '@/server/db/assert-owner';
 import { syncTree } from '@/server/db/create-data-directory';
 import { readMigrations } from '@/server/db/migrate';
 import { type BackupHeader, madeAtText } from '@/server/db/transfer/backup-format';
+import { levelOf } from '@/server/db/transfer/backup-schema-version';
 import { type BackupContent, checkBackup } from '@/server/db/transfer/check-backup';
 import { archiveName, type Swap, swapFolders } from '@/server/db/transfer/directory-swap';
 import {
@@ -13,7 +14,6 @@ import {
   type TransferResult,
 } from '@/server/db/transfer/fill-database';
 import { openFreshDatabase } from '@/server/db/transfer/fresh-database';
-import { levelOf } from '@/server/db/transfer/migration-level';
 import { readBackup } from '@/server/db/transfer/read-backup';
 import { stageFolder } from '@/server/db/transfer/server-files';
 import type { TransferSession } from '@/server/db/transfer/transfer-session';

@@ -3,7 +3,7 @@ import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'agent list-follow-log',
-  summary: 'List the parts of the agent log.',
+  summary: 'List the agent components whose log can be followed.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {

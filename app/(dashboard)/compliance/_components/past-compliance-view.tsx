@@ -18,7 +18,7 @@ export function ComplianceHistoryView({ past }: { readonly past: PastCompliance 
       {...{ atMs, sinceMs }}
       isKnown={rows.length > 0}
     >
-      <Card title="Score" note="share of scored rules that are compliant">
+      <Card title="Score" note="share of results that pass, excluding waivers">
         <p className="text-title font-medium">{percent === null ? '—' : `${percent} %`}</p>
         <p className="mb-3 text-small text-ink-3">
           {formatCount(score.kept)} of {formatCount(score.counted)} on all nodes

@@ -20,7 +20,7 @@ export function ScoreCard({ counts, days }: ScoreCardProps) {
   const score = scoreOf(counts);
   const percent = scorePercent(score);
   return (
-    <Card title="Score" note="share of scored rules that are compliant">
+    <Card title="Score" note="share of results that pass, excluding waivers">
       <div className="grid items-center gap-x-8 gap-y-4 sm:grid-cols-[auto_1fr]">
         <div>
           <p className="text-title font-medium">{percent === null ? '—' : `${percent} %`}</p>

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { Dependencies } from '@/common/alerting/engine/alert-dependencies';
 import type { FleetRole } from '@/common/alerting/engine/alert-settings';
-import { Dependencies } from '@/common/alerting/engine/dependencies';
 import { suppressionText } from '@/common/alerting/engine/suppression';
 import { TEST_SEED } from '../../../support/seed';
 import { checkOf, HOUR, MINUTE, nodeOf, SECOND, settingsOf, Watchroom } from './fleet';
