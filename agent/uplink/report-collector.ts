@@ -18,7 +18,7 @@ import type { AnnouncedSeries } from './outbox/series-file';
 import { ReportDraft } from './report-draft';
 
 /** Data that a collector tick produces within this window goes into one report. */
-const CLOSE_DELAY_MS = 1_000;
+export const CLOSE_DELAY_MS = 1_000;
 /**
  * Check and member events are batched only with each other, without waiting for the rest of the
  * tick.

@@ -1,10 +1,12 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { argv } from 'node:process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { openIdentity } from '@/agent/cluster/identity';
 import { ClockWatch } from '@/agent/collectors/clock-watch';
 import { newEpoch } from '@/agent/uplink/epoch';
 import { Outbox } from '@/agent/uplink/outbox/outbox';
+import { CLOSE_DELAY_MS } from '@/agent/uplink/report-collector';
 import { type Connect, connectServer } from '@/agent/uplink/server-link';
 import { createUplink, type Uplink } from '@/agent/uplink/uplink';
 import type { Log } from '@/common/base/log';
@@ -135,8 +137,12 @@ function reply(message: LoadReply): void {
   process.send?.(message);
 }
 
-process.on('message', (request: LoadRequest) => {
-  if (request.kind === 'quiet') producing = false;
+process.on('message', async (request: LoadRequest) => {
+  if (request.kind === 'quiet') {
+    producing = false;
+    // The last samples reach the outbox, and count as waiting, only when their report closes.
+    await sleep(CLOSE_DELAY_MS + 100);
+  }
   const all = uplinks.map((uplink) => uplink.status());
   reply({
     kind: 'status',
