@@ -32,7 +32,8 @@ async function run(line) {
   const words = line.replace('ADDRESS', address).match(/"[^"]*"|\S+/g) ?? [];
   const unquoted = words.map((word) => word.replace(/^"(.*)"$/, '$1'));
   const { code, stdout, stderr } = await runHere([...unquoted, '--data', built.data], packs);
-  return { code, output: stdout + stderr };
+  // The fixture's broken check makes every command that reads the packs print this warning.
+  return { code, output: stdout + stderr.replace(/^opsbro: The packs have 1 error\..*\n/, '') };
 }
 
 beforeAll(async () => {
