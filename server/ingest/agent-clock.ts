@@ -9,6 +9,12 @@ const SKEW_MS_MAX = 600_000;
 /** The maximum agent backlog. Older timestamps must come from a wrong clock. */
 const KEPT_MS_MAX = 7 * 86_400_000;
 
+/**
+ * The assumed age of a frame from before a clock step: half the second in which a report is
+ * collected. Nearer to either end, it could get the timestamp of a neighbouring report's sample.
+ */
+const FRAME_AGE_MS = 500;
+
 /** An agent's clock, measured when its session opened. */
 export interface AgentClock {
   /** Agent time minus server time, compensated for later steps of the server clock. */
@@ -49,7 +55,7 @@ function straightened(report: Report): Report {
   const { atMs, frames } = report;
   const strange = frames.map((frame) => frame.atMs).filter((one) => isOfAnotherClock(one, atMs));
   if (strange.length === 0) return report;
-  const byMs = atMs - 1 - Math.max(...strange);
+  const byMs = atMs - FRAME_AGE_MS - Math.max(...strange);
   return moved(report, (one) => (isOfAnotherClock(one, atMs) ? Math.max(0, one + byMs) : one));
 }
 

@@ -77,9 +77,23 @@ test.each([YEAR_MS, -YEAR_MS])(
     const report = reportAt(nowMs);
     const frames = [packFrame(nowMs - jumpMs - 500, [0], [1]), packFrame(nowMs, [0], [2])];
     const right = createAgentClock(server, 0).redated({ ...report, frames });
-    expect(right.frames.map(({ atMs }) => atMs)).toEqual([nowMs - 1, nowMs]);
+    expect(right.frames.map(({ atMs }) => atMs)).toEqual([nowMs - 500, nowMs]);
   },
 );
+
+test('a frame from before a clock step stays apart from the next one, despite skew errors', () => {
+  const server = new FakeClock();
+  const nowMs = server.wallMs();
+  const closedMs = nowMs - HOUR_MS;
+  const timeOf = (frameMs: number, skewMs: number) =>
+    createAgentClock(server, skewMs).redated({
+      ...reportAt(closedMs),
+      frames: [packFrame(frameMs, [0], [1])],
+    }).frames[0]?.atMs ?? Number.NaN;
+  // Each session measures the skew again, with an error of a few milliseconds.
+  for (let errorMs = -20; errorMs <= 20; errorMs++)
+    expect(timeOf(nowMs + HOUR_MS, -HOUR_MS + errorMs)).toBeLessThan(timeOf(closedMs, -HOUR_MS));
+});
 
 test('a one-hour clock step affects only later timestamps', () => {
   const server = new FakeClock();
