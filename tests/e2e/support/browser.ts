@@ -47,7 +47,8 @@ export async function openPage(
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(`error: ${error.message}`));
   page.on('console', (message) => {
-    if (message.type() === 'error') faults.push(`console: ${message.text()}`);
+    if (message.type() === 'error')
+      faults.push(`console: ${message.text()} at ${message.location().url}`);
   });
   page.on('request', (request) => {
     const foreign = !request.url().startsWith(url) && !/^(data|blob):/.test(request.url());
