@@ -6,12 +6,14 @@ const config: NextConfig = {
   poweredByHeader: false,
   reactStrictMode: true,
   devIndicators: false,
-  // CI checks the types of everything; who starts the program should not wait for that.
+  // CI checks types, so a first start does not have to wait for that.
   typescript: { ignoreBuildErrors: true },
-  // A checkout may lie inside another project; its lock file is no business of ours.
+  // Ignores the lock file of a project that contains this checkout.
   turbopack: { root: fileURLToPath(new URL('.', import.meta.url)) },
-  // Images are drawn as SVG or not at all: no optimizer, no route of it.
+  // Pages use only SVG images, so the optimizer and its route are disabled.
   images: { unoptimized: true },
+  // Browsers request this path while a navigation replaces the icon link.
+  rewrites: async () => [{ source: '/favicon.ico', destination: '/favicon.svg' }],
   // A page is loaded on its first request, so unused pages take no memory.
   experimental: { preloadEntriesOnStart: false },
 };

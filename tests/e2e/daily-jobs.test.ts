@@ -342,3 +342,8 @@ test('search finds the threshold form, which disables a check for a group', asyn
     .waitFor();
   await page.getByText('Not applicable').first().waitFor();
 });
+
+test('the default icon path, which browsers request during navigation, serves the icon', async () => {
+  const response = await page.request.get(new URL('/favicon.ico', page.url()).href);
+  expect([response.status(), response.headers()['content-type']]).toEqual([200, 'image/svg+xml']);
+});
