@@ -40,6 +40,7 @@ const resultsReporter: Reporter = {
 /** The Vitest configuration of a suite, with the settings that all suites share. */
 export function suiteConfig(test: TestUserConfig) {
   return defineConfig({
+    root: ROOT,
     resolve: {
       alias: { '@': ROOT, 'opsbro/client': join(ROOT, 'server/api/client/create-client.ts') },
     },

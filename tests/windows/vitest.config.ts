@@ -1,4 +1,4 @@
-import { suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from '../support/suite-config.ts';
 
 /** The Windows agent under Wine, in a network namespace. See docs/operations/windows.md. */
 export default suiteConfig({

@@ -1,4 +1,4 @@
-import { suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from '../support/suite-config.ts';
 
 /** Hosts in containers and network namespaces, with real init systems. Needs root and Debian. */
 export default suiteConfig({

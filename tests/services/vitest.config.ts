@@ -1,4 +1,4 @@
-import { suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from '../support/suite-config.ts';
 
 /** Packs against the services that they monitor, from Debian's packages. */
 export default suiteConfig({

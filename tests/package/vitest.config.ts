@@ -1,4 +1,4 @@
-import { suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from '../support/suite-config.ts';
 
 /** Installs and runs the distributable packages outside the checkout. */
 export default suiteConfig({

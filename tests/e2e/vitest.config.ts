@@ -1,4 +1,4 @@
-import { suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from '../support/suite-config.ts';
 
 /** The dashboard in Chromium, against a real server and agent. */
 export default suiteConfig({

@@ -1,4 +1,4 @@
-import { suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from '../support/suite-config.ts';
 
 /** Compatibility of the current build in dist/ with release 1. See docs/operations/upgrade.md. */
 export default suiteConfig({

@@ -1,4 +1,4 @@
-import { suiteConfig } from './tests/support/suite-config.ts';
+import { suiteConfig } from '../support/suite-config.ts';
 
 /** A short run of each fault scenario. `npm run lab` runs them at full length. */
 export default suiteConfig({
