@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ModuleClient } from '@/agent/api/modules/module-client';
+import type { ModuleClient } from '@/agent/api/local/module-client';
 import type { LockRequest, LockResult } from '@/agent/cluster/raft/lock-table';
 import type { Cancel } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';

@@ -15,6 +15,7 @@ import { kvRouter } from '@/server/fleet/kv/kv-router';
 import { membershipRouter } from '@/server/fleet/membership/membership-router';
 import { nodeRouter } from '@/server/fleet/nodes/node-router';
 import { zoneRouter } from '@/server/fleet/zones/zone-router';
+import { historyRouter } from '@/server/history/history-router';
 import { enrolmentRouter } from '@/server/ingest/enrolment/enrolment-router';
 import { dashboardRouter } from '@/server/metrics/dashboards/dashboard-router';
 import { metricRouter } from '@/server/metrics/metric-router';
@@ -32,7 +33,6 @@ import { timelineRouter } from '@/server/platform/timeline/timeline-router';
 import { createCallerFactory, router } from '@/server/platform/trpc/init';
 import { demonstrationRouter } from './demonstration/demonstration-router';
 import { healthRouter } from './health/health-router';
-import { historyRouter } from './history/history-router';
 import { searchRouter } from './search/search-router';
 
 /** The API for users and scripts. */

@@ -7,6 +7,7 @@ import type { ExecService } from '@/server/fleet/exec/exec-service';
 import type { MembershipService } from '@/server/fleet/membership/membership-service';
 import type { NodeService } from '@/server/fleet/nodes/node-service';
 import type { ZoneService } from '@/server/fleet/zones/zone-service';
+import type { HistoryService } from '@/server/history/history-service';
 import type { EnrolmentModule } from '@/server/ingest/enrolment/enrolment-module';
 import type { ExploreService } from '@/server/metrics/explore/explore-service';
 import type { Forwarding } from '@/server/metrics/forwarding/forwarding';
@@ -27,7 +28,6 @@ import type { TimelineService } from '@/server/platform/timeline/timeline-servic
 import type { appRouter } from './app-router';
 import type { DemonstrationService } from './demonstration/demonstration-service';
 import type { HealthService } from './health/health-service';
-import type { HistoryService } from './history/history-service';
 import type { MonitoringServices } from './monitoring-services';
 
 /** Authentication and account services. */

@@ -8,7 +8,6 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CheckReporter } from '@/agent/api/reporting/check-reporter';
 import type { CollectorReport } from '@/agent/collectors/runner';
 import { CheckRunner } from '@/agent/monitoring/checks/check-runner';
 import { CheckStore } from '@/agent/monitoring/checks/check-store';
@@ -16,6 +15,7 @@ import { standaloneClusterFacts } from '@/agent/monitoring/expression/cluster-fa
 import { createEvaluator } from '@/agent/monitoring/expression/evaluator';
 import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
 import { runPlugin } from '@/agent/platform/plugin-process';
+import { CheckReporter } from '@/agent/reporting/check-reporter';
 import { seededRandom } from '@/common/base/random';
 import { systemClock } from '@/common/node/system-clock';
 import { checkPack } from '../agent/monitoring/checks/check-file';

@@ -4,13 +4,13 @@ import {
   type SnapshotEntries,
   type SnapshotPart,
 } from '@/common/fleet/node-snapshot';
+import type { Database } from '@/server/db/database';
 import {
   addSnapshots,
   type NewSnapshot,
   type Recorded,
   recordedAfter,
-} from '@/server/api/history/snapshot-store';
-import type { Database } from '@/server/db/database';
+} from '@/server/history/snapshot-store';
 
 const DAY_MS = 86_400_000;
 const ROWS_AT_ONCE = 2_000;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { expireProcesses, sampleProcesses } from '@/server/api/history/process-store';
+import { expireProcesses, sampleProcesses } from '@/server/history/process-store';
 import { admin, startTestServer, type TestServer, viewer } from '../support/test-server';
 import { SmallFleet } from './small-fleet';
 

@@ -1,9 +1,9 @@
 import { beforeAll, expect, test } from 'vitest';
-import { readRecording, recordingPaths } from '@/agent/api/replay/recording-file';
-import { testRecording } from '@/agent/api/replay/test-recording';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { loadCollectors } from '@/agent/packs/collector-loader';
 import { loadFunctions } from '@/agent/packs/function-loader';
+import { readRecording, recordingPaths } from '@/agent/replay/recording-file';
+import { testRecording } from '@/agent/replay/test-recording';
 import type { ExpressionFunction } from '@/common/expression/define-function';
 import { shippedPacks } from '../support/pack-parameters';
 

@@ -10,7 +10,7 @@ import { CALL_LIMITS, readCall, refuse, reply } from '../local/http-call';
 import type { LocalApi } from '../local/local-api';
 import { type Route, respondBy } from '../local/local-routes';
 import { READING_METRIC_ROUTES } from '../local/metric-routes';
-import { HTTP_SD_ROUTE } from '../modules/module-routes';
+import { HTTP_SD_ROUTE } from '../local/module-routes';
 import { type AccessControl, admit } from './access-control';
 import { pageRoute } from './agent-page';
 import { PAGE_STYLE } from './page-style';

@@ -13,7 +13,7 @@ import { GROUP_NAME_FORM, isGroupName } from '@/common/expression/group-set/grou
 import type { LogTap } from '@/common/node/log-tap';
 import type { NodeAlertRequest } from '@/common/protocol/node-alerts';
 import type { AgentInfo } from '../agent-info';
-import type { Modules } from '../modules/modules';
+import type { Modules } from '../modules';
 import type { Operations } from '../operations';
 import { createClusterApi } from './create-cluster-api';
 

@@ -3,7 +3,6 @@ import { AppError, type ErrorCode } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 import type { NodeAlertRequest } from '@/common/protocol/node-alerts';
 import type { AgentInfo } from '../agent-info';
-import { createModuleClient, type ModuleClient } from '../modules/module-client';
 import { type ClusterClient, createClusterClient } from './cluster-client';
 import { type ComplianceClient, createComplianceClient } from './compliance-client';
 import { createDiagnosticClient, type DiagnosticClient } from './diagnostic-client';
@@ -11,6 +10,7 @@ import type { LocalError } from './http-call';
 import { createKvClient, type KvClient } from './kv-client';
 import type { LocalApi } from './local-api';
 import { createMetricClient, type MetricClient } from './metric-client';
+import { createModuleClient, type ModuleClient } from './module-client';
 import { pipeEndpoint } from './windows-pipe';
 
 /** Operations of the local API as a client calls them. */

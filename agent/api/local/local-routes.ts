@@ -1,7 +1,6 @@
 import { AppError } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
 import { type NodeAlertRequest, nodeAlertRequest } from '@/common/protocol/node-alerts';
-import { MODULE_ROUTES } from '../modules/module-routes';
 import { CHECK_ROUTES } from './check-routes';
 import { CLUSTER_ROUTES } from './cluster-routes';
 import { COMPLIANCE_ROUTES } from './compliance-routes';
@@ -12,6 +11,7 @@ import { evaluateForm, evaluateRequest, originalList } from './evaluator-routes'
 import { KV_ROUTES } from './kv-routes';
 import type { LocalApi } from './local-api';
 import { METRIC_ROUTES } from './metric-routes';
+import { MODULE_ROUTES } from './module-routes';
 import { ORIGINAL_AGENT_ROUTES } from './original-agent-routes';
 import { ORIGINAL_CLUSTER_ROUTES } from './original-cluster-routes';
 import { ROLE_ROUTES } from './role-routes';

@@ -1,8 +1,8 @@
 import { originalNode } from '@/agent/cluster/original-node';
 import type { CollectorDetail } from '@/agent/collectors/collector-detail';
 import { threadUsage } from '@/agent/platform/threads';
+import { treeOfCollected } from '@/agent/replay/collected-tree-json';
 import { formatLogLine } from '@/common/node/log-line';
-import { treeOfCollected } from '../replay/collected-tree-json';
 import type { LocalApi } from './local-api';
 import type { Route } from './local-routes';
 

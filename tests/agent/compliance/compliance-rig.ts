@@ -12,8 +12,8 @@ import type { ComplianceReport } from '@/common/compliance/compliance';
 import type { MemberView } from '@/common/fleet/member';
 import { FakeClock } from '@/tests/support/fake-clock';
 import { QuietLog } from '@/tests/support/quiet-log';
-import { idOf, viewOf } from '../api/reporting/small-cluster';
 import { language, surroundings } from '../monitoring/checks/check-file';
+import { idOf, viewOf } from '../reporting/small-cluster';
 import { SmallMachine } from './small-machine';
 
 /** A file as returned by the pack loader. */

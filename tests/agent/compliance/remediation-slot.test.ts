@@ -4,7 +4,7 @@ import { WAITS_FOR_TURN } from '@/common/compliance/compliance';
 import { Missing } from '@/common/expression/values';
 import { FakeClock } from '../../support/fake-clock';
 import { upTo } from '../../support/up-to';
-import { idOf, viewOf } from '../api/reporting/small-cluster';
+import { idOf, viewOf } from '../reporting/small-cluster';
 import { ComplianceRig } from './compliance-rig';
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz';

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { rulesDescriptorOf, toReportedRuleEvent } from '@/agent/api/reporting/rules-descriptor';
 import { compileRules } from '@/agent/compliance/compiled-rules';
+import { rulesDescriptorOf, toReportedRuleEvent } from '@/agent/reporting/rules-descriptor';
 import { exportCompliance } from '@/common/compliance/export/export-compliance';
 import { reportedRuleEvent } from '@/common/compliance/reported-rules';
 import { documentForProtocol } from '@/common/protocol/node-document';

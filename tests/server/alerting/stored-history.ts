@@ -1,8 +1,8 @@
-import { checkDescriptorOf } from '@/agent/api/reporting/check-descriptor';
-import { packDescriptorOf } from '@/agent/api/reporting/pack-descriptor';
 import { compileCheck, validateCheck } from '@/agent/monitoring/checks/compiled-check';
 import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
+import { checkDescriptorOf } from '@/agent/reporting/check-descriptor';
+import { packDescriptorOf } from '@/agent/reporting/pack-descriptor';
 import type { Clock } from '@/common/base/clock';
 import type { Labels } from '@/common/base/metric';
 import { createLanguage } from '@/common/expression/function-table';

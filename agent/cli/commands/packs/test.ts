@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { acceptReplay, readRecording, recordingPaths } from '@/agent/api/replay/recording-file';
-import { type RecordingTools, testRecording } from '@/agent/api/replay/test-recording';
 import { loadCollectors } from '@/agent/packs/collector-loader';
 import { findPack } from '@/agent/packs/find-in-pack';
 import type { Pack } from '@/agent/packs/pack-tree';
+import { acceptReplay, readRecording, recordingPaths } from '@/agent/replay/recording-file';
+import { type RecordingTools, testRecording } from '@/agent/replay/test-recording';
 import { messageOf } from '@/common/base/errors';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
-import { type ModuleDeps, Modules } from '@/agent/api/modules/modules';
+import { type ModuleDeps, Modules } from '@/agent/api/modules';
 import type { RpcHandler } from '@/agent/cluster/peer-rpc';
 import { resolveModules } from '@/agent/config/module-settings';
 import { FakeClock } from '../../../support/fake-clock';

@@ -6,7 +6,7 @@ import { seededRandom } from '@/common/base/random';
 import { signerOfSeed } from '@/common/node/ed25519';
 import { signSwitch, switchKeyId } from '@/common/node/switch-signature';
 import type { NodeWaiver, SignedSwitch } from '@/common/protocol/enforcement-config';
-import { SmallCluster, viewOf } from '../../api/reporting/small-cluster';
+import { SmallCluster, viewOf } from '../../reporting/small-cluster';
 import { ComplianceRig, rulePack } from '../compliance-rig';
 
 const PAUSE = { by: 'Olga', reason: 'bad push', atMs: 1 };

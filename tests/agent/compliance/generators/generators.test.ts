@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { MemberState } from '@/common/fleet/member';
-import { viewOf } from '../../api/reporting/small-cluster';
 import { PackBench } from '../../packs/pack-bench';
+import { viewOf } from '../../reporting/small-cluster';
 import { ComplianceRig } from '../compliance-rig';
 
 let bench: PackBench;

@@ -62,7 +62,7 @@ const MODULES = {
   websocket: {
     setting: 'websocket.enabled',
     isEnabled: ({ websocket }) => websocket.enabled,
-    start: async (deps) => (await import('../websocket/event-stream')).startEventStream(deps),
+    start: async (deps) => (await import('./websocket/event-stream')).startEventStream(deps),
   },
   nagios: {
     setting: 'nagios.enabled',

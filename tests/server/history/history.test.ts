@@ -6,11 +6,8 @@ import {
   SNAPSHOT_RETENTION_MS,
   type SnapshotPart,
 } from '@/common/fleet/node-snapshot';
-import { createHistoryService, type HistoryService } from '@/server/api/history/history-service';
-import {
-  type SnapshotRecorder,
-  startSnapshotRecorder,
-} from '@/server/api/history/snapshot-recorder';
+import { createHistoryService, type HistoryService } from '@/server/history/history-service';
+import { type SnapshotRecorder, startSnapshotRecorder } from '@/server/history/snapshot-recorder';
 import {
   addSnapshots,
   expireSnapshots,
@@ -18,11 +15,11 @@ import {
   type NewSnapshot,
   type Recorded,
   recordedAfter,
-} from '@/server/api/history/snapshot-store';
+} from '@/server/history/snapshot-store';
 import { HELD } from '@/server/platform/jobs/claims';
-import { FakeClock } from '../../../support/fake-clock';
-import { QuietLog } from '../../../support/quiet-log';
-import { openTestDatabase, type TestDatabase } from '../../../support/test-database';
+import { FakeClock } from '../../support/fake-clock';
+import { QuietLog } from '../../support/quiet-log';
+import { openTestDatabase, type TestDatabase } from '../../support/test-database';
 
 const START_MS = Date.UTC(2026, 0, 1);
 const MINUTE_MS = 60_000;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { packDescriptorOf, packErrorsOf } from '@/agent/api/reporting/pack-descriptor';
+import { packDescriptorOf, packErrorsOf } from '@/agent/reporting/pack-descriptor';
 import { readDocument } from '@/common/protocol/node-document';
-import { PackBench } from '../../packs/pack-bench';
+import { PackBench } from '../packs/pack-bench';
 
 let bench: PackBench;
 beforeEach(() => {

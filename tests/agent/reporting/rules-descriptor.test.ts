@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
-import { rulesDescriptorOf } from '@/agent/api/reporting/rules-descriptor';
+import { rulesDescriptorOf } from '@/agent/reporting/rules-descriptor';
 import { DOCUMENT_LENGTH_MAX, readDocument } from '@/common/protocol/node-document';
-import { ComplianceRig } from '../../compliance/compliance-rig';
+import { ComplianceRig } from '../compliance/compliance-rig';
 
 let rig: ComplianceRig;
 afterEach(() => rig.stop());

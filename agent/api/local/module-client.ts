@@ -4,7 +4,7 @@ import type { LockRequest, LockResult } from '@/agent/cluster/raft/lock-table';
 import type { ExecCall } from '@/common/fleet/exec';
 import type { ModuleStatus } from '@/common/fleet/module-status';
 import type { RaftStatus } from '@/common/fleet/raft-status';
-import type { CallAgent } from '../local/local-client';
+import type { CallAgent } from './local-client';
 
 export type ModuleClient = ReturnType<typeof createModuleClient>;
 

@@ -1,12 +1,12 @@
 import { createElement } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, test } from 'vitest';
-import { checkDescriptorOf } from '@/agent/api/reporting/check-descriptor';
 import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
+import { checkDescriptorOf } from '@/agent/reporting/check-descriptor';
 import { CheckDefinitions } from '@/app/(dashboard)/checks/[check]/_components/check-definitions';
 import { checkDescriptor } from '@/common/monitoring/check-status';
 import type { CheckDetail } from '@/common/monitoring/check-view';
-import { checkFile, language } from '../../monitoring/checks/check-file';
+import { checkFile, language } from '../monitoring/checks/check-file';
 
 const file = checkFile('memory', 'summary: Memory\ncritical_if: "1 > 2"');
 const core = { level: 'core' as const, path: '/packs/linux/checks/memory.yaml' };

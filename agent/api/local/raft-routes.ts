@@ -3,8 +3,8 @@ import { originalNode } from '@/agent/cluster/original-node';
 import { AppError } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
 import { memberId } from '@/common/fleet/member';
-import type { LocalApi } from '../local/local-api';
-import type { Route } from '../local/local-routes';
+import type { LocalApi } from './local-api';
+import type { Route } from './local-routes';
 
 const bootstrap = z.object({ voters: z.array(z.string()) });
 

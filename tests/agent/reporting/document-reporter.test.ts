@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { DocumentReporter, type DocumentSources } from '@/agent/api/reporting/document-reporter';
+import { DocumentReporter, type DocumentSources } from '@/agent/reporting/document-reporter';
 import type { RulesDescriptor } from '@/common/compliance/reported-rules';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import type { GroupMembership } from '@/common/monitoring/detection';
 import { type NodeDocument, nodeDocument, readDocument } from '@/common/protocol/node-document';
 import { QuietLog } from '@/tests/support/quiet-log';
-import { cardOf } from '../../../server/monitoring/reported';
+import { cardOf } from '../../server/monitoring/reported';
 
 const log = new QuietLog();
 let checks: CheckDescriptor[];

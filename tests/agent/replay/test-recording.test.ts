@@ -2,14 +2,14 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { collectedOfTree, treeOfCollected } from '@/agent/api/replay/collected-tree-json';
-import { acceptReplay, readRecording } from '@/agent/api/replay/recording-file';
-import { testRecording } from '@/agent/api/replay/test-recording';
 import { defineOpenCollector, notEligible } from '@/agent/collectors/define-collector';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { each, gauge, group } from '@/agent/collectors/shape';
-import { parametersOf } from '../../../support/collector-parameters';
-import { PackBench } from '../../packs/pack-bench';
+import { collectedOfTree, treeOfCollected } from '@/agent/replay/collected-tree-json';
+import { acceptReplay, readRecording } from '@/agent/replay/recording-file';
+import { testRecording } from '@/agent/replay/test-recording';
+import { parametersOf } from '../../support/collector-parameters';
+import { PackBench } from '../packs/pack-bench';
 
 let bench: PackBench;
 let folder: string;

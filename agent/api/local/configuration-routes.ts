@@ -2,7 +2,7 @@ import { ConfigError } from '@/agent/config/config-error';
 import { RENAMED_SETTINGS } from '@/agent/config/original-settings';
 import { AppError } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
-import type { Route } from '../local/local-routes';
+import type { Route } from './local-routes';
 
 /** Settings that run programs, grant access or hold secrets are changed only in the file. */
 const UPDATABLE = ['name', 'groups', 'zone', 'logLevel', 'gossip', 'collectors', 'outbox', 'store'];

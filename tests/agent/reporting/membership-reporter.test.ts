@@ -3,8 +3,8 @@ import {
   membershipDocument,
   membersSeenBy,
   roundTripsDocument,
-} from '@/agent/api/reporting/membership-documents';
-import { MembershipReporter } from '@/agent/api/reporting/membership-reporter';
+} from '@/agent/reporting/membership-documents';
+import { MembershipReporter } from '@/agent/reporting/membership-reporter';
 import { seededRandom } from '@/common/base/random';
 import type { MemberChange, MemberState } from '@/common/fleet/member';
 import {
@@ -15,7 +15,7 @@ import {
 } from '@/common/fleet/reported-membership';
 import { RESPONSE_LENGTH_MAX } from '@/common/protocol/agent-request';
 import { DOCUMENT_LENGTH_MAX } from '@/common/protocol/node-document';
-import { FakeClock } from '../../../support/fake-clock';
+import { FakeClock } from '../../support/fake-clock';
 import { idOf, SmallCluster, viewOf } from './small-cluster';
 
 let cluster: SmallCluster;

@@ -1,6 +1,6 @@
 import { parseJson } from '@/common/base/json';
-import type { Route } from '../local/local-routes';
 import { CONFIGURATION_ROUTES } from './configuration-routes';
+import type { Route } from './local-routes';
 import { RAFT_ROUTES } from './raft-routes';
 
 /** Also served on the HTTP port, where Prometheus reads it. */

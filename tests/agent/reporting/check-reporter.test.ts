@@ -2,16 +2,16 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { CheckReporter } from '@/agent/api/reporting/check-reporter';
 import { CheckRunner } from '@/agent/monitoring/checks/check-runner';
 import { CheckStore } from '@/agent/monitoring/checks/check-store';
+import { CheckReporter } from '@/agent/reporting/check-reporter';
 import type { Json } from '@/common/base/json';
 import { seededRandom } from '@/common/base/random';
 import type { CheckExplanationPart, CheckHistoryEntry } from '@/common/monitoring/check-report';
 import { type ReportedCheckStatus, reportedCheckStatus } from '@/common/monitoring/check-status';
 import { FakeClock } from '@/tests/support/fake-clock';
 import { QuietLog } from '@/tests/support/quiet-log';
-import { checkPack, language, surroundings } from '../../monitoring/checks/check-file';
+import { checkPack, language, surroundings } from '../monitoring/checks/check-file';
 
 const FILES = {
   value: [

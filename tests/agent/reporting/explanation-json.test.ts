@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { explanationJson } from '@/agent/api/reporting/explanation-json';
+import { explanationJson } from '@/agent/reporting/explanation-json';
 import type { ExplainedNode } from '@/common/expression/explain';
 import type { CheckExplanationPart } from '@/common/monitoring/check-report';
 
