@@ -20,6 +20,7 @@ import { createAgentFiles } from './api/install/agent-files';
 import { createInstallHandler } from './api/install/install-handler';
 import { provideRuntime, type Services } from './api/services';
 import type { Database } from './db/database';
+import { recordLastDatabase } from './db/last-database';
 import { openDatabase } from './db/open-database';
 import type { AgentSessions } from './ingest/agent-sessions';
 import type { LauncherRequests } from './launcher-link';
@@ -103,6 +104,7 @@ export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
       pages: listeners?.userApi.sockets.clients.size ?? 0,
     }),
   });
+  recordLastDatabase(directory, deps.databaseUrl);
   const opened = openListeners(deps, { services, sessions, database, pages });
   listeners = opened;
   const { userApi, agents, stopWatching } = opened;

@@ -16,14 +16,14 @@ export function systemdService(machine: Machine, name: string) {
     async isRunning() {
       return (await machine.run('systemctl', ['is-active', '--quiet', unit])).code === 0;
     },
-    async install(unitText: string) {
+    async install(unitText: string, { start = true } = {}) {
       refuseMasked(path, unit);
       mkdirSync(dirname(path), { recursive: true });
       placeFile(path, unitText, 0o644);
       // Also reloads systemd's units.
       await systemctl('enable', '--quiet', unit);
-      // Always restart, because the program may have been replaced.
-      await systemctl('restart', unit);
+      // Restart even if it is running, because the program may have been replaced.
+      if (start) await systemctl('restart', unit);
     },
     async remove() {
       if (!existsSync(path)) return [];

@@ -1,18 +1,35 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { AppError } from '@/common/base/errors';
 import { isSourceCheckout } from '@/common/node/install-layout.mjs';
 import { consolePath } from '@/server/api/console/console-path';
 import { readUserDataDirectory } from './env';
+import type { InstalledService } from './installed-service';
 import { SERVICE_DATA_DIRECTORY } from './service-unit';
 
 /**
- * `./var` in a checkout. An installed package uses the data of `opsbro start` or of the system
- * service, and prefers the one whose server is running.
+ * The data of `opsbro start` (`./var` in a checkout) or of the system service, preferring the one
+ * whose server is running.
+ * @throws {AppError} CONFLICT if both are stopped and this user could mean either
  */
-export function defaultServerData(projectDirectory: string): string {
-  if (isSourceCheckout(projectDirectory)) return join(projectDirectory, 'var');
-  const user = readUserDataDirectory();
-  const existing = [user, SERVICE_DATA_DIRECTORY].filter((data) => existsSync(data));
+export function defaultServerData(projectDirectory: string, service?: InstalledService): string {
+  const isCheckout = isSourceCheckout(projectDirectory);
+  const own = isCheckout ? join(projectDirectory, 'var') : readUserDataDirectory();
+  if (isCheckout && !service?.commandLine.includes(join(projectDirectory, 'dist'))) return own;
+  const candidates = new Set([own, service?.data ?? SERVICE_DATA_DIRECTORY]);
+  const existing = [...candidates].filter((data) => existsSync(data));
   const running = existing.find((data) => existsSync(consolePath(join(data, 'server'))));
-  return running ?? existing[0] ?? user;
+  if (running !== undefined) return running;
+  if (service !== undefined && existing.length > 1 && mayManage(service.data)) {
+    throw new AppError(
+      'CONFLICT',
+      `No server is running, and there are two data directories: ${own} and ${service.data} (the service). Select one with --data.`,
+    );
+  }
+  return existing[0] ?? service?.data ?? own;
+}
+
+function mayManage(data: string): boolean {
+  const uid = process.getuid?.();
+  return uid === 0 || uid === statSync(data).uid;
 }

@@ -1,11 +1,14 @@
 import { userInfo } from 'node:os';
 import { env } from 'node:process';
 import { userDataDirectory } from '@/common/node/install-layout.mjs';
+import { type InstalledService, readInstalledService } from './installed-service';
 
 export interface CliEnvironment {
   /** The default data directory. */
   readonly data: string | undefined;
   readonly databaseUrl: string | undefined;
+  readonly backupDirectory?: string | undefined;
+  readonly service?: InstalledService | undefined;
   /** The invoking user, even under sudo, for the audit log. */
   readonly user: string;
 }
@@ -14,6 +17,8 @@ export function readCliEnvironment(): CliEnvironment {
   return {
     data: env.OPSBRO_DATA || undefined,
     databaseUrl: env.DATABASE_URL || undefined,
+    backupDirectory: env.OPSBRO_BACKUP_DIRECTORY || undefined,
+    service: readInstalledService(),
     user: env.SUDO_USER || userInfo().username,
   };
 }

@@ -10,6 +10,6 @@ export function assertOwner(directory: string): void {
   if (uid === -1 || owner === uid) return;
   throw new AppError(
     'FORBIDDEN',
-    `${directory} is owned by UID ${owner}; run this as that user: sudo -u '#${owner}' opsbro server …`,
+    `${directory} is owned by UID ${owner}; run this as root or as that user: sudo -u '#${owner}' opsbro server …`,
   );
 }

@@ -1,10 +1,12 @@
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { AppError } from '@/common/base/errors';
 import { formatBytes } from '@/common/base/format';
 import { VERSION } from '@/common/base/version';
 import { isNotListening } from '@/server/api/console/console-request';
+import { recordLastDatabase } from '@/server/db/last-database';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
+import { postgresAddress } from '@/server/db/postgres-address';
 import { madeAtText } from '@/server/db/transfer/backup-format';
 import { checkBackup } from '@/server/db/transfer/check-backup';
 import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
@@ -18,6 +20,7 @@ import {
   restoreDirectory,
   restorePostgres,
 } from '@/server/platform/backups/restore';
+import { asOwnerWithFile, otherOwnerOf } from '../as-owner';
 import { closing, type LocationOptions } from '../cli-locations';
 import { type CliTools, commandOf, DATABASE_URL_FILE, type JsonOption } from '../cli-tools';
 
@@ -34,12 +37,15 @@ export function addBackupCommands(program: Command, tools: CliTools): void {
     .option('--to <file>', 'Output file. Default: the backup directory.')
     .option('--no-keys', 'Omit the server keys. Agents will not trust a server restored from it.')
     .option(...DATABASE_URL_FILE)
+    .option('--embedded', 'Use the embedded database even if PostgreSQL is configured.')
     .action((options: BackupOptions) => backup(tools, options));
-  commandOf(program, 'restore <file>', 'Restore a backup, keeping the previous database.')
+  commandOf(program, 'restore <file>', 'Restore the database, keys and dashboards from a backup.')
     .option(...DATABASE_URL_FILE)
+    .option('--embedded', 'Use the embedded database even if PostgreSQL is configured.')
     .action((file: string, options: Options) => restore(tools, file, options));
   commandOf(program, 'check [file]', 'Verify a backup or the database.')
     .option(...DATABASE_URL_FILE)
+    .option('--embedded', 'Use the embedded database even if PostgreSQL is configured.')
     .action((file: string | undefined, options: Options) => check(tools, file, options));
 }
 
@@ -62,16 +68,20 @@ async function backup(tools: CliTools, options: BackupOptions): Promise<void> {
   }
 }
 
-/** Requests the backup from the running server; `undefined` if none is running. */
-async function byServer(tools: CliTools, options: BackupOptions): Promise<Written | undefined> {
-  const { out } = tools;
-  const client = tools.client(options);
+async function runningPid(tools: CliTools, options: Options): Promise<number | undefined> {
   try {
-    await client.pid();
+    return await tools.client(options).pid();
   } catch (error) {
     if (isNotListening(error)) return undefined;
     throw error;
   }
+}
+
+/** Requests the backup from the running server; `undefined` if none is running. */
+async function byServer(tools: CliTools, options: BackupOptions): Promise<Written | undefined> {
+  const { out } = tools;
+  const client = tools.client(options);
+  if ((await runningPid(tools, options)) === undefined) return undefined;
   out.step('the server is writing the backup');
   const { name, sizeBytes } = await client.api.backups.create.mutate({ withKeys: options.keys });
   const { directory } = await client.api.backups.state.query();
@@ -99,41 +109,55 @@ async function backUpDirectly(
   options: BackupOptions,
 ): Promise<Written> {
   const directory = places.serverDirectory(options);
-  const files = createBackupFiles(join(directory, 'backups'));
+  const files = createBackupFiles(places.backupDirectory(options));
   const madeAtMs = clock.wallMs();
-  return await places.withDatabase(options, async (session) => {
-    if (options.to === undefined) files.open();
-    const file = resolve(options.to ?? files.pathOf(files.newName('manual', madeAtMs)));
+  const name = files.newName('manual', madeAtMs);
+  const file = resolve(options.to ?? files.pathOf(name));
+  // The owner of the data may be unable to write to the destination that root selected.
+  const isStaged = options.to !== undefined && otherOwnerOf(directory) !== undefined;
+  const sizeBytes = await places.withDatabase(options, (session) => {
+    if (options.to === undefined || isStaged) files.open();
     out.step(`writing ${file}`);
     const pieces = readDatabase(session, { program: VERSION, madeAtMs });
     const stream = withFiles(pieces, filePieces(directory, options.keys));
-    return { file, sizeBytes: await writeBackup(file, stream.pieces) };
+    return writeBackup(isStaged ? files.pathOf(name) : file, stream.pieces);
   });
+  if (isStaged) {
+    await copyFileAtomically(files.pathOf(name), file);
+    files.remove(name);
+  }
+  return { file, sizeBytes };
 }
 
-async function restore(tools: CliTools, file: string, options: Options): Promise<void> {
+async function restore(tools: CliTools, source: string, options: Options): Promise<void> {
   const { out, places, clock, actor } = tools;
-  const common = {
-    by: actor,
-    file: resolve(file),
-    migrationsDirectory: MIGRATIONS_DIRECTORY,
-    onStep: out.step,
-    clock,
-  };
-  const url = options.data === undefined ? places.databaseUrl(options) : undefined;
-  const restored =
-    url === undefined
-      ? await places.withDirectory(options, (directory) =>
-          restoreDirectory({ ...common, directory }),
-        )
-      : await closing(await openPostgresTransfer(url), (session) =>
-          restorePostgres(session, places.serverDirectory(options), common),
-        );
+  const folder = places.serverDirectory(options);
+  const pid = await runningPid(tools, options);
+  if (pid !== undefined) {
+    throw new AppError('CONFLICT', `${folder} is in use by process ${pid}; stop the server first.`);
+  }
+  const url = places.databaseUrl(options);
+  const database = url === undefined ? join(folder, 'pg') : postgresAddress(url).name;
+  const common = { by: actor, migrationsDirectory: MIGRATIONS_DIRECTORY, onStep: out.step, clock };
+  const restored = await asOwnerWithFile(folder, resolve(source), (file) =>
+    places.withDirectory({ data: dirname(folder) }, async (directory) => {
+      const result =
+        url === undefined
+          ? await restoreDirectory({ ...common, file, directory })
+          : await closing(await openPostgresTransfer(url), (session) =>
+              restorePostgres(session, folder, { ...common, file }),
+            );
+      recordLastDatabase(folder, url);
+      return result;
+    }),
+  );
   out.done();
-  printRestored(tools, restored, { ...options, isShared: url !== undefined });
+  printRestored(tools, restored, { ...options, database, isShared: url !== undefined });
 }
 
 interface RestoreSummary extends JsonOption {
+  /** A directory or a PostgreSQL address. */
+  readonly database: string;
   /** Other servers may work on the same database. */
   readonly isShared: boolean;
 }
@@ -141,18 +165,23 @@ interface RestoreSummary extends JsonOption {
 function printRestored(
   { out }: CliTools,
   restored: Restored,
-  { json, isShared }: RestoreSummary,
+  { json, database, isShared }: RestoreSummary,
 ): void {
   const { header, rows, kept, keys, dashboards } = restored;
   if (json) {
     const tables = Object.fromEntries(restored.tables);
-    out.json({ madeAtMs: header.madeAtMs, rows, tables, kept, keys, dashboards });
+    out.json({ madeAtMs: header.madeAtMs, rows, tables, kept, keys, dashboards, database });
     return;
   }
   out.line(`Restored ${rows} rows from ${madeAtText(header)}; all tables verified.`);
+  out.line(`Database: ${isShared ? 'PostgreSQL at' : 'embedded, in'} ${database}`);
+  if (keys.length > 0) out.line(`Restored keys: ${keys.join(', ')}.`);
   if (dashboards.length > 0) out.line(`Restored dashboards: ${dashboards.join(', ')}.`);
   for (const name of kept) out.line(`The previous data is kept as ${name}.`);
-  if (keys.length === 0) out.line('No keys were restored. The existing keys are unchanged.');
+  if (keys.length === 0) {
+    out.line('No keys were restored, because the backup has none. The server starts only with');
+    out.line('the original "server/keys" folder in its data directory.');
+  }
   out.line('All users must sign in again. Join tokens and API tokens are revoked. Review users');
   out.line('and nodes: any that were disabled, removed or revoked after the backup');
   out.line('are active again.');

@@ -17,7 +17,8 @@ import {
   serverUnit,
 } from '../service-unit';
 
-type InstallOptions = JsonOption & Pick<ServerService, 'data' | 'user' | 'host' | 'port'>;
+type InstallOptions = JsonOption &
+  Pick<ServerService, 'data' | 'user' | 'host' | 'port'> & { readonly start: boolean };
 
 const START_TIMEOUT_MS = 180_000;
 const POLL_INTERVAL_MS = 250;
@@ -35,6 +36,7 @@ export function addServiceCommands(
     .option('--user <name>', 'Account that runs the server.', SERVICE_USER)
     .option('--host <address>', 'Address to listen on.', '127.0.0.1')
     .option('--port <port>', 'Port to listen on.', integerUpTo(65_535), 7788)
+    .option('--no-start', 'Install without starting, for example to restore a backup first.')
     .option('--json', 'Print JSON.')
     .action((options: InstallOptions) => install(tools, options, projectDirectory));
   program
@@ -67,11 +69,11 @@ async function install(
   }
   const definition = { ...options, data, projectDirectory, nodePath: process.execPath };
   await prepareServiceAccount(machine, definition);
-  await service.install(serverUnit(definition));
+  await service.install(serverUnit(definition), options);
 
   // systemd reports success as soon as the process exists. Wait until the server responds.
   const deadlineMs = tools.clock.nowMs() + START_TIMEOUT_MS;
-  while ((await serverPid()) === undefined) {
+  while (options.start && (await serverPid()) === undefined) {
     if (!(await service.isRunning()) || tools.clock.nowMs() > deadlineMs) {
       throw new AppError(
         'UNREACHABLE',
@@ -83,10 +85,14 @@ async function install(
 
   const { out } = tools;
   if (options.json) return out.json({ unit: service.file, data, user: options.user });
-  out.line(`The server is running as user ${options.user} (${service.file}).`);
+  out.line(
+    options.start
+      ? `The server is running as user ${options.user} (${service.file}).`
+      : `Installed ${service.file}. Start it with "systemctl start ${SERVER_SERVICE}".`,
+  );
   out.line(`Data: ${data}`);
   out.line(`Optional settings: ${SERVICE_ENVIRONMENT_FILE}`);
-  if ((await client.api.auth.setUpState.query()).needed) {
+  if (options.start && (await client.api.auth.setUpState.query()).needed) {
     out.line(`To create the first admin, run "opsbro server setup-link --data ${data}".`);
   }
 }

@@ -2,7 +2,7 @@ import { AppError } from '@/common/base/errors';
 import { migrate, readMigrations } from '../migrate';
 import type { BackupHeader, Piece, TableDigest } from './backup-format';
 import { levelOf } from './backup-schema-version';
-import { loadDatabase } from './load-database';
+import { assertEmpty, loadDatabase } from './load-database';
 import { digestDatabase } from './read-database';
 import type { TransferSession } from './transfer-session';
 
@@ -30,6 +30,7 @@ export async function fillDatabase(
   { migrationsDirectory, onStep }: FillOptions,
 ): Promise<TransferResult> {
   const level = levelOf(header, readMigrations(migrationsDirectory));
+  await assertEmpty(session);
   const onMigration = (name: string) => onStep(`applying migration ${name}`);
   await migrate(session, migrationsDirectory, onMigration, level);
   const loaded = await loadDatabase(session, pieces, {

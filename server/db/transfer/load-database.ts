@@ -17,7 +17,7 @@ const CHECKPOINT_BYTES = 64 * 1024 * 1024;
  * and rebuilt, which is faster and validates them. PostgreSQL loads in one transaction; the
  * embedded database loads into an unused directory.
  * @returns the table digests declared by the stream
- * @throws {AppError} CONFLICT if rows exist; INVALID if the stream does not match the schema
+ * @throws {AppError} INVALID if the stream does not match the schema
  */
 export async function loadDatabase(
   session: TransferSession,
@@ -25,7 +25,6 @@ export async function loadDatabase(
   options: LoadOptions = {},
 ): Promise<Map<string, TableDigest>> {
   const shapes = await readTableShapes(session);
-  await assertEmpty(session, shapes);
   if (session.kind === 'pglite') return await load(session, shapes, pieces, options);
   await session.script('BEGIN');
   try {
@@ -39,13 +38,13 @@ export async function loadDatabase(
 }
 
 /** @throws {AppError} CONFLICT naming a table that has rows. */
-async function assertEmpty(session: TransferSession, shapes: readonly TableShape[]): Promise<void> {
-  for (const { name } of shapes) {
+export async function assertEmpty(session: TransferSession): Promise<void> {
+  for (const { name } of await readTableShapes(session)) {
     const rows = await rowsOf(session, `SELECT 1 FROM ${quoteName(name)} LIMIT 1`);
     if (rows.length === 0) continue;
     throw new AppError(
       'CONFLICT',
-      `The database at ${session.name} is not empty: its table ${name} has rows. Specify an empty database.`,
+      `The database at ${session.name} is not empty: its table ${name} has rows. Nothing was changed. Create an empty database with createdb, and use that.`,
     );
   }
 }

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Clock } from '@/common/base/clock';
 import { assertOwner } from '@/server/db/assert-owner';
@@ -15,11 +15,11 @@ import {
 } from '@/server/db/transfer/fill-database';
 import { openFreshDatabase } from '@/server/db/transfer/fresh-database';
 import { readBackup } from '@/server/db/transfer/read-backup';
-import { stageFolder } from '@/server/db/transfer/server-files';
+import { type StageOptions, stageFolder } from '@/server/db/transfer/server-files';
 import type { TransferSession } from '@/server/db/transfer/transfer-session';
 import type { AuditLink } from '../audit/audit-chain';
 import type { AuditAuthor } from '../audit/audit-change';
-import { recordTransfer, replaceHead, swapOfHead } from './transfer-record';
+import { recordTransfer, swapOfHead } from './transfer-record';
 
 export interface RestoreOptions extends FillOptions {
   readonly file: string;
@@ -64,23 +64,12 @@ export async function restoreDirectory(options: RestoreDirectoryOptions): Promis
   const wallMs = clock.wallMs();
   const folder = dirname(directory);
   const staging = { file, content, directory: folder, wallMs };
-  const swaps = [
-    { fresh: basename(draft), place, kept: archiveName(directory, 'before-restore', wallMs) },
-    ...(await stageFolder('keys', staging)),
-    ...(await stageFolder('dashboards', staging)),
-  ];
-  swapFolders(directory, [...swaps, swapOfHead(folder, filled.log, wallMs)]);
-  return {
-    ...filled,
-    header: content.header,
-    keys: content.files,
-    dashboards: content.dashboards,
-    kept: keptNames(folder, swaps),
-  };
+  const kept = archiveName(directory, 'before-restore', wallMs);
+  return await activate(directory, [{ fresh: basename(draft), place, kept }], filled, staging);
 }
 
 /**
- * Restores a backup to an empty PostgreSQL database, without extracting its keys.
+ * Restores a backup to an empty PostgreSQL database, and its files to the data directory.
  * @param folder the server's data directory
  */
 export async function restorePostgres(
@@ -89,15 +78,30 @@ export async function restorePostgres(
   options: RestoreOptions,
 ): Promise<Restored> {
   const content = await check(options);
-  if (content.dashboards.length > 0) assertOwner(folder);
+  assertOwner(folder);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
   const filled = await fill(session, content, options);
   const wallMs = options.clock.wallMs();
   const staging = { file: options.file, content, directory: folder, wallMs };
-  const swaps = await stageFolder('dashboards', staging);
-  if (swaps.length > 0) swapFolders(join(folder, 'dashboards'), swaps);
-  replaceHead(folder, filled.log, wallMs);
-  const { header, dashboards } = content;
-  return { ...filled, header, keys: [], dashboards, kept: keptNames(folder, swaps) };
+  return await activate(join(folder, 'pg'), [], filled, staging);
+}
+
+/** Swaps the backup's files into place, together with a new embedded database if there is one. */
+async function activate(
+  databaseDirectory: string,
+  databaseSwaps: readonly Swap[],
+  filled: AuditedTransfer,
+  staging: StageOptions,
+): Promise<Restored> {
+  const { content, directory, wallMs } = staging;
+  const swaps = [
+    ...databaseSwaps,
+    ...(await stageFolder('keys', staging)),
+    ...(await stageFolder('dashboards', staging)),
+  ];
+  swapFolders(databaseDirectory, [...swaps, swapOfHead(directory, filled.log, wallMs)]);
+  const { header, files: keys, dashboards } = content;
+  return { ...filled, header, keys, dashboards, kept: keptNames(directory, swaps) };
 }
 
 /** A swap keeps nothing if its destination did not exist. */
