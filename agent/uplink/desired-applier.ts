@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import { type DesiredState, desiredState } from '@/common/fleet/desired-state';
+import { type DesiredState, desiredState, NO_DESIRED_STATE } from '@/common/fleet/desired-state';
 import type { DesiredStore } from './desired-store';
 
 export type ApplyDesired = (state: DesiredState) => void;
@@ -32,12 +33,12 @@ export class DesiredApplier {
   /** Calls the listener immediately with the stored state, then on each update. */
   onDesired(apply: ApplyDesired): void {
     this.#appliers.push(apply);
-    if (this.current.revision > 0) apply(this.current);
+    if (!isDeepStrictEqual(this.current, NO_DESIRED_STATE)) apply(this.current);
   }
 
   /**
-   * Accepts even a lower revision: updates arrive in order, and a reinstalled server restarts its
-   * count.
+   * Compares the content, not just the revision: updates arrive in order, and a reinstalled or
+   * restored server reuses numbers.
    * @param payload the unvalidated state
    */
   take(payload: unknown): void {
@@ -47,7 +48,7 @@ export class DesiredApplier {
       return;
     }
     const state = parsed.data;
-    if (state.revision === this.current.revision) return;
+    if (isDeepStrictEqual(state, this.current)) return;
     this.#store.replace(state);
     try {
       for (const apply of this.#appliers) apply(state);

@@ -33,8 +33,8 @@ export async function addEnrolledNode(
   await sql.query(
     `INSERT INTO "Node" (id, "publicKey", hostname, name, groups, "memberOf", zone, "agentVersion", admission,
        "admissionAt", "enrolledAt", "machineId", "bootId", "lastAddress", "enrolmentTokenId",
-       "enrolmentFacts", addresses, os)
-     VALUES ($1, $2, $3, $3, $4, $4, $5, $6, $7, $8, $8, $9, $10, $11, $12, $13::jsonb, $14, $15)`,
+       "enrolmentFacts", addresses, os, "desiredRevision")
+     VALUES ($1, $2, $3, $3, $4, $4, $5, $6, $7, $8, $8, $9, $10, $11, $12, $13::jsonb, $14, $15, $16)`,
     [
       given.nodeId,
       given.publicKey,
@@ -51,6 +51,8 @@ export async function addEnrolledNode(
       given.factsJson,
       given.addresses,
       given.os,
+      // Agents before 0.2.0 ignore revision 0.
+      given.groups.length > 0 ? 1 : 0,
     ],
   );
 }

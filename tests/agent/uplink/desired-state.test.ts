@@ -66,6 +66,25 @@ describe('the desired state', () => {
     await rig.stop(uplink);
   });
 
+  test.each([0, 3])(
+    'applies new groups under the same revision %i, also after a restart',
+    async (revision) => {
+      const first = rig.run();
+      await rig.connected(first);
+      for (const group of ['web', 'shop']) {
+        rig.server.setDesired({ ...wanted, revision, groups: [group] });
+        await rig.until('the group arrives', () => first.desired.groups.includes(group));
+      }
+      await rig.stop(first);
+
+      const second = rig.run();
+      const applied: DesiredState[] = [];
+      second.onDesired((state) => applied.push(state));
+      expect(applied).toMatchObject([{ groups: ['shop'] }]);
+      await rig.stop(second);
+    },
+  );
+
   test('is not confirmed if a component cannot apply it', async () => {
     const uplink = rig.run();
     uplink.onDesired(() => {

@@ -48,6 +48,7 @@ test('a join string enrols one host with its groups and zone, and is then used u
   expect(await server.as(viewer).nodes.find({ nodeId })).toMatchObject({
     hostname: 'one',
     groups: ['prod', 'web'],
+    desiredRevision: 1,
     zone: 'lab',
     enrolledBy: 'shelf 3',
     lastAddress: '127.0.0.1',
