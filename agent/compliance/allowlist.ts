@@ -1,4 +1,6 @@
-import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, constants, fstatSync, lstatSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { schemaError } from '@/agent/packs/schema-error';
 import { readYaml } from '@/agent/packs/yaml-text';
@@ -11,7 +13,8 @@ import type { Change, CommandChange } from './change';
 
 /** Holds the host owner's settings, which override all others. */
 export const OWNER_DIRECTORY: string = SYSTEM_CONFIG_DIRECTORY;
-export const ALLOWLIST_FILE = 'ceiling.yaml';
+const ALLOWLIST_FILE = 'allowlist.yaml';
+const LEGACY_FILE = 'ceiling.yaml';
 
 const words = z.array(z.string().min(1).max(4_096)).max(1_000).default([]);
 
@@ -32,11 +35,38 @@ export const AUDIT_ONLY: Allowlist = { enforce: [], files: [], exec: [] };
 
 const OTHERS_MAY_WRITE = 0o022;
 
+/** The allowlist files that exist, or the standard path if there is none. */
+export function allowlistPaths(directory: string): readonly [string, ...string[]] {
+  const standard = join(directory, ALLOWLIST_FILE);
+  const [first = standard, ...rest] = [standard, join(directory, LEGACY_FILE)].filter(mayExist);
+  return [first, ...rest];
+}
+
+/** An inaccessible file or a broken link counts, so that reading it reports the error. */
+function mayExist(path: string): boolean {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+  } catch {
+    return true;
+  }
+}
+
 /**
  * Reads the enforcement allowlist. It is valid only if no other user could have written it.
  * @throws {AppError} FORBIDDEN or INVALID with the reason; nothing is allowed then
  */
-export function readAllowlist(path: string): Allowlist {
+export function readAllowlist(directory: string): Allowlist {
+  const [path, legacy] = allowlistPaths(directory);
+  const allowlist = readAllowlistFile(path);
+  if (legacy === undefined || isDeepStrictEqual(allowlist, readAllowlistFile(legacy)))
+    return allowlist;
+  throw new AppError(
+    'INVALID',
+    `${path} and ${legacy} differ, so no changes are allowed. Merge them into ${ALLOWLIST_FILE} and delete ${LEGACY_FILE}.`,
+  );
+}
+
+function readAllowlistFile(path: string): Allowlist {
   const text = ownText(path);
   if (text === undefined) return AUDIT_ONLY;
   let read: ReturnType<typeof readYaml>;

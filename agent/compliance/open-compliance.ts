@@ -6,7 +6,7 @@ import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { AppliedChange } from '@/common/compliance/compliance';
 import { confinementRefusal, findAgentService } from './agent-service';
-import { ALLOWLIST_FILE, OWNER_DIRECTORY, readAllowlist } from './allowlist';
+import { OWNER_DIRECTORY, readAllowlist } from './allowlist';
 import { appliedChange } from './applied-change';
 import { type BudgetLimits, ChangeBudget } from './change-budget';
 import { ChangeJournal } from './change-journal';
@@ -148,7 +148,7 @@ function createEnforcer(
     }),
     run: detachedPrograms({ run, directory, isService: service === 'free' }),
     pause,
-    readAllowlist: () => readAllowlist(join(ownerDirectory, ALLOWLIST_FILE)),
+    readAllowlist: () => readAllowlist(ownerDirectory),
     confinement: (change) =>
       service === 'confined' ? confinementRefusal(change, root) : undefined,
     budget: new ChangeBudget({ log, directory, limits: options.limits }),

@@ -87,7 +87,7 @@ async function prepare(): Promise<void> {
   mkdirSync(join(place, 'files'), { recursive: true });
   mkdirSync(join(place, 'owner'));
   await buildRuleKeeper(place, new URL('./compliance/rule-keeper.ts', import.meta.url));
-  put('owner/ceiling.yaml', 'enforce: ["*"]\nfiles: [/]\n');
+  put('owner/allowlist.yaml', 'enforce: ["*"]\nfiles: [/]\n');
   put('audit.yaml', ownRules('audit'));
   put('enforce.yaml', ownRules('enforce'));
   put('bare.mjs', bareScript());

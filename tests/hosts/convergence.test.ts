@@ -29,7 +29,7 @@ const PREPARE = `: >/etc/apt/sources.list
 systemctl daemon-reload
 mount --bind /proc/sys/net /proc/sys/net; mount -o remount,bind,rw /proc/sys/net
 mkdir -p /var/lib/keeper/owner /var/lib/nfs; touch /var/lib/nfs/etab
-echo '{enforce: ["*"], files: [/], exec: [touch, rm]}' >/var/lib/keeper/owner/ceiling.yaml
+echo '{enforce: ["*"], files: [/], exec: [touch, rm]}' >/var/lib/keeper/owner/allowlist.yaml
 echo 'nas:/srv /media nfs noauto 0 0' >>/etc/fstab
 nft 'add table inet filter; add chain inet filter input'
 tar -cf /srv/site.tar -C /etc skel

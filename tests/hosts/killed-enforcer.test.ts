@@ -30,7 +30,7 @@ let machine: SmallMachine;
 let program: string;
 beforeAll(async () => {
   machine = new SmallMachine();
-  machine.put('/data/owner/ceiling.yaml', 'enforce: ["*"]\nfiles: [/]\nexec: [cp]\n');
+  machine.put('/data/owner/allowlist.yaml', 'enforce: ["*"]\nfiles: [/]\nexec: [cp]\n');
   program = await buildRuleKeeper(machine.root);
 });
 afterAll(() => machine?.remove());

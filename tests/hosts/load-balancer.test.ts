@@ -65,7 +65,7 @@ command: [sh, -c, 'kill -USR2 "$(cat "$0")"', "${pid}"]
     // Only the balancer allows changes. Each host has its own /etc under /etc/netns.
     const [balancer] = lab.hosts;
     put(
-      `/etc/netns/${balancer?.namespace}/opsbro/ceiling.yaml`,
+      `/etc/netns/${balancer?.namespace}/opsbro/allowlist.yaml`,
       `enforce: [generator]\nfiles: [${folder}/]\nexec: [haproxy, sh]\n`,
     );
     hadOwner = existsSync(OWNER);

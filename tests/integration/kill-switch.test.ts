@@ -51,7 +51,7 @@ beforeAll(async () => {
   server = await startTestServer({ database });
   await cable.open(server.port);
   fleet = new SmallFleet(server);
-  writeFileSync(join(fleet.owner, 'ceiling.yaml'), `enforce: ["*"]\nfiles: [${fleet.owner}/]\n`);
+  writeFileSync(join(fleet.owner, 'allowlist.yaml'), `enforce: ["*"]\nfiles: [${fleet.owner}/]\n`);
   near = await joinWithRule('near', server.url);
   far = await joinWithRule('far', cable.url);
   await until('one gossips', () => near.agent.cluster.membership !== undefined);

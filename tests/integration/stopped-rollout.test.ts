@@ -226,7 +226,7 @@ test(
     const file = join(directory, 'service.conf');
     writeFileSync(file, 'good\n');
     writeFileSync(
-      join(fleet.owner, 'ceiling.yaml'),
+      join(fleet.owner, 'allowlist.yaml'),
       `enforce: [file-content]\nfiles: [${directory}/]\n`,
     );
     const watched = `summary: Service\ncritical_if: "grep_file('broken', '${file}')"\ninterval: 1s\nattempts: 1\n`;

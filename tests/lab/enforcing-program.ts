@@ -38,7 +38,7 @@ const { folder, fingerprint, agents, clusterSize, intervalMs } = JSON.parse(
 const fleet = new SmallFleet({ url: '', fingerprint });
 const packsDirectory = join(folder, 'no-packs');
 mkdirSync(packsDirectory, { recursive: true });
-writeFileSync(join(fleet.owner, 'ceiling.yaml'), `enforce: [generator]\nfiles: [${folder}/]\n`);
+writeFileSync(join(fleet.owner, 'allowlist.yaml'), `enforce: [generator]\nfiles: [${folder}/]\n`);
 process.on('disconnect', () => process.exit());
 
 function writePack(directory: string): void {

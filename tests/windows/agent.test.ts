@@ -197,7 +197,7 @@ rules:
   await expect.poll(() => output('compliance state site.policy')).toMatch(/(?:drifted.*){4}/s);
   expect(await output('compliance state site.unix')).toContain('not supported on Windows');
 
-  configure('ceiling.yaml', 'enforce: [auto-logout, registry, service]\n');
+  configure('allowlist.yaml', 'enforce: [auto-logout, registry, service]\n');
   await expect
     .poll(() => output('compliance launch site.policy'), { interval: 5_000 })
     .toMatch(/^● compliant/);

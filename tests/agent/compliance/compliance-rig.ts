@@ -54,8 +54,8 @@ export class ComplianceRig {
   readonly keyValues: KeyValues;
   readonly open: ReturnType<typeof openCompliance>;
 
-  constructor(ceiling: string | undefined = ALL) {
-    if (ceiling !== '') this.machine.put('/owner/ceiling.yaml', ceiling);
+  constructor(allowlist: string | undefined = ALL) {
+    if (allowlist !== '') this.machine.put('/owner/allowlist.yaml', allowlist);
     const config = { dataDirectory: join(this.machine.root, 'data'), kv: { writers: [] } };
     const { clock, log } = this;
     this.keyValues = new KeyValues(

@@ -47,9 +47,9 @@ test.each([
   ['', 'file-content is not allowed to change this host'],
   ['enforce: [file-content]\n', 'changes to /etc/motd are not allowed'],
   ['enforce: [file-content]\nfiles: [/etc/ssh/]\n', 'changes to /etc/motd are not allowed'],
-  ['enforce: all\n', 'ceiling.yaml:1:1: enforce: expected a list'],
-])('nothing changes unless the allowlist permits it: %j', async (ceiling, reason) => {
-  rig = new ComplianceRig(ceiling);
+  ['enforce: all\n', 'allowlist.yaml:1:1: enforce: expected a list'],
+])('nothing changes unless the allowlist permits it: %j', async (allowlist, reason) => {
+  rig = new ComplianceRig(allowlist);
   rig.load({ motd: motd('enforce') });
   const [rule] = await rig.run('motd');
   expect(rule).toMatchObject({ state: 'drifted', changes: [] });
@@ -59,7 +59,7 @@ test.each([
 
 test('an allowlist writable by others is ignored', async () => {
   rig = new ComplianceRig();
-  rig.machine.put('/owner/ceiling.yaml', 'enforce: ["*"]\nfiles: [/]\n', 0o666);
+  rig.machine.put('/owner/allowlist.yaml', 'enforce: ["*"]\nfiles: [/]\n', 0o666);
   rig.load({ motd: motd('enforce') });
   expect((await rig.run('motd'))[0]?.reason).toContain('is ignored because other users can write');
 });

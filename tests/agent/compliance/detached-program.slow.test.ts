@@ -81,7 +81,7 @@ test('a command outlives an agent that is killed, and the next one does not star
   timeout: 60_000 * ROUNDS,
 }, async () => {
   const [program, data] = [await buildRuleKeeper(machine.root), machine.at('/data')];
-  machine.put('/data/owner/ceiling.yaml', 'enforce: [command]\nexec: [sh]\n');
+  machine.put('/data/owner/allowlist.yaml', 'enforce: [command]\nexec: [sh]\n');
   const script = 'echo ran >>log; while [ -e hold ]; do sleep 0.02; done; seq 99999 && touch done';
   const command = { run: sh(script), creates: '/done' };
   const rules = JSON.stringify({ summary: 'x', mode: 'enforce', rule: { command } });

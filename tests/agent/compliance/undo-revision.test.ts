@@ -113,7 +113,7 @@ test('manually modified or no longer allowed changes are skipped and reported', 
   await rig.run('other');
   rig.load({});
   rig.machine.put('/etc/a', 'mine');
-  rig.machine.put('/owner/ceiling.yaml', 'enforce: ["*"]\nfiles: [/etc/]\nexec: ["*"]\n');
+  rig.machine.put('/owner/allowlist.yaml', 'enforce: ["*"]\nfiles: [/etc/]\nexec: ["*"]\n');
   const events = await undo(0);
   expect(events.map(({ to }) => to)).toEqual(['error', 'error']);
   expect(events.map(({ text }) => text).join()).toMatch(

@@ -44,7 +44,7 @@ function python(script: string, root: string): string {
 export function layOut(root: string): string {
   fs.rmSync(root, { recursive: true, force: true });
   for (const path of ['/etc', '/data/owner']) fs.mkdirSync(root + path, { recursive: true });
-  fs.writeFileSync(`${root}/data/owner/ceiling.yaml`, 'enforce: ["*"]\nfiles: [/]\n');
+  fs.writeFileSync(`${root}/data/owner/allowlist.yaml`, 'enforce: ["*"]\nfiles: [/]\n');
   fs.writeFileSync(root + FILE, OLD);
   fs.chownSync(root + FILE, 9, 9);
   const attributes = python(ADORN + TELL, root);

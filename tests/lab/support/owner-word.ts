@@ -7,5 +7,5 @@ const PLACE = '/etc/opsbro';
 export function allowChanges(ceiling: object): void {
   mkdirSync(PLACE, { recursive: true });
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'mode=755', 'tmpfs', PLACE]);
-  writeFileSync(`${PLACE}/ceiling.yaml`, JSON.stringify(ceiling), { mode: 0o644 });
+  writeFileSync(`${PLACE}/allowlist.yaml`, JSON.stringify(ceiling), { mode: 0o644 });
 }

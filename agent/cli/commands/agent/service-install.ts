@@ -1,14 +1,14 @@
 import { mkdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import type { AgentInfo } from '@/agent/api/agent-info';
 import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
 import {
-  ALLOWLIST_FILE,
   type Allowlist,
   AUDIT_ONLY,
+  allowlistPaths,
   OWNER_DIRECTORY,
   readAllowlist,
 } from '@/agent/compliance/allowlist';
@@ -26,8 +26,6 @@ import { installService } from '../../service/install-service';
 import { programStart } from '../../service/program-start';
 import { serviceDefinition } from '../../service/service-definition';
 import { waitUntilConnected } from '../../service/wait-until-connected';
-
-const ALLOWLIST_PATH = join(OWNER_DIRECTORY, ALLOWLIST_FILE);
 
 const waitTime = z
   .string()
@@ -79,7 +77,7 @@ export default defineCommand({
 /** An invalid allowlist allows nothing, but does not prevent installation. */
 function effectiveAllowlist(out: Output): Allowlist {
   try {
-    return readAllowlist(ALLOWLIST_PATH);
+    return readAllowlist(OWNER_DIRECTORY);
   } catch (error) {
     if (!AppError.is(error)) throw error;
     out.line(error.message);
@@ -88,13 +86,14 @@ function effectiveAllowlist(out: Output): Allowlist {
 }
 
 function whatRulesMay(confinement: Confinement): string {
+  const [path] = allowlistPaths(OWNER_DIRECTORY);
   switch (confinement.is) {
     case 'looks':
-      return `Rules are audit-only because ${ALLOWLIST_PATH} allows no changes.`;
+      return `Rules are audit-only because ${path} allows no changes.`;
     case 'writes':
-      return `Rules may change files under ${confinement.folders.join(', ')}, as allowed by ${ALLOWLIST_PATH}.`;
+      return `Rules may change files under ${confinement.folders.join(', ')}, as allowed by ${path}.`;
     case 'free':
-      return `Rules may make the changes allowed by ${ALLOWLIST_PATH}.`;
+      return `Rules may make the changes allowed by ${path}.`;
   }
 }
 

@@ -142,7 +142,7 @@ test('content that fails validation is never applied, and the validator must be 
   expect((await generate())?.reason).toContain(
     'was not changed because grep rejected the new content',
   );
-  rig.machine.put('/owner/ceiling.yaml', 'enforce: [generator]\nfiles: [/]\n');
+  rig.machine.put('/owner/allowlist.yaml', 'enforce: [generator]\nfiles: [/]\n');
   expect((await generate())?.reason).toContain('validator grep -q ^server {file} is not allowed');
   expect(rig.machine.text(FILE)).toBe('server old\n');
 });
