@@ -128,8 +128,8 @@ export class Agent {
     });
     this.monitoring.load(this.#packs.tree.packs);
     this.#reporter.reportAll();
-    uplink.onForgotten(() => this.#reporter.reportAll());
-    uplink.onQuestion((asked) => this.#requests.answer(asked));
+    uplink.onResyncRequired(() => this.#reporter.reportAll());
+    uplink.onRequest((asked) => this.#requests.answer(asked));
     this.monitoring.start();
     this.#runner.start();
     this.#clusterUplink.start();

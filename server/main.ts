@@ -58,10 +58,10 @@ async function main(): Promise<void> {
       void stop('database lost', EXIT_FAILED);
     },
   });
-  const { url, port, requests, onWish } = running;
+  const { url, port, requests, onTrigger } = running;
   log.info('ready', { url, version: VERSION });
   launcher.serve(requests);
-  onWish((wish) => launcher.send({ kind: 'wish', wish }));
+  onTrigger((request) => launcher.send({ kind: 'wish', wish: request }));
   const setUpLink = await running.setUpLink();
   const { serverKey, agentUrl, ownCertificate } = running;
   launcher.send({ kind: 'ready', url, port, setUpLink, serverKey, agentUrl, ownCertificate });

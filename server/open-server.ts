@@ -68,7 +68,7 @@ export interface OpenServer {
   /** Operations available to the launcher. */
   readonly requests: LauncherRequests;
   /** Subscribes to demo control requests. */
-  onWish(listener: (wish: DemonstrationRequest) => void): void;
+  onTrigger(listener: (request: DemonstrationRequest) => void): void;
   /** Finishes pending requests, then closes the sockets and the database. */
   close(): Promise<void>;
 }
@@ -124,7 +124,7 @@ export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
     serverKey: (await services.enrolment.keys()).fingerprint,
     setUpLink,
     requests: launcherRequests(services),
-    onWish: services.demonstration.onWish,
+    onTrigger: services.demonstration.onTrigger,
     async close() {
       stopWatching();
       await local.close();

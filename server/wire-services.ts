@@ -157,14 +157,14 @@ async function openPushedTopics(
   const zonePart = await openZoneModule({ ...deps, log: log.part('zones') });
   const alerting = await openAlertingModule({ ...deps, log: log.part('alerts') });
   const revisionPart = openPacksModule({ ...deps, log: log.part('packs') });
-  const doors = {
+  const authenticators = {
     zones: zonePart.agents,
     agentAlerts: alerting.agents,
     packs: revisionPart.agents,
     enforcement: new AgentEnforcement(deps),
   };
   const services = { ...zonePart.services, ...alerting.services, ...revisionPart.services };
-  return { zonePart, alerting, revisionPart, doors, services };
+  return { zonePart, alerting, revisionPart, doors: authenticators, services };
 }
 
 /** Starts staleness detection and snapshot recording. */
@@ -207,8 +207,8 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     ...shared,
     log: log.part('enrolment'),
   });
-  const questionPart = openRequestModule({ ...shared, log: log.part('requests') });
-  const { endpoint, questions } = questionPart;
+  const requestModule = openRequestModule({ ...shared, log: log.part('requests') });
+  const { endpoint, requests } = requestModule;
   const { identity } = enrolmentPart;
   const pushed = await openPushedTopics({
     ...deps,
@@ -216,19 +216,19 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     timeline,
     claims,
     identity,
-    questions,
+    requests,
   });
   const { zonePart, alerting, revisionPart } = pushed;
   const ingestTools = { ...enrolmentPart, log: log.part('agents') };
   const ingest = openIngestModule({
     ...shared,
     ...pushed.doors,
-    questions: endpoint,
+    requests: endpoint,
     ...ingestTools,
   });
   const scopes = scopesOf(appRouter._def.procedures);
   const accountPart = openAccessModule({ ...deps, bus, audit, timeline, scopes });
-  const memberTools = { claims, questions, log: log.part('membership') };
+  const memberTools = { claims, requests, log: log.part('membership') };
   const memberPart = openMembershipModule({ ...shared, ...memberTools });
   const ruleTools = { ...samplePart.services, bus, claims, log: log.part('rules') };
   const rulePart = openRulesModule({ ...deps, ...ruleTools });
@@ -241,7 +241,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   };
   const monitorTools = {
     claims,
-    ask: questions.ask,
+    ask: requests.ask,
     received: samplePart.services.received,
     log: log.part('monitors'),
   };
@@ -267,10 +267,10 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
         ...formTools,
         previewRules: rulePart.service.preview,
       }),
-      ...createMonitoringServices({ ...deps, ...shared, timeline, ask: questions.ask }),
-      collectors: createCollectorService({ collectors, bus, ask: questions.ask }),
+      ...createMonitoringServices({ ...deps, ...shared, timeline, ask: requests.ask }),
+      collectors: createCollectorService({ collectors, bus, ask: requests.ask }),
       demonstration: createDemonstrationService(),
-      exec: createExecService({ ...shared, identity, log, ask: questions.ask }),
+      exec: createExecService({ ...shared, identity, log, ask: requests.ask }),
       health,
       membership: memberPart.membership,
       ...samplePart.services,
@@ -281,12 +281,12 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
       }),
       past: createHistoryService(shared),
       queryRules: rulePart.service,
-      questions,
+      requests,
       timeline,
     },
     sessions: ingest.sessions,
     async stop() {
-      for (const part of [ingest.sessions, ingest.committer, questionPart, loop]) part.stop();
+      for (const part of [ingest.sessions, ingest.committer, requestModule, loop]) part.stop();
       await rulePart.stop();
       await monitorPart.stop();
       await alerting.stop();

@@ -55,7 +55,7 @@ export function createOperations({
     submitResult: (name: string, result: SubmittedResult) => checks.submitResult(name, result),
     /** @throws {AppError} CONFLICT for a passive check */
     runCheck: (name: string) => checks.run(name),
-    detectors: () => detection.cards(),
+    detectors: () => detection.descriptors(),
     runDetectors: (name?: string) => detection.run(name),
     explainDetector: (name: string) => detection.explain(name),
     memberships: () => detection.memberships(),

@@ -43,11 +43,11 @@ export interface AlertClient {
   silences(): Promise<readonly SilenceRow[]>;
   /** @param node its name, or `.` for this one */
   maintenance(node: string): Promise<NodeMaintenance | null>;
-  silence(wish: SilenceRequest): Promise<{ readonly id: string }>;
+  silence(request: SilenceRequest): Promise<{ readonly id: string }>;
   /** @returns the number of silences ended */
   unsilence(id: string | undefined): Promise<number>;
   /** A sentence naming who responds while the server is offline; empty if it is online. */
-  serverAway(): Promise<string>;
+  serverOutage(): Promise<string>;
   /** Without a token, calls other than those in `ASKS` throw {AppError} FORBIDDEN. */
   server(): CallServer;
 }
@@ -83,11 +83,11 @@ function nodeClient({ agent }: Pick<CommandTools, 'agent'>): AlertClient {
     async maintenance(node) {
       return (await clientOf(node)).askAlerts({ ask: 'maintenance' });
     },
-    async silence({ node, roles, group, checks, times = NOW, ...wish }) {
+    async silence({ node, roles, group, checks, times = NOW, ...request }) {
       const isLater = times.startsMs !== undefined || times.recurrence !== null;
       const isPart = roles.length + checks.length > 0 || group !== '';
       if (node === undefined || isLater || isPart) throw needsToken();
-      return (await clientOf(node)).askAlerts({ ask: 'silence', ...wish });
+      return (await clientOf(node)).askAlerts({ ask: 'silence', ...request });
     },
     async unsilence(id) {
       const client = await agent();
@@ -97,7 +97,7 @@ function nodeClient({ agent }: Pick<CommandTools, 'agent'>): AlertClient {
       });
       return ended;
     },
-    async serverAway() {
+    async serverOutage() {
       const { uplink, alerts } = await (await agent()).info();
       if (uplink.state === 'connected' || uplink.serverUrl === null) return '';
       const who = alerts.by === 'member' ? `this node and ${alerts.member}` : 'this node';
@@ -153,7 +153,7 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
       const input = { nodeId: await idOf(node) };
       return (await call<NodeRow>('query', 'nodes.find', input)).maintenance;
     },
-    async silence({ node, roles, group, checks, times = NOW, ...wish }) {
+    async silence({ node, roles, group, checks, times = NOW, ...request }) {
       const matcher: Partial<AlertMatcher> = {
         nodeIds: node === undefined ? [] : [await idOf(node)],
         roles: [...roles],
@@ -161,7 +161,7 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
         checks: [...checks],
       };
       const { startsMs = systemClock.wallMs(), recurrence } = times;
-      return call('mutation', 'silences.create', { ...wish, matcher, startsMs, recurrence });
+      return call('mutation', 'silences.create', { ...request, matcher, startsMs, recurrence });
     },
     async unsilence(id) {
       if (id === undefined)
@@ -169,7 +169,7 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
       await call('mutation', 'silences.end', { id });
       return 1;
     },
-    serverAway: async () => '',
+    serverOutage: async () => '',
     server: () => call,
   };
 }

@@ -19,11 +19,11 @@ export function dashboardsOf({ packs }: PackTree): readonly DashboardDescriptor[
  * @throws {AppError} NOT_FOUND
  */
 export function findDashboard(
-  cards: readonly DashboardDescriptor[],
+  descriptors: readonly DashboardDescriptor[],
   name: string,
 ): DashboardDescriptor {
-  const exact = cards.find(({ id }) => id === name);
-  const [found, other] = cards.filter((card) => card.name === name);
+  const exact = descriptors.find(({ id }) => id === name);
+  const [found, other] = descriptors.filter((descriptor) => descriptor.name === name);
   if (exact !== undefined || (found !== undefined && other === undefined)) {
     return (exact ?? found) as DashboardDescriptor;
   }

@@ -157,8 +157,8 @@ function unknownCommand(first: string, second: string): string {
   const paths = Object.keys(COMMANDS);
   const wanted = second === '' || second.startsWith('-') ? first : `${first} ${second}`;
   const near = nearest(wanted, paths) ?? nearest(first, new Set([...paths.map(topicOf), 'server']));
-  const meant = near === undefined ? '' : ` Did you mean "opsbro ${near}"?`;
-  return `Unknown command "${wanted}".${meant} See "opsbro --help".`;
+  const suggestion = near === undefined ? '' : ` Did you mean "opsbro ${near}"?`;
+  return `Unknown command "${wanted}".${suggestion} See "opsbro --help".`;
 }
 
 function topicOf(path: string): string {

@@ -6,7 +6,7 @@ import { printRules } from './format/rule-text';
 import type { Output } from './output';
 import { waitUntil } from './wait-until';
 
-interface Kept {
+interface Progress {
   readonly noun: string;
   readonly name: string;
   readonly timeoutMs: number;
@@ -24,8 +24,8 @@ export async function waitUntilCompliant({
   timeoutMs,
   out,
   ask,
-}: Kept): Promise<ExitCode> {
-  const isKept = ({ state }: ComplianceReport) => state === 'compliant' || state === 'fixed';
+}: Progress): Promise<ExitCode> {
+  const isCompliant = ({ state }: ComplianceReport) => state === 'compliant' || state === 'fixed';
   const report = await waitUntil({
     timeoutMs,
     out,
@@ -36,11 +36,11 @@ export async function waitUntilCompliant({
       if (found !== undefined) return found;
       throw new AppError('NOT_FOUND', `Unknown ${noun} ${name}.`);
     },
-    isDone: isKept,
+    isDone: isCompliant,
     describe: ({ id, state }) => `${id} is ${state}`,
   });
   printRules([report], out, false);
-  if (isKept(report)) return 0;
+  if (isCompliant(report)) return 0;
   out.error(`${report.id} is not compliant after ${formatDuration(timeoutMs)}`);
   return 1;
 }

@@ -29,7 +29,7 @@ export interface ClusterApi {
    * is made with the master key of this agent's zone.
    * @throws {AppError} NOT_FOUND; FORBIDDEN if it is not signed with that key
    */
-  expelMember(name: string, farewell: SignedLeave): Promise<void>;
+  expelMember(name: string, signedLeave: SignedLeave): Promise<void>;
   /** POST /v1/members/:name/ping; GET /agent/ping/:uuid @throws {AppError} NOT_FOUND */
   pingMember(name: string): Promise<PingResponse>;
   /** POST /v1/detect with `{"timeoutMs": 5000}`; GET /agent/detect */

@@ -94,7 +94,7 @@ export class Cluster {
     return this.#live?.wire.isSealed ?? false;
   }
 
-  get standing(): Status {
+  get status(): Status {
     return this.#status;
   }
 
@@ -215,7 +215,7 @@ export class Cluster {
     if (!this.#isStarted || this.#status.state === 'left') return;
     const live = this.#live;
     this.#status = { state: 'off', reason: 'Gossip is restarting.' };
-    const hasMoved = live !== undefined && live.gossip.self.card.zone !== this.#zone;
+    const hasMoved = live !== undefined && live.gossip.self.metadata.zone !== this.#zone;
     if (hasMoved) await this.#announceLeave(live);
     await this.#close(this.#status);
     await this.#open();

@@ -95,7 +95,7 @@ export class LiveMembership {
 
   start(seeds: readonly string[]): void {
     this.wire.announce(() => {
-      const { name, zone, isRelay } = this.gossip.self.card;
+      const { name, zone, isRelay } = this.gossip.self.metadata;
       return { name, zone, isRelay };
     });
     this.gossip.start();
@@ -146,7 +146,7 @@ export class LiveMembership {
     const { resolve, log } = this.#deps;
     const seeds = this.#seeds;
     const addresses = await resolveSeeds(seeds, resolve, log);
-    const own = new Set([this.wire.address, ...this.gossip.self.card.addresses]);
+    const own = new Set([this.wire.address, ...this.gossip.self.metadata.addresses]);
     if (this.#isStopped || seeds !== this.#seeds) return;
     this.gossip.setSeeds(addresses.filter((address) => !own.has(address)));
   }
@@ -172,8 +172,8 @@ export class LiveMembership {
   }
 
   #elect(): void {
-    const { id, zone } = this.gossip.self.card;
-    const own = this.gossip.members().filter(({ card }) => card.zone === zone);
+    const { id, zone } = this.gossip.self.metadata;
+    const own = this.gossip.members().filter(({ metadata }) => metadata.zone === zone);
     this.#isElected = electRelays(own).includes(id);
   }
 

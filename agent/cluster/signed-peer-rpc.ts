@@ -40,7 +40,7 @@ const WRITERS_MAX = 4_096;
  */
 export class SignedPeerRpc implements PeerRpc {
   readonly #deps: SignedPeerRpcDeps;
-  readonly #taken = new Map<string, ReplayWindow>();
+  readonly #replayWindows = new Map<string, ReplayWindow>();
   #number = 0;
 
   constructor(deps: SignedPeerRpcDeps) {
@@ -76,21 +76,21 @@ export class SignedPeerRpc implements PeerRpc {
     if (!written.success || from === undefined) return undefined;
     const { epoch, keys } = this.#deps;
     const { to, toEpochMs } = written.data;
-    const isMeant = to === keys.id && toEpochMs === epoch.valueMs;
-    return isMeant && this.#isNew(from, written.data) ? { ...written.data, from } : undefined;
+    const isSelected = to === keys.id && toEpochMs === epoch.valueMs;
+    return isSelected && this.#isNew(from, written.data) ? { ...written.data, from } : undefined;
   }
 
   #isNew(from: string, { epochMs, number }: z.output<typeof encodedRequest>): boolean {
-    const known = this.#taken.get(from);
+    const known = this.#replayWindows.get(from);
     if (known !== undefined && epochMs < known.epochMs) return false;
     const window = known?.epochMs === epochMs ? known : new ReplayWindow(epochMs, -1);
     if (window.has(number)) return false;
     window.take(number);
-    this.#taken.delete(from);
-    this.#taken.set(from, window);
-    const [longestSilent] = this.#taken.keys();
-    if (this.#taken.size > WRITERS_MAX && longestSilent !== undefined) {
-      this.#taken.delete(longestSilent);
+    this.#replayWindows.delete(from);
+    this.#replayWindows.set(from, window);
+    const [longestSilent] = this.#replayWindows.keys();
+    if (this.#replayWindows.size > WRITERS_MAX && longestSilent !== undefined) {
+      this.#replayWindows.delete(longestSilent);
     }
     return true;
   }

@@ -136,8 +136,13 @@ function* piecesOf<Item>(items: readonly Item[], asStored: (item: Item) => unkno
   }
 }
 
-function stored({ news, left, state, sinceMs }: RememberedMember): z.input<typeof storedMember> {
-  return { news: textOf(news), state, sinceMs, left: left && textOf(left) };
+function stored({
+  broadcast,
+  left,
+  state,
+  sinceMs,
+}: RememberedMember): z.input<typeof storedMember> {
+  return { news: textOf(broadcast), state, sinceMs, left: left && textOf(left) };
 }
 
 /** The signature is verified later, as for received broadcasts. */
@@ -148,7 +153,7 @@ function remembered(entry: unknown): RememberedMember | undefined {
   const left = data.left === null ? null : decodeBroadcast(data.left);
   if (broadcast?.kind !== 'alive' || (left !== null && left?.kind !== 'left')) return undefined;
   const { state, sinceMs } = data;
-  return { news: broadcast, state, sinceMs, left };
+  return { broadcast, state, sinceMs, left };
 }
 
 function textOf(broadcast: Broadcast): string {

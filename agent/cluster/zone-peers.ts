@@ -21,12 +21,15 @@ export class ZonePeers {
   /** Includes suspected members. Empty while gossip is not running. */
   alive(): readonly MemberMetadata[] {
     return (this.#cluster.membership?.members() ?? [])
-      .filter(({ card, state }) => card.zone === this.zone && ['alive', 'suspect'].includes(state))
-      .map(({ card }) => card);
+      .filter(
+        ({ metadata, state }) =>
+          metadata.zone === this.zone && ['alive', 'suspect'].includes(state),
+      )
+      .map(({ metadata }) => metadata);
   }
 
   nameOf(id: string): string {
-    return this.#cluster.membership?.find(id)?.card.name ?? id;
+    return this.#cluster.membership?.find(id)?.metadata.name ?? id;
   }
 
   /** Handles a topic for members of this zone. A member that left may still have the zone key. */
@@ -34,7 +37,7 @@ export class ZonePeers {
     this.#handlers.set(topic, handler);
     this.#cluster.serve(topic, (from, body) => {
       const sender = this.#cluster.membership?.find(from.id);
-      const isMember = sender?.card.zone === this.zone && sender.state !== 'left';
+      const isMember = sender?.metadata.zone === this.zone && sender.state !== 'left';
       return isMember ? handler(from, body) : undefined;
     });
   }
@@ -49,6 +52,6 @@ export class ZonePeers {
     const { gossip, wire } = this.#cluster.requireGossip();
     const member = gossip.find(id);
     if (member === undefined) throw new AppError('UNREACHABLE', `Member ${id} not found.`);
-    return wire.rpc.send(member.card, topic, body);
+    return wire.rpc.send(member.metadata, topic, body);
   }
 }

@@ -22,12 +22,18 @@ export function zoneViews({ own, places, members, keys }: ZoneSources): readonly
   const tree = new ZoneTree(places);
   const withKey = new Set(keys.zones());
   const zoneNames = places.map(({ name }) => name);
-  const names = new Set([own, ...zoneNames, ...withKey, ...members.map(({ card }) => card.zone)]);
+  const names = new Set([
+    own,
+    ...zoneNames,
+    ...withKey,
+    ...members.map(({ metadata }) => metadata.zone),
+  ]);
   return [...names].sort().map((name) => ({
     name,
     subZones: tree.childrenOf(name),
     relation: RELATIONS[tree.relation(own, name)],
     hasKey: withKey.has(name),
-    members: members.filter(({ card, state }) => card.zone === name && state === 'alive').length,
+    members: members.filter(({ metadata, state }) => metadata.zone === name && state === 'alive')
+      .length,
   }));
 }

@@ -58,7 +58,7 @@ export class CollectorLifecycle {
 
   readonly #deps: CollectorLifecycleDeps;
   readonly #flatten: Flatten;
-  readonly #kept = new OpenResources();
+  readonly #retained = new OpenResources();
   #rates: Rates = createRates();
   #askedForRates = false;
   #run: CollectorRun | undefined;
@@ -113,7 +113,7 @@ export class CollectorLifecycle {
   /** Aborts the current run and closes open resources for good. */
   end(): void {
     this.#run?.abort();
-    this.#kept.close();
+    this.#retained.close();
   }
 
   /** Sets a status that needs no run, such as disabled or broken. */
@@ -158,14 +158,14 @@ export class CollectorLifecycle {
     const begunMs = clock.nowMs();
     const cpuBegunMs = cpuMs();
     const askedBefore = this.#askedForRates;
-    this.#kept.begin();
+    this.#retained.begin();
     const run = startRun(this.collector, {
       clock,
       host,
       parameters: this.parameters,
       groups: groups(),
       rate: this.#rateAt(begunMs),
-      keep: this.#kept.keep,
+      keep: this.#retained.keep,
       flatten: this.#flatten,
     });
     this.#run = run;
@@ -183,12 +183,12 @@ export class CollectorLifecycle {
     this.#hanging = result.kind === 'abandoned';
     if (!this.#hanging) {
       this.#run = undefined;
-      this.#kept.end();
+      this.#retained.end();
       return;
     }
     void run.ended.then(() => {
       this.#run = undefined;
-      this.#kept.end();
+      this.#retained.end();
       this.#hanging = false;
     });
   }

@@ -28,7 +28,7 @@ const ANSWER_MS_MAX = 2_000;
  */
 const ASKED_MAX = 3;
 
-interface Question {
+interface SpaceQuery {
   readonly sinceMs: number;
   readonly answer: Promise<FileSystemSpace>;
 }
@@ -41,11 +41,11 @@ export function createSpaceReader(
   clock: Clock,
   ask: (path: string) => Promise<FileSystemBlocks> = statfs,
 ): SpaceReader {
-  const open = new Map<string, Question>();
+  const open = new Map<string, SpaceQuery>();
   const asked = new Set<string>();
   const waiting: (() => void)[] = [];
 
-  async function question(path: string): Promise<FileSystemSpace> {
+  async function query(path: string): Promise<FileSystemSpace> {
     while (asked.size >= ASKED_MAX) await new Promise<void>((resolve) => waiting.push(resolve));
     asked.add(path);
     try {
@@ -69,7 +69,7 @@ export function createSpaceReader(
       const overdue = earlier !== undefined && clock.nowMs() - earlier.sinceMs >= ANSWER_MS_MAX;
       if (overdue) throw new HostFileError(path, { cause: silence(path, earlier.sinceMs) });
 
-      const current = earlier ?? { sinceMs: clock.nowMs(), answer: question(path) };
+      const current = earlier ?? { sinceMs: clock.nowMs(), answer: query(path) };
       open.set(path, current);
       return new Promise((resolve, reject) => {
         const cancel = clock.after(ANSWER_MS_MAX, () =>

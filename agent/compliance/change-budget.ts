@@ -59,9 +59,9 @@ export class ChangeBudget {
   }
 
   record(change: Change, wallMs: number): void {
-    const keptMs = Math.max(this.#limits.interruptionMs, MINUTE_MS);
+    const retentionMs = Math.max(this.#limits.interruptionMs, MINUTE_MS);
     const made = { interrupted: interruptedBy(change), atMs: wallMs };
-    this.#made = [...this.#madeWithin(keptMs, wallMs), made];
+    this.#made = [...this.#madeWithin(retentionMs, wallMs), made];
     this.#stored.write({ version: 1, made: [...this.#made] });
   }
 

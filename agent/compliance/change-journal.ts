@@ -40,8 +40,8 @@ export interface JournalEntry {
 /** A change whose previous state is backed up. */
 type Prepared = Pick<JournalEntry, 'change' | 'before'>;
 
-const KEPT_MS = 30 * 86_400_000;
-const KEPT_MAX = 1_000;
+const RETENTION_MS = 30 * 86_400_000;
+const RETAINED_MAX = 1_000;
 const ID = /^[0-9a-z]{9}-[0-9a-f]{8}$/;
 
 /** Replaces the rule name, followed by the ID of the reverted change. */
@@ -166,8 +166,8 @@ export class ChangeJournal {
   #purge(nowMs: number): void {
     const ids = this.#ids();
     const ageMs = (id: string) => nowMs - Number.parseInt(id.slice(0, 9), 36);
-    const surplus = Math.max(0, ids.length + 1 - KEPT_MAX);
-    const gone = new Set(ids.filter((id, at) => at < surplus || ageMs(id) > KEPT_MS));
+    const surplus = Math.max(0, ids.length + 1 - RETAINED_MAX);
+    const gone = new Set(ids.filter((id, at) => at < surplus || ageMs(id) > RETENTION_MS));
     for (const id of gone) unlinkIfThere(this.#pathOf(id));
     // Remove partial entries left by an agent that exited while writing.
     for (const id of this.#ids(`${BEGUN}.new`)) unlinkIfThere(this.#pathOf(id, `${BEGUN}.new`));

@@ -223,8 +223,8 @@ export class Compliance {
 
   /** Concurrent calls for a file share the run in progress. */
   #run(id: string): Promise<void> {
-    const underWay = this.#running.get(id);
-    if (underWay !== undefined) return underWay;
+    const inFlight = this.#running.get(id);
+    if (inFlight !== undefined) return inFlight;
     const entry = this.#entries.get(id);
     if (entry === undefined || this.#stopped) return Promise.resolve();
     const runOnce = () => this.#runOnce(entry);

@@ -15,7 +15,7 @@ const QUOTES =
  * An implausible number such as 420 (0644 in decimal) is rejected.
  */
 const permissions = z
-  .union([z.string(), z.number().refine(isMeant, QUOTES)])
+  .union([z.string(), z.number().refine(isSelected, QUOTES)])
   .transform((value) => String(value).replace(/^0o/, '0'))
   .pipe(z.string().regex(OCTAL, 'expected permissions such as 644'))
   .transform((digits) => Number.parseInt(digits, 8));
@@ -23,7 +23,7 @@ const permissions = z
 /** 0777 in YAML 1.1. All other such values give the group more permissions than the owner. */
 const READ_AS_DECIMAL = 511;
 
-function isMeant(value: number): boolean {
+function isSelected(value: number): boolean {
   if (!OCTAL.test(String(value))) return false;
   const [owner = 0, group = 0, others = 0] = [...String(value).slice(-3)].map(Number);
   const isNested = (group & ~owner) === 0 && (others & ~group) === 0;

@@ -23,10 +23,11 @@ export async function planRules(
   deps: PlanRulesDeps,
 ): Promise<readonly PlannedRule[]> {
   const { id, rules } = loaded.compiled;
-  const unmeant = await whyNotApplicable(loaded, deps.evaluator);
+  const inapplicable = await whyNotApplicable(loaded, deps.evaluator);
   const planned: PlannedRule[] = [];
   for (const rule of rules) {
-    const found: RuleOutcome & Partial<Planned> = unmeant ?? (await planRule(loaded, rule, deps));
+    const found: RuleOutcome & Partial<Planned> =
+      inapplicable ?? (await planRule(loaded, rule, deps));
     const { state, reason, differences } = found;
     const { definition, type } = rule;
     const of = { rules: id, name: definition.name, title: definition.title, type: type.name };

@@ -6,7 +6,7 @@ import type { KnownNodes } from './generators/cluster-values';
 const TURNS = 10;
 const TURN_MS = 30_000;
 /** How long a manually granted slot lasts. */
-const TAKEN_MS = 60_000;
+const HOLD_MS = 60_000;
 
 export interface RemediationSlotDeps {
   readonly clock: Clock;
@@ -20,7 +20,7 @@ export interface RemediationSlotDeps {
 export class RemediationSlot {
   readonly #deps: RemediationSlotDeps;
   readonly #wholeMs: number;
-  #takenUntilMs = Number.NEGATIVE_INFINITY;
+  #heldUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: RemediationSlotDeps) {
     this.#deps = deps;
@@ -30,13 +30,13 @@ export class RemediationSlot {
   /** The time until changes may start; 0 if they may start now. */
   waitMs(): number {
     const { clock, nodes } = this.#deps;
-    if (clock.nowMs() < this.#takenUntilMs) return 0;
+    if (clock.nowMs() < this.#heldUntilMs) return 0;
     const members = nodes.members();
     // After a power failure, all nodes start at once with empty member lists.
     if (members instanceof Missing) return TURN_MS;
     const others = members
-      .filter(({ state, card }) => state !== 'left' && card.id !== nodes.nodeId)
-      .map(({ card }) => card.id);
+      .filter(({ state, metadata }) => state !== 'left' && metadata.id !== nodes.nodeId)
+      .map(({ metadata }) => metadata.id);
     // A newly started node has a partial member list and would compute different slots from its
     // peers.
     const earlyMs = others.length === 0 ? 0 : Math.max(0, this.#wholeMs - clock.nowMs());
@@ -50,6 +50,6 @@ export class RemediationSlot {
 
   /** Grants this node a slot now, at an operator's request. */
   take(): void {
-    this.#takenUntilMs = this.#deps.clock.nowMs() + TAKEN_MS;
+    this.#heldUntilMs = this.#deps.clock.nowMs() + HOLD_MS;
   }
 }

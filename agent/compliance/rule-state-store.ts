@@ -13,12 +13,12 @@ import {
 } from '@/common/compliance/compliance';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 
-const kept = z.object({ sinceMs: moment, rules: z.array(ruleResult).readonly() });
-type Kept = Pick<ComplianceReport, 'sinceMs' | 'rules'>;
+const stored = z.object({ sinceMs: moment, rules: z.array(ruleResult).readonly() });
+type StoredState = Pick<ComplianceReport, 'sinceMs' | 'rules'>;
 
 const file = z.object({
   version: z.literal(1),
-  reports: z.record(z.string(), kept),
+  reports: z.record(z.string(), stored),
   history: z.array(ruleEvent),
 });
 
@@ -33,7 +33,7 @@ export interface RuleStateStoreDeps {
 /** Persists rule status and events in one atomically replaced file. */
 export class RuleStateStore {
   readonly #deps: RuleStateStoreDeps;
-  readonly #reports: Map<string, Kept>;
+  readonly #reports: Map<string, StoredState>;
   readonly #stateWriter: StateWriter;
   #history: readonly RuleEvent[];
 
@@ -50,7 +50,7 @@ export class RuleStateStore {
     return this.#history;
   }
 
-  of(id: string): Kept | undefined {
+  of(id: string): StoredState | undefined {
     return this.#reports.get(id);
   }
 
@@ -59,7 +59,8 @@ export class RuleStateStore {
     const before = this.#reports.get(id);
     this.#reports.set(id, { sinceMs, rules });
     this.#history = [...this.#history, ...events].slice(-HISTORY_MAX);
-    const states = (report: Kept | undefined) => report?.rules.map(({ state }) => state).join();
+    const states = (report: StoredState | undefined) =>
+      report?.rules.map(({ state }) => state).join();
     if (events.length > 0 || states(before) !== states({ sinceMs, rules })) {
       this.#stateWriter.remember(true);
     }

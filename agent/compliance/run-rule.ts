@@ -39,10 +39,10 @@ export async function withResolvedRule<Found extends RuleOutcome>(
     if (fixed !== undefined) return await use(fixed);
     const around = await contextOfCheck(rule, surroundings);
     const ifRule = await holds(rule.condition, around);
-    if (ifRule !== true) return notMeant(ifRule, `${rule.condition?.text} is not true here`);
+    if (ifRule !== true) return notApplicable(ifRule, `${rule.condition?.text} is not true here`);
     const environment = await environmentOf(rule, around);
     if (environment === undefined || environment instanceof Missing) {
-      return notMeant(environment ?? false, 'no matching environment');
+      return notApplicable(environment ?? false, 'no matching environment');
     }
     const filled = await environment.parameters.fill(around);
     if (filled instanceof Missing) return outcome('unknown', filled.reason);
@@ -104,7 +104,7 @@ function wantedOf(type: RuleType, filled: unknown): unknown {
   throw new AppError('INVALID', fault ?? read.error.message);
 }
 
-function notMeant(found: Missing | boolean, reason: string): RuleOutcome {
+function notApplicable(found: Missing | boolean, reason: string): RuleOutcome {
   if (found instanceof Missing) return outcome('unknown', found.reason);
   return outcome('not-eligible', reason);
 }

@@ -43,8 +43,8 @@ export class RunRules {
   /** Runs in file order, because later rules may depend on one that fails. */
   async run(loaded: LoadedRules, isStopped: () => boolean): Promise<readonly RuleOutcome[]> {
     const { rules } = loaded.compiled;
-    const unmeant = await whyNotApplicable(loaded, this.#deps.evaluator);
-    if (unmeant !== undefined) return rules.map(() => unmeant);
+    const inapplicable = await whyNotApplicable(loaded, this.#deps.evaluator);
+    if (inapplicable !== undefined) return rules.map(() => inapplicable);
     const found = await this.#keepAll(loaded, isStopped);
     const isFixed = found.some(({ state }) => state === 'fixed');
     return isStopped() || !isFixed ? found : this.#settle(loaded, found);

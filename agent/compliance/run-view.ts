@@ -15,7 +15,7 @@ export interface RunViewDeps {
 }
 
 /** Maximum age of cached reads. */
-const KEPT_MS = 1_000;
+const RETENTION_MS = 1_000;
 
 /**
  * A cached view of the host for one run: accounts, packages and directory handles. It must be
@@ -67,7 +67,7 @@ export class RunView implements MachineView, AsyncDisposable {
 
   /** Call before each rule. */
   async refresh(): Promise<void> {
-    if (this.#deps.clock.nowMs() - this.#sinceMs >= KEPT_MS) await this.forget();
+    if (this.#deps.clock.nowMs() - this.#sinceMs >= RETENTION_MS) await this.forget();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

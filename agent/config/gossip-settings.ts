@@ -8,10 +8,10 @@ const DAY_MS = 24 * HOUR_MS;
 const SEEDS_MAX = 64;
 
 const PROFILES = ['lan', 'wan', 'local'] as const;
-const RELAY_WISHES = ['auto', 'always', 'never'] as const;
+const RELAY_PREFERENCES = ['auto', 'always', 'never'] as const;
 
 export type GossipProfile = (typeof PROFILES)[number];
-export type RelayPreference = (typeof RELAY_WISHES)[number];
+export type RelayPreference = (typeof RELAY_PREFERENCES)[number];
 
 const ownAddress = setting(
   'a local address with an optional port, such as 192.0.2.7, 0.0.0.0:6768 or [2001:db8::7]:6768',
@@ -61,7 +61,7 @@ export const gossipSettings = z.strictObject({
   profile: oneOf(PROFILES)
     .optional()
     .describe('Timing profile: lan, wan (slow links) or local (one host).'),
-  relay: oneOf(RELAY_WISHES)
+  relay: oneOf(RELAY_PREFERENCES)
     .optional()
     .describe('Act as a zone relay: auto (default), always or never.'),
   forgetAfter: duration({ minMs: HOUR_MS, maxMs: 365 * DAY_MS })

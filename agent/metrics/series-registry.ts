@@ -19,8 +19,8 @@ export interface StoredSeries {
 interface Entry {
   readonly id: number;
   series: SeriesDescription;
-  heardMs: number;
-  isKept: boolean;
+  lastSeenMs: number;
+  isRetained: boolean;
 }
 
 /**
@@ -48,7 +48,7 @@ export class SeriesRegistry {
     for (const { sequence: id, payload } of scanRecords(contentOf(path)).records) {
       this.#lastId = Math.max(this.#lastId, id);
       const series = seriesDescription.safeParse(parseJson(Buffer.from(payload).toString())).data;
-      if (series !== undefined) this.#enter({ id, series, heardMs: nowMs, isKept: true });
+      if (series !== undefined) this.#enter({ id, series, lastSeenMs: nowMs, isRetained: true });
     }
   }
 
@@ -63,13 +63,13 @@ export class SeriesRegistry {
   /** @returns undefined for a new series if too many are active */
   numberOf(series: SeriesDescription, nowMs: number): number | undefined {
     let entry = this.#byObject.get(series);
-    if (!entry?.isKept) {
+    if (!entry?.isRetained) {
       entry = this.#byKey.get(seriesKey(series)) ?? this.#add(series, nowMs);
       if (entry === undefined) return undefined;
       entry.series = series;
       this.#byObject.set(series, entry);
     }
-    entry.heardMs = nowMs;
+    entry.lastSeenMs = nowMs;
     return entry.id;
   }
 
@@ -97,7 +97,7 @@ export class SeriesRegistry {
       return undefined;
     }
     this.#lastId += 1;
-    const entry = { id: this.#lastId, series, heardMs: nowMs, isKept: true };
+    const entry = { id: this.#lastId, series, lastSeenMs: nowMs, isRetained: true };
     this.#enter(entry);
     this.#unsaved = [...this.#unsaved, entry];
     return entry;
@@ -115,7 +115,7 @@ export class SeriesRegistry {
   #forget(key: string): void {
     const entry = this.#byKey.get(key);
     if (entry === undefined) return;
-    entry.isKept = false;
+    entry.isRetained = false;
     this.#byKey.delete(key);
     this.#staleCount += 1;
   }
@@ -123,8 +123,8 @@ export class SeriesRegistry {
   /** Evicts a tenth at a time, at most once a minute, because it scans all series. */
   #makeRoom(nowMs: number): boolean {
     if (nowMs < this.#fullUntilMs) return false;
-    const silent = [...this.#byKey].filter(([, { heardMs }]) => heardMs <= nowMs - SILENT_MS);
-    silent.sort(([, a], [, b]) => a.heardMs - b.heardMs);
+    const silent = [...this.#byKey].filter(([, { lastSeenMs }]) => lastSeenMs <= nowMs - SILENT_MS);
+    silent.sort(([, a], [, b]) => a.lastSeenMs - b.lastSeenMs);
     for (const [key] of silent.slice(0, Math.ceil(this.#countMax / 10))) this.#forget(key);
     if (silent.length === 0) this.#fullUntilMs = nowMs + LOOK_AGAIN_MS;
     return silent.length > 0;

@@ -60,7 +60,7 @@ export function readPackFile(
 function pushedFault(version: PackFileVersion, { kind, isPushed }: PackFileContext) {
   if (!isPushed || kind !== 'checks') return undefined;
   const check = readCheck(version);
-  if ('problem' in check || check.way.is !== 'plugin') return undefined;
+  if ('problem' in check || check.source.kind !== 'plugin') return undefined;
   return `${version.at([])}: a check that runs a program is not accepted from a server; define it on the host.`;
 }
 

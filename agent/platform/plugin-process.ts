@@ -75,22 +75,22 @@ export function runPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
 class BoundedText {
   readonly #stream: Readable;
   readonly ended: Promise<void>;
-  #kept = Buffer.alloc(0);
+  #retained = Buffer.alloc(0);
 
   constructor(stream: Readable, keeps: 'start' | 'end') {
     this.#stream = stream;
     this.ended = new Promise((resolve) => stream.once('close', () => resolve()));
     stream.on('error', () => undefined);
     stream.on('data', (piece: Buffer) => {
-      if (keeps === 'start' && this.#kept.length === OUTPUT_BYTES_MAX) return;
-      const all = Buffer.concat([this.#kept, piece]);
-      this.#kept =
+      if (keeps === 'start' && this.#retained.length === OUTPUT_BYTES_MAX) return;
+      const all = Buffer.concat([this.#retained, piece]);
+      this.#retained =
         keeps === 'start' ? all.subarray(0, OUTPUT_BYTES_MAX) : all.subarray(-OUTPUT_BYTES_MAX);
     });
   }
 
   text(): string {
-    return this.#kept.toString('utf8');
+    return this.#retained.toString('utf8');
   }
 
   close(): void {

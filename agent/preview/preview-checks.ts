@@ -96,7 +96,7 @@ async function evaluated(defined: Defined | undefined, deps: CheckPreviewDeps): 
 const LOOKS = 'previews do not inspect the host';
 
 function doubtOf({ definition }: CompiledCheck): string {
-  if (definition.way.is === 'plugin') return 'previews do not run programs';
-  if (definition.way.is === 'passive') return 'passive checks cannot be previewed';
+  if (definition.source.kind === 'plugin') return 'previews do not run programs';
+  if (definition.source.kind === 'passive') return 'passive checks cannot be previewed';
   return '';
 }

@@ -59,7 +59,7 @@ export async function replayPack(
       for (const { id } of compliance.reports()) await compliance.run(id);
       found.push({
         groups: detection
-          .cards()
+          .descriptors()
           .flatMap(({ gives }) => gives)
           .sort(),
         checks: namesOf(checks.reports(), (each) => (each.applies ? each.state : 'elsewhere')),

@@ -5,7 +5,7 @@ import type { CheckDescriptor } from '@/common/monitoring/check-status';
 /** A check's definition, for reporting. */
 export function checkDescriptorOf(check: CompiledCheck): CheckDescriptor {
   const { id, file, definition } = check;
-  const { way, group, summary, intervalMs, retryMs, attempts, forMs, delay } = definition;
+  const { source, group, summary, intervalMs, retryMs, attempts, forMs, delay } = definition;
   return {
     id,
     name: file.name,
@@ -16,15 +16,15 @@ export function checkDescriptorOf(check: CompiledCheck): CheckDescriptor {
       .slice(0, PACK_LEVELS.length)
       .map(({ level, path }) => ({ level, path })),
     summary,
-    way: way.is,
+    way: source.kind,
     group: group ?? '',
     expressions: checkExpressions(check).map(({ key, program }) => ({ key, text: program.text })),
-    command: way.is === 'plugin' ? [...way.words] : [],
+    command: source.kind === 'plugin' ? [...source.words] : [],
     intervalMs,
     retryMs,
     attempts,
     forMs,
     delay,
-    expectEveryMs: way.is === 'passive' ? way.expectEveryMs : null,
+    expectEveryMs: source.kind === 'passive' ? source.expectEveryMs : null,
   };
 }

@@ -23,7 +23,7 @@ export interface CheckReporterDeps {
 
 interface Reported {
   /** Digest of the fields that are reported immediately. */
-  readonly news: string;
+  readonly signature: string;
   readonly text: string;
   readonly atMs: number;
 }
@@ -36,7 +36,7 @@ interface Why {
 
 /** Reporting intervals for output-only changes, of failing and passing checks. */
 const PROBLEM_TEXT_MS = 60_000;
-const WELL_TEXT_MS = 300_000;
+const OK_OUTPUT_INTERVAL_MS = 300_000;
 
 /**
  * Reports state changes immediately and output changes periodically. Unchanged checks cost nothing.
@@ -75,7 +75,7 @@ export class CheckReporter {
   changed(report: CheckReport, events: readonly CheckHistoryEntry[]): void {
     const { id } = report;
     const reported = this.#reported.get(id);
-    if (events.length > 0 || reported?.news !== urgentFieldsOf(report))
+    if (events.length > 0 || reported?.signature !== urgentFieldsOf(report))
       this.#report(report, events);
     else if (reported.text !== textOf(report)) this.#reportLater(report, reported.atMs);
     if (isProblem(report.state)) this.#askWhy(report);
@@ -93,7 +93,7 @@ export class CheckReporter {
     const why = this.#why.get(id);
     const json = why?.problem === problemOf(report) ? why.json : '';
     const atMs = this.#deps.clock.nowMs();
-    this.#reported.set(id, { news: urgentFieldsOf(report), text: textOf(report), atMs });
+    this.#reported.set(id, { signature: urgentFieldsOf(report), text: textOf(report), atMs });
     this.#dueMs.delete(id);
     this.#deps.sink.add('checkEvents', ...events);
     this.#deps.sink.add('checks', statusOf(report, json));
@@ -121,7 +121,7 @@ export class CheckReporter {
 
   #reportLater({ id, state }: CheckReport, reportedMs: number): void {
     if (this.#dueMs.has(id)) return;
-    const dueMs = reportedMs + (isProblem(state) ? PROBLEM_TEXT_MS : WELL_TEXT_MS);
+    const dueMs = reportedMs + (isProblem(state) ? PROBLEM_TEXT_MS : OK_OUTPUT_INTERVAL_MS);
     this.#dueMs.set(id, dueMs);
     if (dueMs < this.#armedMs) this.#arm(dueMs);
   }

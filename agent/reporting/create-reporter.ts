@@ -44,11 +44,14 @@ export function createReporter(deps: CreateReporterDeps): Reporter {
       dashboard: () => dashboardsOf(packs()),
       pack: () => packs().packs.map(packDescriptorOf),
       'pack-faults': () => packErrorsOf(packs()),
-      detector: () => detection.cards(),
+      detector: () => detection.descriptors(),
       role: () => roles.descriptors(),
       rules: () => [
         ...rulesOf(compliance),
-        ...rulesOf(generators).map((card) => ({ ...card, id: reportedGeneratorId(card.id) })),
+        ...rulesOf(generators).map((descriptor) => ({
+          ...descriptor,
+          id: reportedGeneratorId(descriptor.id),
+        })),
       ],
       groups: () => ({ memberships: [...detection.memberships()] }),
       membership: () => membershipDocument(membership()),

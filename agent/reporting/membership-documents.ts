@@ -26,18 +26,18 @@ const SEEN_LENGTH_MAX = RESPONSE_LENGTH_MAX - 2_000;
  */
 export function membershipDocument(membership: Membership | undefined): ReportedMembership {
   if (membership === undefined) return { gossip: 'off' };
-  const { card } = membership.self;
+  const { metadata } = membership.self;
   const members = membership.members();
-  const isOfZone = (member: MemberView) => member.card.zone === card.zone;
+  const isOfZone = (member: MemberView) => member.metadata.zone === metadata.zone;
   const gone = members
     .filter((member) => (isOfZone(member) ? member.state !== 'alive' : member.state === 'dead'))
     .sort((a, b) => b.sinceMs - a.sinceMs);
   return {
     gossip: 'on',
-    zone: card.zone,
-    isRelay: card.isRelay,
-    incarnation: card.incarnation,
-    addresses: card.addresses,
+    zone: metadata.zone,
+    isRelay: metadata.isRelay,
+    incarnation: metadata.incarnation,
+    addresses: metadata.addresses,
     digest: membership.digest(),
     counts: countsOf(members.filter(isOfZone)),
     states: statesOf(gone),
@@ -53,8 +53,8 @@ export function roundTripsDocument(
   const lastSeen = (membership?.members() ?? [])
     .filter(({ heardMs, state }) => state === 'alive' && (heardMs ?? 0) >= sinceWallMs)
     .sort((a, b) => (b.heardMs ?? 0) - (a.heardMs ?? 0));
-  const reported = lastSeen.flatMap(({ card, roundTripMs }) =>
-    roundTripMs === null ? [] : [[card.id, rounded(roundTripMs)] as const],
+  const reported = lastSeen.flatMap(({ metadata, roundTripMs }) =>
+    roundTripMs === null ? [] : [[metadata.id, rounded(roundTripMs)] as const],
   );
   return { ms: Object.fromEntries(reported.slice(0, ROUND_TRIPS_REPORTED_MAX)) };
 }
@@ -82,9 +82,9 @@ function fitting<Item>(items: readonly Item[], lengthMax: number): Item[] {
   return items.slice(0, end === -1 ? items.length : end);
 }
 
-function goneOf({ card, state, sinceMs, accusations }: MemberView): GoneMember[] {
+function goneOf({ metadata, state, sinceMs, accusations }: MemberView): GoneMember[] {
   if (state === 'alive') return [];
-  const { id, name, zone, incarnation } = card;
+  const { id, name, zone, incarnation } = metadata;
   const reported = accusations
     .slice(0, SUSPICIONS_MAX)
     .map((one) => ({ ...one, helpers: one.helpers.slice(0, REPORTED_HELPERS_MAX) }));
@@ -94,15 +94,15 @@ function goneOf({ card, state, sinceMs, accusations }: MemberView): GoneMember[]
 function statesOf(gone: readonly MemberView[]) {
   const shown = gone.slice(0, STATES_REPORTED_MAX);
   const idsOf = (state: MemberState) =>
-    shown.filter((one) => one.state === state).map(({ card }) => card.id);
+    shown.filter((one) => one.state === state).map(({ metadata }) => metadata.id);
   return { suspect: idsOf('suspect'), dead: idsOf('dead'), left: idsOf('left') };
 }
 
-function seenOf({ card, state, sinceMs, roundTripMs, heardMs, accusations }: MemberView) {
-  const { id, name, zone, incarnation } = card;
-  const accusers = accusations.slice(0, 8).map(({ accuser }) => accuser);
+function seenOf({ metadata, state, sinceMs, roundTripMs, heardMs, accusations }: MemberView) {
+  const { id, name, zone, incarnation } = metadata;
+  const reporters = accusations.slice(0, 8).map(({ accuser }) => accuser);
   return {
-    ...{ id, name, zone, incarnation, state, sinceMs, heardMs, accusers },
+    ...{ id, name, zone, incarnation, state, sinceMs, heardMs, accusers: reporters },
     roundTripMs: roundTripMs === null ? null : rounded(roundTripMs),
   } satisfies MemberSeen;
 }

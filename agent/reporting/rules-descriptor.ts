@@ -32,11 +32,11 @@ export function rulesDescriptorOf(
 }
 
 /** If the descriptor is too large for a document, drops each `why`, then the evidence. */
-function fitting(card: RulesDescriptor): RulesDescriptor {
-  let reported = card;
+function fitting(descriptor: RulesDescriptor): RulesDescriptor {
+  let reported = descriptor;
   for (const count of [REPORTED_DIFFERENCES_MAX, 1, 0]) {
     if (JSON.stringify(reported).length <= DOCUMENT_LENGTH_MAX) break;
-    reported = { ...card, rules: card.rules.map((rule) => shortened(rule, count)) };
+    reported = { ...descriptor, rules: descriptor.rules.map((rule) => shortened(rule, count)) };
   }
   return reported;
 }

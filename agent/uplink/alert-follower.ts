@@ -31,7 +31,7 @@ export async function followAlerts(link: ServerLink, { alerts, log }: FollowAler
     const saved = alerts.unreported;
     if (saved === undefined) return;
     try {
-      await link.alertsTold(saved);
+      await link.reportNotifications(saved);
       alerts.reported(saved);
     } catch (error) {
       log.warn('failed to upload the notification log', { reason: messageOf(error) });

@@ -27,7 +27,7 @@ export interface ClusterUplinkDeps {
 /** Interval for reporting the gossip address and attaching endpoints to a new transport. */
 const LOOK_EVERY_MS = 2_000;
 /** A shorter outage, such as a server restart, does not elect another relay. */
-const WAY_KEPT_MS = 120_000;
+const ROUTE_HOLD_MS = 120_000;
 
 /**
  * Connects the cluster and the uplink. Zones, keys and seeds arrive from the server. Reports go
@@ -54,7 +54,7 @@ export class ClusterUplink {
     this.#endpoint = new TunnelEndpoint({
       clock,
       log: log.part('relay'),
-      isRelay: () => cluster.membership?.self.card.isRelay ?? false,
+      isRelay: () => cluster.membership?.self.metadata.isRelay ?? false,
       isConnected: () => uplink.status().state === 'connected',
       dialServer: (hops) => uplink.dialServer(hops),
     });
@@ -111,16 +111,16 @@ export class ClusterUplink {
     const { choice, cluster } = this.#deps;
     return {
       mayRelay: choice.isEnabled && choice.relay !== 'never',
-      addresses: [...(cluster.membership?.self.card.addresses ?? [])],
+      addresses: [...(cluster.membership?.self.metadata.addresses ?? [])],
       isLone: !choice.isEnabled && choice.relay !== 'never',
     };
   }
 
-  #lookAtWay(): void {
+  #checkRoute(): void {
     const { clock, cluster, uplink } = this.#deps;
     const { state, through } = uplink.status();
     if (state === 'connected' && through === null) this.#reachedMs = clock.nowMs();
-    const reachesServer = clock.nowMs() - this.#reachedMs < WAY_KEPT_MS;
+    const reachesServer = clock.nowMs() - this.#reachedMs < ROUTE_HOLD_MS;
     if (reachesServer === this.#reachesServer) return;
     this.#reachesServer = reachesServer;
     cluster.factsChanged();
@@ -132,7 +132,7 @@ export class ClusterUplink {
     if (wire !== this.#served) wire?.tunnels.serve(this.#endpoint);
     this.#served = wire;
     this.#store.selfChanged();
-    this.#lookAtWay();
+    this.#checkRoute();
     this.#cancelLook = clock.after(LOOK_EVERY_MS, () => this.#look());
   }
 }

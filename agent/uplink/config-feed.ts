@@ -17,12 +17,12 @@ export class ConfigFeed {
   /** `onOrder` receives the topic's unvalidated configuration until the connection ends. */
   follow<Topic extends ConfigTopic>(
     topic: Topic,
-    wish: NonNullable<ConfigTopics[Topic]>,
+    request: NonNullable<ConfigTopics[Topic]>,
     onOrder: OnOrder,
   ): void {
     this.#followers.set(topic, onOrder);
     if (this.#wanted === undefined) queueMicrotask(() => this.#subscribe());
-    this.#wanted = { ...this.#wanted, [topic]: wish };
+    this.#wanted = { ...this.#wanted, [topic]: request };
   }
 
   #subscribe(): void {

@@ -5,7 +5,7 @@ import { SlotTable } from './slot-table';
 export class EpochState {
   readonly epoch: string;
   readonly slots: SlotTable;
-  readonly taken = new AcceptedReports();
+  readonly accepted = new AcceptedReports();
   #sequence = 0;
   #protocol: number | undefined;
   #slotsWritten = 0;

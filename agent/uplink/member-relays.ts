@@ -33,29 +33,30 @@ export class MemberRelays implements Relays {
     const { membership, places } = live;
     const { self } = membership;
     const tree = new ZoneTree(places);
-    const isBelow = ({ card }: MemberView) => tree.relation(self.card.zone, card.zone) === 'below';
-    const isForeign = ({ card }: MemberView) => Number(card.zone !== self.card.zone);
-    const isCutOff = ({ card }: MemberView) => Number(!card.reachesServer);
+    const isBelow = ({ metadata }: MemberView) =>
+      tree.relation(self.metadata.zone, metadata.zone) === 'below';
+    const isForeign = ({ metadata }: MemberView) => Number(metadata.zone !== self.metadata.zone);
+    const isCutOff = ({ metadata }: MemberView) => Number(!metadata.reachesServer);
     const roundTripMs = (member: MemberView) => member.roundTripMs ?? Number.POSITIVE_INFINITY;
     return membership
       .members()
       .filter(({ state }) => state === 'alive')
-      .filter(({ card }) => card.isRelay && card.id !== self.card.id)
+      .filter(({ metadata }) => metadata.isRelay && metadata.id !== self.metadata.id)
       .filter((member) => !isBelow(member))
       .sort(
         (a, b) =>
           isCutOff(a) - isCutOff(b) ||
           isForeign(a) - isForeign(b) ||
           order(roundTripMs(a), roundTripMs(b)) ||
-          order(a.card.id, b.card.id),
+          order(a.metadata.id, b.metadata.id),
       )
-      .map(({ card: { id, name } }) => ({ id, name }));
+      .map(({ metadata: { id, name } }) => ({ id, name }));
   }
 
   dial({ id, name }: Relay, hops: number): Duplex {
     return new DeferredStream(async (signal) => {
       const live = this.#live();
-      const [address] = live?.membership.find(id)?.card.addresses ?? [];
+      const [address] = live?.membership.find(id)?.metadata.addresses ?? [];
       if (live === undefined || address === undefined) {
         throw new AppError('UNREACHABLE', `The relay ${name} is no longer a known member.`);
       }

@@ -17,7 +17,7 @@ export interface PackFollower {
   /** @param payload the unvalidated deployments */
   take(payload: unknown, server: PackServer): void;
   /** Calls the listener when a deployment is applied or rejected. */
-  onTaken(listener: (taken: PacksApplied) => void): Cancel;
+  onApplied(listener: (applied: PacksApplied) => void): Cancel;
 }
 
 interface FollowPacks {
@@ -36,8 +36,8 @@ export function followPacks(
   { packs, clock, log }: FollowPacks,
 ): void {
   if (packs === undefined) return;
-  const cancel = packs.onTaken((taken) => {
-    link.packsTaken(taken).catch((error: unknown) => {
+  const cancel = packs.onApplied((applied) => {
+    link.reportAppliedPacks(applied).catch((error: unknown) => {
       log.info('failed to report pack status', { reason: messageOf(error) });
     });
   });

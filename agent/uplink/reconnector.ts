@@ -54,7 +54,7 @@ export class Reconnector {
   #link: ServerLink | undefined;
   #session: Session | undefined;
   /** The relay of the current or last connection. */
-  #way: Relay | undefined;
+  #currentRoute: Relay | undefined;
   #running: Promise<void> | undefined;
   #stopped = false;
 
@@ -81,8 +81,8 @@ export class Reconnector {
   }
 
   /** The relay of the current connection; undefined for a direct one. */
-  get way(): Relay | undefined {
-    return this.#way;
+  get currentRoute(): Relay | undefined {
+    return this.#currentRoute;
   }
 
   start(): void {
@@ -141,17 +141,17 @@ export class Reconnector {
   /** Runs one connection until it closes. */
   async #connectOnce(): Promise<ConnectionEnd> {
     const { url, clock, log } = this.#options;
-    const way = this.route.next();
-    this.#way = way;
-    const link = this.#connect(way);
+    const route = this.route.next();
+    this.#currentRoute = route;
+    const link = this.#connect(route);
     this.#link = link;
     let connectedAtMs: number | undefined;
     try {
-      await this.#open(link, way);
+      await this.#open(link, route);
       connectedAtMs = clock.nowMs();
-      this.route.reached(way);
-      if (way !== undefined) this.#directWatch.start();
-      log.info('connected', { url, through: way?.name ?? '' });
+      this.route.reached(route);
+      if (route !== undefined) this.#directWatch.start();
+      log.info('connected', { url, through: route?.name ?? '' });
     } catch (error) {
       link.close(asAppError(error));
     }
@@ -159,8 +159,8 @@ export class Reconnector {
     this.#directWatch.stop();
     this.#session?.close();
     this.#session = undefined;
-    const isWayBad = way !== undefined && connectedAtMs === undefined;
-    if (isWayBad || reason.code === 'UNREACHABLE') this.route.failed(way);
+    const isRouteFailing = route !== undefined && connectedAtMs === undefined;
+    if (isRouteFailing || reason.code === 'UNREACHABLE') this.route.failed(route);
     const refused = reason.code !== 'UNREACHABLE' && reason.code !== 'BUSY';
     if (!this.#stopped) this.#signalEnd(refused, reason);
     return {
@@ -170,11 +170,11 @@ export class Reconnector {
     };
   }
 
-  #connect(way: Relay | undefined): ServerLink {
+  #connect(route: Relay | undefined): ServerLink {
     const { url, connect, clock } = this.#options;
     const { relays } = this.route;
-    if (way === undefined || relays === undefined) return connect(url, clock);
-    return connect(url, clock, () => relays.dial(way, 0));
+    if (route === undefined || relays === undefined) return connect(url, clock);
+    return connect(url, clock, () => relays.dial(route, 0));
   }
 
   #goDirect(): void {
@@ -183,13 +183,13 @@ export class Reconnector {
     this.reconnect('The server is directly reachable again.');
   }
 
-  async #open(link: ServerLink, way: Relay | undefined): Promise<void> {
+  async #open(link: ServerLink, route: Relay | undefined): Promise<void> {
     const { hello, log, epoch, startSession } = this.#options;
     const opened = await performHandshake(link, {
       ...this.#options,
-      hello: { ...hello, epoch: epoch(), through: way?.id ?? '' },
+      hello: { ...hello, epoch: epoch(), through: route?.id ?? '' },
     });
-    const through = way?.name ?? null;
+    const through = route?.name ?? null;
     const { clockSkewMs, admission } = opened;
     if (Math.abs(clockSkewMs) > SKEW_MS_MAX) {
       log.warn('clock skew with the server, synchronise the clocks', { clockSkewMs });

@@ -34,7 +34,7 @@ export interface ReportCollectorOptions {
   readonly nextEpoch: () => EpochState;
   readonly appliedRevision: () => number;
   /** Whether an empty report would serve as a heartbeat. */
-  readonly isHeard: () => boolean;
+  readonly isReceived: () => boolean;
   /** @param series the series that first appear in this report */
   readonly onReport: (report: Report, series: readonly AnnouncedSeries[]) => void;
 }
@@ -148,7 +148,7 @@ export class ReportCollector implements ReportSink, SectionSink {
   #armIdle(): void {
     this.#cancelIdle?.();
     this.#cancelIdle = this.#options.clock.after(REPORT_INTERVAL_MS, () => {
-      if (this.#options.isHeard() || !this.#draft.isEmpty) this.close();
+      if (this.#options.isReceived() || !this.#draft.isEmpty) this.close();
       else this.#armIdle();
     });
   }

@@ -53,7 +53,7 @@ export class ReportSender {
       const { kind, reason } = await this.#send(report);
       if (kind === 'taken') {
         this.#outbox.acknowledge(report.epoch, report.sequence, report.sequence);
-        if (report.epoch === this.#current.epoch) this.#current.taken.note(report.sequence);
+        if (report.epoch === this.#current.epoch) this.#current.accepted.note(report.sequence);
       } else {
         const { epoch, sequence } = report;
         this.#log.warn('report rejected', { epoch, sequence, kind, reason });

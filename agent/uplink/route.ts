@@ -37,19 +37,19 @@ export class Route {
   }
 
   /** Records that a session opened on this route. */
-  reached(way: Relay | undefined): void {
-    if (way === undefined) this.directAnswers();
-    else this.#good = way.id;
+  reached(relay: Relay | undefined): void {
+    if (relay === undefined) this.directAnswers();
+    else this.#good = relay.id;
   }
 
   /** Records that this route did not respond or was disconnected. */
-  failed(way: Relay | undefined): void {
-    if (way === undefined) {
+  failed(relay: Relay | undefined): void {
+    if (relay === undefined) {
       this.#directFailures += 1;
       return;
     }
     this.#good = undefined;
-    this.#restedMs.set(way.id, this.#clock.nowMs() + REST_MS);
+    this.#restedMs.set(relay.id, this.#clock.nowMs() + REST_MS);
   }
 
   /** The server was reached directly. */

@@ -58,25 +58,25 @@ export interface ServerLink {
   /** `onState` receives the unvalidated desired state until the connection ends. */
   desired(onState: (state: unknown) => void): void;
   /** `onOrders` receives unvalidated zone configuration until the connection ends. */
-  zones(self: GossipSelf, onOrders: (orders: unknown) => void): void;
+  zones(self: GossipSelf, onConfig: (config: unknown) => void): void;
   /** Reports the applied zone configuration. */
-  confirmZones(taken: ZonesApplied): Promise<void>;
+  confirmZones(applied: ZonesApplied): Promise<void>;
   /** `onOrders` receives unvalidated alert configuration until the connection ends. */
-  alerts(onOrders: (orders: unknown) => void): void;
+  alerts(onConfig: (config: unknown) => void): void;
   /** Reports notifications sent while the server was offline. */
-  alertsTold(saved: SavedAlerts): Promise<void>;
+  reportNotifications(saved: SavedAlerts): Promise<void>;
   /** `onOrders` receives unvalidated pack deployments until the connection ends. */
-  packs(onOrders: (orders: unknown) => void): void;
+  packs(onConfig: (config: unknown) => void): void;
   /** The contents of as many of these files as the server returns at once, in order. */
   packTexts(hashes: readonly string[]): Promise<readonly string[]>;
   /** Reports the applied pack revisions. */
-  packsTaken(taken: PacksApplied): Promise<void>;
+  reportAppliedPacks(applied: PacksApplied): Promise<void>;
   /** `onOrders` receives the unvalidated kill switch and waivers until the connection ends. */
-  enforcement(onOrders: (orders: unknown) => void): void;
+  enforcement(onConfig: (config: unknown) => void): void;
   /** Reports the applied kill switch state. */
   confirmSwitch(held: SignedSwitch): Promise<void>;
   /** `onQuestion` receives unvalidated server requests until the connection ends. */
-  questions(onQuestion: (asked: unknown) => void): void;
+  requests(onRequest: (asked: unknown) => void): void;
   /** A late response is rejected, which is harmless. */
   answer(answer: AgentResponse): Promise<void>;
   /** Forwards a local alert request. */
@@ -96,7 +96,7 @@ export type Connect = (url: string, clock: Clock, dial?: (() => Duplex) | undefi
 export const connectServer: Connect = (url, clock, dial) => {
   const connection = new Connection(url, clock, dial);
   const { client } = connection;
-  const orders = new ConfigFeed(connection);
+  const config = new ConfigFeed(connection);
   return {
     opened: connection.opened,
     ended: connection.ended,
@@ -106,29 +106,29 @@ export const connectServer: Connect = (url, clock, dial) => {
       await connection.call('announce', () => client.announce.mutate(announcement));
     },
     report: (report) => connection.call('report', () => sendReport(client, report)),
-    desired: (onState) => orders.follow('desired', true, onState),
-    zones: (self, onOrders) => orders.follow('zones', self, onOrders),
-    async confirmZones(taken) {
-      await connection.call('confirmZones', () => client.confirmZones.mutate(taken));
+    desired: (onState) => config.follow('desired', true, onState),
+    zones: (self, onConfig) => config.follow('zones', self, onConfig),
+    async confirmZones(applied) {
+      await connection.call('confirmZones', () => client.confirmZones.mutate(applied));
     },
-    alerts: (onOrders) => orders.follow('alerts', true, onOrders),
-    async alertsTold(saved) {
+    alerts: (onConfig) => config.follow('alerts', true, onConfig),
+    async reportNotifications(saved) {
       await connection.call('alertsTold', () => client.alertsTold.mutate({ told: saved }));
     },
-    packs: (onOrders) => orders.follow('packs', { handsOn: true }, onOrders),
+    packs: (onConfig) => config.follow('packs', { handsOn: true }, onConfig),
     async packTexts(hashes) {
       const asked = { hashes: [...hashes] };
       return packTexts.parse(
         await connection.call('packTexts', () => client.packTexts.query(asked)),
       );
     },
-    async packsTaken(taken) {
-      await connection.call('packsTaken', () => client.packsTaken.mutate(taken));
+    async reportAppliedPacks(applied) {
+      await connection.call('packsTaken', () => client.packsTaken.mutate(applied));
     },
-    enforcement: (onOrders) => orders.follow('enforcement', true, onOrders),
+    enforcement: (onConfig) => config.follow('enforcement', true, onConfig),
     confirmSwitch: (held) =>
       connection.call('confirmSwitch', () => client.confirmSwitch.mutate(held)),
-    questions: (onQuestion) => orders.follow('questions', true, onQuestion),
+    requests: (onRequest) => config.follow('questions', true, onRequest),
     async answer(given) {
       await connection.call('answer', () => client.answer.mutate({ given }));
     },

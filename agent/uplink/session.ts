@@ -38,12 +38,12 @@ export interface SessionOptions extends Followers {
   readonly log: Log;
   readonly onDesired: (state: unknown) => void;
   /** @returns undefined for an invalid request */
-  readonly onQuestion: HandleRequest;
+  readonly onRequest: HandleRequest;
   readonly onDrained: () => void;
   /** Receives the number of acknowledged reports that the server has lost. */
   readonly onMissing: (reports: number) => void;
   /** The server needs a full report of checks, groups and packs. */
-  readonly onForgotten: () => void;
+  readonly onResyncRequired: () => void;
 }
 
 /** The server's limit on listed ranges. A full list may be truncated. */
@@ -70,21 +70,21 @@ export class Session {
    * sending.
    */
   static async start(link: ServerLink, opened: Opened, options: SessionOptions): Promise<Session> {
-    const { outbox, epoch, log, onMissing, onForgotten } = options;
+    const { outbox, epoch, log, onMissing, onResyncRequired } = options;
     for (const range of opened.received) outbox.acknowledge(range.epoch, range.first, range.last);
-    const missing = epoch.taken.takeMissing(
+    const missing = epoch.accepted.takeMissing(
       opened.received.filter((range) => range.epoch === epoch.epoch),
     );
     const isMissing = missing > 0 && opened.received.length < LISTED_RANGES_MAX;
     if (isMissing) onMissing(missing);
     const { protocol } = opened;
-    if (isMissing || epoch.learntProtocol(protocol)) onForgotten();
+    if (isMissing || epoch.learntProtocol(protocol)) onResyncRequired();
     const sender = new ReportSender({ link, outbox, current: epoch, log, protocol });
     await sender.announceCurrent();
     if (protocol >= 7) followEnforcement(link, opened.clockSkewMs, options);
     link.desired(options.onDesired);
     if (protocol >= 3) {
-      listenToQuestions(link, options);
+      listenToRequests(link, options);
       followZones(link, protocol, options);
     }
     if (protocol >= 4) void followAlerts(link, options);
@@ -110,9 +110,9 @@ export class Session {
   }
 }
 
-function listenToQuestions(link: ServerLink, { onQuestion, log }: SessionOptions): void {
-  link.questions((asked) => {
-    onQuestion(asked)
+function listenToRequests(link: ServerLink, { onRequest, log }: SessionOptions): void {
+  link.requests((asked) => {
+    onRequest(asked)
       .then((answer) => answer && link.answer(answer))
       .catch((error: unknown) => {
         log.info('response rejected', { reason: messageOf(error) });

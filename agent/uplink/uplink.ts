@@ -56,9 +56,9 @@ export interface Uplink {
   /** Calls the listener immediately with the stored state, then on each update. */
   onDesired(apply: ApplyDesired): void;
   /** Sets the handler of server requests. Without one, they get no response. */
-  onQuestion(answer: HandleRequest): void;
+  onRequest(answer: HandleRequest): void;
   /** Calls the listener when the server needs a full report. */
-  onForgotten(reportAll: () => void): void;
+  onResyncRequired(reportAll: () => void): void;
   /** Calls the listener after a key rotation, once the server knows the new key. */
   onKeyChanged(changed: () => void): void;
   /** Adds configuration receivers, effective from the next session. */
@@ -152,9 +152,9 @@ class LinkedUplink implements Uplink {
           onDesired: (payload) => this.#applier.take(payload),
           onDrained: () => this.#reportLoss(),
           onMissing: (reports) => this.#recordEvent('samples-lost', describeMissing(reports)),
-          onForgotten: () => this.#reportAll(),
+          onResyncRequired: () => this.#reportAll(),
           ...this.#followers,
-          onQuestion: (asked) => this.#answer(asked),
+          onRequest: (asked) => this.#answer(asked),
         }),
     });
   }
@@ -175,11 +175,11 @@ class LinkedUplink implements Uplink {
     this.#applier.onDesired(apply);
   }
 
-  onQuestion(answer: HandleRequest): void {
+  onRequest(answer: HandleRequest): void {
     this.#answer = answer;
   }
 
-  onForgotten(reportAll: () => void): void {
+  onResyncRequired(reportAll: () => void): void {
     this.#reportAll = reportAll;
   }
 
@@ -197,10 +197,10 @@ class LinkedUplink implements Uplink {
   }
 
   dialServer(hops: number): Duplex {
-    const { way, route } = this.#reconnector;
-    return way === undefined || route.relays === undefined
+    const { currentRoute, route } = this.#reconnector;
+    return currentRoute === undefined || route.relays === undefined
       ? connectTcp(this.#url)
-      : route.relays.dial(way, hops);
+      : route.relays.dial(currentRoute, hops);
   }
 
   status(): UplinkStatus {
@@ -256,7 +256,7 @@ class LinkedUplink implements Uplink {
       ...{ clock, log, epoch: this.#epoch },
       nextEpoch: () => this.#nextEpoch(),
       appliedRevision: () => this.#applier.appliedRevision,
-      isHeard: () => this.#reconnector.isConnected,
+      isReceived: () => this.#reconnector.isConnected,
       onReport: (report, series) => this.#keep(report, series),
     });
   }

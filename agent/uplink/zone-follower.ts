@@ -14,7 +14,7 @@ export interface ZoneFollower {
    */
   take(payload: unknown): ZonesApplied | undefined;
   /** Calls the listener when the applied state must be reported again. */
-  onTaken(listener: (taken: ZonesApplied) => void): Cancel;
+  onApplied(listener: (applied: ZonesApplied) => void): Cancel;
 }
 
 interface FollowZones {
@@ -25,17 +25,17 @@ interface FollowZones {
 /** Runs for the life of the connection. */
 export function followZones(link: ServerLink, protocol: number, { zones, log }: FollowZones): void {
   if (zones === undefined) return;
-  const confirm = (taken: ZonesApplied) => {
-    const self = understoodBy(protocol, taken.self);
-    link.confirmZones({ ...taken, self }).catch((error: unknown) => {
+  const confirm = (applied: ZonesApplied) => {
+    const self = understoodBy(protocol, applied.self);
+    link.confirmZones({ ...applied, self }).catch((error: unknown) => {
       log.info('failed to confirm zone keys', { reason: messageOf(error) });
     });
   };
-  const cancel = zones.onTaken(confirm);
+  const cancel = zones.onApplied(confirm);
   void link.ended.then(cancel);
   link.zones(understoodBy(protocol, zones.self()), (payload) => {
-    const taken = zones.take(payload);
-    if (taken !== undefined) confirm(taken);
+    const applied = zones.take(payload);
+    if (applied !== undefined) confirm(applied);
   });
 }
 

@@ -40,7 +40,7 @@ type Ring = ZoneConfig['rings'][number];
  */
 export class ZoneStore implements ZoneFollower {
   readonly #options: ZoneStoreOptions;
-  readonly #listeners = new Set<(taken: ZonesApplied) => void>();
+  readonly #listeners = new Set<(applied: ZonesApplied) => void>();
   #known: KnownZones | undefined;
   /** Set once the server has sent it during this run. */
   #held: readonly string[] | undefined;
@@ -80,10 +80,10 @@ export class ZoneStore implements ZoneFollower {
     this.#held = parsed.data.rings.flatMap(({ zone, keys }) =>
       keys.map(({ bytes, state }) => formatStoredKey(zone, zoneKeyName(bytes), state)),
     );
-    return this.#taken();
+    return this.#applied();
   }
 
-  onTaken(listener: (taken: ZonesApplied) => void): Cancel {
+  onApplied(listener: (applied: ZonesApplied) => void): Cancel {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
@@ -91,11 +91,11 @@ export class ZoneStore implements ZoneFollower {
   /** Reports this agent's state if it has changed. */
   selfChanged(): void {
     if (this.#held === undefined || JSON.stringify(this.self()) === this.#reportedSelf) return;
-    const taken = this.#taken();
-    for (const listener of this.#listeners) listener(taken);
+    const applied = this.#applied();
+    for (const listener of this.#listeners) listener(applied);
   }
 
-  #taken(): ZonesApplied {
+  #applied(): ZonesApplied {
     const self = this.self();
     this.#reportedSelf = JSON.stringify(self);
     return { held: [...(this.#held ?? [])], self };

@@ -13,14 +13,14 @@ export type AuthResponse =
       readonly message: string;
     };
 
-let underWay: Promise<unknown> = Promise.resolve();
+let inFlight: Promise<unknown> = Promise.resolve();
 
 /**
  * Resolves when no auth request is in flight. One may replace the session, and the new cookie
  * arrives only with its response.
  */
 export async function authSettled(): Promise<void> {
-  await underWay;
+  await inFlight;
 }
 
 /** @param path below `/api/auth`, such as `/sign-in/email` */
@@ -29,7 +29,7 @@ export function authRequest(
   body: Readonly<Record<string, unknown>>,
 ): Promise<AuthResponse> {
   const answer = send(path, body);
-  underWay = Promise.allSettled([underWay, answer]);
+  inFlight = Promise.allSettled([inFlight, answer]);
   return answer;
 }
 

@@ -43,9 +43,9 @@ export const NO_RULES: RuleCounts = Object.fromEntries(
 ) as RuleCounts;
 
 export function scoreOf(counts: RuleCounts): Score {
-  const kept = counts.compliant + counts.fixed;
+  const compliant = counts.compliant + counts.fixed;
   const { error, drifted, unknown } = counts;
-  return { kept, counted: kept + error + drifted + unknown + counts['no-report'] };
+  return { kept: compliant, counted: compliant + error + drifted + unknown + counts['no-report'] };
 }
 
 /** Sorts the least compliant first. */

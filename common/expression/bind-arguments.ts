@@ -65,9 +65,9 @@ function namedArguments(
     if (byName.has(name)) throw new BindingError(span, `duplicate argument ${name}.`);
     if (!names.includes(name)) {
       const near = nearest(name, names);
-      const meant =
+      const suggestion =
         near === undefined ? `expected ${signatureOf(called)}.` : `Did you mean ${near}?`;
-      throw new BindingError(span, `${called.name} has no parameter ${name}. ${meant}`);
+      throw new BindingError(span, `${called.name} has no parameter ${name}. ${suggestion}`);
     }
     byName.set(name, argument);
   }

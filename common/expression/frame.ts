@@ -32,11 +32,11 @@ export interface HostQuery {
 
 /** Thrown to abort a run that needs a host query. The next run has the result. */
 export class Suspension extends Error {
-  readonly question: HostQuery;
+  readonly query: HostQuery;
 
-  constructor(question: HostQuery) {
+  constructor(query: HostQuery) {
     super('waiting for a host query');
-    this.question = question;
+    this.query = query;
   }
 }
 

@@ -136,8 +136,8 @@ export async function runToEnd<Result>(
       return run(frame);
     } catch (error) {
       if (!(error instanceof Suspension)) throw withLocation(text, frame, error);
-      const { question } = error;
-      answers.set(question.key, await answerTo(question, { text, frame, around, asked, endMs }));
+      const { query } = error;
+      answers.set(query.key, await answerTo(query, { text, frame, around, asked, endMs }));
     }
   }
 }
@@ -151,11 +151,11 @@ interface Asking {
 }
 
 async function answerTo(
-  question: Suspension['question'],
+  query: Suspension['query'],
   { text, frame, around, asked, endMs }: Asking,
 ): Promise<Value> {
   const { host } = around;
-  const name = question.function.name;
+  const name = query.function.name;
   if (host === undefined)
     return new Missing(`${name} requires host access and can only run on an agent`);
   if (asked >= LIMITS.hostCalls) {
@@ -169,7 +169,7 @@ async function answerTo(
     return new Missing(`${name} was skipped: earlier host queries took too long`);
   }
   try {
-    return await queryHost(question, { ...around, host: host satisfies HostFacts }, frame.meter);
+    return await queryHost(query, { ...around, host: host satisfies HostFacts }, frame.meter);
   } catch (error) {
     throw withLocation(text, frame, error);
   }

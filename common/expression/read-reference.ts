@@ -81,8 +81,8 @@ function unknownRoot(
 ): ExpressionError {
   const near = nearest(found, roots);
   const known = `expected one of ${[...roots].join(', ')}`;
-  const meant = near === undefined ? known : `did you mean ${near}`;
-  const problem = `unknown namespace ${JSON.stringify(found.slice(0, 40))}; ${meant}${near === undefined ? '.' : '?'}`;
+  const suggestion = near === undefined ? known : `did you mean ${near}`;
+  const problem = `unknown namespace ${JSON.stringify(found.slice(0, 40))}; ${suggestion}${near === undefined ? '.' : '?'}`;
   return new ExpressionError(source, span, problem);
 }
 

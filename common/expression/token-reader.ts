@@ -125,8 +125,8 @@ export class TokenReader {
   unexpected(expected: string): ExpressionError {
     const token = this.peek();
     const found = this.source.slice(token.start, token.end);
-    const meant = SUGGESTIONS.get(found);
-    if (meant !== undefined) return this.problem(`use ${meant} instead of ${found}.`);
+    const suggestion = SUGGESTIONS.get(found);
+    if (suggestion !== undefined) return this.problem(`use ${suggestion} instead of ${found}.`);
     if (isForeign(found)) {
       return this.problem(`${found} is not supported; expected ${expected}.`);
     }

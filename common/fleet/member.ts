@@ -97,6 +97,8 @@ export type SuspicionReport = z.infer<typeof suspicionReport>;
 
 /** An agent's view of one member, with evidence. */
 export interface MemberView {
+  readonly metadata: MemberMetadata;
+  /** @deprecated Use `metadata`. Kept for scripts and handlers. */
   readonly card: MemberMetadata;
   readonly state: MemberState;
   /** By this agent's wall clock. */

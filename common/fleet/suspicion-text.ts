@@ -12,19 +12,19 @@ const NAMES_SHOWN = 4;
  * @param namesMax the maximum number of names listed
  */
 export function suspicionText(
-  accusations: readonly SuspicionSummary[],
+  suspicions: readonly SuspicionSummary[],
   nameOf: NameOf,
   namesMax = NAMES_SHOWN,
 ): string {
   const parts = FAILURE_ORDER.flatMap((failure) => {
-    const accusers = accusations.filter((one) => one.failure === failure);
-    if (accusers.length === 0) return [];
-    const names = accusers.map(({ accuser }) => nameOf(accuser));
+    const reporters = suspicions.filter((one) => one.failure === failure);
+    if (reporters.length === 0) return [];
+    const names = reporters.map(({ accuser }) => nameOf(accuser));
     return [`${listed(names, namesMax)} ${FAILURES[failure]}`];
   });
-  const accusers = new Set(accusations.map(({ accuser }) => accuser));
-  const helpers = accusations.flatMap((one) => (one.failure === 'no-answer' ? one.helpers : []));
-  const others = [...new Set(helpers)].filter((id) => !accusers.has(id)).map(nameOf);
+  const reporters = new Set(suspicions.map(({ accuser }) => accuser));
+  const helpers = suspicions.flatMap((one) => (one.failure === 'no-answer' ? one.helpers : []));
+  const others = [...new Set(helpers)].filter((id) => !reporters.has(id)).map(nameOf);
   const asked =
     others.length === 0 ? '' : `, and indirect probes via ${listed(others, namesMax)} failed`;
   return `${parts.join('; ')}${asked}`;

@@ -16,12 +16,12 @@ export function panelRows<Row extends Identified>(
   rows: readonly Row[],
 ): readonly { readonly row: Row; readonly label: string }[] {
   return series.flatMap((wanted) => {
-    const found = rows.filter((row) => isMeant(wanted, row));
+    const found = rows.filter((row) => isSelected(wanted, row));
     return found.map((row) => ({ row, label: labelOf(wanted, row, found.length > 1) }));
   });
 }
 
-function isMeant(wanted: PanelSeries, { metric, labels, path }: Identified): boolean {
+function isSelected(wanted: PanelSeries, { metric, labels, path }: Identified): boolean {
   if ('path' in wanted) return path === wanted.path;
   return (
     metric === wanted.metric &&

@@ -12,7 +12,7 @@ export interface CheckDefinition {
   readonly retryMs: number | null;
   /** In evaluation order. Each may use earlier ones. */
   readonly variables: Readonly<Record<string, string>>;
-  readonly way: CheckType;
+  readonly source: CheckType;
   readonly attempts: number;
   readonly forMs: number;
   readonly delay: CheckDelay | null;
@@ -22,7 +22,7 @@ export type CheckType = ExpressionCheck | PluginCheck | PassiveCheck;
 
 /** A check with warning and critical conditions. */
 export interface ExpressionCheck {
-  readonly is: 'evaluated';
+  readonly kind: 'evaluated';
   readonly criticalIf: string | null;
   readonly warningIf: string | null;
   /** Recovery condition; null recovers as soon as neither condition holds. */
@@ -42,7 +42,7 @@ export interface CheckOutputs {
 
 /** A check that runs a Nagios-compatible plugin. */
 export interface PluginCheck {
-  readonly is: 'plugin';
+  readonly kind: 'plugin';
   /** The program and its arguments, which may contain `{{…}}` and `$macro | default$`. */
   readonly words: readonly string[];
   readonly timeoutMs: number;
@@ -52,7 +52,7 @@ export interface PluginCheck {
 
 /** A check whose results are submitted externally. */
 export interface PassiveCheck {
-  readonly is: 'passive';
+  readonly kind: 'passive';
   /**
    * The check becomes critical without a result for this long plus the grace period; null disables
    * this.

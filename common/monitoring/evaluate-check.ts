@@ -12,7 +12,7 @@ import type { CheckDefinition } from './check-definition';
 
 /** A check's compiled expressions. */
 export interface CheckPrograms {
-  readonly definition: Pick<CheckDefinition, 'summary' | 'way'>;
+  readonly definition: Pick<CheckDefinition, 'summary' | 'source'>;
   readonly variables: readonly (readonly [name: string, value: Program])[];
   readonly criticalIf: Program | null;
   readonly warningIf: Program | null;
@@ -153,9 +153,9 @@ function evaluateConditions(
   };
   if (isMet(critical)) return conclude('critical', check.criticalIf);
   if (isMet(warning)) return conclude('warning', check.warningIf);
-  const { way } = check.definition;
+  const { source } = check.definition;
   const missing = [critical, warning, recover].find((value) => value instanceof Missing);
-  if (missing !== undefined && way.is === 'evaluated' && way.unknownIfMissing) {
+  if (missing !== undefined && source.kind === 'evaluated' && source.unknownIfMissing) {
     return { state: 'unknown', output: missing.reason, holds: false };
   }
   return conclude('ok', null);

@@ -52,7 +52,7 @@ function fromOwn(read: NativeCheck): ReadCheck {
     intervalMs: read.interval,
     retryMs: read.retry_interval ?? null,
     variables: read.variables,
-    way: wayOf(read),
+    source: sourceOf(read),
     attempts: read.attempts,
     forMs: read.for ?? 0,
     delay: read.delay ?? null,
@@ -61,9 +61,9 @@ function fromOwn(read: NativeCheck): ReadCheck {
 
 function contradiction(read: NativeCheck): DefinitionProblem | undefined {
   const isEvaluated = read.critical_if !== undefined || read.warning_if !== undefined;
-  const ways = [isEvaluated, read.run !== undefined, read.passive].filter(Boolean).length;
-  if (ways !== 1) {
-    const found = ways === 0 ? 'none of them' : 'more than one';
+  const sources = [isEvaluated, read.run !== undefined, read.passive].filter(Boolean).length;
+  if (sources !== 1) {
+    const found = sources === 0 ? 'none of them' : 'more than one';
     return {
       path: [],
       message: `expected either critical_if and warning_if, or run, or passive: true; found ${found}`,
@@ -107,13 +107,13 @@ function wrongRetry(read: NativeCheck): DefinitionProblem | undefined {
   return undefined;
 }
 
-function wayOf(read: NativeCheck): CheckType {
+function sourceOf(read: NativeCheck): CheckType {
   if (read.run !== undefined) {
-    return { is: 'plugin', words: read.run, timeoutMs: read.timeout, macros: {} };
+    return { kind: 'plugin', words: read.run, timeoutMs: read.timeout, macros: {} };
   }
   if (read.passive) {
     const expectEveryMs = read.expect_every ?? null;
-    return { is: 'passive', expectEveryMs, graceMs: read.grace ?? (expectEveryMs ?? 0) / 10 };
+    return { kind: 'passive', expectEveryMs, graceMs: read.grace ?? (expectEveryMs ?? 0) / 10 };
   }
   return evaluated(read, {
     recoverIf: read.recover_if ?? null,
@@ -142,10 +142,10 @@ function fromOriginal(read: OriginalCheck, name: string): ReadCheck {
     intervalMs: read.interval,
     retryMs: null,
     variables: read.variables,
-    way:
+    source:
       read.script === undefined
         ? evaluated(read, evaluation)
-        : { is: 'plugin', words, timeoutMs: PLUGIN_TIMEOUT_MS, macros: macrosOf(read) },
+        : { kind: 'plugin', words, timeoutMs: PLUGIN_TIMEOUT_MS, macros: macrosOf(read) },
     attempts: 1,
     forMs: 0,
     delay: null,
@@ -160,7 +160,7 @@ function evaluated(
   }: Pick<ExpressionCheck, 'recoverIf' | 'unknownIfMissing'> & { areExpressions: boolean },
 ): ExpressionCheck {
   return {
-    is: 'evaluated',
+    kind: 'evaluated',
     criticalIf: read.critical_if ?? null,
     warningIf: read.warning_if ?? null,
     ...rest,

@@ -14,7 +14,7 @@ export interface LogOutputOptions {
   /** Rotation size. Default: 5 MB. */
   readonly fileSizeBytes?: number;
   /** Rotated files kept per component. Default: 5. */
-  readonly filesKept?: number;
+  readonly filesMax?: number;
   /** Additional console output. Omit for programs that print their own output. */
   readonly console?: LogConsole;
   readonly tap?: LogTap;
@@ -35,7 +35,7 @@ export interface LogOutput {
 }
 
 const FILE_SIZE_BYTES = 5_000_000;
-const FILES_KEPT = 5;
+const FILES_MAX = 5;
 const PART_FORM = /^[a-z][a-z0-9-]{0,31}$/;
 
 /**
@@ -126,11 +126,11 @@ class LogFiles {
   }
 
   #open(directory: string, part: string): RotatingFileStream {
-    const { fileSizeBytes = FILE_SIZE_BYTES, filesKept = FILES_KEPT } = this.#options;
+    const { fileSizeBytes = FILE_SIZE_BYTES, filesMax = FILES_MAX } = this.#options;
     const stream = createStream(rotatedName(part), {
       path: directory,
       size: `${fileSizeBytes}B`,
-      rotate: filesKept,
+      rotate: filesMax,
       mode: 0o600,
     });
     // A full disk must not end the process; the console still has the line.

@@ -1,8 +1,8 @@
 import type { Clock } from '@/common/base/clock';
 import type { LogRecord } from './log-line';
 
-const PROBLEMS_KEPT = 40;
-const FOLLOWED_KEPT = 1_000;
+const PROBLEMS_MAX = 40;
+const FOLLOWED_MAX = 1_000;
 /** A follower that has not polled for this long is gone. */
 const FOLLOW_MS = 60_000;
 const ALL_PARTS = '';
@@ -51,11 +51,11 @@ export class LogTap {
 
   add(record: LogRecord): void {
     if (record.level === 'warn' || record.level === 'error') {
-      if (this.#problems.push(record) > PROBLEMS_KEPT) this.#problems.shift();
+      if (this.#problems.push(record) > PROBLEMS_MAX) this.#problems.shift();
     }
     if (!this.isFollowed(record.part)) return;
     this.#cursor += 1;
-    if (this.#followed.push(record) > FOLLOWED_KEPT) this.#followed.shift();
+    if (this.#followed.push(record) > FOLLOWED_MAX) this.#followed.shift();
   }
 
   /**

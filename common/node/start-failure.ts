@@ -22,13 +22,13 @@ function reasonOf(error: unknown, directory: string): string | undefined {
     return `${directory} is not writable by this user. Choose another data directory with --data.`;
   }
   if (hasErrno(error, 'ENOTDIR', 'EEXIST')) {
-    const file = fileInTheWay((error as NodeJS.ErrnoException).path ?? directory);
+    const file = blockingFile((error as NodeJS.ErrnoException).path ?? directory);
     return `${file} is not a directory. Move it, or choose another data directory with --data.`;
   }
   return undefined;
 }
 
 /** The path prefix that exists but is not a directory. */
-function fileInTheWay(path: string): string {
-  return existsSync(path) || dirname(path) === path ? path : fileInTheWay(dirname(path));
+function blockingFile(path: string): string {
+  return existsSync(path) || dirname(path) === path ? path : blockingFile(dirname(path));
 }

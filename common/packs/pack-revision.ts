@@ -76,8 +76,8 @@ function filesProblem(files: readonly RevisionFile[]): string | undefined {
   }
   const paths = new Set(files.map(({ path }) => path));
   if (paths.size < files.length) return 'duplicate path';
-  const inTheWay = files.find(({ path }) => foldersOf(path).some((folder) => paths.has(folder)));
-  return inTheWay && `a parent directory of ${inTheWay.path} is also a file`;
+  const conflicting = files.find(({ path }) => foldersOf(path).some((folder) => paths.has(folder)));
+  return conflicting && `a parent directory of ${conflicting.path} is also a file`;
 }
 
 function foldersOf(path: string): string[] {

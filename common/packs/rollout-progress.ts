@@ -204,9 +204,9 @@ export function release(rollout: Rollout, fleet: readonly ObservedNode[], nowMs:
       nodes: [...rollout.nodes, ...nodes],
     };
   }
-  const away = rollout.nodes.filter(({ state }) => state === 'queued').length;
-  if (away === 0) return { ...rollout, state: 'done', reason: '' };
-  return { ...rollout, reason: `applied on all online nodes; waiting for ${away} offline` };
+  const offline = rollout.nodes.filter(({ state }) => state === 'queued').length;
+  if (offline === 0) return { ...rollout, state: 'done', reason: '' };
+  return { ...rollout, reason: `applied on all online nodes; waiting for ${offline} offline` };
 }
 
 function enter(seen: ObservedNode, wave: number, nowMs: number): RolloutNode {

@@ -31,6 +31,6 @@ export function readWave(text: string): Wave {
     };
   }
   if (text.trim() === 'all') return (candidates) => candidates;
-  const isMeant = compileGroupSet(readGroupSet(text));
-  return (candidates) => candidates.filter(({ groups }) => isMeant(groups));
+  const isSelected = compileGroupSet(readGroupSet(text));
+  return (candidates) => candidates.filter(({ groups }) => isSelected(groups));
 }

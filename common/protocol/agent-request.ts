@@ -84,10 +84,10 @@ export const agentRequest = z.discriminatedUnion('ask', [
 
 export type AgentRequest = z.infer<typeof agentRequest>;
 
-const QUESTION_ID = /^[0-9a-z]{8,32}$/;
+const REQUEST_ID = /^[0-9a-z]{8,32}$/;
 
 export const requestEnvelope = z.strictObject({
-  id: z.string().regex(QUESTION_ID),
+  id: z.string().regex(REQUEST_ID),
   question: agentRequest,
 });
 

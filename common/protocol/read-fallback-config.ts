@@ -10,7 +10,7 @@ import {
 /** The parsed fallback configuration. */
 interface ParsedFallbackConfig {
   /** Undefined if the configuration is unusable. */
-  readonly orders: FallbackConfig | undefined;
+  readonly config: FallbackConfig | undefined;
   /**
    * Paths of unknown fields, such as `routes.2.matcher.tags`. Values are omitted because they may
    * be secret.
@@ -31,14 +31,14 @@ const parts = z.looseObject({
  */
 export function readFallbackConfig(payload: unknown): ParsedFallbackConfig {
   const read = parts.safeParse(payload);
-  if (!read.success) return { orders: undefined, unknown: placesOf(read.error) };
+  if (!read.success) return { config: undefined, unknown: placesOf(read.error) };
   const { routes, silences, channels, ...rest } = read.data;
   const found = {
     routes: routes.map((one) => readPart(alertRoute, one)),
     silences: silences.map((one) => readPart(pushedSilence, one)),
     channels: channels.map((one) => readPart(pushedChannel, one)),
   };
-  const orders = fallbackConfig.safeParse({
+  const config = fallbackConfig.safeParse({
     ...rest,
     routes: found.routes.flatMap(widened),
     silences: found.silences.flatMap(understood),
@@ -47,9 +47,9 @@ export function readFallbackConfig(payload: unknown): ParsedFallbackConfig {
   const unknown = Object.entries(found).flatMap(([name, list]) =>
     list.flatMap((one, at) => one.unknown.map((place) => `${name}.${at}.${place}`)),
   );
-  return orders.success
-    ? { orders: orders.data, unknown }
-    : { orders: undefined, unknown: [...unknown, ...placesOf(orders.error)] };
+  return config.success
+    ? { config: config.data, unknown }
+    : { config: undefined, unknown: [...unknown, ...placesOf(config.error)] };
 }
 
 interface ReadPart<Part> {

@@ -93,13 +93,13 @@ export class EngineApi {
       ...rest,
       ...{ url: `${url}${this.#prefix}${path}`, signal, bytesMax: BYTES_MAX },
     });
-    const [question = path] = path.split('?');
+    const [request = path] = path.split('?');
     if (status === 401 || status === 403) {
-      throw new EngineAccessError(`${url} returned ${status} for ${question}`);
+      throw new EngineAccessError(`${url} returned ${status} for ${request}`);
     }
     const found = form.safeParse(status === 200 ? jsonIn(text) : undefined);
     if (found.success) return found.data;
-    throw new ServiceError('broken', `the engine returned ${status} without data for ${question}`);
+    throw new ServiceError('broken', `the engine returned ${status} without data for ${request}`);
   }
 }
 

@@ -19,7 +19,7 @@ interface Track {
   readonly seriesCount: 1;
   readonly series: SeriesDescription;
   newest: Point | undefined;
-  readonly news: Map<number, number>;
+  readonly unsent: Map<number, number>;
 }
 
 /** Monotonic time for durations, and wall-clock time for timestamps. */
@@ -60,7 +60,7 @@ export class GraphiteWindow {
         help: 'Received value.',
       }),
       newest: undefined,
-      news: new Map(),
+      unsent: new Map(),
     }));
     return typeof track === 'string' ? track : this.#add(track, { atMs, value });
   }
@@ -72,8 +72,8 @@ export class GraphiteWindow {
     for (const track of this.#registry.present(nowMs)) {
       const { series, newest } = track;
       if (newest !== undefined) current.push({ series, ...newest });
-      for (const [atMs, value] of track.news) updates.push({ series, atMs, value });
-      track.news.clear();
+      for (const [atMs, value] of track.unsent) updates.push({ series, atMs, value });
+      track.unsent.clear();
     }
     this.#points = 0;
     return { standing: current, news: updates };
@@ -82,11 +82,11 @@ export class GraphiteWindow {
   /** The last value within a second wins, as in carbon. */
   #add(track: Track, point: Point): Refusal | undefined {
     const { atMs, value } = point;
-    if (!track.news.has(atMs)) {
+    if (!track.unsent.has(atMs)) {
       if (this.#points === POINTS_MAX) return 'too_many_values';
       this.#points += 1;
     }
-    track.news.set(atMs, value);
+    track.unsent.set(atMs, value);
     if (track.newest === undefined || atMs >= track.newest.atMs) track.newest = point;
     return undefined;
   }

@@ -14,7 +14,7 @@ const STDERR_LENGTH_MAX = 4_000;
  * @property {(publicKey: string, hostname: string, zone?: string) => Promise<string>} enrol gives the node's id
  * @property {(zones: readonly { name: string, note: string, parent: string | null }[]) => Promise<void>} addZones
  * @property {(told: object) => void} demonstrate see common/admin/demonstration.ts
- * @property {(listener: (wish: { cause: string } | { isPlaying: boolean }) => void) => void} onWish subscribes to demo requests
+ * @property {(listener: (wish: { cause: string } | { isPlaying: boolean }) => void) => void} onTrigger subscribes to demo requests
  */
 
 /**
@@ -101,7 +101,7 @@ function requestsOf(child, nextMessage) {
     demonstrate(shown) {
       if (child.connected) child.send({ kind: 'demonstrate', told: shown });
     },
-    onWish(listener) {
+    onTrigger(listener) {
       child.on('message', (/** @type {any} */ message) => {
         if (message.kind === 'wish') listener(message.wish);
       });

@@ -84,7 +84,7 @@ export class ConditionFeed {
     const { database } = this.#deps;
     yield await this.#lookAtSilence();
     // After stale nodes, so that a node removed while down does not briefly expose its checks.
-    const ids = [...new Set([...nodeIds, ...(await this.#shutOut())])];
+    const ids = [...new Set([...nodeIds, ...(await this.#inactiveNodeIds())])];
     for (let from = 0; from < ids.length; from += NODES_AT_ONCE) {
       yield await this.#lookAtChecks(ids.slice(from, from + NODES_AT_ONCE));
     }
@@ -98,7 +98,7 @@ export class ConditionFeed {
   }
 
   /** Nodes with problems that were removed, revoked or quarantined and are no longer monitored. */
-  async #shutOut(): Promise<readonly string[]> {
+  async #inactiveNodeIds(): Promise<readonly string[]> {
     const known = [...this.#wrong.keys()].filter((nodeId) => nodeId !== '');
     if (known.length === 0) return [];
     const rows = await findInactiveNodes(this.#deps.database, known);
@@ -119,13 +119,13 @@ export class ConditionFeed {
     const returned = back.length === 0 ? [] : await findNodes(database, back);
     const found = [...silent, ...returned]
       .filter((node) => node.admission === 'active')
-      .filter((node) => this.#isBelieved(node))
+      .filter((node) => this.#isStalenessConfirmed(node))
       .map((node) => nodeCondition(node, nowMs));
     return this.#compared(found, before);
   }
 
   /** Whether missing reports are due to the node, rather than a server outage or a full disk. */
-  #isBelieved({ id, peers }: WatchedNode): boolean {
+  #isStalenessConfirmed({ id, peers }: WatchedNode): boolean {
     if (this.#wrong.get(id)?.has(nodeKey(id))) return true;
     const { clock, database } = this.#deps;
     if (database.health().full) return false;

@@ -60,7 +60,7 @@ export interface Services
   readonly past: HistoryService;
   readonly prometheus: PrometheusService;
   readonly queryRules: QueryRuleService;
-  readonly questions: RequestService;
+  readonly requests: RequestService;
   readonly received: SampleReceiver;
   readonly revisions: RevisionService;
   readonly packEditor: PackEditor;

@@ -31,9 +31,9 @@ export class AgentEnforcement {
       for (const event of events) {
         const read = this.#reads.get(event) ?? this.#read();
         this.#reads.set(event, read);
-        const orders = (await read)(nodeId);
-        if (JSON.stringify(orders) !== JSON.stringify(reported)) yield orders;
-        reported = orders;
+        const config = (await read)(nodeId);
+        if (JSON.stringify(config) !== JSON.stringify(reported)) yield config;
+        reported = config;
       }
     }
   }

@@ -13,7 +13,7 @@ import { RULE_STATUS_SQL } from './rule-status-sql';
 
 const DAY_MS = 86_400_000;
 /** Allows a year-over-year comparison. */
-const DAYS_KEPT = 400;
+const RETENTION_DAYS = 400;
 
 type By = 'all' | ComplianceGrouping;
 
@@ -74,7 +74,7 @@ export async function recordScores(sql: Sql, nowMs: number): Promise<void> {
      ON CONFLICT (by, key, day) DO UPDATE SET kept = excluded.kept, counted = excluded.counted`,
     [JSON.stringify(rows)],
   );
-  await sql.query('DELETE FROM "ComplianceDay" WHERE day < $1', [day - DAYS_KEPT]);
+  await sql.query('DELETE FROM "ComplianceDay" WHERE day < $1', [day - RETENTION_DAYS]);
 }
 
 /** Scores by key, oldest first. */

@@ -12,7 +12,7 @@ interface Described {
 }
 
 /** The LRU cache size. A plan takes on the order of 10 kB. */
-const KEPT_MAX = 200;
+const RETAINED_MAX = 200;
 
 /** Commands that can change a prepared statement's columns or parameters. */
 const REDEFINES = /^(ALTER|CREATE|DEALLOCATE|DISCARD|DO|DROP)\b/;
@@ -24,7 +24,7 @@ const REDEFINES = /^(ALTER|CREATE|DEALLOCATE|DISCARD|DO|DROP)\b/;
 export class PgliteStatements {
   readonly #pglite: PGlite;
   /** Keyed by SQL text, most recently used last. */
-  readonly #kept = new Map<string, Described>();
+  readonly #retained = new Map<string, Described>();
   #named = 0;
 
   constructor(pglite: PGlite) {
@@ -58,14 +58,14 @@ export class PgliteStatements {
   }
 
   async #describe(text: string): Promise<Described> {
-    const described = this.#kept.get(text) ?? (await this.#prepare(text));
-    this.#kept.delete(text);
-    this.#kept.set(text, described);
+    const described = this.#retained.get(text) ?? (await this.#prepare(text));
+    this.#retained.delete(text);
+    this.#retained.set(text, described);
     return described;
   }
 
   async #prepare(text: string): Promise<Described> {
-    await this.#keepOnly(KEPT_MAX - 1);
+    await this.#keepOnly(RETAINED_MAX - 1);
     this.#named += 1;
     const name = `s${this.#named}`;
     const answers = await this.#exchange([
@@ -76,9 +76,9 @@ export class PgliteStatements {
   }
 
   async #keepOnly(count: number): Promise<void> {
-    for (const [text, { name }] of this.#kept) {
-      if (this.#kept.size <= count) return;
-      this.#kept.delete(text);
+    for (const [text, { name }] of this.#retained) {
+      if (this.#retained.size <= count) return;
+      this.#retained.delete(text);
       await this.#exchange([serialize.close({ type: 'S', name })]);
     }
   }

@@ -28,13 +28,14 @@ export function connectionLost(cause: unknown): AppError {
 
 type Sentence = (message: string, limitMs: number) => string;
 
-const inTheWay: Sentence = (message) => `conflict with another transaction (${message}); try again`;
+const conflicting: Sentence = (message) =>
+  `conflict with another transaction (${message}); try again`;
 
 /** By SQLSTATE or its class. */
 const OFTEN: Readonly<Record<string, Sentence>> = {
-  '40001': inTheWay,
-  '40P01': inTheWay,
-  '55P03': inTheWay,
+  '40001': conflicting,
+  '40P01': conflicting,
+  '55P03': conflicting,
   '53': (message) => `the database is out of resources: ${message}; try again later`,
   '57014': (_, limitMs) =>
     `a statement took longer than ${limitMs / 1000} s and was cancelled; try again`,

@@ -40,7 +40,7 @@ export class PostgresPool {
 
   readonly #options: PostgresPoolOptions;
   readonly #waitingForRecovery = new Set<() => void>();
-  readonly #taken = new Set<PoolClient>();
+  readonly #checkedOut = new Set<PoolClient>();
   #pool: Pool;
   #lostMs = 0;
 
@@ -74,18 +74,18 @@ export class PostgresPool {
     if (this.state === 'closed') throw closed(this.#options.address.name);
     try {
       const client = await this.#pool.connect();
-      this.#taken.add(client);
+      this.#checkedOut.add(client);
       return client;
     } catch (error) {
       if (messageOf(error) === POOL_EXHAUSTED) throw allTaken(error);
       this.lose(error);
-      throw away(this.#options.address.name, error);
+      throw unreachableError(this.#options.address.name, error);
     }
   }
 
   /** @param isSpoilt whether the connection is lost or still in a transaction */
   give(client: PoolClient, isSpoilt: boolean): void {
-    this.#taken.delete(client);
+    this.#checkedOut.delete(client);
     client.release(isSpoilt);
   }
 
@@ -113,7 +113,7 @@ export class PostgresPool {
     const stop = this.#options.clock.after(CLOSE_TIMEOUT_MS, patience.resolve);
     await Promise.race([this.#pool.end(), patience.promise]);
     stop();
-    for (const client of this.#taken) void client.end();
+    for (const client of this.#checkedOut) void client.end();
   }
 
   #newPool(): Pool {
@@ -188,7 +188,7 @@ export class PostgresPool {
         this.#waitingForRecovery.add(wake);
       });
     }
-    if (this.state === 'recovering') throw away(address.name, undefined);
+    if (this.state === 'recovering') throw unreachableError(address.name, undefined);
   }
 }
 
@@ -199,7 +199,7 @@ function allTaken(cause: unknown): AppError {
   return new AppError('BUSY', 'all connections to the database are in use; try again', { cause });
 }
 
-function away(name: string, cause: unknown): AppError {
+function unreachableError(name: string, cause: unknown): AppError {
   return new AppError('BUSY', `the database at ${name} is not responding; try again`, { cause });
 }
 

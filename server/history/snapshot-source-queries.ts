@@ -58,9 +58,12 @@ export const PRESENT: Readonly<Record<SnapshotSource, Read>> = {
     );
     return new Map(
       nodeIds.map((id) => {
-        const cards = rows.filter(({ nodeId }) => nodeId === id).map(({ json }) => json);
-        const packs = cards.map(({ name, version, level }) => [name, `${version} (${level})`]);
-        return [id, partsOf({ packs, parameters: cards.flatMap(parametersOf) })];
+        const descriptors = rows.filter(({ nodeId }) => nodeId === id).map(({ json }) => json);
+        const packs = descriptors.map(({ name, version, level }) => [
+          name,
+          `${version} (${level})`,
+        ]);
+        return [id, partsOf({ packs, parameters: descriptors.flatMap(parametersOf) })];
       }),
     );
   },

@@ -7,7 +7,7 @@ import { EVENT_SECTIONS } from '@/common/protocol/report-sections';
 const SKEW_MS_MAX = 600_000;
 
 /** The maximum agent backlog. Older timestamps must come from a wrong clock. */
-const KEPT_MS_MAX = 7 * 86_400_000;
+const RETENTION_MS_MAX = 7 * 86_400_000;
 
 /**
  * The assumed age of a frame from before a clock step: half the second in which a report is
@@ -60,7 +60,7 @@ function straightened(report: Report): Report {
 }
 
 function isOfAnotherClock(atMs: number, closedMs: number): boolean {
-  return atMs > closedMs + SKEW_MS_MAX || atMs < closedMs - KEPT_MS_MAX;
+  return atMs > closedMs + SKEW_MS_MAX || atMs < closedMs - RETENTION_MS_MAX;
 }
 
 /**
@@ -70,7 +70,7 @@ function isOfAnotherClock(atMs: number, closedMs: number): boolean {
  */
 function isDatedWrongly(aheadMs: number, skewMs: number): boolean {
   if (skewMs > 0) return aheadMs > SKEW_MS_MAX;
-  return Math.abs(aheadMs - skewMs) <= SKEW_MS_MAX || aheadMs < -KEPT_MS_MAX;
+  return Math.abs(aheadMs - skewMs) <= SKEW_MS_MAX || aheadMs < -RETENTION_MS_MAX;
 }
 
 function moved(report: Report, timeOf: (atMs: number) => number): Report {

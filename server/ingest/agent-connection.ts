@@ -74,10 +74,10 @@ export interface AgentConnection {
    * Records the applied zone configuration.
    * @throws {AppError} INVALID for a malformed key entry
    */
-  confirmZones(taken: ZonesApplied): Promise<void>;
+  confirmZones(applied: ZonesApplied): Promise<void>;
 
   /** Streams new requests to the agent until `signal` aborts. */
-  questions(signal: AbortSignal): AsyncIterable<RequestEnvelope>;
+  requests(signal: AbortSignal): AsyncIterable<RequestEnvelope>;
 
   /** @throws {AppError} INVALID unless the request is pending for this node */
   answer(answer: AgentResponse): void;
@@ -86,7 +86,7 @@ export interface AgentConnection {
   alerts(signal: AbortSignal): AsyncIterable<FallbackConfig>;
 
   /** Records the agent's fallback notifications. */
-  alertsTold(reported: SavedAlerts): Promise<void>;
+  reportNotifications(reported: SavedAlerts): Promise<void>;
 
   /** A local alert request; see `AgentAlertRequest` for the responses. */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
@@ -101,7 +101,7 @@ export interface AgentConnection {
   packTexts(hashes: readonly string[]): Promise<readonly string[]>;
 
   /** Records which packs the agent applied or rejected. */
-  packsTaken(taken: PacksApplied): Promise<void>;
+  reportAppliedPacks(applied: PacksApplied): Promise<void>;
 
   /** Streams the kill switch and waivers until `signal` aborts. */
   enforcement(signal: AbortSignal): AsyncIterable<EnforcementConfig>;

@@ -36,7 +36,7 @@ function configSubscription(
   const sources: [ConfigTopic, Source<unknown>][] = [];
   if (enforcement) sources.push(['enforcement', (until) => connection.enforcement(until)]);
   if (desired) sources.push(['desired', (until) => connection.desired(until)]);
-  if (questions) sources.push(['questions', (until) => connection.questions(until)]);
+  if (questions) sources.push(['questions', (until) => connection.requests(until)]);
   if (zones) sources.push(['zones', (until) => connection.zones(zones, until)]);
   if (alerts) sources.push(['alerts', (until) => connection.alerts(until)]);
   if (packs) sources.push(['packs', (until) => connection.packs(packs, until)]);
@@ -56,7 +56,7 @@ const legacySubscriptions = {
   ),
   desired: agentProcedure.subscription(({ ctx, signal = NEVER }) => ctx.connection.desired(signal)),
   questions: agentProcedure.subscription(({ ctx, signal = NEVER }) =>
-    ctx.connection.questions(signal),
+    ctx.connection.requests(signal),
   ),
   zones: agentProcedure
     .input(gossipSelf)
@@ -113,7 +113,7 @@ export const agentRouter = agentRouterOf({
 
   alertsTold: agentProcedure
     .input(fallbackLog)
-    .mutation(({ ctx, input }) => ctx.connection.alertsTold(input.told)),
+    .mutation(({ ctx, input }) => ctx.connection.reportNotifications(input.told)),
 
   askAlerts: agentProcedure
     .input(agentAlertRequest)
@@ -125,7 +125,7 @@ export const agentRouter = agentRouterOf({
 
   packsTaken: agentProcedure
     .input(packsApplied)
-    .mutation(({ ctx, input }) => ctx.connection.packsTaken(input)),
+    .mutation(({ ctx, input }) => ctx.connection.reportAppliedPacks(input)),
 
   confirmSwitch: agentProcedure
     .input(signedSwitch)

@@ -44,7 +44,7 @@ export interface AgentSessionsDeps {
   readonly audit: AuditService;
   readonly entries: TimelineStore;
   readonly nodes: NodeStore;
-  readonly questions: RequestEndpoint;
+  readonly requests: RequestEndpoint;
   readonly zones: AgentZones;
   readonly agentAlerts: AgentAlerts;
   readonly packs: AgentPacks;
@@ -66,7 +66,7 @@ export function createAgentSessions(deps: AgentSessionsDeps) {
   const tick = createTick(deps.clock);
   const { database } = deps;
   const statusesOf = (ids: readonly string[]) => statusOf(database, ids);
-  const live = createLiveSessions({ ...deps, standing: statusesOf });
+  const live = createLiveSessions({ ...deps, statuses: statusesOf });
   const unproven = createUnauthenticatedPool(deps.clock);
   const opener = createSessionOpener({ ...deps, tick, live });
   const queue = createHandshakeQueue(
@@ -179,14 +179,14 @@ function createIntake(
   | 'report'
   | 'zones'
   | 'confirmZones'
-  | 'questions'
+  | 'requests'
   | 'answer'
   | 'alerts'
-  | 'alertsTold'
+  | 'reportNotifications'
   | 'askAlerts'
   | 'packs'
   | 'packTexts'
-  | 'packsTaken'
+  | 'reportAppliedPacks'
   | 'enforcement'
   | 'confirmSwitch'
 > {
@@ -206,16 +206,16 @@ function createIntake(
   return {
     zones: (self, signal) => deps.zones.follow(member(), self, signal),
     confirmZones: (taken) => deps.zones.confirm(member(), taken),
-    questions: (signal) => deps.questions.follow(member(), signal),
-    answer: (answer) => deps.questions.answer(member(), answer),
+    requests: (signal) => deps.requests.follow(member(), signal),
+    answer: (answer) => deps.requests.answer(member(), answer),
     alerts: (signal) => deps.agentAlerts.follow(member(), signal),
-    alertsTold: (reported) => deps.agentAlerts.told(member(), reported),
+    reportNotifications: (reported) => deps.agentAlerts.recordNotifications(member(), reported),
     askAlerts: (request) => deps.agentAlerts.ask(member(), request),
     packs: (wanted, signal) => {
       return deps.packs.follow({ nodeId: member(), handsOn: wanted?.handsOn ?? false }, signal);
     },
     packTexts: (hashes) => deps.packs.texts(member(), hashes),
-    packsTaken: (taken) => deps.packs.taken(member(), taken),
+    reportAppliedPacks: (taken) => deps.packs.recordApplied(member(), taken),
     enforcement: (signal) => deps.enforcement.follow(member(), signal),
     confirmSwitch: (held) => deps.enforcement.confirm(member(), held),
 

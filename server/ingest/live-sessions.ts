@@ -30,7 +30,7 @@ export interface LiveSessionsDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
-  readonly standing: (nodeIds: readonly string[]) => Promise<ReadonlyMap<string, SessionStatus>>;
+  readonly statuses: (nodeIds: readonly string[]) => Promise<ReadonlyMap<string, SessionStatus>>;
 }
 
 /** Polled, because messages from other servers can be lost. */
@@ -40,7 +40,7 @@ const POLL_INTERVAL_MS = 15_000;
  * Ends a node's sessions, or all but its newest on any server, synchronously on bus events. The
  * database is checked after missed events and every fifteen seconds.
  */
-export function createLiveSessions({ bus, clock, log, standing }: LiveSessionsDeps): LiveSessions {
+export function createLiveSessions({ bus, clock, log, statuses }: LiveSessionsDeps): LiveSessions {
   const byNode = new Map<string, Map<string, LiveSession>>();
   const ended = new Map<string, { readonly moment: number; readonly reason: string }>();
   const stopping = new AbortController();
@@ -58,7 +58,7 @@ export function createLiveSessions({ bus, clock, log, standing }: LiveSessionsDe
   async function look(): Promise<void> {
     const looked = [...byNode.values()].flatMap((sessions) => [...sessions.values()]);
     if (looked.length === 0) return;
-    const found = await standing([...byNode.keys()]);
+    const found = await statuses([...byNode.keys()]);
     for (const session of looked) {
       const reason = whyOver(session, found.get(session.nodeId));
       if (reason !== undefined) session.close(reason);

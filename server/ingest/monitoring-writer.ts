@@ -37,7 +37,7 @@ export function createMonitoringWriter(deps: MonitoringWriterDeps): WriteMonitor
     }
     await saveStatuses(
       sql,
-      arrivals.map(({ origin, report }) => ({ origin, standings: report.checks })),
+      arrivals.map(({ origin, report }) => ({ origin, statuses: report.checks })),
     );
     if (toCount.length > 0) await refreshCheckCounts(sql, toCount);
     await addCheckEvents(

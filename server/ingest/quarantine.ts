@@ -36,19 +36,19 @@ export async function quarantine(
     [ticket, nextTicket],
     nowMs,
   );
-  const claimants = withDuplicate([holder], claimOf(suspect), nowMs);
+  const duplicates = withDuplicate([holder], claimOf(suspect), nowMs);
   await saveQuarantine(sql, {
     id: node.id,
     reason: REASON,
     at: new Date(nowMs),
-    duplicatesJson: JSON.stringify(claimants),
+    duplicatesJson: JSON.stringify(duplicates),
   });
   await audit.record(sql, {
     by: `agent:${node.id}`,
     action: 'node.quarantine',
     target: `node:${node.id}`,
     targetName: node.name,
-    after: { claimants: claimants.map(duplicateView) },
+    after: { claimants: duplicates.map(duplicateView) },
   });
   const text = `was quarantined: duplicate identity, from ${address || 'an unknown address'} and from ${suspect.address || 'an unknown address'}`;
   return entries.add(sql, [
@@ -63,8 +63,8 @@ export async function recordDuplicate(
   suspect: Suspect,
   nowMs: number,
 ): Promise<void> {
-  const claimants = withDuplicate(node.claimants, claimOf(suspect), nowMs);
-  await saveDuplicates(sql, node.id, JSON.stringify(claimants));
+  const duplicates = withDuplicate(node.claimants, claimOf(suspect), nowMs);
+  await saveDuplicates(sql, node.id, JSON.stringify(duplicates));
 }
 
 function claimOf({ ticket, address, hostname, machineId, bootId }: Suspect) {

@@ -270,7 +270,7 @@ export async function statusOf(
       `SELECT id, admission, coalesce("nextTicket", ticket) AS ticket FROM "Node" WHERE id = ANY($1)`,
       [some],
     );
-    for (const { id, ...standing } of rows) found.set(id, standing);
+    for (const { id, ...status } of rows) found.set(id, status);
   }
   return found;
 }

@@ -28,7 +28,7 @@ export const metricRouter = router({
   detail: viewerProcedure
     .input(z.strictObject({ nodeId, ...storedQuery.shape }))
     .query(({ ctx, input: { nodeId: asked, ...query } }) =>
-      requestNodeSamples(ctx.services.questions.ask, asked, query),
+      requestNodeSamples(ctx.services.requests.ask, asked, query),
     ),
 
   /** List the metrics and labels of a group set. */

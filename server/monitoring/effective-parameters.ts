@@ -5,21 +5,21 @@ import type { Counted } from './document-count-queries';
 /** Each distinct value, level and location of a parameter, with its node count. */
 export function effectiveParameters(
   packs: readonly Counted<PackDescriptor>[],
-  isMeant: (name: string) => boolean = () => true,
+  isSelected: (name: string) => boolean = () => true,
 ): ParameterView[] {
   const found = new Map<string, { parameter: ReportedParameter; nodes: number }>();
   for (const { document, nodes } of packs) {
     for (const parameter of document.parameters) {
-      if (!isMeant(parameter.name)) continue;
-      const way = JSON.stringify([
+      if (!isSelected(parameter.name)) continue;
+      const variant = JSON.stringify([
         parameter.name,
         parameter.value,
         parameter.level,
         parameter.place,
         parameter.hides,
       ]);
-      const known = found.get(way);
-      found.set(way, { parameter, nodes: nodes + (known?.nodes ?? 0) });
+      const known = found.get(variant);
+      found.set(variant, { parameter, nodes: nodes + (known?.nodes ?? 0) });
     }
   }
   return [...found.values()].sort(

@@ -24,7 +24,7 @@ export interface AgentPacks {
    */
   texts(nodeId: string, hashes: readonly string[]): Promise<readonly string[]>;
   /** Records which packs the node applied or rejected. */
-  taken(nodeId: string, taken: PacksApplied): Promise<void>;
+  recordApplied(nodeId: string, applied: PacksApplied): Promise<void>;
 }
 
 /** Agent frames are limited to a megabyte, and a character may need three bytes. */
@@ -34,7 +34,7 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
   const { database, bus, clock } = deps;
   const signer = new DeploymentSigner(deps);
 
-  async function ordersOf(receiver: PackReceiver): Promise<PackDeployments | undefined> {
+  async function configOf(receiver: PackReceiver): Promise<PackDeployments | undefined> {
     const zone = await zoneOfNode(database, receiver.nodeId);
     if (zone === undefined) return undefined;
     const global = (await signer.find(GLOBAL_SCOPE, receiver))?.order ?? null;
@@ -49,11 +49,11 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
       });
       let lastSent = '';
       const nextUpdate = async () => {
-        const orders = await ordersOf(receiver);
-        const text = JSON.stringify([orders?.zone, orders?.global?.text, orders?.own?.text]);
+        const config = await configOf(receiver);
+        const text = JSON.stringify([config?.zone, config?.global?.text, config?.own?.text]);
         if (text === lastSent) return undefined;
         lastSent = text;
-        return orders;
+        return config;
       };
       const first = await nextUpdate();
       if (first !== undefined) yield first;
@@ -74,7 +74,7 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
       return fitting(await findTexts(database, hashes), hashes);
     },
 
-    async taken(nodeId, { scopes }) {
+    async recordApplied(nodeId, { scopes }) {
       await database.transaction((sql) => saveApplied(sql, nodeId, scopes, clock.wallMs()));
     },
   };

@@ -27,7 +27,7 @@ interface SignedDeployment {
 
 /** A deployment is re-signed after a quarter of its validity. */
 export const RENEWED_MS = DEPLOYMENT_VALID_MS / 4;
-const KEPT_MAX = 4;
+const RETAINED_MAX = 4;
 
 /** The recipient of a deployment. */
 export interface PackReceiver {
@@ -74,7 +74,7 @@ export class DeploymentSigner {
   /** Evicts all but a scope's latest entries, since older ones are no longer requested. */
   #forget(scope: string): void {
     const keys = [...this.#handedOut.keys()].filter((key) => key.startsWith(`${scope} `));
-    for (const key of keys.slice(0, -KEPT_MAX)) this.#handedOut.delete(key);
+    for (const key of keys.slice(0, -RETAINED_MAX)) this.#handedOut.delete(key);
   }
 
   async #sign(

@@ -55,7 +55,7 @@ export interface RevisionServiceDeps {
   readonly timeline: TimelineService;
   readonly bus: Bus;
   readonly clock: Clock;
-  readonly questions: RequestService;
+  readonly requests: RequestService;
   /** The packs shipped with this server. */
   readonly shipped: () => PackTexts;
 }
@@ -100,12 +100,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       for (const change of draft.changes) validateText(change, draft.scope);
       authoriseRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
       const nodes = await listNodes(database, draft.scope, NODES_MAX);
-      return previewPush(draft, nodes, deps.questions);
+      return previewPush(draft, nodes, deps.requests);
     },
 
     /** Validates a draft as a node would, without revealing node data. */
     check: async (draft: PackDraft): Promise<PackDraftCheck> =>
-      validateDraft(draft, await listNodes(database, draft.scope, NODES_MAX), deps.questions),
+      validateDraft(draft, await listNodes(database, draft.scope, NODES_MAX), deps.requests),
 
     /**
      * Explains one file of a draft.
@@ -115,7 +115,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       nodeId,
       ...asked
     }: PackDraft & { readonly nodeId: string; readonly path: string }) {
-      const response = await deps.questions.ask(nodeId, { ask: 'explain-draft', ...asked });
+      const response = await deps.requests.ask(nodeId, { ask: 'explain-draft', ...asked });
       return parseResponse(response, readExplanationParts);
     },
 
@@ -124,7 +124,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * @throws {AppError} if the node request fails
      */
     async record(nodeId: string, pack: string): Promise<PackDataSnapshot> {
-      const response = await deps.questions.ask(nodeId, { ask: 'record-pack', pack });
+      const response = await deps.requests.ask(nodeId, { ask: 'record-pack', pack });
       return parseResponse(response, bySchema(packDataSnapshot));
     },
 
@@ -244,7 +244,7 @@ const TRIED_MAX = 3;
 async function validateDraft(
   draft: PackDraft,
   nodes: readonly PackNodeRow[],
-  questions: RequestService,
+  requests: RequestService,
 ): Promise<PackDraftCheck> {
   try {
     for (const change of draft.changes) validateText(change, draft.scope);
@@ -254,7 +254,7 @@ async function validateDraft(
   }
   const asked = nodes.filter(({ revision }) => revision === draft.base).slice(0, TRIED_MAX);
   for (const node of asked) {
-    const { answers } = await previewPush(draft, [node], questions);
+    const { answers } = await previewPush(draft, [node], requests);
     const [answer] = answers;
     if (answer !== undefined) return { by: node.name, faults: answer.preview.faults };
   }

@@ -3,7 +3,7 @@ import type { User } from '@/common/admin/user';
 /** The acting user and source, derived from the session or token, never from input. */
 export interface Actor {
   readonly user: User;
-  readonly door: ActorSource;
+  readonly source: ActorSource;
   /** The client's address; empty for the console. */
   readonly address: string;
 }

@@ -34,7 +34,7 @@ export function authorise(
   nowMs: number,
 ): Actor {
   if (actor === undefined) throw new AppError('UNAUTHENTICATED', 'Sign in first.');
-  const { user, door } = actor;
+  const { user, source } = actor;
   if (policy.role !== 'anyone' && !mayActAs(user, policy.role)) {
     throw new AppError(
       'FORBIDDEN',
@@ -47,8 +47,8 @@ export function authorise(
       `This requires the "${policy.grant}" permission. An admin can grant it in Settings → Users.`,
     );
   }
-  if (door.kind === 'token') checkScope(policy, door, call);
-  if (door.kind === 'browser' && policy.proven && nowMs - door.provenMs > PROVEN_MS_MAX) {
+  if (source.kind === 'token') checkScope(policy, source, call);
+  if (source.kind === 'browser' && policy.proven && nowMs - source.provenMs > PROVEN_MS_MAX) {
     throw new AppError('FORBIDDEN', PROVE_AGAIN);
   }
   return actor;
@@ -56,7 +56,7 @@ export function authorise(
 
 function checkScope(
   policy: Policy,
-  source: Extract<Actor['door'], { kind: 'token' }>,
+  source: Extract<Actor['source'], { kind: 'token' }>,
   { path, type }: Call,
 ): void {
   if (policy.proven) {

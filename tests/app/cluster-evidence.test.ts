@@ -7,25 +7,32 @@ import type { SuspicionReport } from '@/common/fleet/member';
 import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view';
 import { suspicionText } from '@/common/fleet/suspicion-text';
 
-function accusation(
-  accuser: string,
+function report(
+  reporter: string,
   atMs: number,
   more: Partial<SuspicionReport> = {},
 ): SuspicionReport {
   return {
-    ...{ subject: 'db', incarnation: 1, accuser, atMs, failure: 'no-answer', helpers: [] },
+    ...{
+      subject: 'db',
+      incarnation: 1,
+      accuser: reporter,
+      atMs,
+      failure: 'no-answer',
+      helpers: [],
+    },
     ...more,
   };
 }
 
 function witness(
   name: string,
-  accusations: readonly SuspicionReport[],
+  suspicions: readonly SuspicionReport[],
   more: Partial<Witness> = {},
 ) {
   return {
     ...{ nodeId: name, name, state: 'dead', sinceMs: 9, toldMs: 10, reports: true },
-    accusations: [...accusations],
+    accusations: [...suspicions],
     ...more,
   } satisfies Witness;
 }
@@ -37,9 +44,9 @@ function evidenceOf(heldBy: readonly Witness[]): MembershipEvidence {
   };
 }
 
-const first = accusation('w1', 1, { helpers: ['w3'] });
-const second = accusation('w2', 2, { failure: 'refused' });
-const hearsay = accusation('w3', 0, { failure: 'told' });
+const first = report('w1', 1, { helpers: ['w3'] });
+const second = report('w2', 2, { failure: 'refused' });
+const hearsay = report('w3', 0, { failure: 'told' });
 
 describe('evidence that a node is down', () => {
   test('deduplicates probes across reporters, earliest first', () => {
@@ -65,15 +72,15 @@ describe('probe summary', () => {
   const nameOf = (id: string) => `n-${id}`;
 
   test('names indirect probers, excluding those that also probed directly', () => {
-    const told = [accusation('a', 1, { helpers: ['b', 'c'] }), accusation('b', 2)];
-    expect(suspicionText(told, nameOf)).toBe(
+    const reported = [report('a', 1, { helpers: ['b', 'c'] }), report('b', 2)];
+    expect(suspicionText(reported, nameOf)).toBe(
       'n-a and n-b could not reach it, and indirect probes via n-c failed',
     );
   });
 
   test('lists as many names as fit', () => {
     const of = (count: number) =>
-      Array.from({ length: count }, (_, index) => accusation(`${index}`, index));
+      Array.from({ length: count }, (_, index) => report(`${index}`, index));
     expect(suspicionText(of(3), nameOf, 2)).toBe('n-0, n-1 and n-2 could not reach it');
     expect(suspicionText(of(4), nameOf, 2)).toBe('n-0, n-1 and 2 more could not reach it');
   });

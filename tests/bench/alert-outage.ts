@@ -72,13 +72,13 @@ async function main(): Promise<void> {
   const before = heapMb();
   rig.receiver.status = 0;
   let waitingMax = 0;
-  const away = await cpuSecondsOf(async () => {
+  const offline = await cpuSecondsOf(async () => {
     waitingMax = await day(rig);
   });
   const held = await queue(rig);
   say(`a day without network, ${NODES} nodes, ${CHANGES} changes, ${CHANNELS.length} channels:`);
   say(`  ${held.messages} messages, ${waitingMax} waiting at most, ${held.tableMb.toFixed(1)} MB`);
-  say(`  ${away.toFixed(0)} s of a processor, heap +${(heapMb() - before).toFixed(0)} MB`);
+  say(`  ${offline.toFixed(0)} s of a processor, heap +${(heapMb() - before).toFixed(0)} MB`);
   rig.receiver.status = 200;
   const back = await cpuSecondsOf(async () => {
     for (let minute = 0; minute < 16; minute += 1) await rig.pass(MINUTE);

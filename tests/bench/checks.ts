@@ -84,9 +84,9 @@ function createRunner(clock: FakeClock, checks: number, directory: string): Chec
     sink: { samples: () => undefined },
     store: new CheckStore(join(directory, 'checks.json'), log),
     searchPath: '',
-    onChange: (report, events) => teller.changed(report, events),
+    onChange: (report, events) => notifier.changed(report, events),
   });
-  const teller = new CheckReporter({
+  const notifier = new CheckReporter({
     clock,
     log,
     sink: { add: () => undefined },
@@ -96,7 +96,7 @@ function createRunner(clock: FakeClock, checks: number, directory: string): Chec
   });
   const files = Array.from({ length: checks }, (_, at) => [`memory-${at}`, definition(at)]);
   runner.load([checkPack(Object.fromEntries(files))]);
-  teller.look();
+  notifier.look();
   runner.start();
   return runner;
 }

@@ -77,7 +77,7 @@ beforeAll(async () => {
   const { clock, log } = rig;
   const answerers = ruleHandlers(ruleOperations(rig.open));
   const questions = new RequestDispatcher({ answerers, answers: 'all', clock, log });
-  agent.uplink.onQuestion((asked) => {
+  agent.uplink.onRequest((asked) => {
     heard += 1;
     return questions.answer(asked).finally(afterAnswer);
   });
@@ -131,7 +131,7 @@ test('a repeated request runs its command once, whether immediate or delayed', a
 test('a request for another node does not reach this one', async () => {
   await using other = await startTestAgent(server, 'other');
   const answer = { is: 'json', json: '[]' } as const;
-  other.uplink.onQuestion(async (asked) => ({ id: (asked as { id: string }).id, answer }));
+  other.uplink.onRequest(async (asked) => ({ id: (asked as { id: string }).id, answer }));
   const before = heard;
   await other.until('it answers', async () => (await ask(mender, 'kept', other.nodeId)) === 200);
   expect(heard).toBe(before);

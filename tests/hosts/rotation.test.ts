@@ -49,21 +49,23 @@ describe.skipIf(lacksSwitch() !== undefined)('zone key rotation under packet los
 
   test('loses no member, readmits an offline one and rejects the old key', async () => {
     await expect.poll(views, LASTING).toEqual(members().map(() => allAlive()));
-    const away = lab.at(1);
-    const others = members().filter((host) => host !== away);
-    copyFileSync(keyFile(away), thief().write('gossip/default.key', ''));
+    const offline = lab.at(1);
+    const others = members().filter((host) => host !== offline);
+    copyFileSync(keyFile(offline), thief().write('gossip/default.key', ''));
     await lab.switch.tell(`set loss ${LOSS}`);
-    await away.kill('SIGKILL');
+    await offline.kill('SIGKILL');
     for (const host of others) {
-      await expect.poll(() => host.view(), LASTING).toMatchObject({ [away.name]: 'dead' });
+      await expect.poll(() => host.view(), LASTING).toMatchObject({ [offline.name]: 'dead' });
     }
     for (let change = 0; change < CHANGES; change++) await changeKey();
-    expect(readFileSync(keyFile(lab.at(0)), 'utf8')).not.toBe(readFileSync(keyFile(away), 'utf8'));
+    expect(readFileSync(keyFile(lab.at(0)), 'utf8')).not.toBe(
+      readFileSync(keyFile(offline), 'utf8'),
+    );
 
     await thief().start('--gossip-seeds', others.map(({ address }) => address).join());
     expect(await thief().run('gossip', 'join', lab.at(0).address)).toMatchObject({ code: 2 });
 
-    await away.start();
+    await offline.start();
     await expect
       .poll(views, { timeout: BACK_MS_MAX, interval: 250 })
       .toEqual(members().map(() => allAlive()));
@@ -71,7 +73,7 @@ describe.skipIf(lacksSwitch() !== undefined)('zone key rotation under packet los
     for (const host of others) {
       const history = await host.client.memberHistory();
       const died = history.filter(({ change }) => change === 'died').map(({ name }) => name);
-      expect([...new Set(died)]).toEqual([away.name]);
+      expect([...new Set(died)]).toEqual([offline.name]);
     }
   }, 300_000);
 });

@@ -104,8 +104,8 @@ async function createAgent(config: AgentConfig, identity: ReturnType<typeof open
   });
 }
 
-const ask = (question: Parameters<TestServer['services']['questions']['ask']>[1]) =>
-  server.services.questions.ask(nodeId, question);
+const ask = (question: Parameters<TestServer['services']['requests']['ask']>[1]) =>
+  server.services.requests.ask(nodeId, question);
 
 /** The server's view of the check that always fails. */
 const always = async () =>

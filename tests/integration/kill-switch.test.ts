@@ -58,7 +58,7 @@ beforeAll(async () => {
   await until('both are connected', () =>
     [near, far].every(({ uplink }) => uplink.status().state === 'connected'),
   );
-  far.agent.cluster.setServerSeeds(near.agent.cluster.membership?.self.card.addresses ?? []);
+  far.agent.cluster.setServerSeeds(near.agent.cluster.membership?.self.metadata.addresses ?? []);
   const isJoined = ({ agent: { cluster } }: Member) => cluster.membership?.members().length === 2;
   await until('they gossip', () => [near, far].every(isJoined));
 }, PATIENCE_MS);

@@ -53,9 +53,9 @@ test(
     if (one === undefined || far === undefined) throw new Error('nobody joined');
     const known = () => far.agent.cluster.membership?.members() ?? [];
     await until('one of them gossips', () => one.agent.cluster.membership !== undefined);
-    const addresses = one.agent.cluster.membership?.self.card.addresses ?? [];
+    const addresses = one.agent.cluster.membership?.self.metadata.addresses ?? [];
     for (const { agent } of members) agent.cluster.setServerSeeds(addresses);
-    const isRelay = ({ card, state }: MemberView) => card.isRelay && state === 'alive';
+    const isRelay = ({ metadata, state }: MemberView) => metadata.isRelay && state === 'alive';
     await until('they know their relays', () => known().filter(isRelay).length === 2, PATIENCE_MS);
 
     cables[2]?.cut();

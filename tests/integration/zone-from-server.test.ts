@@ -78,12 +78,12 @@ class GossipingAgent {
   /** Names of the members it considers alive, including itself. */
   get alive(): string[] {
     const members = this.cluster.membership?.members() ?? [];
-    return members.filter(({ state }) => state === 'alive').map(({ card }) => card.name);
+    return members.filter(({ state }) => state === 'alive').map(({ metadata }) => metadata.name);
   }
 
   get relays(): string[] {
     const members = this.cluster.membership?.members() ?? [];
-    return members.filter(({ card }) => card.isRelay).map(({ card }) => card.name);
+    return members.filter(({ metadata }) => metadata.isRelay).map(({ metadata }) => metadata.name);
   }
 
   /** Simulates a crash. */
@@ -141,10 +141,10 @@ test(
     await Promise.all([one.start(''), two.start('')]);
     await until(() => [one.alive.length, two.alive.length], [2, 2]);
     const seen = () => two.cluster.membership?.find(one.machine.nodeId);
-    const before = seen()?.card.incarnation ?? 0;
+    const before = seen()?.metadata.incarnation ?? 0;
     one.machine.uplink.changeKey();
     await until(() => one.cluster.wire?.keys.lineage.successions.length, 1);
-    await until(() => (seen()?.card.incarnation ?? 0) > before, true);
+    await until(() => (seen()?.metadata.incarnation ?? 0) > before, true);
     await until(() => [one.alive.length, two.alive.length], [2, 2]);
   },
   PATIENCE_MS * 2,

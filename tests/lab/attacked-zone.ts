@@ -36,7 +36,7 @@ export class AttackedZone {
       const own = join(folder, name);
       this.#peers.push(await openRealGossip({ name, listen, folder: own, config: LAN }));
     }
-    const ids = [this.#prober.id, ...this.#peers.map(({ gossip }) => gossip.self.card.id)];
+    const ids = [this.#prober.id, ...this.#peers.map(({ gossip }) => gossip.self.metadata.id)];
     const words = [join(folder, 'victim'), ...ids.map(senderIdOf)];
     this.#victim = fork(await builtVictim(folder), words, { execArgv: v8Flags, stdio: 'inherit' });
     const { port } = await answerOf<VictimStatus>(this.#victim);
@@ -71,7 +71,7 @@ export class AttackedZone {
     const timer = setInterval(() => {
       const sequence = ++this.#sequence;
       probes.set(sequence, { askedMs: performance.now(), roundTripMs: Number.POSITIVE_INFINITY });
-      transport.send(`127.0.0.1:${port}`, { kind: 'ping', sequence, target: id, news: [] });
+      transport.send(`127.0.0.1:${port}`, { kind: 'ping', sequence, target: id, broadcasts: [] });
     }, PROBED_EVERY_MS);
     const done = await act().finally(() => clearInterval(timer));
     await sleep(LINGER_MS);

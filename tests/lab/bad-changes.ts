@@ -133,13 +133,13 @@ class Pushing {
   async toAll(files: Texts): Promise<void> {
     await this.#push('Good', files, {});
     await this.#settled();
-    const isWell = async () => {
+    const isHealthy = async () => {
       const { rows } = await this.#api.nodes.list.query({ pageSize: 100 });
       return rows.every(({ checks: { ok, ...others } }) => {
         return ok >= CHECKS && Object.values(others).every((count) => count === 0);
       });
     };
-    await until('all checks are well', isWell, PATIENCE_MS);
+    await until('all checks are well', isHealthy, PATIENCE_MS);
   }
 
   async bad({ what, files, reason }: BadChange): Promise<Finding[]> {

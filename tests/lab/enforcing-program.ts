@@ -54,7 +54,7 @@ function writePack(directory: string): void {
 /** The first agent to gossip is the seed of its cluster, across processes. */
 function meet(cluster: Cluster, number: number): void {
   const path = join(folder, `seed-${number}`);
-  const [own] = cluster.membership?.self.card.addresses ?? [];
+  const [own] = cluster.membership?.self.metadata.addresses ?? [];
   if (own === undefined || cluster.membership?.members().length !== 1) return;
   appendFileSync(path, `${own}\n`);
   cluster.setServerSeeds(readFileSync(path, 'utf8').split('\n', 1));

@@ -77,14 +77,14 @@ function datagrams(some: GossipSamples): FuzzTarget {
  */
 function records(some: GossipSamples): FuzzTarget {
   const { sender, receiver, guard } = twoEnds();
-  const asked = sealed(sender.sealQuestion(bodyOf(some), ZONE));
-  const heard = receiver.openQuestion(asked.frame);
+  const asked = sealed(sender.encryptRequest(bodyOf(some), ZONE));
+  const heard = receiver.decryptRequest(asked.frame);
   if (typeof heard === 'string') throw new Error(`a good question was dropped as ${heard}`);
   const frames = Array.from({ length: CORPUS_SIZE }, (_, place) => {
     if (place % 4 === 1) return sealed(heard.answer(bodyOf(some)));
-    return sealed((place % 4 === 0 ? nullCipher : sender).sealQuestion(bodyOf(some), ZONE)).frame;
+    return sealed((place % 4 === 0 ? nullCipher : sender).encryptRequest(bodyOf(some), ZONE)).frame;
   });
-  guard.hear(frames, (frame) => receiver.openQuestion(frame));
+  guard.hear(frames, (frame) => receiver.decryptRequest(frame));
   const vouch = voucherOf(frames);
   const decode = (bytes: Buffer) => {
     const pieces = piecesOf(bytes, some);

@@ -64,7 +64,7 @@ function cpuMs(): number {
 
 function tell(): void {
   process.send?.({
-    id: gossip.self.card.id,
+    id: gossip.self.metadata.id,
     port: open.address.port,
     dropped: open.counters.dropped,
     streamsIn: open.counters.streamsIn,

@@ -115,13 +115,13 @@ export class JunkFrames {
   }
 
   #genuine(sealing: KeyCipher): Buffer {
-    const ack = { kind: 'ack', sequence: 1, news: [this.#samples.news()] } as const;
+    const ack = { kind: 'ack', sequence: 1, broadcasts: [this.#samples.news()] } as const;
     return sealed(sealing.sealDatagram(encodePacket(ack).subarray(0, 1_300), ZONE));
   }
 }
 
 function frameOf(sealing: KeyCipher, body: Uint8Array): Buffer {
-  return sealed(sealing.sealQuestion(body, ZONE)).frame;
+  return sealed(sealing.encryptRequest(body, ZONE)).frame;
 }
 
 /** A body of 64 MiB in 65 kB. */

@@ -163,11 +163,11 @@ class Watch {
       this.withoutWitness += 1;
       this.#say(`${this.#nameOf(nodeId)} is down, and nobody says so`);
     }
-    const accusers = heldBy.flatMap(({ accusations }) =>
+    const reporters = heldBy.flatMap(({ accusations }) =>
       accusations.map(({ accuser, atMs }) => ({ id: accuser, atMs })),
     );
     const witnesses = heldBy.map((witness) => ({ id: witness.nodeId, atMs: witness.toldMs }));
-    for (const { id, atMs } of [...witnesses, ...accusers]) {
+    for (const { id, atMs } of [...witnesses, ...reporters]) {
       if (id !== nodeId && this.#wasThere(id, atMs)) continue;
       this.falseWitnesses += 1;
       this.#say(`${this.#nameOf(id)} was no witness of ${this.#nameOf(nodeId)}`);

@@ -82,9 +82,9 @@ class RecordedZone {
     const { isOver, random, recordMs, say } = this.#options;
     const endMs = performance.now() + recordMs;
     while (performance.now() < endMs && !isOver()) {
-      const [teller, other] = shuffled(this.#members, random);
-      teller?.gossip.sendEvent('lab', `at ${Math.round(performance.now())}`);
-      if (other !== undefined) teller?.gossip.join(other.plug.address, () => undefined);
+      const [notifier, other] = shuffled(this.#members, random);
+      notifier?.gossip.sendEvent('lab', `at ${Math.round(performance.now())}`);
+      if (other !== undefined) notifier?.gossip.join(other.plug.address, () => undefined);
       await sleep(TELL_MS);
     }
     this.#recorded = [...this.#wire.written];

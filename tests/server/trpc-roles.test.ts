@@ -376,7 +376,7 @@ test.each(callers)('$name has the listed access to each procedure', async (calle
 
 test('the owner-only console can call every procedure', async () => {
   const user = { id: 'console', name: 'root', email: '', role: 'admin', grants: [] } as const;
-  const actor = { user, door: { kind: 'console' }, address: '' } as const;
+  const actor = { user, source: { kind: 'console' }, address: '' } as const;
   const api = createCaller({ actor, address: '', services: behindTheDoor });
   for (const [path] of procedures) {
     expect([path, await outcomeOf(() => callPath(api, path))]).toEqual([path, 'let in']);

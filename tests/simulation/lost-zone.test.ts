@@ -59,7 +59,7 @@ test.each([1, 2])(
     const cluster = stacked(seed);
     const of = (name: string) => cluster.members.filter(({ zone }) => zone === name);
     cluster.run(MINUTE_MS);
-    const relays = of('top').filter(({ gossip }) => gossip?.self.card.isRelay);
+    const relays = of('top').filter(({ gossip }) => gossip?.self.metadata.isRelay);
     const isRelay = (id: string) => relays.some((relay) => relay.id === id);
     const states = () =>
       new Set(of('deep').flatMap(({ gossip }) => relays.map(({ id }) => gossip?.find(id)?.state)));
@@ -111,10 +111,10 @@ test.each([
   for (const member of lost) member.crash();
   for (const member of lost) member.start(false);
   cluster.run(2 * MINUTE_MS);
-  const cards = lost.flatMap(({ gossip }) => gossip?.self.card ?? []);
-  for (const card of cards.filter((one) => tree.sees(kept, one))) {
-    const views = others.map(({ gossip }) => gossip?.find(card.id));
-    expect(views).toMatchObject(others.map(() => ({ state: 'alive', card })));
+  const cards = lost.flatMap(({ gossip }) => gossip?.self.metadata ?? []);
+  for (const metadata of cards.filter((one) => tree.sees(kept, one))) {
+    const views = others.map(({ gossip }) => gossip?.find(metadata.id));
+    expect(views).toMatchObject(others.map(() => ({ state: 'alive', metadata })));
   }
 });
 

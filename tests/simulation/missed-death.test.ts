@@ -60,7 +60,7 @@ function withoutNews({ machine: { port } }: SimMember): () => void {
   const { receiver } = port;
   if (receiver === undefined) throw new Error('nobody listens');
   port.receiver = {
-    packet: (from, packet) => receiver.packet(from, { ...packet, news: [] }),
+    packet: (from, packet) => receiver.packet(from, { ...packet, broadcasts: [] }),
     request: (from, request) => receiver.request(from, request),
   };
   return () => {

@@ -111,9 +111,9 @@ function runUntil(cluster: SimCluster, isSo: () => boolean): number | undefined 
 function tellAll(cluster: SimCluster, tally: Tally, hearers: number): number | undefined {
   const toldMs = cluster.agenda.nowMs;
   const event = cluster.members.find(({ gossip }) => gossip !== undefined)?.tell('to all');
-  const heardMs = () => tally.knownMs('event', event?.id ?? '', hearers);
-  runUntil(cluster, () => heardMs() !== undefined);
-  return since(heardMs(), toldMs);
+  const lastSeenMs = () => tally.knownMs('event', event?.id ?? '', hearers);
+  runUntil(cluster, () => lastSeenMs() !== undefined);
+  return since(lastSeenMs(), toldMs);
 }
 
 function joinAtOnce(cluster: SimCluster, newcomers: readonly SimMember[]): number | undefined {

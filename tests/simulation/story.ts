@@ -118,7 +118,7 @@ class Play {
 
   #told(): Map<string, number> {
     const { present } = standingOf(this.#cluster);
-    return new Map(present.map(({ id, gossip }) => [id, gossip?.self.card.incarnation ?? -1]));
+    return new Map(present.map(({ id, gossip }) => [id, gossip?.self.metadata.incarnation ?? -1]));
   }
 
   #judge(told: ReadonlyMap<string, number>): void {

@@ -11,7 +11,7 @@ import { type Port, SimNetwork } from './support/sim-network';
 import { Trace } from './support/trace';
 import { FAIR } from './support/weather';
 
-const PING: Packet = { kind: 'ping', sequence: 1, target: 'b', news: [] };
+const PING: Packet = { kind: 'ping', sequence: 1, target: 'b', broadcasts: [] };
 
 describe('time', () => {
   test('timers fire early on a host whose clock runs five percent fast', () => {

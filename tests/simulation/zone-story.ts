@@ -142,7 +142,7 @@ class ZonePlay {
     network.onSent = (packet, { address }) => {
       if (packet.kind !== 'ping') return;
       const prober = members.find((member) => member.address === address);
-      const held = prober?.gossip?.find(packet.target)?.card.zone;
+      const held = prober?.gossip?.find(packet.target)?.metadata.zone;
       if (prober === undefined || held === undefined || held === prober.zone) return;
       this.#breach('nobody is probed from another zone', `${nameOf(prober)} probes one of ${held}`);
     };

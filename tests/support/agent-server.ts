@@ -191,18 +191,18 @@ export class AgentServer {
       desired: (signal) => this.#watch(signal),
       zones: (_, signal) => this.#tellZones(signal),
       confirmZones: async (taken) => void this.zonesTaken.push(taken),
-      questions: (signal) => this.desk.follow('', signal),
+      requests: (signal) => this.desk.follow('', signal),
       answer: (answer) => void this.desk.answer('', answer),
       alerts: (signal) => this.#tellAlerts(signal),
       packs: (_, signal) => this.#tellPacks(signal),
       packTexts: async (hashes) => this.packTexts(hashes),
-      packsTaken: async (taken) => void this.packsTaken.push(taken),
+      reportAppliedPacks: async (taken) => void this.packsTaken.push(taken),
       async *enforcement(signal) {
         yield { switch: null, waivers: [] };
         if (!signal.aborted) await once(signal, 'abort');
       },
       confirmSwitch: async () => undefined,
-      alertsTold: async (told) => void this.alertsTold.push(told),
+      reportNotifications: async (told) => void this.alertsTold.push(told),
       askAlerts: async () => {
         throw new AppError('NOT_FOUND', 'This server knows of no alerts.');
       },

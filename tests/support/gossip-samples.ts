@@ -64,13 +64,13 @@ export class GossipSamples {
     const signature = this.bytes(64);
     switch (this.below(4)) {
       case 0:
-        return { kind: 'alive', card: this.card(), lineage: this.#lineage(), signature };
+        return { kind: 'alive', metadata: this.card(), lineage: this.#lineage(), signature };
       case 1: {
         const by = this.below(2) === 0 ? 'itself' : 'master';
         return { kind: 'left', id: this.id(), incarnation: this.#count(), by, signature };
       }
       case 2:
-        return { kind: 'accused', accusation: this.#accusation(), signature };
+        return { kind: 'accused', report: this.#accusation(), signature };
       default:
         return { kind: 'event', event: this.#event(), lineage: this.#lineage(), signature };
     }
@@ -78,24 +78,24 @@ export class GossipSamples {
 
   packet(): Packet {
     const sequence = this.below(2 ** 32);
-    const news = this.#some(0, 4, () => this.news());
+    const broadcasts = this.#some(0, 4, () => this.news());
     switch (this.below(5)) {
       case 0:
-        return { kind: 'ping', sequence, target: this.id(), news };
+        return { kind: 'ping', sequence, target: this.id(), broadcasts };
       case 1:
         return {
           kind: 'ping-req',
           sequence,
           target: this.id(),
           address: '[2001:db8::7]:6768',
-          news,
+          broadcasts,
         };
       case 2:
-        return { kind: 'ack', sequence, news };
+        return { kind: 'ack', sequence, broadcasts };
       case 3:
-        return { kind: 'nack', sequence, news };
+        return { kind: 'nack', sequence, broadcasts };
       default:
-        return { kind: 'news', news };
+        return { kind: 'broadcasts', broadcasts };
     }
   }
 
@@ -123,7 +123,7 @@ export class GossipSamples {
       case 1:
         return { kind: 'compared', ...this.#difference() };
       case 2:
-        return { kind: 'exchanged', news: this.#some(0, 10, () => this.news()) };
+        return { kind: 'exchanged', broadcasts: this.#some(0, 10, () => this.news()) };
       default:
         return {
           kind: 'declined',
@@ -140,12 +140,12 @@ export class GossipSamples {
   #difference() {
     return {
       buckets: this.#some(0, 32, () => this.below(32)),
-      standings: this.#some(0, 50, () => ({
+      statuses: this.#some(0, 50, () => ({
         id: this.id(),
         incarnation: this.#count(),
         state: this.#oneOf(MEMBER_STATES),
       })),
-      news: this.#some(0, 6, () => this.news()),
+      broadcasts: this.#some(0, 6, () => this.news()),
     };
   }
 

@@ -37,11 +37,12 @@ function cardOf(number: number, own: Partial<MemberMetadata> = {}): MemberMetada
 /** A member view. Default: alive for an hour, with a 2 ms round trip. */
 export function viewOf(
   number: number,
-  own: Partial<Omit<MemberView, 'card'>> & { readonly card?: Partial<MemberMetadata> } = {},
+  own: Partial<Omit<MemberView, 'metadata'>> & { readonly metadata?: Partial<MemberMetadata> } = {},
 ): MemberView {
-  const { card, ...rest } = own;
+  const { metadata, ...rest } = own;
   return {
-    card: cardOf(number, card),
+    metadata: cardOf(number, metadata),
+    card: cardOf(number, metadata),
     state: 'alive',
     sinceMs: Date.UTC(2026, 0, 1, 11),
     accusations: [],

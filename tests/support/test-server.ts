@@ -207,7 +207,7 @@ const directories = new WeakMap<Database, string>();
 /** A browser user who has just authenticated. */
 export function actorFor(user: User, clock: Clock): Actor {
   const door = { kind: 'browser', sessionId: 'session-1', provenMs: clock.wallMs() } as const;
-  return { user, door, address: '127.0.0.1' };
+  return { user, source: door, address: '127.0.0.1' };
 }
 
 /** A new, unique agent public key. */

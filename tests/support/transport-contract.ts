@@ -41,7 +41,7 @@ export function transportContract(open: () => Promise<TransportPair>): void {
 
   test('a packet arrives unchanged and identifies its sender', () =>
     scene(async (pair, other) => {
-      const ping = { kind: 'ping', sequence: 7, target: some().id(), news: [] } as const;
+      const ping = { kind: 'ping', sequence: 7, target: some().id(), broadcasts: [] } as const;
       pair.one.send(pair.otherAddress, ping);
       await pair.until(() => other.packets.length > 0);
       expect(other.packets).toEqual([
@@ -51,12 +51,18 @@ export function transportContract(open: () => Promise<TransportPair>): void {
 
   test('broadcasts that exactly fill the size budget fit in a packet', () =>
     scene(async (pair, other) => {
-      const news = newsThatFits(pair.one);
+      const broadcasts = newsThatFits(pair.one);
       const target = some().id();
       const address = 'x'.repeat(64);
-      pair.one.send(pair.otherAddress, { kind: 'ping-req', sequence: 1, target, address, news });
+      pair.one.send(pair.otherAddress, {
+        kind: 'ping-req',
+        sequence: 1,
+        target,
+        address,
+        broadcasts: broadcasts,
+      });
       await pair.until(() => other.packets.length > 0);
-      expect(other.packets.map(({ packet }) => packet.news)).toEqual([news]);
+      expect(other.packets.map(({ packet }) => packet.broadcasts)).toEqual([broadcasts]);
     }));
 
   test('a request gets a response from its target', () =>
@@ -73,8 +79,8 @@ export function transportContract(open: () => Promise<TransportPair>): void {
   test('a list of hundreds of members fits in one response', () =>
     scene(async (pair, other) => {
       const samples = some();
-      const news = Array.from({ length: 500 }, () => samples.news());
-      other.answer = { kind: 'exchanged', news };
+      const broadcasts = Array.from({ length: 500 }, () => samples.news());
+      other.answer = { kind: 'exchanged', broadcasts: broadcasts };
       const answers = ask(pair, pair.otherAddress, { kind: 'ping', target: samples.id() });
       await pair.until(() => answers.length > 0);
       expect(answers).toEqual([other.answer]);
@@ -123,8 +129,8 @@ function newsThatFits(transport: Transport): Broadcast[] {
     lineage,
     signature,
   });
-  const fits = (news: readonly Broadcast[]) =>
-    news.reduce((sum, one) => sum + transport.sizeOf(one), 0) <= transport.broadcastBytesMax;
+  const fits = (broadcasts: readonly Broadcast[]) =>
+    broadcasts.reduce((sum, one) => sum + transport.sizeOf(one), 0) <= transport.broadcastBytesMax;
   const first = [eventOf(512), eventOf(200)];
   const lengths = Array.from({ length: 513 }, (_, length) => length);
   const longest = lengths.findLast((length) => fits([...first, eventOf(length)]));

@@ -14,10 +14,10 @@ import { AlertFile } from './alert-file';
  */
 export class AlertConfigStore implements AlertFollower {
   readonly #log: Log;
-  readonly #ordersFile: AlertFile<FallbackConfig>;
+  readonly #configFile: AlertFile<FallbackConfig>;
   readonly #notificationFile: AlertFile<SavedAlerts | null>;
   readonly #listeners = new Set<() => void>();
-  #orders: FallbackConfig | undefined;
+  #config: FallbackConfig | undefined;
   /** Unknown fields in the last configuration. */
   #unknown = '';
   /** Undefined when the server is up to date. */
@@ -25,20 +25,20 @@ export class AlertConfigStore implements AlertFollower {
 
   constructor(dataDirectory: string, log: Log) {
     this.#log = log;
-    this.#ordersFile = new AlertFile(dataDirectory, 'orders.json', fallbackConfig, log);
+    this.#configFile = new AlertFile(dataDirectory, 'orders.json', fallbackConfig, log);
     this.#notificationFile = new AlertFile(dataDirectory, 'told.json', savedAlerts.nullable(), log);
-    this.#orders = this.#ordersFile.read();
+    this.#config = this.#configFile.read();
     this.#unreported = this.#notificationFile.read() ?? undefined;
   }
 
   /** Undefined until the server has sent a configuration. */
-  get orders(): FallbackConfig | undefined {
-    return this.#orders;
+  get config(): FallbackConfig | undefined {
+    return this.#config;
   }
 
   /** Notifications sent so far, by any sender. */
-  get told(): SavedAlerts {
-    const ordered = this.#orders?.told ?? NOTHING_SAVED;
+  get notificationLog(): SavedAlerts {
+    const ordered = this.#config?.told ?? NOTHING_SAVED;
     if (this.#unreported === undefined) return ordered;
     return mergeSaved(dropExpired(ordered, this.#unreported), this.#unreported);
   }
@@ -56,7 +56,8 @@ export class AlertConfigStore implements AlertFollower {
 
   reported(notified: SavedAlerts): void {
     if (this.#unreported !== notified) return;
-    if (this.#orders !== undefined) this.#keepOrders({ ...this.#orders, told: this.told });
+    if (this.#config !== undefined)
+      this.#storeConfig({ ...this.#config, told: this.notificationLog });
     this.#unreported = undefined;
     this.#notificationFile.write(null);
   }
@@ -67,9 +68,9 @@ export class AlertConfigStore implements AlertFollower {
   }
 
   take(payload: unknown): void {
-    const { orders, unknown } = readFallbackConfig(payload);
+    const { config, unknown } = readFallbackConfig(payload);
     const places = unknown.join(' ');
-    if (orders === undefined) {
+    if (config === undefined) {
       this.#log.error('invalid alert configuration from the server', { places });
       return;
     }
@@ -78,13 +79,13 @@ export class AlertConfigStore implements AlertFollower {
       this.#log.warn('unsupported alert configuration: update this agent', { places });
     }
     this.#unknown = places;
-    this.#keepOrders(orders);
+    this.#storeConfig(config);
   }
 
-  #keepOrders(orders: FallbackConfig): void {
-    if (JSON.stringify(orders) === JSON.stringify(this.#orders)) return;
-    this.#orders = orders;
-    this.#ordersFile.write(orders);
+  #storeConfig(config: FallbackConfig): void {
+    if (JSON.stringify(config) === JSON.stringify(this.#config)) return;
+    this.#config = config;
+    this.#configFile.write(config);
   }
 }
 
@@ -102,11 +103,11 @@ function dropExpired(ordered: SavedAlerts, notified: SavedAlerts): SavedAlerts {
   const incidents = ordered.incidents.filter(
     ({ id }) => known.has(id) || (words.get(id) ?? 0) > newest - RECENT_MS,
   );
-  const kept = new Set(incidents.map(({ id }) => id));
+  const stored = new Set(incidents.map(({ id }) => id));
   return {
     ...ordered,
     incidents,
-    told: ordered.told.filter(({ incidentId }) => kept.has(incidentId)),
+    told: ordered.told.filter(({ incidentId }) => stored.has(incidentId)),
   };
 }
 

@@ -53,7 +53,7 @@ export class AlertDispatcher {
   readonly #threads = new Map<string, Threads>();
 
   /** Acknowledgements not yet passed to the engine, by incident. */
-  readonly #taken = new Map<string, Acknowledgement | null>();
+  readonly #acknowledgements = new Map<string, Acknowledgement | null>();
 
   constructor(deps: AlertDispatcherDeps, settings: DispatcherSettings, saved: SavedAlerts) {
     this.#deps = deps;
@@ -64,7 +64,7 @@ export class AlertDispatcher {
   }
 
   /** Notifications delivered so far. */
-  get told(): SavedAlerts {
+  get notificationLog(): SavedAlerts {
     return this.#store.known();
   }
 
@@ -81,8 +81,8 @@ export class AlertDispatcher {
     this.#configure(settings, nowMs);
     this.#engine.observe(conditions, nowMs);
     this.#engine.forget(gone, nowMs);
-    for (const [id, ack] of this.#taken) this.#engine.acknowledge(id, ack, nowMs);
-    this.#taken.clear();
+    for (const [id, ack] of this.#acknowledgements) this.#engine.acknowledge(id, ack, nowMs);
+    this.#acknowledgements.clear();
     const { nextMs } = this.#engine;
     if (nextMs === null || nextMs > nowMs) return;
     const effects = this.#engine.advance(nowMs);
@@ -92,7 +92,7 @@ export class AlertDispatcher {
     const byChannel = [...grouped(messages, ({ channelId }) => channelId).values()];
     this.#sending = Promise.all(byChannel.map((own) => this.#sendAll(own))).then(() => {
       this.#sending = undefined;
-      this.#deps.onNotified(this.told);
+      this.#deps.onNotified(this.notificationLog);
     });
   }
 
@@ -101,7 +101,7 @@ export class AlertDispatcher {
    * @throws {AppError} NOT_FOUND if it is not open; FORBIDDEN if it includes other nodes
    */
   acknowledge(incidentId: string, ack: Acknowledgement | null, nodeId: string): void {
-    const incident = this.told.incidents.find(({ id }) => id === incidentId);
+    const incident = this.notificationLog.incidents.find(({ id }) => id === incidentId);
     if (incident === undefined || incident.closedMs !== null) {
       throw new AppError('NOT_FOUND', `Open incident ${incidentId} not found.`);
     }
@@ -110,7 +110,7 @@ export class AlertDispatcher {
       const text = `Incident ${incidentId} involves other nodes. Acknowledge it on the server once it is reachable.`;
       throw new AppError('FORBIDDEN', text);
     }
-    this.#taken.set(incidentId, ack);
+    this.#acknowledgements.set(incidentId, ack);
   }
 
   /** Waits for deliveries in progress. */

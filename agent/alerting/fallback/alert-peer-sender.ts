@@ -16,14 +16,14 @@ export interface SentRequest {
   readonly mark: unknown;
   /** Send even if the same request was already accepted. */
   readonly isRepeated?: boolean;
-  readonly onTaken?: () => void;
+  readonly onAccepted?: () => void;
 }
 
 /** Sends each peer the latest alert request of each kind until it is accepted. */
 export class AlertPeerSender {
   readonly #log: Log;
   /** By receiver and kind. */
-  readonly #taken = new Map<string, unknown>();
+  readonly #accepted = new Map<string, unknown>();
   readonly #open = new Set<string>();
 
   constructor(log: Log) {
@@ -34,22 +34,23 @@ export class AlertPeerSender {
   send(
     live: PeerRequestLink,
     to: string,
-    { request, mark, isRepeated, onTaken }: SentRequest,
+    { request, mark, isRepeated, onAccepted }: SentRequest,
   ): void {
     const place = `${to} ${request.kind}`;
-    if (this.#open.has(place) || (isRepeated !== true && this.#taken.get(place) === mark)) return;
+    if (this.#open.has(place) || (isRepeated !== true && this.#accepted.get(place) === mark))
+      return;
     this.#open.add(place);
-    void this.deliver(live, to, request).then((isTaken) => {
+    void this.deliver(live, to, request).then((isAccepted) => {
       this.#open.delete(place);
-      if (!isTaken) return;
-      this.#taken.set(place, mark);
-      onTaken?.();
+      if (!isAccepted) return;
+      this.#accepted.set(place, mark);
+      onAccepted?.();
     });
   }
 
   /** Forces a resend, because the notifier may have changed. */
   forget(): void {
-    this.#taken.clear();
+    this.#accepted.clear();
   }
 
   /** @returns whether the request was accepted */
@@ -61,7 +62,7 @@ export class AlertPeerSender {
 
   /** @returns undefined if there is no response */
   async ask({ membership, rpc }: PeerRequestLink, to: string, request: AlertPeerRequest) {
-    const receiver = membership.find(to)?.card;
+    const receiver = membership.find(to)?.metadata;
     if (receiver === undefined) return undefined;
     try {
       return await rpc.send(receiver, ALERTS, request);

@@ -79,16 +79,16 @@ export class AlertRequests {
     }
   }
 
-  async #silence(wish: Extract<NodeAlertRequest, { ask: 'silence' }>) {
+  async #silence(request: Extract<NodeAlertRequest, { ask: 'silence' }>) {
     const { self, silences, members } = this.#deps;
-    const { id } = silences.add(self().card.id, wish);
+    const { id } = silences.add(self().metadata.id, request);
     await members.broadcastSilences();
     return { id };
   }
 
   async #unsilence(id: string | undefined) {
     const { self, silences, members } = this.#deps;
-    const ended = silences.end(self().card.id, id);
+    const ended = silences.end(self().metadata.id, id);
     if (ended > 0) await members.broadcastSilences();
     return { ended };
   }
@@ -99,13 +99,13 @@ export class AlertRequests {
     isSticky,
   }: Extract<NodeAlertRequest, { ask: 'acknowledge' }>): Acknowledgement {
     const { clock, self } = this.#deps;
-    return { by: self().card.name, atMs: clock.wallMs(), comment, untilMs, isSticky };
+    return { by: self().metadata.name, atMs: clock.wallMs(), comment, untilMs, isSticky };
   }
 
   #node(): RequestedNode {
     const { checks, clock, self } = this.#deps;
-    const { card } = self();
-    const wrong = problemsOf(checks()).map((problem) => conditionOf(problem, { card }));
-    return { card, wrong, nowMs: clock.wallMs() };
+    const { metadata } = self();
+    const wrong = problemsOf(checks()).map((problem) => conditionOf(problem, { metadata }));
+    return { metadata, wrong, nowMs: clock.wallMs() };
   }
 }

@@ -17,7 +17,7 @@ export interface RoleInputs {
   readonly canNotify: boolean;
   readonly selfId: string;
   /** The members of its zone; empty without gossip. */
-  readonly members: readonly Pick<MemberView, 'card' | 'state'>[];
+  readonly members: readonly Pick<MemberView, 'metadata' | 'state'>[];
 }
 
 /** Deterministic, so members with the same view choose the same notifier. */

@@ -48,20 +48,22 @@ function standaloneMember(
   { name, groups, cluster }: AlertSources,
   startedMs: number,
 ): MemberView {
-  return {
-    card: {
-      ...{ id: uplink.nodeId, incarnation: 0, bootEpochMs: startedMs, name: name() },
-      ...{ hostname: host.hostname, addresses: [], zone: cluster.zone },
-      ...{ groups: [...groups.names()], groupsLeftOut: 0, roles: [], checks: NO_CHECKS },
-      ...{
-        isRelay: false,
-        canRelay: false,
-        reachesServer: false,
-        teller: 'none',
-        agentVersion: version,
-      },
-      protocol: [1, 1],
+  const metadata: MemberView['metadata'] = {
+    ...{ id: uplink.nodeId, incarnation: 0, bootEpochMs: startedMs, name: name() },
+    ...{ hostname: host.hostname, addresses: [], zone: cluster.zone },
+    ...{ groups: [...groups.names()], groupsLeftOut: 0, roles: [], checks: NO_CHECKS },
+    ...{
+      isRelay: false,
+      canRelay: false,
+      reachesServer: false,
+      teller: 'none',
+      agentVersion: version,
     },
+    protocol: [1, 1],
+  };
+  return {
+    metadata,
+    card: metadata,
     ...{ state: 'alive', sinceMs: startedMs, accusations: [], heardMs: null, roundTripMs: null },
   };
 }

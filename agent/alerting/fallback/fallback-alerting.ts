@@ -70,7 +70,7 @@ export class FallbackAlerting {
   readonly #notifier: FallbackNotifier;
   readonly #silences: LocalSilenceStore;
   readonly #asked: MemberAlerts;
-  readonly #questions: AlertRequests;
+  readonly #requests: AlertRequests;
   #wire: PeerRpc | undefined;
   #notifierState: NotifierState = 'none';
   #role: AlertRole = { is: 'rest' };
@@ -92,7 +92,7 @@ export class FallbackAlerting {
     this.#notifier = new FallbackNotifier({
       ...deps,
       problems: this.#problems,
-      told: () => this.configStore.told,
+      notificationLog: () => this.configStore.notificationLog,
       notes: () => this.#notes(),
       onNotified: (notified) => {
         this.configStore.keep(notified);
@@ -114,7 +114,7 @@ export class FallbackAlerting {
       live: () => this.#live(),
       plan: () => this.#plan(),
     });
-    this.#questions = new AlertRequests({ ...deps, silences, members: this.#asked });
+    this.#requests = new AlertRequests({ ...deps, silences, members: this.#asked });
   }
 
   /** The notifier state in this agent's metadata. */
@@ -128,7 +128,7 @@ export class FallbackAlerting {
     const channels = this.#plan().channels.length;
     if (role.is === 'tell') return { by: 'self', member: '', channels };
     if (role.is === 'say') {
-      const member = this.#deps.cluster.membership?.find(role.to)?.card.name ?? role.to;
+      const member = this.#deps.cluster.membership?.find(role.to)?.metadata.name ?? role.to;
       return { by: 'member', member, channels };
     }
     const isServed = !this.#server.isAlone || notifierRanking(this.#members()).isServed;
@@ -140,7 +140,7 @@ export class FallbackAlerting {
    * @throws {AppError}
    */
   ask(request: NodeAlertRequest): Promise<unknown> {
-    return this.#questions.ask(request);
+    return this.#requests.ask(request);
   }
 
   start(): void {
@@ -162,7 +162,7 @@ export class FallbackAlerting {
     this.#show(this.#server.notifierState(canNotify));
     const { isAlone, hasServer } = this.#server;
     const members = this.#members();
-    this.#take(alertRole({ isAlone, hasServer, canNotify, selfId: self().card.id, members }));
+    this.#take(alertRole({ isAlone, hasServer, canNotify, selfId: self().metadata.id, members }));
     this.#asked.syncSilences();
     this.#act(members);
     this.#cancel = clock.after(LOOK_EVERY_MS, () => this.#look());
@@ -176,22 +176,22 @@ export class FallbackAlerting {
 
   /** A server's configuration overrides the local one. */
   #plan(): AlertPlan {
-    const orders = this.#server.hasServer ? this.configStore.orders : undefined;
-    return orders ?? this.#deps.ownPlan();
+    const config = this.#server.hasServer ? this.configStore.config : undefined;
+    return config ?? this.#deps.ownPlan();
   }
 
   /** Includes the local silences that these members created while the server was offline. */
   #planOf(members: readonly MemberView[]): AlertPlan {
     const plan = this.#plan();
-    const own = this.#silences.all(members.map(({ card }) => card));
+    const own = this.#silences.all(members.map(({ metadata }) => metadata));
     return own.length === 0 ? plan : { ...plan, silences: [...plan.silences, ...own] };
   }
 
   /** The members of this agent's zone; empty without gossip. */
   #members(): readonly MemberView[] {
     const { membership } = this.#deps.cluster;
-    const zone = membership?.self.card.zone;
-    return membership?.members().filter(({ card }) => card.zone === zone) ?? [];
+    const zone = membership?.self.metadata.zone;
+    return membership?.members().filter(({ metadata }) => metadata.zone === zone) ?? [];
   }
 
   #take(role: AlertRole): void {
@@ -212,7 +212,7 @@ export class FallbackAlerting {
     if (role.is === 'say') this.#logTransition(role.to);
     if (role.is !== 'tell' || clock.nowMs() - this.#roleMs < SETTLE_MS) return;
     const watched = role.isWhole && members.length > 0 ? members : [self()];
-    this.#problems.note(self().card.id, problemsOf(checks()));
+    this.#problems.note(self().metadata.id, problemsOf(checks()));
     this.#notifier.look(dispatcherSettings(this.#planOf(watched), watched), watched);
     this.#spread(members);
   }
@@ -228,13 +228,13 @@ export class FallbackAlerting {
     this.#post.send(live, to, { request: { kind: 'problems', problems }, mark, isRepeated });
     const unreported = this.#isOwing ? this.configStore.unreported : undefined;
     if (unreported === undefined) return;
-    const onTaken = () => {
+    const onAccepted = () => {
       this.#isOwing = false;
     };
     this.#post.send(live, to, {
       request: { kind: 'told', told: unreported },
       mark: unreported,
-      onTaken,
+      onAccepted,
     });
   }
 
@@ -243,7 +243,7 @@ export class FallbackAlerting {
     const live = this.#live();
     const unreported = this.configStore.unreported;
     if (live === undefined || unreported === undefined) return;
-    for (const heir of standbysOf(notifierRanking(members), live.membership.self.card.id)) {
+    for (const heir of standbysOf(notifierRanking(members), live.membership.self.metadata.id)) {
       this.#post.send(live, heir, {
         request: { kind: 'told', told: unreported },
         mark: unreported,
@@ -256,7 +256,7 @@ export class FallbackAlerting {
     const parsed = alertPeerRequest.safeParse(body);
     if (!parsed.success) return false;
     const request = parsed.data;
-    const sender = this.#members().find(({ card }) => card.id === id);
+    const sender = this.#members().find(({ metadata }) => metadata.id === id);
     if (sender === undefined) return false;
     switch (request.kind) {
       case 'problems':
@@ -270,7 +270,7 @@ export class FallbackAlerting {
       case 'take':
         return this.#asked.acknowledgeForPeer(id, request);
       case 'told':
-        if (sender.card.teller === 'none') return false;
+        if (sender.metadata.teller === 'none') return false;
         void this.#inherit(request.told);
         return true;
     }
@@ -279,20 +279,23 @@ export class FallbackAlerting {
   /** An active notifier continues from the merged state. */
   async #inherit(notified: SavedAlerts): Promise<void> {
     await this.#notifier.close();
-    this.configStore.keep(mergeSaved(this.configStore.told, notified));
+    this.configStore.keep(mergeSaved(this.configStore.notificationLog, notified));
   }
 
   /** Notes added to fallback notifications. */
   #notes(): readonly string[] {
     const { self } = this.#deps;
-    const away = this.#server.hasServer
-      ? [`sent by ${self().card.name} because the server is unreachable`]
+    const offline = this.#server.hasServer
+      ? [`sent by ${self().metadata.name} because the server is unreachable`]
       : [];
     const others = this.#members()
-      .filter(({ card, state }) => state === 'dead' && card.teller !== 'none')
-      .map(({ card }) => card.name);
-    if (others.length === 0) return away;
-    return [...away, `possible duplicate: ${others.join(', ')} may be partitioned and also notify`];
+      .filter(({ metadata, state }) => state === 'dead' && metadata.teller !== 'none')
+      .map(({ metadata }) => metadata.name);
+    if (others.length === 0) return offline;
+    return [
+      ...offline,
+      `possible duplicate: ${others.join(', ')} may be partitioned and also notify`,
+    ];
   }
 
   #live(): PeerRequestLink | undefined {

@@ -14,7 +14,7 @@ import type { ProblemRegistry } from './problem-registry';
 export interface FallbackNotifierDeps extends AlertDispatcherDeps {
   readonly problems: ProblemRegistry;
   /** Notifications already sent. */
-  readonly told: () => SavedAlerts;
+  readonly notificationLog: () => SavedAlerts;
 }
 
 /** Turns member status into notifications while this agent is the notifier. */
@@ -32,7 +32,7 @@ export class FallbackNotifier {
 
   look(settings: DispatcherSettings, members: readonly MemberView[]): void {
     if (this.#closing !== undefined) return;
-    this.#dispatcher ??= new AlertDispatcher(this.#deps, settings, this.#deps.told());
+    this.#dispatcher ??= new AlertDispatcher(this.#deps, settings, this.#deps.notificationLog());
     this.#dispatcher.evaluate(settings, this.#see(this.#dispatcher, members));
   }
 
@@ -67,7 +67,7 @@ export class FallbackNotifier {
   #see(dispatcher: AlertDispatcher, members: readonly MemberView[]): ObservedConditions {
     const { clock, problems } = this.#deps;
     const before = dispatcher.problems();
-    const ids = new Set(members.map(({ card }) => card.id));
+    const ids = new Set(members.map(({ metadata }) => metadata.id));
     const isGone = (id: string) => this.#seen.has(id) && !ids.has(id);
     const gone = before.filter(({ nodeId }) => isGone(nodeId ?? '')).map(({ key }) => key);
     for (const id of ids) this.#seen.add(id);

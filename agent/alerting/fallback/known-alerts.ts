@@ -26,7 +26,7 @@ export type KnownAlerts = z.infer<typeof knownAlerts>;
 
 /** The node that an alert request refers to. */
 export interface RequestedNode {
-  readonly card: Pick<MemberView['card'], 'id' | 'name' | 'groups' | 'roles'>;
+  readonly metadata: Pick<MemberView['metadata'], 'id' | 'name' | 'groups' | 'roles'>;
   /** The node's failing checks. */
   readonly wrong: readonly Condition[];
   readonly nowMs: number;
@@ -54,8 +54,8 @@ export function closedRows(known: KnownAlerts, node: RequestedNode): readonly In
 
 /** Active and scheduled silences that target only this node. */
 export function silenceRows(known: KnownAlerts, node: RequestedNode): readonly SilenceRow[] {
-  const { card, wrong, nowMs } = node;
-  return known.silences.filter(isOf(card.id)).flatMap((silence): readonly SilenceRow[] => {
+  const { metadata, wrong, nowMs } = node;
+  return known.silences.filter(isOf(metadata.id)).flatMap((silence): readonly SilenceRow[] => {
     const window = readCalendar(silence).next(nowMs);
     if (window === null || silence.endedMs !== null) return [];
     const watch = new SilenceWatch([silence]);
@@ -64,12 +64,12 @@ export function silenceRows(known: KnownAlerts, node: RequestedNode): readonly S
       (condition) => watch.matchingSilence(condition) !== undefined,
     ).length;
     const state = window.startMs <= nowMs ? 'active' : 'coming';
-    return [{ ...silence, state, window, holding, nodeNames: [card.name] }];
+    return [{ ...silence, state, window, holding, nodeNames: [metadata.name] }];
   });
 }
 
 export function maintenanceOf(known: KnownAlerts, node: RequestedNode): NodeMaintenance | null {
-  const { id, groups, roles } = node.card;
+  const { id, groups, roles } = node.metadata;
   const played = new Map([[id, roles]]);
   return maintenanceAt(known.silences, played, node.nowMs)({ id, memberOf: groups });
 }
@@ -95,7 +95,7 @@ function heldText(silences: readonly Silence[], nowMs: number): HeldText {
 function rowOf(
   incident: Incident,
   { told }: KnownAlerts,
-  { card }: RequestedNode,
+  { metadata }: RequestedNode,
   heldBy: HeldText,
 ): IncidentRow {
   const { id, title, severity, openedMs, closedMs, ack, subjects } = incident;
@@ -110,7 +110,7 @@ function rowOf(
   return {
     ...{ id, title, severity, worst, openedMs, closedMs, ack, held },
     ...{ open: open.length, subjects: subjects.length },
-    node: { id: card.id, name: card.name },
+    node: { id: metadata.id, name: metadata.name },
     check: checks.size === 1 ? ([...checks][0] ?? null) : null,
     standing: statusOf(ack !== null, held),
     toldMs: notifiedMs.length === 0 ? null : Math.max(...notifiedMs),
@@ -133,7 +133,7 @@ function unnotified(condition: Condition, heldBy: HeldText): readonly IncidentRo
   ];
 }
 
-function statusOf(isTaken: boolean, held: string): IncidentRow['standing'] {
-  if (isTaken) return 'acknowledged';
+function statusOf(isAcknowledged: boolean, held: string): IncidentRow['standing'] {
+  if (isAcknowledged) return 'acknowledged';
   return held === '' ? 'needs-you' : 'held';
 }

@@ -59,13 +59,13 @@ export class LocalSilenceStore {
   }
 
   /** @throws {AppError} CONFLICT if the limit is reached */
-  add(nodeId: string, wish: Pick<LocalSilence, 'kind' | 'reason' | 'durationMs'>): LocalSilence {
+  add(nodeId: string, request: Pick<LocalSilence, 'kind' | 'reason' | 'durationMs'>): LocalSilence {
     const before = this.of(nodeId);
     if (before.length >= LOCAL_SILENCES_MAX) {
       const text = `This node has reached the limit of ${LOCAL_SILENCES_MAX} silences. Expire one first.`;
       throw new AppError('CONFLICT', text);
     }
-    const { kind, reason, durationMs } = wish;
+    const { kind, reason, durationMs } = request;
     const startsMs = this.#clock.wallMs();
     const added = { id: randomUUID(), kind, reason, startsMs, durationMs };
     this.replace(nodeId, [...before, added]);

@@ -46,39 +46,44 @@ export class MemberAlerts {
     return this.knownOf(self());
   }
 
-  knownOf({ card }: Pick<MemberView, 'card'>): KnownAlerts {
+  knownOf({ metadata }: Pick<MemberView, 'metadata'>): KnownAlerts {
     const { configStore, silences, plan } = this.#deps;
-    const { told } = configStore;
-    const incidents = told.incidents.filter(({ subjects }) =>
-      subjects.some(({ condition }) => condition.nodeId === card.id),
+    const { notificationLog } = configStore;
+    const incidents = notificationLog.incidents.filter(({ subjects }) =>
+      subjects.some(({ condition }) => condition.nodeId === metadata.id),
     );
     const ids = new Set(incidents.map(({ id }) => id));
     const ordered = plan().silences.filter(
       ({ id, matcher: { nodeIds } }) =>
-        !told.endedSilenceIds.includes(id) && (nodeIds.length === 0 || nodeIds.includes(card.id)),
+        !notificationLog.endedSilenceIds.includes(id) &&
+        (nodeIds.length === 0 || nodeIds.includes(metadata.id)),
     );
     return {
-      told: { ...told, incidents, told: told.told.filter((one) => ids.has(one.incidentId)) },
-      silences: [...ordered, ...silences.all([card])],
+      told: {
+        ...notificationLog,
+        incidents,
+        told: notificationLog.told.filter((one) => ids.has(one.incidentId)),
+      },
+      silences: [...ordered, ...silences.all([metadata])],
     };
   }
 
   /** Sends silences to the notifier and its standbys. */
   syncSilences(): void {
     const { silencePost, self, live } = this.#deps;
-    silencePost.look(self().card.id, live(), this.#receivers());
+    silencePost.look(self().metadata.id, live(), this.#receivers());
   }
 
   broadcastSilences(): Promise<void> {
     const { silencePost, self, live } = this.#deps;
-    return silencePost.sendToPeers(self().card.id, live(), this.#receivers());
+    return silencePost.sendToPeers(self().metadata.id, live(), this.#receivers());
   }
 
   /** @throws {AppError} with the reason why the acknowledgement failed */
   async take(incidentId: string, ack: Acknowledgement | null): Promise<void> {
     const { live, post, role, self, fallbackNotifier } = this.#deps;
     const [present, now] = [live(), role()];
-    if (now.is === 'tell') return fallbackNotifier.take(incidentId, ack, self().card.id);
+    if (now.is === 'tell') return fallbackNotifier.take(incidentId, ack, self().metadata.id);
     const request = { kind: 'take', incidentId, ack } as const;
     const answer =
       now.is === 'say' && present !== undefined
@@ -105,11 +110,13 @@ export class MemberAlerts {
   #receivers(): Receivers {
     const { self } = this.#deps;
     const members = this.#deps.members();
-    const selfId = self().card.id;
+    const selfId = self().metadata.id;
     const ids = notifierRanking(members)
       .ids.slice(0, 1 + STANDBY_COUNT)
       .filter((id) => id !== selfId);
-    const alive = members.filter(({ state }) => state === 'alive').map(({ card }) => card.id);
+    const alive = members
+      .filter(({ state }) => state === 'alive')
+      .map(({ metadata }) => metadata.id);
     return { ids, isSilent: (id) => !alive.includes(id) };
   }
 }

@@ -19,7 +19,7 @@ export function nodeConditions(
     const isDead = state === 'dead';
     return [
       {
-        key: `node:${member.card.id}`,
+        key: `node:${member.metadata.id}`,
         kind: 'node',
         ...nodeFieldsOf(member),
         check: null,
@@ -33,8 +33,8 @@ export function nodeConditions(
 }
 
 /** The node fields of a condition. */
-export function nodeFieldsOf({ card }: Pick<MemberView, 'card'>) {
-  const { id: nodeId, name: nodeName, zone, groups, roles } = card;
+export function nodeFieldsOf({ metadata }: Pick<MemberView, 'metadata'>) {
+  const { id: nodeId, name: nodeName, zone, groups, roles } = metadata;
   return { nodeId, nodeName, zone, groups, roles };
 }
 

@@ -15,12 +15,12 @@ export interface NotifierRanking {
  * @param members the members of one zone
  */
 export function notifierRanking(
-  members: readonly Pick<MemberView, 'card' | 'state'>[],
+  members: readonly Pick<MemberView, 'metadata' | 'state'>[],
 ): NotifierRanking {
   const notifiers = members
     .filter(({ state }) => state === 'alive' || state === 'suspect')
-    .filter(({ card }) => card.teller !== 'none')
-    .map(({ card }) => ({ id: card.id, teller: card.teller, rank: rankOf(card) }))
+    .filter(({ metadata }) => metadata.teller !== 'none')
+    .map(({ metadata }) => ({ id: metadata.id, teller: metadata.teller, rank: rankOf(metadata) }))
     .sort((one, other) => one.rank - other.rank || (one.id < other.id ? -1 : 1));
   return {
     isServed: notifiers.some(({ teller }) => teller === 'served'),

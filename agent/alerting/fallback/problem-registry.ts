@@ -19,30 +19,30 @@ export class ProblemRegistry {
    * @param before the previously known problems
    */
   conditions(
-    members: readonly Pick<MemberView, 'card'>[],
+    members: readonly Pick<MemberView, 'metadata'>[],
     before: readonly Condition[],
     nowMs: number,
   ): readonly Condition[] {
     const wrong = members.flatMap((member) => {
-      const problems = this.#reported.get(member.card.id) ?? [];
+      const problems = this.#reported.get(member.metadata.id) ?? [];
       return problems.map((problem) => conditionOf(problem, member));
     });
     const keys = new Set(wrong.map(({ key }) => key));
     const over = before
       .filter(({ kind, nodeId }) => kind === 'check' && this.#reported.has(nodeId ?? ''))
       .filter(({ key }) => !keys.has(key))
-      .map((condition) => ({ ...condition, ...WELL, sinceMs: nowMs }));
+      .map((condition) => ({ ...condition, ...HEALTHY, sinceMs: nowMs }));
     return [...wrong, ...over];
   }
 }
 
-const WELL = { severity: 'ok', text: '', isFlapping: false } as const;
+const HEALTHY = { severity: 'ok', text: '', isFlapping: false } as const;
 
 export function conditionOf(
   { check, ...problem }: Problem,
-  member: Pick<MemberView, 'card'>,
+  member: Pick<MemberView, 'metadata'>,
 ): Condition {
-  const key = `check:${member.card.id}:${check}`;
+  const key = `check:${member.metadata.id}:${check}`;
   return { key, kind: 'check', ...nodeFieldsOf(member), check, ...problem };
 }
 

@@ -80,9 +80,9 @@ function serverLine(uplink: UplinkStatus, nowMs: number): Markup {
     html`<p class="server ${tone}"><b>${title}</b> ${words}</p>`;
   if (serverUrl === null) return line('pending', 'No server', 'This agent is standalone.');
   if (state === 'connected') {
-    const way = through === null ? '' : ` through ${through}`;
+    const via = through === null ? '' : ` through ${through}`;
     const since = formatDuration((nowMs - sinceMs) / 1_000);
-    return line('ok', 'Connected', `${serverUrl}${way}, for ${since}.`);
+    return line('ok', 'Connected', `${serverUrl}${via}, for ${since}.`);
   }
   const words = [serverUrl, reason, `reports queued on disk: ${outbox.reports}`]
     .filter((part) => part !== '')

@@ -32,10 +32,10 @@ export function checkList(api: LocalApi, nowMs: number): Markup {
 
 export function memberList(api: LocalApi, nowMs: number): Markup {
   const cluster = api.cluster();
-  const rows = (cluster.state === 'on' ? api.members() : []).map(({ state, card, sinceMs }) => {
-    const own = card.id === cluster.id ? ['this node'] : [];
-    const facts = [...own, card.addresses[0], `zone ${card.zone}`];
-    return { state, name: card.name, detail: facts.join(' · '), sinceMs };
+  const rows = (cluster.state === 'on' ? api.members() : []).map(({ state, metadata, sinceMs }) => {
+    const own = metadata.id === cluster.id ? ['this node'] : [];
+    const facts = [...own, metadata.addresses[0], `zone ${metadata.zone}`];
+    return { state, name: metadata.name, detail: facts.join(' · '), sinceMs };
   });
   return list('Members', rows, { nowMs, empty: `No gossip: ${cluster.reason}` });
 }

@@ -17,7 +17,7 @@ export interface ClusterClient {
   memberHistory(): Promise<readonly MemberChange[]>;
   joinMembers(address: string): Promise<JoinResponse>;
   leaveCluster(): Promise<void>;
-  expelMember(name: string, farewell: SignedLeave): Promise<void>;
+  expelMember(name: string, signedLeave: SignedLeave): Promise<void>;
   pingMember(name: string): Promise<PingResponse>;
   detectMembers(timeoutMs: number): Promise<readonly DetectedMember[]>;
   zones(): Promise<readonly ZoneView[]>;
@@ -44,8 +44,8 @@ export function createClusterClient(call: CallAgent): ClusterClient {
     async leaveCluster() {
       await post('/v1/members/leave');
     },
-    async expelMember(name, farewell) {
-      await post(`${named(name)}/leave`, farewell);
+    async expelMember(name, signedLeave) {
+      await post(`${named(name)}/leave`, signedLeave);
     },
     pingMember: (name) => post(`${named(name)}/ping`),
     detectMembers: (timeoutMs) => post('/v1/detect', { timeoutMs }, timeoutMs + SLOW_MS_MAX),

@@ -40,7 +40,7 @@ export const CONFIGURATION_ROUTES: readonly Route[] = [
   {
     method: 'POST',
     path: /^\/v1\/pack-sync\/fetch\/([^/]+)$/,
-    answer: (api, node) => api.modules().get('packSync').copyFrom(api.member(node).card.id),
+    answer: (api, node) => api.modules().get('packSync').copyFrom(api.member(node).metadata.id),
   },
 ];
 

@@ -33,17 +33,18 @@ export function createClusterApi({ cluster, nodeId, keys, resolve }: ClusterApiP
     memberHistory: () => gossip().history(),
     joinMembers: async (address) => joinOne(await cluster.ready(), address, resolve),
     leaveCluster: () => cluster.leave(),
-    expelMember: (name, farewell) => expel(gossip(), cluster.zone, found(gossip(), name), farewell),
+    expelMember: (name, signedLeave) =>
+      expel(gossip(), cluster.zone, found(gossip(), name), signedLeave),
     async pingMember(name) {
-      const { card } = found(gossip(), name);
-      const answer = await new Promise<Pinged>((done) => gossip().ping(card.id, done));
-      return pingAnswer(gossip().find(card.id) ?? found(gossip(), name), answer);
+      const { metadata } = found(gossip(), name);
+      const answer = await new Promise<Pinged>((done) => gossip().ping(metadata.id, done));
+      return pingAnswer(gossip().find(metadata.id) ?? found(gossip(), name), answer);
     },
     detectMembers: (timeoutMs) => cluster.requireGossip().wire.detect(timeoutMs),
     zones() {
       const { zone: own, places, membership } = cluster;
       const views = zoneViews({ own, places, members: membership?.members() ?? [], keys });
-      if (cluster.standing.state !== 'on' || membership === undefined) return views;
+      if (cluster.status.state !== 'on' || membership === undefined) return views;
       return views.map((view) => ({ ...view, isReachable: gossip().reaches(view.name) }));
     },
     async changeZone(zone) {
@@ -51,7 +52,7 @@ export function createClusterApi({ cluster, nodeId, keys, resolve }: ClusterApiP
         throw new AppError('INVALID', `Invalid zone name ${JSON.stringify(zone)}.`);
       }
       await cluster.setZone(zone);
-      return cluster.standing;
+      return cluster.status;
     },
     reloadZoneKey: (zone) => cluster.keysChanged(zone),
     clusterEvents: () => gossip().events(),
@@ -60,18 +61,18 @@ export function createClusterApi({ cluster, nodeId, keys, resolve }: ClusterApiP
 }
 
 function statusOf(cluster: Cluster, id: string): ClusterStatus {
-  const { membership, wire, standing, zone } = cluster;
+  const { membership, wire, status, zone } = cluster;
   const members = membership?.members() ?? [];
   const counts = Object.fromEntries(MEMBER_STATES.map((state) => [state, 0]));
   for (const { state } of members) counts[state] = (counts[state] ?? 0) + 1;
   return {
-    ...standing,
+    ...status,
     id,
     zone,
     address: wire?.address ?? '',
-    advertised: membership?.self.card.addresses ?? [],
+    advertised: membership?.self.metadata.addresses ?? [],
     isSealed: cluster.isSealed,
-    isRelay: membership?.self.card.isRelay ?? false,
+    isRelay: membership?.self.metadata.isRelay ?? false,
     digest: membership?.digest() ?? '',
     members: counts as ClusterStatus['members'],
   };
@@ -79,15 +80,19 @@ function statusOf(cluster: Cluster, id: string): ClusterStatus {
 
 function found(gossip: Gossip, name: string): MemberView {
   const atAddress = () =>
-    gossip.members().filter(({ card, state }) => state !== 'left' && card.addresses.includes(name));
+    gossip
+      .members()
+      .filter(({ metadata, state }) => state !== 'left' && metadata.addresses.includes(name));
   const member = gossip.find(name) ?? (atAddress().length === 1 ? atAddress()[0] : undefined);
   if (member !== undefined) return member;
-  const same = gossip.members().filter(({ card }) => card.name === name || card.hostname === name);
+  const same = gossip
+    .members()
+    .filter(({ metadata }) => metadata.name === name || metadata.hostname === name);
   throw new AppError(
     'NOT_FOUND',
     same.length === 0
       ? `Member ${name} not found. See "opsbro gossip members".`
-      : `${name} is ambiguous (${same.map(({ card }) => card.id).join(' or ')}). Use the ID.`,
+      : `${name} is ambiguous (${same.map(({ metadata }) => metadata.id).join(' or ')}). Use the ID.`,
   );
 }
 
@@ -117,25 +122,25 @@ async function addressesFor(seed: string, resolve: Resolve): Promise<readonly st
 async function expel(
   gossip: Gossip,
   zone: string,
-  { card }: MemberView,
-  farewell: SignedLeave,
+  { metadata }: MemberView,
+  signedLeave: SignedLeave,
 ): Promise<void> {
-  const isTaken = gossip.submit({
+  const isAccepted = gossip.submit({
     kind: 'left',
-    id: card.id,
-    incarnation: farewell.incarnation,
+    id: metadata.id,
+    incarnation: signedLeave.incarnation,
     by: 'master',
-    signature: new Uint8Array(Buffer.from(farewell.signature, 'base64')),
+    signature: new Uint8Array(Buffer.from(signedLeave.signature, 'base64')),
   });
-  if (isTaken) return confirmEviction(gossip, card);
+  if (isAccepted) return confirmEviction(gossip, metadata);
   throw new AppError(
     'FORBIDDEN',
-    `${card.name} was not removed: the request is outdated or not signed by the master key of zone ${zone}.`,
+    `${metadata.name} was not removed: the request is outdated or not signed by the master key of zone ${zone}.`,
   );
 }
 
-function pingAnswer({ card, state, roundTripMs }: MemberView, answer: Pinged): PingResponse {
-  const { id, name } = card;
+function pingAnswer({ metadata, state, roundTripMs }: MemberView, answer: Pinged): PingResponse {
+  const { id, name } = metadata;
   if (answer.is === 'alive') {
     return { id, name, state, answered: true, roundTripMs: answer.roundTripMs, reason: '' };
   }
@@ -144,7 +149,10 @@ function pingAnswer({ card, state, roundTripMs }: MemberView, answer: Pinged): P
 }
 
 /** The first ping delivers the eviction. A member that responds to a later one has ignored it. */
-async function confirmEviction(gossip: Gossip, { id, name }: MemberView['card']): Promise<void> {
+async function confirmEviction(
+  gossip: Gossip,
+  { id, name }: MemberView['metadata'],
+): Promise<void> {
   const responds = () => new Promise<boolean>((done) => gossip.pingEvicted(id, done));
   await responds();
   if (!(await responds()) && !(await responds())) return;

@@ -76,7 +76,9 @@ export const ORIGINAL_CLUSTER_ROUTES: readonly Route[] = [
 ];
 
 function originalNodes(api: LocalApi) {
-  return Object.fromEntries(api.members().map((member) => [member.card.id, originalNode(member)]));
+  return Object.fromEntries(
+    api.members().map((member) => [member.metadata.id, originalNode(member)]),
+  );
 }
 
 /** The pushed list is unsigned and ignored. Member lists are merged only on the gossip port. */
@@ -92,7 +94,7 @@ function pull(api: LocalApi) {
 
 /** Evicting another member requires the zone's master key, which is never sent to an agent. */
 async function leave(api: LocalApi, name: string): Promise<null> {
-  const { id } = api.member(name).card;
+  const { id } = api.member(name).metadata;
   if (id !== api.cluster().id) {
     throw new AppError(
       'FORBIDDEN',

@@ -12,7 +12,7 @@ const raft = (api: LocalApi) => api.modules().get('raft');
 
 /** An ID needs no lookup, so a voter that gossip has forgotten can be removed. */
 const idOf = (api: LocalApi, node: string) =>
-  memberId.safeParse(node).data ?? api.member(node).card.id;
+  memberId.safeParse(node).data ?? api.member(node).metadata.id;
 
 export const RAFT_ROUTES: readonly Route[] = [
   { method: 'GET', path: /^\/v1\/raft$/, answer: (api) => raft(api).state() },

@@ -61,7 +61,9 @@ function parsed(body: string): unknown {
 /** All services by name. */
 export function originalServices(api: LocalApi) {
   const { name } = api.info();
-  return Object.fromEntries(api.roles().map((card) => [card.id, originalService(card, name)]));
+  return Object.fromEntries(
+    api.roles().map((descriptor) => [descriptor.id, originalService(descriptor, name)]),
+  );
 }
 
 /** The original uses the same state IDs for services and checks. */

@@ -13,11 +13,11 @@ import {
 } from '@/common/protocol/agent-request';
 
 type Ask = AgentRequest['ask'];
-type QuestionOf<One extends Ask> = Extract<AgentRequest, { readonly ask: One }>;
+type RequestOf<One extends Ask> = Extract<AgentRequest, { readonly ask: One }>;
 
 /** Handlers by request kind. Other kinds are rejected. Results are sent as JSON. */
 export type RequestHandlers = {
-  readonly [One in Ask]?: ((question: QuestionOf<One>) => unknown) | undefined;
+  readonly [One in Ask]?: ((request: RequestOf<One>) => unknown) | undefined;
 };
 
 export interface RequestDispatcherDeps {
@@ -95,11 +95,11 @@ export class RequestDispatcher {
     return { id, answer: await this.#answerInTurn(asked.question) };
   }
 
-  async #answerInTurn(question: AgentRequest): Promise<Answer> {
+  async #answerInTurn(request: AgentRequest): Promise<Answer> {
     const { answers } = this.#deps;
     if (
       answers === 'none' ||
-      (answers === 'checks' && USER_CONTENT_REQUESTS.includes(question.ask))
+      (answers === 'checks' && USER_CONTENT_REQUESTS.includes(request.ask))
     ) {
       const sentence = `This node allows the server to request ${answers === 'none' ? 'nothing' : 'only locally defined checks'} (answers: ${answers}).`;
       return refused('FORBIDDEN', sentence);
@@ -107,37 +107,37 @@ export class RequestDispatcher {
     if (this.#open >= WAITING_MAX) return refused('BUSY', 'Too many requests to this agent.');
     this.#open += 1;
     try {
-      return await this.#slots.run(() => this.#answerInTime(question));
+      return await this.#slots.run(() => this.#answerInTime(request));
     } finally {
       this.#open -= 1;
     }
   }
 
   /** A timed-out handler keeps running, but loses its slot and its result is discarded. */
-  #answerInTime(question: AgentRequest): Promise<Answer> {
-    const limitMs = LIMITS_MS[question.ask] ?? LIMIT_MS;
+  #answerInTime(request: AgentRequest): Promise<Answer> {
+    const limitMs = LIMITS_MS[request.ask] ?? LIMIT_MS;
     return new Promise((resolve) => {
       const cancel = this.#deps.clock.after(limitMs, () => {
         const sentence = `Timed out after ${formatDuration(limitMs)}.`;
         resolve(refused('FAILED', sentence));
       });
-      void this.#ask(question).then(resolve).finally(cancel);
+      void this.#ask(request).then(resolve).finally(cancel);
     });
   }
 
-  async #ask(question: AgentRequest): Promise<Answer> {
-    const answerer = this.#deps.answerers[question.ask] as
-      | ((question: AgentRequest) => unknown)
+  async #ask(request: AgentRequest): Promise<Answer> {
+    const answerer = this.#deps.answerers[request.ask] as
+      | ((request: AgentRequest) => unknown)
       | undefined;
     if (answerer === undefined) {
-      return refused('NOT_FOUND', `This agent has no handler for “${question.ask}”.`);
+      return refused('NOT_FOUND', `This agent has no handler for “${request.ask}”.`);
     }
     try {
-      const json = JSON.stringify(await answerer(question)) ?? 'null';
+      const json = JSON.stringify(await answerer(request)) ?? 'null';
       if (json.length <= RESPONSE_LENGTH_MAX) return { is: 'json', json };
       return refused('FAILED', `The response exceeds ${RESPONSE_LENGTH_MAX} characters.`);
     } catch (error) {
-      return this.#refusalOf(question, error);
+      return this.#refusalOf(request, error);
     }
   }
 

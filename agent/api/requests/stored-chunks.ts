@@ -18,7 +18,7 @@ export async function storedChunks(
   }
   const wanted = store
     .series()
-    .filter(({ series }) => select.some((selector) => isMeant(series, selector)));
+    .filter(({ series }) => select.some((selector) => isSelected(series, selector)));
   const ids = wanted.map(({ id }) => id);
   const found = await store.samples(ids, fromMs, toMs);
   return wanted.flatMap(({ id, series: { metric, labels } }) => {
@@ -31,7 +31,7 @@ export async function storedChunks(
   });
 }
 
-function isMeant(series: SeriesDescription, { metric, labels }: SeriesSelector): boolean {
+function isSelected(series: SeriesDescription, { metric, labels }: SeriesSelector): boolean {
   if (series.metric !== metric) return false;
   return Object.entries(labels).every(([name, value]) => series.labels[name] === value);
 }

@@ -16,16 +16,17 @@ export interface NamedMember {
  */
 export function membersNamed(
   question: string,
-  members: readonly Pick<MemberView, 'card' | 'state'>[],
+  members: readonly Pick<MemberView, 'metadata' | 'state'>[],
 ): readonly NamedMember[] | undefined {
   const [, asked = '', kind = '', zone] = FORM.exec(question.trim().toLowerCase()) ?? [];
   if (kind === '') return undefined;
   return members
     .filter(({ state }) => state === 'alive' || state === 'suspect')
-    .map(({ card }) => card)
-    .filter((card) => zone === undefined || card.zone === zone)
-    .filter((card) => {
-      const names = kind === 'group' ? card.groups : [card.name, card.hostname, card.id];
+    .map(({ metadata }) => metadata)
+    .filter((metadata) => zone === undefined || metadata.zone === zone)
+    .filter((metadata) => {
+      const names =
+        kind === 'group' ? metadata.groups : [metadata.name, metadata.hostname, metadata.id];
       return names.some((name) => name.toLowerCase() === asked);
     })
     .map(({ name, addresses: [first = ''] }) => {

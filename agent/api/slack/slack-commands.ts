@@ -32,15 +32,17 @@ interface Order {
   answer(words: string, asked: Asked): Promise<string> | string;
 }
 
-const ORDERS: Readonly<Record<string, Order>> = {
+const COMMANDS: Readonly<Record<string, Order>> = {
   members: {
     form: 'members [GROUP]',
     help: 'list cluster members',
     answer(group, { agent }) {
       const found = agent
         .members()
-        .filter(({ card }) => group === '' || card.groups.includes(group));
-      const lines = found.map(({ card, state }) => `${card.name}: ${state}, zone ${card.zone}`);
+        .filter(({ metadata }) => group === '' || metadata.groups.includes(group));
+      const lines = found.map(
+        ({ metadata, state }) => `${metadata.name}: ${state}, zone ${metadata.zone}`,
+      );
       return lines.join('\n') || `No members in group ${group}.`;
     },
   },
@@ -100,7 +102,7 @@ function answerTo(word: string, rest: string, asked: Asked) {
   const { agent, by } = asked;
   const name = word.toLowerCase();
   if (name.replace(/\.$/, '').endsWith('.opsbro')) return addressesOf(name, agent);
-  const order = Object.hasOwn(ORDERS, name) ? ORDERS[name] : undefined;
+  const order = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
   if (order === undefined) return helpText(agent);
   if (order.isOrder && !by.mayOrder) {
     return 'You have read-only access: you are not listed in slack.people in agent.yaml.';
@@ -125,7 +127,7 @@ function addressesOf(name: string, agent: SlackSource): string {
 }
 
 function helpText(agent: SlackSource): string {
-  const lines = Object.values(ORDERS).map(({ form, help }) => `${form}: ${help}`);
+  const lines = Object.values(COMMANDS).map(({ form, help }) => `${form}: ${help}`);
   const names = 'redis.group.paris.opsbro, web-1.name.opsbro: addresses';
   return [`OpsBro agent on ${agent.info().name}. Commands:`, ...lines, names].join('\n');
 }

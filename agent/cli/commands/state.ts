@@ -15,8 +15,8 @@ export default defineCommand({
     const [checks, roles] = [await client.checks(), await client.roles()];
     const problems = checks.filter(({ applies, state }) => applies && isProblem(state));
     const failing = roles.filter(({ health }) => health === 'failing');
-    const isWell = problems.length === 0 && failing.length === 0;
-    if (options.json) out.json({ node: name, isWell, problems, failing });
+    const isHealthy = problems.length === 0 && failing.length === 0;
+    if (options.json) out.json({ node: name, isWell: isHealthy, problems, failing });
     else {
       out.line(`${out.paint('bold', name)}  ${checkCountsText(checks, out)}`);
       for (const { health, id, reason } of failing) {
@@ -26,6 +26,6 @@ export default defineCommand({
         out.line(`  ${checkStateText(check.state, out)} ${check.id}: ${checkNote(check)}`);
       }
     }
-    return isWell ? 0 : 1;
+    return isHealthy ? 0 : 1;
   },
 });

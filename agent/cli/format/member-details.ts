@@ -15,13 +15,13 @@ export function memberDetails(
 ): string[] {
   const nameOf = namesOf(known);
   return members.flatMap((member, index) => {
-    const { card } = member;
-    const here = card.id === options.selfId ? ' (here)' : '';
-    const title = `${options.out.paint('bold', card.name)}${here}  ${memberStateText(member.state, options.out)}`;
-    const accusations = member.state === 'left' ? [] : member.accusations;
+    const { metadata } = member;
+    const here = metadata.id === options.selfId ? ' (here)' : '';
+    const title = `${options.out.paint('bold', metadata.name)}${here}  ${memberStateText(member.state, options.out)}`;
+    const suspicions = member.state === 'left' ? [] : member.accusations;
     const facts = [
       ...rowsOf(member, options),
-      ...accusations.map((each) => ['suspected', suspicionText(each, nameOf)] as const),
+      ...suspicions.map((each) => ['suspected', suspicionText(each, nameOf)] as const),
     ];
     const lines = facts.map(
       ([name, text]) => `  ${options.out.paint('dim', name.padEnd(11))} ${text}`,
@@ -31,32 +31,35 @@ export function memberDetails(
 }
 
 function rowsOf(
-  { card, sinceMs, heardMs, roundTripMs }: MemberView,
+  { metadata, sinceMs, heardMs, roundTripMs }: MemberView,
   { nowMs, selfId }: MemberTableOptions,
 ): (readonly [string, string])[] {
-  const checks = Object.entries(card.checks).filter(([, count]) => count > 0);
+  const checks = Object.entries(metadata.checks).filter(([, count]) => count > 0);
   const lastSeen = heardMs === null ? 'not by this agent' : formatAgo(heardMs, nowMs);
   const lasted = formatDuration(Math.max(0, nowMs - sinceMs));
-  const more = card.groupsLeftOut === 0 ? '' : ` and ${card.groupsLeftOut} more`;
+  const more = metadata.groupsLeftOut === 0 ? '' : ` and ${metadata.groupsLeftOut} more`;
   const rows: readonly (readonly [string, string])[] = [
-    ['id', card.id],
-    ['host', card.hostname],
-    ['zone', card.zone],
-    ['addresses', card.addresses.join(', ')],
+    ['id', metadata.id],
+    ['host', metadata.hostname],
+    ['zone', metadata.zone],
+    ['addresses', metadata.addresses.join(', ')],
     ['since', `${timestampText(sinceMs)} UTC, for ${lasted}`],
-    ['last seen', card.id === selfId ? '' : lastSeen],
+    ['last seen', metadata.id === selfId ? '' : lastSeen],
     ['round trip', roundTripText(roundTripMs)],
-    ['relay', relayText(card)],
-    ['groups', `${card.groups.join(', ')}${more}`],
-    ['roles', card.roles.join(', ')],
+    ['relay', relayText(metadata)],
+    ['groups', `${metadata.groups.join(', ')}${more}`],
+    ['roles', metadata.roles.join(', ')],
     ['checks', checks.map(([state, count]) => `${count} ${state}`).join(', ')],
-    ['agent', `${card.agentVersion}, gossip protocol ${[...new Set(card.protocol)].join(' to ')}`],
-    ['incarnation', `${card.incarnation}, started ${timestampText(card.bootEpochMs)} UTC`],
+    [
+      'agent',
+      `${metadata.agentVersion}, gossip protocol ${[...new Set(metadata.protocol)].join(' to ')}`,
+    ],
+    ['incarnation', `${metadata.incarnation}, started ${timestampText(metadata.bootEpochMs)} UTC`],
   ];
   return rows.filter(([, text]) => text !== '');
 }
 
-function relayText({ isRelay, canRelay }: MemberView['card']): string {
+function relayText({ isRelay, canRelay }: MemberView['metadata']): string {
   if (isRelay) return 'yes';
   return canRelay ? 'eligible' : 'never';
 }

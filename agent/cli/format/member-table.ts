@@ -52,36 +52,36 @@ function columnsOf(
   { out, nowMs, selfId }: MemberTableOptions,
 ): MemberColumn[] {
   const nameOf = namesOf(known);
-  const hasZones = new Set(known.map(({ card }) => card.zone)).size > 1;
+  const hasZones = new Set(known.map(({ metadata }) => metadata.zone)).size > 1;
   return [
-    { title: 'zone', rank: 5, cell: ({ card }) => (hasZones ? card.zone : '') },
+    { title: 'zone', rank: 5, cell: ({ metadata }) => (hasZones ? metadata.zone : '') },
     {
       title: 'name',
-      cell: ({ card }) =>
-        card.id === selfId ? `${out.paint('bold', card.name)} (here)` : card.name,
+      cell: ({ metadata }) =>
+        metadata.id === selfId ? `${out.paint('bold', metadata.name)} (here)` : metadata.name,
     },
     { title: 'state', cell: ({ state }) => memberStateText(state, out) },
     { title: 'for', align: 'right', rank: 6, cell: ({ sinceMs }) => sinceText(sinceMs, nowMs) },
-    { title: 'address', rank: 4, cell: ({ card }) => card.addresses[0] ?? '' },
+    { title: 'address', rank: 4, cell: ({ metadata }) => metadata.addresses[0] ?? '' },
     {
       title: 'round trip',
       align: 'right',
       rank: 3,
       cell: ({ state, roundTripMs }) => (isThere(state) ? roundTripText(roundTripMs) : ''),
     },
-    { title: 'relay', rank: 2, cell: ({ card }) => (card.isRelay ? 'relay' : '') },
+    { title: 'relay', rank: 2, cell: ({ metadata }) => (metadata.isRelay ? 'relay' : '') },
     {
       title: 'evidence',
       flexible: true,
       wantedWidth: 32,
       cell: (member) => evidenceText(member, nameOf),
     },
-    { title: 'groups', flexible: true, rank: 1, cell: ({ card }) => groupsText(card) },
-    { title: 'version', rank: 0, cell: ({ card }) => card.agentVersion },
+    { title: 'groups', flexible: true, rank: 1, cell: ({ metadata }) => groupsText(metadata) },
+    { title: 'version', rank: 0, cell: ({ metadata }) => metadata.agentVersion },
   ];
 }
 
-function groupsText({ groups, groupsLeftOut }: MemberView['card']): string {
+function groupsText({ groups, groupsLeftOut }: MemberView['metadata']): string {
   const more = groupsLeftOut === 0 ? '' : ` and ${groupsLeftOut} more`;
   return `${groups.join(', ')}${more}`;
 }

@@ -33,8 +33,11 @@ export function memberCountsText(
 }
 
 /** Sorts by zone, then urgency, then name. */
-export function byZoneAndUrgency({ card: left, ...one }: MemberView, other: MemberView): number {
-  const right = other.card;
+export function byZoneAndUrgency(
+  { metadata: left, ...one }: MemberView,
+  other: MemberView,
+): number {
+  const right = other.metadata;
   return (
     left.zone.localeCompare(right.zone) ||
     ORDER.indexOf(one.state) - ORDER.indexOf(other.state) ||
@@ -47,7 +50,7 @@ export function byZoneAndUrgency({ card: left, ...one }: MemberView, other: Memb
 export type NameOf = (id: string) => string;
 
 export function namesOf(members: readonly MemberView[]): NameOf {
-  const names = new Map(members.map(({ card }) => [card.id, card.name]));
+  const names = new Map(members.map(({ metadata }) => [metadata.id, metadata.name]));
   return (id) => names.get(id) ?? `${id.slice(0, 8)}…`;
 }
 
@@ -60,15 +63,15 @@ export function evidenceText(
 ): string {
   // A graceful leave needs no evidence.
   if (accusations.length === 0 || state === 'left') return '';
-  const accusers = unique(accusations.map(({ accuser }) => nameOf(accuser)));
+  const reporters = unique(accusations.map(({ accuser }) => nameOf(accuser)));
   const isRefused = accusations.some(({ failure }) => failure === 'refused');
   const isInferred = accusations.every(({ failure }) => failure === 'judged');
   const reached = isRefused ? 'got connection refused' : 'could not reach it';
   const what = isInferred ? 'reported it for its zone' : reached;
   const asked = unique(accusations.flatMap((each) => each.helpers.map(nameOf)));
-  const helpers = asked.filter((name) => !accusers.includes(name));
-  const accused = `${someOf(accusers)} ${what}`;
-  return helpers.length === 0 ? accused : `${accused}, probed via ${someOf(helpers)}`;
+  const helpers = asked.filter((name) => !reporters.includes(name));
+  const suspected = `${someOf(reporters)} ${what}`;
+  return helpers.length === 0 ? suspected : `${suspected}, probed via ${someOf(helpers)}`;
 }
 
 const FAILURES: Record<SuspicionReport['failure'], string> = {

@@ -53,7 +53,9 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
 
   async function rebuild(): Promise<void> {
     const members = cluster.membership?.members();
-    const versions = members?.map(({ card, state }) => `${card.id}${card.incarnation}${state}`);
+    const versions = members?.map(
+      ({ metadata, state }) => `${metadata.id}${metadata.incarnation}${state}`,
+    );
     const source = `${health.version} ${versions}`;
     if (source === builtFrom) return;
     builtFrom = source;
@@ -78,7 +80,7 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
     httpSd: (query) => httpSdTargets(catalog(), query, ports),
     status: () => ({
       state: cluster.membership === undefined ? 'error' : 'running',
-      detail: cluster.standing.reason || `.${domain} on ${socketAddressText(address, port)}`,
+      detail: cluster.status.reason || `.${domain} on ${socketAddressText(address, port)}`,
       counters: responder.counters,
     }),
     stop() {

@@ -25,7 +25,7 @@ export function buildCatalog(
 ): CatalogNode[] {
   return members
     .filter(({ state }) => state !== 'left')
-    .map(({ card: member, state }) => {
+    .map(({ metadata: member, state }) => {
       const sockets = member.addresses.flatMap((address) => parseSocketAddress(address) ?? []);
       const isUp = state !== 'dead';
       return {

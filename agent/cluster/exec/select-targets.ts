@@ -15,8 +15,8 @@ export function selectTargets(
 ): ExecTarget[] {
   const matches = compileGroupSet(readGroupSet(expression));
   return members
-    .filter(({ card, state }) => card.zone === zone && state !== 'left')
-    .filter(({ card: { id, name, groups, roles } }) =>
+    .filter(({ metadata, state }) => metadata.zone === zone && state !== 'left')
+    .filter(({ metadata: { id, name, groups, roles } }) =>
       matches(
         new Set([
           ...groups,
@@ -26,6 +26,6 @@ export function selectTargets(
         ]),
       ),
     )
-    .map(({ card: { id, name } }) => ({ id, name }))
+    .map(({ metadata: { id, name } }) => ({ id, name }))
     .sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }));
 }

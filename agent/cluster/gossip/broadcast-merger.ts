@@ -69,7 +69,8 @@ export class BroadcastMerger {
   learn(broadcast: Broadcast, isSpread = true): MergeResult {
     const learned = this.#take(broadcast, isSpread);
     if (learned === 'new') this.#parts.counters.newsLearned += 1;
-    if (learned === 'known' && broadcast.kind !== 'accused') this.#parts.mail.heard(broadcast);
+    if (learned === 'known' && broadcast.kind !== 'accused')
+      this.#parts.mail.noteReceived(broadcast);
     if (learned === 'stale') this.#parts.counters.newsStale += 1;
     return learned;
   }
@@ -81,10 +82,10 @@ export class BroadcastMerger {
   handleProof(proof: Broadcast): void {
     if (proof.kind !== 'alive') return;
     const { horizon, own, roster, duplicateIdentity } = this.#parts;
-    const { bootEpochMs, id, zone } = proof.card;
-    if (id !== own.card.id) {
+    const { bootEpochMs, id, zone } = proof.metadata;
+    if (id !== own.metadata.id) {
       if (zone !== horizon.zone && roster.get(id) !== undefined) this.learn(proof);
-    } else if (bootEpochMs > own.card.bootEpochMs) {
+    } else if (bootEpochMs > own.metadata.bootEpochMs) {
       if (this.#deps.keys.verify(proof, proof.lineage)) duplicateIdentity.receive(proof);
     }
   }
@@ -93,9 +94,9 @@ export class BroadcastMerger {
   correctionFor(broadcast: Broadcast): Broadcast | undefined {
     const { own, roster } = this.#parts;
     const subject = subjectOf(broadcast);
-    if (subject === own.card.id) return own.left ?? own.news;
+    if (subject === own.metadata.id) return own.left ?? own.broadcast;
     const member = roster.get(subject);
-    return member?.left ?? member?.news;
+    return member?.left ?? member?.broadcast;
   }
 
   #take(broadcast: Broadcast, isSpread: boolean): MergeResult {
@@ -105,7 +106,7 @@ export class BroadcastMerger {
       case 'left':
         return this.#left(broadcast, isSpread);
       case 'accused':
-        return this.#accused(broadcast);
+        return this.#mergeSuspicion(broadcast);
       case 'event':
         return this.#event(broadcast, isSpread);
     }
@@ -113,8 +114,8 @@ export class BroadcastMerger {
 
   #alive(broadcast: MetadataBroadcast, isSpread: boolean): MergeResult {
     const { mail, own, roster } = this.#parts;
-    if (broadcast.card.id === own.card.id) return this.#ofSelf(broadcast);
-    const known = roster.get(broadcast.card.id);
+    if (broadcast.metadata.id === own.metadata.id) return this.#ofSelf(broadcast);
+    const known = roster.get(broadcast.metadata.id);
     const isOld = known === undefined ? null : this.#isOld(broadcast, known);
     if (isOld !== null) return isOld;
     const reason = this.#objection(broadcast, known);
@@ -127,11 +128,11 @@ export class BroadcastMerger {
 
   #ofSelf(broadcast: MetadataBroadcast): MergeResult {
     const { own, duplicateIdentity } = this.#parts;
-    const order = compareMetadata(broadcast, own.news);
+    const order = compareMetadata(broadcast, own.broadcast);
     // Runs must not share an incarnation, or peers could not distinguish them.
-    const isShared = order < 0 && broadcast.card.incarnation === own.card.incarnation;
+    const isShared = order < 0 && broadcast.metadata.incarnation === own.metadata.incarnation;
     if (order < 0 && !isShared) return 'stale';
-    if (order === 0 && Buffer.compare(broadcast.signature, own.news.signature) === 0)
+    if (order === 0 && Buffer.compare(broadcast.signature, own.broadcast.signature) === 0)
       return 'known';
     if (!this.#deps.keys.verify(broadcast, broadcast.lineage)) return this.#drop('signature');
     duplicateIdentity.receive(broadcast);
@@ -140,64 +141,64 @@ export class BroadcastMerger {
 
   /** For a member restored from the previous run, its last metadata counts as new. */
   #isOld(broadcast: MetadataBroadcast, known: Member): MergeResult | null {
-    const order = compareMetadata(broadcast, known.news);
+    const order = compareMetadata(broadcast, known.broadcast);
     if (order < 0) return 'stale';
     if (order === 0) return known.isRemembered ? null : 'known';
     const { left } = known;
-    return left !== null && broadcast.card.incarnation <= left.incarnation ? 'stale' : null;
+    return left !== null && broadcast.metadata.incarnation <= left.incarnation ? 'stale' : null;
   }
 
   #objection(broadcast: MetadataBroadcast, known: Member | undefined): DropReason | null {
-    const { card, lineage } = broadcast;
+    const { metadata, lineage } = broadcast;
     const { horizon, remoteMembers } = this.#parts;
-    if (known === undefined && !horizon.sees(card)) return 'zone';
-    if (!isProtocolCompatible(card)) return 'protocol';
-    if (known === undefined && !remoteMembers.hasRoomFor(card)) return 'full';
+    if (known === undefined && !horizon.sees(metadata)) return 'zone';
+    if (!isProtocolCompatible(metadata)) return 'protocol';
+    if (known === undefined && !remoteMembers.hasRoomFor(metadata)) return 'full';
     return this.#deps.keys.verify(broadcast, lineage) ? null : 'signature';
   }
 
   #join(broadcast: MetadataBroadcast): void {
     const { history, roster } = this.#parts;
     roster.add(new Member(broadcast, this.#deps.clock.nowMs()));
-    history.add(broadcast.card, 'joined', '');
+    history.add(broadcast.metadata, 'joined', '');
   }
 
   #update(member: Member, broadcast: MetadataBroadcast): void {
     const { counters, history, horizon, failureDetector, mail, onMoved, onReturned, roster } =
       this.#parts;
-    const { state, isRemembered, news: former } = member;
+    const { state, isRemembered, broadcast: former } = member;
     failureDetector.close(member);
     member.left = null;
     member.verdict = null;
     member.isRemembered = false;
-    const isSeen = horizon.sees(broadcast.card);
+    const isSeen = horizon.sees(broadcast.metadata);
     const nowMs = this.#deps.clock.nowMs();
-    roster.change(member, { news: broadcast, state: isSeen ? 'alive' : 'left', nowMs });
+    roster.change(member, { broadcast, state: isSeen ? 'alive' : 'left', nowMs });
     if (state === 'suspect') {
       counters.suspicionsRefuted += 1;
-      history.add(broadcast.card, 'refuted', 'suspect → alive');
+      history.add(broadcast.metadata, 'refuted', 'suspect → alive');
     } else if (state !== 'alive' && isSeen && !isRemembered) {
-      history.add(broadcast.card, 'returned', `${state} → alive`);
+      history.add(broadcast.metadata, 'returned', `${state} → alive`);
     }
-    for (const [change, detail] of metadataChanges(former.card, broadcast.card)) {
-      history.add(broadcast.card, change, detail);
+    for (const [change, detail] of metadataChanges(former.metadata, broadcast.metadata)) {
+      history.add(broadcast.metadata, change, detail);
     }
     // It lost its last incarnation in a power cut. This makes it increment and announce the new
     // run.
-    if (isOfTwoRuns(former, broadcast)) mail.send(member.address, { kind: 'news' }, [former]);
+    if (isOfTwoRuns(former, broadcast)) mail.send(member.address, { kind: 'broadcasts' }, [former]);
     if (roster.isRemote(member)) onMoved(member);
     else if (state === 'dead') onReturned(member);
   }
 
   #left(broadcast: LeftBroadcast, isSpread: boolean): MergeResult {
     const { history, failureDetector, mail, own, roster } = this.#parts;
-    if (broadcast.id === own.card.id) return this.#leftOfSelf(broadcast);
+    if (broadcast.id === own.metadata.id) return this.#leftOfSelf(broadcast);
     const member = roster.get(broadcast.id);
     if (member === undefined || member.state === 'left') return 'known';
     if (broadcast.incarnation < member.incarnation) return 'stale';
     // A master key is valid only for its own zone.
     const maySend = broadcast.by === 'itself' || !roster.isRemote(member);
-    const isSigned = maySend && this.#deps.keys.verify(broadcast, member.news.lineage);
+    const isSigned = maySend && this.#deps.keys.verify(broadcast, member.broadcast.lineage);
     if (!isSigned) return this.#drop('signature');
     const { state } = member;
     failureDetector.close(member);
@@ -205,7 +206,7 @@ export class BroadcastMerger {
     member.isRemembered = false;
     roster.change(member, { state: 'left', nowMs: this.#deps.clock.nowMs() });
     history.add(
-      member.news.card,
+      member.broadcast.metadata,
       'left',
       `${state} → left${broadcast.by === 'master' ? ': removed' : ''}`,
     );
@@ -216,20 +217,21 @@ export class BroadcastMerger {
   #leftOfSelf(broadcast: LeftBroadcast): MergeResult {
     const { onEvicted, own } = this.#parts;
     if (own.left !== null) return 'known';
-    if (broadcast.incarnation < own.card.incarnation) return 'stale';
-    if (!this.#deps.keys.verify(broadcast, own.news.lineage)) return this.#drop('signature');
+    if (broadcast.incarnation < own.metadata.incarnation) return 'stale';
+    if (!this.#deps.keys.verify(broadcast, own.broadcast.lineage)) return this.#drop('signature');
     if (broadcast.by === 'master') onEvicted();
     else own.raise(broadcast.incarnation + 1);
     return broadcast.by === 'master' ? 'known' : 'stale';
   }
 
-  #accused(broadcast: SuspectBroadcast): MergeResult {
+  #mergeSuspicion(broadcast: SuspectBroadcast): MergeResult {
     const { own, roster, remoteMembers } = this.#parts;
-    const { accuser, failure, incarnation, subject } = broadcast.accusation;
-    if (subject === own.card.id) return this.#accusedSelf(broadcast);
+    const { accuser, failure, incarnation, subject } = broadcast.report;
+    if (subject === own.metadata.id) return this.#refuteSuspicion(broadcast);
     const member = roster.get(subject);
     const isInferred = failure === 'judged';
-    if (accuser === own.card.id && !isInferred) return this.#handleOwnSuspicion(broadcast, member);
+    if (accuser === own.metadata.id && !isInferred)
+      return this.#handleOwnSuspicion(broadcast, member);
     if (member === undefined || member.isRemembered || incarnation > member.incarnation) {
       return 'behind';
     }
@@ -240,41 +242,42 @@ export class BroadcastMerger {
       : this.#charge(member, broadcast);
   }
 
-  #accusedSelf(broadcast: SuspectBroadcast): MergeResult {
+  #refuteSuspicion(broadcast: SuspectBroadcast): MergeResult {
     const { own } = this.#parts;
-    const { accuser, incarnation } = broadcast.accusation;
-    if (incarnation > own.card.incarnation) return 'behind';
-    if (incarnation < own.card.incarnation) return 'stale';
+    const { accuser, incarnation } = broadcast.report;
+    if (incarnation > own.metadata.incarnation) return 'behind';
+    if (incarnation < own.metadata.incarnation) return 'stale';
     return own.refute(incarnation, accuser, this.#lowersLocalHealth(broadcast)) ? 'stale' : 'known';
   }
 
   /** Any holder of the zone key can write suspicions, so only a witness lowers local health. */
   #lowersLocalHealth(broadcast: SuspectBroadcast): boolean {
     const { limit, roster } = this.#parts;
-    const { accuser } = broadcast.accusation;
+    const { accuser } = broadcast.report;
     const witness = roster.get(accuser);
     const isProven =
-      witness !== undefined && this.#deps.keys.verify(broadcast, witness.news.lineage);
+      witness !== undefined && this.#deps.keys.verify(broadcast, witness.broadcast.lineage);
     return isProven && limit.allowHealthPenalty(accuser, this.#deps.clock.nowMs());
   }
 
   /** A suspicion from this run or the previous one. If obsolete, its sender is corrected. */
-  #handleOwnSuspicion({ accusation }: SuspectBroadcast, member: Member | undefined): MergeResult {
-    return member !== undefined && accusation.incarnation < member.incarnation ? 'stale' : 'known';
+  #handleOwnSuspicion({ report }: SuspectBroadcast, member: Member | undefined): MergeResult {
+    return member !== undefined && report.incarnation < member.incarnation ? 'stale' : 'known';
   }
 
   #charge(member: Member, broadcast: SuspectBroadcast): MergeResult {
     const { failureDetector, limit, roster } = this.#parts;
-    const { accuser, failure } = broadcast.accusation;
+    const { accuser, failure } = broadcast.report;
     // Second-hand suspicions would fill the evidence list and displace first-hand ones.
     if (failure === 'told') return this.#drop('accuser');
-    if (member.suspicion?.hasAccuser(accuser) || member.suspicion?.isFull) return 'known';
+    if (member.suspicion?.hasReporter(accuser) || member.suspicion?.isFull) return 'known';
     const witness = roster.get(accuser);
     if (witness === undefined) return 'behind';
     // Ignore suspicions from dead members: an unreachable member may be the isolated one.
     const isAbroad = roster.isRemote(witness) || roster.isRemote(member);
     if (!isPresent(witness.state) || isAbroad) return this.#drop('accuser');
-    if (!this.#deps.keys.verify(broadcast, witness.news.lineage)) return this.#drop('signature');
+    if (!this.#deps.keys.verify(broadcast, witness.broadcast.lineage))
+      return this.#drop('signature');
     const nowMs = this.#deps.clock.nowMs();
     if (!limit.open(accuser, roster.presentCount, nowMs)) return this.#drop('accuser');
     failureDetector.handleSuspicion(member, broadcast);
@@ -285,8 +288,9 @@ export class BroadcastMerger {
     const { events, mail, own, roster } = this.#parts;
     const { from } = broadcast.event;
     if (events.recognise(broadcast)) return 'known';
-    const sender = from === own.card.id ? own.news : roster.get(from)?.news;
-    if (sender !== undefined && sender.card.zone !== own.card.zone) return this.#drop('zone');
+    const sender = from === own.metadata.id ? own.broadcast : roster.get(from)?.broadcast;
+    if (sender !== undefined && sender.metadata.zone !== own.metadata.zone)
+      return this.#drop('zone');
     const reporter = sender === undefined ? UNKNOWN : from;
     if (!events.isWithinQuota(reporter)) return this.#drop('sender');
     // A late joiner may never have known the sender. For a known sender, use its latest key.

@@ -9,11 +9,11 @@ export type EventBroadcast = Extract<Broadcast, { readonly kind: 'event' }>;
 export function broadcastKey(broadcast: Broadcast): string {
   switch (broadcast.kind) {
     case 'alive':
-      return broadcast.card.id;
+      return broadcast.metadata.id;
     case 'left':
       return broadcast.id;
     case 'accused':
-      return suspectKey(broadcast.accusation.subject, broadcast.accusation.accuser);
+      return suspectKey(broadcast.report.subject, broadcast.report.accuser);
     case 'event':
       return `${broadcast.event.from} ${broadcast.event.id}`;
   }
@@ -23,18 +23,18 @@ export function broadcastKey(broadcast: Broadcast): string {
 export function subjectOf(broadcast: Broadcast): string {
   switch (broadcast.kind) {
     case 'alive':
-      return broadcast.card.id;
+      return broadcast.metadata.id;
     case 'left':
       return broadcast.id;
     case 'accused':
-      return broadcast.accusation.subject;
+      return broadcast.report.subject;
     case 'event':
       return broadcast.event.from;
   }
 }
 
-export function suspectKey(subject: string, accuser: string): string {
-  return `${subject}<${accuser}`;
+export function suspectKey(subject: string, reporter: string): string {
+  return `${subject}<${reporter}`;
 }
 
 /**
@@ -44,8 +44,8 @@ export function suspectKey(subject: string, accuser: string): string {
 export function compareMetadata(a: MetadataBroadcast, b: MetadataBroadcast): number {
   return (
     a.lineage.successions.length - b.lineage.successions.length ||
-    a.card.incarnation - b.card.incarnation ||
-    a.card.bootEpochMs - b.card.bootEpochMs
+    a.metadata.incarnation - b.metadata.incarnation ||
+    a.metadata.bootEpochMs - b.metadata.bootEpochMs
   );
 }
 
@@ -56,8 +56,8 @@ export function isPresent(state: MemberStatus['state'] | undefined): boolean {
 
 /** Whether two runs of a member share an incarnation, which member lists cannot distinguish. */
 export function isOfTwoRuns(
-  { card: one }: MetadataBroadcast,
-  { card: other }: MetadataBroadcast,
+  { metadata: one }: MetadataBroadcast,
+  { metadata: other }: MetadataBroadcast,
 ): boolean {
   return one.incarnation === other.incarnation && one.bootEpochMs !== other.bootEpochMs;
 }

@@ -51,26 +51,26 @@ export class CrossZoneExchange {
   begin(zone: string, address: string, done: (outcome: CrossZoneOutcome) => void): void {
     const { config, transport } = this.#deps;
     const { horizon } = this.#parts;
-    const way = transport.wayTo(horizon.keyZoneOf(zone));
+    const route = transport.routeTo(horizon.keyZoneOf(zone));
     const asked = { zone: horizon.zone, isJoining: false, events: [] };
     const compare = { ...asked, kind: 'compare', buckets: this.#hashes(zone) } as const;
-    way.request(address, compare, config.exchangeTimeoutMs, (answer) => {
+    route.request(address, compare, config.exchangeTimeoutMs, (answer) => {
       const compared = responseOfKind(answer, 'compared');
       if (typeof compared === 'string') return done({ is: 'failed', reason: compared });
-      const { buckets, standings } = compared;
+      const { buckets, statuses } = compared;
       if (buckets.length === 0) return done({ is: 'done', unlisted: [] });
       const exchange = {
         kind: 'exchange',
         zone: horizon.zone,
         buckets,
-        standings: this.#statuses(zone, buckets),
-        news: this.#lackedBy(zone, standings, buckets),
+        statuses: this.#statuses(zone, buckets),
+        broadcasts: this.#lackedBy(zone, statuses, buckets),
       } as const;
-      way.request(address, exchange, config.exchangeTimeoutMs, (second) => {
+      route.request(address, exchange, config.exchangeTimeoutMs, (second) => {
         const exchanged = responseOfKind(second, 'exchanged');
         if (typeof exchanged === 'string') return done({ is: 'failed', reason: exchanged });
-        this.#learnAll(zone, exchanged.news);
-        done({ is: 'done', unlisted: this.#unlistedBy(zone, standings, buckets) });
+        this.#learnAll(zone, exchanged.broadcasts);
+        done({ is: 'done', unlisted: this.#unlistedBy(zone, statuses, buckets) });
       });
     });
   }
@@ -79,14 +79,14 @@ export class CrossZoneExchange {
   answer(zone: string, request: Comparing): StreamResponse {
     this.#parts.silent.recordContact(zone);
     if (request.kind === 'exchange') {
-      const { buckets, news, standings } = request;
-      const corrections = this.#learnAll(zone, news);
-      const lacked = this.#lackedBy(zone, standings, buckets);
-      return { kind: 'exchanged', news: [...corrections, ...lacked] };
+      const { buckets, broadcasts, statuses } = request;
+      const corrections = this.#learnAll(zone, broadcasts);
+      const lacked = this.#lackedBy(zone, statuses, buckets);
+      return { kind: 'exchanged', broadcasts: [...corrections, ...lacked] };
     }
     const own = this.#hashes(zone);
     const buckets = own.flatMap((hash, index) => (hash === request.buckets[index] ? [] : [index]));
-    return { kind: 'compared', buckets, standings: this.#statuses(zone, buckets), news: [] };
+    return { kind: 'compared', buckets, statuses: this.#statuses(zone, buckets), broadcasts: [] };
   }
 
   /** @returns corrections for the sender */
@@ -114,31 +114,35 @@ export class CrossZoneExchange {
       return isLacked && zone === horizon.above;
     };
     return [...this.#shared(zone)]
-      .filter(({ news, state }) => state === 'alive' && !horizon.isOurs(zone, news.card.zone))
+      .filter(
+        ({ broadcast, state }) =>
+          state === 'alive' && !horizon.isOurs(zone, broadcast.metadata.zone),
+      )
       .filter(isUnlisted)
-      .map(({ news }) => news);
+      .map(({ broadcast }) => broadcast);
   }
 
   #hashes(zone: string): bigint[] {
     const sums = new HashSums(BUCKET_COUNT);
     const { own } = this.#parts;
-    const add = ({ id, incarnation, bootEpochMs }: Member['news']['card']) => {
+    const add = ({ id, incarnation, bootEpochMs }: Member['broadcast']['metadata']) => {
       const status = { id, incarnation, bootEpochMs, state: 'alive' } as const;
       sums.change(bucketOf(id), statusHash(status), 1);
     };
-    if (this.#isOwnShared(zone) && own.left === null) add(own.card);
-    for (const member of this.#shared(zone)) if (isPresent(member.state)) add(member.news.card);
+    if (this.#isOwnShared(zone) && own.left === null) add(own.metadata);
+    for (const member of this.#shared(zone))
+      if (isPresent(member.state)) add(member.broadcast.metadata);
     return Array.from({ length: BUCKET_COUNT }, (_, index) => sums.at(index));
   }
 
   #statuses(zone: string, buckets: readonly number[]): MemberStatus[] {
     const { own } = this.#parts;
-    const { id, incarnation } = own.card;
+    const { id, incarnation } = own.metadata;
     const self = { id, incarnation, state: own.left === null ? 'alive' : 'left' } as const;
     const wanted = new Set(buckets);
     const statuses = this.#isOwnShared(zone) && wanted.has(bucketOf(id)) ? [self] : [];
     const others = [...this.#shared(zone)].filter((member) => wanted.has(bucketOf(member.id)));
-    return [...statuses, ...others.map(({ standing }) => standing)];
+    return [...statuses, ...others.map(({ status }) => status)];
   }
 
   #lackedBy(
@@ -149,7 +153,7 @@ export class CrossZoneExchange {
     const { own, roster } = this.#parts;
     const statuses = new Map(theirs.map((status) => [status.id, status]));
     const wanted = new Set(buckets);
-    const broadcasts = this.#selfLackedBy(zone, statuses.get(own.card.id), wanted);
+    const broadcasts = this.#selfLackedBy(zone, statuses.get(own.metadata.id), wanted);
     for (const member of roster.all()) {
       if (member.isRemembered || !wanted.has(bucketOf(member.id))) continue;
       broadcasts.push(...this.#broadcastOf(member, zone, statuses.get(member.id)));
@@ -163,13 +167,13 @@ export class CrossZoneExchange {
     wanted: ReadonlySet<number>,
   ): Broadcast[] {
     const { own } = this.#parts;
-    const { id, incarnation } = own.card;
+    const { id, incarnation } = own.metadata;
     if (status?.state === 'dead') own.refute(status.incarnation, `the zone ${zone}`);
     // A former relay that is still listed as one sends its metadata once.
     const isUnknown = status === undefined && this.#isOwnShared(zone);
     const isOfAnother = isPresent(status?.state) && !this.#isOwnShared(zone);
     const isLacked = isUnknown || isOfAnother || (status?.incarnation ?? incarnation) < incarnation;
-    return isLacked && own.left === null && wanted.has(bucketOf(id)) ? [own.news] : [];
+    return isLacked && own.left === null && wanted.has(bucketOf(id)) ? [own.broadcast] : [];
   }
 
   #broadcastOf(
@@ -178,15 +182,15 @@ export class CrossZoneExchange {
     status: MemberStatus | undefined,
   ): readonly Broadcast[] {
     const { horizon, verdicts } = this.#parts;
-    const { card } = member.news;
-    if (horizon.isOurs(zone, card.zone)) {
-      if (horizon.isShared(zone, card)) {
+    const { metadata } = member.broadcast;
+    if (horizon.isOurs(zone, metadata.zone)) {
+      if (horizon.isShared(zone, metadata)) {
         return remoteBroadcast(member, status, verdicts.departureProofOf(member));
       }
       // It moved or is no longer a relay, so they must forget it. With the same incarnation, they
       // hold another run's metadata, such as a clone's.
       const isHeldUp = status !== undefined && isPresent(status.state);
-      return isHeldUp && status.incarnation <= member.incarnation ? [member.news] : [];
+      return isHeldUp && status.incarnation <= member.incarnation ? [member.broadcast] : [];
     }
     // A zone receives its own members only if they are unknown there or reported gone, so that they
     // can refute. It also receives newer metadata, which a member that lost its state must
@@ -199,11 +203,11 @@ export class CrossZoneExchange {
   *#shared(zone: string): Iterable<Member> {
     const { horizon, roster } = this.#parts;
     for (const member of roster.all()) {
-      if (!member.isRemembered && horizon.isShared(zone, member.news.card)) yield member;
+      if (!member.isRemembered && horizon.isShared(zone, member.broadcast.metadata)) yield member;
     }
   }
 
   #isOwnShared(zone: string): boolean {
-    return this.#parts.horizon.isShared(zone, this.#parts.own.card);
+    return this.#parts.horizon.isShared(zone, this.#parts.own.metadata);
   }
 }

@@ -50,10 +50,10 @@ export class CrossZoneFilter {
   }
 
   /** A child zone's claim is not a suspicion, but only new metadata clears it there. */
-  #object(zone: string, { accusation }: SuspectBroadcast): void {
+  #object(zone: string, { report }: SuspectBroadcast): void {
     const { own } = this.#parts;
-    const isHeldDead = accusation.subject === own.card.id && accusation.failure === 'judged';
-    if (isHeldDead) own.refute(accusation.incarnation, `the zone ${zone}`);
+    const isHeldDead = report.subject === own.metadata.id && report.failure === 'judged';
+    if (isHeldDead) own.refute(report.incarnation, `the zone ${zone}`);
   }
 
   /**
@@ -63,11 +63,14 @@ export class CrossZoneFilter {
     const { horizon, own } = this.#parts;
     switch (broadcast.kind) {
       case 'alive':
-        return horizon.isWithin(zone, broadcast.card.zone) || broadcast.card.id === own.card.id;
+        return (
+          horizon.isWithin(zone, broadcast.metadata.zone) ||
+          broadcast.metadata.id === own.metadata.id
+        );
       case 'left':
         return broadcast.by === 'itself';
       case 'accused':
-        return broadcast.accusation.failure === 'judged' && this.#isProven(broadcast);
+        return broadcast.report.failure === 'judged' && this.#isProven(broadcast);
       case 'event':
         return false;
     }
@@ -76,11 +79,11 @@ export class CrossZoneFilter {
   /** A suspicion of a local member must be signed by a member of this zone. */
   #isProven(broadcast: SuspectBroadcast): boolean {
     const { horizon, own, roster } = this.#parts;
-    const broadcastOf = (id: string) => (id === own.card.id ? own : roster.get(id))?.news;
-    const { accuser, subject } = broadcast.accusation;
-    if (broadcastOf(subject)?.card.zone !== horizon.zone) return true;
+    const broadcastOf = (id: string) => (id === own.metadata.id ? own : roster.get(id))?.broadcast;
+    const { accuser, subject } = broadcast.report;
+    if (broadcastOf(subject)?.metadata.zone !== horizon.zone) return true;
     const witness = broadcastOf(accuser);
-    const isOurs = witness?.card.zone === horizon.zone;
+    const isOurs = witness?.metadata.zone === horizon.zone;
     return isOurs && this.#deps.keys.verify(broadcast, witness.lineage);
   }
 
@@ -89,10 +92,10 @@ export class CrossZoneFilter {
    */
   #passOn(broadcast: SuspectBroadcast): void {
     const { horizon, roster, enqueue } = this.#parts;
-    const { incarnation, subject } = broadcast.accusation;
+    const { incarnation, subject } = broadcast.report;
     const member = roster.get(subject);
     if (member?.state !== 'alive' || member.incarnation !== incarnation) return;
-    const zone = horizon.wayTo(member.news.card.zone);
+    const zone = horizon.routeTo(member.broadcast.metadata.zone);
     if (zone === undefined) return;
     if (zone !== horizon.above || this.#isDue(member)) enqueue(zone, broadcast);
   }
@@ -100,11 +103,11 @@ export class CrossZoneFilter {
   /** Forwards old metadata to a parent member that lost its state, so that it can supersede it. */
   #passUp(broadcast: MetadataBroadcast): void {
     const { horizon, roster, enqueue } = this.#parts;
-    const member = roster.get(broadcast.card.id);
-    if (member?.state !== 'alive' || member.incarnation >= broadcast.card.incarnation) return;
-    const { zone } = member.news.card;
+    const member = roster.get(broadcast.metadata.id);
+    if (member?.state !== 'alive' || member.incarnation >= broadcast.metadata.incarnation) return;
+    const { zone } = member.broadcast.metadata;
     const { above } = horizon;
-    const isAbove = zone === broadcast.card.zone && horizon.wayTo(zone) === above;
+    const isAbove = zone === broadcast.metadata.zone && horizon.routeTo(zone) === above;
     if (above !== null && isAbove && this.#isDue(member)) enqueue(above, broadcast);
   }
 

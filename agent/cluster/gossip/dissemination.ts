@@ -2,12 +2,12 @@ import { broadcastKey } from './broadcast';
 import type { Broadcast } from './message';
 
 /** Priority in a full packet: this member's own broadcasts, then suspicions. */
-export const RANKS = { own: 0, accusation: 1, other: 2 } as const;
+export const RANKS = { own: 0, suspicion: 1, other: 2 } as const;
 type Rank = (typeof RANKS)[keyof typeof RANKS];
 
 interface Item {
   readonly key: string;
-  readonly news: Broadcast;
+  readonly broadcast: Broadcast;
   readonly sizeBytes: number;
   readonly rank: Rank;
   transmits: number;
@@ -60,7 +60,7 @@ export class Dissemination {
     const key = broadcastKey(broadcast);
     this.drop(key);
     if (this.#items.size >= ITEMS_MAX) this.#dropOften();
-    const item = { key, news: broadcast, sizeBytes: this.#sizeOf(broadcast), rank, transmits: 0 };
+    const item = { key, broadcast, sizeBytes: this.#sizeOf(broadcast), rank, transmits: 0 };
     this.#items.set(key, item);
     this.#place(item);
   }
@@ -77,7 +77,7 @@ export class Dissemination {
    * Another member sent it too. With a long queue this counts as a transmission, which halves the
    * cost of a storm such as a zone restart.
    */
-  heard(key: string, transmitsMax: number): void {
+  noteReceived(key: string, transmitsMax: number): void {
     if (this.#items.size < STORM_SIZE) return;
     const item = this.#items.get(key);
     if (item !== undefined) this.#sent(item, transmitsMax);
@@ -85,20 +85,20 @@ export class Dissemination {
 
   /** @returns the broadcasts that fit into `bytesMax`, counted as sent */
   take(bytesMax: number, transmitsMax: number): Broadcast[] {
-    const taken = this.#fitting(bytesMax);
-    for (const item of taken) this.#sent(item, transmitsMax);
-    return taken.map(({ news }) => news);
+    const selected = this.#fitting(bytesMax);
+    for (const item of selected) this.#sent(item, transmitsMax);
+    return selected.map(({ broadcast }) => broadcast);
   }
 
   /** @returns broadcasts too large for a packet, counted as sent */
   takeLarge(bytesMax: number, transmitsMax: number): Broadcast[] {
     let bytesLeft = bytesMax;
-    const taken = [...this.#large.values()].filter(({ sizeBytes }) => {
+    const selected = [...this.#large.values()].filter(({ sizeBytes }) => {
       bytesLeft -= sizeBytes;
       return bytesLeft >= 0;
     });
-    for (const item of taken) this.#sent(item, transmitsMax);
-    return taken.map(({ news }) => news);
+    for (const item of selected) this.#sent(item, transmitsMax);
+    return selected.map(({ broadcast }) => broadcast);
   }
 
   #fitting(bytesMax: number): Item[] {

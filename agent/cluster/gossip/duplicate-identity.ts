@@ -36,12 +36,12 @@ export class DuplicateIdentity {
   /** Handles metadata signed with this member's key that is not older than its own. */
   receive(broadcast: MetadataBroadcast): void {
     const { own } = this.#parts;
-    const { bootEpochMs, incarnation } = broadcast.card;
-    if (broadcast.lineage.successions.length > own.news.lineage.successions.length) {
+    const { bootEpochMs, incarnation } = broadcast.metadata;
+    if (broadcast.lineage.successions.length > own.broadcast.lineage.successions.length) {
       this.#silence('and has rotated it: this agent has an outdated copy of its files');
-    } else if (bootEpochMs < own.card.bootEpochMs) {
+    } else if (bootEpochMs < own.metadata.bootEpochMs) {
       own.raise(incarnation + 1);
-    } else if (bootEpochMs === own.card.bootEpochMs) {
+    } else if (bootEpochMs === own.metadata.bootEpochMs) {
       this.#renew(broadcast);
     } else this.#ask(broadcast);
   }
@@ -52,15 +52,15 @@ export class DuplicateIdentity {
   #ask(broadcast: MetadataBroadcast): void {
     const { config } = this.#deps;
     const { mail, own } = this.#parts;
-    const [address = ''] = broadcast.card.addresses;
-    if (own.card.addresses.includes(address)) {
+    const [address = ''] = broadcast.metadata.addresses;
+    if (own.metadata.addresses.includes(address)) {
       this.#renew(broadcast);
       return;
     }
     if (this.#isAsking) return;
     this.#isAsking = true;
-    const question = { kind: 'ping', target: own.card.id } as const;
-    mail.ask(address, question, config.probeTimeoutMsMax, (answer) => {
+    const request = { kind: 'ping', target: own.metadata.id } as const;
+    mail.ask(address, request, config.probeTimeoutMsMax, (answer) => {
       this.#isAsking = false;
       if (isDuplicate(answer)) {
         this.#silence(`at ${address}: one host appears to be a clone of the other`);
@@ -68,25 +68,25 @@ export class DuplicateIdentity {
     });
   }
 
-  #renew({ card }: MetadataBroadcast): void {
+  #renew({ metadata }: MetadataBroadcast): void {
     const { epoch, random } = this.#deps;
     const { own } = this.#parts;
     if (this.#renewals >= RENEWALS_MAX) {
       this.#silence('repeatedly: two agents appear to share one address and one key');
       return;
     }
-    if (card.bootEpochMs < own.card.bootEpochMs) return;
+    if (metadata.bootEpochMs < own.metadata.bootEpochMs) return;
     this.#renewals += 1;
-    epoch.renew(card.bootEpochMs + Math.floor(random.next() * SPREAD_MS));
-    own.raise(Math.max(card.incarnation, own.card.incarnation) + 1);
+    epoch.renew(metadata.bootEpochMs + Math.floor(random.next() * SPREAD_MS));
+    own.raise(Math.max(metadata.incarnation, own.metadata.incarnation) + 1);
   }
 
   #silence(how: string): void {
     const { log } = this.#deps;
     const { history, onSilenced, own } = this.#parts;
-    history.add(own.card, 'twice', `another agent runs with the same key ${how}`);
+    history.add(own.metadata, 'twice', `another agent runs with the same key ${how}`);
     log.error('duplicate identity detected, gossip stopped', {
-      member: own.card.id,
+      member: own.metadata.id,
       how,
       hint: 'give one agent a new key: stop it, remove its data folder and enrol it again',
     });

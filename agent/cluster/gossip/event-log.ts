@@ -13,10 +13,10 @@ const BYTES_MAX = 262_144;
 /** Expired events are remembered to prevent replays. */
 const SEEN_MAX = 8_192;
 /** Applies however old an event looks, because the sender's clock may be behind. */
-const KEPT_MS_MIN = 120_000;
+const RETENTION_MS_MIN = 120_000;
 
-interface Kept {
-  readonly news: EventBroadcast;
+interface StoredEvent {
+  readonly broadcast: EventBroadcast;
   /** Monotonic. */
   readonly untilMs: number;
   readonly sizeBytes: number;
@@ -25,7 +25,7 @@ interface Kept {
 /** Recent events and the IDs already seen, bounded by count, size, age and rate. */
 export class EventLog {
   readonly #deps: GossipDeps;
-  readonly #kept = new Map<string, Kept>();
+  readonly #retained = new Map<string, StoredEvent>();
   readonly #seen = new Map<string, number>();
   readonly #rates = new Map<string, { startMs: number; count: number }>();
   readonly #listeners = new Set<(event: ClusterEvent) => void>();
@@ -36,9 +36,9 @@ export class EventLog {
   }
 
   /** Oldest first. */
-  get news(): EventBroadcast[] {
+  get broadcast(): EventBroadcast[] {
     this.prune();
-    return [...this.#kept.values()].map(({ news }) => news);
+    return [...this.#retained.values()].map(({ broadcast }) => broadcast);
   }
 
   /** @returns whether it is a duplicate, which also extends its retention */
@@ -87,9 +87,9 @@ export class EventLog {
     this.#count(sender, nowMs);
     this.#seen.set(key, nowMs);
     const sizeBytes = transport.sizeOf(broadcast);
-    this.#kept.set(key, {
-      news: broadcast,
-      untilMs: nowMs + this.#keptMs(broadcast.event),
+    this.#retained.set(key, {
+      broadcast,
+      untilMs: nowMs + this.#retentionMs(broadcast.event),
       sizeBytes,
     });
     this.#bytes += sizeBytes;
@@ -106,9 +106,10 @@ export class EventLog {
   prune(): void {
     const { clock, config } = this.#deps;
     const nowMs = clock.nowMs();
-    for (const [key, { untilMs, sizeBytes }] of this.#kept) {
-      if (nowMs <= untilMs && this.#kept.size <= EVENTS_MAX && this.#bytes <= BYTES_MAX) continue;
-      this.#kept.delete(key);
+    for (const [key, { untilMs, sizeBytes }] of this.#retained) {
+      if (nowMs <= untilMs && this.#retained.size <= EVENTS_MAX && this.#bytes <= BYTES_MAX)
+        continue;
+      this.#retained.delete(key);
       this.#bytes -= sizeBytes;
     }
     for (const [key, seenMs] of this.#seen) {
@@ -121,9 +122,9 @@ export class EventLog {
   }
 
   /** Uses the remaining lifetime; restarting it on each join would keep an event forever. */
-  #keptMs({ atMs }: ClusterEvent): number {
+  #retentionMs({ atMs }: ClusterEvent): number {
     const { clock, config } = this.#deps;
-    return Math.max(KEPT_MS_MIN, config.eventKeptMs - Math.max(0, clock.wallMs() - atMs));
+    return Math.max(RETENTION_MS_MIN, config.eventKeptMs - Math.max(0, clock.wallMs() - atMs));
   }
 
   #count(from: string, nowMs: number): void {

@@ -61,7 +61,7 @@ export class Exchange {
       return;
     }
     // Exchanges its own metadata for the full list, and receives normal gossip from then on.
-    this.#give(address, { buckets: ALL_BUCKETS, standings: [] }, true, (outcome) => {
+    this.#give(address, { buckets: ALL_BUCKETS, statuses: [] }, true, (outcome) => {
       if (outcome.is === 'failed') done(outcome);
       else this.#compare(address, true, ROUNDS_MAX, done);
     });
@@ -81,19 +81,19 @@ export class Exchange {
     const { events, mail, own, roster } = this.#parts;
     const request = {
       kind: 'compare',
-      zone: own.card.zone,
+      zone: own.metadata.zone,
       isJoining,
       buckets: roster.buckets(),
-      events: events.news.map(({ event }) => event.id),
+      events: events.broadcast.map(({ event }) => event.id),
     } as const;
     mail.ask(address, request, this.#deps.config.exchangeTimeoutMs, (answer) => {
       const compared = responseOfKind(answer, 'compared');
       if (typeof compared === 'string') return done({ is: 'failed', reason: compared });
-      this.#learnAll(compared.news, !isJoining, address);
+      this.#learnAll(compared.broadcasts, !isJoining, address);
       mail.wake();
       if (compared.buckets.length === 0) return done({ is: 'done' });
       this.#give(address, compared, isJoining, (outcome) => {
-        const isMore = isJoining && roundsLeft > 1 && this.#lacksAny(compared.standings);
+        const isMore = isJoining && roundsLeft > 1 && this.#lacksAny(compared.statuses);
         if (outcome.is === 'done' && isMore && outcome.learnedCount > 0) {
           return this.#compare(address, isJoining, roundsLeft - 1, done);
         }
@@ -104,7 +104,7 @@ export class Exchange {
 
   #give(
     address: string,
-    { buckets, standings }: Pick<Compared, 'buckets' | 'standings'>,
+    { buckets, statuses }: Pick<Compared, 'buckets' | 'statuses'>,
     isJoining: boolean,
     done: (
       outcome: (ExchangeOutcome & { is: 'failed' }) | { is: 'done'; learnedCount: number },
@@ -113,16 +113,16 @@ export class Exchange {
     const { mail, own } = this.#parts;
     const request = {
       kind: 'exchange',
-      zone: own.card.zone,
+      zone: own.metadata.zone,
       buckets,
-      standings: this.#statuses(buckets),
-      news: this.#lackedBy(standings, buckets),
+      statuses: this.#statuses(buckets),
+      broadcasts: this.#lackedBy(statuses, buckets),
     } as const;
     mail.ask(address, request, this.#deps.config.exchangeTimeoutMs, (answer) => {
       const exchanged = responseOfKind(answer, 'exchanged');
       if (typeof exchanged === 'string') return done({ is: 'failed', reason: exchanged });
-      this.#learnAll(exchanged.news, !isJoining, address);
-      done({ is: 'done', learnedCount: exchanged.news.length });
+      this.#learnAll(exchanged.broadcasts, !isJoining, address);
+      done({ is: 'done', learnedCount: exchanged.broadcasts.length });
     });
   }
 
@@ -134,19 +134,23 @@ export class Exchange {
     const asked = dead === undefined ? undefined : bucketOf(dead.id);
     const differing = ALL_BUCKETS.filter((at) => own[at] !== buckets[at] || at === asked);
     const known = new Set(events);
-    const lacked = this.#parts.events.news.filter(({ event }) => !known.has(event.id));
+    const lacked = this.#parts.events.broadcast.filter(({ event }) => !known.has(event.id));
     const broadcasts = isJoining ? [...this.#lackedBy([], differing), ...lacked] : lacked;
     return {
       kind: 'compared',
       buckets: differing,
-      standings: this.#statuses(differing),
-      news: fitting(broadcasts, this.#deps.transport),
+      statuses: this.#statuses(differing),
+      broadcasts: fitting(broadcasts, this.#deps.transport),
     };
   }
 
-  #exchanged({ buckets, news, standings }: StreamRequest & { kind: 'exchange' }): StreamResponse {
-    for (const piece of news) this.#parts.learner.learn(piece);
-    return { kind: 'exchanged', news: this.#lackedBy(standings, buckets) };
+  #exchanged({
+    buckets,
+    broadcasts,
+    statuses,
+  }: StreamRequest & { kind: 'exchange' }): StreamResponse {
+    for (const piece of broadcasts) this.#parts.learner.learn(piece);
+    return { kind: 'exchanged', broadcasts: this.#lackedBy(statuses, buckets) };
   }
 
   /**
@@ -157,8 +161,8 @@ export class Exchange {
     const gap = stateDiffTo(theirs, buckets, roster);
     for (const member of this.#some(gap.doubted)) onDoubted(member);
     for (const member of this.#some(gap.revived)) onRevived(member);
-    const asTheySee = theirs.find(({ id }) => id === own.card.id);
-    const isSelfLacked = (asTheySee?.incarnation ?? -1) < own.card.incarnation;
+    const asTheySee = theirs.find(({ id }) => id === own.metadata.id);
+    const isSelfLacked = (asTheySee?.incarnation ?? -1) < own.metadata.incarnation;
     // Refuting a death needs a new incarnation, which only a suspicion triggers.
     if (asTheySee?.state === 'dead' && !isSelfLacked) {
       own.refute(asTheySee.incarnation, 'the member list of a peer');
@@ -166,14 +170,14 @@ export class Exchange {
     const isOwnDue = buckets.length > 0 && own.left === null;
     const isOwnBroadcast = isSelfLacked || asTheySee?.state === 'dead';
     return fitting(
-      isOwnDue && isOwnBroadcast ? [own.news, ...gap.news] : gap.news,
+      isOwnDue && isOwnBroadcast ? [own.broadcast, ...gap.broadcasts] : gap.broadcasts,
       this.#deps.transport,
     );
   }
 
   #statuses(buckets: readonly number[]): MemberStatus[] {
     const { own, roster } = this.#parts;
-    const { id, incarnation } = own.card;
+    const { id, incarnation } = own.metadata;
     const self = { id, incarnation, state: own.left === null ? 'alive' : 'left' } as const;
     return [self, ...statusesIn(buckets, roster)];
   }
@@ -181,7 +185,7 @@ export class Exchange {
   #lacksAny(statuses: readonly MemberStatus[]): boolean {
     const { own, roster } = this.#parts;
     return statuses.some(({ id, state }) => {
-      return isPresent(state) && id !== own.card.id && roster.get(id) === undefined;
+      return isPresent(state) && id !== own.metadata.id && roster.get(id) === undefined;
     });
   }
 
@@ -196,7 +200,7 @@ export class Exchange {
       .slice(0, CORRECTIONS_MAX)
       .flatMap((piece) => learner.correctionFor(piece) ?? []);
     const corrections = better.flatMap((piece) => withEvidence(piece, roster));
-    if (corrections.length > 0) mail.send(senderId, { kind: 'news' }, corrections);
+    if (corrections.length > 0) mail.send(senderId, { kind: 'broadcasts' }, corrections);
   }
 
   /** Other members resolve the rest: after a partition heals, each exchange handles a share. */

@@ -24,7 +24,7 @@ export class FailureAnnouncer {
   /** Declares an absent member gone, given its metadata. */
   declareGone({ id, incarnation }: MemberMetadata): SuspectBroadcast {
     const { clock, keys } = this.#deps;
-    const accusation: SuspicionReport = {
+    const report: SuspicionReport = {
       subject: id,
       incarnation,
       accuser: keys.id,
@@ -32,15 +32,15 @@ export class FailureAnnouncer {
       failure: 'judged',
       helpers: [],
     };
-    const unsigned = { kind: 'accused', accusation } as const;
+    const unsigned = { kind: 'accused', report } as const;
     return { ...unsigned, signature: keys.sign(unsigned) };
   }
 
   /** Signed once for each incarnation. */
   #of(member: Member): SuspectBroadcast {
     const { verdict } = member;
-    if (verdict?.accusation.incarnation === member.incarnation) return verdict;
-    const signed = this.declareGone(member.news.card);
+    if (verdict?.report.incarnation === member.incarnation) return verdict;
+    const signed = this.declareGone(member.broadcast.metadata);
     member.verdict = signed;
     return signed;
   }

@@ -42,8 +42,8 @@ export class FailureDetector {
   suspect(member: Member, { failure, helpers }: ProbeOutcome & { readonly is: 'failed' }): void {
     const { clock, keys } = this.#deps;
     if (member.state !== 'alive' && member.state !== 'suspect') return;
-    if (member.suspicion?.hasAccuser(keys.id)) return;
-    const accusation = {
+    if (member.suspicion?.hasReporter(keys.id)) return;
+    const report = {
       subject: member.id,
       incarnation: member.incarnation,
       accuser: keys.id,
@@ -51,7 +51,7 @@ export class FailureDetector {
       failure,
       helpers: [...helpers],
     };
-    const unsigned = { kind: 'accused', accusation } as const;
+    const unsigned = { kind: 'accused', report } as const;
     this.handleSuspicion(member, { ...unsigned, signature: keys.sign(unsigned) });
   }
 
@@ -60,7 +60,7 @@ export class FailureDetector {
     const { suspicion: known } = member;
     const suspicion = known ?? this.#open(member, broadcast);
     if (suspicion.isFull) return;
-    if (!suspicion.isConfirmed) this.#parts.mail.spread(broadcast, RANKS.accusation);
+    if (!suspicion.isConfirmed) this.#parts.mail.spread(broadcast, RANKS.suspicion);
     suspicion.add(broadcast);
     this.#await(member, suspicion);
     if (known === null) this.#witness(member, suspicion);
@@ -72,8 +72,8 @@ export class FailureDetector {
     if (suspicion === null) return;
     if (member.state === 'suspect') this.#closeAccounts(suspicion);
     suspicion.end();
-    for (const { accusation } of suspicion.accusations) {
-      this.#parts.queue.drop(suspectKey(accusation.subject, accusation.accuser));
+    for (const { report } of suspicion.reports) {
+      this.#parts.queue.drop(suspectKey(report.subject, report.accuser));
     }
     member.suspicion = null;
     member.verdict = null;
@@ -103,8 +103,8 @@ export class FailureDetector {
     member.suspicion = suspicion;
     roster.change(member, { state: 'suspect', nowMs: clock.nowMs() });
     counters.suspicions += 1;
-    const { accuser, failure } = broadcast.accusation;
-    history.add(member.news.card, 'suspected', 'alive → suspect', [broadcast]);
+    const { accuser, failure } = broadcast.report;
+    history.add(member.broadcast.metadata, 'suspected', 'alive → suspect', [broadcast]);
     log.info('member suspected', { member: member.id, accuser, failure });
     return suspicion;
   }
@@ -118,7 +118,7 @@ export class FailureDetector {
       if (!suspicion.isOver && !suspicion.isConfirmed) this.#witness(member, suspicion);
     });
     const isWitness = random.next() * this.#parts.roster.presentCount < config.witnessesExpected;
-    if (!isWitness || suspicion.hasAccuser(keys.id)) return;
+    if (!isWitness || suspicion.hasReporter(keys.id)) return;
     this.#parts.probe(member, (outcome) => {
       if (outcome.is === 'failed') this.suspect(member, outcome);
     });
@@ -136,8 +136,8 @@ export class FailureDetector {
   #detector(member: Member, suspicion: Suspicion): void {
     if (member.suspicion !== suspicion || member.state !== 'suspect') return;
     const { keys } = this.#deps;
-    const seenMs = member.roundTrip?.heardMs ?? Number.NEGATIVE_INFINITY;
-    const isConfirmed = suspicion.hasAccuser(keys.id) || suspicion.accusations.length > 1;
+    const seenMs = member.roundTrip?.lastSeenMs ?? Number.NEGATIVE_INFINITY;
+    const isConfirmed = suspicion.hasReporter(keys.id) || suspicion.reports.length > 1;
     if (seenMs > suspicion.sinceMs) this.#clearSuspicion(member);
     else if (isConfirmed) this.#bury(member, suspicion);
     else this.#confirmByProbe(member, suspicion);
@@ -161,7 +161,7 @@ export class FailureDetector {
     const { clock } = this.#deps;
     this.close(member);
     this.#parts.roster.change(member, { state: 'alive', nowMs: clock.nowMs() });
-    this.#parts.history.add(member.news.card, 'refuted', 'suspect → alive: it responded');
+    this.#parts.history.add(member.broadcast.metadata, 'refuted', 'suspect → alive: it responded');
   }
 
   #bury(member: Member, suspicion: Suspicion): void {
@@ -171,14 +171,14 @@ export class FailureDetector {
     this.#closeAccounts(suspicion);
     roster.change(member, { state: 'dead', nowMs: clock.nowMs() });
     counters.deaths += 1;
-    history.add(member.news.card, 'died', 'suspect → dead', suspicion.accusations);
-    log.info('member died', { member: member.id, accusers: suspicion.accusations.length });
+    history.add(member.broadcast.metadata, 'died', 'suspect → dead', suspicion.reports);
+    log.info('member died', { member: member.id, accusers: suspicion.reports.length });
     this.#parts.onBuried(member);
   }
 
-  #closeAccounts({ accusations }: Suspicion): void {
-    for (const { accusation } of accusations) {
-      if (accusation.accuser !== this.#deps.keys.id) this.#parts.limit.close(accusation.accuser);
+  #closeAccounts({ reports }: Suspicion): void {
+    for (const { report } of reports) {
+      if (report.accuser !== this.#deps.keys.id) this.#parts.limit.close(report.accuser);
     }
   }
 }

@@ -74,7 +74,7 @@ export interface Snapshot {
 }
 
 export interface RememberedMember {
-  readonly news: Broadcast & { readonly kind: 'alive' };
+  readonly broadcast: Broadcast & { readonly kind: 'alive' };
   readonly state: MemberState;
   /** Wall-clock time. */
   readonly sinceMs: number;

@@ -42,7 +42,7 @@ export class Gossip implements Membership {
     this.#isSilent = false;
     post.open();
     mail.open();
-    mail.spread(own.news, RANKS.own);
+    mail.spread(own.broadcast, RANKS.own);
     prober.start();
     memory.start();
     rendezvous.start();
@@ -100,7 +100,7 @@ export class Gossip implements Membership {
 
   /** Whether a neighbouring zone responds. Only relays know. */
   reaches(zone: string): boolean | undefined {
-    return this.#parts.own.card.isRelay ? this.#parts.silent.isReachable(zone) : undefined;
+    return this.#parts.own.metadata.isRelay ? this.#parts.silent.isReachable(zone) : undefined;
   }
 
   get counters(): GossipCounters {
@@ -109,7 +109,8 @@ export class Gossip implements Membership {
 
   get self(): MemberView {
     return {
-      card: this.#parts.own.card,
+      metadata: this.#parts.own.metadata,
+      card: this.#parts.own.metadata,
       state: this.#isGone || this.#parts.own.left !== null ? 'left' : 'alive',
       sinceMs: this.#sinceMs,
       accusations: [],
@@ -121,14 +122,16 @@ export class Gossip implements Membership {
   members(): readonly MemberView[] {
     const wallOf = (nowMs: number) => this.#anchor.wallOf(nowMs);
     const others = [...this.#parts.roster.all()].map((member) => member.view(wallOf));
-    return [this.self, ...others].sort((a, b) => (a.card.id < b.card.id ? -1 : 1));
+    return [this.self, ...others].sort((a, b) => (a.metadata.id < b.metadata.id ? -1 : 1));
   }
 
   find(name: string): MemberView | undefined {
-    if (name === this.self.card.id) return this.self;
+    if (name === this.self.metadata.id) return this.self;
     const byId = this.#parts.roster.get(name);
     if (byId !== undefined) return byId.view((nowMs) => this.#anchor.wallOf(nowMs));
-    const named = this.members().filter(({ card }) => card.name === name || card.hostname === name);
+    const named = this.members().filter(
+      ({ metadata }) => metadata.name === name || metadata.hostname === name,
+    );
     const present = named.filter(({ state }) => isPresent(state));
     const [found, ...others] = present.length > 0 ? present : named;
     return others.length === 0 ? found : undefined;
@@ -168,7 +171,7 @@ export class Gossip implements Membership {
     mail.spread(own.left ?? own.leave(), RANKS.own);
     const endMs = clock.nowMs() + LEAVE_MS_MAX;
     const step = (): void => {
-      const isAnnounced = !queue.has(own.card.id) || roster.presentCount === 1;
+      const isAnnounced = !queue.has(own.metadata.id) || roster.presentCount === 1;
       if (!(isAnnounced && border.isAnnounced) && clock.nowMs() < endMs) {
         clock.after(LEAVE_STEP_MS, step);
         return;
@@ -184,10 +187,10 @@ export class Gossip implements Membership {
     const { own, prober, roster } = this.#parts;
     const member = roster.get(id);
     const startMs = clock.nowMs();
-    if (id === own.card.id) done({ is: 'alive', roundTripMs: 0 });
+    if (id === own.metadata.id) done({ is: 'alive', roundTripMs: 0 });
     else if (member === undefined) done({ is: 'silent', reason: 'member not found' });
     else if (roster.isRemote(member)) {
-      const reason = `reported by members of zone ${member.news.card.zone}`;
+      const reason = `reported by members of zone ${member.broadcast.metadata.zone}`;
       done({ is: 'unasked', reason });
     } else prober.ask(member, (outcome) => done(pingedOf(outcome, clock.nowMs() - startMs)));
   }
@@ -201,7 +204,7 @@ export class Gossip implements Membership {
   }
 
   events(): readonly ClusterEvent[] {
-    return this.#parts.events.news.map(({ event }) => event);
+    return this.#parts.events.broadcast.map(({ event }) => event);
   }
 
   history(): readonly MemberChange[] {
@@ -219,7 +222,7 @@ export class Gossip implements Membership {
   #evicted(): void {
     const { history, own } = this.#parts;
     this.#isGone = true;
-    history.add(own.card, 'left', 'alive → left: removed with the zone master key');
+    history.add(own.metadata, 'left', 'alive → left: removed with the zone master key');
     this.#deps.log.warn('removed with the zone master key, gossip stopped until restart');
     this.stop();
   }

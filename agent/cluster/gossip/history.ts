@@ -4,7 +4,7 @@ import type { SuspectBroadcast } from './broadcast';
 
 const CHANGES_MAX = 1_000;
 const DETAIL_LENGTH_MAX = 512;
-const ACCUSATIONS_MAX = 8;
+const SUSPICIONS_MAX = 8;
 
 /** Member changes, oldest first. Persists across runs. */
 export class History {
@@ -22,20 +22,20 @@ export class History {
   }
 
   add(
-    card: MemberMetadata,
+    metadata: MemberMetadata,
     change: MemberChange['change'],
     detail: string,
-    accusations: readonly SuspectBroadcast[] = [],
+    suspicions: readonly SuspectBroadcast[] = [],
   ): void {
     const line: MemberChange = {
       atMs: this.#wallMs(),
-      id: card.id,
-      name: card.name,
-      zone: card.zone,
+      id: metadata.id,
+      name: metadata.name,
+      zone: metadata.zone,
       change,
       detail: detail.slice(0, DETAIL_LENGTH_MAX),
-      incarnation: card.incarnation,
-      accusations: accusations.slice(0, ACCUSATIONS_MAX).map(({ accusation }) => accusation),
+      incarnation: metadata.incarnation,
+      accusations: suspicions.slice(0, SUSPICIONS_MAX).map(({ report }) => report),
     };
     this.#changes.push(line);
     if (this.#changes.length > CHANGES_MAX) this.#changes.shift();

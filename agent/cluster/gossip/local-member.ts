@@ -38,15 +38,15 @@ export class LocalMember {
     this.#facts = deps.facts;
     this.#sentMs = deps.clock.nowMs();
     this.#broadcast = this.#signed(incarnation);
-    parts.roster.countSelf(this.card, 1);
+    parts.roster.countSelf(this.metadata, 1);
   }
 
-  get news(): MetadataBroadcast {
+  get broadcast(): MetadataBroadcast {
     return this.#broadcast;
   }
 
-  get card(): MemberMetadata {
-    return this.#broadcast.card;
+  get metadata(): MemberMetadata {
+    return this.#broadcast.metadata;
   }
 
   /** Null until it leaves. */
@@ -64,16 +64,16 @@ export class LocalMember {
     this.#facts = { ...facts, zone: this.#facts.zone };
     const { clock, config } = this.#deps;
     if (isCountsOnly) this.#later(this.#sentMs + config.cardIntervalMs - clock.nowMs());
-    else this.raise(this.card.incarnation + 1);
+    else this.raise(this.metadata.incarnation + 1);
   }
 
   /**
-   * @param accuser the suspecting member, for the log
+   * @param reporter the suspecting member, for the log
    * @param isProven the suspicion is first-hand, so this agent may be responding too slowly
    * @returns whether the current incarnation was suspected and is refuted with a higher one
    */
-  refute(incarnation: number, accuser: string, isProven = false): boolean {
-    if (this.#left !== null || incarnation !== this.card.incarnation) return false;
+  refute(incarnation: number, reporter: string, isProven = false): boolean {
+    if (this.#left !== null || incarnation !== this.metadata.incarnation) return false;
     const { clock, log } = this.#deps;
     const waitMs = this.#refutedMs + REFUTATION_INTERVAL_MS - clock.nowMs();
     if (waitMs > 0) {
@@ -83,7 +83,7 @@ export class LocalMember {
     this.#refutedMs = clock.nowMs();
     if (isProven) this.#parts.awareness.change(1);
     this.#parts.counters.refuted += 1;
-    log.info('suspicion refuted', { accuser, incarnation });
+    log.info('suspicion refuted', { accuser: reporter, incarnation });
     this.raise(incarnation + 1);
     return true;
   }
@@ -96,9 +96,9 @@ export class LocalMember {
     this.#cancel?.();
     this.#cancel = null;
     this.#sentMs = clock.nowMs();
-    roster.countSelf(this.card, -1);
+    roster.countSelf(this.metadata, -1);
     this.#broadcast = this.#signed(incarnation);
-    roster.countSelf(this.card, 1);
+    roster.countSelf(this.metadata, 1);
     mail.spread(this.#broadcast, RANKS.own);
     onRaised();
   }
@@ -106,7 +106,7 @@ export class LocalMember {
   /** No metadata is broadcast afterwards. */
   leave(): LeftBroadcast {
     this.#cancel?.();
-    const { id, incarnation } = this.card;
+    const { id, incarnation } = this.metadata;
     const unsigned = { kind: 'left', id, incarnation, by: 'itself' } as const;
     const left = { ...unsigned, signature: this.#deps.keys.sign(unsigned) };
     this.#left = left;
@@ -120,14 +120,14 @@ export class LocalMember {
 
   #later(delayMs: number): void {
     if (this.#cancel !== null) return;
-    const raise = () => this.raise(this.card.incarnation + 1);
+    const raise = () => this.raise(this.metadata.incarnation + 1);
     this.#cancel = this.#deps.clock.after(Math.max(0, delayMs), raise);
   }
 
   #signed(incarnation: number): MetadataBroadcast {
     const { epoch, keys } = this.#deps;
-    const card = createMetadata(this.#facts, keys.id, incarnation, epoch.valueMs);
-    const unsigned = { kind: 'alive', card, lineage: keys.lineage } as const;
+    const metadata = createMetadata(this.#facts, keys.id, incarnation, epoch.valueMs);
+    const unsigned = { kind: 'alive', metadata, lineage: keys.lineage } as const;
     return { ...unsigned, signature: keys.sign(unsigned) };
   }
 }

@@ -83,7 +83,7 @@ export class MemberSignatures {
 
   #isSigned(broadcast: Broadcast, publicKey: Uint8Array): boolean {
     const bytes = transcriptOf(broadcast, signedBytes(broadcast));
-    const hash = hashOf('news', publicKey, bytes, broadcast.signature);
+    const hash = hashOf('broadcasts', publicKey, bytes, broadcast.signature);
     return this.#once(hash, () => isSignedBy(publicKey, bytes, broadcast.signature));
   }
 
@@ -124,11 +124,11 @@ export function signerOfText(
 function signerIdOf(broadcast: Broadcast): string {
   switch (broadcast.kind) {
     case 'alive':
-      return broadcast.card.id;
+      return broadcast.metadata.id;
     case 'left':
       return broadcast.id;
     case 'accused':
-      return broadcast.accusation.accuser;
+      return broadcast.report.accuser;
     case 'event':
       return broadcast.event.from;
   }
@@ -149,7 +149,7 @@ function transcriptOf(claim: Claim, bytes: Uint8Array): Uint8Array {
 }
 
 /** @param parts all but one must have a length that follows from their count */
-function hashOf(what: 'news' | 'lineage', ...parts: readonly Uint8Array[]): string {
+function hashOf(what: 'broadcasts' | 'lineage', ...parts: readonly Uint8Array[]): string {
   const hash = createHash('sha256').update(what);
   for (const part of parts) hash.update(part);
   return hash.digest('base64');

@@ -6,7 +6,7 @@ import type { Suspicion } from './suspicion';
 
 /** The local view of one member. Only the roster changes its state. */
 export class Member {
-  news: MetadataBroadcast;
+  broadcast: MetadataBroadcast;
   state: MemberState;
   /** The monotonic time of the last state change. */
   changedMs: number;
@@ -25,30 +25,30 @@ export class Member {
   isRemembered = false;
 
   constructor(broadcast: MetadataBroadcast, nowMs: number) {
-    this.news = broadcast;
+    this.broadcast = broadcast;
     this.state = 'alive';
     this.changedMs = nowMs;
   }
 
   get id(): string {
-    return this.news.card.id;
+    return this.broadcast.metadata.id;
   }
 
   get incarnation(): number {
-    return this.news.card.incarnation;
+    return this.broadcast.metadata.incarnation;
   }
 
   get address(): string {
-    return this.news.card.addresses[0] ?? '';
+    return this.broadcast.metadata.addresses[0] ?? '';
   }
 
-  get standing(): MemberStatus {
+  get status(): MemberStatus {
     return { id: this.id, incarnation: this.incarnation, state: this.state };
   }
 
   /** Why it is considered gone: suspicions in its own zone, or a relay statement elsewhere. */
   get #evidence(): readonly SuspectBroadcast[] {
-    if (this.suspicion !== null) return this.suspicion.accusations;
+    if (this.suspicion !== null) return this.suspicion.reports;
     const isOutOfSight = this.state === 'left' && this.left === null;
     return this.verdict === null || isOutOfSight ? [] : [this.verdict];
   }
@@ -56,11 +56,12 @@ export class Member {
   /** @param wallOf converts monotonic time to wall-clock time */
   view(wallOf: (nowMs: number) => number): MemberView {
     return {
-      card: this.news.card,
+      metadata: this.broadcast.metadata,
+      card: this.broadcast.metadata,
       state: this.state,
       sinceMs: wallOf(this.changedMs),
-      accusations: this.#evidence.map(({ accusation }) => accusation),
-      heardMs: this.roundTrip === null ? null : wallOf(this.roundTrip.heardMs),
+      accusations: this.#evidence.map(({ report }) => report),
+      heardMs: this.roundTrip === null ? null : wallOf(this.roundTrip.lastSeenMs),
       roundTripMs: this.roundTrip?.smoothedMs ?? null,
     };
   }

@@ -21,7 +21,7 @@ export type Broadcast =
   /** Signed by the subject. */
   | {
       readonly kind: 'alive';
-      readonly card: MemberMetadata;
+      readonly metadata: MemberMetadata;
       readonly lineage: KeyLineage;
       readonly signature: Signature;
     }
@@ -36,7 +36,7 @@ export type Broadcast =
   /** Signed by the suspecting member. */
   | {
       readonly kind: 'accused';
-      readonly accusation: SuspicionReport;
+      readonly report: SuspicionReport;
       readonly signature: Signature;
     }
   /** Signed by its sender, which may be gone before all members receive it. */
@@ -49,7 +49,7 @@ export type Broadcast =
 
 /**
  * A datagram (SWIM §3.1, with Lifeguard's nack, §IV-A). `sequence` is the requester's 32-bit
- * counter; `news` holds piggybacked broadcasts.
+ * counter; `broadcasts` holds piggybacked broadcasts.
  */
 export type Packet =
   | {
@@ -57,18 +57,18 @@ export type Packet =
       readonly sequence: number;
       /** The intended member. Any other member at the address ignores it. */
       readonly target: string;
-      readonly news: readonly Broadcast[];
+      readonly broadcasts: readonly Broadcast[];
     }
   | {
       readonly kind: 'ping-req';
       readonly sequence: number;
       readonly target: string;
       readonly address: string;
-      readonly news: readonly Broadcast[];
+      readonly broadcasts: readonly Broadcast[];
     }
-  | { readonly kind: 'ack'; readonly sequence: number; readonly news: readonly Broadcast[] }
-  | { readonly kind: 'nack'; readonly sequence: number; readonly news: readonly Broadcast[] }
-  | { readonly kind: 'news'; readonly news: readonly Broadcast[] };
+  | { readonly kind: 'ack'; readonly sequence: number; readonly broadcasts: readonly Broadcast[] }
+  | { readonly kind: 'nack'; readonly sequence: number; readonly broadcasts: readonly Broadcast[] }
+  | { readonly kind: 'broadcasts'; readonly broadcasts: readonly Broadcast[] };
 
 /** A compact list entry, for comparing member lists. */
 export interface MemberStatus {
@@ -103,8 +103,8 @@ export type StreamRequest =
       readonly kind: 'exchange';
       readonly zone: string;
       readonly buckets: readonly number[];
-      readonly standings: readonly MemberStatus[];
-      readonly news: readonly Broadcast[];
+      readonly statuses: readonly MemberStatus[];
+      readonly broadcasts: readonly Broadcast[];
     };
 
 export type StreamResponse =
@@ -112,10 +112,10 @@ export type StreamResponse =
   | {
       readonly kind: 'compared';
       readonly buckets: readonly number[];
-      readonly standings: readonly MemberStatus[];
-      readonly news: readonly Broadcast[];
+      readonly statuses: readonly MemberStatus[];
+      readonly broadcasts: readonly Broadcast[];
     }
-  | { readonly kind: 'exchanged'; readonly news: readonly Broadcast[] }
+  | { readonly kind: 'exchanged'; readonly broadcasts: readonly Broadcast[] }
   /**
    * A readable reason, such as a wrong zone or version. `proof` is the metadata of the requester's
    * later run, or of a member that has changed zone.

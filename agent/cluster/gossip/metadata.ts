@@ -36,18 +36,18 @@ export function createMetadata(
 
 function fitting(names: readonly string[], countMax: number, bytesMax: number): string[] {
   let bytesLeft = bytesMax;
-  const taken: string[] = [];
+  const selected: string[] = [];
   for (const name of names) {
     const sizeBytes = Buffer.byteLength(name) + 2;
     const isTooLong = name.length === 0 || name.length > GROUP_LENGTH_MAX;
-    if (isTooLong || sizeBytes > bytesLeft || taken.length === countMax) continue;
+    if (isTooLong || sizeBytes > bytesLeft || selected.length === countMax) continue;
     bytesLeft -= sizeBytes;
-    taken.push(name);
+    selected.push(name);
   }
-  return taken;
+  return selected;
 }
 
 /** Whether the member shares a protocol version with this agent. */
-export function isProtocolCompatible(card: MemberMetadata): boolean {
-  return card.protocol[0] <= PROTOCOL[1] && card.protocol[1] >= PROTOCOL[0];
+export function isProtocolCompatible(metadata: MemberMetadata): boolean {
+  return metadata.protocol[0] <= PROTOCOL[1] && metadata.protocol[1] >= PROTOCOL[0];
 }

@@ -75,15 +75,15 @@ export class PacketReceiver implements Receiver {
       this.#receiveFromNeighbour(from, packet);
       return;
     }
-    const learned = this.#learn(packet.news, (piece) => this.#parts.learner.learn(piece));
+    const learned = this.#learn(packet.broadcasts, (piece) => this.#parts.learner.learn(piece));
     if (learned.isBehind) this.#parts.onDiffering(address);
     const corrections = [
       ...learned.corrections.flatMap((piece) => withEvidence(piece, this.#parts.roster)),
-      ...this.#troubles(address),
+      ...this.#errors(address),
     ];
     switch (packet.kind) {
       case 'ping':
-        if (packet.target !== own.card.id) return;
+        if (packet.target !== own.metadata.id) return;
         mail.send(address, { kind: 'ack', sequence: packet.sequence }, corrections);
         return;
       case 'ack':
@@ -95,11 +95,11 @@ export class PacketReceiver implements Receiver {
       case 'ping-req':
         prober.probeIndirectly(address, packet);
         break;
-      case 'news':
+      case 'broadcasts':
         break;
     }
     if (corrections.length > 0 && this.#mayCorrect(address)) {
-      mail.send(address, { kind: 'news' }, corrections);
+      mail.send(address, { kind: 'broadcasts' }, corrections);
     }
   }
 
@@ -108,9 +108,9 @@ export class PacketReceiver implements Receiver {
     const { counters, own, silent } = this.#parts;
     counters.streamsAnswered += 1;
     if (request.kind !== 'ping') return this.#compare(from, request);
-    const isKnown = request.target === own.card.id || silent.isVouchedFor(request.target);
-    const isMeant = isKnown && this.#isOfZone(from);
-    return isMeant ? { kind: 'pong' } : { kind: 'declined', reason: ANOTHER_MEMBER };
+    const isKnown = request.target === own.metadata.id || silent.isVouchedFor(request.target);
+    const isSelected = isKnown && this.#isOfZone(from);
+    return isSelected ? { kind: 'pong' } : { kind: 'declined', reason: ANOTHER_MEMBER };
   }
 
   laterRun(from: Sender): Broadcast | undefined {
@@ -118,9 +118,9 @@ export class PacketReceiver implements Receiver {
     if (!this.#isOfZone(from)) return undefined;
     // A recorded request can be replayed, so this must be cheap.
     const start = idStartOf(from.seal);
-    const isMeant = (id: string) => id.startsWith(start) && senderIdOf(id) === from.seal;
-    if (isMeant(own.card.id)) return own.news;
-    for (const member of roster.all()) if (isMeant(member.id)) return member.news;
+    const isSelected = (id: string) => id.startsWith(start) && senderIdOf(id) === from.seal;
+    if (isSelected(own.metadata.id)) return own.broadcast;
+    for (const member of roster.all()) if (isSelected(member.id)) return member.broadcast;
     return undefined;
   }
 
@@ -136,7 +136,7 @@ export class PacketReceiver implements Receiver {
     if (zone === horizon.zone && this.#isOfZone(from)) return exchange.answer(request);
     const isOpened = from.zone === '' || from.zone === horizon.keyZoneOf(zone);
     if (isOpened && horizon.isNeighbour(zone)) return borderExchange.answer(zone, request);
-    const proof = this.#isOfZone(from) ? { proof: own.news } : {};
+    const proof = this.#isOfZone(from) ? { proof: own.broadcast } : {};
     return { kind: 'declined', reason: `the peer is in zone ${horizon.zone}`, ...proof };
   }
 
@@ -145,16 +145,20 @@ export class PacketReceiver implements Receiver {
   }
 
   /** Members of a child zone may only send broadcasts, under their zone's key. */
-  #receiveFromNeighbour({ address, zone }: Sender, { kind, news }: Packet): void {
+  #receiveFromNeighbour({ address, zone }: Sender, { kind, broadcasts }: Packet): void {
     const { border, counters, crossing, horizon } = this.#parts;
-    if (kind !== 'news' || !horizon.isNeighbour(zone)) {
+    if (kind !== 'broadcasts' || !horizon.isNeighbour(zone)) {
       counters.dropped.zone += 1;
       return;
     }
-    const { corrections, isBehind } = this.#learn(news, (piece) => crossing.learn(zone, piece));
+    const { corrections, isBehind } = this.#learn(broadcasts, (piece) =>
+      crossing.learn(zone, piece),
+    );
     if (isBehind) border.soon();
     if (corrections.length > 0 && this.#mayCorrect(address)) {
-      this.#deps.transport.wayTo(zone).send(address, { kind: 'news', news: corrections });
+      this.#deps.transport
+        .routeTo(zone)
+        .send(address, { kind: 'broadcasts', broadcasts: corrections });
     }
   }
 
@@ -176,12 +180,12 @@ export class PacketReceiver implements Receiver {
    * Broadcasts that a suspected, dead or evicted sender needs, because no one else sends them to
    * it.
    */
-  #troubles(address: string): readonly Broadcast[] {
+  #errors(address: string): readonly Broadcast[] {
     const member: Member | undefined = this.#parts.roster.unhealthyAt(address);
     if (member === undefined || !this.#deps.config.hasBuddy) return [];
     if (member.isRemembered) this.#parts.onDiffering(address);
     if (member.left !== null) return [member.left];
-    return member.suspicion?.accusations.slice(0, 1) ?? [];
+    return member.suspicion?.reports.slice(0, 1) ?? [];
   }
 
   #mayCorrect(address: string): boolean {

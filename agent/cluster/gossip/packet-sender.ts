@@ -7,8 +7,8 @@ import type { Broadcast, Packet, StreamRequest, StreamResponse } from './message
 import type { Roster } from './roster';
 import type { StreamFailure } from './stream-failure';
 
-type WithoutBroadcasts<T> = T extends { readonly news: readonly Broadcast[] }
-  ? Omit<T, 'news'>
+type WithoutBroadcasts<T> = T extends { readonly broadcasts: readonly Broadcast[] }
+  ? Omit<T, 'broadcasts'>
   : never;
 export type Envelope = WithoutBroadcasts<Packet>;
 
@@ -64,7 +64,7 @@ export class PacketSender {
     const isQuiet = first.length === 0 && this.#queue.isEmpty;
     this.#deps.transport.send(to, {
       ...envelope,
-      news: isQuiet ? NOTHING : this.#broadcastsFor(first),
+      broadcasts: isQuiet ? NOTHING : this.#broadcastsFor(first),
     });
   }
 
@@ -97,8 +97,8 @@ export class PacketSender {
   }
 
   /** Records that another member also sends this broadcast. */
-  heard(broadcast: Broadcast): void {
-    this.#queue.heard(broadcastKey(broadcast), this.#transmitsMax);
+  noteReceived(broadcast: Broadcast): void {
+    this.#queue.noteReceived(broadcastKey(broadcast), this.#transmitsMax);
   }
 
   /** Broadcasts to all members. */
@@ -123,7 +123,7 @@ export class PacketSender {
     this.#lastMs = clock.nowMs();
     for (const member of this.#roster.pick(config.gossipFanout, random)) {
       const hasBroadcasts = this.#queue.size > this.#queue.largeCount;
-      if (hasBroadcasts) this.send(member.address, { kind: 'news' });
+      if (hasBroadcasts) this.send(member.address, { kind: 'broadcasts' });
     }
     this.#pushLarge();
     this.wake();
@@ -141,8 +141,8 @@ export class PacketSender {
       kind: 'exchange',
       zone,
       buckets: [],
-      standings: [],
-      news: broadcasts,
+      statuses: [],
+      broadcasts,
     } as const;
     this.ask(member.address, request, exchangeTimeoutMs, () => {});
   }

@@ -39,21 +39,22 @@ export class Persistence {
     const { membersMax } = this.#deps.config;
     const { own, roster } = this.#parts;
     for (const remembered of snapshot?.members ?? []) {
-      const { id, zone } = remembered.news.card;
-      if (id === own.card.id || zone !== own.card.zone || roster.size >= membersMax) continue;
+      const { id, zone } = remembered.broadcast.metadata;
+      if (id === own.metadata.id || zone !== own.metadata.zone || roster.size >= membersMax)
+        continue;
       const member = this.#recalled(remembered);
       if (member !== null) roster.add(member);
     }
   }
 
   /** @returns null for an expired member or invalid metadata */
-  #recalled({ left, news, sinceMs, state }: RememberedMember): Member | null {
+  #recalled({ left, broadcast, sinceMs, state }: RememberedMember): Member | null {
     const { clock, keys } = this.#deps;
     const isGone = state === 'left' || state === 'dead';
     const ageMs = isGone ? Math.max(0, clock.wallMs() - sinceMs) : 0;
-    if (isGone && ageMs > this.#keptMs(state)) return null;
-    if (!keys.verify(news, news.lineage)) return null;
-    const member = new Member(news, clock.nowMs() - ageMs);
+    if (isGone && ageMs > this.#retentionMs(state)) return null;
+    if (!keys.verify(broadcast, broadcast.lineage)) return null;
+    const member = new Member(broadcast, clock.nowMs() - ageMs);
     member.state = state === 'left' ? 'left' : 'dead';
     member.left = left;
     member.isRemembered = state !== 'left';
@@ -88,11 +89,11 @@ export class Persistence {
     if (store === null) return;
     this.#savedMs = clock.nowMs();
     const wallOffsetMs = clock.wallMs() - clock.nowMs();
-    const members = [...roster.all()].map(({ changedMs, left, news, state }) => {
-      return { news, state, left, sinceMs: Math.round(changedMs + wallOffsetMs) };
+    const members = [...roster.all()].map(({ changedMs, left, broadcast, state }) => {
+      return { broadcast: broadcast, state, left, sinceMs: Math.round(changedMs + wallOffsetMs) };
     });
     store.save({
-      incarnation: own.card.incarnation,
+      incarnation: own.metadata.incarnation,
       members,
       history: [...history.changes],
     });
@@ -102,16 +103,16 @@ export class Persistence {
     const { events, history, limit, roster } = this.#parts;
     const nowMs = this.#deps.clock.nowMs();
     for (const member of roster.gone()) {
-      const keptMs = this.#keptMs(member.state === 'left' ? 'left' : 'dead');
-      if (nowMs - member.changedMs <= keptMs) continue;
+      const retentionMs = this.#retentionMs(member.state === 'left' ? 'left' : 'dead');
+      if (nowMs - member.changedMs <= retentionMs) continue;
       roster.remove(member);
-      history.add(member.news.card, 'forgotten', member.state);
+      history.add(member.broadcast.metadata, 'forgotten', member.state);
     }
     events.prune();
     limit.prune(nowMs);
   }
 
-  #keptMs(state: 'dead' | 'left'): number {
+  #retentionMs(state: 'dead' | 'left'): number {
     const { deadKeptMs, leftKeptMs } = this.#deps.config;
     return state === 'dead' ? deadKeptMs : leftKeptMs;
   }

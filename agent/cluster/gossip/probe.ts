@@ -109,7 +109,7 @@ export class Probe {
   #askAround(rounds: number): void {
     const { clock, mail } = this.#deps;
     const { id: target, address } = this.#member;
-    for (const one of this.#member.news.card.addresses) this.#ping(one);
+    for (const one of this.#member.broadcast.metadata.addresses) this.#ping(one);
     for (const helper of this.#helpers) {
       const request = { kind: 'ping-req', sequence: this.#sequence, target, address } as const;
       mail.send(helper.address, request);

@@ -231,7 +231,7 @@ export class Prober {
   #markSeen(member: Member, roundTripMs: number | null): void {
     const nowMs = this.#deps.clock.nowMs();
     if (roundTripMs === null) {
-      if (member.roundTrip !== null) member.roundTrip.heardMs = nowMs;
+      if (member.roundTrip !== null) member.roundTrip.lastSeenMs = nowMs;
       return;
     }
     if (this.#usual === null) this.#usual = new RoundTrip(roundTripMs, nowMs);
@@ -248,6 +248,6 @@ export class Prober {
   }
 
   #buddyBroadcasts(member: Member): readonly Broadcast[] {
-    return this.#deps.config.hasBuddy ? (member.suspicion?.accusations ?? []) : [];
+    return this.#deps.config.hasBuddy ? (member.suspicion?.reports ?? []) : [];
   }
 }

@@ -12,11 +12,11 @@ export type RelayPreference = 'auto' | 'always' | 'never';
  * @param isElected whether `electRelays` selects it
  */
 export function relayFacts(
-  wish: RelayPreference,
+  preference: RelayPreference,
   isElected: boolean,
 ): Pick<MemberMetadata, 'isRelay' | 'canRelay'> {
-  if (wish === 'always') return { isRelay: true, canRelay: false };
-  return { isRelay: wish === 'auto' && isElected, canRelay: wish === 'auto' };
+  if (preference === 'always') return { isRelay: true, canRelay: false };
+  return { isRelay: preference === 'auto' && isElected, canRelay: preference === 'auto' };
 }
 
 /**
@@ -26,16 +26,16 @@ export function relayFacts(
  * @param members of one zone, including this agent
  */
 export function electRelays(
-  members: readonly Pick<MemberView, 'card' | 'state'>[],
+  members: readonly Pick<MemberView, 'metadata' | 'state'>[],
 ): readonly string[] {
   const present = members.filter(({ state }) => state === 'alive' || state === 'suspect');
-  const fixed = present.filter(({ card }) => card.isRelay && !card.canRelay);
+  const fixed = present.filter(({ metadata }) => metadata.isRelay && !metadata.canRelay);
   const needed = Math.max(0, RELAYS - fixed.length);
   const candidates = present
-    .filter(({ card, state }) => card.canRelay && (card.isRelay || state === 'alive'))
-    .map(({ card }) => ({ ...card, rank: rankOf(card) }))
+    .filter(({ metadata, state }) => metadata.canRelay && (metadata.isRelay || state === 'alive'))
+    .map(({ metadata }) => ({ ...metadata, rank: rankOf(metadata) }))
     .sort((one, other) => Number(other.isRelay) - Number(one.isRelay) || byRank(one, other));
-  const elected = [...fixed.map(({ card }) => card), ...candidates.slice(0, needed)];
+  const elected = [...fixed.map(({ metadata }) => metadata), ...candidates.slice(0, needed)];
   const guide = candidates.find(({ reachesServer }) => reachesServer);
   if (guide !== undefined && !elected.some(({ reachesServer }) => reachesServer)) {
     elected.splice(Math.max(fixed.length, RELAYS - 1), 1, guide);

@@ -54,23 +54,24 @@ export class RemoteMembers {
     const { limit, mail, roster } = this.#parts;
     if (!roster.isRemote(member)) {
       // Another zone considers a local member dead. Forward the claim so that it can refute it.
-      mail.send(member.address, { kind: 'news' }, [broadcast]);
+      mail.send(member.address, { kind: 'broadcasts' }, [broadcast]);
       return 'known';
     }
-    const { accuser } = broadcast.accusation;
+    const { accuser } = broadcast.report;
     const witness = roster.get(accuser);
     if (witness === undefined) return 'behind';
-    const { canRelay, isRelay, zone } = witness.news.card;
+    const { canRelay, isRelay, zone } = witness.broadcast.metadata;
     // The statement stays valid even if its sender is no longer a relay.
     if (!(isRelay || canRelay) || !this.#mayReportOn(zone, member)) return this.#drop('accuser');
-    if (!this.#deps.keys.verify(broadcast, witness.news.lineage)) return this.#drop('signature');
-    const isBelieved = limit.allowDeathClaim(accuser, roster.size, this.#deps.clock.nowMs());
-    return isBelieved ? this.#end(member, broadcast) : this.#drop('accuser');
+    if (!this.#deps.keys.verify(broadcast, witness.broadcast.lineage))
+      return this.#drop('signature');
+    const isTrusted = limit.allowDeathClaim(accuser, roster.size, this.#deps.clock.nowMs());
+    return isTrusted ? this.#end(member, broadcast) : this.#drop('accuser');
   }
 
   /** Declares a member gone because its zone is unreachable or no longer lists it. */
   declareGone(member: Member): void {
-    this.#end(member, this.#parts.verdicts.declareGone(member.news.card));
+    this.#end(member, this.#parts.verdicts.declareGone(member.broadcast.metadata));
   }
 
   /**
@@ -83,7 +84,7 @@ export class RemoteMembers {
     for (const member of [...roster.all()]) {
       if (!roster.isRemote(member) || member.left !== null || member.state === 'dead') continue;
       if (member.verdict !== null) continue;
-      const state = horizon.sees(member.news.card) ? 'alive' : 'left';
+      const state = horizon.sees(member.broadcast.metadata) ? 'alive' : 'left';
       if (state !== member.state) roster.change(member, { state, nowMs });
     }
   }
@@ -92,27 +93,27 @@ export class RemoteMembers {
    * A zone may report on itself and its descendants to all zones, but on its ancestors only to
    * itself and its descendants.
    */
-  #mayReportOn(zone: string, { news }: Member): boolean {
+  #mayReportOn(zone: string, { broadcast }: Member): boolean {
     const { horizon } = this.#parts;
-    return horizon.isWithin(zone, news.card.zone) || horizon.isWithin(zone, horizon.zone);
+    return horizon.isWithin(zone, broadcast.metadata.zone) || horizon.isWithin(zone, horizon.zone);
   }
 
   #end(member: Member, broadcast: SuspectBroadcast): MergeResult {
     const { counters, history, horizon, mail, roster } = this.#parts;
-    const { card } = member.news;
-    const witness = roster.get(broadcast.accusation.accuser)?.news.card.zone ?? horizon.zone;
+    const { metadata } = member.broadcast;
+    const witness = roster.get(broadcast.report.accuser)?.broadcast.metadata.zone ?? horizon.zone;
     // A child zone cannot distinguish a dead relay from one that stepped down, so it is only
     // hidden.
-    const isDead = horizon.isWithin(witness, card.zone);
+    const isDead = horizon.isWithin(witness, metadata.zone);
     member.verdict = broadcast;
     roster.change(member, { state: isDead ? 'dead' : 'left', nowMs: this.#deps.clock.nowMs() });
     if (isDead) {
       counters.deaths += 1;
-      const isOfItsZone = witness === card.zone;
+      const isOfItsZone = witness === metadata.zone;
       const reason = isOfItsZone ? 'reported by a zone relay' : 'no zone relay is reachable';
-      history.add(card, 'died', `alive → dead: ${reason}`, [broadcast]);
+      history.add(metadata, 'died', `alive → dead: ${reason}`, [broadcast]);
     }
-    mail.spread(broadcast, RANKS.accusation);
+    mail.spread(broadcast, RANKS.suspicion);
     return 'new';
   }
 

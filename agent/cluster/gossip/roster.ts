@@ -18,7 +18,7 @@ export class Roster {
   /**
    * Suspected, dead and departed members by address. Each is sent its state when it makes contact.
    */
-  readonly #troubled = new Map<string, Member>();
+  readonly #unhealthy = new Map<string, Member>();
   /** The live relays of other zones. */
   readonly #relays = new Map<string, Set<Member>>();
   protected readonly sums = new HashSums(BUCKET_COUNT);
@@ -44,8 +44,8 @@ export class Roster {
     return this.#remoteMembers;
   }
 
-  isRemote({ news }: Member): boolean {
-    return news.card.zone !== this.#zone;
+  isRemote({ broadcast }: Member): boolean {
+    return broadcast.metadata.zone !== this.#zone;
   }
 
   /** The known relays of another zone. */
@@ -77,13 +77,13 @@ export class Roster {
    *   host
    */
   unhealthyAt(address: string): Member | undefined {
-    const member = this.#troubled.get(address);
+    const member = this.#unhealthy.get(address);
     if (member === undefined) return undefined;
-    const isTaken = this.present.some((other) => {
-      return other.state === 'alive' && other.news.card.addresses.includes(address);
+    const isInUse = this.present.some((other) => {
+      return other.state === 'alive' && other.broadcast.metadata.addresses.includes(address);
     });
-    if (isTaken) this.#troubled.delete(address);
-    return isTaken ? undefined : member;
+    if (isInUse) this.#unhealthy.delete(address);
+    return isInUse ? undefined : member;
   }
 
   add(member: Member): void {
@@ -99,10 +99,10 @@ export class Roster {
   /** The only way to change a member's metadata or state. */
   change(
     member: Member,
-    to: { news?: MetadataBroadcast; state?: MemberState; nowMs: number },
+    to: { broadcast?: MetadataBroadcast; state?: MemberState; nowMs: number },
   ): void {
     this.#strike(member);
-    if (to.news !== undefined) member.news = to.news;
+    if (to.broadcast !== undefined) member.broadcast = to.broadcast;
     if (to.state !== undefined && to.state !== member.state) {
       member.state = to.state;
       member.changedMs = to.nowMs;
@@ -111,8 +111,8 @@ export class Roster {
   }
 
   /** Adds this member to the hashes, or removes it. */
-  countSelf(card: MemberMetadata, sign: 1 | -1): void {
-    this.#sum(card, 'alive', sign);
+  countSelf(metadata: MemberMetadata, sign: 1 | -1): void {
+    this.#sum(metadata, 'alive', sign);
   }
 
   /** Round robin, reshuffled each round (SWIM §4.3). */
@@ -161,7 +161,7 @@ export class Roster {
   }
 
   #enlist(member: Member): void {
-    this.#sum(member.news.card, member.state, 1);
+    this.#sum(member.broadcast.metadata, member.state, 1);
     if (this.isRemote(member)) {
       this.#remoteMembers += 1;
       this.#setRelay(member, member.state === 'alive');
@@ -170,12 +170,13 @@ export class Roster {
     if (isPresent(member.state)) this.#append(this.present, member);
     if (member.state === 'dead') this.#append(this.#dead, member);
     if (member.state !== 'alive') {
-      for (const address of member.news.card.addresses) this.#troubled.set(address, member);
+      for (const address of member.broadcast.metadata.addresses)
+        this.#unhealthy.set(address, member);
     }
   }
 
   #setRelay(member: Member, isUp: boolean): void {
-    const { zone, isRelay } = member.news.card;
+    const { zone, isRelay } = member.broadcast.metadata;
     if (!isRelay) return;
     const relays = this.#relays.get(zone) ?? new Set();
     if (isUp) relays.add(member);
@@ -185,7 +186,7 @@ export class Roster {
   }
 
   #strike(member: Member): void {
-    this.#sum(member.news.card, member.state, -1);
+    this.#sum(member.broadcast.metadata, member.state, -1);
     if (this.isRemote(member)) {
       this.#remoteMembers -= 1;
       this.#setRelay(member, false);
@@ -193,8 +194,8 @@ export class Roster {
     }
     if (isPresent(member.state)) this.removePresent(member.place);
     if (member.state === 'dead') this.#fill(this.#dead, member.place);
-    for (const address of member.news.card.addresses) {
-      if (this.#troubled.get(address) === member) this.#troubled.delete(address);
+    for (const address of member.broadcast.metadata.addresses) {
+      if (this.#unhealthy.get(address) === member) this.#unhealthy.delete(address);
     }
   }
 

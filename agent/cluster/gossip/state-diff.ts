@@ -7,7 +7,7 @@ import { bucketOf } from './status-hash';
 /** The differences between the local member list and a peer's. */
 export interface StateDiff {
   /** What the peer lacks, metadata first. */
-  readonly news: readonly Broadcast[];
+  readonly broadcasts: readonly Broadcast[];
   /** Dead at the peer but not here; to be probed. */
   readonly doubted: readonly Member[];
   /** Dead here but not at the peer; possibly alive. */
@@ -26,7 +26,7 @@ export function stateDiffTo(
   const own = members.filter((member) => !roster.isRemote(member));
   const remoteMembers = members.filter((member) => roster.isRemote(member));
   return {
-    news: [
+    broadcasts: [
       ...own.flatMap((member) => lackedOf(member, seen(member)) ?? []),
       ...remoteMembers.flatMap((one) => remoteBroadcast(one, seen(one), one.left ?? one.verdict)),
       ...own.flatMap((member) => openSuspicionsOf(member, seen(member))),
@@ -40,33 +40,31 @@ export function stateDiffTo(
 
 /**
  * The latest signed broadcast about a member of another zone.
- * @param farewell the proof that it is gone, if any
+ * @param signedLeave the proof that it is gone, if any
  */
 export function remoteBroadcast(
   member: Member,
   status: MemberStatus | undefined,
-  farewell: Broadcast | null,
+  signedLeave: Broadcast | null,
 ): readonly Broadcast[] {
   const isUp = isPresent(member.state);
-  if (status === undefined) return isUp ? [member.news] : [];
+  if (status === undefined) return isUp ? [member.broadcast] : [];
   const isDeadToBoth = member.state === 'dead' && status.state === 'dead';
   if (isDeadToBoth || status.incarnation > member.incarnation) return [];
-  const proof = isUp || farewell === null ? [] : [farewell];
-  if (status.incarnation < member.incarnation) return [member.news, ...proof];
+  const proof = isUp || signedLeave === null ? [] : [signedLeave];
+  if (status.incarnation < member.incarnation) return [member.broadcast, ...proof];
   return isPresent(status.state) ? proof : [];
 }
 
 /** Without the evidence, a dead member's metadata would revive it at the peer. */
 export function withEvidence(broadcast: Broadcast, roster: Roster): readonly Broadcast[] {
-  const member = broadcast.kind === 'alive' ? roster.get(broadcast.card.id) : undefined;
-  return member?.state === 'dead'
-    ? [broadcast, ...(member.suspicion?.accusations ?? [])]
-    : [broadcast];
+  const member = broadcast.kind === 'alive' ? roster.get(broadcast.metadata.id) : undefined;
+  return member?.state === 'dead' ? [broadcast, ...(member.suspicion?.reports ?? [])] : [broadcast];
 }
 
 /** The member has at most one suspicion here. */
 function isUndecided({ state, suspicion }: Member): boolean {
-  return state === 'alive' || (state === 'suspect' && suspicion?.accusations.length === 1);
+  return state === 'alive' || (state === 'suspect' && suspicion?.reports.length === 1);
 }
 
 /** The suspicions that are open here and not resolved at the peer. */
@@ -75,12 +73,12 @@ function openSuspicionsOf(
   status: MemberStatus | undefined,
 ): readonly Broadcast[] {
   const isOpen = state === 'suspect' && status?.state !== 'dead';
-  return isOpen ? (suspicion?.accusations ?? []) : [];
+  return isOpen ? (suspicion?.reports ?? []) : [];
 }
 
 /** The members in `buckets`, except those not seen during this run. */
 export function statusesIn(buckets: readonly number[], roster: Roster): MemberStatus[] {
-  return [...membersIn(buckets, roster)].map((member) => member.standing);
+  return [...membersIn(buckets, roster)].map((member) => member.status);
 }
 
 function* membersIn(buckets: readonly number[], roster: Roster): Iterable<Member> {
@@ -98,11 +96,11 @@ function* membersIn(buckets: readonly number[], roster: Roster): Iterable<Member
  * considers it dead and would revive it.
  */
 function lackedOf(member: Member, status: MemberStatus | undefined): Broadcast | undefined {
-  if (status === undefined) return isPresent(member.state) ? member.news : undefined;
+  if (status === undefined) return isPresent(member.state) ? member.broadcast : undefined;
   if (member.state === 'left') {
     const isNewer = status.state === 'left' || status.incarnation > member.incarnation;
-    return isNewer ? undefined : (member.left ?? member.news);
+    return isNewer ? undefined : (member.left ?? member.broadcast);
   }
   if (member.state === 'dead' && status.state === 'dead') return undefined;
-  return member.incarnation > status.incarnation ? member.news : undefined;
+  return member.incarnation > status.incarnation ? member.broadcast : undefined;
 }

@@ -22,8 +22,8 @@ export class SuspicionLimit {
   readonly #accounts = new Map<string, Account>();
 
   /** @returns whether the suspicion is accepted; it then counts as open until `close` */
-  open(accuser: string, presentCount: number, nowMs: number): boolean {
-    const account = this.#account(accuser, nowMs);
+  open(reporter: string, presentCount: number, nowMs: number): boolean {
+    const account = this.#account(reporter, nowMs);
     const openMax = Math.max(OPEN_MIN, presentCount * OPEN_SHARE);
     if (account.openCount >= openMax || account.inMinuteCount >= NEW_A_MINUTE_MAX) return false;
     account.openCount += 1;
@@ -32,38 +32,38 @@ export class SuspicionLimit {
   }
 
   /** @returns whether another claim that this agent did not respond is accepted */
-  allowHealthPenalty(accuser: string, nowMs: number): boolean {
-    const account = this.#account(accuser, nowMs);
+  allowHealthPenalty(reporter: string, nowMs: number): boolean {
+    const account = this.#account(reporter, nowMs);
     account.reproachCount += 1;
     return account.reproachCount <= REPROACHES_A_MINUTE_MAX;
   }
 
   /** @returns whether another death claim is accepted for a zone of `memberCount` members */
-  allowDeathClaim(accuser: string, memberCount: number, nowMs: number): boolean {
-    const account = this.#account(accuser, nowMs);
+  allowDeathClaim(reporter: string, memberCount: number, nowMs: number): boolean {
+    const account = this.#account(reporter, nowMs);
     // Counted separately, so that another zone cannot exhaust a relay's quota in its own zone.
     account.sentenceCount += 1;
     return account.sentenceCount <= Math.max(NEW_A_MINUTE_MAX, memberCount);
   }
 
   /** Releases a resolved suspicion, whatever its outcome. */
-  close(accuser: string): void {
-    const account = this.#accounts.get(accuser);
+  close(reporter: string): void {
+    const account = this.#accounts.get(reporter);
     if (account !== undefined) account.openCount -= 1;
   }
 
   /** Forgets members that have raised no recent suspicions. */
   prune(nowMs: number): void {
-    for (const [accuser, { openCount, minuteStartMs }] of this.#accounts) {
-      if (openCount <= 0 && nowMs - minuteStartMs > MINUTE_MS) this.#accounts.delete(accuser);
+    for (const [reporter, { openCount, minuteStartMs }] of this.#accounts) {
+      if (openCount <= 0 && nowMs - minuteStartMs > MINUTE_MS) this.#accounts.delete(reporter);
     }
   }
 
-  #account(accuser: string, nowMs: number): Account {
-    const known = this.#accounts.get(accuser);
+  #account(reporter: string, nowMs: number): Account {
+    const known = this.#accounts.get(reporter);
     if (known === undefined) {
       const account = { openCount: 0, minuteStartMs: nowMs, ...NEW_MINUTE };
-      this.#accounts.set(accuser, account);
+      this.#accounts.set(reporter, account);
       return account;
     }
     if (nowMs - known.minuteStartMs > MINUTE_MS) {

@@ -17,7 +17,7 @@ const REFUSED_SHARE = 0.5;
  */
 export class Suspicion {
   /** Oldest first, one per suspecting member. */
-  readonly accusations: SuspectBroadcast[] = [];
+  readonly reports: SuspectBroadcast[] = [];
   readonly sinceMs: number;
   /**
    * Peers stop suspecting a member once it is dead, so a late observer gets no confirmation. A
@@ -39,20 +39,20 @@ export class Suspicion {
   }
 
   get isFull(): boolean {
-    return this.accusations.length >= SUSPICIONS_MAX;
+    return this.reports.length >= SUSPICIONS_MAX;
   }
 
   /** The timeout is at its minimum, so further confirmations need no rebroadcast. */
   get isConfirmed(): boolean {
-    return this.accusations.length > this.#confirmationsWanted;
+    return this.reports.length > this.#confirmationsWanted;
   }
 
-  hasAccuser(id: string): boolean {
-    return this.accusations.some(({ accusation }) => accusation.accuser === id);
+  hasReporter(id: string): boolean {
+    return this.reports.some(({ report }) => report.accuser === id);
   }
 
   add(broadcast: SuspectBroadcast): void {
-    this.accusations.push(broadcast);
+    this.reports.push(broadcast);
   }
 
   /** The monotonic deadline. */
@@ -89,14 +89,14 @@ export class Suspicion {
     const minMs = suspicionFactor * scale * probeIntervalMs * this.#share();
     const wanted = this.#confirmationsWanted;
     if (wanted === 0) return minMs;
-    const others = Math.max(this.accusations.length - 1, this.isBuriedElsewhere ? 1 : 0);
+    const others = Math.max(this.reports.length - 1, this.isBuriedElsewhere ? 1 : 0);
     const confirmed = Math.min(wanted, others);
     const progress = Math.log(confirmed + 1) / Math.log(wanted + 1);
     return minMs * (suspicionMaxFactor - (suspicionMaxFactor - 1) * progress);
   }
 
   #share(): number {
-    const isRefused = this.accusations.every(({ accusation }) => accusation.failure === 'refused');
+    const isRefused = this.reports.every(({ report }) => report.failure === 'refused');
     return isRefused && this.isConfirmed ? REFUSED_SHARE : 1;
   }
 }

@@ -59,7 +59,9 @@ export class SyncScheduler {
   }
 
   setSeeds(addresses: readonly string[]): void {
-    this.#seeds = addresses.filter((address) => !this.#parts.own.card.addresses.includes(address));
+    this.#seeds = addresses.filter(
+      (address) => !this.#parts.own.metadata.addresses.includes(address),
+    );
     this.#backoffMs = this.#deps.config.rejoinIntervalMsMin;
     if (this.#isRunning) this.#seek();
   }
@@ -138,7 +140,8 @@ export class SyncScheduler {
     if (this.#seeds.length === 0) return [];
     const held = new Set<string>();
     for (const member of this.#parts.roster.all()) {
-      if (member.state === 'alive') for (const one of member.news.card.addresses) held.add(one);
+      if (member.state === 'alive')
+        for (const one of member.broadcast.metadata.addresses) held.add(one);
     }
     return this.#shuffledSeeds()
       .filter((address) => !held.has(address))

@@ -37,13 +37,13 @@ export interface ZoneTransport {
  */
 export interface Transport extends ZoneTransport {
   /** Encrypts with that zone's key. Nothing is delivered without the key. */
-  wayTo(zone: string): ZoneTransport;
+  routeTo(zone: string): ZoneTransport;
 
   /** Bytes available for broadcasts in a packet. */
   readonly broadcastBytesMax: number;
 
   /** A broadcast's encoded size, cached. */
-  sizeOf(broadcast: Packet['news'][number]): number;
+  sizeOf(broadcast: Packet['broadcasts'][number]): number;
 
   /** Whether received packets are waiting to be processed. */
   isBehind(): boolean;

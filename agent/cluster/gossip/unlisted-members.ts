@@ -33,22 +33,25 @@ export class UnlistedMembers {
   }
 
   /**
-   * @param cards metadata missing from every responding relay, since that zone may be partitioned
+   * @param members metadata missing from every responding relay, since that zone may be partitioned
    */
-  note(zone: string, cards: readonly MetadataBroadcast[]): void {
+  note(zone: string, members: readonly MetadataBroadcast[]): void {
     const { clock, config } = this.#deps;
     const { roster, remoteMembers } = this.#parts;
     const nowMs = clock.nowMs();
     const last = this.#missed.get(zone);
     const isRecent = last !== undefined && nowMs - last.notedMs < GAP_MAX * config.borderIntervalMs;
     const earlier = isRecent ? last.sinceMs : undefined;
-    const missed = new Map(cards.map((broadcast) => [broadcast, earlier?.get(broadcast) ?? nowMs]));
+    const missed = new Map(
+      members.map((broadcast) => [broadcast, earlier?.get(broadcast) ?? nowMs]),
+    );
     this.#missed.set(zone, { notedMs: nowMs, sinceMs: missed });
     for (const [broadcast, sinceMs] of missed) {
       // One miss is no proof: the metadata may be in transit, or the relay may be joining.
       if (nowMs - sinceMs < config.borderIntervalMs) continue;
-      const member = roster.get(broadcast.card.id);
-      if (member?.news === broadcast && member.state === 'alive') remoteMembers.declareGone(member);
+      const member = roster.get(broadcast.metadata.id);
+      if (member?.broadcast === broadcast && member.state === 'alive')
+        remoteMembers.declareGone(member);
     }
   }
 }

@@ -91,14 +91,14 @@ export class UnreachableZones {
   #fellows(): readonly Member[] {
     const { roster } = this.#parts;
     return [...roster.all()].filter((one) => {
-      return !roster.isRemote(one) && one.news.card.isRelay && isPresent(one.state);
+      return !roster.isRemote(one) && one.broadcast.metadata.isRelay && isPresent(one.state);
     });
   }
 
   /** The child zone through which a member's broadcasts arrive. */
-  #neighbourOf({ news }: Member): string | undefined {
+  #neighbourOf({ broadcast }: Member): string | undefined {
     const { horizon } = this.#parts;
-    return horizon.below.find((each) => horizon.isWithin(each, news.card.zone));
+    return horizon.below.find((each) => horizon.isWithin(each, broadcast.metadata.zone));
   }
 
   #isSilent(zone: string): boolean {

@@ -54,9 +54,9 @@ export class ZoneRelay {
   }
 
   /** Restores the addresses to try while no member of a neighbouring zone is known. */
-  recall(members: readonly Pick<RememberedMember, 'news'>[]): void {
-    for (const { news } of members) {
-      const { addresses, isRelay, zone } = news.card;
+  recall(members: readonly Pick<RememberedMember, 'broadcast'>[]): void {
+    for (const { broadcast } of members) {
+      const { addresses, isRelay, zone } = broadcast.metadata;
       const [address] = addresses;
       const known = this.#remembered.get(zone) ?? [];
       if (!isRelay || address === undefined || known.length >= REMEMBERED_MAX) continue;
@@ -102,18 +102,18 @@ export class ZoneRelay {
   /** Called for each broadcast to this member's own zone. */
   forward(broadcast: Broadcast): void {
     const { own, silent } = this.#parts;
-    const isNew = own.card.isRelay && !this.#isSpeaking;
-    this.#isSpeaking = own.card.isRelay;
-    if (!this.#isRunning || !own.card.isRelay) return;
+    const isNew = own.metadata.isRelay && !this.#isSpeaking;
+    this.#isSpeaking = own.metadata.isRelay;
+    if (!this.#isRunning || !own.metadata.isRelay) return;
     if (isNew) this.soon();
-    const card = this.#cardOf(broadcast);
-    const isOfOwnZone = card?.zone === own.card.zone;
+    const metadata = this.#metadataOf(broadcast);
+    const isOfOwnZone = metadata?.zone === own.metadata.zone;
     // Suspicions stay within the zone; deaths are forwarded by `buried`.
-    if (card === undefined || (broadcast.kind === 'accused' && isOfOwnZone)) return;
+    if (metadata === undefined || (broadcast.kind === 'accused' && isOfOwnZone)) return;
     const shown = this.#forOtherZones(broadcast);
-    if (shown !== null) this.#spread(shown, card);
+    if (shown !== null) this.#spread(shown, metadata);
     // Other members of this zone lost contact and consider it dead. Let it refute that.
-    if (broadcast.kind === 'accused' && silent.isVouchedFor(card.id)) this.soon();
+    if (broadcast.kind === 'accused' && silent.isVouchedFor(metadata.id)) this.soon();
   }
 
   /** Other zones do not know this zone's master key. */
@@ -127,9 +127,9 @@ export class ZoneRelay {
   /** Called when this member declares a member of its zone dead. */
   forwardDeath(member: Member): void {
     const { own, verdicts } = this.#parts;
-    if (!this.#isRunning || !own.card.isRelay) return;
+    if (!this.#isRunning || !own.metadata.isRelay) return;
     const verdict = verdicts.departureProofOf(member);
-    if (verdict !== null) this.#spread(verdict, member.news.card);
+    if (verdict !== null) this.#spread(verdict, member.broadcast.metadata);
     // With few relays on a lossy link, all may miss it.
     this.soon();
   }
@@ -139,18 +139,18 @@ export class ZoneRelay {
     return this.#cancelForward === null;
   }
 
-  #cardOf(broadcast: Broadcast): Member['news']['card'] | undefined {
+  #metadataOf(broadcast: Broadcast): Member['broadcast']['metadata'] | undefined {
     const { own, roster } = this.#parts;
     if (broadcast.kind === 'event') return undefined;
-    if (broadcast.kind === 'alive') return broadcast.card;
-    const id = broadcast.kind === 'left' ? broadcast.id : broadcast.accusation.subject;
-    return id === own.card.id ? own.card : roster.get(id)?.news.card;
+    if (broadcast.kind === 'alive') return broadcast.metadata;
+    const id = broadcast.kind === 'left' ? broadcast.id : broadcast.report.subject;
+    return id === own.metadata.id ? own.metadata : roster.get(id)?.broadcast.metadata;
   }
 
-  #spread(broadcast: Broadcast, card: Member['news']['card']): void {
+  #spread(broadcast: Broadcast, metadata: Member['broadcast']['metadata']): void {
     const { horizon } = this.#parts;
     for (const zone of horizon.neighbours) {
-      if (horizon.isOurs(zone, card.zone) && horizon.isShared(zone, card))
+      if (horizon.isOurs(zone, metadata.zone) && horizon.isShared(zone, metadata))
         this.enqueue(zone, broadcast);
     }
   }
@@ -171,10 +171,10 @@ export class ZoneRelay {
     this.#sentMs = this.#deps.clock.nowMs();
     const { transport } = this.#deps;
     for (const [zone, waiting] of this.#waiting) {
-      const way = transport.wayTo(this.#parts.horizon.keyZoneOf(zone));
+      const route = transport.routeTo(this.#parts.horizon.keyZoneOf(zone));
       const packets = packed([...waiting.values()], transport);
       for (const { address } of this.#relaysOf(zone).slice(0, RELAY_FANOUT)) {
-        for (const batch of packets) way.send(address, { kind: 'news', news: batch });
+        for (const batch of packets) route.send(address, { kind: 'broadcasts', broadcasts: batch });
       }
     }
     this.#waiting.clear();
@@ -195,7 +195,7 @@ export class ZoneRelay {
     this.#nextMeetingMs = Number.POSITIVE_INFINITY;
     if (horizon.neighbours.length === 0) return;
     this.#meetIn(config.borderIntervalMs * (0.75 + random.next() / 2));
-    if (!own.card.isRelay) return;
+    if (!own.metadata.isRelay) return;
     for (const zone of horizon.neighbours) this.#compareWith(zone, this.#placesIn(zone));
   }
 

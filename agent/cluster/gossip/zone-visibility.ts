@@ -18,8 +18,8 @@ export class ZoneVisibility {
     this.#tree = new ZoneTree(places);
   }
 
-  sees(card: MemberMetadata): boolean {
-    return this.#tree.sees(this.zone, card);
+  sees(metadata: MemberMetadata): boolean {
+    return this.#tree.sees(this.zone, metadata);
   }
 
   /** The parent zone, if any, and the child zones. */
@@ -46,8 +46,8 @@ export class ZoneVisibility {
   }
 
   /** Whether a member is visible to both this zone and the neighbour. */
-  isShared(neighbour: string, card: MemberMetadata): boolean {
-    return this.#tree.sees(this.keyZoneOf(neighbour), card);
+  isShared(neighbour: string, metadata: MemberMetadata): boolean {
+    return this.#tree.sees(this.keyZoneOf(neighbour), metadata);
   }
 
   /** Whether a zone is that child zone or one of its descendants. */
@@ -57,7 +57,7 @@ export class ZoneVisibility {
   }
 
   /** The neighbour that leads to a zone; undefined for this zone and its siblings. */
-  wayTo(zone: string): string | undefined {
+  routeTo(zone: string): string | undefined {
     if (this.#tree.relation(this.zone, zone) === 'above') return this.above ?? undefined;
     return this.below.find((each) => this.isWithin(each, zone));
   }

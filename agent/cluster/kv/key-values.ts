@@ -92,7 +92,7 @@ export class KeyValues {
     });
     const store = new KvStore({
       ...{ clock, zone, nodeId, replica, sign: (text) => this.#sign(text) },
-      nameOf: (id) => this.#cluster.membership?.find(id)?.card.name ?? id,
+      nameOf: (id) => this.#cluster.membership?.find(id)?.metadata.name ?? id,
       written: (entry) => this.#peers.broadcast(entry),
     });
     this.#opened = { zone, replica, store };

@@ -167,10 +167,10 @@ export class KvPeers {
 
   #take(given: readonly unknown[], forgedMax?: number): number {
     const replica = this.#deps.replica();
-    const taken = replica.mergeAll(given, forgedMax);
+    const accepted = replica.mergeAll(given, forgedMax);
     const recentMs = this.#deps.clock.wallMs() - RECENT_MS;
-    for (const entry of taken) if (stampMs(entry.stamp) > recentMs) this.broadcast(entry);
-    return taken.length;
+    for (const entry of accepted) if (stampMs(entry.stamp) > recentMs) this.broadcast(entry);
+    return accepted.length;
   }
 
   /** Members that miss the broadcast catch up through anti-entropy. */
@@ -189,8 +189,8 @@ export class KvPeers {
     }
   }
 
-  async #ask(other: MemberMetadata, question: KvRequest): Promise<unknown> {
-    return this.#deps.cluster.wire?.rpc.send(other, KV, question);
+  async #ask(other: MemberMetadata, request: KvRequest): Promise<unknown> {
+    return this.#deps.cluster.wire?.rpc.send(other, KV, request);
   }
 
   /** Picks `count` peers at random. */
@@ -200,15 +200,15 @@ export class KvPeers {
     const chosen: MemberMetadata[] = [];
     while (chosen.length < count && others.length > 0) {
       const [next] = others.splice(Math.floor(random.next() * others.length), 1);
-      if (next !== undefined) chosen.push(next.card);
+      if (next !== undefined) chosen.push(next.metadata);
     }
     return chosen;
   }
 
   /** A departed member may still hold the zone key. */
-  #isNeighbour({ state, card }: MemberView): boolean {
-    const self = this.#deps.cluster.membership?.self.card;
-    return state === 'alive' && card.zone === self?.zone && card.id !== self.id;
+  #isNeighbour({ state, metadata }: MemberView): boolean {
+    const self = this.#deps.cluster.membership?.self.metadata;
+    return state === 'alive' && metadata.zone === self?.zone && metadata.id !== self.id;
   }
 }
 

@@ -13,7 +13,7 @@ import { stampMs } from './kv-stamp';
 /** Maximum tombstones; the oldest are evicted first. */
 export const TOMBSTONES_MAX = 4_096;
 /** Lets two partitions merge even if both filled up while separated. */
-const TAKEN_BYTES_MAX = 2 * KV_LIMITS.totalBytes;
+const ACCEPTED_BYTES_MAX = 2 * KV_LIMITS.totalBytes;
 const REFUSED_MAX = 8_192;
 /** An entry that looks expired may be valid once this clock is corrected. */
 const REFUSED_MS = 600_000;
@@ -230,7 +230,7 @@ export class KvReplica {
       return 'strange';
     }
     if (this.#isEarly(entry.version)) return 'early';
-    if (this.#isTooMuch(entry, TAKEN_BYTES_MAX)) return 'full';
+    if (this.#isTooMuch(entry, ACCEPTED_BYTES_MAX)) return 'full';
     return isSigned(entry, this.#signatures) ? undefined : 'forged';
   }
 
@@ -311,6 +311,6 @@ function isWhole(entry: KvEntry, nowMs: number): boolean {
 function isForgotten({ endsMs, coversMs }: KvEntry, nowMs: number): boolean {
   if (endsMs === null) return false;
   const lastMs = endsMs + TOMBSTONE_RETENTION_MS;
-  const keptMs = Math.max(endsMs, Math.min(coversMs ?? lastMs, lastMs));
-  return keptMs + AHEAD_MS_MAX < nowMs;
+  const retentionMs = Math.max(endsMs, Math.min(coversMs ?? lastMs, lastMs));
+  return retentionMs + AHEAD_MS_MAX < nowMs;
 }

@@ -62,8 +62,8 @@ export class KvStore {
     }
     this.#expect(key, options.version, `${shown(value)} was not written`);
     const { ttlMs, keepTtl } = options;
-    const keptMs = (keepTtl && this.get(key)?.expiresMs) || null;
-    const endsMs = ttlMs === undefined ? keptMs : this.#deps.clock.wallMs() + ttlMs;
+    const retentionMs = (keepTtl && this.get(key)?.expiresMs) || null;
+    const endsMs = ttlMs === undefined ? retentionMs : this.#deps.clock.wallMs() + ttlMs;
     return this.#recordOf(this.#write(key, value, endsMs), value);
   }
 

@@ -80,7 +80,7 @@ export class NagiosExport implements AgentModule {
     const members = cluster
       .requireGossip()
       .gossip.members()
-      .filter(({ card, state }) => card.zone === cluster.zone && state !== 'left');
+      .filter(({ metadata, state }) => metadata.zone === cluster.zone && state !== 'left');
     const hosts = await mapConcurrently(PARALLEL_MAX, members, (member) => this.#fetch(member));
     this.#writeObjects(hosts);
     this.#counters.hosts = hosts.length;
@@ -97,7 +97,7 @@ export class NagiosExport implements AgentModule {
   async #fetch(member: MemberView): Promise<Host> {
     if (member.state === 'dead') return { member, checks: undefined };
     const checks = await this.#deps.peers
-      .request(member.card.id, HEALTH_TOPIC, { withChecks: true })
+      .request(member.metadata.id, HEALTH_TOPIC, { withChecks: true })
       .then((response) => nodeHealth.parse(response).checks)
       .catch(() => undefined);
     return { member, checks };
@@ -115,7 +115,7 @@ export class NagiosExport implements AgentModule {
     };
     write('opsbro-commands.cfg', STALE_COMMAND);
     for (const { member, checks } of hosts) {
-      const name = `${member.card.id}.cfg`;
+      const name = `${member.metadata.id}.cfg`;
       // An unreachable node keeps its services, which become stale.
       if (checks === undefined && existsSync(join(directory, name))) obsolete.delete(name);
       else write(name, hostObjects(member, checks?.map(({ id }) => id) ?? [], options));

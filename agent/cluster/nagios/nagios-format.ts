@@ -26,7 +26,7 @@ export function hostObjects(
   checks: readonly string[],
   { tool, freshnessSeconds }: ObjectOptions,
 ): string {
-  const { id, name, groups, zone } = member.card;
+  const { id, name, groups, zone } = member.metadata;
   const passive = {
     check_command: 'opsbro-stale',
     active_checks_enabled: 0,
@@ -59,7 +59,7 @@ export function hostObjects(
 
 /** External commands that submit the results of one host. */
 export function resultCommands(
-  { card: { id }, state }: MemberView,
+  { metadata: { id }, state }: MemberView,
   checks: NodeHealth['checks'],
 ): string[] {
   return [

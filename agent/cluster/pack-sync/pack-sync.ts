@@ -152,7 +152,7 @@ export class PackSync implements AgentModule {
     const call = syncCall.safeParse(body).data;
     if (call === undefined) this.#counters.malformed += 1;
     if (call === undefined || sender === undefined || sender.state === 'left') return undefined;
-    const { zone } = sender.card;
+    const { zone } = sender.metadata;
     if (call === 'local') return zone === this.#deps.peers.zone ? this.#localPacks() : undefined;
     const visible = [...this.#bundles].filter(
       ([key]) => key.startsWith('global.') || key.startsWith(`zone(${zone}).`),
@@ -175,10 +175,12 @@ export class PackSync implements AgentModule {
   async #pull(): Promise<void> {
     const { cluster, peers, random } = this.#deps;
     const sources = (cluster.membership?.members() ?? []).filter(
-      ({ card, state }) =>
-        state === 'alive' && card.id !== peers.selfId && (card.zone === peers.zone || card.isRelay),
+      ({ metadata, state }) =>
+        state === 'alive' &&
+        metadata.id !== peers.selfId &&
+        (metadata.zone === peers.zone || metadata.isRelay),
     );
-    const id = sources[Math.floor(random.next() * sources.length)]?.card.id;
+    const id = sources[Math.floor(random.next() * sources.length)]?.metadata.id;
     if (id === undefined) return;
     for (const [key, version] of bundleIndex.parse(await peers.request(id, TOPIC, 'index'))) {
       if (!this.#wants(key, version)) continue;

@@ -126,10 +126,10 @@ export class Discovery {
 
   #ask(nonce: Uint8Array): void {
     const { keyring, isSealed, zone, port, send } = this.#options;
-    const question = encodeDiscovery({ kind: 'detect', nonce });
+    const request = encodeDiscovery({ kind: 'detect', nonce });
     const places = [...broadcastAddresses(isSealed), ...(isSealed ? [GROUP, EVERYBODY] : [])];
     for (const ofZone of isSealed ? keyring.zones() : [zone]) {
-      for (const host of places) send(question, { host, port }, ofZone);
+      for (const host of places) send(request, { host, port }, ofZone);
     }
   }
 

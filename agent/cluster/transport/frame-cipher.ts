@@ -54,8 +54,8 @@ export interface FrameCipher {
   sealDatagram(plaintext: Uint8Array, zone: string): Buffer | undefined;
   /** @param isFlooded decrypt only frames of known runs, because others cost twice as much */
   openDatagram(frame: Buffer, isFlooded?: boolean): Decrypted | DropCause;
-  sealQuestion(plaintext: Uint8Array, zone: string): EncryptedRequest | undefined;
+  encryptRequest(plaintext: Uint8Array, zone: string): EncryptedRequest | undefined;
   /** Validates a request's header before waiting for its body. */
   validateRequest(start: Buffer): DropCause | undefined;
-  openQuestion(frame: Buffer): DecryptedRequest | DropCause;
+  decryptRequest(frame: Buffer): DecryptedRequest | DropCause;
 }

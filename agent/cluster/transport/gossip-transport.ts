@@ -111,7 +111,7 @@ export class GossipTransport implements Transport {
     this.#ask(this.#options.zone, { to, request, timeoutMs }, done);
   }
 
-  wayTo(zone: string): ZoneTransport {
+  routeTo(zone: string): ZoneTransport {
     return {
       send: (to, packet) => this.sendPlaintext(encodePacket(packet), parseSocketAddress(to), zone),
       request: (to, request, timeoutMs, done) => this.#ask(zone, { to, request, timeoutMs }, done),
@@ -185,7 +185,7 @@ export class GossipTransport implements Transport {
   isSuperseded(from: Sender, epochMs: number): boolean {
     // The metadata is checked under any key, but revealed only to its own zone.
     const later = this.#receiver?.laterRun?.({ ...from, zone: this.#options.zone });
-    return later?.kind === 'alive' && later.card.bootEpochMs > epochMs;
+    return later?.kind === 'alive' && later.metadata.bootEpochMs > epochMs;
   }
 
   #staleAnswer(from: Sender): StreamResponse {

@@ -49,7 +49,7 @@ export class InboundStreams {
    * @returns the socket to close to admit another from this address, `self` to reject the new one,
    *   or undefined
    */
-  inTheWayOf(host: string): Socket | 'self' | undefined {
+  blockersOf(host: string): Socket | 'self' | undefined {
     const counts = this.#hosts(() => true);
     if ((counts.get(host) ?? 0) >= this.#limits.visitorsEach) return 'self';
     if (this.#bySocket.size < this.#limits.visitors) return undefined;

@@ -66,7 +66,7 @@ export class KeyCipher implements FrameCipher {
     return this.#unseal('datagram', found, frame);
   }
 
-  sealQuestion(plaintext: Uint8Array, zone: string): EncryptedRequest | undefined {
+  encryptRequest(plaintext: Uint8Array, zone: string): EncryptedRequest | undefined {
     const zoneKey = this.#options.keyring.used(zone);
     if (zoneKey === undefined) return undefined;
     const head = this.#nextHead('stream', zoneKey);
@@ -83,35 +83,34 @@ export class KeyCipher implements FrameCipher {
     return typeof found === 'string' ? found : undefined;
   }
 
-  openQuestion(frame: Buffer): DecryptedRequest | DropCause {
+  decryptRequest(frame: Buffer): DecryptedRequest | DropCause {
     const found = this.#validate('stream', frame);
     if (typeof found === 'string') return found;
     const opened = this.#unseal('stream', found, frame);
     if (typeof opened === 'string') return opened;
     const { head, zoneKey, freshness } = found;
-    const question = headBytes(head);
+    const request = headBytes(head);
     const isAccepted = () => this.#options.keyring.accepted(zoneKey.id) !== undefined;
     return {
       ...opened,
       epochMs: head.epochMs,
-      ...(freshness !== 'fresh' && { challenge: this.#challenge(zoneKey, question, freshness) }),
-      answer: (plaintext) =>
-        isAccepted() ? this.#answer(zoneKey, question, plaintext) : undefined,
+      ...(freshness !== 'fresh' && { challenge: this.#challenge(zoneKey, request, freshness) }),
+      answer: (plaintext) => (isAccepted() ? this.#answer(zoneKey, request, plaintext) : undefined),
     };
   }
 
   /** This member's headers never repeat, so the header is the nonce to which the reply is bound. */
-  #challenge(zoneKey: ZoneKey, question: Uint8Array, cause: Challenge['cause']): Challenge {
-    const frame = this.#answer(zoneKey, question, NOTHING);
+  #challenge(zoneKey: ZoneKey, request: Uint8Array, cause: Challenge['cause']): Challenge {
+    const frame = this.#answer(zoneKey, request, NOTHING);
     const isMetBy = (reply: Buffer) =>
       this.#options.keyring.accepted(zoneKey.id) !== undefined &&
       typeof openAnswer(zoneKey, frame.subarray(0, HEAD_BYTES), reply) !== 'string';
     return { cause, frame, isMetBy };
   }
 
-  #answer(zoneKey: ZoneKey, question: Uint8Array, plaintext: Uint8Array): Buffer {
+  #answer(zoneKey: ZoneKey, request: Uint8Array, plaintext: Uint8Array): Buffer {
     const head = this.#nextHead('stream', zoneKey);
-    return encryptFrame(deriveKey(zoneKey, 'answer', head, question), head, plaintext);
+    return encryptFrame(deriveKey(zoneKey, 'answer', head, request), head, plaintext);
   }
 
   /** The checks that need no decryption. */
@@ -164,11 +163,11 @@ interface Validated {
   readonly freshness: Freshness;
 }
 
-function openAnswer(zoneKey: ZoneKey, question: Uint8Array, frame: Buffer): Decrypted | DropCause {
+function openAnswer(zoneKey: ZoneKey, request: Uint8Array, frame: Buffer): Decrypted | DropCause {
   const head = readHead(frame);
   if (typeof head === 'string') return head;
   if (head.keyId !== zoneKey.id) return 'unknown-key';
-  const plaintext = decryptFrame(deriveKey(zoneKey, 'answer', head, question), frame);
+  const plaintext = decryptFrame(deriveKey(zoneKey, 'answer', head, request), frame);
   return plaintext === undefined ? 'forged' : { plaintext, seal: head.seal, zone: zoneKey.zone };
 }
 

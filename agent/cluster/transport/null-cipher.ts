@@ -7,7 +7,7 @@ export const nullCipher: FrameCipher = {
   overheadBytes: OPEN_HEAD_BYTES,
   sealDatagram: openFrame,
   openDatagram: read,
-  sealQuestion: (plaintext): EncryptedRequest => ({
+  encryptRequest: (plaintext): EncryptedRequest => ({
     frame: openFrame(plaintext),
     open: read,
     meet: openFrame,
@@ -16,7 +16,7 @@ export const nullCipher: FrameCipher = {
     const found = read(start);
     return typeof found === 'string' ? found : undefined;
   },
-  openQuestion(frame): DecryptedRequest | DropCause {
+  decryptRequest(frame): DecryptedRequest | DropCause {
     const found = read(frame);
     return typeof found === 'string' ? found : { ...found, epochMs: 0, answer: openFrame };
   },

@@ -11,13 +11,13 @@ const WORDS = WINDOW / 32;
 export class ReplayWindow {
   readonly epochMs: number;
   #highest: number;
-  readonly #taken: Uint32Array;
+  readonly #accepted: Uint32Array;
 
   /** @param highest all counters up to it count as accepted; -1 for none */
   constructor(epochMs: number, highest: number) {
     this.epochMs = epochMs;
     this.#highest = highest;
-    this.#taken = new Uint32Array(WORDS).fill(0xffff_ffff);
+    this.#accepted = new Uint32Array(WORDS).fill(0xffff_ffff);
   }
 
   get highest(): number {
@@ -27,7 +27,7 @@ export class ReplayWindow {
   has(counter: number): boolean {
     if (counter > this.#highest) return false;
     if (counter <= this.#highest - WINDOW) return true;
-    return ((this.#taken[wordOf(counter)] ?? 0) & bitOf(counter)) !== 0;
+    return ((this.#accepted[wordOf(counter)] ?? 0) & bitOf(counter)) !== 0;
   }
 
   take(counter: number): void {
@@ -35,13 +35,13 @@ export class ReplayWindow {
     for (let passed = counter; passed > counter - cleared; passed--) this.#clear(passed);
     if (counter > this.#highest) this.#highest = counter;
     const word = wordOf(counter);
-    this.#taken[word] = (this.#taken[word] ?? 0) | bitOf(counter);
+    this.#accepted[word] = (this.#accepted[word] ?? 0) | bitOf(counter);
   }
 
   #clear(counter: number): void {
     if (counter < 0) return;
     const word = wordOf(counter);
-    this.#taken[word] = (this.#taken[word] ?? 0) & ~bitOf(counter);
+    this.#accepted[word] = (this.#accepted[word] ?? 0) & ~bitOf(counter);
   }
 }
 

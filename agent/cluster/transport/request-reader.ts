@@ -55,7 +55,7 @@ export class RequestReader {
   }
 
   #open(record: Buffer, rest: Buffer): Read {
-    const opened = this.#sealing.openQuestion(record);
+    const opened = this.#sealing.decryptRequest(record);
     if (typeof opened === 'string') return opened;
     if (opened.challenge === undefined) return decoded(opened, rest);
     // Data sent before the challenge cannot be a response to it.

@@ -42,8 +42,8 @@ export class RpcStreams {
         reject(new AppError('UNREACHABLE', `Request to the member at ${to} failed: ${reason}.`));
       if (address === undefined) return fail('invalid address');
       const request = { purpose: 'letter', bytes: bytesOf([topic, body]) } as const;
-      const question = { to: address, zone, body: request, timeoutMs: TIMEOUT_MS };
-      requestByStream(question, this.#options, (answer) => {
+      const agentRequest = { to: address, zone, body: request, timeoutMs: TIMEOUT_MS };
+      requestByStream(agentRequest, this.#options, (answer) => {
         if (answer === 'unanswered') return fail('key mismatch or unsupported request');
         if (typeof answer === 'string') return fail(STREAM_FAILURES[answer]);
         answer.socket.destroy();

@@ -40,19 +40,19 @@ export interface StreamResult extends Pick<Decrypted, 'seal' | 'zone'> {
  * @returns a function that cancels it
  */
 export function requestByStream(
-  question: OutgoingRequest,
+  request: OutgoingRequest,
   options: StreamClientOptions,
   done: (answer: StreamResult | StreamFailure) => void,
 ): () => void {
   const { clock, sealing, reach, counters, limits } = options;
-  const sealed = reach.spansTo(question.to.host)
-    ? sealing.sealQuestion(encodeBody(question.body), question.zone)
+  const sealed = reach.spansTo(request.to.host)
+    ? sealing.encryptRequest(encodeBody(request.body), request.zone)
     : undefined;
   if (sealed === undefined) {
     return clock.after(0, () => done('keyless'));
   }
   counters.streamsOut += 1;
-  const socket = connect({ ...question.to, ...sourceOf(question, options), noDelay: true });
+  const socket = connect({ ...request.to, ...sourceOf(request, options), noDelay: true });
   let reader = new RecordReader(limits.answerBytes);
   let isChallenged = false;
   let isOver = false;
@@ -64,7 +64,7 @@ export function requestByStream(
     if (typeof answer === 'string') socket.destroy();
     done(answer);
   };
-  const cancelDeadline = clock.after(question.timeoutMs, () => finish('timeout'));
+  const cancelDeadline = clock.after(request.timeoutMs, () => finish('timeout'));
   let isConnected = false;
   socket.on('error', (error) => finish(isConnected ? 'unanswered' : failureOf(error)));
   socket.once('close', () => finish(isConnected ? 'unanswered' : 'unreachable'));

@@ -92,7 +92,7 @@ export class StreamServer {
   #causeAgainst(socket: Socket, host: string): DropCause | undefined {
     const cause = this.#options.reach.againstVisitor(socket);
     if (cause !== undefined) return cause;
-    const obstacle = this.#visitors.inTheWayOf(host);
+    const obstacle = this.#visitors.blockersOf(host);
     if (obstacle === 'self') return 'too-many';
     if (obstacle !== undefined) this.#refuse(obstacle, 'too-many');
     return undefined;

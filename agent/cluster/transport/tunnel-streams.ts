@@ -47,8 +47,8 @@ export class TunnelStreams implements TunnelTransport {
         );
       if (address === undefined) return fail('invalid address');
       const body = { purpose: 'tunnel', bytes: Uint8Array.of(hops) } as const;
-      const question = { to: address, zone, body, timeoutMs: OPEN_TIMEOUT_MS };
-      const giveUp = requestByStream(question, this.#options, (answer) => {
+      const request = { to: address, zone, body, timeoutMs: OPEN_TIMEOUT_MS };
+      const giveUp = requestByStream(request, this.#options, (answer) => {
         signal.removeEventListener('abort', giveUp);
         if (typeof answer === 'string') return fail(STREAM_FAILURES[answer]);
         const refusal = refusalIn(answer);

@@ -39,7 +39,7 @@ export class Intake {
     number
   >;
   readonly #paces = new Map<string, Pace>();
-  #taken = 0;
+  #accepted = 0;
   #lastRefused: string | undefined;
 
   constructor(options: IntakeOptions) {
@@ -68,7 +68,7 @@ export class Intake {
     const senders = this.#paces.size;
     this.#paces.clear();
     const refused = { ...this.#refused };
-    return { taken: this.#taken, refused, senders, lastRefused: this.#lastRefused };
+    return { taken: this.#accepted, refused, senders, lastRefused: this.#lastRefused };
   }
 
   #line(bytes: Buffer, source: string, pace: Pace): void {
@@ -85,7 +85,7 @@ export class Intake {
     const line = bytes.toString('utf8').trim();
     if (line === '') return;
     const refusal = this.#options.take(line, source);
-    if (refusal === undefined) this.#taken += 1;
+    if (refusal === undefined) this.#accepted += 1;
     else this.refuse(refusal, source, line);
   }
 

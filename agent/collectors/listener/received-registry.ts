@@ -9,7 +9,7 @@ export interface RegistryEntry {
 interface Held<Entry> {
   readonly entry: Entry;
   readonly source: string;
-  heardMs: number;
+  lastSeenMs: number;
 }
 
 export interface RegistryLimits {
@@ -47,7 +47,7 @@ export class ReceivedRegistry<Entry extends RegistryEntry> {
   ): Entry | Refusal {
     const held = this.#held.get(key);
     if (held !== undefined) {
-      held.heardMs = from.nowMs;
+      held.lastSeenMs = from.nowMs;
       return held.entry;
     }
     const entry = make();
@@ -55,7 +55,7 @@ export class ReceivedRegistry<Entry extends RegistryEntry> {
     const count = (this.#countOf.get(from.source) ?? 0) + entry.seriesCount;
     const isFull = this.#count + entry.seriesCount > (this.#limits.seriesMax ?? SERIES_MAX);
     if (isFull || count > this.#limits.perSenderMax) return 'too_many_series';
-    this.#held.set(key, { entry, source: from.source, heardMs: from.nowMs });
+    this.#held.set(key, { entry, source: from.source, lastSeenMs: from.nowMs });
     this.#countOf.set(from.source, count);
     this.#count += entry.seriesCount;
     return entry;
@@ -64,9 +64,9 @@ export class ReceivedRegistry<Entry extends RegistryEntry> {
   /** Returns the active series and removes expired ones. */
   present(nowMs: number): Entry[] {
     const present: Entry[] = [];
-    for (const [key, { entry, source, heardMs }] of this.#held) {
-      if (nowMs - heardMs < this.#limits.idleMs) present.push(entry);
-      else if (nowMs - heardMs >= FORGET_MS) this.#forget(key, source, entry.seriesCount);
+    for (const [key, { entry, source, lastSeenMs }] of this.#held) {
+      if (nowMs - lastSeenMs < this.#limits.idleMs) present.push(entry);
+      else if (nowMs - lastSeenMs >= FORGET_MS) this.#forget(key, source, entry.seriesCount);
     }
     return present;
   }

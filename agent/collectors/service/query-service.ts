@@ -45,10 +45,10 @@ const TRUST_FIX =
  */
 export async function queryService<Data>(
   { host, parameters, signal }: Pick<CollectContext, 'host' | 'parameters' | 'signal'>,
-  question: ServiceQuery<Data>,
+  query: ServiceQuery<Data>,
 ): Promise<Outcome<Data | Unavailable>> {
-  const { watch, address, ask } = question;
-  const absence = question.isConfigured ? undefined : watch.absence(host, address);
+  const { watch, address, ask } = query;
+  const absence = query.isConfigured ? undefined : watch.absence(host, address);
   const answer = absence ?? watch.refusal(host, parameters);
   if (answer !== undefined) return answer;
   try {
@@ -58,7 +58,7 @@ export async function queryService<Data>(
     return outcome;
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
-    return outcomeOfFailure(error, host, question);
+    return outcomeOfFailure(error, host, query);
   }
 }
 

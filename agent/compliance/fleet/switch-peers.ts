@@ -110,11 +110,14 @@ export class SwitchPeers {
   #others(): readonly MemberMetadata[] {
     const { membership } = this.#deps.cluster;
     if (membership === undefined) return [];
-    const { id, zone } = membership.self.card;
-    const cards = membership
+    const { id, zone } = membership.self.metadata;
+    const members = membership
       .members()
-      .filter(({ state, card }) => isPresent(state) && card.zone === zone)
-      .map(({ card }) => card);
-    return [...cards.filter((card) => card.id > id), ...cards.filter((card) => card.id < id)];
+      .filter(({ state, metadata }) => isPresent(state) && metadata.zone === zone)
+      .map(({ metadata }) => metadata);
+    return [
+      ...members.filter((metadata) => metadata.id > id),
+      ...members.filter((metadata) => metadata.id < id),
+    ];
   }
 }

@@ -61,9 +61,9 @@ export function generatorLanguage(expressions: Language, { members }: KnownNodes
       if (all instanceof Missing) return all;
       // Suspected members are included until they are declared dead.
       const found = all.filter(
-        ({ state, card }) =>
+        ({ state, metadata }) =>
           (state === 'alive' || state === 'suspect') &&
-          (group === '' || card.groups.includes(group)),
+          (group === '' || metadata.groups.includes(group)),
       );
       if (found.length === 0 && if_none === 'raise') {
         throw new OperationError(
@@ -89,7 +89,7 @@ export function generatorScope(around: Scope, { members, nodeId }: KnownNodes): 
   const all = members();
   if (all instanceof Missing) own.set('nodes', all).set('node', all);
   else {
-    const nodes = sorted(all).map((member) => [member.card.id, originalNode(member)] as const);
+    const nodes = sorted(all).map((member) => [member.metadata.id, originalNode(member)] as const);
     own.set('nodes', fromJson(Object.fromEntries(nodes)));
     const self = nodes.find(([id]) => id === nodeId)?.[1];
     if (self !== undefined) own.set('node', fromJson(self));
@@ -103,5 +103,5 @@ export function generatorScope(around: Scope, { members, nodeId }: KnownNodes): 
 }
 
 function sorted(members: readonly MemberView[]): readonly MemberView[] {
-  return [...members].sort((left, right) => (left.card.id < right.card.id ? -1 : 1));
+  return [...members].sort((left, right) => (left.metadata.id < right.metadata.id ? -1 : 1));
 }

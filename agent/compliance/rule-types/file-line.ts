@@ -23,17 +23,17 @@ export const fileLine = defineRuleType({
       error: 'expected a line; match alone requires present: false',
     }),
   inspect: ({ line, match, present, ...file }, machine) => {
-    const isMeant = meaning(line, match);
+    const isSelected = meaning(line, match);
     const wanted = line === undefined || !present ? undefined : requireOneLine(line, 'line');
-    return textFinding(file, machine, (text) => withLine(text, wanted, isMeant));
+    return textFinding(file, machine, (text) => withLine(text, wanted, isSelected));
   },
 });
 
 function meaning(line: string | undefined, match: string | undefined): (line: string) => boolean {
   const matches = match === undefined ? undefined : linePattern(match, 'match');
-  const isMeant = (each: string) => matches?.(each) === true || each === line;
+  const isSelected = (each: string) => matches?.(each) === true || each === line;
   // A CRLF line ending must not hide a line.
-  return (each) => isMeant(each) || (each.endsWith('\r') && isMeant(each.slice(0, -1)));
+  return (each) => isSelected(each) || (each.endsWith('\r') && isSelected(each.slice(0, -1)));
 }
 
 /**
@@ -43,14 +43,14 @@ function meaning(line: string | undefined, match: string | undefined): (line: st
 function withLine(
   text: string,
   wanted: string | undefined,
-  isMeant: (line: string) => boolean,
+  isSelected: (line: string) => boolean,
 ): string {
   const lines = linesOf(text);
-  const last = lines.findLastIndex(isMeant);
+  const last = lines.findLastIndex(isSelected);
   if (last === -1) return wanted === undefined ? text : joinLines([...lines, wanted]);
   const kept = lines.flatMap((each, at) => {
     if (at === last && wanted !== undefined) return [wanted];
-    return isMeant(each) ? [] : [each];
+    return isSelected(each) ? [] : [each];
   });
   return kept.length === lines.length && kept[last] === lines[last] ? text : joinLines(kept);
 }

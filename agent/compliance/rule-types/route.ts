@@ -35,17 +35,17 @@ export const route = defineRuleType({
       (via === undefined || each.via === shortAddress(via)) &&
       (device === undefined || each.device === device);
     if (found.some(isRight) === present) return COMPLIANT;
-    const way = [...(via ? ['via', via] : []), ...(device ? ['dev', device] : [])];
+    const nextHop = [...(via ? ['via', via] : []), ...(device ? ['dev', device] : [])];
     const verb = present ? 'replace' : 'delete';
-    const words = ['ip', isIPv6(start) ? '-6' : '-4', 'route', verb, to, ...way];
+    const words = ['ip', isIPv6(start) ? '-6' : '-4', 'route', verb, to, ...nextHop];
     const object = `route to ${to}`;
     const change: Change = { is: 'command', object, words, timeoutMs: COMMAND_MS };
-    const has = found.map(wayOf).join(', ') || 'none';
-    const expected = (present ? way : ['none', ...way]).join(' ');
+    const has = found.map(nextHopOf).join(', ') || 'none';
+    const expected = (present ? nextHop : ['none', ...nextHop]).join(' ');
     return { differences: [{ what: object, expected, found: has }], changes: [change] };
   },
 });
 
-function wayOf({ via, device }: Route): string {
+function nextHopOf({ via, device }: Route): string {
   return via === undefined ? `dev ${device}` : `via ${via} dev ${device}`;
 }

@@ -21,7 +21,7 @@ export async function applicability(
   groups: ReadonlySet<string>,
 ): Promise<Applicability> {
   if (isFor?.(groups) === false)
-    return { applies: false, reason: notMeant(definition.group ?? '') };
+    return { applies: false, reason: notApplicable(definition.group ?? '') };
   if (condition === null) return { applies: true };
   try {
     const value = await condition.resolve(around);
@@ -39,7 +39,7 @@ export async function applicability(
   }
 }
 
-function notMeant(group: string): string {
+function notApplicable(group: string): string {
   if (isGroupName(group)) return `this node is not in the group ${group}`;
   return `this node's groups do not match ${group}`;
 }

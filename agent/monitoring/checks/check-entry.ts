@@ -23,7 +23,7 @@ import { PerfSeries } from './perf-series';
 export interface CheckEntryHistory {
   readonly life: CheckLifecycle;
   /** The state was restored from an earlier run, and this run has no result yet. */
-  readonly isKept?: boolean;
+  readonly isRetained?: boolean;
   /** The check's previous definition, whose applicability holds until this one runs. */
   readonly former?: CheckEntry | undefined;
 }
@@ -46,10 +46,10 @@ export class CheckEntry {
   constructor(
     check: CompiledCheck,
     parameters: RootScope,
-    { life, former, isKept = false }: CheckEntryHistory,
+    { life, former, isRetained = false }: CheckEntryHistory,
     nowMs: number,
   ) {
-    this.#isSettled = former?.isSettled ?? !isKept;
+    this.#isSettled = former?.isSettled ?? !isRetained;
     this.#applicability = former === undefined ? { applies: true } : former.#applicability;
     this.#submittedMs = nowMs;
     this.check = check;
@@ -77,12 +77,13 @@ export class CheckEntry {
     this.#submittedMs = Math.min(at.nowMs, this.#submittedMs + lostMs);
     if (!this.#applicability.applies) return [];
     const silentMs = at.nowMs - this.#submittedMs;
-    const { way } = this.check.definition;
-    if (way.is !== 'passive') {
+    const { source } = this.check.definition;
+    if (source.kind !== 'passive') {
       return this.#step(afterStale(this.life, silentMs, this.check.policy, at));
     }
-    if (way.expectEveryMs === null || silentMs <= way.expectEveryMs + way.graceMs) return [];
-    return this.life.state === 'critical' ? [] : this.#missed(way.expectEveryMs, at);
+    if (source.expectEveryMs === null || silentMs <= source.expectEveryMs + source.graceMs)
+      return [];
+    return this.life.state === 'critical' ? [] : this.#missed(source.expectEveryMs, at);
   }
 
   /** Records a run that had no data yet. */
@@ -121,8 +122,8 @@ export class CheckEntry {
   /** Its scheduled jobs; none for a passive check. */
   jobs(markOf: FingerprintOf): readonly RunJob[] {
     const { id, collectors, definition, file } = this.check;
-    const { way, intervalMs } = definition;
-    return way.is === 'passive' ? [] : [{ id, collectors, intervalMs, mark: markOf(file) }];
+    const { source, intervalMs } = definition;
+    return source.kind === 'passive' ? [] : [{ id, collectors, intervalMs, mark: markOf(file) }];
   }
 
   get report(): CheckReport {
@@ -136,7 +137,7 @@ export class CheckEntry {
       level: file.level,
       path: file.path,
       summary: definition.summary,
-      way: definition.way.is,
+      way: definition.source.kind,
       state,
       sinceMs,
       applies: applicability.applies,

@@ -71,7 +71,7 @@ export class CheckRunner {
   readonly #runCheck: RunCheck;
   readonly #stop = new AbortController();
   /** Restored states of checks not yet loaded in this run. */
-  readonly #kept: Map<string, CheckLifecycle>;
+  readonly #retained: Map<string, CheckLifecycle>;
   readonly #stateWriter: StateWriter;
   readonly #watch: StalenessWatch;
   readonly #warmUp: WarmUp;
@@ -81,7 +81,7 @@ export class CheckRunner {
     this.#deps = deps;
     this.#warmUp = new WarmUp(deps.clock);
     const kept = deps.store.read(deps.clock.nowMs());
-    this.#kept = new Map(kept.lives);
+    this.#retained = new Map(kept.lives);
     this.#history.add(kept.history);
     this.#stateWriter = new StateWriter({ clock: deps.clock, write: () => this.#write() });
     const { clock, searchPath } = deps;
@@ -100,11 +100,11 @@ export class CheckRunner {
     const at = this.#at();
     const { language } = evaluator;
     const before = this.#entries;
-    this.#entries = loadChecks(packs, { language, log, at, before, kept: this.#kept });
-    const lives = [...this.#kept, ...[...before].map(([id, { life }]) => [id, life] as const)];
+    this.#entries = loadChecks(packs, { language, log, at, before, retained: this.#retained });
+    const lives = [...this.#retained, ...[...before].map(([id, { life }]) => [id, life] as const)];
     const ended = removedChecks(lives, (id) => this.#entries.has(id), at);
     // A check that is removed and added again starts without its restored state.
-    this.#kept.clear();
+    this.#retained.clear();
     if (ended.length > 0) {
       this.#remember(ended);
       this.#deps.onEnd?.(ended);
@@ -170,7 +170,7 @@ export class CheckRunner {
   /** @throws {AppError} NOT_FOUND; CONFLICT unless the check is passive and applies to this host */
   submitResult(name: string, { state, output }: SubmittedResult): CheckReport {
     const entry = this.#find(name);
-    if (entry.check.definition.way.is !== 'passive') {
+    if (entry.check.definition.source.kind !== 'passive') {
       throw new AppError(
         'CONFLICT',
         `Check ${entry.check.id} is active. Submitting results requires passive: true.`,
@@ -190,7 +190,7 @@ export class CheckRunner {
   async run(name: string): Promise<CheckReport> {
     const entry = this.#find(name);
     const { id, definition } = entry.check;
-    if (definition.way.is === 'passive') {
+    if (definition.source.kind === 'passive') {
       throw new AppError('CONFLICT', `Cannot run passive check ${id}. Submit a result instead.`);
     }
     await this.#run(id);
@@ -203,8 +203,8 @@ export class CheckRunner {
 
   /** Concurrent calls for a check share the run in progress. */
   #run(id: string): Promise<void> {
-    const underWay = this.#running.get(id);
-    if (underWay !== undefined) return underWay;
+    const inFlight = this.#running.get(id);
+    if (inFlight !== undefined) return inFlight;
     const run = this.#runOnce(id).finally(() => this.#running.delete(id));
     this.#running.set(id, run);
     return run;
@@ -299,7 +299,7 @@ export class CheckRunner {
       this.#stateWriter.remember(true);
       this.#deps.onChange?.(entry.report, []);
     }
-    if (does && !did && entry.check.definition.way.is !== 'passive') {
+    if (does && !did && entry.check.definition.source.kind !== 'passive') {
       await this.#run(entry.check.id);
     }
   }
@@ -338,7 +338,7 @@ export class CheckRunner {
   #lookAll(lostMs: number): void {
     for (const entry of this.#entries.values()) {
       // Nothing else re-evaluates whether a passive check applies.
-      if (entry.check.definition.way.is === 'passive') void this.#lookAgain(entry);
+      if (entry.check.definition.source.kind === 'passive') void this.#lookAgain(entry);
       const events = entry.look(lostMs, this.#at());
       if (events.length > 0) this.#happened(entry, events);
     }

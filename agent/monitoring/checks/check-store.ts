@@ -80,7 +80,7 @@ export class CheckStore {
 
   /** A failed write logs a warning and does not affect checks. */
   write({ lives, history }: StoredChecks, nowMs: number): void {
-    const checks = Object.fromEntries([...lives].map(([id, life]) => [id, kept(life, nowMs)]));
+    const checks = Object.fromEntries([...lives].map(([id, life]) => [id, saved(life, nowMs)]));
     try {
       writeFileAtomic(this.#path, `${JSON.stringify({ version: 1, checks, history })}\n`);
     } catch (error) {
@@ -89,7 +89,7 @@ export class CheckStore {
   }
 }
 
-function kept({ soft, turn, ...life }: CheckLifecycle, nowMs: number): z.input<typeof storedLife> {
+function saved({ soft, turn, ...life }: CheckLifecycle, nowMs: number): z.input<typeof storedLife> {
   return {
     ...life,
     recent: [...life.recent],

@@ -60,20 +60,20 @@ export function compileCheck(file: DefinitionFile, language: Language): Compiled
     const { path, message } = definition.problem;
     throw new AppError('INVALID', `${file.at(path)}: ${message}`);
   }
-  const { way } = definition;
+  const { source } = definition;
   const compile = (key: string, text: string) =>
     withLocation(file, [key], () => createProgram(text, language));
   const optional = (key: string, text: string | null) =>
     text === null ? null : compile(key, text);
-  const isEvaluated = way.is === 'evaluated';
+  const isEvaluated = source.kind === 'evaluated';
   const condition = optional('if', definition.condition);
   const variables = Object.entries(definition.variables).map(
     ([name, text]) =>
       [name, withLocation(file, ['variables', name], () => createProgram(text, language))] as const,
   );
-  const criticalIf = optional('critical_if', isEvaluated ? way.criticalIf : null);
-  const warningIf = optional('warning_if', isEvaluated ? way.warningIf : null);
-  const recoverIf = optional('recover_if', isEvaluated ? way.recoverIf : null);
+  const criticalIf = optional('critical_if', isEvaluated ? source.criticalIf : null);
+  const warningIf = optional('warning_if', isEvaluated ? source.warningIf : null);
+  const recoverIf = optional('recover_if', isEvaluated ? source.recoverIf : null);
   const programs = [
     condition,
     criticalIf,
@@ -93,8 +93,11 @@ export function compileCheck(file: DefinitionFile, language: Language): Compiled
     criticalIf,
     warningIf,
     recoverIf,
-    outputs: outputsOf(file, isEvaluated ? way.outputs : null, language),
-    words: way.is === 'plugin' && file.root === undefined ? wordsOf(file, way.words, language) : [],
+    outputs: outputsOf(file, isEvaluated ? source.outputs : null, language),
+    words:
+      source.kind === 'plugin' && file.root === undefined
+        ? wordsOf(file, source.words, language)
+        : [],
     collectors: new Set(present.flatMap(({ tree }) => collectorsOf(tree))),
     needsHost: present.some(({ needsHost }) => needsHost),
   };
@@ -110,10 +113,10 @@ function membersOf(file: DefinitionFile, group: string | null) {
   return withLocation(file, ['if_group'], () => compileGroupSet(readGroupSet(group)));
 }
 
-function policyOf({ attempts, forMs, delay, intervalMs, way }: CheckDefinition): CheckPolicy {
-  const runMs = way.is === 'plugin' ? way.timeoutMs : 0;
+function policyOf({ attempts, forMs, delay, intervalMs, source }: CheckDefinition): CheckPolicy {
+  const runMs = source.kind === 'plugin' ? source.timeoutMs : 0;
   const staleAfterMs =
-    way.is === 'passive'
+    source.kind === 'passive'
       ? Number.POSITIVE_INFINITY
       : Math.max(STALE_MS_MIN, STALE_INTERVALS * intervalMs) + runMs;
   return { attempts, forMs, delay, staleAfterMs, ...FLAP_BOUNDS };

@@ -25,7 +25,7 @@ export function defineCheck(editor: LocalEditor, asked: string, document: unknow
   const isOwn = typeof document === 'object' && document !== null && 'summary' in document;
   const file = { document, root: isOwn ? undefined : 'check', noun: 'check' };
   const check = compileCheck(localFile(name, path, file), editor.language);
-  refuseProgram(path, check.definition.way.is === 'plugin');
+  refuseProgram(path, check.definition.source.kind === 'plugin');
   writeLocal(name, path, isOwn ? document : { check: document });
   return check.id;
 }

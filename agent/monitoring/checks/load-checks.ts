@@ -23,13 +23,13 @@ export interface CheckLoading {
   /** Previously loaded checks, which keep their status. */
   readonly before: ReadonlyMap<string, CheckEntry>;
   /** The states saved by an earlier run. */
-  readonly kept: ReadonlyMap<string, CheckLifecycle>;
+  readonly retained: ReadonlyMap<string, CheckLifecycle>;
 }
 
 /** The enabled checks of these packs, by ID. Invalid ones are logged and skipped. */
 export function loadChecks(
   packs: readonly CheckPack[],
-  { language, log, at, before, kept }: CheckLoading,
+  { language, log, at, before, retained }: CheckLoading,
 ): ReadonlyMap<string, CheckEntry> {
   const entries = new Map<string, CheckEntry>();
   for (const reason of packs.flatMap(overrideErrors))
@@ -41,8 +41,8 @@ export function loadChecks(
       try {
         const check = compileCheck(file, language);
         const former = before.get(check.id);
-        const isKept = kept.has(check.id);
-        const life = former?.life ?? kept.get(check.id) ?? newCheckLifecycle(at);
+        const isKept = retained.has(check.id);
+        const life = former?.life ?? retained.get(check.id) ?? newCheckLifecycle(at);
         const past = { life, former, isKept };
         const entry = new CheckEntry(check, parameters, past, at.nowMs);
         entry.overrides = overrides.filter((override) => override.check === file.name);

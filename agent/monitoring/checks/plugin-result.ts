@@ -33,8 +33,8 @@ export async function runPluginCheck(
 ): Promise<PluginResult> {
   const words = filledWords(check, around);
   if (typeof words === 'string') return unknown(words);
-  const { way } = check.definition;
-  const timeoutMs = way.is === 'plugin' ? way.timeoutMs : 0;
+  const { source } = check.definition;
+  const timeoutMs = source.kind === 'plugin' ? source.timeoutMs : 0;
   const { clock, searchPath, signal } = deps;
   if (signal.aborted) return unknown('the agent is stopping');
   return pluginResult(await runPlugin({ words, timeoutMs, searchPath, signal }, clock));
@@ -80,8 +80,8 @@ function parted(text: string): [before: string, behind: string] {
 
 /** @returns the command line, or the reason why it cannot run */
 function filledWords(check: CompiledCheck, around: EvaluationContext): string[] | string {
-  const { way } = check.definition;
-  const written = way.is === 'plugin' ? way.words : [];
+  const { source } = check.definition;
+  const written = source.kind === 'plugin' ? source.words : [];
   const found =
     check.file.root === undefined
       ? check.words.map((template) => templateText(() => template.fill(around)))
@@ -110,10 +110,10 @@ function templateText(fill: () => string | Missing): Word {
 /** Resolves macros as the original does: in the check, then its pack, then the configuration. */
 function macroText(
   word: string,
-  { definition: { way } }: CompiledCheck,
+  { definition: { source } }: CompiledCheck,
   { scope }: EvaluationContext,
 ): Word {
-  const own = way.is === 'plugin' ? way.macros : {};
+  const own = source.kind === 'plugin' ? source.macros : {};
   const filled = fillMacros(word, (name) => {
     if (Object.hasOwn(own, name)) return own[name];
     for (const root of ['parameters', 'configuration']) {

@@ -19,7 +19,7 @@ const PARALLEL_MAX = 4;
 export function createCheckRun(deps: PluginDeps): RunCheck {
   const slots = new RunSlots(PARALLEL_MAX);
   return (check, around) =>
-    check.definition.way.is === 'plugin'
+    check.definition.source.kind === 'plugin'
       ? slots.run(() => timed(deps.clock, () => runProgram(check, around(), deps)))
       : timed(deps.clock, () => evaluated(check, around));
 }

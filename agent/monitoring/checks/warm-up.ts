@@ -30,7 +30,7 @@ export class WarmUp {
 
   /** Whether a result only reflects pending data. */
   isNothing(entry: CheckEntry, { state }: CheckResult): boolean {
-    const isEvaluated = entry.check.definition.way.is === 'evaluated';
+    const isEvaluated = entry.check.definition.source.kind === 'evaluated';
     return state === 'unknown' && isEvaluated && this.#holds(entry);
   }
 

@@ -102,8 +102,8 @@ export class Detection {
     return this.#deps.groups.memberships();
   }
 
-  cards(): readonly DetectorDescriptor[] {
-    return [...this.#entries.values()].map((entry) => this.#card(entry));
+  descriptors(): readonly DetectorDescriptor[] {
+    return [...this.#entries.values()].map((entry) => this.#descriptor(entry));
   }
 
   /**
@@ -116,8 +116,11 @@ export class Detection {
     const before = entries.map(({ giver }) => this.#deps.groups.of(giver));
     await Promise.all(entries.map(({ detector }) => this.#run(detector.id)));
     return entries.map((entry, at) => {
-      const card = this.#card(entry);
-      return { card, added: card.gives.filter((group) => !before[at]?.includes(group)) };
+      const descriptor = this.#descriptor(entry);
+      return {
+        card: descriptor,
+        added: descriptor.gives.filter((group) => !before[at]?.includes(group)),
+      };
     });
   }
 
@@ -129,7 +132,7 @@ export class Detection {
     return {
       condition: await condition.explain(around),
       groups: groups.map((template) => explainGroup(template, around)),
-      card: this.#card(entry),
+      card: this.#descriptor(entry),
     };
   }
 
@@ -152,8 +155,8 @@ export class Detection {
 
   /** Concurrent calls for a detector share the run in progress. */
   #run(id: string): Promise<void> {
-    const underWay = this.#running.get(id);
-    if (underWay !== undefined) return underWay;
+    const inFlight = this.#running.get(id);
+    if (inFlight !== undefined) return inFlight;
     const run = this.#runOnce(id).finally(() => this.#running.delete(id));
     this.#running.set(id, run);
     return run;
@@ -200,8 +203,8 @@ export class Detection {
     }
   }
 
-  #card(entry: DetectorEntry): DetectorDescriptor {
-    return entry.card(this.#deps.groups.of(entry.giver));
+  #descriptor(entry: DetectorEntry): DetectorDescriptor {
+    return entry.descriptor(this.#deps.groups.of(entry.giver));
   }
 
   #surroundings({ parameters }: DetectorEntry) {

@@ -70,7 +70,7 @@ export class DetectorEntry {
   }
 
   /** @param gives its recorded group memberships */
-  card(gives: readonly string[]): DetectorDescriptor {
+  descriptor(gives: readonly string[]): DetectorDescriptor {
     const { id, file, definition } = this.detector;
     return {
       id,

@@ -75,7 +75,8 @@ export function clusterFacts(
     zone(node) {
       if (node === '' && cluster !== undefined) return cluster.zone;
       return asked(
-        (membership) => membership.find(node)?.card.zone ?? new Missing(`member ${node} not found`),
+        (membership) =>
+          membership.find(node)?.metadata.zone ?? new Missing(`member ${node} not found`),
       );
     },
     countNodes: ({ group, state }) =>
@@ -107,9 +108,9 @@ export function clusterFacts(
 }
 
 function driftedRules(reports: readonly ComplianceReport[], mode: string): Value {
-  const meant = reports.filter((report) => mode === 'all' || report.mode === mode);
-  if (meant.length === 0) return new Missing(`this node has no rules in mode ${mode}`);
-  return meant.flatMap(({ id, rules }) =>
+  const selected = reports.filter((report) => mode === 'all' || report.mode === mode);
+  if (selected.length === 0) return new Missing(`this node has no rules in mode ${mode}`);
+  return selected.flatMap(({ id, rules }) =>
     rules
       .filter(({ state }) => state === 'drifted' || state === 'error')
       .map(({ name }) => `${id}: ${name}`),
@@ -127,6 +128,6 @@ function countNodes(members: readonly MemberView[], group: string, state: string
   return members.filter(
     (member) =>
       (wanted === '' || member.state === wanted) &&
-      (group === '' || member.card.groups.includes(group)),
+      (group === '' || member.metadata.groups.includes(group)),
   ).length;
 }

@@ -70,6 +70,6 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
 
 function unknown(name: string, names: readonly string[]): Missing {
   const near = nearest(name.slice(0, 60), names);
-  const meant = near === undefined ? '' : `; did you mean ${near}?`;
-  return new Missing(`collector ${name.slice(0, 60)} not found${meant}`);
+  const suggestion = near === undefined ? '' : `; did you mean ${near}?`;
+  return new Missing(`collector ${name.slice(0, 60)} not found${suggestion}`);
 }

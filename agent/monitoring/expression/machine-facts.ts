@@ -23,23 +23,22 @@ const PLATFORMS: Readonly<Record<string, string>> = { win32: 'windows' };
 
 /** The host queries available to expressions. */
 export function createMachineFacts({ cluster, environment, root }: MachineFactsOptions): HostFacts {
-  const questions = new FileQueries();
+  const queries = new FileQueries();
   const at = (path: string) => (root === undefined ? path : join(root, path));
   const hasPackage = createPackageReader(at);
   return {
     platform: PLATFORMS[platform()] ?? platform(),
     variable: (name) => (SECRET_NAME.test(name) ? undefined : environment[name]),
-    fileKind: (path, signal) => questions.ask(signal, () => kindOf(at(path))),
-    isLink: (path, signal) => questions.ask(signal, () => isLink(at(path))),
-    readText: (path, bytesMax, signal) =>
-      questions.ask(signal, () => readStart(at(path), bytesMax)),
+    fileKind: (path, signal) => queries.ask(signal, () => kindOf(at(path))),
+    isLink: (path, signal) => queries.ask(signal, () => isLink(at(path))),
+    readText: (path, bytesMax, signal) => queries.ask(signal, () => readStart(at(path), bytesMax)),
     fileDigest: (path, algorithm, signal) =>
-      questions.ask(signal, () => digestOf(at(path), algorithm, signal)),
+      queries.ask(signal, () => digestOf(at(path), algorithm, signal)),
     textDigest: (text, algorithm) => createHash(algorithm).update(text, 'utf8').digest('hex'),
     connects,
     addressOf,
     nameOf,
-    hasPackage: (name, signal) => questions.ask(signal, () => hasPackage(name, signal)),
+    hasPackage: (name, signal) => queries.ask(signal, () => hasPackage(name, signal)),
     cluster,
   };
 }
@@ -117,11 +116,11 @@ export class FileQueries {
    * Runs a call and stops waiting when the signal aborts.
    * @throws {Error} immediately if too many earlier calls are hanging
    */
-  async ask<Answer>(signal: AbortSignal, question: () => Promise<Answer>): Promise<Answer> {
+  async ask<Answer>(signal: AbortSignal, query: () => Promise<Answer>): Promise<Answer> {
     if (this.#hanging.size >= HANGING_MAX) {
       throw new Error('earlier file system queries are still blocked');
     }
-    const answer = question();
+    const answer = query();
     const giveUp = () => {
       this.#hanging.add(answer);
       void answer.catch(() => undefined).finally(() => this.#hanging.delete(answer));

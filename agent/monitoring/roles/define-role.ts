@@ -65,7 +65,7 @@ function defineService(editor: LocalEditor, name: LocalName, document: object): 
   refuseProgram(path, namesProgram(document) || namesProgram(inner));
   const file = localFile(name, path, { document, root: 'service', noun: 'service' });
   const check = compileCheck(file, editor.language);
-  refuseProgram(path, check.definition.way.is === 'plugin');
+  refuseProgram(path, check.definition.source.kind === 'plugin');
   const { id } = compileRole(file, editor.language);
   writeLocal(name, path, { service: document });
   const own = localPath(name, 'roles');

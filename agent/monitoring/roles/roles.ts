@@ -96,19 +96,19 @@ export class Roles {
     const groups = this.#deps.groups();
     return [...this.#entries.values()]
       .filter(({ role }) => role.isFor?.(groups) ?? true)
-      .map(cardOf);
+      .map(descriptorOf);
   }
 
   /** @throws {AppError} NOT_FOUND */
   descriptor(name: string): RoleDescriptor {
-    return cardOf(findDefinition(this.#entries, 'role', name));
+    return descriptorOf(findDefinition(this.#entries, 'role', name));
   }
 
   /** @throws {AppError} NOT_FOUND */
   async explain(name: string): Promise<RoleExplanation> {
     const entry = findDefinition(this.#entries, 'role', name);
     const around = this.#surroundings(entry, this.#deps.checks());
-    return { healthyIf: await entry.role.healthyIf.explain(around), card: cardOf(entry) };
+    return { healthyIf: await entry.role.healthyIf.explain(around), card: descriptorOf(entry) };
   }
 
   #add(file: PackFile, pack: RolePack, { before, reports }: Known): void {
@@ -191,7 +191,7 @@ function filesOf({ files }: RolePack): Iterable<PackFile> {
   return byName.values();
 }
 
-function cardOf({ role, checks, health, reason, sinceMs }: RoleEntry): RoleDescriptor {
+function descriptorOf({ role, checks, health, reason, sinceMs }: RoleEntry): RoleDescriptor {
   const { id, file, definition } = role;
   return {
     id,

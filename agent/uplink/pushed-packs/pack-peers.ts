@@ -81,9 +81,9 @@ export class PackPeers {
   }
 
   /** Packs are specific to a zone, and a departed or evicted member may still hold its key. */
-  #isNeighbour({ state, card }: MemberView): boolean {
-    const self = this.#deps.cluster.membership?.self.card;
-    return state === 'alive' && card.zone === self?.zone && card.id !== self.id;
+  #isNeighbour({ state, metadata }: MemberView): boolean {
+    const self = this.#deps.cluster.membership?.self.metadata;
+    return state === 'alive' && metadata.zone === self?.zone && metadata.id !== self.id;
   }
 
   /** Never rejects. */
@@ -91,14 +91,14 @@ export class PackPeers {
     const { cluster, packs, random, log, clock } = this.#deps;
     const { membership, wire, serverZone } = cluster;
     const others = (membership?.members() ?? []).filter((member) => this.#isNeighbour(member));
-    const card = others[Math.floor(random.next() * others.length)]?.card;
-    if (card === undefined || wire === undefined) return;
+    const metadata = others[Math.floor(random.next() * others.length)]?.metadata;
+    if (metadata === undefined || wire === undefined) return;
     try {
-      const ask = (question: PackRequest) => write(wire.rpc, card, question);
+      const ask = (request: PackRequest) => write(wire.rpc, metadata, request);
       const known = { ...packs.running(), refused: [...packs.refused()] };
       const held = availablePacks.parse(await ask({ ask: 'orders', ...known }));
       if (held.global === null && held.own === null) return;
-      log.info('fetching packs from a peer', { from: card.name });
+      log.info('fetching packs from a peer', { from: metadata.name });
       await packs.offer(
         { zone: serverZone, ...held },
         {
@@ -108,11 +108,14 @@ export class PackPeers {
         },
       );
     } catch (error) {
-      log.info('failed to fetch packs from a peer', { from: card.name, reason: messageOf(error) });
+      log.info('failed to fetch packs from a peer', {
+        from: metadata.name,
+        reason: messageOf(error),
+      });
     }
   }
 }
 
-function write(rpc: PeerRpc, to: MemberMetadata, question: PackRequest): Promise<unknown> {
-  return rpc.send(to, PACKS, question);
+function write(rpc: PeerRpc, to: MemberMetadata, request: PackRequest): Promise<unknown> {
+  return rpc.send(to, PACKS, request);
 }

@@ -64,14 +64,14 @@ interface Received {
 export class PushedPacks implements PackFollower {
   readonly #deps: PushedPacksDeps;
   readonly #folders: Readonly<Record<PushedLevel, RevisionFolder>>;
-  readonly #taken = new Map<PushedLevel, ScopeApplied>();
+  readonly #applied = new Map<PushedLevel, ScopeApplied>();
   readonly #refused: RejectedDeployments;
   #next: Received | undefined;
   /** Aborts a transfer from a peer. */
   #offer: AbortController | undefined;
   #working = false;
   #retry: Cancel | undefined;
-  #listener: ((taken: PacksApplied) => void) | undefined;
+  #listener: ((applied: PacksApplied) => void) | undefined;
 
   constructor(deps: PushedPacksDeps) {
     this.#deps = deps;
@@ -91,7 +91,7 @@ export class PushedPacks implements PackFollower {
     if (!this.#working) void this.#work();
   }
 
-  onTaken(listener: (taken: PacksApplied) => void): Cancel {
+  onApplied(listener: (applied: PacksApplied) => void): Cancel {
     this.#listener = listener;
     return () => {
       if (this.#listener === listener) this.#listener = undefined;
@@ -139,7 +139,7 @@ export class PushedPacks implements PackFollower {
       await this.#install(folder, { scope, level, signed, isHandedOn: true }, peer);
       await this.#undo(folder);
       const revision = folder.running()?.order.revision ?? 0;
-      this.#taken.set(level, { scope, revision, refused: 0, reason: '' });
+      this.#applied.set(level, { scope, revision, refused: 0, reason: '' });
     } catch (error) {
       const reason = messageOf(error);
       this.#deps.log.warn('peer packs rejected', { scope, reason });
@@ -167,7 +167,7 @@ export class PushedPacks implements PackFollower {
       await this.#followLevel('global', global, server),
       await this.#followLevel(scopeOfZone(zone), own, server),
     ];
-    this.#listener?.({ scopes: [...this.#taken.values()] });
+    this.#listener?.({ scopes: [...this.#applied.values()] });
     if (isDone.every(Boolean)) return;
     this.#retry = this.#deps.clock.after(RETRY_MS, () => {
       if (this.#listener !== undefined) this.take(said, server);
@@ -205,7 +205,7 @@ export class PushedPacks implements PackFollower {
     const revision = folder.running()?.order.revision ?? 0;
     // A retry is not a rejection, which would roll back all nodes.
     const refused = isDone && reason !== '' ? Math.max(1, wanted) : 0;
-    this.#taken.set(level, { scope, revision, refused, reason });
+    this.#applied.set(level, { scope, revision, refused, reason });
     return isDone;
   }
 

@@ -3,7 +3,7 @@ import type { SignedPackDeployment } from '@/common/protocol/pack-deployments';
 import { deploymentHash, REFUSED_MAX } from './pack-peer-protocol';
 
 /** By then the cause may be fixed: this host's clock, disk or local packs. */
-const KEPT_MS = 3_600_000;
+const RETENTION_MS = 3_600_000;
 
 /**
  * Rejected peer deployments, remembered to avoid repeats. They are identified by all of their
@@ -30,7 +30,7 @@ export class RejectedDeployments {
 
   /** The deployments rejected in the last hour. */
   hashes(): readonly string[] {
-    const sinceMs = this.#clock.nowMs() - KEPT_MS;
+    const sinceMs = this.#clock.nowMs() - RETENTION_MS;
     for (const [hash, atMs] of this.#refusedMs) if (atMs <= sinceMs) this.#refusedMs.delete(hash);
     return [...this.#refusedMs.keys()];
   }

@@ -22,7 +22,7 @@ export interface PaletteItem extends Findable {
   /** Secondary text beside the label. */
   readonly note?: string;
   /** For nodes: rendered as a status. */
-  readonly standing?: NodeSigns;
+  readonly status?: NodeSigns;
   /** Node count, shown at the end of the row. */
   readonly count?: string;
   readonly run: () => void;

@@ -113,7 +113,7 @@ interface PaletteOptionProps {
 
 /** A clickable result. Keyboard focus stays in the input. */
 function PaletteOption({ id, item, selected, onPoint, onRun }: PaletteOptionProps) {
-  const { icon: Icon, label, note, standing, count } = item;
+  const { icon: Icon, label, note, status, count } = item;
   return (
     <button
       type="button"
@@ -131,9 +131,9 @@ function PaletteOption({ id, item, selected, onPoint, onRun }: PaletteOptionProp
       {count !== undefined && (
         <span className="ml-auto text-small whitespace-nowrap text-ink-3">{count}</span>
       )}
-      {standing !== undefined && (
+      {status !== undefined && (
         <span className="ml-auto text-small">
-          <NodeStatus signs={standing} />
+          <NodeStatus signs={status} />
         </span>
       )}
     </button>

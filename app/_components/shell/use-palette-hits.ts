@@ -63,7 +63,7 @@ function itemOf(hit: SearchHit, go: (href: string) => void): PaletteItem {
     icon,
     label: hit.label,
     note: hit.note,
-    ...(hit.signs === null ? {} : { standing: hit.signs }),
+    ...(hit.signs === null ? {} : { status: hit.signs }),
     ...(hit.nodeCount === null ? {} : { count: formatPlural(hit.nodeCount, 'node') }),
     run: () => go(href(hit.key)),
   };

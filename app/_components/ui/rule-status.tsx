@@ -24,8 +24,8 @@ export const RULE_STATUS: Readonly<Record<RuleStatusName, Look>> = {
 };
 
 /** A rule's status on a node. */
-export function RuleStatus({ standing }: { readonly standing: RuleStatusName }) {
-  return <Status {...RULE_STATUS[standing]} />;
+export function RuleStatus({ status }: { readonly status: RuleStatusName }) {
+  return <Status {...RULE_STATUS[status]} />;
 }
 
 /** Statuses shown as counts. The score already covers compliant rules. */
@@ -37,9 +37,11 @@ const COUNTED: readonly RuleStatusName[] = RULE_STATUSES.filter(
 export function RuleNumbers({ counts }: { readonly counts: RuleCounts }) {
   const shown = COUNTED.filter((status) => counts[status] > 0);
   if (shown.length === 0) {
-    const kept = counts.compliant;
+    const compliant = counts.compliant;
     return (
-      <span className="text-ink-3">{kept === 0 ? 'no applicable nodes' : 'all compliant'}</span>
+      <span className="text-ink-3">
+        {compliant === 0 ? 'no applicable nodes' : 'all compliant'}
+      </span>
     );
   }
   return (

@@ -61,9 +61,9 @@ export interface ChannelKind {
    * The receiver tracks incidents, so it gets all of them, split over several messages if needed.
    * Other channels get the worst ones and a count.
    */
-  readonly hearsAll?: true;
+  readonly receivesAllIncidents?: true;
   /** The receiver supports acknowledgements, so they are forwarded. */
-  readonly hearsAcks?: true;
+  readonly receivesAcknowledgements?: true;
   /** The message texts that this type sends. Other templates have no effect. */
   readonly texts: readonly (keyof TextTemplates)[];
   /** Validation beyond individual fields. */

@@ -19,7 +19,7 @@ export interface HttpRequest {
   /** Each attempt is signed according to Standard Webhooks. */
   readonly signing?: { readonly id: string; readonly secret: string };
   /** Interprets the body of a successful HTTP response. */
-  readonly judge?: (answer: Json) => ResponseVerdict;
+  readonly evaluateResponse?: (answer: Json) => ResponseVerdict;
 }
 
 export interface ResponseVerdict {

@@ -9,6 +9,7 @@ import { CHANNEL_KINDS } from './channel-kinds';
  */
 export function deliveryTerms(kind: string, terms: ChannelTerms): DeliveryTerms {
   const name = CHANNEL_KIND_NAMES.find((one) => one === kind);
-  const { hearsAll = false, hearsAcks = false } = name === undefined ? {} : CHANNEL_KINDS[name];
-  return { ...terms, hearsAll, hearsAcks };
+  const { receivesAllIncidents = false, receivesAcknowledgements = false } =
+    name === undefined ? {} : CHANNEL_KINDS[name];
+  return { ...terms, receivesAllIncidents, receivesAcknowledgements };
 }

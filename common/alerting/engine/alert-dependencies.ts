@@ -31,7 +31,7 @@ export class Dependencies {
   readonly #rolesOf = new Map<string, string[]>();
   /** Length of each role's longest dependency chain. */
   readonly #heights = new Map<string, number>();
-  readonly #troubles = new OutageRegistry();
+  readonly #outages = new OutageRegistry();
 
   constructor(roles: readonly FleetRole[]) {
     for (const { id, needs, nodeIds, checks } of roles) {
@@ -49,30 +49,30 @@ export class Dependencies {
    */
   note(condition: Condition, changedMs: number): boolean {
     if (!this.#isCause(condition)) return false;
-    this.#troubles.note(condition.key, condition, changedMs);
+    this.#outages.note(condition.key, condition, changedMs);
     return true;
   }
 
   restore(subject: IncidentSubject): void {
     const { condition } = subject;
-    if (this.#isCause(condition)) this.#troubles.restore(condition.key, subject);
+    if (this.#isCause(condition)) this.#outages.restore(condition.key, subject);
   }
 
   forget(key: string): void {
-    this.#troubles.forget(key);
+    this.#outages.forget(key);
   }
 
   /** @returns whether any cause's grace period has ended */
   look(nowMs: number): boolean {
-    return this.#troubles.look(nowMs);
+    return this.#outages.look(nowMs);
   }
 
   get nextMs(): number {
-    return this.#troubles.nextMs;
+    return this.#outages.nextMs;
   }
 
   shift(byMs: number): void {
-    this.#troubles.shift(byMs);
+    this.#outages.shift(byMs);
   }
 
   explaining(wrong: FailingSubject): Explained | null {
@@ -136,7 +136,7 @@ export class Dependencies {
     const height = this.#heightOf(wrong.condition.key);
     return [`node:${nodeId}`, ...checks]
       .filter((one) => this.#heightOf(one) < height)
-      .map((one) => this.#troubles.find(one))
+      .map((one) => this.#outages.find(one))
       .find((outage) => outage !== undefined && mayExplain(outage, wrong));
   }
 }

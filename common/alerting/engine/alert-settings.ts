@@ -5,9 +5,9 @@ import type { Silence } from '../silence';
 /** Delivery rules from a channel's settings and type. */
 export interface DeliveryTerms extends ChannelTerms {
   /** Receives every incident, regardless of batch size; see `ChannelKind`. */
-  readonly hearsAll?: boolean;
+  readonly receivesAllIncidents?: boolean;
   /** Also receives acknowledgements and their removal. */
-  readonly hearsAcks?: boolean;
+  readonly receivesAcknowledgements?: boolean;
 }
 
 /** Alert configuration and the fleet data that the engine needs. */

@@ -11,7 +11,7 @@ interface Waited {
   /** Total number of incidents. */
   readonly all: number;
   /** The number included in this notification. */
-  readonly told: number;
+  readonly notified: number;
 }
 
 /** A channel's pending notifications and rate limit. */
@@ -57,7 +57,7 @@ export class ChannelQueue {
     const waited = this.#waited.size;
     const late = notified.filter(({ incident }) => this.#waited.has(incident.id));
     this.#waited.clear();
-    return { all: waited, told: late.length };
+    return { all: waited, notified: late.length };
   }
 
   /** When the next notification is due. */

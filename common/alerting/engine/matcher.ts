@@ -54,9 +54,9 @@ export function clausesOf(matcher: AlertMatcher): readonly Clause[] {
     clauses.push({ text, matches: ({ roles: played = [] }) => played.some(isWanted) });
   }
   if (group.trim() !== '') {
-    const isMeant = compileGroupSet(readGroupSet(group));
+    const isSelected = compileGroupSet(readGroupSet(group));
     const text = `nodes in ${group.trim()}`;
-    clauses.push({ text, matches: ({ groups }) => isMeant(setOf(groups)) });
+    clauses.push({ text, matches: ({ groups }) => isSelected(setOf(groups)) });
   }
   return clauses;
 }

@@ -12,7 +12,7 @@ const HOUR_MS = 3_600_000;
 export function mergeSaved(one: SavedAlerts, other: SavedAlerts): SavedAlerts {
   const notified = joinBy([...one.told, ...other.told], notificationKey, mergeNotified);
   const incidents = joinBy([...one.incidents, ...other.incidents], ({ id }) => id, joinIncidents);
-  const single = endDoubles([...incidents.values()].sort(byAge));
+  const single = closeDuplicates([...incidents.values()].sort(byAge));
   const names = new Map(single.map((incident) => [incident.id, endedSubjects(incident)]));
   return {
     lastNumber: Math.max(one.lastNumber, other.lastNumber),
@@ -61,14 +61,14 @@ function joinIncidents(one: Incident, other: Incident): Incident {
     // An outdated copy from before the subject moved to another incident.
     return ended === undefined || ended.changedMs < atMs;
   });
-  const isWell = subjects.every(({ condition }) => condition.severity === 'ok');
+  const isHealthy = subjects.every(({ condition }) => condition.severity === 'ok');
   const closedMs = Math.max(one.closedMs ?? 0, other.closedMs ?? 0);
   return {
     ...newer,
     subjects,
     openedMs: Math.min(one.openedMs, other.openedMs),
-    closedMs: isWell && closedMs > 0 ? closedMs : null,
-    isSettled: isWell && (older.isSettled || newer.isSettled),
+    closedMs: isHealthy && closedMs > 0 ? closedMs : null,
+    isSettled: isHealthy && (older.isSettled || newer.isSettled),
   };
 }
 
@@ -116,17 +116,17 @@ function endedSubjects({ id, subjects }: Incident): ReadonlyMap<string, string> 
 }
 
 /** @param incidents oldest first */
-function endDoubles(incidents: readonly Incident[]): Incident[] {
+function closeDuplicates(incidents: readonly Incident[]): Incident[] {
   const homes = new Map<string, Incident>();
   return incidents.map((incident) => {
     if (incident.isSettled) return incident;
-    const doubles = new Set<string>();
+    const duplicates = new Set<string>();
     for (const { condition } of incident.subjects) {
       const home = homes.get(condition.key);
       if (home === undefined || wasOverBefore(home, incident)) homes.set(condition.key, incident);
-      else doubles.add(condition.key);
+      else duplicates.add(condition.key);
     }
-    return doubles.size === 0 ? incident : withoutDoubles(incident, doubles, homes);
+    return duplicates.size === 0 ? incident : withoutDuplicates(incident, duplicates, homes);
   });
 }
 
@@ -135,15 +135,15 @@ function wasOverBefore({ closedMs }: Incident, { openedMs }: Incident): boolean 
   return closedMs !== null && closedMs <= openedMs;
 }
 
-function withoutDoubles(
+function withoutDuplicates(
   incident: Incident,
-  doubles: ReadonlySet<string>,
+  duplicates: ReadonlySet<string>,
   homes: ReadonlyMap<string, Incident>,
 ): Incident {
   const known = new Set(incident.subjects.map(({ condition }) => condition.key));
   const subjects = incident.subjects.flatMap((subject): IncidentSubject[] => {
     const { condition } = subject;
-    if (!doubles.has(condition.key)) return [subject];
+    if (!duplicates.has(condition.key)) return [subject];
     const key = endedKey(condition.key, incident.id);
     // The subject already moved once and then fired again in this incident.
     if (known.has(key)) return [];
@@ -151,9 +151,9 @@ function withoutDoubles(
     const ended = { ...condition, key, severity: 'ok', isFlapping: false, text } as const;
     return [{ ...subject, condition: ended, isGone: true }];
   });
-  const isWell = subjects.every(({ condition }) => condition.severity === 'ok');
+  const isHealthy = subjects.every(({ condition }) => condition.severity === 'ok');
   const lastMs = Math.max(...subjects.map((subject) => subject.changedMs));
-  return { ...incident, subjects, closedMs: isWell ? (incident.closedMs ?? lastMs) : null };
+  return { ...incident, subjects, closedMs: isHealthy ? (incident.closedMs ?? lastMs) : null };
 }
 
 function renamed(

@@ -47,15 +47,15 @@ export class Notifier {
 
   /** @returns when to re-evaluate if nothing else changes */
   evaluate(incident: OpenIncident, holdOf: SuppressionOf, nowMs: number): number {
-    const { news, nextMs } = compareWithNotified(incident, {
+    const { pending, nextMs } = compareWithNotified(incident, {
       routing: this.routing,
       holdOf,
       nowMs,
     });
-    for (const channelId of news.keys()) {
+    for (const channelId of pending.keys()) {
       if (!this.#queues.has(channelId)) this.#queues.set(channelId, new ChannelQueue(channelId));
     }
-    for (const [channelId, queue] of this.#queues) queue.put(incident.id, news.get(channelId));
+    for (const [channelId, queue] of this.#queues) queue.put(incident.id, pending.get(channelId));
     return Math.min(nextMs, this.routing.nextMs);
   }
 
@@ -78,7 +78,7 @@ export class Notifier {
         nodesDown,
         notes,
       };
-      for (const part of terms.hearsAll ? chunked(pending, PART_MAX) : [pending]) {
+      for (const part of terms.receivesAllIncidents ? chunked(pending, PART_MAX) : [pending]) {
         effects.send(queue.channelId, writeMessage(part, draft));
       }
     }
@@ -145,14 +145,14 @@ function record(
 }
 
 function notesOf(
-  waited: { readonly all: number; readonly told: number },
+  waited: { readonly all: number; readonly notified: number },
   notified: number,
   { hourlyMax }: ChannelTerms,
 ): readonly string[] {
   if (waited.all === 0) return [];
-  const what = waited.told < notified ? 'part of this message' : 'this';
+  const what = waited.notified < notified ? 'part of this message' : 'this';
   const wait = `${what} was delayed by the channel limit of ${hourlyMax} messages per hour`;
-  const over = waited.all - waited.told;
+  const over = waited.all - waited.notified;
   if (over === 0) return [wait];
   const more =
     over === 1 ? '1 more was suppressed and has' : `${over} more were suppressed and have`;

@@ -16,17 +16,16 @@ export interface Outage {
 
 /** Tracks failing and recently recovered dependencies. */
 export class OutageRegistry {
-  readonly #troubles = new Map<string, Outage>();
+  readonly #outages = new Map<string, Outage>();
 
   /**
    * Records a condition.
    * @returns whether the failure state changed
    */
   note(id: string, condition: Condition, changedMs: number): boolean {
-    const before = this.#troubles.get(id);
+    const before = this.#outages.get(id);
     const wasWrong = before?.untilMs === null;
-    if (condition.severity !== 'ok')
-      this.#troubles.set(id, { condition, changedMs, untilMs: null });
+    if (condition.severity !== 'ok') this.#outages.set(id, { condition, changedMs, untilMs: null });
     else if (wasWrong) this.#end(id, before, changedMs);
     return wasWrong !== (condition.severity !== 'ok');
   }
@@ -38,45 +37,45 @@ export class OutageRegistry {
   }
 
   find(id: string): Outage | undefined {
-    return this.#troubles.get(id);
+    return this.#outages.get(id);
   }
 
   forget(id: string): void {
-    this.#troubles.delete(id);
+    this.#outages.delete(id);
   }
 
   /** @returns whether any grace period has ended */
   look(nowMs: number): boolean {
-    const before = this.#troubles.size;
-    for (const [id, { untilMs }] of this.#troubles) {
-      if (untilMs !== null && untilMs <= nowMs) this.#troubles.delete(id);
+    const before = this.#outages.size;
+    for (const [id, { untilMs }] of this.#outages) {
+      if (untilMs !== null && untilMs <= nowMs) this.#outages.delete(id);
     }
-    return this.#troubles.size < before;
+    return this.#outages.size < before;
   }
 
   /** When the next grace period ends. */
   get nextMs(): number {
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const { untilMs } of this.#troubles.values()) nextMs = Math.min(nextMs, untilMs ?? nextMs);
+    for (const { untilMs } of this.#outages.values()) nextMs = Math.min(nextMs, untilMs ?? nextMs);
     return nextMs;
   }
 
   /** Adjusts timestamps after a backward clock step. */
   shift(byMs: number): void {
-    for (const [id, { condition, changedMs, untilMs }] of this.#troubles) {
+    for (const [id, { condition, changedMs, untilMs }] of this.#outages) {
       const until = untilMs === null ? null : untilMs - byMs;
-      this.#troubles.set(id, { condition, changedMs: changedMs - byMs, untilMs: until });
+      this.#outages.set(id, { condition, changedMs: changedMs - byMs, untilMs: until });
     }
   }
 
   /** The currently failing conditions. */
   *wrong(): Iterable<Condition> {
-    for (const { condition, untilMs } of this.#troubles.values()) {
+    for (const { condition, untilMs } of this.#outages.values()) {
       if (untilMs === null) yield condition;
     }
   }
 
   #end(id: string, outage: Omit<Outage, 'untilMs'>, endedMs: number): void {
-    this.#troubles.set(id, { ...outage, untilMs: endedMs + RETURN_GRACE_MS });
+    this.#outages.set(id, { ...outage, untilMs: endedMs + RETURN_GRACE_MS });
   }
 }

@@ -32,7 +32,7 @@ export interface Change {
 }
 
 export interface Comparison {
-  readonly news: ReadonlyMap<string, PendingNotification>;
+  readonly pending: ReadonlyMap<string, PendingNotification>;
   /** When to re-evaluate if nothing else changes. */
   readonly nextMs: number;
 }
@@ -82,7 +82,7 @@ export function compareWithNotified(incident: OpenIncident, court: ComparisonCon
   }
   const pending = drafts.toPending();
   incident.isRestored = false;
-  return { news: pending, nextMs: drafts.nextMs };
+  return { pending, nextMs: drafts.nextMs };
 }
 
 class Drafts {
@@ -202,7 +202,7 @@ class Drafts {
     const incident = this.#incident;
     const by = incident.ack?.by ?? null;
     const isKnown = open === 0 || incident.closedMs !== null || takenBy === by;
-    if (isKnown || !routing.termsOf(channelId)?.hearsAcks) return undefined;
+    if (isKnown || !routing.termsOf(channelId)?.receivesAcknowledgements) return undefined;
     const isReleased = by === null;
     // Another pending update can carry this change.
     if (isReleased && other !== undefined && other.changes.length > 0) {

@@ -48,15 +48,15 @@ export function audienceOf(
   routing.refresh(nowMs);
   const silences = new SilenceWatch(settings.silences);
   silences.look(nowMs);
-  const taken = new Set(conditions.flatMap((one) => routing.routesOf(one, one.severity)));
+  const matched = new Set(conditions.flatMap((one) => routing.routesOf(one, one.severity)));
   const seats = conditions.flatMap((one) => routing.recipientsOf(one, one.severity));
   const channels = seats
     .map(({ channelId, afterMs, route }) => ({ channelId, afterMs, route: route.name }))
     .sort((one, other) => one.afterMs - other.afterMs);
   const notifiedIds = channels.map(({ channelId }) => channelId);
-  const wantedIds = [...taken].flatMap(({ steps }) => steps.flatMap((step) => step.channelIds));
+  const wantedIds = [...matched].flatMap(({ steps }) => steps.flatMap((step) => step.channelIds));
   return {
-    routes: evaluatedRoutes(conditions, settings.routes, taken),
+    routes: evaluatedRoutes(conditions, settings.routes, matched),
     channels: channels.filter(({ channelId }, at) => notifiedIds.indexOf(channelId) === at),
     refusingIds: [...new Set(wantedIds)].filter((id) => !notifiedIds.includes(id)),
     silenceIds: [
@@ -69,9 +69,9 @@ export function audienceOf(
 function evaluatedRoutes(
   [worst]: readonly Condition[],
   routes: readonly AlertRoute[],
-  taken: ReadonlySet<AlertRoute>,
+  matched: ReadonlySet<AlertRoute>,
 ): readonly EvaluatedRoute[] {
-  const end = routes.findLastIndex((route) => taken.has(route));
+  const end = routes.findLastIndex((route) => matched.has(route));
   const asked = end < 0 || routes[end]?.goesOn ? routes : routes.slice(0, end + 1);
   return asked.map((route) => {
     const clauses = clausesOf(route.matcher);
@@ -82,7 +82,7 @@ function evaluatedRoutes(
     return {
       name: route.name,
       takes: [...clauses.map(({ text }) => text), ...hours],
-      misses: taken.has(route) ? null : (missing?.text ?? hours[0] ?? ''),
+      misses: matched.has(route) ? null : (missing?.text ?? hours[0] ?? ''),
     };
   });
 }

@@ -59,7 +59,7 @@ export class Routing {
 
   /** The first matching route, and later matches if it is set to continue. */
   routesOf(condition: Condition, severity: Severity | 'ok'): readonly AlertRoute[] {
-    return this.#taken(condition, severity).map(({ route }) => route);
+    return this.#matched(condition, severity).map(({ route }) => route);
   }
 
   /** Whether a route would match at another time. */
@@ -74,11 +74,11 @@ export class Routing {
    * timed route.
    */
   isOff(channelId: string, condition: Condition, notified: Severity | 'ok'): boolean {
-    let isTaken = false;
+    let isMatched = false;
     const isLeading = ({ route, shift, matches }: Watched) => {
       if (!matches(condition, notified)) return false;
-      const isPassedOver = isTaken || !shift.isAsked;
-      isTaken ||= route.hours !== null && shift.isAsked && !route.goesOn;
+      const isPassedOver = isMatched || !shift.isAsked;
+      isMatched ||= route.hours !== null && shift.isAsked && !route.goesOn;
       return isPassedOver && route.steps.some(({ channelIds }) => channelIds.includes(channelId));
     };
     if (!this.#routes.some(isLeading)) return false;
@@ -90,7 +90,7 @@ export class Routing {
 
   /** Each channel once, with its shortest delay. */
   recipientsOf(condition: Condition, severity: Severity | 'ok'): readonly Recipient[] {
-    const routes = this.#taken(condition, severity);
+    const routes = this.#matched(condition, severity);
     const places = routes.map(({ route, sinceMs }) => `${this.#placeOf(route)}/${sinceMs}`);
     const key = `${severity} ${places.join(' ')}`;
     const known = this.#seats.get(key);
@@ -100,18 +100,18 @@ export class Routing {
     return seats;
   }
 
-  #taken(condition: Condition, severity: Severity | 'ok'): readonly MatchedRoute[] {
-    const taken: MatchedRoute[] = [];
+  #matched(condition: Condition, severity: Severity | 'ok'): readonly MatchedRoute[] {
+    const matched: MatchedRoute[] = [];
     let sinceMs = 0;
     for (const { route, matches, shift } of this.#routes) {
       if (!matches(condition, severity)) continue;
-      if (shift.isAsked) taken.push({ route, sinceMs: Math.max(sinceMs, shift.sinceMs) });
+      if (shift.isAsked) matched.push({ route, sinceMs: Math.max(sinceMs, shift.sinceMs) });
       if (route.goesOn) continue;
       if (shift.isAsked) break;
       // This route took precedence until then.
       sinceMs = Math.max(sinceMs, shift.sinceMs);
     }
-    return taken;
+    return matched;
   }
 
   #placeOf(route: AlertRoute): number {

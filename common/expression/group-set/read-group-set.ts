@@ -124,9 +124,9 @@ class GroupSetReader {
     if (name === undefined) {
       return JSON.stringify(String.fromCodePoint(this.#text.codePointAt(this.#at) ?? 0));
     }
-    const meant = SUGGESTIONS[name.toLowerCase()];
+    const suggestion = SUGGESTIONS[name.toLowerCase()];
     const shown = name.slice(0, 60);
-    return meant === undefined ? shown : `${shown} (use ${meant})`;
+    return suggestion === undefined ? shown : `${shown} (use ${suggestion})`;
   }
 
   #fault(problem: string, span?: Span): ExpressionError {

@@ -49,7 +49,7 @@ export class Modifiers {
   }
 
   /** @throws {QueryError} if a modifier follows anything but a selector or subquery */
-  assertTaken(): void {
+  assertConsumed(): void {
     const [at] = this.#pending.keys();
     if (at !== undefined) throw new QueryError(EXPECTED, at);
   }

@@ -43,7 +43,7 @@ function parsed(written: string): Expression {
   const [root] = childrenOf(treeOf(modifiers.rest).topNode);
   if (root === undefined) throw new QueryError('Expected a query', 0);
   const expression = new QueryReader(text, modifiers).read(root, 0);
-  modifiers.assertTaken();
+  modifiers.assertConsumed();
   typeOf(expression);
   return expression;
 }

@@ -56,11 +56,16 @@ async function readResponseBody({ body }: Response): Promise<string> {
   return text;
 }
 
-function outcomeOf(response: Response, text: string, { judge }: HttpRequest): DeliveryOutcome {
+function outcomeOf(
+  response: Response,
+  text: string,
+  { evaluateResponse }: HttpRequest,
+): DeliveryOutcome {
   const { status } = response;
   const answer = jsonOf(text);
   const detail = wordsOf(answer, text);
-  if (response.ok) return outcomeOfVerdict(judge?.(answer) ?? {}, detail || `HTTP ${status}`);
+  if (response.ok)
+    return outcomeOfVerdict(evaluateResponse?.(answer) ?? {}, detail || `HTTP ${status}`);
   if (status >= 500 || TRANSIENT_STATUSES.has(status)) {
     const wait = retryAfterMs(response.headers, answer);
     const words =
@@ -79,8 +84,8 @@ function outcomeOfVerdict(excerpt: ResponseVerdict, detail: string): DeliveryOut
   const { refusal, isBusy, isFixable, threads } = excerpt;
   if (refusal !== undefined && isFixable) return misconfigured(refusal);
   if (refusal !== undefined) return { is: isBusy ? 'failed' : 'refused', response: refusal };
-  const taken: DeliveryOutcome = { is: 'delivered', response: detail };
-  return threads === undefined ? taken : { ...taken, threads };
+  const accepted: DeliveryOutcome = { is: 'delivered', response: detail };
+  return threads === undefined ? accepted : { ...accepted, threads };
 }
 
 /** Transient errors (RFC 9110 and 8470). */

@@ -31,7 +31,7 @@ export default defineHandler({
     );
     const evaluate = (answer: Parameters<typeof slackRefusal>[0]) => slackRefusal(answer) ?? {};
     const { is, response } = await sendHttp(
-      { ...request, judge: evaluate },
+      { ...request, evaluateResponse: evaluate },
       { clock: { wallMs: () => wallMs }, fetch: globalThis.fetch },
     );
     if (is !== 'delivered') throw new Error(response);

@@ -27,7 +27,7 @@ export class Demo {
     printFleet(this.#agents);
     const play = playOn(this.#agents, options.server);
     this.#play = play;
-    options.server.onWish((wish) => {
+    options.server.onTrigger((wish) => {
       if ('cause' in wish) play.cause(wish.cause);
       else play.play(wish.isPlaying);
     });

@@ -57,7 +57,7 @@ export function createAuth(deps: AuthDeps) {
     }
     const actor = await actorOf(request.headers, request.headers.get(CLIENT_ADDRESS_HEADER) ?? '');
     const isRecent =
-      actor?.door.kind === 'browser' && clock.wallMs() - actor.door.provenMs <= PROVEN_MS_MAX;
+      actor?.source.kind === 'browser' && clock.wallMs() - actor.source.provenMs <= PROVEN_MS_MAX;
     return signedIn.run(isRecent ? actor.user.email : undefined, provider, request);
   }
 

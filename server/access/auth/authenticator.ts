@@ -54,11 +54,13 @@ export async function stillAllowed(
   actors: readonly Actor[],
   nowMs: number,
 ): Promise<ReadonlySet<Actor>> {
-  const doors = actors.map(({ door }) => door);
-  const sessionIds = doors.flatMap((source) =>
+  const authenticators = actors.map(({ source }) => source);
+  const sessionIds = authenticators.flatMap((source) =>
     source.kind === 'browser' ? [source.sessionId] : [],
   );
-  const tokenIds = doors.flatMap((source) => (source.kind === 'token' ? [source.tokenId] : []));
+  const tokenIds = authenticators.flatMap((source) =>
+    source.kind === 'token' ? [source.tokenId] : [],
+  );
   const rows = await findValidCredentials(database, {
     sessionIds,
     tokenIds,
@@ -70,11 +72,11 @@ export async function stillAllowed(
 }
 
 function hasSameRights(
-  { user, door }: Actor,
+  { user, source }: Actor,
   known: ReadonlyMap<string, { readonly role: string; readonly grants: readonly string[] }>,
 ): boolean {
-  if (door.kind === 'console') return true;
-  const rights = known.get(door.kind === 'browser' ? door.sessionId : door.tokenId);
+  if (source.kind === 'console') return true;
+  const rights = known.get(source.kind === 'browser' ? source.sessionId : source.tokenId);
   if (rights === undefined || rights.role !== user.role) return false;
   return (
     rights.grants.length === user.grants.length &&

@@ -37,7 +37,8 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
   let looks = 0;
   let cancel: Cancel | undefined;
 
-  const closeWhere = (isMeant: (connection: OpenConnection) => boolean) => closeSome(open, isMeant);
+  const closeWhere = (isSelected: (connection: OpenConnection) => boolean) =>
+    closeSome(open, isSelected);
 
   function askSoon(): void {
     ask().catch((error: unknown) =>
@@ -114,18 +115,18 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
 
 function closeSome(
   open: Set<OpenConnection>,
-  isMeant: (connection: OpenConnection) => boolean,
+  isSelected: (connection: OpenConnection) => boolean,
 ): void {
   for (const connection of open) {
-    if (!isMeant(connection)) continue;
+    if (!isSelected(connection)) continue;
     open.delete(connection);
     connection.close();
   }
 }
 
-function concerns(event: LiveEventOf<'access'>, { user, door }: Actor): boolean {
+function concerns(event: LiveEventOf<'access'>, { user, source }: Actor): boolean {
   if (event.userId !== undefined) return event.userId === user.id;
-  return event.sessionId === sessionIdOf(door) || event.tokenId === tokenIdOf(door);
+  return event.sessionId === sessionIdOf(source) || event.tokenId === tokenIdOf(source);
 }
 
 /** Two absent IDs must not compare equal. */

@@ -57,7 +57,7 @@ export function createSessionLookup({ clock, log, sessions }: RecognitionDeps) {
     const provenMs = (session.provenAt ?? session.createdAt).getTime();
     const source = { kind: 'browser', sessionId: session.id, provenMs } as const;
     return {
-      actor: { user: userOf(user), door: source, address },
+      actor: { user: userOf(user), source, address },
       untilMs,
     } satisfies AuthenticatedSession;
   };

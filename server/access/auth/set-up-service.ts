@@ -67,7 +67,7 @@ export function createSetUpService(deps: SetUpServiceDeps) {
      *   code; INVALID for a weak password
      */
     async createFirstAdmin(wanted: SetUpRequest, address: string): Promise<User> {
-      if (!(await isNeeded())) throw taken();
+      if (!(await isNeeded())) throw alreadySetUp();
       check(wanted.code);
       checkPassword(wanted.password, wanted);
       const password = await passwords.hash(wanted.password);
@@ -77,7 +77,7 @@ export function createSetUpService(deps: SetUpServiceDeps) {
         // Otherwise two concurrent requests could both find no users.
         await lockUserTable(sql);
         const affected = await addFirstAdmin(sql, id, wanted.name, email);
-        if (affected === 0) throw taken();
+        if (affected === 0) throw alreadySetUp();
         await addPassword(sql, randomUUID(), id, password);
         await audit.record(sql, {
           by: { name: email, address },
@@ -95,7 +95,7 @@ export function createSetUpService(deps: SetUpServiceDeps) {
   };
 }
 
-function taken(): AppError {
+function alreadySetUp(): AppError {
   return new AppError('CONFLICT', 'This server is already set up. Sign in instead.');
 }
 

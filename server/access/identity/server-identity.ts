@@ -61,10 +61,10 @@ export async function openServerIdentity(deps: ServerIdentityDeps): Promise<Serv
   const files = createServerKeyFile(deps.directory);
   const signer = await deps.database.transaction((sql) => settle(sql, files, deps));
   await deps.database.channel.showKey(fingerprintOf(signer.publicKey));
-  return new KeptIdentity(deps, files, signer);
+  return new StoredIdentity(deps, files, signer);
 }
 
-class KeptIdentity implements ServerIdentity {
+class StoredIdentity implements ServerIdentity {
   readonly #deps: ServerIdentityDeps;
   readonly #files: ServerKeyFile;
   #signer: Signer;

@@ -3,7 +3,7 @@ import type { AuthenticatedSession } from '../auth/session-lookup';
 import type { TokenLookup } from './token-lookup';
 
 /** Matches how long a socket can outlive its token if the revocation event is lost. */
-const KEPT_MS = 1_000;
+const RETENTION_MS = 1_000;
 
 export interface RecentTokensDeps {
   readonly clock: Clock;
@@ -26,7 +26,7 @@ export function createRecentTokens(deps: RecentTokensDeps): TokenLookup {
   let recent = begin();
 
   return async (text, address) => {
-    if (clock.nowMs() - recent.sinceMs >= KEPT_MS || connections.changes !== recent.changes) {
+    if (clock.nowMs() - recent.sinceMs >= RETENTION_MS || connections.changes !== recent.changes) {
       recent = begin();
     }
     // Captured before the read, so that a result made stale by a change goes to the discarded

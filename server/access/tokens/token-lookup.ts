@@ -54,7 +54,7 @@ export function createTokenLookup(deps: TokenLookupDeps) {
       name: found.name,
       scopes: found.scopes,
     } as const;
-    const actor = { user: userOf(ownerOf(found)), door: source, address };
+    const actor = { user: userOf(ownerOf(found)), source, address };
     return { actor, untilMs: found.expiresAt.getTime() };
   };
 }

@@ -99,7 +99,7 @@ async function resolveOwner(
   by: Actor,
   userId: string | undefined,
 ): Promise<string> {
-  if (by.door.kind !== 'console') {
+  if (by.source.kind !== 'console') {
     if (userId === undefined || userId === by.user.id) return by.user.id;
     throw new AppError(
       'FORBIDDEN',

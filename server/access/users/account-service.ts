@@ -30,10 +30,10 @@ export function createAccountService(deps: AccountServiceDeps) {
 
 function accountQueries({ database, clock, auth, users, sessions }: AccountServiceDeps) {
   return {
-    async show({ user, door }: Actor): Promise<AccountDetail> {
+    async show({ user, source }: Actor): Promise<AccountDetail> {
       const known = await users.find(database, user.id);
-      const provenMs = door.kind === 'browser' ? door.provenMs : 0;
-      const sessionId = door.kind === 'browser' ? door.sessionId : '';
+      const provenMs = source.kind === 'browser' ? source.provenMs : 0;
+      const sessionId = source.kind === 'browser' ? source.sessionId : '';
       const hasPassword = (await auth.passwordHashOf(user.id)) !== undefined;
       const hasSingleSignOn = await auth.hasSingleSignOn(user.id);
       return {
@@ -46,9 +46,9 @@ function accountQueries({ database, clock, auth, users, sessions }: AccountServi
       };
     },
 
-    async sessions({ user, door }: Actor): Promise<readonly SessionRow[]> {
+    async sessions({ user, source }: Actor): Promise<readonly SessionRow[]> {
       const rows = await sessions.list(user.id, clock.wallMs());
-      const currentId = door.kind === 'browser' ? door.sessionId : undefined;
+      const currentId = source.kind === 'browser' ? source.sessionId : undefined;
       return rows.map((row) => ({ ...row, current: row.id === currentId }));
     },
   };
@@ -71,7 +71,7 @@ function accountChanges({ database, users, sessions, audit, bus }: AccountServic
 
     async endOtherSessions(by: Actor): Promise<void> {
       const { id, name } = by.user;
-      const keptId = by.door.kind === 'browser' ? by.door.sessionId : '';
+      const keptId = by.source.kind === 'browser' ? by.source.sessionId : '';
       const ended = await database.transaction(async (sql) => {
         const ids = await sessions.endAll(sql, id, keptId);
         const target = { target: `user:${id}`, targetName: name, after: { ended: ids.length } };
@@ -106,8 +106,8 @@ function proving({
    * Counts as a sign-in attempt.
    * @throws {AppError} FORBIDDEN for a wrong password or code; TOO_MANY after too many attempts
    */
-  return async ({ user, door, address }: Actor, proof: IdentityProof) => {
-    if (door.kind !== 'browser') {
+  return async ({ user, source, address }: Actor, proof: IdentityProof) => {
+    if (source.kind !== 'browser') {
       throw new AppError('FORBIDDEN', 'Only a browser session can be confirmed with a password.');
     }
     await limiter.take({ address, email: user.email });
@@ -122,7 +122,7 @@ function proving({
     if (known?.twoFactor) await checkCode(user.id, proof.code);
     await limiter.forget(user.email);
     const provenMs = clock.wallMs();
-    await sessions.prove(door.sessionId, provenMs);
+    await sessions.prove(source.sessionId, provenMs);
     return { provenMs };
   };
 

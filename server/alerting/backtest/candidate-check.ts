@@ -35,16 +35,16 @@ const LANGUAGE = { functions: functionTable(FUNCTIONS), roots: ROOTS };
  * @throws {AppError} INVALID for an invalid parameter value
  */
 export function candidateCheck(
-  card: CheckDescriptor,
+  descriptor: CheckDescriptor,
   pack: PackDescriptor,
   changes: BacktestRequest['parameters'],
 ): CandidateCheck | Unavailable {
   const parameters = treeScope(fromJson(valuesOf(pack, changes)));
-  if (card.way !== 'evaluated') {
+  if (descriptor.way !== 'evaluated') {
     return { problem: 'only the state of plugin and passive checks is stored' };
   }
   try {
-    const programs = compile(card);
+    const programs = compile(descriptor);
     const written = [programs.criticalIf, programs.warningIf, programs.recoverIf];
     const all = [...programs.variables.map(([, program]) => program), ...written].filter(
       (program) => program !== null,
@@ -86,12 +86,12 @@ function compile({ expressions, summary }: CheckDescriptor): CheckPrograms {
     variables.unshift([name, program]);
   }
   const outputs = { ok: null, warning: null, critical: null };
-  const way: CheckType = {
-    is: 'evaluated',
+  const source: CheckType = {
+    kind: 'evaluated',
     ...{ criticalIf: null, warningIf: null, recoverIf: null, unknownIfMissing: true },
     outputs: { ...outputs, areExpressions: false },
   };
-  return { definition: { summary, way }, variables, criticalIf, warningIf, recoverIf, outputs };
+  return { definition: { summary, source }, variables, criticalIf, warningIf, recoverIf, outputs };
 }
 
 function variablesOf(program: Program | null): readonly string[] {

@@ -31,21 +31,21 @@ export function createReplay(
 
   async function evaluated(
     past: BacktestSubject,
-    card: CheckDescriptor,
+    descriptor: CheckDescriptor,
   ): Promise<BacktestSubject | Unavailable> {
     const { subject } = past;
     const nodeId = subject.nodeId ?? '';
-    const pack = await documents.find(nodeId, 'pack', card.pack);
-    if (pack === undefined) return { problem: `the node has not reported pack ${card.pack}` };
-    const check = candidateCheck(card, pack, parameters);
+    const pack = await documents.find(nodeId, 'pack', descriptor.pack);
+    if (pack === undefined) return { problem: `the node has not reported pack ${descriptor.pack}` };
+    const check = candidateCheck(descriptor, pack, parameters);
     if ('problem' in check) return check;
     const query = { nodeId, reads: check.reads, mount, fromMs: sinceMs, untilMs };
     const values = await findHistoricalValues(database, samples, query);
     if ('missing' in values) return { problem: `${values.missing} is not stored as a number` };
-    const runs = await runsOf(check, values, card.intervalMs);
+    const runs = await runsOf(check, values, descriptor.intervalMs);
     if (runs.length === 0) return { problem: 'no samples in this time range' };
     firstSampleMs = Math.min(firstSampleMs ?? untilMs, runs[0]?.firstMs ?? untilMs);
-    return { subject, conditions: replay(runs, { subject, ...waysOf(card) }) };
+    return { subject, conditions: replay(runs, { subject, ...waysOf(descriptor) }) };
   }
 
   async function runsOf(
@@ -62,26 +62,37 @@ export function createReplay(
     return runs;
   }
 
-  function waysOf({ intervalMs, attempts, ...card }: CheckDescriptor) {
+  function waysOf({ intervalMs, attempts, ...descriptor }: CheckDescriptor) {
     const staleAfterMs = GAP_INTERVALS * intervalMs;
     // A proposed minimum duration replaces the delay.
-    const delay = forMs === undefined ? card.delay : null;
-    const policy = { attempts, forMs: forMs ?? card.forMs, delay, staleAfterMs, ...FLAP_BOUNDS };
+    const delay = forMs === undefined ? descriptor.delay : null;
+    const policy = {
+      attempts,
+      forMs: forMs ?? descriptor.forMs,
+      delay,
+      staleAfterMs,
+      ...FLAP_BOUNDS,
+    };
     return { policy, intervalMs };
   }
 
   async function one(past: BacktestSubject): Promise<BacktestSubject | Unavailable> {
     const { subject, conditions } = past;
-    const card = await documents.find(subject.nodeId ?? '', 'check', subject.check ?? '');
-    if (card === undefined) return { problem: 'the node has not reported the check definition' };
-    const againMs = card.retryMs ?? card.intervalMs;
-    const waitedMs = Math.max(card.forMs, card.delay?.upMs ?? 0, (card.attempts - 1) * againMs);
+    const descriptor = await documents.find(subject.nodeId ?? '', 'check', subject.check ?? '');
+    if (descriptor === undefined)
+      return { problem: 'the node has not reported the check definition' };
+    const againMs = descriptor.retryMs ?? descriptor.intervalMs;
+    const waitedMs = Math.max(
+      descriptor.forMs,
+      descriptor.delay?.upMs ?? 0,
+      (descriptor.attempts - 1) * againMs,
+    );
     const isLonger = forMs !== undefined && forMs >= waitedMs;
     // Recorded problem durations are more accurate than replayed samples.
     if (isLonger && Object.keys(parameters).length === 0) {
       return { subject, conditions: delayed(conditions, forMs - waitedMs, untilMs) };
     }
-    return evaluated(past, card);
+    return evaluated(past, descriptor);
   }
 
   function notes(): string[] {

@@ -39,8 +39,11 @@ function placeOf(id: string): string {
  * @throws {AppError} INVALID for bad settings, or a kept secret whose destination changed
  */
 function settingsOf(edit: ChannelEdit, before: ChannelSettings | undefined): ChannelSettings {
-  const kept = before?.kind === edit.kind ? keptSecrets(edit.values, before) : {};
-  const read = channelSettings.safeParse({ kind: edit.kind, values: { ...kept, ...edit.values } });
+  const stored = before?.kind === edit.kind ? keptSecrets(edit.values, before) : {};
+  const read = channelSettings.safeParse({
+    kind: edit.kind,
+    values: { ...stored, ...edit.values },
+  });
   if (!read.success) {
     throw new AppError('INVALID', read.error.issues.map(({ message }) => message).join(' '));
   }

@@ -171,9 +171,9 @@ export class DeliveryWorker {
     const nowMs = this.#deps.clock.wallMs();
     const last = waiting.at(-1);
     if (last === undefined || last === first || !isLate(first.message, nowMs)) return first;
-    const { hearsAll } = deliveryTerms(kind, terms);
+    const { receivesAllIncidents } = deliveryTerms(kind, terms);
     const messages = waiting.map((one) => one.message);
-    const parts = mergeMessages(messages, hearsAll ? PART_MAX : undefined);
+    const parts = mergeMessages(messages, receivesAllIncidents ? PART_MAX : undefined);
     // Keep the last rows, one per part, and send the first of them now.
     const next = waiting.at(-parts.length);
     const [message] = parts;

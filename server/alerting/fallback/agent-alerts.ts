@@ -10,7 +10,7 @@ export interface AgentAlerts {
   /** Streams a node's fallback configuration until `signal` aborts. */
   follow(nodeId: string, signal: AbortSignal): AsyncIterable<FallbackConfig>;
   /** Records the node's fallback notifications, from which alerting continues. */
-  told(nodeId: string, notified: SavedAlerts): Promise<void>;
+  recordNotifications(nodeId: string, notified: SavedAlerts): Promise<void>;
   readonly ask: NodeAlerts;
 }
 
@@ -21,7 +21,7 @@ export function createAgentAlerts(deps: FallbackConfigCacheDeps & NodeAlertsDeps
     ask: createNodeAlerts(deps),
     follow: (nodeId, signal) => feed.follow(nodeId, signal),
 
-    async told(nodeId, saved) {
+    async recordNotifications(nodeId, saved) {
       await saveFallbackLog(database, { nodeId, told: saved, atMs: clock.wallMs() });
       bus.publish({ kind: 'alerts', what: 'told', id: nodeId });
     },

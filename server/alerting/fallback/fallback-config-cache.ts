@@ -34,7 +34,7 @@ export interface FallbackConfigCacheDeps {
 type Plan = Omit<FallbackConfig, 'told'>;
 
 interface SerialisedConfig {
-  readonly orders: FallbackConfig;
+  readonly config: FallbackConfig;
   /** Equal for equal configurations. */
   readonly text: string;
 }
@@ -44,7 +44,7 @@ export type FallbackConfigOf = (nodeId: string) => SerialisedConfig;
 
 interface Edition {
   /** The zone of each notifier. */
-  readonly tellers: ReadonlyMap<string, string>;
+  readonly notifiers: ReadonlyMap<string, string>;
   readonly plan: Plan;
   readonly saved: SavedAlerts;
   /** Filled on demand. The key `undefined` is for nodes that do not notify. */
@@ -86,11 +86,11 @@ export class FallbackConfigCache {
   async read(sinceMs: number): Promise<FallbackConfigOf> {
     const edition = await this.#editions.since(sinceMs);
     return (nodeId) => {
-      const zone = edition.tellers.get(nodeId);
+      const zone = edition.notifiers.get(nodeId);
       const known = edition.byZone.get(zone);
       if (known !== undefined) return known;
-      const orders = ordersIn(edition, zone);
-      const written = { orders, text: JSON.stringify(orders) };
+      const config = configIn(edition, zone);
+      const written = { config, text: JSON.stringify(config) };
       edition.byZone.set(zone, written);
       return written;
     };
@@ -104,7 +104,7 @@ export class FallbackConfigCache {
     const roles = await findFleetRoles(database);
     const fittingRoles = fitting(roles, 'roles');
     return {
-      tellers: await findNotifiers(database),
+      notifiers: await findNotifiers(database),
       plan: {
         sourceName,
         routes: fitting(routes, 'routes'),
@@ -134,7 +134,7 @@ export class FallbackConfigCache {
   }
 }
 
-function ordersIn({ plan, saved }: Edition, zone: string | undefined): FallbackConfig {
+function configIn({ plan, saved }: Edition, zone: string | undefined): FallbackConfig {
   if (zone !== undefined) {
     return {
       ...plan,

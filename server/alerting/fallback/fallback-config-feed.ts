@@ -14,7 +14,7 @@ interface Follower {
   readonly nodeId: string;
   /** Its current configuration; absent before the first. */
   text?: string;
-  readonly send: (orders: FallbackConfig) => void;
+  readonly send: (config: FallbackConfig) => void;
 }
 
 /**
@@ -35,10 +35,10 @@ export class FallbackConfigFeed {
   /** Streams a node's configuration until `signal` aborts. */
   async *follow(nodeId: string, signal: AbortSignal): AsyncGenerator<FallbackConfig> {
     using mailbox = new Mailbox<FallbackConfig>(signal);
-    const follower: Follower = { nodeId, send: (orders) => mailbox.put('', orders) };
+    const follower: Follower = { nodeId, send: (config) => mailbox.put('', config) };
     using _ = this.#enlist(follower);
     hand(follower, await this.#cache.read(this.#deps.clock.nowMs()));
-    for await (const orders of mailbox) yield* orders;
+    for await (const config of mailbox) yield* config;
   }
 
   #enlist(follower: Follower): Disposable {
@@ -67,9 +67,9 @@ export class FallbackConfigFeed {
   /** @returns false if a retry is needed */
   async #renew(changedMs: number): Promise<boolean> {
     try {
-      const ordersOf = await this.#cache.read(changedMs);
+      const configOf = await this.#cache.read(changedMs);
       // New subscribers receive this configuration or a later one.
-      for (const one of this.#followers) if (one.text !== undefined) hand(one, ordersOf);
+      for (const one of this.#followers) if (one.text !== undefined) hand(one, configOf);
       return true;
     } catch (error) {
       this.#deps.log.warn('failed to read the fallback configuration', {
@@ -80,8 +80,8 @@ export class FallbackConfigFeed {
   }
 }
 
-function hand(follower: Follower, ordersOf: FallbackConfigOf): void {
-  const { orders, text } = ordersOf(follower.nodeId);
-  if (text !== follower.text) follower.send(orders);
+function hand(follower: Follower, configOf: FallbackConfigOf): void {
+  const { config, text } = configOf(follower.nodeId);
+  if (text !== follower.text) follower.send(config);
   follower.text = text;
 }

@@ -50,7 +50,7 @@ export function createNodeAlerts({ database, silences, clock }: NodeAlertsDeps):
   }
 
   /** Accepted from the node, or from its zone's notifier while it is stale. */
-  async function take(askedBy: string, { nodeId, id, ...wish }: ForwardedSilence) {
+  async function take(askedBy: string, { nodeId, id, ...request }: ForwardedSilence) {
     if (nodeId !== askedBy && !(await mayReportFor(database, askedBy, nodeId, clock.wallMs()))) {
       throw new AppError('FORBIDDEN', `Only ${nodeId} can create its own silences.`);
     }
@@ -58,7 +58,7 @@ export function createNodeAlerts({ database, silences, clock }: NodeAlertsDeps):
     if (await lockSilence(database, id)) return { id };
     const [found] = await findNodes(database, [nodeId]);
     try {
-      return await silence({ nodeId, name: found?.name ?? nodeId, saidBy: askedBy }, wish, id);
+      return await silence({ nodeId, name: found?.name ?? nodeId, saidBy: askedBy }, request, id);
     } catch (error) {
       // Another node may have forwarded it concurrently.
       if (await lockSilence(database, id)) return { id };

@@ -4,7 +4,7 @@ import type { Sql } from '@/server/db/database';
 import { findLastSeenTogether, findNotifiers, findNotSeenSince } from './notifier-store';
 
 /** The minimum time before an agent considers its server offline. */
-const AWAY_MS_MIN = 5_000;
+const OFFLINE_MS_MIN = 5_000;
 /** A notifier that stopped reporting this much earlier was already down. */
 const TOGETHER_MS = 60_000;
 
@@ -47,7 +47,7 @@ export class NotifierReturn {
     const rows = await findLastSeenTogether(
       this.#sql,
       [...(await findNotifiers(this.#sql)).keys()],
-      new Date(this.#beganAt.getTime() - AWAY_MS_MIN),
+      new Date(this.#beganAt.getTime() - OFFLINE_MS_MIN),
       TOGETHER_MS / 1_000,
     );
     return rows.map(({ id }) => id);

@@ -130,8 +130,8 @@ function addFilter(conditions: Conditions, filter: Filter, severity: 'severity' 
     conditions.add(ofMember(`member."check" = ${conditions.value(filter.check)}`));
   }
   if (filter.group.trim() !== '') {
-    const isMeant = groupSetSql(readGroupSet(filter.group), conditions.values);
-    conditions.add(ofMember(`member."nodeId" IN (SELECT id FROM "Node" WHERE ${isMeant})`));
+    const isSelected = groupSetSql(readGroupSet(filter.group), conditions.values);
+    conditions.add(ofMember(`member."nodeId" IN (SELECT id FROM "Node" WHERE ${isSelected})`));
   }
   if (filter.query.trim() !== '') {
     const part = conditions.value(`%${filter.query.trim().replace(/[\\%_]/g, '\\$&')}%`);

@@ -187,11 +187,11 @@ export async function countNodes(
   { group, nodeIds, roles }: AlertMatcher,
 ): Promise<number> {
   const values: SqlValue[] = [];
-  const isMeant = group.trim() === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
+  const isSelected = group.trim() === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const ids = values.push(nodeIds);
   const names = values.push(roles);
   const { rows } = await sql.query<{ nodes: number }>(
-    `SELECT count(*)::int4 AS nodes FROM "Node" WHERE admission = 'active' AND ${isMeant}
+    `SELECT count(*)::int4 AS nodes FROM "Node" WHERE admission = 'active' AND ${isSelected}
        AND (cardinality($${ids}::text[]) = 0 OR id = ANY($${ids}::text[]))
        AND (cardinality($${names}::text[]) = 0 OR EXISTS (
          SELECT FROM unnest(${rolesSql('"Node"')}) AS played(role)

@@ -16,7 +16,7 @@ export function consoleActor(name: string): Actor {
       role: 'admin',
       grants: [...GRANTS],
     },
-    door: { kind: 'console' },
+    source: { kind: 'console' },
     address: '',
   };
 }

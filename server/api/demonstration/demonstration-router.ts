@@ -12,5 +12,5 @@ export const demonstrationRouter = router({
   /** Trigger a demo event, or start or stop automatic events. */
   wish: operatorProcedure
     .input(demonstrationRequest)
-    .mutation(({ ctx, input }) => ctx.services.demonstration.wish(input)),
+    .mutation(({ ctx, input }) => ctx.services.demonstration.trigger(input)),
 });

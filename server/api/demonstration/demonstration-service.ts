@@ -8,7 +8,7 @@ export type DemonstrationService = ReturnType<typeof createDemonstrationService>
 export function createDemonstrationService() {
   const watchers = new Set<(state: Demonstration) => void>();
   let shown: Demonstration | null = null;
-  let grant: ((wish: DemonstrationRequest) => void) | undefined;
+  let grant: ((request: DemonstrationRequest) => void) | undefined;
 
   return {
     /** Null if no demo is running. */
@@ -34,19 +34,19 @@ export function createDemonstrationService() {
     },
 
     /** @param how forwards user requests to the launcher */
-    onWish(how: (wish: DemonstrationRequest) => void): void {
+    onTrigger(how: (request: DemonstrationRequest) => void): void {
       grant = how;
     },
 
     /** @throws {AppError} CONFLICT if no demo is running; NOT_FOUND for an unknown incident */
-    wish(wish: DemonstrationRequest): void {
+    trigger(request: DemonstrationRequest): void {
       if (shown === null || grant === undefined) {
         throw new AppError('CONFLICT', 'Demo mode is off. Start it with: opsbro start --demo 25');
       }
-      if ('cause' in wish && !shown.incidents.some(({ name }) => name === wish.cause)) {
-        throw new AppError('NOT_FOUND', `Demo incident ${wish.cause} not found.`);
+      if ('cause' in request && !shown.incidents.some(({ name }) => name === request.cause)) {
+        throw new AppError('NOT_FOUND', `Demo incident ${request.cause} not found.`);
       }
-      grant(wish);
+      grant(request);
     },
   };
 }

@@ -5,7 +5,7 @@ import { WebSocket, type WebSocketServer } from 'ws';
 type Encoder = NonNullable<WSSHandlerOptions<AnyRouter>['experimental_encoder']>;
 
 /** Maximum concurrent calls per socket. Reading pauses at the limit. */
-const UNDER_WAY_MAX = 32;
+const IN_FLIGHT_MAX = 32;
 const METHODS: ReadonlySet<unknown> = new Set(['query', 'mutation', 'subscription']);
 
 /** Serves WebSocket calls with backpressure, so that excess requests wait on the client. */
@@ -36,24 +36,24 @@ export function serveCalls<Router extends AnyRouter>(
  * that tRPC rejects entirely stay counted, since well-behaved clients never send them.
  */
 function countingWire(wire: Encoder, socket: Pick<WebSocket, 'pause' | 'resume'>): Encoder {
-  const underWay = new Map<unknown, number>();
+  const inFlight = new Map<unknown, number>();
   let count = 0;
 
   function began(message: unknown): void {
     const { id, method } = fieldsOf(message);
     if (id === undefined || id === null || !METHODS.has(method)) return;
-    underWay.set(id, (underWay.get(id) ?? 0) + 1);
+    inFlight.set(id, (inFlight.get(id) ?? 0) + 1);
     count += 1;
   }
 
   function answered(message: unknown): void {
     const { id } = fieldsOf(message);
-    const calls = underWay.get(id);
+    const calls = inFlight.get(id);
     if (calls === undefined) return;
-    if (calls === 1) underWay.delete(id);
-    else underWay.set(id, calls - 1);
+    if (calls === 1) inFlight.delete(id);
+    else inFlight.set(id, calls - 1);
     count -= 1;
-    if (count === UNDER_WAY_MAX) socket.resume();
+    if (count === IN_FLIGHT_MAX) socket.resume();
   }
 
   return {
@@ -64,7 +64,7 @@ function countingWire(wire: Encoder, socket: Pick<WebSocket, 'pause' | 'resume'>
     decode(data) {
       const received = wire.decode(data);
       for (const message of Array.isArray(received) ? received : [received]) began(message);
-      if (count > UNDER_WAY_MAX) socket.pause();
+      if (count > IN_FLIGHT_MAX) socket.pause();
       return received;
     },
   };

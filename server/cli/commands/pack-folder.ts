@@ -79,8 +79,8 @@ function isPushed(folder: string, path: string): boolean {
   const { error } = packFilePath.safeParse(path);
   if (error === undefined) return true;
   const isCode = /^[^/]+\/(?:collectors|functions|handlers)\//.test(path);
-  const isMeant = /\.(?:ya?ml|tpl|md)$|^[^/]+\/(?:generators|templates)\//.test(path);
-  if (isCode || !isMeant) return false;
+  const isSelected = /\.(?:ya?ml|tpl|md)$|^[^/]+\/(?:generators|templates)\//.test(path);
+  if (isCode || !isSelected) return false;
   throw new AppError('INVALID', `${join(folder, path)}: ${error.issues[0]?.message}.`);
 }
 

@@ -5,7 +5,7 @@ import type { RequestService } from '@/server/platform/requests/request-service'
 import type { SuspectedNode } from './opinion-store';
 
 export interface LivenessProbesDeps {
-  readonly questions: RequestService;
+  readonly requests: RequestService;
   readonly clock: Clock;
   readonly log: Log;
   /** Called when a result arrives that was still pending in `take`. */
@@ -22,7 +22,7 @@ interface Asking extends Asked {
 
 const ANSWER_MS = 2_000;
 /** Longer than a confirmed suspicion lasts within one site. */
-const KEPT_MS = 5_000;
+const RETENTION_MS = 5_000;
 const ASKED_AT_ONCE = 128;
 
 /**
@@ -65,7 +65,7 @@ export class LivenessProbes {
   forgetOld(): void {
     const nowMs = this.#deps.clock.nowMs();
     for (const [id, { answer }] of this.#byNode) {
-      if (answer !== undefined && nowMs - answer.atMs > KEPT_MS) this.#byNode.delete(id);
+      if (answer !== undefined && nowMs - answer.atMs > RETENTION_MS) this.#byNode.delete(id);
     }
   }
 
@@ -110,7 +110,7 @@ export class LivenessProbes {
   /** Any response proves that the node is alive. */
   async #answers(nodeId: string): Promise<boolean> {
     try {
-      await this.#deps.questions.ask(nodeId, { ask: 'presence' }, { timeoutMs: ANSWER_MS });
+      await this.#deps.requests.ask(nodeId, { ask: 'presence' }, { timeoutMs: ANSWER_MS });
       return true;
     } catch (error) {
       if (!AppError.is(error)) throw error;

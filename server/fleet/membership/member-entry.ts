@@ -62,7 +62,7 @@ function relay(detail: string): string {
 }
 
 /** The timeline text for a failed member, with the peers that suspected it. */
-function death(accusations: readonly SuspicionReport[], nameOf: NameOf): string {
-  const words = suspicionText(accusations, nameOf);
+function death(suspicions: readonly SuspicionReport[], nameOf: NameOf): string {
+  const words = suspicionText(suspicions, nameOf);
   return `died: ${words === '' ? 'unreachable from its peers' : words}`;
 }

@@ -45,7 +45,7 @@ interface Row {
   readonly witnesses: readonly string[];
 }
 
-const accusations = z.array(suspicionReport).catch([]);
+const suspicions = z.array(suspicionReport).catch([]);
 
 function viewOf({ id, subjectId, at, incarnation, ...row }: Row): MemberEventView {
   return {
@@ -54,7 +54,7 @@ function viewOf({ id, subjectId, at, incarnation, ...row }: Row): MemberEventVie
     nodeId: subjectId,
     atMs: at.getTime(),
     incarnation: Number(incarnation),
-    accusations: accusations.parse(row.accusations),
+    accusations: suspicions.parse(row.accusations),
   };
 }
 

@@ -14,17 +14,17 @@ export interface MembershipModuleDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly claims: Claims;
-  readonly questions: RequestService;
+  readonly requests: RequestService;
 }
 
 /** Evaluates and serves the membership that nodes report. */
 export function openMembershipModule(deps: MembershipModuleDeps) {
-  const { database, questions, claims } = deps;
+  const { database, requests, claims } = deps;
   const opinions = createOpinionStore(database);
   const detector = new PeerFailureDetector({ ...deps, opinions, claim: claims.claim('peers') });
   detector.start();
   return {
-    membership: createMembershipService({ ...deps, ask: questions.ask }),
+    membership: createMembershipService({ ...deps, ask: requests.ask }),
     stop: () => detector.stop(),
   };
 }

@@ -44,10 +44,10 @@ const ASK_MS = 5_000;
 export function createMembershipService(deps: MembershipServiceDeps) {
   const store = createMembershipStore(deps.database);
   const reads = membershipReads(deps, store);
-  const questions = membershipRequests(deps, store);
+  const requests = membershipRequests(deps, store);
   return {
     ...reads,
-    ...questions,
+    ...requests,
     /** Streams nodes that report cluster changes, optionally filtered. */
     watch: changedNodes(deps, 'members'),
   };

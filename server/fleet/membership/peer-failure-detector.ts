@@ -13,7 +13,7 @@ import type { Noted, Opinion, OpinionStore, SuspectedNode } from './opinion-stor
 export interface PeerFailureDetectorDeps {
   readonly database: Database;
   readonly opinions: OpinionStore;
-  readonly questions: RequestService;
+  readonly requests: RequestService;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 
-const claimant = z.object({
+const duplicate = z.object({
   /** Derived from its first ticket and machine ID. */
   id: z.string(),
   /** Its valid tickets in hex: the confirmed one and possibly the next. */
@@ -17,13 +17,13 @@ const claimant = z.object({
 });
 
 /** A host involved in an identity conflict, stored in `Node.claimants`. */
-export type DuplicateIdentity = z.infer<typeof claimant>;
+export type DuplicateIdentity = z.infer<typeof duplicate>;
 
-const CLAIMANTS_MAX = 16;
+const DUPLICATES_MAX = 16;
 
 /** Parses the JSON column, ignoring invalid content. */
 export function duplicateIdentitiesOf(stored: unknown): readonly DuplicateIdentity[] {
-  const parsed = z.array(claimant).safeParse(stored);
+  const parsed = z.array(duplicate).safeParse(stored);
   return parsed.success ? parsed.data : [];
 }
 
@@ -37,7 +37,7 @@ export function newDuplicate(
   const shown = tickets.flatMap((ticket) => (ticket === null ? [] : [hex(ticket)]));
   return {
     ...claim,
-    id: claimantId(shown[0] ?? '', claim.machineId),
+    id: duplicateId(shown[0] ?? '', claim.machineId),
     tickets: shown,
     sinceMs: nowMs,
     lastSeenMs: nowMs,
@@ -47,26 +47,26 @@ export function newDuplicate(
 
 /** Adds a duplicate, or records that a known one reconnected. */
 export function withDuplicate(
-  claimants: readonly DuplicateIdentity[],
+  duplicates: readonly DuplicateIdentity[],
   { ticket, ...claim }: Claim & { readonly ticket: Uint8Array },
   nowMs: number,
 ): readonly DuplicateIdentity[] {
-  const known = claimants.find((one) => isSame(one, ticket, claim.machineId));
+  const known = duplicates.find((one) => isSame(one, ticket, claim.machineId));
   if (known === undefined) {
     // Keep the earliest entries, so that a host with many tickets cannot evict the others.
-    const first = claimants.slice(0, CLAIMANTS_MAX - 1);
+    const first = duplicates.slice(0, DUPLICATES_MAX - 1);
     return [...first, newDuplicate(claim, [ticket], nowMs)];
   }
   const seen = { ...known, ...claim, lastSeenMs: nowMs };
-  return claimants.map((one) => (one === known ? seen : one));
+  return duplicates.map((one) => (one === known ? seen : one));
 }
 
 export function isRejected(
-  claimants: readonly DuplicateIdentity[],
+  duplicates: readonly DuplicateIdentity[],
   ticket: Uint8Array,
   machineId: string,
 ): boolean {
-  return claimants.some((one) => one.isRejected && isSame(one, ticket, machineId));
+  return duplicates.some((one) => one.isRejected && isSame(one, ticket, machineId));
 }
 
 function isSame(
@@ -77,7 +77,7 @@ function isSame(
   return machineId === machine && tickets.includes(hex(ticket));
 }
 
-function claimantId(ticket: string, machineId: string): string {
+function duplicateId(ticket: string, machineId: string): string {
   return createHash('sha256').update(`${ticket} ${machineId}`).digest('hex').slice(0, 16);
 }
 

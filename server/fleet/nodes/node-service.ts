@@ -108,7 +108,7 @@ function nodeChanges({
           action: 'node.edit',
           target: `node:${edit.nodeId}`,
           targetName: edited.after.name,
-          ...differences(wishes(edited.before), wishes(edited.after)),
+          ...differences(requested(edited.before), requested(edited.after)),
         });
         return edited;
       });
@@ -151,7 +151,7 @@ type NodeSettings = Pick<
   'displayName' | 'hostname' | 'groups' | 'collectorIntervalsMs'
 >;
 
-function wishes({ displayName, groups, collectorIntervalsMs }: NodeSettings) {
+function requested({ displayName, groups, collectorIntervalsMs }: NodeSettings) {
   return { displayName, groups, collectorIntervalsMs };
 }
 

@@ -27,7 +27,7 @@ export interface AgentZones {
   /** Streams a node's zone configuration until `signal` aborts. */
   follow(nodeId: string, self: GossipSelf, signal: AbortSignal): AsyncIterable<ZoneConfig>;
   /** Records the configuration that the node has applied. */
-  confirm(nodeId: string, taken: ZonesApplied): Promise<void>;
+  confirm(nodeId: string, applied: ZonesApplied): Promise<void>;
 }
 
 const HELD = /^[a-z0-9][a-z0-9_.:-]{0,63} [0-9a-f]{8} (accept|use)$/;
@@ -43,7 +43,7 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
    * server lacks the keys; the node's configuration then stays valid. Authorisation is checked
    * after reading the keys, or a node revoked meanwhile could get the key created to exclude it.
    */
-  async function ordersOf(nodeId: string): Promise<ZoneConfig | undefined> {
+  async function configOf(nodeId: string): Promise<ZoneConfig | undefined> {
     const node = await database.prisma.node.findFirst({
       where: { id: nodeId, admission: 'active' },
       select: { zone: true, mayRelay: true },
@@ -51,8 +51,8 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
     if (node === null) return undefined;
     const zone = node.zone || DEFAULT_ZONE;
     try {
-      const { orders, keys } = await compose(deps, registry, { nodeId, ...node, zone });
-      return (await recordIssued(database, { nodeId, zone, keys })) ? orders : undefined;
+      const { config, keys } = await compose(deps, registry, { nodeId, ...node, zone });
+      return (await recordIssued(database, { nodeId, zone, keys })) ? config : undefined;
     } catch (error) {
       if (!AppError.is(error) || error.code === 'BUSY') throw error;
       log.error('failed to issue zone keys', { nodeId, reason: messageOf(error) });
@@ -68,10 +68,10 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
       if (await saveSelf(database, nodeId, self)) {
         bus.publish({ kind: 'alerts', what: 'tellers', id: '' });
       }
-      const first = await ordersOf(nodeId);
+      const first = await configOf(nodeId);
       if (first !== undefined) yield first;
       for await (const _ of changes) {
-        const next = await ordersOf(nodeId);
+        const next = await configOf(nodeId);
         if (next !== undefined) yield next;
       }
     },
@@ -81,8 +81,8 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
       if (wrong !== undefined) {
         throw new AppError('INVALID', `${JSON.stringify(wrong)} is not a valid zone key ID.`);
       }
-      const taken = { nodeId, held, self, nowMs: clock.wallMs() };
-      if (await saveApplied(database, taken)) bus.publish({ kind: 'zones', nodeId: '' });
+      const applied = { nodeId, held, self, nowMs: clock.wallMs() };
+      if (await saveApplied(database, applied)) bus.publish({ kind: 'zones', nodeId: '' });
       await progress.look();
     },
   };
@@ -99,7 +99,7 @@ async function compose(
   deps: AgentZonesDeps,
   registry: PeerRegistry,
   asker: Asker,
-): Promise<{ readonly orders: ZoneConfig; readonly keys: readonly string[] }> {
+): Promise<{ readonly config: ZoneConfig; readonly keys: readonly string[] }> {
   const { database } = deps;
   const [zones, allKeys] = await Promise.all([listZones(database), listKeys(database)]);
   const tree = new ZoneTree(zones);
@@ -113,13 +113,13 @@ async function compose(
     return { zone: name, keys: [...deps.keys.ringOf(own)] };
   });
   const parent = tree.parentOf(zone);
-  const orders = {
+  const config = {
     zone,
     zones: placesOf(tree, zones, zone),
     rings: rings.filter(({ keys }) => keys.length > 0),
     peers: isGossiping(zone) ? await registry.peersOf({ ...asker, parent }) : [],
   };
-  return { orders, keys: allKeys.filter((key) => visible.includes(key.zone)).map(issuedKey) };
+  return { config, keys: allKeys.filter((key) => visible.includes(key.zone)).map(issuedKey) };
 }
 
 /** A node's zone may have no database row. */

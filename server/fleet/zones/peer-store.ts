@@ -47,9 +47,9 @@ export async function saveSelf(
  */
 export async function saveApplied(
   sql: Sql,
-  taken: ZonesApplied & { readonly nodeId: string; readonly nowMs: number },
+  applied: ZonesApplied & { readonly nodeId: string; readonly nowMs: number },
 ): Promise<boolean> {
-  const { nodeId, held, self, nowMs } = taken;
+  const { nodeId, held, self, nowMs } = applied;
   const { rows } = await sql.query<{ isSame: boolean; zone: string }>(
     `WITH before AS (SELECT "gossipAddresses" = $5 AS same FROM "Node" WHERE id = $1)
      UPDATE "Node" SET "zoneKeys" = $2, "zoneKeysAt" = $3, "mayRelay" = $4, "gossipAddresses" = $5

@@ -105,8 +105,8 @@ export class ZoneKeys {
     const change = await this.awaited(sql, zone, keys, nowMs);
     if (change === undefined || (change.awaited.length > 0 && !isForced)) return 'none';
     if (change.key.step === 'used') {
-      const kept = isForced ? [] : change.dependent.map(({ keyId }) => keyId);
-      return (await dropLeaving(sql, zone.name, kept)) > 0 ? 'retired' : 'none';
+      const stored = isForced ? [] : change.dependent.map(({ keyId }) => keyId);
+      return (await dropLeaving(sql, zone.name, stored)) > 0 ? 'retired' : 'none';
     }
     await moveKeys(sql, zone.name, { from: 'used', to: 'leaving', nowMs });
     await moveKeys(sql, zone.name, { from: 'installed', to: 'used', nowMs });

@@ -107,11 +107,11 @@ export async function moveKeys(
 export async function dropLeaving(
   sql: Sql,
   zone: string,
-  kept: readonly string[],
+  stored: readonly string[],
 ): Promise<number> {
   const { affected } = await sql.query(
     `DELETE FROM "ZoneKey" WHERE zone = $1 AND step = 'leaving' AND id <> ALL($2::text[])`,
-    [zone, kept],
+    [zone, stored],
   );
   return affected;
 }

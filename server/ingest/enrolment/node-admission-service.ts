@@ -86,10 +86,10 @@ function identityOf(deps: NodeAdmissionDeps) {
   return {
     /**
      * Selects the host that keeps a duplicate identity.
-     * @param claimant the ID of one of the conflicting hosts
+     * @param duplicate the ID of one of the conflicting hosts
      * @throws {AppError} NOT_FOUND; CONFLICT unless the node is quarantined
      */
-    settle: (nodeId: string, claimant: string, by: Actor) =>
+    settle: (nodeId: string, duplicate: string, by: Actor) =>
       change(deps, nodeId, by, {
         from: ['quarantined'],
         action: 'node.settle',
@@ -97,9 +97,9 @@ function identityOf(deps: NodeAdmissionDeps) {
         what: 'settled',
         text: 'was readmitted after an identity conflict',
         reason: 'the identity conflict was resolved',
-        after: { claimant },
+        after: { claimant: duplicate },
         async apply(sql, node) {
-          await resolveIdentityConflict(sql, node, claimant);
+          await resolveIdentityConflict(sql, node, duplicate);
           // The rejected hosts still hold the node's keys.
           await changeKeys(sql, deps, node, by);
           await setAdmission(sql, deps, nodeId, { admission: 'active', reason: '' });
@@ -232,11 +232,11 @@ async function setAdmission(
 async function resolveIdentityConflict(
   sql: Sql,
   { id, claimants }: NodeRecord,
-  claimant: string,
+  duplicate: string,
 ): Promise<void> {
-  const chosen = claimants.find((one) => one.id === claimant);
+  const chosen = claimants.find((one) => one.id === duplicate);
   if (chosen === undefined) {
-    throw new AppError('NOT_FOUND', `Host ${claimant} is not part of this identity conflict.`);
+    throw new AppError('NOT_FOUND', `Host ${duplicate} is not part of this identity conflict.`);
   }
   const others = claimants
     .filter((one) => one !== chosen)

@@ -13,8 +13,8 @@ export async function readPackDashboards(database: Database): Promise<readonly S
      ORDER BY known.key COLLATE "C"`,
   );
   return rows.flatMap(({ json }) => {
-    const card = readDocument('dashboard', json);
-    return card === undefined ? [] : [toShownDashboard(card)];
+    const descriptor = readDocument('dashboard', json);
+    return descriptor === undefined ? [] : [toShownDashboard(descriptor)];
   });
 }
 

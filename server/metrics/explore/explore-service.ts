@@ -67,8 +67,8 @@ export function createExploreService({ database, graphite, clock }: ExploreServi
      */
     async chart({ targets, fromMs, toMs, points, ...choice }: ExploreQuery): Promise<Explored> {
       const isAll = choice.group.trim() === '' && choice.nodeId === '';
-      const meant = isAll ? undefined : new Set(await readSelectedNodes(database, choice));
-      const found = new FoundNodes(meant);
+      const selected = isAll ? undefined : new Set(await readSelectedNodes(database, choice));
+      const found = new FoundNodes(selected);
       const render = graphite.session(found);
       // Graphite's start is exclusive, while this range includes its first step.
       const range = { fromSeconds: Math.floor(fromMs / 1_000) - 1, untilSeconds: toMs / 1_000 };
@@ -98,15 +98,15 @@ interface TargetLine extends FittedLine {
 /** Tracks the nodes and units of a request's metrics. */
 class FoundNodes implements FetchWatch {
   readonly names = new Set<string>();
-  readonly #meant: ReadonlySet<string> | undefined;
+  readonly #selected: ReadonlySet<string> | undefined;
   readonly #units = new Set<Unit>();
 
-  constructor(meant: ReadonlySet<string> | undefined) {
-    this.#meant = meant;
+  constructor(selected: ReadonlySet<string> | undefined) {
+    this.#selected = selected;
   }
 
-  isMeant(nodeId: string): boolean {
-    return this.#meant?.has(nodeId) ?? true;
+  isSelected(nodeId: string): boolean {
+    return this.#selected?.has(nodeId) ?? true;
   }
 
   onFound(metrics: Parameters<FetchWatch['onFound']>[0]): void {

@@ -12,9 +12,9 @@ export async function readSelectedNodes(
   { group, nodeId }: NodeChoice,
 ): Promise<string[]> {
   const values: SqlValue[] = [nodeId];
-  const isMeant = group.trim() === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
+  const isSelected = group.trim() === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const { rows } = await database.query<{ id: string }>(
-    `SELECT id FROM "Node" WHERE ($1::text = '' OR id = $1) AND ${isMeant}
+    `SELECT id FROM "Node" WHERE ($1::text = '' OR id = $1) AND ${isSelected}
      ORDER BY "lastReportAt" DESC NULLS LAST, id`,
     values,
   );

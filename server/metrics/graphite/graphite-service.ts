@@ -52,17 +52,17 @@ export function createGraphiteService(deps: MetricNamesDeps & MetricReaderDeps) 
 
 /** Filters the queried nodes and observes the metrics found. */
 export interface FetchWatch {
-  isMeant(nodeId: string): boolean;
+  isSelected(nodeId: string): boolean;
   onFound(metrics: readonly SampledMetric[]): void;
 }
 
 function findIn(names: MetricNames, watch?: FetchWatch) {
-  const isMeant = watch && ((nodeId: string) => watch.isMeant(nodeId));
+  const isSelected = watch && ((nodeId: string) => watch.isSelected(nodeId));
   return async (pattern: string, sinceMs: number): Promise<SampledMetric[]> => {
     if (pattern.startsWith(BY_TAG)) {
       throw new QueryError('Expected a dotted metric path, such as *.cpustats.*');
     }
-    const wanted = { sinceMs, countMax: METRICS_MAX, ...(isMeant && { isMeant }) };
+    const wanted = { sinceMs, countMax: METRICS_MAX, ...(isSelected && { isSelected }) };
     const metrics = (await names.find(pattern, wanted)).filter(hasSource);
     watch?.onFound(metrics);
     return metrics;

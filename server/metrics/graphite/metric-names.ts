@@ -34,7 +34,7 @@ interface WantedMetrics {
   readonly sinceMs: number;
   readonly countMax: number;
   /** Filters nodes by ID. */
-  readonly isMeant?: (nodeId: string) => boolean;
+  readonly isSelected?: (nodeId: string) => boolean;
 }
 
 /**
@@ -61,12 +61,12 @@ export class MetricNames {
    */
   async find(
     pattern: string,
-    { sinceMs, countMax, isMeant = () => true }: WantedMetrics,
+    { sinceMs, countMax, isSelected = () => true }: WantedMetrics,
   ): Promise<FoundMetric[]> {
     const liveDay = liveDayOf(sinceMs, this.#clock.wallMs());
     const [first, ...rest] = parsePattern(pattern);
     const nodes = (await readNodeNames(this.#database, asSegment)).filter(
-      ({ id, name }) => first?.test(name) && isMeant(id),
+      ({ id, name }) => first?.test(name) && isSelected(id),
     );
     const found: FoundMetric[] = rest.length === 0 ? nodes.map(({ name }) => ({ name })) : [];
     for (let start = 0; start < nodes.length && rest.length > 0; start += NODES_AT_ONCE) {

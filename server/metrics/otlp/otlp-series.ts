@@ -103,9 +103,9 @@ export class OtlpSeries {
     if (this.series.length === SERIES_MAX) {
       throw new AppError('INVALID', `Expected at most ${SERIES_MAX} samples in one request.`);
     }
-    const isTaken = (label: string) => this.#target.some(([taken]) => taken === label);
+    const isInUse = (label: string) => this.#target.some(([taken]) => taken === label);
     const renamed = own.map(
-      ([label, text]) => [isTaken(label) ? `exported_${label}` : label, text] as const,
+      ([label, text]) => [isInUse(label) ? `exported_${label}` : label, text] as const,
     );
     const labels = new Map([...renamed, ...this.#target, ['__name__', name]]);
     this.series.push({ labels: [...labels], times: [atMs], values: [value] });

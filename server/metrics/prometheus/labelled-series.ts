@@ -21,10 +21,10 @@ import { RULE_SOURCE } from './rule-source';
 import { SeriesCache, type SeriesCacheDeps } from './series-cache';
 
 /** The cache lifetime, after which new metric names become visible. */
-const METRICS_KEPT_MS = 30_000;
+const METRICS_CACHE_MS = 30_000;
 
 /** The cache lifetime for node names, which lets a page's panels share a read. */
-const NODES_KEPT_MS = 5_000;
+const NODES_CACHE_MS = 5_000;
 
 /** Maximum series per selector. */
 const SERIES_MAX = 20_000;
@@ -141,7 +141,7 @@ export class SeriesByLabels implements SeriesIndex {
 
   async #nodeNames(): Promise<readonly NodeName[]> {
     const nowMs = this.#deps.clock.nowMs();
-    if (nowMs - this.#nodesAtMs < NODES_KEPT_MS) return this.#nodes;
+    if (nowMs - this.#nodesAtMs < NODES_CACHE_MS) return this.#nodes;
     this.#nodes = await readNodeNames(this.#deps.database, (name) => name);
     this.#nodesAtMs = nowMs;
     return this.#nodes;
@@ -155,7 +155,7 @@ export class SeriesByLabels implements SeriesIndex {
   async #names(liveDay: number): Promise<readonly MetricName[]> {
     const nowMs = this.#deps.clock.nowMs();
     for (const [day, { atMs }] of this.#metrics) {
-      if (nowMs - atMs >= METRICS_KEPT_MS) this.#metrics.delete(day);
+      if (nowMs - atMs >= METRICS_CACHE_MS) this.#metrics.delete(day);
     }
     const known = this.#metrics.get(liveDay);
     if (known !== undefined) return known.names;

@@ -71,8 +71,8 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
     takeFrom,
 
     /** Stores samples under the name of the caller's token or account. */
-    take: (batch: SeriesBatch, { door, user }: Actor): Promise<TakenSamples> =>
-      takeFrom(door.kind === 'token' ? { id: door.tokenId, name: door.name } : user, batch),
+    take: (batch: SeriesBatch, { source, user }: Actor): Promise<TakenSamples> =>
+      takeFrom(source.kind === 'token' ? { id: source.tokenId, name: source.name } : user, batch),
 
     /** Also updated by the Graphite listener. */
     counts,

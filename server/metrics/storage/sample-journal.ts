@@ -50,7 +50,7 @@ export class SampleJournal {
   /** By id, the rows whose samples are in memory. */
   readonly #applied = new Map<number, HeldRow>();
   /** Start times of this server's rows with a pending COMMIT. */
-  readonly #underWay = new Map<number, number>();
+  readonly #inFlight = new Map<number, number>();
   readonly #damaged = new Set<number>();
   #sizeBytes = 0;
 
@@ -80,7 +80,7 @@ export class SampleJournal {
     const id = await insertRow(sql, data);
     const { database, clock } = this.#deps;
     await database.channel.publishWithin(sql, ROW_TOPIC, String(id));
-    this.#underWay.set(id, clock.nowMs());
+    this.#inFlight.set(id, clock.nowMs());
     const row = { id, sizeBytes: data.length, waiting: filled.length };
     for (const append of filled) this.#rows.set(append, row);
   }
@@ -93,7 +93,7 @@ export class SampleJournal {
     this.#rows.delete(append);
     row.waiting -= 1;
     if (row.waiting > 0) return;
-    this.#underWay.delete(row.id);
+    this.#inFlight.delete(row.id);
     this.#hold(row.id, { sizeBytes: row.sizeBytes, isSnapshot: false });
   }
 
@@ -254,14 +254,14 @@ export class SampleJournal {
   }
 
   #isKnown(id: number): boolean {
-    return this.#applied.has(id) || this.#damaged.has(id) || this.#underWay.has(id);
+    return this.#applied.has(id) || this.#damaged.has(id) || this.#inFlight.has(id);
   }
 
   /** Their outcome is unknown. A committed row is read like another server's. */
   #forgetLostCommits(): void {
     const beforeMs = this.#deps.clock.nowMs() - COMMIT_MS_MAX;
-    for (const [id, sinceMs] of this.#underWay) {
-      if (sinceMs < beforeMs) this.#underWay.delete(id);
+    for (const [id, sinceMs] of this.#inFlight) {
+      if (sinceMs < beforeMs) this.#inFlight.delete(id);
     }
   }
 

@@ -13,15 +13,15 @@ export async function findDefinitions(
   check: string,
   nodeId: string | undefined,
 ): Promise<Pick<CheckDetail, 'definitions' | 'parameters' | 'nodesLookedAt'>> {
-  const cards = await countedDocuments(sql, 'check', check, nodeId);
-  const [first] = cards;
+  const descriptors = await countedDocuments(sql, 'check', check, nodeId);
+  const [first] = descriptors;
   if (first === undefined) return { definitions: [], parameters: [], nodesLookedAt: 0 };
   const packs = await countedDocuments(sql, 'pack', first.document.pack, nodeId);
-  const names = new Set(cards.flatMap(({ document }) => parametersOf(document)));
+  const names = new Set(descriptors.flatMap(({ document }) => parametersOf(document)));
   return {
-    definitions: cards.map(({ document, nodes }) => ({ card: document, nodes })),
+    definitions: descriptors.map(({ document, nodes }) => ({ card: document, nodes })),
     parameters: effectiveParameters(packs, (name) => names.has(name)),
-    nodesLookedAt: cards.reduce((sum, { nodes }) => sum + nodes, 0),
+    nodesLookedAt: descriptors.reduce((sum, { nodes }) => sum + nodes, 0),
   };
 }
 

@@ -61,8 +61,8 @@ function textSql(
   value: (given: SqlValue) => string,
   text: string,
 ) {
-  const ways = [`(c.rank <= ${LAST_PROBLEM} AND ${has('c.output', value(text))})`];
-  if (nodeIds.length > 0) ways.push(`c."nodeId" = ANY(${value([...nodeIds])}::text[])`);
-  if (checks.length > 0) ways.push(`c."check" = ANY(${value([...checks])}::text[])`);
-  return `(${ways.join(' OR ')})`;
+  const alternatives = [`(c.rank <= ${LAST_PROBLEM} AND ${has('c.output', value(text))})`];
+  if (nodeIds.length > 0) alternatives.push(`c."nodeId" = ANY(${value([...nodeIds])}::text[])`);
+  if (checks.length > 0) alternatives.push(`c."check" = ANY(${value([...checks])}::text[])`);
+  return `(${alternatives.join(' OR ')})`;
 }

@@ -27,7 +27,7 @@ const explained = z.object({ report: reported, parts: z.unknown() });
 
 /** Check operations that need a live agent. */
 export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
-  async function kept(nodeId: string, check: string): Promise<StoredCheckDetail> {
+  async function stored(nodeId: string, check: string): Promise<StoredCheckDetail> {
     const found = await checks.find(nodeId, check);
     if (found !== undefined) return found;
     throw new AppError('NOT_FOUND', `Check ${check} not found on node ${nodeId}.`);
@@ -40,7 +40,7 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
      * @throws {AppError} NOT_FOUND
      */
     async explain(nodeId: string, check: string): Promise<CheckWhy> {
-      const found = await kept(nodeId, check);
+      const found = await stored(nodeId, check);
       try {
         const answer = explained.safeParse(await ask(nodeId, { ask: 'explain-check', check }));
         const parts = readExplanationParts(answer.data?.parts);
@@ -75,10 +75,10 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
 
   async function done(
     nodeId: string,
-    question: Extract<AgentRequest, { ask: 'run-check' | 'tell-check' }>,
+    request: Extract<AgentRequest, { ask: 'run-check' | 'tell-check' }>,
   ): Promise<Reported> {
-    await kept(nodeId, question.check);
-    const answer = reported.safeParse(await ask(nodeId, question));
+    await stored(nodeId, request.check);
+    const answer = reported.safeParse(await ask(nodeId, request));
     if (answer.success) return answer.data;
     const text = 'The agent returned an invalid response.';
     throw new AppError('UNREACHABLE', text);

@@ -27,7 +27,7 @@ export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${statusColumns(
   CASE WHEN c."softState" IS NOT NULL THEN (
     SELECT json FROM "NodeDocument" doc
     WHERE doc."nodeId" = c."nodeId" AND doc.kind = 'check' AND doc.key = c."check"
-  ) END AS card,
+  ) END AS definition,
   CASE WHEN c.rank <= ${LAST_PROBLEM} THEN (
     SELECT member.hold
     FROM "AlertMember" member JOIN "AlertIncident" incident ON incident.id = member."incidentId"
@@ -48,7 +48,7 @@ export interface StoredCheck extends SortedRow, StoredStatusFields {
   readonly softAttempt: number | null;
   readonly softSince: Date | null;
   /** Loaded only for unconfirmed results, to show the required number of attempts. */
-  readonly card: unknown;
+  readonly definition: unknown;
   /** A problem's suppression at the last alert evaluation. */
   readonly hold: Suppression | null;
   readonly lastResultAt: Date | null;
@@ -82,8 +82,11 @@ export function checkRow(stored: StoredCheck): CheckRow {
 
 const patience = z.object({ attempts: z.number(), forMs: z.number() });
 
-function softOf({ softAttempt, softSince, card }: StoredCheck, state: ResultState): SoftResult {
-  const reported = patience.safeParse(card).data;
+function softOf(
+  { softAttempt, softSince, definition }: StoredCheck,
+  state: ResultState,
+): SoftResult {
+  const reported = patience.safeParse(definition).data;
   return {
     state,
     attempt: softAttempt ?? 1,

@@ -62,10 +62,10 @@ function checkReads({ checks, clock }: CheckServiceDeps) {
       const spans = await checks.observedSpans(rows, clock.wallMs() - SPANS_MS);
       return rows.map((row, index) => {
         const note = notes.get(row.check);
-        const way = checkDescriptor.shape.way.safeParse(note?.way).data ?? null;
+        const type = checkDescriptor.shape.way.safeParse(note?.way).data ?? null;
         const reported = {
           summary: note?.summary ?? '',
-          way,
+          way: type,
           intervalMs: note?.intervalMs ?? null,
         };
         return { ...row, ...reported, spans: spans[index] ?? [] };

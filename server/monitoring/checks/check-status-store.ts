@@ -35,7 +35,7 @@ export async function refreshCheckCounts(sql: Sql, nodeIds: readonly string[]): 
 
 export interface ReportedStatuses {
   readonly origin: Origin;
-  readonly standings: readonly ReportedCheckStatus[];
+  readonly statuses: readonly ReportedCheckStatus[];
 }
 
 /**
@@ -43,15 +43,15 @@ export interface ReportedStatuses {
  * node may appear only once.
  */
 export async function saveStatuses(sql: Sql, reported: readonly ReportedStatuses[]): Promise<void> {
-  const some = reported.filter(({ standings }) => standings.length > 0);
+  const some = reported.filter(({ statuses }) => statuses.length > 0);
   if (some.length === 0) return;
   await sql.query(SAVE, [
     some.map(({ origin }) => origin.nodeId),
     some.map(({ origin }) => origin.epoch),
     some.map(({ origin }) => origin.sequence),
     some.map(({ origin }) => origin.currentEpoch),
-    some.map(({ standings }) => {
-      const newest = new Map(standings.map((one) => [one.check, one]));
+    some.map(({ statuses }) => {
+      const newest = new Map(statuses.map((one) => [one.check, one]));
       return JSON.stringify([...newest.values()].map(rowOf));
     }),
   ]);
@@ -116,24 +116,24 @@ const newValueOf = (name: string) =>
 const CURRENT = 'ANY($4::text[])';
 
 /** As in `isListOf`, the key lists are looked up by node. */
-const SAVE = `WITH said AS (
+const SAVE = `WITH incoming AS (
     SELECT * FROM unnest($1::text[], $2::text[], $3::int8[], $5::text[])
-      AS said("nodeId", epoch, sequence, standings)
+      AS incoming("nodeId", epoch, sequence, statuses)
   ), list AS MATERIALIZED (
     SELECT "nodeId", epoch, sequence, json FROM "NodeDocument"
     WHERE "nodeId" = ANY($1) AND kind IS NOT DISTINCT FROM 'check' AND key = '${ALL_KEYS}'
   )
   INSERT INTO "NodeCheck" ("nodeId", "check", ${NAMES.join(', ')}, "softSince", epoch, sequence)
-  SELECT said."nodeId", reported."check", ${NAMES.map((name) => `reported.${name}`).join(', ')},
+  SELECT incoming."nodeId", reported."check", ${NAMES.map((name) => `reported.${name}`).join(', ')},
     CASE WHEN reported."softState" IS NULL THEN NULL ELSE reported."lastResultAt" END,
-    said.epoch, said.sequence
-  FROM said, jsonb_to_recordset(said.standings::jsonb)
+    incoming.epoch, incoming.sequence
+  FROM incoming, jsonb_to_recordset(incoming.statuses::jsonb)
     AS reported("check" text, ${COLUMNS.map(([name, type]) => `"${name}" ${type}`).join(', ')})
   WHERE NOT EXISTS (
-    SELECT FROM list WHERE list."nodeId" = said."nodeId" AND NOT list.json ? reported."check"
+    SELECT FROM list WHERE list."nodeId" = incoming."nodeId" AND NOT list.json ? reported."check"
       AND NOT (${isNewer(
         { epoch: 'list.epoch', sequence: 'list.sequence' },
-        { epoch: 'said.epoch', sequence: 'said.sequence', current: CURRENT },
+        { epoch: 'incoming.epoch', sequence: 'incoming.sequence', current: CURRENT },
       )}))
   ON CONFLICT ("nodeId", "check") DO UPDATE
   SET ${NAMES.map(newValueOf).join(', ')},

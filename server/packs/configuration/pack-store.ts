@@ -44,9 +44,9 @@ export async function findPackDetail(sql: Sql, name: string): Promise<PackDetail
 function formsOf(reported: readonly Counted<PackDescriptor>[]): PackForm[] {
   const forms = new Map<string, PackForm>();
   for (const { document, nodes } of reported) {
-    const { parameters: _, ...card } = document;
-    const way = JSON.stringify(card);
-    forms.set(way, { card, nodes: nodes + (forms.get(way)?.nodes ?? 0) });
+    const { parameters: _, ...descriptor } = document;
+    const variant = JSON.stringify(descriptor);
+    forms.set(variant, { card: descriptor, nodes: nodes + (forms.get(variant)?.nodes ?? 0) });
   }
   return [...forms.values()].sort((a, b) => b.nodes - a.nodes);
 }

@@ -64,13 +64,16 @@ export function createThresholdService(deps: ThresholdServiceDeps): ThresholdSer
 
 async function findCheck(database: Database, check: string, nodeId?: string): Promise<CheckInfo> {
   const { definitions, parameters } = await findDefinitions(database, check, nodeId);
-  const card = definitions[0]?.card;
-  if (card === undefined) throw new AppError('NOT_FOUND', `No node has reported check ${check}.`);
-  const hasMounts = card.expressions.some(({ text }) => text.includes('collector.diskusage.*'));
+  const descriptor = definitions[0]?.card;
+  if (descriptor === undefined)
+    throw new AppError('NOT_FOUND', `No node has reported check ${check}.`);
+  const hasMounts = descriptor.expressions.some(({ text }) =>
+    text.includes('collector.diskusage.*'),
+  );
   return {
-    name: card.name,
-    pack: card.pack,
-    path: `${card.pack}/parameters.yaml`,
+    name: descriptor.name,
+    pack: descriptor.pack,
+    path: `${descriptor.pack}/parameters.yaml`,
     hasMounts,
     parameters,
   };

@@ -57,10 +57,10 @@ function authorFields(by: AuditAuthor) {
   if (typeof by === 'string') {
     return { actorId: text(by), actorName: text(by), door: 'agent', address: '' };
   }
-  if ('door' in by) {
-    const { user, door, address } = by;
+  if ('source' in by) {
+    const { user, source, address } = by;
     const names = { actorId: text(user.id), actorName: text(user.name) };
-    return { ...names, door: text(sourceName(door)), address: text(address) };
+    return { ...names, door: text(sourceName(source)), address: text(address) };
   }
   const names = { actorId: 'nobody', actorName: text(by.name) };
   return { ...names, door: 'browser', address: text(by.address) };

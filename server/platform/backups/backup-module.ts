@@ -65,8 +65,8 @@ export function openBackupModule(deps: BackupModuleDeps) {
     intervalMs,
     async rule() {
       const { bavail, bsize } = await statfs(files.directory);
-      const taken = files.list().reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-      return { keep, days: DAYS, bytesMax: (bavail * bsize + taken) * SHARE_MAX };
+      const usedBytes = files.list().reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+      return { keep, days: DAYS, bytesMax: (bavail * bsize + usedBytes) * SHARE_MAX };
     },
   });
   return {

@@ -22,8 +22,8 @@ export class ClaimStore {
     const others = jobs.filter((job) => !held.includes(job));
     if (others.length === 0) return held;
     const fresh = await this.#ask(INSERT, others, [this.#holder]);
-    const taken = await this.#ask(TAKE, others, [this.#holder, LEASE_MS]);
-    return [...held, ...fresh, ...taken];
+    const acquired = await this.#ask(TAKE, others, [this.#holder, LEASE_MS]);
+    return [...held, ...fresh, ...acquired];
   }
 
   /**

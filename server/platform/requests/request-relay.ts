@@ -15,13 +15,13 @@ export interface RequestRelayDeps {
 }
 
 /** The deadline for a server to accept the request. Otherwise the agent counts as disconnected. */
-const TAKEN_MS = 3_000;
+const ACCEPT_TIMEOUT_MS = 3_000;
 /** Extra time for relaying the response. */
 const RETURN_MS = 1_000;
 const PENDING_MAX = 256;
 
 interface Pending {
-  readonly taken: () => void;
+  readonly accepted: () => void;
   readonly settle: (answer: AgentResult | AppError | undefined) => void;
 }
 
@@ -83,12 +83,12 @@ export class RequestRelay {
         if (AppError.is(answer)) reject(answer);
         else resolve(answer);
       };
-      let cancel = clock.after(TAKEN_MS, () => settle(undefined));
-      const taken = () => {
+      let cancel = clock.after(ACCEPT_TIMEOUT_MS, () => settle(undefined));
+      const accepted = () => {
         cancel();
         cancel = clock.after(timeoutMs + RETURN_MS, () => settle(noResponse(timeoutMs)));
       };
-      this.#pending.set(id, { taken, settle });
+      this.#pending.set(id, { accepted, settle });
     });
   }
 
@@ -102,7 +102,7 @@ export class RequestRelay {
   async #receiveResponses(): Promise<void> {
     for await (const events of this.#deps.bus.follow('answer', this.#stopping.signal)) {
       for (const { id, isTaken } of events) {
-        if (isTaken) this.#pending.get(id)?.taken();
+        if (isTaken) this.#pending.get(id)?.accepted();
         else await this.#look(id);
       }
     }

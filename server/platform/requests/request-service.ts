@@ -26,7 +26,7 @@ export interface RequestService {
    * @throws {AppError} NOT_FOUND for an unknown node; UNREACHABLE without a connection or response;
    *   BUSY with too many requests; or the agent's error
    */
-  ask(nodeId: string, question: AgentRequest, options?: RequestOptions): Promise<Json>;
+  ask(nodeId: string, request: AgentRequest, options?: RequestOptions): Promise<Json>;
 }
 
 export interface RequestOptions {
@@ -43,7 +43,7 @@ export interface RequestEndpoint {
 }
 
 export interface RequestModule {
-  readonly questions: RequestService;
+  readonly requests: RequestService;
   readonly endpoint: RequestEndpoint;
   stop(): void;
 }
@@ -60,10 +60,10 @@ export function openRequestModule(deps: RequestServiceDeps): RequestModule {
   const { isShared } = database.channel;
   if (isShared) relay.start();
 
-  async function ask(nodeId: string, question: AgentRequest, { timeoutMs }: RequestOptions = {}) {
+  async function ask(nodeId: string, request: AgentRequest, { timeoutMs }: RequestOptions = {}) {
     const node = await store.nodeOf(nodeId);
     if (node === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
-    const asked = { id: randomBytes(12).toString('hex'), question };
+    const asked = { id: randomBytes(12).toString('hex'), question: request };
     const limitMs = Math.min(timeoutMs ?? TIMEOUT_MS, TIMEOUT_MS_MAX);
     const answer = await answerOf(nodeId, asked, limitMs);
     if (answer === undefined) throw notConnected(node, clock.wallMs());
@@ -76,7 +76,7 @@ export function openRequestModule(deps: RequestServiceDeps): RequestModule {
   }
 
   return {
-    questions: { ask },
+    requests: { ask },
     endpoint: {
       follow: (nodeId, signal) => pending.follow(nodeId, signal),
       answer(nodeId, answer) {
@@ -99,12 +99,12 @@ function read(answer: AgentResult, name: string): Json {
   throw new AppError('UNREACHABLE', `${name} returned an invalid response.`);
 }
 
-interface Away {
+interface Offline {
   readonly name: string;
   readonly lastReportMs: number | null;
 }
 
-function notConnected({ name, lastReportMs }: Away, nowMs: number): AppError {
+function notConnected({ name, lastReportMs }: Offline, nowMs: number): AppError {
   if (lastReportMs === null) {
     return new AppError('UNREACHABLE', `${name} is not connected: it has never reported.`);
   }

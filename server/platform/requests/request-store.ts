@@ -7,7 +7,7 @@ import type { Database } from '@/server/db/database';
 import type { AgentResult } from './pending-requests';
 
 /** Longer than any request timeout. */
-const KEPT_SECONDS = 120;
+const RETENTION_SECONDS = 120;
 
 export type RequestStore = ReturnType<typeof createRequestStore>;
 
@@ -18,7 +18,7 @@ export function createRequestStore(database: Database) {
     async add(nodeId: string, { id, question }: RequestEnvelope): Promise<void> {
       await database.query(
         `DELETE FROM "AgentQuestion" WHERE "askedAt" < now() - make_interval(secs => $1)`,
-        [KEPT_SECONDS],
+        [RETENTION_SECONDS],
       );
       await database.query(
         `INSERT INTO "AgentQuestion" (id, "nodeId", question, "askedAt")

@@ -31,7 +31,7 @@ async function changesOf(name: string): Promise<string[]> {
 }
 
 async function stateOf(name: string) {
-  return (await client('watcher').members()).find(({ card }) => card.name === name)?.state;
+  return (await client('watcher').members()).find(({ metadata }) => metadata.name === name)?.state;
 }
 
 async function startWatched(name: string, ...words: string[]) {
@@ -56,7 +56,7 @@ test('after "agent stop" or SIGTERM, peers see an agent as dead, not left', asyn
 test("peers learn an agent's roles and check status", async () => {
   await startWatched('seller', '--groups', 'shop');
   await expect
-    .poll(async () => (await client('watcher').member('seller')).card)
+    .poll(async () => (await client('watcher').member('seller')).metadata)
     .toMatchObject({ roles: ['test.shop'], checks: { critical: 1, ok: 0 } });
 });
 

@@ -165,11 +165,11 @@ describe('keys and zones', () => {
   });
 
   test('a key is created, overwritten only on request, and imported elsewhere', async () => {
-    const away = data('away');
-    const words = ['gossip', 'zone', 'key', 'generate', '--zone', 'paris', '--data', away];
+    const offline = data('away');
+    const words = ['gossip', 'zone', 'key', 'generate', '--zone', 'paris', '--data', offline];
     const made = await built.run(words);
     expect(made).toMatchObject({ code: 0 });
-    const file = join(away, 'gossip/paris.key');
+    const file = join(offline, 'gossip/paris.key');
     expect(made.stdout).toContain(`${file}: generated a key for zone paris.`);
     expect(statSync(file).mode & 0o777).toBe(0o600);
     const key = readFileSync(file, 'utf8');

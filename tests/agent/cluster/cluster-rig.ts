@@ -81,5 +81,5 @@ export type RiggedMember = ReturnType<ClusterRig['create']>;
 /** One member's view of another, by name; undefined if unknown. */
 export function stateOf(who: RiggedMember, of: RiggedMember): string | undefined {
   const members = who.cluster.membership?.members() ?? [];
-  return members.find(({ card }) => card.id === of.nodeId)?.state;
+  return members.find(({ metadata }) => metadata.id === of.nodeId)?.state;
 }

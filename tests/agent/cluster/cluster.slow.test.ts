@@ -40,7 +40,7 @@ async function trio() {
 describe('on one machine, without a key', () => {
   test("agents find each other through a seed and report each other's metadata", async () => {
     const { first, third } = await trio();
-    const seen = first.api.member('web-3').card;
+    const seen = first.api.member('web-3').metadata;
     expect(seen).toMatchObject({ id: third.nodeId, zone: 'default', agentVersion: '1.2.3' });
     expect(seen.addresses).toEqual([third.api.cluster().address]);
     expect(first.api.cluster()).toMatchObject({
@@ -70,10 +70,10 @@ describe('on one machine, without a key', () => {
     second.facts.name = 'database';
     second.cluster.factsChanged();
     await vi.waitUntil(
-      () => first.api.members().some(({ card }) => card.name === 'database'),
+      () => first.api.members().some(({ metadata }) => metadata.name === 'database'),
       WITHIN,
     );
-    expect(first.api.member('database').card.groups).toEqual(['db']);
+    expect(first.api.member('database').metadata.groups).toEqual(['db']);
   });
 
   test('a member that leaves is seen as left by all until it rejoins', async () => {
@@ -131,7 +131,7 @@ describe('persistence', () => {
   test('after a full outage members rejoin without seeds, with higher incarnations', async () => {
     const { first, second, third } = await trio();
     const before = [first, second, third].map(({ api }) => api.cluster());
-    const lasts = before.map(({ id }) => first.api.member(id).card.incarnation);
+    const lasts = before.map(({ id }) => first.api.member(id).metadata.incarnation);
     for (const { cluster } of [first, second, third]) await cluster.stop();
     const again = await Promise.all(
       before.map(({ address }, index) => {
@@ -142,7 +142,7 @@ describe('persistence', () => {
     await untilAllSee(again);
     const [one] = again;
     for (const [index, { id }] of before.entries()) {
-      expect(one?.api.member(id).card.incarnation).toBeGreaterThan(lasts[index] ?? 0);
+      expect(one?.api.member(id).metadata.incarnation).toBeGreaterThan(lasts[index] ?? 0);
     }
     expect(one?.api.memberHistory().map(({ change }) => change)).toContain('joined');
   });
@@ -211,24 +211,24 @@ describe('beyond this machine', () => {
       writeKeyFile(member.dataDirectory, 'default', parseKeyFile(text, 'default', 'here'));
       return member;
     };
-    const [away, thief, other] = [
+    const [offline, thief, other] = [
       holding('web-1', former),
       holding('thief', former),
       holding('web-2', next),
     ];
-    for (const { cluster } of [away, thief, other]) await cluster.start();
-    await thief.api.joinMembers(away.api.cluster().address);
-    await untilAllSee([away, thief]);
+    for (const { cluster } of [offline, thief, other]) await cluster.start();
+    await thief.api.joinMembers(offline.api.cluster().address);
+    await untilAllSee([offline, thief]);
     thief.api.broadcastEvent('deploy', 'anything');
-    await vi.waitUntil(() => away.api.clusterEvents().length > 0, WITHIN);
+    await vi.waitUntil(() => offline.api.clusterEvents().length > 0, WITHIN);
 
-    writeKeyFile(away.dataDirectory, 'default', parseKeyFile(next, 'default', 'here'));
-    away.api.reloadZoneKey('default');
+    writeKeyFile(offline.dataDirectory, 'default', parseKeyFile(next, 'default', 'here'));
+    offline.api.reloadZoneKey('default');
     await vi.waitUntil(async () => {
-      if (away.api.cluster().state !== 'on') return false;
-      return (await away.api.joinMembers(other.api.cluster().address)).joined;
+      if (offline.api.cluster().state !== 'on') return false;
+      return (await offline.api.joinMembers(other.api.cluster().address)).joined;
     }, WITHIN);
-    await untilAllSee([away, other]);
+    await untilAllSee([offline, other]);
     expect(other.api.memberHistory().map(({ name }) => name)).toEqual(['web-1']);
     expect(other.api.clusterEvents()).toEqual([]);
   });
@@ -250,7 +250,7 @@ describe('beyond this machine', () => {
     const isTold = () => original.api.memberHistory().some(({ change }) => change === 'twice');
     await vi.waitUntil(isTold, WITHIN);
     expect(copy.api.memberHistory().map(({ change }) => change)).not.toContain('twice');
-    await vi.waitUntil(() => witness.api.member(original.nodeId).card.name === 'copy', WITHIN);
+    await vi.waitUntil(() => witness.api.member(original.nodeId).metadata.name === 'copy', WITHIN);
     expect(stateOf(witness, copy)).toBe('alive');
   });
 
@@ -273,7 +273,7 @@ describe('zones', () => {
     const { first, second, third } = await trio();
     expect(await second.api.changeZone('paris')).toEqual({ state: 'on', reason: '' });
     expect(second.api.cluster().zone).toBe('paris');
-    expect(second.api.members().map(({ card }) => card.zone)).toEqual(['paris']);
+    expect(second.api.members().map(({ metadata }) => metadata.zone)).toEqual(['paris']);
     await vi.waitUntil(() => stateOf(first, second) !== 'alive', WITHIN);
     expect(stateOf(first, third)).toBe('alive');
     await expect(second.api.changeZone('Not A Zone')).rejects.toThrow('Invalid zone name');
@@ -368,8 +368,8 @@ describe('another node', () => {
     await second.cluster.stop();
     await vi.waitUntil(() => stateOf(first, second) === 'dead', WITHIN);
 
-    const { incarnation } = first.api.member('web-2').card;
-    const farewell = (keyPath: string) => {
+    const { incarnation } = first.api.member('web-2').metadata;
+    const signedLeave = (keyPath: string) => {
       const { signature } = signLeftByMaster(
         second.nodeId,
         incarnation,
@@ -379,11 +379,11 @@ describe('another node', () => {
     };
     const other = join(rig.directory, 'other.master.key');
     openMasterKey(other);
-    await expect(first.api.expelMember('web-2', farewell(other))).rejects.toThrow(
+    await expect(first.api.expelMember('web-2', signedLeave(other))).rejects.toThrow(
       'not signed by the master',
     );
     expect(stateOf(first, second)).toBe('dead');
-    await first.api.expelMember('web-2', farewell(path));
+    await first.api.expelMember('web-2', signedLeave(path));
     expect(stateOf(first, second)).toBe('left');
 
     // A running member learns of its eviction and leaves.
@@ -392,10 +392,14 @@ describe('another node', () => {
     await third.cluster.start();
     await third.api.joinMembers(`${rig.host}:${port}`);
     await untilAllSee([first, third]);
-    const { card } = first.api.member('web-3');
-    const { signature } = signLeftByMaster(card.id, card.incarnation, readMasterKey(path, ''));
-    await first.api.expelMember(card.id, {
-      incarnation: card.incarnation,
+    const { metadata } = first.api.member('web-3');
+    const { signature } = signLeftByMaster(
+      metadata.id,
+      metadata.incarnation,
+      readMasterKey(path, ''),
+    );
+    await first.api.expelMember(metadata.id, {
+      incarnation: metadata.incarnation,
       signature: Buffer.from(signature).toString('base64'),
     });
     await vi.waitUntil(() => third.api.cluster().state === 'left', WITHIN);
@@ -438,15 +442,15 @@ test('a zone elects two relays and replaces one that dies', async () => {
   const fourth = await rig.start('web-4', { seeds: [first.api.cluster().address], relay: 'never' });
   const all = [first, second, third, fourth];
   const relays = () =>
-    first.api.members().filter(({ card, state }) => card.isRelay && state === 'alive');
+    first.api.members().filter(({ metadata, state }) => metadata.isRelay && state === 'alive');
   await vi.waitUntil(() => relays().length === 2, { timeout: 30_000, interval: 50 });
-  expect(relays().map(({ card }) => card.name)).not.toContain('web-4');
+  expect(relays().map(({ metadata }) => metadata.name)).not.toContain('web-4');
   const [victim] = all.filter(
-    (each) => each !== first && relays().some(({ card }) => card.id === each.nodeId),
+    (each) => each !== first && relays().some(({ metadata }) => metadata.id === each.nodeId),
   );
   await victim?.cluster.stop();
   await vi.waitUntil(
-    () => relays().length === 2 && relays().every(({ card }) => card.id !== victim?.nodeId),
+    () => relays().length === 2 && relays().every(({ metadata }) => metadata.id !== victim?.nodeId),
     { timeout: 30_000, interval: 50 },
   );
 });

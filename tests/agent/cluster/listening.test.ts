@@ -24,14 +24,14 @@ describe('listen address', () => {
 });
 
 describe('advertised addresses', () => {
-  const card = (address: string, internal = false): NetworkInterfaceInfo =>
+  const metadata = (address: string, internal = false): NetworkInterfaceInfo =>
     address.includes(':')
       ? { address, netmask: '', mac: '', internal, cidr: null, family: 'IPv6', scopeid: 0 }
       : { address, netmask: '', mac: '', internal, cidr: null, family: 'IPv4' };
   const interfaces = {
-    lo: [card('127.0.0.1', true), card('::1', true)],
-    eth0: [card('2001:db8::7'), card('192.0.2.7'), card('fe80::1')],
-    eth1: [card('198.51.100.7'), card('169.254.0.9')],
+    lo: [metadata('127.0.0.1', true), metadata('::1', true)],
+    eth0: [metadata('2001:db8::7'), metadata('192.0.2.7'), metadata('fe80::1')],
+    eth1: [metadata('198.51.100.7'), metadata('169.254.0.9')],
   };
 
   test('are the routable host addresses when listening on all interfaces', () => {
@@ -53,7 +53,7 @@ describe('advertised addresses', () => {
   });
 
   test('are limited to four', () => {
-    const many = { eth0: [1, 2, 3, 4, 5, 6].map((last) => card(`192.0.2.${last}`)) };
+    const many = { eth0: [1, 2, 3, 4, 5, 6].map((last) => metadata(`192.0.2.${last}`)) };
     expect(advertisedAddresses({ advertise: null }, '0.0.0.0:7000', many)).toHaveLength(4);
   });
 

@@ -24,7 +24,7 @@ async function started(name: string) {
 const lettersOf = ({ cluster }: RiggedMember) => cluster.requireGossip().wire.rpc;
 
 function cardOf({ cluster }: RiggedMember): RpcReceiver {
-  return cluster.requireGossip().gossip.self.card;
+  return cluster.requireGossip().gossip.self.metadata;
 }
 
 test('agents exchange requests and identify the caller', async () => {
@@ -67,9 +67,9 @@ describe('with the key of the zone', () => {
     const { rpc } = thief.open;
     const written: unknown[] = [];
     rpc.serve('alerts', (letter) => written.push(letter));
-    const card = cardOf(other);
-    const [address = ''] = card.addresses;
-    const overheard = { ...card, addresses: [thief.address] };
+    const metadata = cardOf(other);
+    const [address = ''] = metadata.addresses;
+    const overheard = { ...metadata, addresses: [thief.address] };
     await lettersOf(one).send(overheard, 'alerts', 'once');
     await lettersOf(one).send({ ...overheard, id: one.nodeId }, 'alerts', 'to another');
     await lettersOf(one).send({ ...overheard, bootEpochMs: 1 }, 'alerts', 'to a run before');

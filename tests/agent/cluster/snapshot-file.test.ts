@@ -25,13 +25,18 @@ const samples = new GossipSamples(seededRandom(7));
 const open = (zone = 'default') => new SnapshotFile({ path, log, zone });
 
 function remembered(state: RememberedMember['state']): RememberedMember {
-  const card = samples.card();
+  const metadata = samples.card();
   const lineage = { firstKey: samples.bytes(32), successions: [] };
-  const news = { kind: 'alive' as const, card, lineage, signature: samples.bytes(64) };
-  const { id, incarnation } = card;
+  const news = { kind: 'alive' as const, metadata, lineage, signature: samples.bytes(64) };
+  const { id, incarnation } = metadata;
   const by = 'itself' as const;
   const left = { kind: 'left' as const, id, incarnation, by, signature: samples.bytes(64) };
-  return { news, state, sinceMs: 1_700_000_000_000, left: state === 'left' ? left : null };
+  return {
+    broadcast: news,
+    state,
+    sinceMs: 1_700_000_000_000,
+    left: state === 'left' ? left : null,
+  };
 }
 
 const change: MemberChange = {
@@ -60,8 +65,8 @@ test('a snapshot is restored with signatures and is owner-only', async () => {
   await saved(snapshot);
   const read = open().load();
   expect(read).toEqual(snapshot);
-  expect(read?.members.map(({ news }) => broadcastBytes(news))).toEqual(
-    snapshot.members.map(({ news }) => broadcastBytes(news)),
+  expect(read?.members.map(({ broadcast }) => broadcastBytes(broadcast))).toEqual(
+    snapshot.members.map(({ broadcast }) => broadcastBytes(broadcast)),
   );
   expect(statSync(path).mode & 0o777).toBe(0o600);
   expect(readdirSync(directory)).toEqual(['members.json']);

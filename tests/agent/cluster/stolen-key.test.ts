@@ -112,15 +112,15 @@ test('a suspected member isolated by a stolen key still responds to direct probe
   const [victim, honest, ...thieves] = await startAll('web-1', 'web-2', 'thief-1', 'thief-2');
   if (victim === undefined || honest === undefined) throw new Error('nobody started');
   await cutOff(victim, [honest, ...thieves], LATER_RUN);
-  const { incarnation } = honest.api.member(victim.nodeId).card;
+  const { incarnation } = honest.api.member(victim.nodeId).metadata;
   for (const { keys, transport } of thieves.map(wireOf)) {
-    const accusation = {
+    const report = {
       ...{ subject: victim.nodeId, incarnation, accuser: keys.id, atMs: Date.now() },
       ...{ failure: 'refused' as const, helpers: [] },
     };
-    const unsigned = { kind: 'accused', accusation } as const;
+    const unsigned = { kind: 'accused', report } as const;
     const news = [{ ...unsigned, signature: keys.sign(unsigned) }];
-    transport.send(addressOf(honest), { kind: 'news', news });
+    transport.send(addressOf(honest), { kind: 'broadcasts', broadcasts: news });
   }
   const changes = () => honest.api.memberHistory().map(({ change }) => change);
   await vi.waitUntil(() => changes().includes('refuted'), WITHIN);

@@ -36,12 +36,12 @@ test('a freeze ends by timeout, a new rule version or manual action', () => {
     'enforcement resumes after 6 hours',
   );
   expect(open().refusal('/x', by('a'), 6 * HOUR_MS)).toBeUndefined();
-  const fights = open();
-  expect(fights.refusal('/x', by('a', '2'), 0)).toBeUndefined();
-  expect(fights.refusal('/x', by('a'), 0), 'to ask changes nothing').toContain(
+  const loops = open();
+  expect(loops.refusal('/x', by('a', '2'), 0)).toBeUndefined();
+  expect(loops.refusal('/x', by('a'), 0), 'to ask changes nothing').toContain(
     'remediation loop on /x',
   );
-  fights.forget();
+  loops.forget();
   expect(open().refusal('/x', by('a'), 0)).toBeUndefined();
 });
 
@@ -53,10 +53,10 @@ test('two conflicting rules are named, and both resume when one changes', () => 
 });
 
 test('many commands in one run, or remediations between clean runs, are not a loop', () => {
-  const fights = open();
-  fights.ran(by('a'), Array(28).fill('/x'), 0);
-  for (let run = 0; run < 20; run++) fights.ran(by('a'), run % 5 === 4 ? ['/x'] : [], 0);
-  expect(fights.refusal('/x', by('a'), 0)).toBeUndefined();
+  const loops = open();
+  loops.ran(by('a'), Array(28).fill('/x'), 0);
+  for (let run = 0; run < 20; run++) loops.ran(by('a'), run % 5 === 4 ? ['/x'] : [], 0);
+  expect(loops.refusal('/x', by('a'), 0)).toBeUndefined();
 });
 
 test('many rules that each set one line of a file are not a loop', () => {

@@ -36,7 +36,7 @@ test('configured routes can match member roles', () => {
     roles: [],
   });
   const members = ['db.main', 'web.shop'].map((role, at) =>
-    viewOf(at, { card: { roles: [role] } }),
+    viewOf(at, { metadata: { roles: [role] } }),
   );
   const takes = routes.map(({ matcher }) => compileMatcher(matcher));
   const taken = nodeConditions(members, Number.POSITIVE_INFINITY).map((condition) =>

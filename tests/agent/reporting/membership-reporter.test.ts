@@ -59,7 +59,7 @@ describe('cluster view', () => {
   test('includes only dead members of other zones, since those that left may have moved', () => {
     const ofZone = (name: string, state: MemberState) => {
       const view = viewOf(name, state);
-      return { ...view, card: { ...view.card, zone: 'below' } };
+      return { ...view, card: { ...view.metadata, zone: 'below' } };
     };
     cluster.views.push(ofZone('db', 'dead'), ofZone('web', 'left'), ofZone('cache', 'alive'));
     expect(reportedMembership.parse(membershipDocument(cluster))).toMatchObject({
@@ -114,18 +114,18 @@ test('reports the latest round trips of members that responded in the last minut
 describe('cluster changes', () => {
   let clock: FakeClock;
   let told: string[];
-  let teller: MembershipReporter;
+  let notifier: MembershipReporter;
   beforeEach(() => {
     clock = new FakeClock();
     told = [];
-    teller = new MembershipReporter({
+    notifier = new MembershipReporter({
       ...{ clock, random: seededRandom(1), cluster },
       sink: {
         add: (_, { name, change }: MemberChange) => void told.push(`${name} ${change}`),
       },
       changed: (kind) => void told.push(kind),
     });
-    teller.start();
+    notifier.start();
   });
 
   test('are reported immediately, with the resulting view', () => {
@@ -140,7 +140,7 @@ describe('cluster changes', () => {
   });
 
   test('are not reported after a stop', async () => {
-    teller.stop();
+    notifier.stop();
     cluster.happens('db', 'died');
     await clock.advance(120_000);
     expect([told, clock.pendingTimers]).toEqual([[], 0]);

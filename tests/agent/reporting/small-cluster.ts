@@ -12,7 +12,7 @@ export function viewOf(
   more: Partial<MemberView> = {},
 ): MemberView {
   return {
-    card: {
+    metadata: {
       ...{ id: idOf(name), incarnation: 3, bootEpochMs: 1, name, hostname: name },
       ...{ addresses: ['192.0.2.1:6768'], zone: 'lan', groups: [], groupsLeftOut: 0 },
       ...{
@@ -44,7 +44,7 @@ export class SmallCluster implements Membership {
   }
 
   find(name: string) {
-    return this.views.find(({ card }) => card.id === name);
+    return this.views.find(({ metadata }) => metadata.id === name);
   }
 
   digest() {
@@ -59,7 +59,7 @@ export class SmallCluster implements Membership {
   }
 
   happens(name: string, change: MemberChange['change']): void {
-    const { incarnation, zone, id } = viewOf(name, 'alive').card;
+    const { incarnation, zone, id } = viewOf(name, 'alive').metadata;
     this.#listener?.({
       ...{ atMs: 2_000, id, name, zone, change, detail: '', incarnation, accusations: [] },
     });

@@ -12,7 +12,7 @@ afterEach(() => rig.end());
 async function listening() {
   const uplink = rig.run();
   const asked = { times: 0 };
-  uplink.onForgotten(() => {
+  uplink.onResyncRequired(() => {
     asked.times += 1;
   });
   await rig.connected(uplink);

@@ -12,12 +12,12 @@ const NO_CHECKS = Object.fromEntries(
 function member(
   name: string,
   {
-    card = {},
+    metadata = {},
     ...view
-  }: Partial<Omit<MemberView, 'card'>> & { card?: Partial<MemberMetadata> } = {},
+  }: Partial<Omit<MemberView, 'metadata'>> & { metadata?: Partial<MemberMetadata> } = {},
 ): MemberView {
   return {
-    card: {
+    metadata: {
       id: name.padEnd(26, 'a'),
       incarnation: 1,
       bootEpochMs: 1,
@@ -35,7 +35,7 @@ function member(
       checks: NO_CHECKS,
       agentVersion: '1.0.0',
       protocol: [1, 1],
-      ...card,
+      ...metadata,
     },
     state: 'alive',
     sinceMs: 0,
@@ -58,7 +58,7 @@ function relaysOf(others: readonly MemberView[]) {
     membership: {
       self,
       members: () => [self, ...others],
-      find: (name) => others.find(({ card }) => card.id === name),
+      find: (name) => others.find(({ metadata }) => metadata.id === name),
     },
     wire: {
       open: async (to, opening) => {
@@ -72,15 +72,15 @@ function relaysOf(others: readonly MemberView[]) {
 
 test('live relays are ordered by server access, then own zone, then latency', () => {
   const { relays } = relaysOf([
-    member('far', { card: { zone: 'top' }, roundTripMs: 1 }),
-    member('lower', { card: { zone: 'below' }, roundTripMs: 1 }),
+    member('far', { metadata: { zone: 'top' }, roundTripMs: 1 }),
+    member('lower', { metadata: { zone: 'below' }, roundTripMs: 1 }),
     member('slow', { roundTripMs: 30 }),
     member('never-asked'),
     member('fast', { roundTripMs: 2 }),
     member('silent', { state: 'suspect' }),
     member('gone', { state: 'dead' }),
-    member('none', { card: { isRelay: false } }),
-    member('open', { card: { reachesServer: true }, roundTripMs: 50 }),
+    member('none', { metadata: { isRelay: false } }),
+    member('open', { metadata: { reachesServer: true }, roundTripMs: 50 }),
   ]);
   const names = relays.list().map(({ name }) => name);
   expect(names).toEqual(['open', 'fast', 'slow', 'never-asked', 'far']);

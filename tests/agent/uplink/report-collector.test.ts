@@ -35,7 +35,7 @@ function collectorOf(slotsMax?: number): ReportCollector {
     epoch: epochState(),
     nextEpoch: epochState,
     appliedRevision: () => 0,
-    isHeard: () => true,
+    isReceived: () => true,
     onReport: (report, added) => {
       reports.push(report);
       for (const { slot, metric } of added) series.push(`${report.epoch} ${slot} ${metric}`);

@@ -48,8 +48,8 @@ const names = (keys: readonly { bytes: Uint8Array; state: string }[]) =>
 
 test('keys are stored in owner-only files, and zone configuration survives a restart', () => {
   const [old, next, below] = [newKey('accept'), newKey(), newKey()];
-  const taken = openBook().take(orders('lyon', { lyon: [next, old], cabinet: [below] }));
-  expect(taken?.held).toEqual([
+  const applied = openBook().take(orders('lyon', { lyon: [next, old], cabinet: [below] }));
+  expect(applied?.held).toEqual([
     `lyon ${zoneKeyName(next.bytes)} use`,
     `lyon ${zoneKeyName(old.bytes)} accept`,
     `cabinet ${zoneKeyName(below.bytes)} use`,
@@ -123,7 +123,7 @@ test('a corrupt list is reported once and rebuilt on the next server update', ()
 test('the current gossip address is reported once, only after the server sends zones', () => {
   const told: ZonesApplied[] = [];
   const book = openBook();
-  const cancel = book.onTaken((taken) => told.push(taken));
+  const cancel = book.onApplied((applied) => told.push(applied));
   addresses = ['192.0.2.7:6768'];
   book.selfChanged();
   expect(told).toEqual([]);

@@ -17,11 +17,11 @@ function subscribe(link: ServerLink): void {
   const ignore = () => undefined;
   const self = { mayRelay: true, addresses: [] };
   link.desired(ignore);
-  link.questions(ignore);
+  link.requests(ignore);
   link.enforcement(ignore);
   link.alerts(ignore);
   link.zones(self, () => void link.confirmZones({ held: [], self }).catch(ignore));
-  link.packs(() => void link.packsTaken({ scopes: [] }).catch(ignore));
+  link.packs(() => void link.reportAppliedPacks({ scopes: [] }).catch(ignore));
 }
 
 /** A simulated agent. Unacknowledged reports are buffered and resent. */

@@ -193,10 +193,10 @@ class Run implements Measured {
         }
       }),
     );
-    const isWell = (whom: string) => !names.has(whom);
+    const isHealthy = (whom: string) => !names.has(whom);
     const minutes = (performance.now() - startedMs) / 60_000;
     const rate = (what: 'suspected' | 'died') =>
-      this.#sightings.count(what, startedMs, isWell) / minutes;
+      this.#sightings.count(what, startedMs, isHealthy) / minutes;
     this.#add('a quarter paused: false suspicions a minute', rate('suspected'));
     this.#add('a quarter paused: false deaths a minute', rate('died'));
   }

@@ -42,7 +42,7 @@ export class PackAgent {
     const link = await this.link.open(server);
     await link.announce({ epoch: this.link.epoch, series: [{ slot: 0, ...seriesOf(0) }] });
     link.packs((said) => void this.#take(said as PackDeployments, link, server.serverKey));
-    link.questions((asked) => {
+    link.requests((asked) => {
       const { id } = requestEnvelope.parse(asked);
       void link.answer({ id, answer: { is: 'json', json: JSON.stringify(NO_CHANGE) } });
     });
@@ -65,7 +65,7 @@ export class PackAgent {
       this.#costs.hashMs += performance.now() - startedMs;
     }
     const taken = { scope: order.scope, revision: order.revision, refused: 0, reason: '' };
-    await link.packsTaken({ scopes: [taken] });
+    await link.reportAppliedPacks({ scopes: [taken] });
   }
 
   #verified(signed: SignedPackDeployment, pin: string) {

@@ -54,7 +54,7 @@ describe('files', () => {
   });
 
   test('rotate by size, up to a maximum count', async () => {
-    const bounds = { fileSizeBytes: 4_000, filesKept: 2 };
+    const bounds = { fileSizeBytes: 4_000, filesMax: 2 };
     for (let round = 0; round < 12; round++) {
       const { log, close } = createLogOutput('agent', { ...options(), directory, ...bounds });
       for (let line = 0; line < 20; line++) log.info('something happened', { round, line });

@@ -25,7 +25,7 @@ const ORDERS: FallbackConfig = {
 };
 
 test('configuration of the same version is accepted unchanged', () => {
-  expect(readFallbackConfig(ORDERS)).toEqual({ orders: ORDERS, unknown: [] });
+  expect(readFallbackConfig(ORDERS)).toEqual({ config: ORDERS, unknown: [] });
 });
 
 test('unknown newer options widen routes, and drop the affected silences and channels', () => {
@@ -41,9 +41,9 @@ test('unknown newer options widen routes, and drop the affected silences and cha
     silences: [{ ...silence, matcher: { ...silence.matcher, tags: ['eu'] } }, silence],
     channels: [{ ...channel, kind: 'pigeon' }, channel],
   };
-  const { orders, unknown } = readFallbackConfig(later);
+  const { config, unknown } = readFallbackConfig(later);
   const wider = { ...route, goesOn: true };
-  expect(orders).toEqual({ ...ORDERS, routes: [wider, wider, wider] });
+  expect(config).toEqual({ ...ORDERS, routes: [wider, wider, wider] });
   expect(unknown).toEqual([
     ...['routes.0.matcher.tags', 'routes.1.matcher.kinds', 'routes.2.hours', 'routes.3.steps'],
     ...['silences.0.matcher.tags', 'channels.0.kind'],
@@ -53,13 +53,13 @@ test('unknown newer options widen routes, and drop the affected silences and cha
 test('unknown empty fields change nothing', () => {
   const matcher = { ...route.matcher, tags: [], site: '' };
   const later = { ...ORDERS, routes: [{ ...route, matcher, digest: null }] };
-  expect(readFallbackConfig(later)).toEqual({ orders: ORDERS, unknown: [] });
+  expect(readFallbackConfig(later)).toEqual({ config: ORDERS, unknown: [] });
 });
 
 test('invalid configuration is reported by path, without its content', () => {
   const broken = { ...ORDERS, sourceName: 7, channels: [{ ...channel, id: '' }] };
-  const { orders, unknown } = readFallbackConfig(broken);
-  expect(orders).toBeUndefined();
+  const { config, unknown } = readFallbackConfig(broken);
+  expect(config).toBeUndefined();
   expect(unknown).toEqual(['channels.0.id', 'sourceName']);
-  expect(readFallbackConfig('hello').orders).toBeUndefined();
+  expect(readFallbackConfig('hello').config).toBeUndefined();
 });

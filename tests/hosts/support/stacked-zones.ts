@@ -60,8 +60,8 @@ export class StackedZones {
   async relays(zone: StackedZone): Promise<string[]> {
     const [host] = this.of(zone);
     const members = (await host?.client.members()) ?? [];
-    const relays = members.filter((member) => isThere(member) && member.card.isRelay);
-    return namesOf(relays.filter(({ card }) => card.zone === zone));
+    const relays = members.filter((member) => isThere(member) && member.metadata.isRelay);
+    return namesOf(relays.filter(({ metadata }) => metadata.zone === zone));
   }
 
   /** Each agent's incarnation, from its own member metadata. */
@@ -69,7 +69,7 @@ export class StackedZones {
     return Promise.all(
       this.hosts.map(async ({ client, name }) => {
         const members = await client.members();
-        return members.find(({ card }) => card.name === name)?.card.incarnation;
+        return members.find(({ metadata }) => metadata.name === name)?.metadata.incarnation;
       }),
     );
   }
@@ -108,5 +108,5 @@ function isThere({ state }: MemberView): boolean {
 }
 
 function namesOf(members: readonly MemberView[]): string[] {
-  return members.map(({ card }) => card.name).sort();
+  return members.map(({ metadata }) => metadata.name).sort();
 }

@@ -160,7 +160,7 @@ export class GossipHost {
   /** The state of each known member, by name. */
   async view(): Promise<Record<string, MemberState>> {
     const members = await this.client.members();
-    return Object.fromEntries(members.map(({ card, state }) => [card.name, state]));
+    return Object.fromEntries(members.map(({ metadata, state }) => [metadata.name, state]));
   }
 
   async #answers(): Promise<boolean> {

@@ -107,13 +107,13 @@ describe('http', () => {
       response.end('elsewhere');
     };
     await using other = await serving(elsewhere);
-    await using away = await serving((_, response) =>
+    await using offline = await serving((_, response) =>
       response.writeHead(301, { location: `http://127.0.0.1:${other.port}/x` }).end(),
     );
     const { targets } = await probe(
       `http://127.0.0.1:${server.port}/moved name=stay`,
       `http://127.0.0.1:${server.port}/moved name=go follow=1 expect=200 contains=well`,
-      `http://127.0.0.1:${away.port}/ name=away`,
+      `http://127.0.0.1:${offline.port}/ name=away`,
     );
     expect(targets.stay).toMatchObject({ up: 1, status: 302 });
     expect(targets.go).toMatchObject({ up: 1, status: 200 });

@@ -39,7 +39,7 @@ beforeAll(async () => {
     clock: agent.clock,
     log: agent.log,
   });
-  agent.uplink.onQuestion((asked) => questions.answer(asked));
+  agent.uplink.onRequest((asked) => questions.answer(asked));
   await agent.until('the agent listens', () => plan('motd').then(Boolean, () => false));
 });
 afterAll(async () => {

@@ -13,7 +13,7 @@ function rig() {
   const bus = createBus();
   const stored = new Map<string, SessionStatus>();
   const closed: string[] = [];
-  const live = createLiveSessions({ bus, clock, log: quietLog, standing: async () => stored });
+  const live = createLiveSessions({ bus, clock, log: quietLog, statuses: async () => stored });
   function open(nodeId: string, sessionId: string, byte: number, admission: Admission = 'active') {
     stored.set(nodeId, { admission, ticket: ticket(byte) });
     live.add(

@@ -8,7 +8,8 @@ const user = { ...admin, grants: ['enforce'] as const };
 /** Pushes a file an hour after the person signed in. */
 function push(path: string, provenMs: number): () => void {
   const door = { kind: 'browser', sessionId: 'one', provenMs } as const;
-  return () => authoriseRules([{ path }], { user, door, address: '' }, HOUR, new Set(['web']));
+  return () =>
+    authoriseRules([{ path }], { user, source: door, address: '' }, HOUR, new Set(['web']));
 }
 
 test('pushing files that can change hosts requires recent authentication', () => {

@@ -6,8 +6,8 @@ import type { HashSums } from '@/agent/cluster/gossip/status-hash';
 /** Aggregates over all members. Each member copies them and subtracts itself. */
 class Sums extends Roster {
   constructor(cards: readonly MetadataBroadcast[]) {
-    super(cards[0]?.card.zone ?? '');
-    for (const { card } of cards) this.countSelf(card, 1);
+    super(cards[0]?.metadata.zone ?? '');
+    for (const { metadata } of cards) this.countSelf(metadata, 1);
   }
 
   addTo(sums: HashSums, view: HashSums): void {
@@ -28,7 +28,7 @@ export class Circle {
   constructor(cards: readonly MetadataBroadcast[]) {
     this.cards = cards;
     this.sums = new Sums(cards);
-    this.#places = new Map(cards.map(({ card }, place) => [card.id, place]));
+    this.#places = new Map(cards.map(({ metadata }, place) => [metadata.id, place]));
   }
 
   placeOf(id: string): number {
@@ -53,14 +53,14 @@ class CircleRoster extends Roster {
   #unmetCount: number;
 
   constructor(circle: Circle, own: number) {
-    const card = circle.cards[own]?.card;
-    super(card?.zone ?? '');
+    const metadata = circle.cards[own]?.metadata;
+    super(metadata?.zone ?? '');
     this.#circle = circle;
     this.#own = own;
     this.#unmetCount = circle.cards.length - 1;
     this.present.length = this.#unmetCount;
     circle.sums.addTo(this.sums, this.view);
-    if (card !== undefined) this.countSelf(card, -1);
+    if (metadata !== undefined) this.countSelf(metadata, -1);
   }
 
   override get(id: string): Member | undefined {
@@ -85,9 +85,9 @@ class CircleRoster extends Roster {
   protected override presentAt(place: number): Member | undefined {
     const met = super.presentAt(place);
     if (met !== undefined || place >= this.present.length) return met;
-    const news = this.#circle.cards[place < this.#own ? place : place + 1];
-    if (news === undefined) return undefined;
-    const member = new Member(news, 0);
+    const broadcast = this.#circle.cards[place < this.#own ? place : place + 1];
+    if (broadcast === undefined) return undefined;
+    const member = new Member(broadcast, 0);
     member.place = place;
     this.present[place] = member;
     this.members.set(member.id, member);

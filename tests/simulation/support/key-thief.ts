@@ -40,11 +40,11 @@ export class KeyThief {
     const views = observers.flatMap(({ gossip }) => gossip?.members() ?? []);
     const isOurs = (id: string) => id === this.#key.id;
     const fallen = views
-      .filter(({ card }) => !isReached(card.zone))
-      .find(({ accusations, card }) => {
-        return isOurs(card.id) || accusations.some(({ accuser }) => isOurs(accuser));
+      .filter(({ metadata }) => !isReached(metadata.zone))
+      .find(({ accusations, metadata }) => {
+        return isOurs(metadata.id) || accusations.some(({ accuser }) => isOurs(accuser));
       });
-    return fallen && `${fallen.card.name} is ${fallen.state} in ${fallen.card.zone}`;
+    return fallen && `${fallen.metadata.name} is ${fallen.state} in ${fallen.metadata.zone}`;
   }
 
   stop(): void {
@@ -64,36 +64,36 @@ export class KeyThief {
     const target = oneOf(this.#random, this.#cluster.members);
     const { network } = this.#cluster;
     const { id } = this.#key;
-    const incarnation = victim.gossip?.self.card.incarnation ?? 0;
-    const news = [
-      this.#card(oneOf(this.#random, this.#names)),
+    const incarnation = victim.gossip?.self.metadata.incarnation ?? 0;
+    const broadcasts = [
+      this.#descriptor(oneOf(this.#random, this.#names)),
       // Its own zone is exposed to the attack and detects it.
       ...(victim.zone === this.#zone ? [] : [this.#accusation(victim.id, incarnation)]),
       this.#left(victim.id, incarnation),
     ];
     const port = network.port(ADDRESS);
     const sender = { seal: senderIdOf(id), zone: this.#zone, address: ADDRESS };
-    network.send(port, target.address, sender, { kind: 'news', news });
+    network.send(port, target.address, sender, { kind: 'broadcasts', broadcasts });
   }
 
-  #card(zone: string): Broadcast {
+  #descriptor(zone: string): Broadcast {
     this.#incarnation += 1;
-    const card = createMetadata(factsOf(zone), this.#key.id, this.#incarnation, 1);
-    const said = { kind: 'alive', card, lineage: this.#key.lineage } as const;
+    const metadata = createMetadata(factsOf(zone), this.#key.id, this.#incarnation, 1);
+    const said = { kind: 'alive', metadata, lineage: this.#key.lineage } as const;
     return { ...said, signature: this.#key.sign(said) };
   }
 
   #accusation(subject: string, incarnation: number): Broadcast {
-    const accuser = this.#key.id;
+    const reporter = this.#key.id;
     const told = {
       subject,
       incarnation,
-      accuser,
+      accuser: reporter,
       atMs: 1,
       failure: 'judged' as const,
       helpers: [],
     };
-    const said = { kind: 'accused', accusation: told } as const;
+    const said = { kind: 'accused', report: told } as const;
     return { ...said, signature: this.#key.sign(said) };
   }
 

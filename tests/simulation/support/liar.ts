@@ -51,14 +51,15 @@ export class Liar {
 
   #act(): void {
     const others = (this.#member.gossip?.members() ?? []).filter(
-      ({ card }) => card.id !== this.#member.id,
+      ({ metadata }) => metadata.id !== this.#member.id,
     );
     if (others.length === 0) return;
     const victim = oneOf(this.#random, others);
     const act = oneOf(this.#random, [
       () => this.#tell(others, this.#accusation(victim, this.#member.id, 0)),
       () => this.#tell(others, this.#accusation(victim, this.#member.id, 1_000)),
-      () => this.#tell(others, this.#accusation(victim, oneOf(this.#random, others).card.id, 0)),
+      () =>
+        this.#tell(others, this.#accusation(victim, oneOf(this.#random, others).metadata.id, 0)),
       () => this.#tell(others, this.#forgedCard(victim)),
       () => this.#tell(others, this.#forgedLeave(victim)),
       () => this.#tell(others, this.#ownCard(victim)),
@@ -70,31 +71,31 @@ export class Liar {
   }
 
   /** Sends to some members, spoofing a different sender each time. */
-  #tell(others: readonly MemberView[], news: Broadcast): void {
+  #tell(others: readonly MemberView[], broadcast: Broadcast): void {
     for (let count = wholeBetween(this.#random, 1, 4); count > 0; count--) {
-      this.#send(others, { kind: 'news', news: [news] });
+      this.#send(others, { kind: 'broadcasts', broadcasts: [broadcast] });
     }
   }
 
   #send(others: readonly MemberView[], packet: Packet): void {
-    const { id, addresses } = oneOf(this.#random, others).card;
+    const { id, addresses } = oneOf(this.#random, others).metadata;
     const shown = oneOf(this.#random, [id, this.#member.id]);
     const from = { seal: senderIdOf(shown), zone: 'default', address: addresses[0] ?? '' };
     this.#sendAs(others, from, packet);
   }
 
   #sendAs(others: readonly MemberView[], from: Sender, packet: Packet): void {
-    const [to = ''] = oneOf(this.#random, others).card.addresses;
+    const [to = ''] = oneOf(this.#random, others).metadata.addresses;
     this.#cluster.network.send(this.#member.machine.port, to, from, packet);
   }
 
-  #accusation(victim: MemberView, accuser: string, incarnationAhead: number): Broadcast {
+  #accusation(victim: MemberView, reporter: string, incarnationAhead: number): Broadcast {
     const said: Said<'accused'> = {
       kind: 'accused',
-      accusation: {
-        subject: victim.card.id,
-        incarnation: victim.card.incarnation + incarnationAhead,
-        accuser,
+      report: {
+        subject: victim.metadata.id,
+        incarnation: victim.metadata.incarnation + incarnationAhead,
+        accuser: reporter,
         atMs: this.#member.machine.time.wallMs(),
         failure: oneOf(this.#random, ['no-answer', 'refused', 'told'] as const),
         helpers: [],
@@ -104,22 +105,22 @@ export class Liar {
   }
 
   /** Signed by its own key, in another's name and with another's lineage. */
-  #forgedCard({ card }: MemberView): Broadcast {
-    const lineage = this.#lineageOf(card.id);
+  #forgedCard({ metadata }: MemberView): Broadcast {
+    const lineage = this.#lineageOf(metadata.id);
     const address = this.#member.address;
     const said: Said<'alive'> = {
       kind: 'alive',
-      card: { ...card, incarnation: card.incarnation + 1, addresses: [address] },
+      metadata: { ...metadata, incarnation: metadata.incarnation + 1, addresses: [address] },
       lineage,
     };
     return { ...said, signature: this.#member.machine.key.sign(said) };
   }
 
-  #forgedLeave({ card }: MemberView): Broadcast {
+  #forgedLeave({ metadata }: MemberView): Broadcast {
     const said: Said<'left'> = {
       kind: 'left',
-      id: card.id,
-      incarnation: card.incarnation,
+      id: metadata.id,
+      incarnation: metadata.incarnation,
       by: oneOf(this.#random, ['itself', 'master'] as const),
     };
     return { ...said, signature: this.#member.machine.key.sign(said) };
@@ -128,13 +129,13 @@ export class Liar {
   /** Its own valid metadata, with another member's address and the maximum incarnation. */
   #ownCard(victim: MemberView): Broadcast {
     const { key } = this.#member.machine;
-    const self = this.#member.gossip?.self.card ?? victim.card;
-    const card: MemberMetadata = {
+    const self = this.#member.gossip?.self.metadata ?? victim.metadata;
+    const metadata: MemberMetadata = {
       ...self,
       incarnation: oneOf(this.#random, [self.incarnation + 1, Number.MAX_SAFE_INTEGER]),
-      addresses: victim.card.addresses,
+      addresses: victim.metadata.addresses,
     };
-    const said: Said<'alive'> = { kind: 'alive', card, lineage: key.lineage };
+    const said: Said<'alive'> = { kind: 'alive', metadata, lineage: key.lineage };
     return { ...said, signature: key.sign(said) };
   }
 
@@ -148,17 +149,21 @@ export class Liar {
 
   /** Exchanges lists, claiming the newest state for every member. */
   #exchange(others: readonly MemberView[], victim: MemberView): void {
-    const [to = ''] = oneOf(this.#random, others).card.addresses;
-    const standings = others.map(({ card }): MemberStatus => {
-      const incarnation = oneOf(this.#random, [card.incarnation, Number.MAX_SAFE_INTEGER]);
-      return { id: card.id, incarnation, state: oneOf(this.#random, ['dead', 'left', 'alive']) };
+    const [to = ''] = oneOf(this.#random, others).metadata.addresses;
+    const statuses = others.map(({ metadata }): MemberStatus => {
+      const incarnation = oneOf(this.#random, [metadata.incarnation, Number.MAX_SAFE_INTEGER]);
+      return {
+        id: metadata.id,
+        incarnation,
+        state: oneOf(this.#random, ['dead', 'left', 'alive']),
+      };
     });
     const request = {
       kind: 'exchange',
       zone: 'default',
       buckets: Array.from({ length: 32 }, (_, bucket) => bucket),
-      standings,
-      news: [this.#accusation(victim, this.#member.id, 0), this.#forgedCard(victim)],
+      statuses,
+      broadcasts: [this.#accusation(victim, this.#member.id, 0), this.#forgedCard(victim)],
     } as const;
     this.#cluster.network.ask(this.#member.machine.port, to, {
       zone: 'default',
@@ -169,11 +174,15 @@ export class Liar {
   }
 
   /** Sends unsolicited acks so that dead members appear alive. */
-  #acknowledge(others: readonly MemberView[], { card }: MemberView): void {
-    const from = { seal: senderIdOf(card.id), zone: 'default', address: card.addresses[0] ?? '' };
+  #acknowledge(others: readonly MemberView[], { metadata }: MemberView): void {
+    const from = {
+      seal: senderIdOf(metadata.id),
+      zone: 'default',
+      address: metadata.addresses[0] ?? '',
+    };
     for (let sequence = 1; sequence < 20; sequence++) {
       const kind = oneOf(this.#random, ['ack', 'nack'] as const);
-      this.#sendAs(others, from, { kind, sequence, news: [] });
+      this.#sendAs(others, from, { kind, sequence, broadcasts: [] });
     }
   }
 

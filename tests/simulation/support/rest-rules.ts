@@ -110,9 +110,9 @@ function firstView(world: World, judge: (view: OneView) => string | undefined): 
 
 function viewsOf(observer: SimMember, { standing }: World): OneView[] {
   const views = new Map(
-    (observer.gossip?.members() ?? []).map(({ card, state }) => [
-      card.id,
-      { observer: observer.id, subject: card.id, state, incarnation: card.incarnation },
+    (observer.gossip?.members() ?? []).map(({ metadata, state }) => [
+      metadata.id,
+      { observer: observer.id, subject: metadata.id, state, incarnation: metadata.incarnation },
     ]),
   );
   const missing = standing.present

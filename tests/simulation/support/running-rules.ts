@@ -1,7 +1,7 @@
 import { isPresent } from '@/agent/cluster/gossip/broadcast';
 import type { ClusterEvent, MemberChange, MemberMetadata } from '@/common/fleet/member';
 import type { SimCluster } from './sim-cluster';
-import { isMeant } from './sim-keys';
+import { isSelected } from './sim-keys';
 import type { SimMember, Witness } from './sim-member';
 
 export interface Breach {
@@ -41,7 +41,7 @@ export class RunningRules implements Witness {
     if (isAccused && change.accusations.length === 0) {
       this.#breach('nobody is held for gone without evidence', `${member.id}: ${change.id}`);
     }
-    if (!(this.#cluster?.isReal ?? true) && !change.accusations.every(isMeant)) {
+    if (!(this.#cluster?.isReal ?? true) && !change.accusations.every(isSelected)) {
       this.#breach('nobody accuses in the name of another', `${member.id}: ${change.id}`);
     }
     if (change.change === 'died' && this.isAtRest && this.#isUp(change.id)) {
@@ -76,11 +76,11 @@ export class RunningRules implements Witness {
 
   #lookAt(member: SimMember): void {
     const memory = this.#memoryOf(member);
-    for (const { card, state } of member.takeChanged()) {
-      this.#incarnation(member, memory, card.id, card.incarnation);
-      if (isPresent(state)) this.#shown(memory, card);
-      if (state === 'left') memory.left.set(card.id, card.bootEpochMs);
-      else this.#returned(member, memory, card, state);
+    for (const { metadata, state } of member.takeChanged()) {
+      this.#incarnation(member, memory, metadata.id, metadata.incarnation);
+      if (isPresent(state)) this.#shown(memory, metadata);
+      if (state === 'left') memory.left.set(metadata.id, metadata.bootEpochMs);
+      else this.#returned(member, memory, metadata, state);
     }
   }
 
@@ -99,8 +99,8 @@ export class RunningRules implements Witness {
   }
 
   /** It may have restarted and left again before this member learned of either. */
-  #returned(member: SimMember, memory: Memory, card: MemberMetadata, state: string): void {
-    const { id, bootEpochMs } = card;
+  #returned(member: SimMember, memory: Memory, metadata: MemberMetadata, state: string): void {
+    const { id, bootEpochMs } = metadata;
     if (!memory.left.has(id)) return;
     const instances = this.#instancesOf(id);
     const isGone = instances.length === 1 && instances[0]?.hasLeft === true;

@@ -205,8 +205,8 @@ export class SimCluster {
   /** Starts all members at once, as after a power cut, each with the full list on disk. */
   #awake(founders: readonly SimMember[]): void {
     const members = founders.map((founder): RememberedMember => {
-      const news = founder.introduction(0);
-      return { news, state: 'alive', sinceMs: news.card.bootEpochMs, left: null };
+      const broadcast = founder.introduction(0);
+      return { broadcast, state: 'alive', sinceMs: broadcast.metadata.bootEpochMs, left: null };
     });
     for (const founder of founders) {
       founder.machine.disk.save({ incarnation: 0, members, history: [] });

@@ -35,54 +35,57 @@ export class SimKey implements MemberKeys {
     this.lineage = { firstKey, successions: [] };
   }
 
-  sign(news: Unsigned<Broadcast>): Signature {
+  sign(broadcast: Unsigned<Broadcast>): Signature {
     const signature = new Uint8Array(64);
-    if (news.kind === 'accused' && news.accusation.accuser === this.id) meant.add(news.accusation);
-    signatures.set(signature, { signer: this.id, text: textOf(news), genuine: undefined });
+    if (broadcast.kind === 'accused' && broadcast.report.accuser === this.id)
+      meant.add(broadcast.report);
+    signatures.set(signature, { signer: this.id, text: textOf(broadcast), genuine: undefined });
     return signature;
   }
 
-  verify(news: Broadcast, lineage: KeyLineage): boolean {
-    const signer = signerOf(news);
-    if (news.kind === 'left' && news.by === 'master') return signer === MASTER;
+  verify(broadcast: Broadcast, lineage: KeyLineage): boolean {
+    const signer = signerOf(broadcast);
+    if (broadcast.kind === 'left' && broadcast.by === 'master') return signer === MASTER;
     const owner = ownerOfKey.get(lineage.firstKey);
     return (
-      signer !== undefined && signer === owner && (news.kind !== 'alive' || news.card.id === owner)
+      signer !== undefined &&
+      signer === owner &&
+      (broadcast.kind !== 'alive' || broadcast.metadata.id === owner)
     );
   }
 }
 
 /** Whether the stated author signed the suspicion. Applies only to `SimKey` signatures. */
-export function isMeant(accusation: SuspicionReport): boolean {
-  return meant.has(accusation);
+export function isSelected(report: SuspicionReport): boolean {
+  return meant.has(report);
 }
 
 /** @returns undefined if the broadcast was modified after signing */
-function signerOf(news: Broadcast): string | undefined {
-  const signed = signatures.get(news.signature);
+function signerOf(broadcast: Broadcast): string | undefined {
+  const signed = signatures.get(broadcast.signature);
   if (signed === undefined) return undefined;
-  const said = saidBy(news);
+  const said = saidBy(broadcast);
   if (signed.genuine === said) return signed.signer;
-  if (signed.text !== textOf(news)) return undefined;
+  if (signed.text !== textOf(broadcast)) return undefined;
   signed.genuine = said;
   return signed.signer;
 }
 
-function saidBy(news: Broadcast): object {
-  if (news.kind === 'alive') return news.card;
-  if (news.kind === 'accused') return news.accusation;
-  return news.kind === 'event' ? news.event : news;
+function saidBy(broadcast: Broadcast): object {
+  if (broadcast.kind === 'alive') return broadcast.metadata;
+  if (broadcast.kind === 'accused') return broadcast.report;
+  return broadcast.kind === 'event' ? broadcast.event : broadcast;
 }
 
-function textOf(news: Unsigned<Broadcast>): string {
-  switch (news.kind) {
+function textOf(broadcast: Unsigned<Broadcast>): string {
+  switch (broadcast.kind) {
     case 'alive':
-      return JSON.stringify(news.card);
+      return JSON.stringify(broadcast.metadata);
     case 'left':
-      return JSON.stringify([news.id, news.incarnation, news.by]);
+      return JSON.stringify([broadcast.id, broadcast.incarnation, broadcast.by]);
     case 'accused':
-      return JSON.stringify(news.accusation);
+      return JSON.stringify(broadcast.report);
     case 'event':
-      return JSON.stringify(news.event);
+      return JSON.stringify(broadcast.event);
   }
 }

@@ -103,12 +103,15 @@ export class SimMember {
   }
 
   /** @returns its view of itself and of members that changed since the last call */
-  takeChanged(): Pick<MemberView, 'card' | 'state'>[] {
+  takeChanged(): Pick<MemberView, 'metadata' | 'state'>[] {
     const { gossip } = this;
     if (gossip === undefined) return [];
     if (this.#roster === undefined) return [...gossip.members()];
     const others = this.#roster.takeTouched();
-    return [gossip.self, ...others.map(({ news, state }) => ({ card: news.card, state }))];
+    return [
+      gossip.self,
+      ...others.map(({ broadcast, state }) => ({ metadata: broadcast.metadata, state })),
+    ];
   }
 
   #start(seeds: readonly string[], kept: Pick<GossipDeps, 'store' | 'roster'>): void {
@@ -152,7 +155,7 @@ export class SimMember {
     const { key, disk, time } = this.machine;
     const said = {
       kind: 'alive',
-      card: createMetadata(
+      metadata: createMetadata(
         this.#facts(),
         key.id,
         incarnation,

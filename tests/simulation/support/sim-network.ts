@@ -142,7 +142,7 @@ export class SimNetwork {
     });
     return {
       ...wayTo(listener.zones[0] ?? ''),
-      wayTo,
+      routeTo: wayTo,
       broadcastBytesMax: BROADCAST_BYTES_MAX,
       sizeOf,
       isBehind: () => false,
@@ -175,7 +175,7 @@ export class SimNetwork {
     const { receiver, listener } = target;
     if (receiver === undefined || listener === undefined) return;
     this.#trace.add(this.#agenda.nowMs);
-    this.#trace.add(target.index * 31 + packet.kind.length + packet.news.length * 7);
+    this.#trace.add(target.index * 31 + packet.kind.length + packet.broadcasts.length * 7);
     if ('sequence' in packet) this.#trace.add(packet.sequence);
     const arrived = this.#wire.packet(packet);
     if (arrived === undefined) throw new Error(`undecodable: ${JSON.stringify(packet)}`);

@@ -31,8 +31,8 @@ export function followElection(
   let isDue = true;
   const look = () => {
     isDue = false;
-    const { id, zone } = gossip.self.card;
-    const members = gossip.members().filter(({ card }) => card.zone === zone);
+    const { id, zone } = gossip.self.metadata;
+    const members = gossip.members().filter(({ metadata }) => metadata.zone === zone);
     const isNow = electRelays(members).includes(id);
     if (isNow !== isElected) elected(isNow);
     isElected = isNow;

@@ -33,12 +33,12 @@ export class SwimCluster {
     this.network = new SimNetwork(this.agenda, chance(seed, 'network'), this.trace);
     const cards = Array.from({ length: count }, (_, index) => cardOf(seed, index));
     this.members = cards.map((own, index) => {
-      const { addresses, id } = own.card;
+      const { addresses, id } = own.metadata;
       const clock = new SimClock(new MachineTime(this.agenda, 1));
       const port = this.network.port(addresses[0] ?? '');
       const member = new SwimMember({
         own,
-        others: cards.filter((card) => card !== own),
+        others: cards.filter((metadata) => metadata !== own),
         clock,
         random: chance(seed, `member ${index}`),
         transport: this.network.transport(port, { seal: '', clock, zones: [DEFAULT_ZONE] }),
@@ -71,5 +71,5 @@ function cardOf(seed: number, index: number): MetadataBroadcast {
     checks: { ok: 9, warning: 0, critical: 0, unknown: 0, pending: 0, stale: 0 },
     agentVersion: '0.1.0',
   };
-  return { kind: 'alive', card: createMetadata(facts, id, 0, 1), lineage, signature: UNSIGNED };
+  return { kind: 'alive', metadata: createMetadata(facts, id, 0, 1), lineage, signature: UNSIGNED };
 }

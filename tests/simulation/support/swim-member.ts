@@ -53,7 +53,9 @@ export class SwimMember implements Receiver {
     this.#own = own;
     this.#peers = new SwimPeers(others, random);
     this.#awaited = new PendingAcks(random);
-    this.#queue = new Dissemination(transport.broadcastBytesMax, (news) => transport.sizeOf(news));
+    this.#queue = new Dissemination(transport.broadcastBytesMax, (broadcast) =>
+      transport.sizeOf(broadcast),
+    );
     const scale = Math.log10(others.length + 1);
     this.#transmitsMax = transmitFactor * Math.ceil(scale);
     this.#refuteMs = SUSPICION_FACTOR * Math.max(1, scale) * probeIntervalMs;
@@ -67,7 +69,7 @@ export class SwimMember implements Receiver {
   }
 
   packet(from: Sender, packet: Packet): void {
-    for (const news of packet.news) this.#learn(news);
+    for (const broadcast of packet.broadcasts) this.#learn(broadcast);
     if (packet.kind === 'ack') this.#awaited.ack(packet.sequence);
     else if (packet.kind === 'ping' && packet.target === this.#id) {
       this.#send(from.address, { kind: 'ack', sequence: packet.sequence });
@@ -76,13 +78,13 @@ export class SwimMember implements Receiver {
 
   request(_: Sender, request: StreamRequest): StreamResponse {
     if (request.kind !== 'exchange') return { kind: 'pong' };
-    const news = this.#list();
-    for (const piece of request.news) this.#learn(piece);
-    return { kind: 'exchanged', news };
+    const broadcasts = this.#list();
+    for (const piece of request.broadcasts) this.#learn(piece);
+    return { kind: 'exchanged', broadcasts };
   }
 
   get #id(): string {
-    return this.#own.card.id;
+    return this.#own.metadata.id;
   }
 
   /** Starts at a random offset, so that members are not synchronised. */
@@ -99,7 +101,7 @@ export class SwimMember implements Receiver {
     const { clock, transport } = this.#deps;
     const target = this.#peers.nextToProbe();
     if (target === undefined) return;
-    const { addresses, id } = target.news.card;
+    const { addresses, id } = target.broadcast.metadata;
     const [address = ''] = addresses;
     let isAnswered = false;
     const answer = (): void => {
@@ -109,9 +111,9 @@ export class SwimMember implements Receiver {
     this.#send(address, { kind: 'ping', sequence, target: id });
     clock.after(probeTimeoutMsMax, () => {
       if (isAnswered) return;
-      for (const { news } of this.#peers.helpers(helperCount, target)) {
+      for (const { broadcast } of this.#peers.helpers(helperCount, target)) {
         const request = { kind: 'ping-req', sequence, target: id, address } as const;
-        this.#send(news.card.addresses[0] ?? '', request);
+        this.#send(broadcast.metadata.addresses[0] ?? '', request);
       }
       transport.request(address, { kind: 'ping', target: id }, probeTimeoutMsMax, (pong) => {
         if (typeof pong === 'object') answer();
@@ -135,56 +137,61 @@ export class SwimMember implements Receiver {
   #gossip(): void {
     if (this.#queue.isEmpty) return;
     const listeners = this.#peers.listeners(gossipFanout, this.#deps.clock.nowMs());
-    for (const { news } of listeners) this.#send(news.card.addresses[0] ?? '', { kind: 'news' });
+    for (const { broadcast } of listeners)
+      this.#send(broadcast.metadata.addresses[0] ?? '', { kind: 'broadcasts' });
   }
 
   /** Both sides send their full state; remotely dead members become suspect here (memberlist). */
   #exchange(): void {
     const [other] = this.#peers.helpers(1);
     if (other === undefined) return;
-    const [address = ''] = other.news.card.addresses;
-    const list = { buckets: [], standings: [], news: this.#list() };
-    const request = { kind: 'exchange', zone: this.#own.card.zone, ...list } as const;
+    const [address = ''] = other.broadcast.metadata.addresses;
+    const list = { buckets: [], statuses: [], broadcasts: this.#list() };
+    const request = { kind: 'exchange', zone: this.#own.metadata.zone, ...list } as const;
     this.#deps.transport.request(address, request, LAN.exchangeTimeoutMs, (answer) => {
       if (typeof answer !== 'object' || answer.kind !== 'exchanged') return;
-      for (const piece of answer.news) this.#learn(piece);
+      for (const piece of answer.broadcasts) this.#learn(piece);
     });
   }
 
   #list(): Broadcast[] {
     const ill = this.#peers.all().filter(({ state }) => state !== 'alive');
-    const cards = this.#peers.all().map(({ news }) => news);
+    const cards = this.#peers.all().map(({ broadcast }) => broadcast);
     return [this.#own, ...cards, ...ill.map((peer) => this.#accusation(peer, 'no-answer'))];
   }
 
-  #accusation({ news: { card } }: Peer, failure: 'no-answer' | 'judged'): SuspectBroadcast {
-    const about = { subject: card.id, incarnation: card.incarnation };
+  #accusation(
+    { broadcast: { metadata } }: Peer,
+    failure: 'no-answer' | 'judged',
+  ): SuspectBroadcast {
+    const about = { subject: metadata.id, incarnation: metadata.incarnation };
     const by = { accuser: this.#id, atMs: this.#deps.clock.wallMs(), failure, helpers: [] };
-    return { kind: 'accused', accusation: { ...about, ...by }, signature: UNSIGNED };
+    return { kind: 'accused', report: { ...about, ...by }, signature: UNSIGNED };
   }
 
-  #learn(news: Broadcast): void {
-    if (news.kind === 'alive') this.#alive(news);
-    else if (news.kind === 'accused') this.#accused(news);
+  #learn(broadcast: Broadcast): void {
+    if (broadcast.kind === 'alive') this.#alive(broadcast);
+    else if (broadcast.kind === 'accused') this.#mergeSuspicion(broadcast);
   }
 
-  #alive(news: MetadataBroadcast): void {
-    const peer = this.#peers.get(news.card.id);
-    if (peer === undefined || news.card.incarnation <= peer.news.card.incarnation) return;
-    peer.news = news;
-    this.#change(peer, 'alive', news);
+  #alive(broadcast: MetadataBroadcast): void {
+    const peer = this.#peers.get(broadcast.metadata.id);
+    if (peer === undefined || broadcast.metadata.incarnation <= peer.broadcast.metadata.incarnation)
+      return;
+    peer.broadcast = broadcast;
+    this.#change(peer, 'alive', broadcast);
   }
 
-  #accused(news: SuspectBroadcast): void {
-    const { failure, incarnation, subject } = news.accusation;
+  #mergeSuspicion(broadcast: SuspectBroadcast): void {
+    const { failure, incarnation, subject } = broadcast.report;
     if (subject === this.#id) {
       this.#refute(incarnation);
       return;
     }
     const peer = this.#peers.get(subject);
-    if (peer === undefined || incarnation < peer.news.card.incarnation) return;
+    if (peer === undefined || incarnation < peer.broadcast.metadata.incarnation) return;
     if (failure === 'judged' ? peer.state === 'dead' : peer.state !== 'alive') return;
-    this.#change(peer, failure === 'judged' ? 'dead' : 'suspect', news);
+    this.#change(peer, failure === 'judged' ? 'dead' : 'suspect', broadcast);
     this.#deps.onVerdict(failure === 'judged' ? 'died' : 'suspected', subject);
     if (failure === 'judged') return;
     peer.spare = this.#deps.clock.after(this.#refuteMs, () => {
@@ -192,25 +199,25 @@ export class SwimMember implements Receiver {
     });
   }
 
-  #change(peer: Peer, state: Peer['state'], news: Broadcast): void {
+  #change(peer: Peer, state: Peer['state'], broadcast: Broadcast): void {
     peer.spare();
     peer.state = state;
     peer.changedMs = this.#deps.clock.nowMs();
     this.#queue.drop(peer.toldAs);
-    peer.toldAs = broadcastKey(news);
-    this.#queue.add(news, RANKS.other);
+    peer.toldAs = broadcastKey(broadcast);
+    this.#queue.add(broadcast, RANKS.other);
   }
 
   #refute(incarnation: number): void {
-    const { card } = this.#own;
-    if (incarnation < card.incarnation) return;
-    this.#own = { ...this.#own, card: { ...card, incarnation: incarnation + 1 } };
+    const { metadata } = this.#own;
+    if (incarnation < metadata.incarnation) return;
+    this.#own = { ...this.#own, metadata: { ...metadata, incarnation: incarnation + 1 } };
     this.#queue.add(this.#own, RANKS.own);
   }
 
   #send(to: string, envelope: Envelope): void {
     const { broadcastBytesMax } = this.#deps.transport;
-    const news = this.#queue.take(broadcastBytesMax, this.#transmitsMax);
-    this.#deps.transport.send(to, { ...envelope, news });
+    const broadcasts = this.#queue.take(broadcastBytesMax, this.#transmitsMax);
+    this.#deps.transport.send(to, { ...envelope, broadcasts });
   }
 }

@@ -4,7 +4,7 @@ import type { Random } from '@/common/base/random';
 
 /** A plain SWIM member's view of a peer. */
 export interface Peer {
-  news: MetadataBroadcast;
+  broadcast: MetadataBroadcast;
   state: 'alive' | 'suspect' | 'dead';
   changedMs: number;
   /** Key of the latest broadcast about it, which the next one replaces. */
@@ -26,8 +26,8 @@ export class SwimPeers {
   constructor(others: readonly MetadataBroadcast[], random: Random) {
     const spare = () => undefined;
     const untold = { changedMs: 0, toldAs: '', spare };
-    this.#peers = others.map((news) => ({ news, state: 'alive', ...untold }));
-    this.#byId = new Map(this.#peers.map((peer) => [peer.news.card.id, peer]));
+    this.#peers = others.map((broadcast) => ({ broadcast, state: 'alive', ...untold }));
+    this.#byId = new Map(this.#peers.map((peer) => [peer.broadcast.metadata.id, peer]));
     this.#random = random;
   }
 

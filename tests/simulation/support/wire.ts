@@ -44,26 +44,26 @@ export const BY_BYTES: Wire = {
   answer: (answer) => decodeResponse(encodeResponse(answer)),
 };
 
-export function sizeOf(news: Broadcast): number {
-  return broadcastBytes(news).length;
+export function sizeOf(broadcast: Broadcast): number {
+  return broadcastBytes(broadcast).length;
 }
 
 /** Size of the whole datagram, including encryption overhead. */
 export function packetBytes(packet: Packet): number {
-  const head = { ping: 22, 'ping-req': 40, ack: 5, nack: 5, news: 1 }[packet.kind];
-  return SEAL_BYTES + head + listBytes(packet.news);
+  const head = { ping: 22, 'ping-req': 40, ack: 5, nack: 5, broadcasts: 1 }[packet.kind];
+  return SEAL_BYTES + head + listBytes(packet.broadcasts);
 }
 
 /** Approximate: ignores stream compression. */
 export function streamBytes(message: StreamRequest | StreamResponse): number {
   let bytes = SEAL_BYTES + 8;
-  if ('standings' in message) bytes += 24 * message.standings.length;
+  if ('statuses' in message) bytes += 24 * message.statuses.length;
   if ('buckets' in message) bytes += (message.kind === 'compare' ? 8 : 1) * message.buckets.length;
-  return 'news' in message ? bytes + listBytes(message.news) : bytes;
+  return 'broadcasts' in message ? bytes + listBytes(message.broadcasts) : bytes;
 }
 
-function listBytes(news: readonly Broadcast[]): number {
+function listBytes(broadcasts: readonly Broadcast[]): number {
   let bytes = 0;
-  for (const piece of news) bytes += sizeOf(piece);
+  for (const piece of broadcasts) bytes += sizeOf(piece);
   return bytes;
 }

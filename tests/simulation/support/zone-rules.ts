@@ -63,12 +63,12 @@ function relationOf(
   const isAbove = tree.above(observer.zone).includes(home);
   const [lower, upper] = isAbove ? [observer.zone, home] : [home, observer.zone];
   if (!isJoined(standing, tree, lower, upper)) return undefined;
-  const isRelay = subject.gossip?.self.card.isRelay ?? false;
+  const isRelay = subject.gossip?.self.metadata.isRelay ?? false;
   const isSeen = tree.sees(observer.zone, { zone: home, isRelay });
   const isSameZone = observer.zone === home;
   if (isPresent && isSeen) return { is: 'up', isSeen, isSameZone };
   // If a whole zone is gone, no member can report that, or that a member moved out of it.
-  const homes = [home, observer.gossip?.find(subject.id)?.card.zone ?? home];
+  const homes = [home, observer.gossip?.find(subject.id)?.metadata.zone ?? home];
   if (!homes.every((name) => standing.present.some(({ zone }) => zone === name))) return undefined;
   if (isPresent) return { is: 'up', isSeen, isSameZone };
   const isGone = standing.gone.has(subject.id) || standing.left.has(subject.id);
@@ -92,6 +92,6 @@ function isUp(state: MemberState | undefined): boolean {
 }
 
 export function nameOf({ id, machine, zone, gossip }: SimMember): string {
-  const relay = gossip?.self.card.isRelay ? ', a relay' : '';
+  const relay = gossip?.self.metadata.isRelay ? ', a relay' : '';
   return `node-${machine.index} (${id.slice(0, 6)}, ${zone}${relay})`;
 }

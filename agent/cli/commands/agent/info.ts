@@ -80,8 +80,8 @@ function serverText({ uplink }: AgentInfo, out: Output, nowMs: number): string {
   const mark = out.paint(...LINK_MARKS[state]);
   if (serverUrl === null) return `${mark}; standalone`;
   const why = reason === '' ? '' : `: ${reason}`;
-  const way = through === null ? '' : ` through ${through}`;
-  return `${serverUrl}  ${mark}${way} for ${formatDuration(nowMs - sinceMs)}${why}`;
+  const via = through === null ? '' : ` through ${through}`;
+  return `${serverUrl}  ${mark}${via} for ${formatDuration(nowMs - sinceMs)}${why}`;
 }
 
 function clusterText(cluster: ClusterStatus, out: Output): string {

@@ -46,7 +46,7 @@ export default defineCommand({
     if (what === 'local-addr' || what === 'public-addr') {
       const client = await agent();
       const { id, address } = await client.cluster();
-      const [advertised = ''] = (await client.member(id)).card.addresses;
+      const [advertised = ''] = (await client.member(id)).metadata.addresses;
       const isWildcard = /^(?:0\.0\.0\.0|\[::\]):/.test(address);
       const chosen = what === 'local-addr' && !isWildcard ? address : advertised;
       out.line(parseSocketAddress(chosen)?.host ?? chosen);

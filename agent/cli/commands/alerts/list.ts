@@ -11,8 +11,8 @@ export default defineCommand({
   async run({ options, ...tools }) {
     const client = openAlertClient(tools);
     const found = await client.incidents();
-    const away = await client.serverAway();
-    if (away !== '') tools.out.error(away);
+    const offline = await client.serverOutage();
+    if (offline !== '') tools.out.error(offline);
     const none = client.isOfNode
       ? 'No open incidents on this node. Use a token to query all nodes.'
       : 'No open incidents.';

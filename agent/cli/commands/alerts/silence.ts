@@ -57,7 +57,7 @@ export default defineCommand({
     const times = silenceTimes({ from, repeat, timeZone });
     const node = options.node ?? (role.length === 0 && group === '' ? '.' : undefined);
     const kind = unplanned ? 'silence' : 'maintenance';
-    const wish = {
+    const request = {
       kind,
       node,
       roles: role,
@@ -67,14 +67,14 @@ export default defineCommand({
       times,
       reason: reason.join(' '),
     } as const;
-    const { id } = await openAlertClient(tools).silence(wish);
+    const { id } = await openAlertClient(tools).silence(request);
     if (json) out.json({ id });
     else {
       const when = [from && ` from ${from}`, repeat && `, repeating ${repeat}`].filter(Boolean);
       const span = `for ${formatDuration(durationMs)}${when.join('')}`;
       const counting = unplanned ? '' : ', excluded from availability';
       const end = `Expire it with "opsbro alerts unsilence ${id}".`;
-      out.line(`Silenced ${whatOf(wish)} ${span}${counting}. ${end}`);
+      out.line(`Silenced ${whatOf(request)} ${span}${counting}. ${end}`);
     }
     return 0;
   },

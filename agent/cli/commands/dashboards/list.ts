@@ -14,13 +14,13 @@ export default defineCommand({
     const { tree } = await readPacks(given);
     const memberships = await (await runningAgent(given))?.memberships();
     const groups = memberships && new Set(memberships.map(({ group }) => group));
-    const rows = dashboardsOf(tree).map((card) => ({
-      id: card.id,
-      title: card.title,
-      group: card.group,
-      panels: card.panels.length,
+    const rows = dashboardsOf(tree).map((descriptor) => ({
+      id: descriptor.id,
+      title: descriptor.title,
+      group: descriptor.group,
+      panels: descriptor.panels.length,
       /** Unknown without a running agent. */
-      isForThis: groups === undefined ? null : isFor(card, groups),
+      isForThis: groups === undefined ? null : isFor(descriptor, groups),
     }));
     if (options.json) {
       out.json(rows);

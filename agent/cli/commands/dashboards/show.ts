@@ -29,18 +29,19 @@ export default defineCommand({
   arguments: { name: z.string().describe('A dashboard, such as linux.linux, or linux.') },
   async run(given) {
     const { options, out, arguments: wanted } = given;
-    const card = findDashboard(dashboardsOf((await readPacks(given)).tree), wanted.name);
+    const descriptor = findDashboard(dashboardsOf((await readPacks(given)).tree), wanted.name);
     const agent = await given.agent();
     const metrics = await agent.metrics.list('');
     const range = { from: options.from, until: options.until };
     const panels: ShownPanel[] = [];
-    for (const panel of card.panels) panels.push(await readPanel(agent, panel, metrics, range));
+    for (const panel of descriptor.panels)
+      panels.push(await readPanel(agent, panel, metrics, range));
     if (options.json) {
-      out.json({ ...card, panels });
+      out.json({ ...descriptor, panels });
       return 0;
     }
     out.line(
-      `${out.paint('bold', card.title)} ${out.paint('dim', `${range.from} to ${range.until}`)}`,
+      `${out.paint('bold', descriptor.title)} ${out.paint('dim', `${range.from} to ${range.until}`)}`,
     );
     for (const panel of panels) await draw(panel, out);
     return 0;

@@ -9,10 +9,10 @@ export default defineCommand({
   options: { json: jsonOption },
   arguments: {},
   async run({ options, agent, out }) {
-    const cards = [...(await (await agent()).detectors())];
-    cards.sort((left, right) => left.id.localeCompare(right.id));
+    const descriptors = [...(await (await agent()).detectors())];
+    descriptors.sort((left, right) => left.id.localeCompare(right.id));
     if (options.json) {
-      out.json(cards);
+      out.json(descriptors);
       return 0;
     }
     await out.table({
@@ -23,7 +23,7 @@ export default defineCommand({
         { title: 'groups' },
         { title: 'description', flexible: true },
       ],
-      rows: cards.map(({ state, id, intervalMs, gives, reason, summary }) => [
+      rows: descriptors.map(({ state, id, intervalMs, gives, reason, summary }) => [
         detectorStateText(state, out),
         id,
         formatDuration(intervalMs),

@@ -24,11 +24,11 @@ export default defineCommand({
     const client = await agent();
     return negativeResult(out, async () => {
       const { id: selfId } = await client.cluster();
-      const { card } = await client.member(node ?? selfId);
-      if (card.id === selfId) await client.leaveCluster();
-      else await expel(client, card, options.masterKey);
-      if (options.json) out.json({ id: card.id, name: card.name, state: 'left' });
-      else out.line(`${card.name} has left the zone ${card.zone}.`);
+      const { metadata } = await client.member(node ?? selfId);
+      if (metadata.id === selfId) await client.leaveCluster();
+      else await expel(client, metadata, options.masterKey);
+      if (options.json) out.json({ id: metadata.id, name: metadata.name, state: 'left' });
+      else out.line(`${metadata.name} has left the zone ${metadata.zone}.`);
       return 0;
     });
   },

@@ -69,8 +69,8 @@ interface Wanted {
   readonly zone?: string | undefined;
 }
 
-function isWanted({ card, state }: MemberView, wanted: Wanted): boolean {
+function isWanted({ metadata, state }: MemberView, wanted: Wanted): boolean {
   if (wanted.state !== undefined && state !== wanted.state) return false;
-  if (wanted.zone !== undefined && card.zone !== wanted.zone) return false;
-  return wanted.group === undefined || card.groups.includes(wanted.group);
+  if (wanted.zone !== undefined && metadata.zone !== wanted.zone) return false;
+  return wanted.group === undefined || metadata.groups.includes(wanted.group);
 }

@@ -35,7 +35,7 @@ export default defineCommand({
       const found = await waitUntil({
         out,
         timeoutMs: options.timeout,
-        ask: async () => (await client.members()).filter((member) => isMeant(member, options)),
+        ask: async () => (await client.members()).filter((member) => isSelected(member, options)),
         isDone: (members) => members.length >= options.count,
         describe: (members) => `waiting for ${what}: ${members.length} so far`,
       });
@@ -52,7 +52,7 @@ export default defineCommand({
   },
 });
 
-interface Meant {
+interface Selection {
   readonly name?: string | undefined;
   readonly displayName?: string | undefined;
   readonly group?: string | undefined;
@@ -61,17 +61,18 @@ interface Meant {
   readonly count: number;
 }
 
-function isMeant({ card, state }: MemberView, meant: Meant): boolean {
-  const { name, displayName, group, zone } = meant;
-  if (state !== meant.state) return false;
-  if (name !== undefined && ![card.id, card.name, card.hostname].includes(name)) return false;
-  if (displayName !== undefined && card.name !== displayName) return false;
-  if (zone !== undefined && card.zone !== zone) return false;
-  return group === undefined || card.groups.includes(group);
+function isSelected({ metadata, state }: MemberView, selected: Selection): boolean {
+  const { name, displayName, group, zone } = selected;
+  if (state !== selected.state) return false;
+  if (name !== undefined && ![metadata.id, metadata.name, metadata.hostname].includes(name))
+    return false;
+  if (displayName !== undefined && metadata.name !== displayName) return false;
+  if (zone !== undefined && metadata.zone !== zone) return false;
+  return group === undefined || metadata.groups.includes(group);
 }
 
 /** `3 alive members in group web` */
-function describe({ name, displayName, group, zone, state, count }: Meant): string {
+function describe({ name, displayName, group, zone, state, count }: Selection): string {
   const parts = [`${count} ${state} ${count === 1 ? 'member' : 'members'}`];
   const called = [name, displayName].filter((each) => each !== undefined);
   if (called.length > 0) parts.push(`named ${called.join(' and ')}`);
@@ -86,7 +87,7 @@ function foundText(members: readonly MemberView[], out: Output): string {
   const names = members
     .toSorted(byZoneAndUrgency)
     .slice(0, NAMED_MAX)
-    .map(({ card }) => card.name);
+    .map(({ metadata }) => metadata.name);
   const rest = members.length - names.length;
   const [first] = members;
   const state = first === undefined ? '' : memberStateText(first.state, out);

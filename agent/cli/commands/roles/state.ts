@@ -11,14 +11,14 @@ export default defineCommand({
   arguments: {},
   async run({ options, agent, out }) {
     const order = (health: string) => HEALTH_ORDER.indexOf(health);
-    const cards = [...(await (await agent()).roles())].sort(
+    const descriptors = [...(await (await agent()).roles())].sort(
       (left, right) => order(left.health) - order(right.health) || left.id.localeCompare(right.id),
     );
     if (options.json) {
-      out.json(cards);
+      out.json(descriptors);
       return 0;
     }
-    if (cards.length === 0) {
+    if (descriptors.length === 0) {
       out.line('this host has no roles');
       return 0;
     }
@@ -30,7 +30,7 @@ export default defineCommand({
         { title: 'for', align: 'right' },
         { title: 'reason', flexible: true },
       ],
-      rows: cards.map(({ health, id, sinceMs, reason, summary }) => [
+      rows: descriptors.map(({ health, id, sinceMs, reason, summary }) => [
         healthText(health, out),
         id,
         formatDuration(nowMs - sinceMs),

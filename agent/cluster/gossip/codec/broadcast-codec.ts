@@ -16,9 +16,9 @@ import { readMetadata, writeMetadata } from './metadata-codec';
 
 /** A broadcast without its signature. */
 export type Claim =
-  | Pick<Extract<Broadcast, { kind: 'alive' }>, 'kind' | 'card'>
+  | Pick<Extract<Broadcast, { kind: 'alive' }>, 'kind' | 'metadata'>
   | Pick<Extract<Broadcast, { kind: 'left' }>, 'kind' | 'id' | 'incarnation' | 'by'>
-  | Pick<Extract<Broadcast, { kind: 'accused' }>, 'kind' | 'accusation'>
+  | Pick<Extract<Broadcast, { kind: 'accused' }>, 'kind' | 'report'>
   | Pick<Extract<Broadcast, { kind: 'event' }>, 'kind' | 'event'>;
 
 const KINDS = ['alive', 'left', 'accused', 'event'] as const;
@@ -71,7 +71,7 @@ function encodingOf(broadcast: Broadcast): Encoded {
 function writeClaim(out: ByteWriter, claim: Claim): void {
   switch (claim.kind) {
     case 'alive':
-      writeMetadata(out, claim.card);
+      writeMetadata(out, claim.metadata);
       break;
     case 'left':
       out.id(claim.id);
@@ -79,7 +79,7 @@ function writeClaim(out: ByteWriter, claim: Claim): void {
       out.word(SIGNERS, claim.by);
       break;
     case 'accused':
-      writeAccusation(out, claim.accusation);
+      writeSuspicion(out, claim.report);
       break;
     case 'event':
       writeEvent(out, claim.event);
@@ -87,7 +87,7 @@ function writeClaim(out: ByteWriter, claim: Claim): void {
   }
 }
 
-function writeAccusation(out: ByteWriter, report: SuspicionReport): void {
+function writeSuspicion(out: ByteWriter, report: SuspicionReport): void {
   out.id(report.subject);
   out.varint(report.incarnation);
   out.id(report.accuser);
@@ -138,7 +138,7 @@ function readClaim(kind: Claim['kind'], bytes: Uint8Array): Claim {
 }
 
 const CLAIMS: { readonly [Kind in Claim['kind']]: (from: ByteReader) => Claim } = {
-  alive: (from) => ({ kind: 'alive', card: readMetadata(from) }),
+  alive: (from) => ({ kind: 'alive', metadata: readMetadata(from) }),
   left: (from) => ({
     kind: 'left',
     id: from.id(),
@@ -147,7 +147,7 @@ const CLAIMS: { readonly [Kind in Claim['kind']]: (from: ByteReader) => Claim } 
   }),
   accused: (from) => ({
     kind: 'accused',
-    accusation: wellFormed(suspicionReport, {
+    report: wellFormed(suspicionReport, {
       subject: from.id(),
       incarnation: from.varint(),
       accuser: from.id(),

@@ -10,27 +10,27 @@ const NOTIFIER = 4;
 const REACHES_SERVER = 16;
 
 /** Writes the signed metadata fields in order. */
-export function writeMetadata(out: ByteWriter, card: MemberMetadata): void {
-  out.id(card.id);
-  out.varint(card.incarnation);
-  out.moment(card.bootEpochMs);
-  out.text(card.name);
-  out.text(card.hostname);
-  out.list(card.addresses, (address) => out.text(address));
-  out.text(card.zone);
-  out.list(card.groups, (group) => out.text(group));
-  out.varint(card.groupsLeftOut);
-  out.byte(flagsByte(card));
-  out.list(card.roles, (role) => out.text(role));
-  out.list(CHECK_STATES, (state) => out.varint(card.checks[state]));
-  out.text(card.agentVersion);
-  out.byte(card.protocol[0]);
-  out.byte(card.protocol[1]);
+export function writeMetadata(out: ByteWriter, metadata: MemberMetadata): void {
+  out.id(metadata.id);
+  out.varint(metadata.incarnation);
+  out.moment(metadata.bootEpochMs);
+  out.text(metadata.name);
+  out.text(metadata.hostname);
+  out.list(metadata.addresses, (address) => out.text(address));
+  out.text(metadata.zone);
+  out.list(metadata.groups, (group) => out.text(group));
+  out.varint(metadata.groupsLeftOut);
+  out.byte(flagsByte(metadata));
+  out.list(metadata.roles, (role) => out.text(role));
+  out.list(CHECK_STATES, (state) => out.varint(metadata.checks[state]));
+  out.text(metadata.agentVersion);
+  out.byte(metadata.protocol[0]);
+  out.byte(metadata.protocol[1]);
 }
 
 /** Reads the known fields. Trailing fields of newer agents remain part of the signed bytes. */
 export function readMetadata(from: ByteReader): MemberMetadata {
-  const card = {
+  const metadata = {
     id: from.id(),
     incarnation: from.varint(),
     bootEpochMs: from.moment(),
@@ -46,7 +46,7 @@ export function readMetadata(from: ByteReader): MemberMetadata {
     agentVersion: from.text(64),
     protocol: [from.byte(), from.byte()],
   };
-  const read = memberMetadata.safeParse(card);
+  const read = memberMetadata.safeParse(metadata);
   if (!read.success) throw new Malformed('invalid member metadata');
   return read.data;
 }
@@ -55,8 +55,8 @@ type Flags = Pick<MemberMetadata, 'isRelay' | 'canRelay' | 'teller' | 'reachesSe
 
 function flagsByte({ isRelay, canRelay, reachesServer, teller }: Flags): number {
   const relay = (isRelay ? IS_RELAY : 0) + (canRelay ? CAN_RELAY : 0);
-  const way = reachesServer ? REACHES_SERVER : 0;
-  return relay + way + NOTIFIER * NOTIFIER_STATES.indexOf(teller);
+  const serverFlag = reachesServer ? REACHES_SERVER : 0;
+  return relay + serverFlag + NOTIFIER * NOTIFIER_STATES.indexOf(teller);
 }
 
 /** Ignores bits defined by newer agents. */

@@ -3,7 +3,7 @@ import { broadcastBytes, readBroadcast } from './broadcast-codec';
 import { ByteReader, Malformed } from './byte-reader';
 import { ByteWriter } from './byte-writer';
 
-const KINDS = ['ping', 'ping-req', 'ack', 'nack', 'news'] as const;
+const KINDS = ['ping', 'ping-req', 'ack', 'nack', 'broadcasts'] as const;
 const ADDRESS_LENGTH_MAX = 64;
 
 /**
@@ -16,10 +16,10 @@ export const PACKET_HEAD_BYTES_MAX = 1 + 4 + 17 + 1 + ADDRESS_LENGTH_MAX;
 export function encodePacket(packet: Packet): Uint8Array<ArrayBuffer> {
   const out = new ByteWriter();
   out.word(KINDS, packet.kind);
-  if (packet.kind !== 'news') out.uint32(packet.sequence);
+  if (packet.kind !== 'broadcasts') out.uint32(packet.sequence);
   if (packet.kind === 'ping' || packet.kind === 'ping-req') out.id(packet.target);
   if (packet.kind === 'ping-req') out.text(packet.address);
-  for (const broadcast of packet.news) out.raw(broadcastBytes(broadcast));
+  for (const broadcast of packet.broadcasts) out.raw(broadcastBytes(broadcast));
   return out.done();
 }
 
@@ -37,20 +37,20 @@ function readPacket(from: ByteReader): Packet {
   const kind = from.word(KINDS);
   switch (kind) {
     case 'ping':
-      return { kind, sequence: from.uint32(), target: from.id(), news: readBroadcasts(from) };
+      return { kind, sequence: from.uint32(), target: from.id(), broadcasts: readBroadcasts(from) };
     case 'ping-req':
       return {
         kind,
         sequence: from.uint32(),
         target: from.id(),
         address: from.text(ADDRESS_LENGTH_MAX),
-        news: readBroadcasts(from),
+        broadcasts: readBroadcasts(from),
       };
     case 'ack':
     case 'nack':
-      return { kind, sequence: from.uint32(), news: readBroadcasts(from) };
-    case 'news':
-      return { kind, news: readBroadcasts(from) };
+      return { kind, sequence: from.uint32(), broadcasts: readBroadcasts(from) };
+    case 'broadcasts':
+      return { kind, broadcasts: readBroadcasts(from) };
   }
 }
 

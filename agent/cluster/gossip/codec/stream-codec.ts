@@ -54,7 +54,7 @@ export function encodeResponse(answer: StreamResponse): Uint8Array<ArrayBuffer> 
       writeDifference(out, answer);
       break;
     case 'exchanged':
-      for (const broadcast of answer.news) out.raw(broadcastBytes(broadcast));
+      for (const broadcast of answer.broadcasts) out.raw(broadcastBytes(broadcast));
       break;
     case 'declined':
       out.text(answer.reason.slice(0, REASON_LENGTH_MAX));
@@ -95,7 +95,7 @@ function readAnswer(from: ByteReader): StreamResponse {
     case 'compared':
       return { kind, ...readDifference(from) };
     case 'exchanged':
-      return { kind, news: readBroadcasts(from) };
+      return { kind, broadcasts: readBroadcasts(from) };
     case 'declined':
       return { kind, reason: storable(from.text(REASON_LENGTH_MAX)), ...readProof(from) };
   }
@@ -115,21 +115,21 @@ function readZone(from: ByteReader): string {
 
 type Difference = Omit<Extract<StreamRequest, { kind: 'exchange' }>, 'kind' | 'zone'>;
 
-function writeDifference(out: ByteWriter, { buckets, standings, news }: Difference): void {
+function writeDifference(out: ByteWriter, { buckets, statuses, broadcasts }: Difference): void {
   out.list(buckets, (bucket) => out.byte(bucket));
-  out.list(standings, ({ id, incarnation, state }) => {
+  out.list(statuses, ({ id, incarnation, state }) => {
     out.id(id);
     out.varint(incarnation);
     out.word(MEMBER_STATES, state);
   });
-  for (const one of news) out.raw(broadcastBytes(one));
+  for (const one of broadcasts) out.raw(broadcastBytes(one));
 }
 
 function readDifference(from: ByteReader): Difference {
   return {
     buckets: from.list(BUCKETS, 1, () => readBucket(from)),
-    standings: from.list(STATUSES_MAX, STATUS_BYTES_MIN, () => readStatus(from)),
-    news: readBroadcasts(from),
+    statuses: from.list(STATUSES_MAX, STATUS_BYTES_MIN, () => readStatus(from)),
+    broadcasts: readBroadcasts(from),
   };
 }
 

@@ -65,7 +65,7 @@ function Row({ node, atMs }: { readonly node: PastNode; readonly atMs: number })
         </Link>
       </RowTh>
       <Td label="State">
-        <HistoryStatus standing={standing} />
+        <HistoryStatus status={standing} />
       </Td>
       <Td label="Checks">
         <CheckNumbers counts={checks} isOld={standing === 'stale' || standing === 'down'} />

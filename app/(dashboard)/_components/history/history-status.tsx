@@ -4,7 +4,7 @@ import { Status } from '@/app/_components/ui/status';
 import type { PastStanding } from '@/common/admin/history-view';
 
 /** A node's status in a snapshot. */
-export function HistoryStatus({ standing }: { readonly standing: PastStanding }) {
-  if (standing === 'unwatched') return <Status kind="unknown" word="Not seen" />;
-  return <Status {...NODE_STATUS[standing]} />;
+export function HistoryStatus({ status }: { readonly status: PastStanding }) {
+  if (status === 'unwatched') return <Status kind="unknown" word="Not seen" />;
+  return <Status {...NODE_STATUS[status]} />;
 }

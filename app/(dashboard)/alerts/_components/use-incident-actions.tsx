@@ -21,7 +21,7 @@ const SilenceDialog = dynamic(
 
 interface ActedOn {
   readonly rows: readonly Pick<IncidentRow, 'id' | 'title'>[];
-  readonly picked: Pick<AlertSelection, 'meant' | 'clear'>;
+  readonly picked: Pick<AlertSelection, 'targetIds' | 'clear'>;
   readonly mayAct: boolean;
 }
 
@@ -41,11 +41,11 @@ export function useIncidentActions({ rows, picked, mayAct }: ActedOn) {
   });
   const actions = {
     acknowledge() {
-      const ids = picked.meant();
+      const ids = picked.targetIds();
       if (mayAct && ids.length > 0) setOpened({ is: 'acknowledge', ids });
     },
     silence() {
-      if (mayAct) silence.mutate(picked.meant());
+      if (mayAct) silence.mutate(picked.targetIds());
     },
   };
   useHotkey('e', 'Acknowledge the current or selected alerts', actions.acknowledge);

@@ -10,7 +10,7 @@ export interface AlertSelection {
   readonly toggleAll: () => void;
   readonly clear: () => void;
   /** Action targets: the selection, or else the focused alert. */
-  readonly meant: () => readonly string[];
+  readonly targetIds: () => readonly string[];
 }
 
 /** Alert selection by click or `x`. `j` and `k` move the focus. */
@@ -33,7 +33,7 @@ export function useSelection(ids: readonly string[]): AlertSelection {
     toggle,
     toggleAll: () => setChosen(new Set(selected.size < ids.length ? ids : [])),
     clear: () => setChosen(new Set()),
-    meant() {
+    targetIds() {
       const id = focused();
       if (selected.size > 0) return [...selected];
       return id === undefined ? [] : [id];

@@ -21,7 +21,7 @@ const LOOKS: Readonly<Partial<Record<RuleStatusName, Look>>> = {
 };
 
 export interface CellPath {
-  readonly standing: RuleStatusName;
+  readonly status: RuleStatusName;
   readonly className: string;
   readonly d: string;
 }
@@ -47,6 +47,6 @@ export function cellPaths(cells: string): CellPath[] {
     at = end;
   }
   return [...drawn].map(([status, d]) => {
-    return { standing: status, d, className: LOOKS[status]?.className ?? '' };
+    return { status, d, className: LOOKS[status]?.className ?? '' };
   });
 }

@@ -114,8 +114,8 @@ const MatrixRow = memo(function MatrixRow({ row, nodes, onPoint }: MatrixRowProp
             onPoint(row, Math.floor(((clientX - left) / width) * nodes));
           }}
         >
-          {cellPaths(row.cells).map(({ standing, className, d }) => (
-            <path key={standing} d={d} className={className} />
+          {cellPaths(row.cells).map(({ status, className, d }) => (
+            <path key={status} d={d} className={className} />
           ))}
         </svg>
       </td>

@@ -22,7 +22,7 @@ export function DashboardTable({ list, mayEdit }: DashboardTableProps) {
       <PageHeader
         title="Metrics"
         note="Custom dashboards, and pack dashboards for matching nodes."
-        actions={mayEdit && <NewDashboard takenNames={dashboards.map(({ id }) => id)} />}
+        actions={mayEdit && <NewDashboard usedNames={dashboards.map(({ id }) => id)} />}
       />
       <MetricTabs />
       {faults.map((fault) => (

@@ -15,7 +15,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { dashboardNameError } from '@/common/metrics/dashboard-name';
 
 /** Creates an empty dashboard and opens it in the editor. */
-export function NewDashboard({ takenNames }: { takenNames: readonly string[] }) {
+export function NewDashboard({ usedNames }: { usedNames: readonly string[] }) {
   const router = useRouter();
   const [isOpen, setOpen] = useQueryState('new', parseAsBoolean.withDefault(false));
   const [title, setTitle] = useState('');
@@ -25,7 +25,7 @@ export function NewDashboard({ takenNames }: { takenNames: readonly string[] }) 
     }),
   );
   const name = slugOf(title) || 'dashboard';
-  const error = takenNames.includes(name)
+  const error = usedNames.includes(name)
     ? `A dashboard named ${name} already exists.`
     : dashboardNameError(name);
   const close = () => void setOpen(null);

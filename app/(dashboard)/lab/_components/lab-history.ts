@@ -7,7 +7,7 @@ export interface LabHistoryEntry {
 }
 
 const KEY = 'opsbro-lab-history';
-const KEPT_MAX = 20;
+const RETAINED_MAX = 20;
 const NONE: readonly LabHistoryEntry[] = [];
 
 const history = createStore(NONE);
@@ -42,14 +42,14 @@ export function withHistoryEntry(
   const others = kept.filter(
     ({ expression, pack }) => expression !== tried.expression || pack !== tried.pack,
   );
-  return [tried, ...others].slice(0, KEPT_MAX);
+  return [tried, ...others].slice(0, RETAINED_MAX);
 }
 
 /** Browser storage may be outdated or malformed. */
 export function readHistory(text: string | null): readonly LabHistoryEntry[] {
   try {
     const read: unknown = JSON.parse(text ?? '[]');
-    return Array.isArray(read) ? read.filter(isTried).slice(0, KEPT_MAX) : NONE;
+    return Array.isArray(read) ? read.filter(isTried).slice(0, RETAINED_MAX) : NONE;
   } catch {
     return NONE;
   }

@@ -8,7 +8,7 @@ export const exec: ChannelKind = {
   label: 'Program',
   help: 'Runs a local program. The program must be allowed in the host’s configuration.',
   schemes: ['exec'],
-  hearsAll: true,
+  receivesAllIncidents: true,
   texts: ['subject', 'long'],
   fields: [
     {

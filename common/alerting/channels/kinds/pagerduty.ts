@@ -13,8 +13,8 @@ export const pagerduty: ChannelKind = {
   label: 'PagerDuty',
   help: 'Triggers and resolves incidents on a PagerDuty service.',
   schemes: ['pagerduty'],
-  hearsAll: true,
-  hearsAcks: true,
+  receivesAllIncidents: true,
+  receivesAcknowledgements: true,
   texts: [],
   fields: [
     {

@@ -9,7 +9,7 @@ export const webhook: ChannelKind = {
   label: 'Webhook',
   help: 'Sends JSON to your endpoint, signed according to standardwebhooks.com.',
   schemes: ['webhook+https', 'webhook+http', 'generic+https', 'generic+http', 'generic', 'webhook'],
-  hearsAll: true,
+  receivesAllIncidents: true,
   texts: ['subject', 'long'],
   fields: [
     {

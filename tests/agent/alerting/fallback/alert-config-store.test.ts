@@ -18,8 +18,8 @@ test("known parts of a newer server's configuration apply, also after a restart"
   book.take({ ...rest, routes: [routeFor('web')] });
 
   const routes = [{ name: 'web', goesOn: true, matcher: { group: 'web' } }];
-  expect(book.orders).toMatchObject({ routes });
-  expect(new AlertConfigStore(directory, log).orders).toMatchObject({ routes });
+  expect(book.config).toMatchObject({ routes });
+  expect(new AlertConfigStore(directory, log).config).toMatchObject({ routes });
   expect(log.lines).toEqual([
     expect.objectContaining({ level: 'warn', fields: { places: 'routes.0.matcher.tags' } }),
   ]);

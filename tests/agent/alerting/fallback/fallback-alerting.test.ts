@@ -147,7 +147,7 @@ test('both sides of a partition notify, warn of duplicates and converge afterwar
 });
 
 test('an agent that alone has lost the server notifies only for itself', () => {
-  const members = [1, 2, 3].map((number) => viewOf(number, { card: { teller: 'served' } }));
+  const members = [1, 2, 3].map((number) => viewOf(number, { metadata: { teller: 'served' } }));
   const signs = {
     isAlone: true,
     hasServer: false,

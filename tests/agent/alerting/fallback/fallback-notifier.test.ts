@@ -30,7 +30,7 @@ test('every stop call waits until the notification log is written', async () => 
   const problems = new ProblemRegistry();
   const telling = new FallbackNotifier({
     ...{ clock: new FakeClock(), random: seededRandom(1), log: new QuietLog(), problems },
-    ...{ courier: () => sending, notes: () => [], told: () => NOTHING_SAVED },
+    ...{ courier: () => sending, notes: () => [], notificationLog: () => NOTHING_SAVED },
     onNotified: () => happened.push('written'),
   });
   const members = [viewOf(1)];

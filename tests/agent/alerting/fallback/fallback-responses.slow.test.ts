@@ -37,10 +37,10 @@ test('a locally silenced node that goes down triggers no notification until the 
     return [...reader.wrong.keys()].map((subject) => subject.trim()).sort();
   };
   expect(await wrongAfter(300)).toEqual([]);
-  const [teller] = zone.tellers;
-  teller?.kill();
-  expect(await wrongAfter(300)).toEqual([teller?.name]);
-  expect(await wrongAfter(1_200)).toEqual([teller?.name, 'web-4']);
+  const [notifier] = zone.tellers;
+  notifier?.kill();
+  expect(await wrongAfter(300)).toEqual([notifier?.name]);
+  expect(await wrongAfter(1_200)).toEqual([notifier?.name, 'web-4']);
 });
 
 test('a local silence is listed, survives a restart and can be ended', async () => {

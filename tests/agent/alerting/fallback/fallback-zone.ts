@@ -186,7 +186,7 @@ export class ZoneAgent {
         membership: {
           self: this.#viewOf(this),
           members: () => this.#members(),
-          find: (id) => this.#members().find(({ card }) => card.id === id),
+          find: (id) => this.#members().find(({ metadata }) => metadata.id === id),
         },
         wire: { rpc: this.#letters() },
         factsChanged() {},
@@ -259,24 +259,29 @@ export class ZoneAgent {
     const { clock, connects } = this.#zone;
     const isKnown = clock.nowMs() - agent.changedMs >= DETECTION_MS;
     const isThere = agent === this || (agent.isUp === isKnown && connects(agent, this));
-    const teller = agent.alerts?.teller ?? 'none';
-    const key = `${agent.name} ${teller} ${isThere}`;
-    const known = this.#views.get(key) ?? this.#newView(agent, teller, isThere);
+    const notifier = agent.alerts?.teller ?? 'none';
+    const key = `${agent.name} ${notifier} ${isThere}`;
+    const known = this.#views.get(key) ?? this.#newView(agent, notifier, isThere);
     this.#views.set(key, known);
     return known;
   }
 
-  #newView(agent: ZoneAgent, teller: NotifierState, isThere: boolean): MemberView {
-    const accusation: Omit<SuspicionReport, 'subject' | 'incarnation'> = {
+  #newView(agent: ZoneAgent, notifier: NotifierState, isThere: boolean): MemberView {
+    const report: Omit<SuspicionReport, 'subject' | 'incarnation'> = {
       accuser: this.id,
       atMs: 0,
       failure: 'no-answer',
       helpers: [],
     };
-    const accusations = [{ ...accusation, subject: agent.id, incarnation: 1 }];
+    const suspicions = [{ ...report, subject: agent.id, incarnation: 1 }];
     return viewOf(agent.#number, {
-      card: { teller, addresses: [`${agent.name}:6768`], name: agent.name, zone: 'lan' },
-      ...(isThere ? {} : { state: 'dead', accusations }),
+      metadata: {
+        teller: notifier,
+        addresses: [`${agent.name}:6768`],
+        name: agent.name,
+        zone: 'lan',
+      },
+      ...(isThere ? {} : { state: 'dead', accusations: suspicions }),
     });
   }
 }
@@ -309,10 +314,10 @@ export class Reader {
     }
   }
 
-  #note(teller: string, { nodeName, check, to }: MessageChange): void {
+  #note(notifier: string, { nodeName, check, to }: MessageChange): void {
     const subject = `${nodeName} ${check ?? ''}`;
     const before = this.wrong.get(subject) ?? 'ok';
-    if (before === to) this.faults.push(`${teller}: ${subject} was ${before} and is ${to}`);
+    if (before === to) this.faults.push(`${notifier}: ${subject} was ${before} and is ${to}`);
     if (to === 'ok') this.wrong.delete(subject);
     else this.wrong.set(subject, to);
   }

@@ -40,9 +40,11 @@ function agentOf(): SlackSource {
   return {
     info: () => ({ name: 'web-1' }) as ReturnType<SlackSource['info']>,
     members: () => [
-      viewOf(1, { card: { groups: ['redis'], zone: 'paris' } }),
-      viewOf(2, { card: { groups: ['redis'], zone: 'lyon', addresses: ['[2001:db8::7]:6768'] } }),
-      viewOf(3, { card: { groups: ['redis'], zone: 'paris' }, state: 'dead' }),
+      viewOf(1, { metadata: { groups: ['redis'], zone: 'paris' } }),
+      viewOf(2, {
+        metadata: { groups: ['redis'], zone: 'lyon', addresses: ['[2001:db8::7]:6768'] },
+      }),
+      viewOf(3, { metadata: { groups: ['redis'], zone: 'paris' }, state: 'dead' }),
     ],
     checks: () => [check],
     check(name) {

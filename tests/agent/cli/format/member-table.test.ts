@@ -34,19 +34,25 @@ function shown(members: readonly MemberView[], width = Number.POSITIVE_INFINITY)
   );
 }
 
-const accused = viewOf(3, {
+const suspected = viewOf(3, {
   state: 'dead',
   sinceMs: NOW_MS - 120_000,
-  accusations: [1, 2].map((accuser) => ({
+  accusations: [1, 2].map((reporter) => ({
     subject: memberIdOf(3),
     incarnation: 3,
-    accuser: memberIdOf(accuser),
+    accuser: memberIdOf(reporter),
     atMs: NOW_MS - 130_000,
     failure: 'no-answer' as const,
     helpers: [memberIdOf(4)],
   })),
 });
-const zone = [viewOf(2), viewOf(10), accused, viewOf(1), viewOf(4, { card: { name: 'db-1' } })];
+const zone = [
+  viewOf(2),
+  viewOf(10),
+  suspected,
+  viewOf(1),
+  viewOf(4, { metadata: { name: 'db-1' } }),
+];
 
 describe('the table of members', () => {
   test('sorts unhealthy members first, then in natural name order, and marks the local one', () => {
@@ -67,7 +73,7 @@ describe('the table of members', () => {
     expect(head).not.toMatch(/zone|relay|evidence/);
     const [other = ''] = shown([
       viewOf(1),
-      viewOf(2, { card: { zone: 'paris', isRelay: true } }),
+      viewOf(2, { metadata: { zone: 'paris', isRelay: true } }),
     ]).split('\n');
     expect(other).toMatch(/^zone .*relay/);
   });
@@ -87,7 +93,7 @@ describe('the table of members', () => {
   });
 
   test('member names cannot move the cursor or add rows', () => {
-    const text = shown([viewOf(1), viewOf(2, { card: { name: 'a\u001b[2Jb\nc' } })]);
+    const text = shown([viewOf(1), viewOf(2, { metadata: { name: 'a\u001b[2Jb\nc' } })]);
     expect(text).not.toContain('\u001b');
     expect(text.trimEnd().split('\n')).toHaveLength(3);
   });
@@ -112,7 +118,7 @@ test('evidence names a few members, counts the rest and distinguishes refusal fr
 });
 
 test('details list all fields and one suspicion per line', () => {
-  const lines = memberDetails([accused], zone, {
+  const lines = memberDetails([suspected], zone, {
     out: output(80),
     nowMs: NOW_MS,
     selfId: memberIdOf(1),

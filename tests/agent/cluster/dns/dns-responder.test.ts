@@ -44,7 +44,7 @@ test('a large answer is truncated to the UDP size and complete over TCP', () => 
 });
 
 test('IPv6 members have AAAA and PTR records', () => {
-  const responder = responderFor([viewOf(1, { card: { addresses: ['[2001:db8::7]:6768'] } })]);
+  const responder = responderFor([viewOf(1, { metadata: { addresses: ['[2001:db8::7]:6768'] } })]);
   expect(ask(responder, query('web-1.node.opsbro', 'AAAA')).data).toEqual(['2001:db8::7']);
   expect(ask(responder, query('web-1.node.opsbro'))).toMatchObject({ rcode: 0, data: [] });
   const reverse = `7.${'0.'.repeat(23)}8.b.d.0.1.0.0.2.ip6.arpa`;
@@ -53,7 +53,7 @@ test('IPv6 members have AAAA and PTR records', () => {
 
 test('a zone label filters, and dead members and those that left are omitted', () => {
   const responder = responderFor([
-    viewOf(1, { card: { zone: 'paris' } }),
+    viewOf(1, { metadata: { zone: 'paris' } }),
     viewOf(2),
     viewOf(3, { state: 'dead' }),
     viewOf(4, { state: 'left' }),

@@ -26,9 +26,9 @@ async function pingedSuspect(hasBuddy: boolean) {
   };
   // Start just after a probe, so that none occurs during the partition.
   await nextPing();
-  const accusation = accusedNews('a', 'b', 'no-answer', suspect.gossip.self.card.incarnation);
+  const report = accusedNews('a', 'b', 'no-answer', suspect.gossip.self.metadata.incarnation);
   zone.passes = () => false;
-  zone.inject(judge, { kind: 'news', news: [accusation] });
+  zone.inject(judge, { kind: 'broadcasts', broadcasts: [report] });
   await zone.clock.advance(5_000);
   // A response would inform the suspect, so let it receive only pings from `judge`.
   zone.streamsPass = () => false;
@@ -36,19 +36,19 @@ async function pingedSuspect(hasBuddy: boolean) {
     from !== judge.address || to !== suspect.address || zone.packets.at(-1)?.packet.kind === 'ping';
   expect(judge.gossip.find('b')?.state).toBe('suspect');
   expect(suspect.gossip.counters.refuted).toBe(0);
-  return { suspect, judge, accusation, ping: await nextPing() };
+  return { suspect, judge, report, ping: await nextPing() };
 }
 
 test('a suspect that missed the gossip learns of it from the next ping and refutes', async () => {
-  const { suspect, judge, accusation, ping } = await pingedSuspect(true);
-  expect(ping?.news).toEqual([accusation]);
+  const { suspect, judge, report, ping } = await pingedSuspect(true);
+  expect(ping?.broadcasts).toEqual([report]);
   expect(suspect.gossip.counters.refuted).toBe(1);
   expect(judge.gossip.find('b')?.state).toBe('alive');
 });
 
 test('without the buddy system it answers that ping, learns nothing and stays suspect', async () => {
   const { suspect, judge, ping } = await pingedSuspect(false);
-  expect(ping?.news).toEqual([]);
+  expect(ping?.broadcasts).toEqual([]);
   expect(suspect.gossip.counters.refuted).toBe(0);
   expect(judge.gossip.find('b')?.state).toBe('suspect');
 });

@@ -25,7 +25,7 @@ import { mutated } from '../../../support/mutate';
 const samples = (seed: number) => new GossipSamples(seededRandom(seed));
 
 const NOTHING = new Uint8Array();
-const NEVER = { kind: 'news', news: [] } as const;
+const NEVER = { kind: 'broadcasts', broadcasts: [] } as const;
 
 const isSame = (one: Uint8Array, other: Uint8Array) => Buffer.compare(one, other) === 0;
 
@@ -38,8 +38,8 @@ type Alive = Extract<Broadcast, { kind: 'alive' }>;
 
 function aliveOf(some: GossipSamples): Alive {
   for (;;) {
-    const news = some.news();
-    if (news.kind === 'alive') return news;
+    const broadcast = some.news();
+    if (broadcast.kind === 'alive') return broadcast;
   }
 }
 
@@ -76,7 +76,7 @@ describe('encoding round trip', () => {
 });
 
 test('a ping takes 22 bytes', () => {
-  const ping = { kind: 'ping', sequence: 1, target: samples(4).id(), news: [] } as const;
+  const ping = { kind: 'ping', sequence: 1, target: samples(4).id(), broadcasts: [] } as const;
   expect(encodePacket(ping)).toHaveLength(22);
 });
 
@@ -84,7 +84,13 @@ test("a packet's own fields fit the reserved space", () => {
   const address = `[${'f'.repeat(56)}]:65535`;
   expect(address).toHaveLength(64);
   const target = samples(5).id();
-  const packet = { kind: 'ping-req', sequence: 2 ** 32 - 1, target, address, news: [] } as const;
+  const packet = {
+    kind: 'ping-req',
+    sequence: 2 ** 32 - 1,
+    target,
+    address,
+    broadcasts: [],
+  } as const;
   expect(encodePacket(packet)).toHaveLength(PACKET_HEAD_BYTES_MAX);
 });
 
@@ -92,18 +98,19 @@ describe('a broadcast is forwarded as signed', () => {
   test('its bytes are the same after any number of hops', () => {
     const some = samples(6);
     for (let count = 0; count < 500; count++) {
-      const news = some.news();
-      const hop = decodePacket(encodePacket({ kind: 'news', news: [news] }))?.news[0];
+      const broadcast = some.news();
+      const hop = decodePacket(encodePacket({ kind: 'broadcasts', broadcasts: [broadcast] }))
+        ?.broadcasts[0];
       if (hop === undefined) throw new Error('not decoded');
-      expect(broadcastBytes(hop)).toEqual(broadcastBytes(news));
-      expect(signedBytes(hop)).toEqual(claimBytes(news));
+      expect(broadcastBytes(hop)).toEqual(broadcastBytes(broadcast));
+      expect(signedBytes(hop)).toEqual(claimBytes(broadcast));
     }
   });
 
   test('metadata fields from a newer agent are preserved but ignored', () => {
-    const news = aliveOf(samples(7));
-    const claim = claimBytes(news);
-    const plain = broadcastBytes(news);
+    const broadcast = aliveOf(samples(7));
+    const claim = claimBytes(broadcast);
+    const plain = broadcastBytes(broadcast);
     const claimAt = plain.findIndex((_, at) =>
       claim.every((byte, index) => plain[at + index] === byte),
     );
@@ -116,9 +123,9 @@ describe('a broadcast is forwarded as signed', () => {
       plain.subarray(claimAt + claim.length),
     ]);
     const read = decodePacket(bytes);
-    const [known] = read?.news ?? [];
+    const [known] = read?.broadcasts ?? [];
     if (read === undefined || known === undefined) throw new Error('not decoded');
-    expect(known).toEqual(news);
+    expect(known).toEqual(broadcast);
     expect(Buffer.from(encodePacket(read))).toEqual(bytes);
     expect(Buffer.from(signedBytes(known))).toEqual(Buffer.concat([claim, later]));
   });
@@ -126,7 +133,7 @@ describe('a broadcast is forwarded as signed', () => {
 
 describe('malformed input is rejected', () => {
   test('a truncated message or a trailing byte', () => {
-    const bytes = encodePacket({ kind: 'ack', sequence: 7, news: [aliveOf(samples(8))] });
+    const bytes = encodePacket({ kind: 'ack', sequence: 7, broadcasts: [aliveOf(samples(8))] });
     expect(decodePacket(bytes)).toBeDefined();
     expect(decodePacket(Buffer.concat([bytes, Buffer.of(0)]))).toBeUndefined();
     // Five bytes are a valid ack without broadcasts.
@@ -153,9 +160,9 @@ describe('malformed input is rejected', () => {
   });
 
   test('invalid values, such as a zone with a line break', () => {
-    const news = aliveOf(samples(9));
-    const bad: Broadcast = { ...news, card: { ...news.card, zone: 'a\nb' } };
-    expect(decodePacket(encodePacket({ kind: 'news', news: [bad] }))).toBeUndefined();
+    const broadcast = aliveOf(samples(9));
+    const bad: Broadcast = { ...broadcast, metadata: { ...broadcast.metadata, zone: 'a\nb' } };
+    expect(decodePacket(encodePacket({ kind: 'broadcasts', broadcasts: [bad] }))).toBeUndefined();
   });
 
   test('50,000 corrupted messages are rejected or round-trip consistently', () => {

@@ -59,7 +59,7 @@ describe('round trips', () => {
     expect(steady.timeoutMs).toBeCloseTo(10, 1);
     expect(shaky.timeoutMs).toBeGreaterThan(25);
     expect(shaky.smoothedMs).toBeCloseTo(10, 0);
-    expect(steady.heardMs).toBe(99);
+    expect(steady.lastSeenMs).toBe(99);
   });
 });
 
@@ -123,23 +123,23 @@ describe('member metadata', () => {
   test('excess groups and roles are omitted and counted, leaving valid metadata', () => {
     const groups = Array.from({ length: 1_000 }, (_, index) => `group-${index}`);
     const roles = Array.from({ length: 1_000 }, (_, index) => `role-${index}`);
-    const card = createMetadata(
+    const metadata = createMetadata(
       { ...facts, groups: [...groups, 'x'.repeat(129)], roles },
       keys.id,
       3,
       5,
     );
-    expect(memberMetadata.safeParse(card).success).toBe(true);
-    expect(card.groups).toEqual(groups.slice(0, 256));
-    expect(card.groupsLeftOut).toBe(745);
-    expect(Buffer.byteLength(JSON.stringify(card))).toBeLessThan(8_192);
+    expect(memberMetadata.safeParse(metadata).success).toBe(true);
+    expect(metadata.groups).toEqual(groups.slice(0, 256));
+    expect(metadata.groupsLeftOut).toBe(745);
+    expect(Buffer.byteLength(JSON.stringify(metadata))).toBeLessThan(8_192);
   });
 
   test('multibyte characters count by byte length', () => {
     const groups = Array.from({ length: 200 }, (_, index) => `${index}${'日'.repeat(20)}`);
-    const card = createMetadata({ ...facts, groups }, keys.id, 0, 0);
-    expect(card.groups.length).toBeLessThan(70);
-    expect(card.groups.length + card.groupsLeftOut).toBe(200);
+    const metadata = createMetadata({ ...facts, groups }, keys.id, 0, 0);
+    expect(metadata.groups.length).toBeLessThan(70);
+    expect(metadata.groups.length + metadata.groupsLeftOut).toBe(200);
   });
 
   test('precedence is key lineage length, then incarnation, then the newer run', () => {
@@ -166,12 +166,12 @@ describe('member metadata', () => {
         [1, 9],
         [2, 9],
       ] as const
-    ).map((protocol) => isProtocolCompatible(cardNews('a', { protocol: [...protocol] }).card));
+    ).map((protocol) => isProtocolCompatible(cardNews('a', { protocol: [...protocol] }).metadata));
     expect(cards).toEqual([true, true, false]);
   });
 
   test('relevant changes are described in text', () => {
-    const before = cardNews('a').card;
+    const before = cardNews('a').metadata;
     const after = { ...before, name: 'b', zone: 'lan', isRelay: true, groups: ['web', 'db'] };
     expect(metadataChanges(before, after)).toEqual([
       ['renamed', 'a → b'],
@@ -190,8 +190,8 @@ describe('member list differences', () => {
     const roster = new Roster('default');
     roster.add(member);
     const standings = theirs === null ? [] : [{ id: member.id, ...theirs }];
-    const { doubted, news, revived } = stateDiffTo(standings, ALL, roster);
-    return [news.length, doubted.length, revived.length];
+    const { doubted, broadcasts, revived } = stateDiffTo(standings, ALL, roster);
+    return [broadcasts.length, doubted.length, revived.length];
   }
 
   function memberIn(state: Member['state']): Member {

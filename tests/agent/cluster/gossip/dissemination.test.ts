@@ -5,18 +5,21 @@ import { accusedNews, cardNews } from './support/test-broadcasts';
 
 const SIZE_BYTES = 100;
 
-function queueOf(packetBytesMax = 1_000, sizeOf: (news: Broadcast) => number = () => SIZE_BYTES) {
+function queueOf(
+  packetBytesMax = 1_000,
+  sizeOf: (broadcast: Broadcast) => number = () => SIZE_BYTES,
+) {
   return new Dissemination(packetBytesMax, sizeOf);
 }
 
-function nameOf(news: Broadcast): string {
-  return news.kind === 'alive' ? news.card.name : news.kind;
+function nameOf(broadcast: Broadcast): string {
+  return broadcast.kind === 'alive' ? broadcast.metadata.name : broadcast.kind;
 }
 
 test('own broadcasts go first, then suspicions, then forwarded broadcasts', () => {
   const queue = queueOf();
   queue.add(cardNews('c'), RANKS.other);
-  queue.add(accusedNews('a', 'b'), RANKS.accusation);
+  queue.add(accusedNews('a', 'b'), RANKS.suspicion);
   queue.add(cardNews('d'), RANKS.own);
   expect(queue.take(1_000, 8).map(nameOf)).toEqual(['d', 'accused', 'c']);
 });
@@ -45,12 +48,12 @@ test('newer metadata replaces older metadata and is retransmitted', () => {
   queue.add(cardNews('a', { incarnation: 2 }), RANKS.other);
   expect(queue.size).toBe(1);
   const [first] = queue.take(1_000, 2);
-  expect(first).toMatchObject({ card: { incarnation: 2 } });
+  expect(first).toMatchObject({ metadata: { incarnation: 2 } });
   expect(queue.take(1_000, 2).length).toBe(1);
 });
 
 test('an oversized broadcast does not block smaller ones', () => {
-  const queue = queueOf(1_000, (news) => (nameOf(news) === 'big' ? 900 : SIZE_BYTES));
+  const queue = queueOf(1_000, (broadcast) => (nameOf(broadcast) === 'big' ? 900 : SIZE_BYTES));
   queue.add(cardNews('big'), RANKS.own);
   queue.add(cardNews('small'), RANKS.other);
   expect(queue.take(300, 8).map(nameOf)).toEqual(['small']);
@@ -69,30 +72,30 @@ test('broadcasts too large for a packet are kept for streams', () => {
 test('received duplicates count as transmissions only during a storm', () => {
   const queue = queueOf();
   queue.add(cardNews('a'), RANKS.other);
-  for (let count = 0; count < 10; count++) queue.heard(cardNews('a').card.id, 4);
+  for (let count = 0; count < 10; count++) queue.noteReceived(cardNews('a').metadata.id, 4);
   expect(queue.size).toBe(1);
   const letters = [...'abcdefghijklmnopqrstuvwxyz'];
   for (const one of letters) {
     for (const two of 'xyz') queue.add(cardNews(one + two), RANKS.other);
   }
   const { size } = queue;
-  for (let count = 0; count < 4; count++) queue.heard(cardNews('a').card.id, 4);
+  for (let count = 0; count < 4; count++) queue.noteReceived(cardNews('a').metadata.id, 4);
   expect(queue.size).toBe(size - 1);
 });
 
 test('the queue holds at most 16,384 broadcasts and evicts the most transmitted', () => {
   const queue = queueOf();
-  const news = Array.from({ length: 16_385 }, (_, index) => {
+  const broadcasts = Array.from({ length: 16_385 }, (_, index) => {
     const id = index
       .toString(26)
       .padStart(4, '0')
       .replaceAll(/\d/g, (digit) => 'qrstuvwxyz'[Number(digit)] ?? '');
     return accusedNews('a', id);
   });
-  for (const piece of news) {
+  for (const piece of broadcasts) {
     queue.add(piece, RANKS.other);
     if (queue.size === 1) queue.take(SIZE_BYTES, 8);
   }
   expect(queue.size).toBe(16_384);
-  expect(queue.take(SIZE_BYTES, 8)).not.toEqual([news[0]]);
+  expect(queue.take(SIZE_BYTES, 8)).not.toEqual([broadcasts[0]]);
 });

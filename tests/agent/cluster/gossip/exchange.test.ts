@@ -64,12 +64,12 @@ test('a run that reuses the previous incarnation is informed and increments it',
   const { zone, members } = await zoneOfFive();
   const [a, b] = members;
   a.gossip.stop();
-  const { incarnation } = a.gossip.self.card;
+  const { incarnation } = a.gossip.self.metadata;
   const snapshot = a.store.snapshot && { ...a.store.snapshot, incarnation: incarnation - 1 };
   const again = await zone.add('a', { snapshot });
   await zone.clock.advance(5_000);
-  expect(again.gossip.self.card.incarnation).toBe(incarnation + 1);
-  expect(b.gossip.find('a')?.card).toEqual(again.gossip.self.card);
+  expect(again.gossip.self.metadata.incarnation).toBe(incarnation + 1);
+  expect(b.gossip.find('a')?.metadata).toEqual(again.gossip.self.metadata);
 });
 
 test('list exchange tries another peer if the first does not respond', async () => {

@@ -23,7 +23,7 @@ describe('members find one another', () => {
   test('a newcomer that knows one seed is soon known by all, and knows all', async () => {
     const { members } = await zoneOf(['a', 'b', 'c', 'd', 'e']);
     for (const { gossip } of members) {
-      expect(gossip.members().map(({ card, state }) => `${card.name} ${state}`)).toEqual(
+      expect(gossip.members().map(({ metadata, state }) => `${metadata.name} ${state}`)).toEqual(
         ['a', 'b', 'c', 'd', 'e'].map((name) => `${name} alive`),
       );
     }
@@ -84,13 +84,13 @@ describe('members find one another', () => {
     const zone = new SmallZone();
     const { members } = await zoneOf(['a'], zone);
     const groups = Array.from({ length: 150 }, (_, index) => `${index}-${'x'.repeat(20)}`);
-    const news = Array.from({ length: 500 }, (_, index) => {
+    const broadcasts = Array.from({ length: 500 }, (_, index) => {
       const name = [...index.toString().padStart(3, '0')].map(
         (digit) => 'abcdefghij'[Number(digit)],
       );
       return cardNews(`x${name.join('')}`, { groups });
     });
-    zone.inject(members[0] as Member, { kind: 'news', news });
+    zone.inject(members[0] as Member, { kind: 'broadcasts', broadcasts });
     const joiner = await zone.add('b', { seed: members[0] as Member });
     expect(joiner.gossip.members().length).toBe(502);
     const asked = zone.requests.filter(({ request }) => request.kind !== 'ping');
@@ -104,9 +104,9 @@ describe('members find one another', () => {
     const { members } = await zoneOf(['a', 'b', 'c', 'd'], zone);
     const [first] = members;
     const groups = Array.from({ length: 100 }, (_, index) => `group-number-${index}`);
-    first?.gossip.setFacts({ ...first.gossip.self.card, groups });
+    first?.gossip.setFacts({ ...first.gossip.self.metadata, groups });
     await zone.clock.advance(3_000);
-    const seen = members.map(({ gossip }) => gossip.find('a')?.card.groups.length);
+    const seen = members.map(({ gossip }) => gossip.find('a')?.metadata.groups.length);
     expect(seen).toEqual([100, 100, 100, 100]);
   });
 });
@@ -123,8 +123,8 @@ describe('failure detection', () => {
     );
     expect(tookMs).toBeLessThan(5_000);
     const view = others[0]?.gossip.find('a');
-    const accusers = new Set(view?.accusations.map(({ accuser }) => accuser));
-    expect(accusers.size).toBeGreaterThan(1);
+    const reporters = new Set(view?.accusations.map(({ accuser }) => accuser));
+    expect(reporters.size).toBeGreaterThan(1);
     expect(view?.accusations.map(({ failure }) => failure)).toContain('refused');
     for (const other of others) expect(changesOf(other, 'b')).not.toContain('suspected');
   });
@@ -134,9 +134,9 @@ describe('failure detection', () => {
     const [victim, ...others] = members;
     zone.passes = (from, to) => from !== victim?.address && to !== victim?.address;
     await zone.until(() => zone.opinions(others, 'a').every((state) => state === 'dead'), 12_000);
-    const [accusation] = others[0]?.gossip.find('a')?.accusations ?? [];
-    expect(accusation?.failure).toBe('no-answer');
-    expect(accusation?.helpers.length).toBeGreaterThan(0);
+    const [report] = others[0]?.gossip.find('a')?.accusations ?? [];
+    expect(report?.failure).toBe('no-answer');
+    expect(report?.helpers.length).toBeGreaterThan(0);
   });
 
   test('a member reachable only indirectly is not suspected', async () => {
@@ -201,17 +201,17 @@ describe('failure detection', () => {
 });
 
 describe('untrusted messages', () => {
-  const accusedBy = (accuser: string, subject: string, incarnation: number) => {
-    const accusation = {
+  const accusedBy = (reporter: string, subject: string, incarnation: number) => {
+    const report = {
       subject: memberId(subject),
       incarnation,
-      accuser: memberId(accuser),
+      accuser: memberId(reporter),
       atMs: 0,
       failure: 'no-answer' as const,
       helpers: [],
     };
-    const unsigned = { kind: 'accused', accusation } as const;
-    return { ...unsigned, signature: new TestKeys(accuser).sign(unsigned) };
+    const unsigned = { kind: 'accused', report } as const;
+    return { ...unsigned, signature: new TestKeys(reporter).sign(unsigned) };
   };
 
   test('one malicious member of three cannot get another declared dead', async () => {
@@ -219,8 +219,8 @@ describe('untrusted messages', () => {
     const [, victim, judge] = members as [Member, Member, Member];
     // The victim never receives the suspicion, so it cannot refute.
     for (let round = 0; round < 60; round++) {
-      const incarnation = judge.gossip.find('b')?.card.incarnation ?? 0;
-      zone.inject(judge, { kind: 'news', news: [accusedBy('a', 'b', incarnation)] });
+      const incarnation = judge.gossip.find('b')?.metadata.incarnation ?? 0;
+      zone.inject(judge, { kind: 'broadcasts', broadcasts: [accusedBy('a', 'b', incarnation)] });
       await zone.clock.advance(1_000);
     }
     expect(changesOf(judge, 'b')).toContain('suspected');
@@ -231,9 +231,9 @@ describe('untrusted messages', () => {
   test('a forged suspicion is ignored', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const judge = members[2] as Member;
-    const forged = accusedBy('a', 'b', judge.gossip.find('b')?.card.incarnation ?? 0);
-    const news = { ...forged, signature: new TestKeys('c').sign(forged) };
-    zone.inject(judge, { kind: 'news', news: [news] });
+    const forged = accusedBy('a', 'b', judge.gossip.find('b')?.metadata.incarnation ?? 0);
+    const broadcast = { ...forged, signature: new TestKeys('c').sign(forged) };
+    zone.inject(judge, { kind: 'broadcasts', broadcasts: [broadcast] });
     await zone.clock.advance(100);
     expect(judge.gossip.find('b')?.state).toBe('alive');
     expect(judge.gossip.counters.dropped.signature).toBe(1);
@@ -241,17 +241,17 @@ describe('untrusted messages', () => {
 
   test('a constantly suspected member refutes and keeps probing others', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd', 'e']);
-    const [accused] = members as [Member];
-    const probesWhile = async (accuser: string, signer: string) => {
-      const { counters, self } = accused.gossip;
-      const [probes, { incarnation }] = [counters.probes, self.card];
+    const [suspected] = members as [Member];
+    const probesWhile = async (reporter: string, signer: string) => {
+      const { counters, self } = suspected.gossip;
+      const [probes, { incarnation }] = [counters.probes, self.metadata];
       for (let round = 0; round < 100; round++) {
-        const told = accusedBy(accuser, 'a', accused.gossip.self.card.incarnation);
-        const news = { ...told, signature: new TestKeys(signer).sign(told) };
-        zone.inject(accused, { kind: 'news', news: [news] });
+        const told = accusedBy(reporter, 'a', suspected.gossip.self.metadata.incarnation);
+        const broadcast = { ...told, signature: new TestKeys(signer).sign(told) };
+        zone.inject(suspected, { kind: 'broadcasts', broadcasts: [broadcast] });
         await zone.clock.advance(600);
       }
-      expect(accused.gossip.self.card.incarnation).toBe(incarnation + 100);
+      expect(suspected.gossip.self.metadata.incarnation).toBe(incarnation + 100);
       return counters.probes - probes;
     };
     expect(await probesWhile('nobody', 'nobody')).toBeGreaterThan(55);
@@ -262,29 +262,29 @@ describe('untrusted messages', () => {
   test('metadata or a leave signed by another member is rejected', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [, , judge] = members as [Member, Member, Member];
-    const card = judge.gossip.find('b')?.card;
-    if (card === undefined) throw new Error('b is not known');
+    const metadata = judge.gossip.find('b')?.metadata;
+    if (metadata === undefined) throw new Error('b is not known');
     const forged = {
       kind: 'alive',
-      card: { ...card, incarnation: 99, name: 'forged' },
+      metadata: { ...metadata, incarnation: 99, name: 'forged' },
       lineage: new TestKeys('b').lineage,
     } as const;
-    const left = { kind: 'left', id: card.id, incarnation: 99, by: 'itself' } as const;
+    const left = { kind: 'left', id: metadata.id, incarnation: 99, by: 'itself' } as const;
     const thief = new TestKeys('a');
-    const news = [
+    const broadcasts = [
       { ...forged, signature: thief.sign(forged) },
       { ...left, signature: thief.sign(left) },
     ];
-    zone.inject(judge, { kind: 'news', news });
+    zone.inject(judge, { kind: 'broadcasts', broadcasts });
     await zone.clock.advance(100);
-    expect(judge.gossip.find('b')).toMatchObject({ state: 'alive', card: { name: 'b' } });
+    expect(judge.gossip.find('b')).toMatchObject({ state: 'alive', metadata: { name: 'b' } });
     expect(judge.gossip.counters.dropped.signature).toBe(2);
   });
 
   test('a second-hand report does not count as a suspicion', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const judge = members[2] as Member;
-    zone.inject(judge, { kind: 'news', news: [accusedNews('a', 'b', 'told')] });
+    zone.inject(judge, { kind: 'broadcasts', broadcasts: [accusedNews('a', 'b', 'told')] });
     expect(judge.gossip.find('b')?.state).toBe('alive');
     expect(judge.gossip.counters.dropped.accuser).toBe(1);
   });
@@ -294,8 +294,8 @@ describe('untrusted messages', () => {
     const [dead, , judge] = members as [Member, Member, Member];
     zone.kill(dead);
     await zone.until(() => judge.gossip.find('a')?.state === 'dead', 10_000);
-    const incarnation = judge.gossip.find('b')?.card.incarnation ?? 0;
-    zone.inject(judge, { kind: 'news', news: [accusedBy('a', 'b', incarnation)] });
+    const incarnation = judge.gossip.find('b')?.metadata.incarnation ?? 0;
+    zone.inject(judge, { kind: 'broadcasts', broadcasts: [accusedBy('a', 'b', incarnation)] });
     expect(judge.gossip.find('b')?.state).toBe('alive');
     expect(judge.gossip.counters.dropped.accuser).toBe(1);
   });
@@ -304,10 +304,10 @@ describe('untrusted messages', () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c', 'd', 'e', 'f']);
     const judge = members[5] as Member;
     zone.passes = () => false;
-    const news = ['b', 'c', 'd', 'e'].map((name) =>
-      accusedBy('a', name, judge.gossip.find(name)?.card.incarnation ?? 0),
+    const broadcasts = ['b', 'c', 'd', 'e'].map((name) =>
+      accusedBy('a', name, judge.gossip.find(name)?.metadata.incarnation ?? 0),
     );
-    zone.inject(judge, { kind: 'news', news });
+    zone.inject(judge, { kind: 'broadcasts', broadcasts });
     expect(judge.gossip.counters.dropped.accuser).toBe(1);
     expect(zone.opinions([judge], 'd')).toEqual(['suspect']);
     expect(zone.opinions([judge], 'e')).toEqual(['alive']);
@@ -357,18 +357,20 @@ describe('leaving and rejoining', () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [first, ...others] = members as [Member, Member, Member];
     for (let round = 0; round < 5; round++) {
-      first.gossip.setFacts({ ...first.gossip.self.card, name: `a${round}` });
+      first.gossip.setFacts({ ...first.gossip.self.metadata, name: `a${round}` });
     }
     await zone.clock.advance(6_000);
     first.gossip.stop();
     const again = await zone.add('a', { snapshot: first.store.snapshot });
-    expect(again.gossip.self.card.incarnation).toBeGreaterThan(5);
+    expect(again.gossip.self.metadata.incarnation).toBeGreaterThan(5);
     await zone.clock.advance(1_000);
     again.gossip.stop();
     const bare = await zone.add('a', { seed: others[0] });
     await zone.clock.advance(2_000);
-    expect(bare.gossip.self.card.incarnation).toBeGreaterThan(6);
-    expect(others[1]?.gossip.find('a')?.card.bootEpochMs).toBe(bare.gossip.self.card.bootEpochMs);
+    expect(bare.gossip.self.metadata.incarnation).toBeGreaterThan(6);
+    expect(others[1]?.gossip.find('a')?.metadata.bootEpochMs).toBe(
+      bare.gossip.self.metadata.bootEpochMs,
+    );
   });
 
   test('a fully stopped zone reconverges without seeds', async () => {
@@ -407,7 +409,7 @@ describe('leaving and rejoining', () => {
   test('the zone master key evicts a member', async () => {
     const { zone, members } = await zoneOf(['a', 'b', 'c']);
     const [one, evicted, third] = members as [Member, Member, Member];
-    const incarnation = one.gossip.find('b')?.card.incarnation ?? 0;
+    const incarnation = one.gossip.find('b')?.metadata.incarnation ?? 0;
     expect(one.gossip.submit(signedByMaster(memberId('b'), incarnation))).toBe(true);
     await zone.clock.advance(2_000);
     expect(zone.opinions([one, third], 'b')).toEqual(['left', 'left']);
@@ -424,7 +426,7 @@ describe('leaving and rejoining', () => {
     await zone.until(() => zone.opinions([one, third], 'b').every((s) => s === 'dead'), 20_000);
     one.gossip.stop();
     const again = await zone.add('a', { snapshot: one.store.snapshot });
-    const { incarnation } = again.gossip.find('b')?.card ?? { incarnation: -1 };
+    const { incarnation } = again.gossip.find('b')?.metadata ?? { incarnation: -1 };
     expect(again.gossip.submit(signedByMaster(memberId('b'), incarnation))).toBe(true);
     await zone.clock.advance(2_000);
     expect(zone.opinions([again, third], 'b')).toEqual(['left', 'left']);
@@ -435,7 +437,7 @@ describe('leaving and rejoining', () => {
     const [one, evicted] = members as [Member, Member];
     zone.passes = (_, to) => to !== evicted.address;
     zone.streamsPass = () => false;
-    const incarnation = one.gossip.find('b')?.card.incarnation ?? 0;
+    const incarnation = one.gossip.find('b')?.metadata.incarnation ?? 0;
     one.gossip.submit(signedByMaster(memberId('b'), incarnation));
     await zone.clock.advance(2_000);
     expect(evicted.gossip.self.state).toBe('alive');
@@ -457,7 +459,7 @@ describe('two agents with one key', () => {
     const twice = older.gossip.history().find(({ change }) => change === 'twice');
     expect(twice?.detail).toContain('10.0.0.copy:6768');
     expect(older.log.lines.some(({ level }) => level === 'error')).toBe(true);
-    expect(others.map(({ gossip }) => gossip.find('a')?.card.addresses)).toEqual([
+    expect(others.map(({ gossip }) => gossip.find('a')?.metadata.addresses)).toEqual([
       ['10.0.0.copy:6768'],
       ['10.0.0.copy:6768'],
     ]);
@@ -480,7 +482,7 @@ describe('two agents with one key', () => {
     expect(isSilent.toSorted()).toEqual([false, true]);
     const survivor = isSilent[0] ? two : one;
     expect(zone.opinions(members, memberId('a'))).toEqual(['alive', 'alive']);
-    expect(seed.gossip.find(memberId('a'))?.card.addresses).toEqual([survivor.address]);
+    expect(seed.gossip.find(memberId('a'))?.metadata.addresses).toEqual([survivor.address]);
   });
 
   test('a newer run that only refuses the older one still counts as present', async () => {
@@ -505,7 +507,7 @@ describe('two agents with one key', () => {
     const again = await zone.add('a', { seed, address: '10.0.0.moved:6768' });
     await zone.clock.advance(10_000);
     expect(again.gossip.history().map(({ change }) => change)).not.toContain('twice');
-    expect(seed.gossip.find('a')?.card.addresses).toEqual(['10.0.0.moved:6768']);
+    expect(seed.gossip.find('a')?.metadata.addresses).toEqual(['10.0.0.moved:6768']);
   });
 });
 
@@ -582,7 +584,7 @@ describe('idle behaviour', () => {
     await zone.clock.advance(60_000);
     const sent = zone.packets.slice(before);
     expect(sent.length / 60 / members.length).toBeLessThan(2.1);
-    expect(sent.filter(({ packet }) => packet.news.length > 0)).toEqual([]);
+    expect(sent.filter(({ packet }) => packet.broadcasts.length > 0)).toEqual([]);
   });
 
   test('a stopped agent sends no requests or responses', async () => {

@@ -51,8 +51,8 @@ test('nacks from indirect probers keep the probe rate unchanged', async () => {
 test('a member that must refute skips a probe', async () => {
   const { zone, watched, probesIn } = await zoneOfFive();
   expect(await probesIn(10)).toBe(10);
-  const news = [accusedNews('b', 'a', 'no-answer', watched.gossip.self.card.incarnation)];
-  zone.inject(watched, { kind: 'news', news });
+  const broadcasts = [accusedNews('b', 'a', 'no-answer', watched.gossip.self.metadata.incarnation)];
+  zone.inject(watched, { kind: 'broadcasts', broadcasts });
   expect(await probesIn(10)).toBe(9);
 });
 

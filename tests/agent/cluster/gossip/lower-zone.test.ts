@@ -43,7 +43,7 @@ test('the parent zone detects the loss and return of a whole subzone', async () 
   Object.assign(zone, { passes, streamsPass });
   for (const { gossip } of below) gossip.stop();
   for (const { gossip, store } of below) {
-    const { name, isRelay, zone: of } = gossip.self.card;
+    const { name, isRelay, zone: of } = gossip.self.metadata;
     const facts = { isRelay, zone: of };
     await zone.add(name, { snapshot: store.snapshot, facts, places: PLACES, seed: above[1] });
   }

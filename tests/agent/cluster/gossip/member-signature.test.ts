@@ -20,11 +20,11 @@ function newsOf(keys: MemberSignatures): Broadcast[] {
   const { id, lineage } = keys;
   const atMs = 1_700_000_000_000;
   const claims: Parameters<MemberSignatures['sign']>[0][] = [
-    { kind: 'alive', card: { ...some.card(), id }, lineage },
+    { kind: 'alive', metadata: { ...some.card(), id }, lineage },
     { kind: 'left', id, incarnation: 7, by: 'itself' },
     {
       kind: 'accused',
-      accusation: {
+      report: {
         subject: some.id(),
         incarnation: 3,
         accuser: id,
@@ -43,8 +43,9 @@ function newsOf(keys: MemberSignatures): Broadcast[] {
 }
 
 /** The broadcast as another member receives it. */
-function overTheWire(news: Broadcast): Broadcast {
-  const [read] = decodePacket(encodePacket({ kind: 'news', news: [news] }))?.news ?? [];
+function overTheWire(broadcast: Broadcast): Broadcast {
+  const [read] =
+    decodePacket(encodePacket({ kind: 'broadcasts', broadcasts: [broadcast] }))?.broadcasts ?? [];
   if (read === undefined) throw new Error('not decoded');
   return read;
 }
@@ -53,20 +54,20 @@ describe('member signature verification', () => {
   const sender = member(newKey());
   const judge = member(newKey());
 
-  test.each(newsOf(sender))('$kind', (news) => {
-    expect(judge.verify(overTheWire(news), sender.lineage)).toBe(true);
-    expect(judge.verify(news, sender.lineage)).toBe(true);
+  test.each(newsOf(sender))('$kind', (broadcast) => {
+    expect(judge.verify(overTheWire(broadcast), sender.lineage)).toBe(true);
+    expect(judge.verify(broadcast, sender.lineage)).toBe(true);
   });
 
-  test.each(newsOf(sender))("$kind fails with another member's key", (news) => {
-    expect(judge.verify(news, judge.lineage)).toBe(false);
-    expect(judge.verify({ ...news, signature: NOTHING }, sender.lineage)).toBe(false);
+  test.each(newsOf(sender))("$kind fails with another member's key", (broadcast) => {
+    expect(judge.verify(broadcast, judge.lineage)).toBe(false);
+    expect(judge.verify({ ...broadcast, signature: NOTHING }, sender.lineage)).toBe(false);
   });
 
   test('modified metadata fails', () => {
     const [alive] = newsOf(sender);
     if (alive?.kind !== 'alive') throw new Error('no card');
-    const forged: Broadcast = { ...alive, card: { ...alive.card, zone: 'elsewhere' } };
+    const forged: Broadcast = { ...alive, metadata: { ...alive.metadata, zone: 'elsewhere' } };
     expect(judge.verify(alive, sender.lineage)).toBe(true);
     expect(judge.verify(forged, sender.lineage)).toBe(false);
   });
@@ -86,19 +87,19 @@ describe('member signature verification', () => {
 describe('the master key of a zone', () => {
   const master = newKey();
   const lost = newKey();
-  const news = signLeftByMaster(nodeIdOf(lost.publicKey), 9, master);
+  const broadcast = signLeftByMaster(nodeIdOf(lost.publicKey), 9, master);
   const judging = (masterKey: Uint8Array | undefined) =>
     new MemberSignatures({ signer: lost, lineage: lineageOf(lost.publicKey) }, () => masterKey);
 
   test('can mark a lost member as left', () => {
     const lineage = lineageOf(lost.publicKey);
-    expect(judging(master.publicKey).verify(overTheWire(news), lineage)).toBe(true);
+    expect(judging(master.publicKey).verify(overTheWire(broadcast), lineage)).toBe(true);
   });
 
   test('is accepted only by members that know it', () => {
     const lineage = lineageOf(lost.publicKey);
-    expect(judging(undefined).verify(news, lineage)).toBe(false);
-    expect(judging(newKey().publicKey).verify(news, lineage)).toBe(false);
+    expect(judging(undefined).verify(broadcast, lineage)).toBe(false);
+    expect(judging(newKey().publicKey).verify(broadcast, lineage)).toBe(false);
   });
 });
 
@@ -114,7 +115,8 @@ describe('a rotated key', () => {
 
   test('signs for the same member', () => {
     expect(rotated.id).toBe(nodeIdOf(first.publicKey));
-    for (const news of newsOf(rotated)) expect(judge.verify(overTheWire(news), lineage)).toBe(true);
+    for (const broadcast of newsOf(rotated))
+      expect(judge.verify(overTheWire(broadcast), lineage)).toBe(true);
   });
 
   test('is adopted at runtime', () => {
@@ -130,7 +132,7 @@ describe('a rotated key', () => {
     const thief = newKey();
     const stolen = withSuccessor(lineageOf(first.publicKey), thief, thief.publicKey);
     const pretender = new MemberSignatures({ signer: thief, lineage: stolen });
-    for (const news of newsOf(pretender)) expect(judge.verify(news, stolen)).toBe(false);
+    for (const broadcast of newsOf(pretender)) expect(judge.verify(broadcast, stolen)).toBe(false);
   });
 
   test('cannot be moved to another place of the lineage', () => {
@@ -138,7 +140,8 @@ describe('a rotated key', () => {
     if (last === undefined) throw new Error('no succession');
     const shortened = { firstKey: second.publicKey, successions: [last] };
     const pretender = new MemberSignatures({ signer: third, lineage: shortened });
-    for (const news of newsOf(pretender)) expect(judge.verify(news, shortened)).toBe(false);
+    for (const broadcast of newsOf(pretender))
+      expect(judge.verify(broadcast, shortened)).toBe(false);
   });
 
   test('keeps the previous lineage available', () => {

@@ -12,7 +12,7 @@ async function pair() {
 function ping(by: Member, of: Member, times = 1): Pinged[] {
   const answers: Pinged[] = [];
   for (let time = 0; time < times; time++) {
-    by.gossip.ping(of.gossip.self.card.id, (answer) => answers.push(answer));
+    by.gossip.ping(of.gossip.self.metadata.id, (answer) => answers.push(answer));
   }
   return answers;
 }

@@ -27,14 +27,14 @@ test('a reinstalled agent converges with members that remember its dead predeces
   const again: Member[] = [];
   for (const { gossip, store } of others) {
     gossip.stop();
-    again.push(await zone.add(gossip.self.card.name, { snapshot: store.snapshot }));
+    again.push(await zone.add(gossip.self.metadata.name, { snapshot: store.snapshot }));
   }
   const [seed] = again as [Member];
   const fresh = await zone.add('f', { seed, address: dead.address });
   await zone.clock.advance(60_000);
   const [asked, sent] = [zone.requests.length, zone.packets.length];
   await zone.clock.advance(120_000);
-  const told = zone.packets.slice(sent).filter(({ packet }) => packet.news.length > 0);
+  const told = zone.packets.slice(sent).filter(({ packet }) => packet.broadcasts.length > 0);
   expect(told).toEqual([]);
   // Five members exchange lists at the normal rate, plus up to 25% jitter, in at most two steps.
   const comparisons = (5 * 1.25 * 120_000) / LAN.exchangeIntervalMs;
@@ -46,10 +46,10 @@ test('the last metadata of a dead member is sent with its suspicions', async () 
   const { zone, others } = await zoneWithDead();
   const [seed] = others;
   const newcomer = await zone.add('f', { seed });
-  const incarnation = seed.gossip.find('a')?.card.incarnation ?? 0;
+  const incarnation = seed.gossip.find('a')?.metadata.incarnation ?? 0;
   // An old suspicion is replayed in the newcomer's name, and the newcomer is corrected.
-  const news = [accusedNews('c', 'a', 'no-answer', incarnation - 1)];
-  zone.inject(seed, { kind: 'news', news }, newcomer.address);
+  const broadcasts = [accusedNews('c', 'a', 'no-answer', incarnation - 1)];
+  zone.inject(seed, { kind: 'broadcasts', broadcasts }, newcomer.address);
   await zone.clock.advance(10);
   expect(newcomer.gossip.find('a')?.state).toBe('suspect');
   // An unconfirmed suspicion would take twelve seconds.
@@ -60,9 +60,9 @@ test('name lookup returns the reinstalled host, not its predecessor', async () =
   const { zone, others } = await zoneWithDead();
   const [seed] = others;
   const fresh = await zone.add('x', { seed, facts: { name: 'a', hostname: 'a.example.net' } });
-  const { id } = fresh.gossip.self.card;
-  expect(seed.gossip.find('a')).toMatchObject({ state: 'alive', card: { id } });
-  expect(seed.gossip.find('a.example.net')?.card.id).toBe(id);
+  const { id } = fresh.gossip.self.metadata;
+  expect(seed.gossip.find('a')).toMatchObject({ state: 'alive', metadata: { id } });
+  expect(seed.gossip.find('a.example.net')?.metadata.id).toBe(id);
   await zone.add('y', { seed, facts: { name: 'a' } });
   expect(seed.gossip.find('a')).toBeUndefined();
 });

@@ -13,7 +13,7 @@ import { upTo } from '../../../support/up-to';
 /** A zone whose members share one view and follow the election result. */
 class Zone {
   readonly #ids: readonly string[];
-  readonly #card: MemberView['card'];
+  readonly #descriptor: MemberView['metadata'];
   readonly states = new Map<string, MemberState>();
   readonly wishes = new Map<string, RelayPreference>();
   readonly elected = new Set<string>();
@@ -22,7 +22,7 @@ class Zone {
 
   constructor(size: number, seed = 1) {
     const samples = new GossipSamples(seededRandom(seed));
-    this.#card = samples.card();
+    this.#descriptor = samples.card();
     this.#ids = upTo(size).map(() => samples.id());
   }
 
@@ -32,8 +32,8 @@ class Zone {
 
   members(): MemberView[] {
     return this.#ids.map((id) => ({
-      card: {
-        ...this.#card,
+      metadata: {
+        ...this.#descriptor,
         ...{ id, zone: 'lan', reachesServer: this.guides.has(id) },
         ...relayFacts(this.wishes.get(id) ?? 'auto', this.elected.has(id)),
       },

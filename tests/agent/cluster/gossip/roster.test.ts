@@ -17,7 +17,7 @@ test('each round probes everybody once, in an order that differs from round to r
   const { roster } = rosterOf(NAMES);
   const random = seededRandom(7);
   const rounds = Array.from({ length: 3 }, () =>
-    NAMES.map(() => roster.nextToProbe(random)?.news.card.name ?? ''),
+    NAMES.map(() => roster.nextToProbe(random)?.broadcast.metadata.name ?? ''),
   );
   for (const round of rounds) expect(round.toSorted()).toEqual(NAMES);
   expect(rounds[0]).not.toEqual(rounds[1]);
@@ -49,14 +49,14 @@ test('incremental hashes match those of a rebuilt list', () => {
   const { roster, members } = rosterOf(NAMES);
   const random = seededRandom(13);
   for (let step = 0; step < 1_000; step++) churn(roster, members, random);
-  const news = cardNews('b', { incarnation: 9 });
+  const broadcast = cardNews('b', { incarnation: 9 });
   const [, second, third] = members;
   if (second === undefined || third === undefined) throw new Error('nobody');
-  roster.change(second, { news, state: 'alive', nowMs: 0 });
+  roster.change(second, { broadcast, state: 'alive', nowMs: 0 });
   roster.remove(third);
   const fresh = new Roster('default');
-  for (const { news: card, state } of members.filter((member) => member !== third)) {
-    const copy = new Member(card, 0);
+  for (const { broadcast: metadata, state } of members.filter((member) => member !== third)) {
+    const copy = new Member(metadata, 0);
     copy.state = state;
     fresh.add(copy);
   }
@@ -67,9 +67,9 @@ test('incremental hashes match those of a rebuilt list', () => {
 });
 
 test('the hash covers incarnation, state and run; the digest ignores incarnation', () => {
-  const hashOf = (card: Parameters<typeof cardNews>[1], state: Member['state'] = 'alive') => {
+  const hashOf = (metadata: Parameters<typeof cardNews>[1], state: Member['state'] = 'alive') => {
     const roster = new Roster('default');
-    const member = new Member(cardNews('a', card), 0);
+    const member = new Member(cardNews('a', metadata), 0);
     member.state = state;
     roster.add(member);
     return { buckets: roster.buckets().join(), digest: roster.digest() };
@@ -119,7 +119,7 @@ test('members are indexed by address while suspect or dead', () => {
   roster.change(member, { state: 'suspect', nowMs: 5 });
   expect(roster.unhealthyAt('10.0.0.a:6768')).toBe(member);
   expect(member.changedMs).toBe(5);
-  roster.change(member, { news: cardNews('a', { addresses: ['10.1.1.1:1'] }), nowMs: 6 });
+  roster.change(member, { broadcast: cardNews('a', { addresses: ['10.1.1.1:1'] }), nowMs: 6 });
   expect(roster.unhealthyAt('10.0.0.a:6768')).toBeUndefined();
   expect(roster.unhealthyAt('10.1.1.1:1')).toBe(member);
   expect(member.changedMs).toBe(5);

@@ -5,10 +5,10 @@ import { FakeClock } from '../../../support/fake-clock';
 import { accusedNews } from './support/test-broadcasts';
 
 /** The suspicion timeout in milliseconds, given the suspecting members. */
-function timeoutMs(presentCount: number, accusers: readonly string[], config = LAN): number {
+function timeoutMs(presentCount: number, reporters: readonly string[], config = LAN): number {
   const suspicion = new Suspicion(new FakeClock(), config, presentCount);
-  for (const accuser of accusers) {
-    const [name = '', failure] = accuser.split(' ');
+  for (const reporter of reporters) {
+    const [name = '', failure] = reporter.split(' ');
     suspicion.add(accusedNews(name, 'z', failure === 'refused' ? 'refused' : 'no-answer'));
   }
   return suspicion.dueMs;

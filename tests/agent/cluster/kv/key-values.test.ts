@@ -30,7 +30,11 @@ test('writes and deletions replicate promptly', async () => {
   await rig.clock.advance(SECOND);
   expect(standing()).toEqual([1, 2, 3].map(() => ({ 'web/weight': '10' })));
   const found = second.store.get('web/weight');
-  expect(found).toMatchObject({ writer: first.view.card.id, writerName: 'one', expiresMs: null });
+  expect(found).toMatchObject({
+    writer: first.view.metadata.id,
+    writerName: 'one',
+    expiresMs: null,
+  });
   second.store.delete('web/weight');
   await rig.clock.advance(SECOND);
   expect(standing()).toEqual([{}, {}, {}]);
@@ -206,7 +210,7 @@ describe('a clock', () => {
 
 test('an agent can restrict writers and does not refetch rejected entries', async () => {
   const [first, second] = all();
-  const careful = rig.join('careful', [first.view.card.id]);
+  const careful = rig.join('careful', [first.view.metadata.id]);
   first.store.put('a', 'trusted');
   second.store.put('b', 'not trusted');
   careful.store.put('c', 'its own');
@@ -226,7 +230,7 @@ test('a member that left the zone receives nothing', async () => {
   const stranger = rig.join('stranger');
   stranger.isUp = false;
   const ask = () =>
-    first.answers.get('kv')?.({ id: stranger.view.card.id }, { ask: 'give', keys: ['a'] });
+    first.answers.get('kv')?.({ id: stranger.view.metadata.id }, { ask: 'give', keys: ['a'] });
   first.store.put('a', '1');
   expect(ask()).toBeUndefined();
   stranger.isUp = true;

@@ -32,7 +32,7 @@ export class KvMember {
     this.directory = join(rig.directory, name);
     mkdirSync(this.directory, { mode: 0o700 });
     const { nodeId } = openIdentity(this.directory);
-    this.view = viewOf(rig.members.length, { card: { id: nodeId, name } });
+    this.view = viewOf(rig.members.length, { metadata: { id: nodeId, name } });
     this.keyValues = this.#start();
   }
 
@@ -47,7 +47,7 @@ export class KvMember {
 
   /** All known keys, including tombstones. */
   get known(): readonly string[] {
-    const id = this.#rig.members.find((member) => member !== this)?.view.card.id ?? '';
+    const id = this.#rig.members.find((member) => member !== this)?.view.metadata.id ?? '';
     const digest = Array(BUCKET_COUNT).fill('');
     const answer = this.answers.get('kv')?.({ id }, { ask: 'compare', digest });
     return kvDifference.parse(answer).versions.map(([key]) => key);
@@ -77,7 +77,7 @@ export class KvMember {
         },
         random: seededRandom(members.length + 1),
         log: this.log,
-        uplink: { nodeId: this.view.card.id },
+        uplink: { nodeId: this.view.metadata.id },
         config: { dataDirectory: this.directory, kv: { writers: this.#writers } },
       },
       {
@@ -85,7 +85,7 @@ export class KvMember {
         membership: {
           self: this.view,
           members: seen,
-          find: (id) => seen().find(({ card }) => card.id === id),
+          find: (id) => seen().find(({ metadata }) => metadata.id === id),
         },
         wire: {
           rpc: {
@@ -117,10 +117,10 @@ export class KvRig implements Disposable {
   }
 
   async carry(from: KvMember, to: RpcReceiver, topic: string, body: unknown): Promise<unknown> {
-    this.letters.push({ from: from.view.card.name, ask: (body as { ask: string }).ask });
-    const receiver = this.members.find(({ view }) => view.card.id === to.id);
+    this.letters.push({ from: from.view.metadata.name, ask: (body as { ask: string }).ask });
+    const receiver = this.members.find(({ view }) => view.metadata.id === to.id);
     const isHeard = receiver?.isUp === true && this.connects(from, receiver);
-    const sender = { id: from.view.card.id };
+    const sender = { id: from.view.metadata.id };
     const answer = isHeard
       ? receiver.answers.get(topic)?.(sender, JSON.parse(JSON.stringify(body)))
       : undefined;

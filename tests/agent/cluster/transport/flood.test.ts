@@ -18,7 +18,7 @@ function senderOf(digit: string): (packet?: Packet) => Buffer {
     ...{ keyring: ringOf('k'), seal: digit.repeat(16), epoch: { valueMs: 1 } },
     guard: new ReplayGuard(undefined),
   });
-  return (packet = { kind: 'news', news: [] }) =>
+  return (packet = { kind: 'broadcasts', broadcasts: [] }) =>
     sealing.sealDatagram(encodePacket(packet), ZONE) ?? Buffer.of();
 }
 
@@ -65,7 +65,7 @@ test.each([
   await new Promise<void>((resolve) => socket.connect(address.port, address.host, resolve));
   // A connected socket sends immediately, so all are queued before the first is read.
   for (let sent = 0; sent < 99; sent++) socket.send(next());
-  socket.send(next({ kind: 'ack', sequence: 1, news: [] }));
+  socket.send(next({ kind: 'ack', sequence: 1, broadcasts: [] }));
   await vi.waitUntil(() => counters.packetsIn === 100);
   socket.send(next());
   await vi.waitUntil(() => counters.packetsIn === 101);

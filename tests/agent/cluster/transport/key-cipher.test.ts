@@ -94,16 +94,16 @@ describe('an encrypted datagram', () => {
   });
 
   test('is not interchangeable with a stream request', () => {
-    expect(other().sealing.openQuestion(sealed(one()))).toBe('forged');
-    const question = one().sealing.sealQuestion(text('q'), ZONE);
+    expect(other().sealing.decryptRequest(sealed(one()))).toBe('forged');
+    const question = one().sealing.encryptRequest(text('q'), ZONE);
     expect(other().sealing.openDatagram(question?.frame ?? Buffer.alloc(0))).toBe('forged');
   });
 });
 
 describe('a response', () => {
   function asked(sender = one(), judge = other()) {
-    const question = sender.sealing.sealQuestion(text('q'), ZONE);
-    const opened = judge.sealing.openQuestion(question?.frame ?? Buffer.alloc(0));
+    const question = sender.sealing.encryptRequest(text('q'), ZONE);
+    const opened = judge.sealing.decryptRequest(question?.frame ?? Buffer.alloc(0));
     if (question === undefined || typeof opened === 'string') throw new Error('not opened');
     return { question, opened };
   }
@@ -144,7 +144,7 @@ describe('a response', () => {
     const { question, opened } = asked(one(), judge);
     expect(opened.challenge).toBeUndefined();
     const challenged = () => {
-      const again = judge.sealing.openQuestion(question.frame);
+      const again = judge.sealing.decryptRequest(question.frame);
       if (typeof again === 'string' || again.challenge === undefined) throw new Error('none');
       return again.challenge;
     };
@@ -203,21 +203,21 @@ describe('rotating a key a hundred times', () => {
   });
 
   test('excludes an offline member until it fetches the keys, and rejects retired keys', () => {
-    const [stays, away] = [one(), other()];
+    const [stays, offline] = [one(), other()];
     const old = [...ringsOfChange(0)];
     stays.keyring.replace(old[0] ?? []);
-    away.keyring.replace(old[0] ?? []);
-    const recorded = sealed(away);
+    offline.keyring.replace(old[0] ?? []);
+    const recorded = sealed(offline);
     const rings = [0, 1, 2].flatMap((change) => [...ringsOfChange(change)]);
     for (const ring of rings) stays.keyring.replace(ring);
     expect(stays.sealing.openDatagram(recorded)).toBe('unknown-key');
-    expect(stays.sealing.openDatagram(sealed(away))).toBe('unknown-key');
-    expect(away.sealing.openDatagram(sealed(stays))).toBe('unknown-key');
-    away.keyring.replace(rings.at(-1) ?? []);
-    expect((stays.sealing.openDatagram(sealed(away)) as Decrypted).plaintext).toEqual(
+    expect(stays.sealing.openDatagram(sealed(offline))).toBe('unknown-key');
+    expect(offline.sealing.openDatagram(sealed(stays))).toBe('unknown-key');
+    offline.keyring.replace(rings.at(-1) ?? []);
+    expect((stays.sealing.openDatagram(sealed(offline)) as Decrypted).plaintext).toEqual(
       text('hello'),
     );
-    expect((away.sealing.openDatagram(sealed(stays)) as Decrypted).plaintext).toEqual(
+    expect((offline.sealing.openDatagram(sealed(stays)) as Decrypted).plaintext).toEqual(
       text('hello'),
     );
   });

@@ -45,7 +45,7 @@ describe('captured traffic', () => {
     const some = new GossipSamples(random);
     const before = recorded.length;
     for (let sequence = 1; sequence <= count; sequence++) {
-      const ping = { kind: 'ping', sequence, target: some.id(), news: [] } as const;
+      const ping = { kind: 'ping', sequence, target: some.id(), broadcasts: [] } as const;
       sender.open.transport.send(`127.0.0.1:${wire.address().port}`, ping);
       // A burst of hundreds would overflow a socket's buffer; ten at a time do not.
       if (sequence % 10 === 0) await vi.waitUntil(() => recorded.length === before + sequence);

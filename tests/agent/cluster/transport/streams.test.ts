@@ -257,8 +257,8 @@ describe('a connection', () => {
   });
 
   function cardOfRun(bootEpochMs: number) {
-    const card = { ...some.card(), bootEpochMs };
+    const metadata = { ...some.card(), bootEpochMs };
     const lineage = { firstKey: some.bytes(32), successions: [] };
-    return { kind: 'alive', card, lineage, signature: some.bytes(64) } as const;
+    return { kind: 'alive', metadata, lineage, signature: some.bytes(64) } as const;
   }
 });

@@ -35,7 +35,7 @@ describe('sockets on loopback without a key', () => {
 test('an invalid address is unreachable and does not throw', async () => {
   const rig = await new TransportRig(ringOf('k'), 3).start();
   const { transport, counters } = rig.open;
-  const ping = { kind: 'ping', sequence: 1, target: rig.id, news: [] } as const;
+  const ping = { kind: 'ping', sequence: 1, target: rig.id, broadcasts: [] } as const;
   const places = ['nonsense', 'a.name:80', '127.0.0.1:0', '127.0.0.1:99999', '[::1', '[x]:1', ''];
   for (const place of places) transport.send(place, ping);
   expect(counters.sendErrors).toBe(places.length);

@@ -18,8 +18,8 @@ afterEach(async () => {
 });
 
 function member(name: string, state: MemberState = 'alive') {
-  const { card, ...view } = viewOf(name, state);
-  return { ...view, card: { ...card, groups: ['web'], addresses: [`${name}.test:6768`] } };
+  const { metadata, ...view } = viewOf(name, state);
+  return { ...view, metadata: { ...metadata, groups: ['web'], addresses: [`${name}.test:6768`] } };
 }
 
 async function generate(name = 'haproxy') {

@@ -21,16 +21,16 @@ describe('detectors', () => {
     const agent = rig();
     await agent.collect('system', { os: 'linux' });
     expect(agent.groups.all()).toEqual(['linux']);
-    const [card] = agent.detection.cards();
+    const [card] = agent.detection.descriptors();
     expect(card).toMatchObject({ id: 'test.os', state: 'matched', reason: '', gives: ['linux'] });
     const sinceMs = card?.sinceMs;
     const { changes } = agent;
     await agent.collect('system', { os: 'linux' });
-    expect(agent.detection.cards()[0]?.sinceMs).toBe(sinceMs);
+    expect(agent.detection.descriptors()[0]?.sinceMs).toBe(sinceMs);
     expect(agent.changes, 'nothing is told twice').toBe(changes);
     await agent.collect('system', { os: '' });
     expect(agent.groups.all()).toEqual([]);
-    expect(agent.detection.cards()[0]).toMatchObject({ state: 'not-matched', gives: [] });
+    expect(agent.detection.descriptors()[0]).toMatchObject({ state: 'not-matched', gives: [] });
     expect(agent.changes).toBe(changes + 1);
     expect(agent.told.map(({ change, group }) => [change, group])).toEqual([
       ['added', 'linux'],
@@ -58,7 +58,7 @@ describe('detectors', () => {
     await agent.collect('system', { os: 'linux' });
     await agent.collect('system', {});
     expect(agent.groups.all()).toEqual([]);
-    expect(agent.detection.cards()[0]).toMatchObject({
+    expect(agent.detection.descriptors()[0]).toMatchObject({
       state: 'not-matched',
       reason: expect.stringContaining('has no value “os”'),
     });
@@ -73,8 +73,8 @@ describe('detectors', () => {
     expect(agent.groups.all()).toEqual(['bad']);
     await agent.collect('a', { b: 'text' });
     expect(agent.groups.all()).toEqual(['bad']);
-    expect(agent.detection.cards()[1]).toMatchObject({ state: 'error', gives: ['bad'] });
-    expect(agent.detection.cards()[1]?.reason).toMatch(/^column 1: /);
+    expect(agent.detection.descriptors()[1]).toMatchObject({ state: 'error', gives: ['bad'] });
+    expect(agent.detection.descriptors()[1]?.reason).toMatch(/^column 1: /);
     await agent.clock.advance(3_600_000);
     expect(agent.groups.all()).toEqual([]);
     expect(agent.log.lines.filter(({ message }) => message === 'detector is failing')).toHaveLength(
@@ -97,7 +97,7 @@ describe('detectors', () => {
     });
     await agent.collect('cloud', { tags: ['web', 'two words', ''], zone: 'paris' });
     expect(agent.groups.all()).toEqual(['a', 'b', 'web', 'zone::paris']);
-    const [card] = agent.detection.cards();
+    const [card] = agent.detection.descriptors();
     expect(card?.state).toBe('matched');
     expect(card?.reason).toContain('found "two words"');
     expect(card?.reason).toContain('found nothing');
@@ -110,7 +110,7 @@ describe('detectors', () => {
     expect(agent.groups.all()).toEqual(['linux', 'more']);
     agent.load(FILES);
     expect(agent.groups.all()).toEqual(['linux']);
-    expect(agent.detection.cards()).toMatchObject([{ id: 'test.os', state: 'matched' }]);
+    expect(agent.detection.descriptors()).toMatchObject([{ id: 'test.os', state: 'matched' }]);
   });
 
   test('run on demand and report changes', async () => {
@@ -148,7 +148,7 @@ describe('groups across a restart', () => {
     expect(second.groups.all()).toEqual(['linux', 'own']);
     await second.clock.advance(60_000);
     expect(second.groups.all()).toEqual(['linux', 'own']);
-    expect(second.detection.cards()[0]).toMatchObject({ state: 'pending', gives: ['linux'] });
+    expect(second.detection.descriptors()[0]).toMatchObject({ state: 'pending', gives: ['linux'] });
     await second.collect('system', { os: 'linux' });
     expect(second.detection.memberships()).toEqual(before);
     expect(second.told).toEqual([]);

@@ -146,20 +146,20 @@ describe('the machine', () => {
 
 describe('a hanging query', () => {
   test('is missing after its timeout and uses at most two threads', async () => {
-    const questions = new FileQueries();
+    const queries = new FileQueries();
     const control = new AbortController();
     let answer: (value: number) => void = () => undefined;
     const never = () =>
       new Promise<number>((resolve) => {
         answer = resolve;
       });
-    const hanging = [questions.ask(control.signal, never), questions.ask(control.signal, never)];
+    const hanging = [queries.ask(control.signal, never), queries.ask(control.signal, never)];
     control.abort();
     const fresh = new AbortController().signal;
-    await expect(questions.ask(fresh, async () => 1)).rejects.toThrow('are still blocked');
+    await expect(queries.ask(fresh, async () => 1)).rejects.toThrow('are still blocked');
     answer(1);
     await hanging[1];
-    await expect.poll(() => questions.ask(fresh, async () => 1).catch(() => 0)).toBe(1);
+    await expect.poll(() => queries.ask(fresh, async () => 1).catch(() => 0)).toBe(1);
   });
 
   test('does not block the expression', async () => {

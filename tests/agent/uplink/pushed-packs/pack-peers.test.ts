@@ -29,7 +29,7 @@ class Neighbour implements Disposable {
   readonly #peers: PackPeers;
 
   constructor(number: number) {
-    this.view = viewOf(number, { card: { zone: 'site' } });
+    this.view = viewOf(number, { metadata: { zone: 'site' } });
     const { clock, log, directory, pushed } = this.rig;
     const members = () => [this.view, ...(this.other === undefined ? [] : [this.other.seen])];
     this.#peers = new PackPeers({
@@ -41,7 +41,7 @@ class Neighbour implements Disposable {
         membership: {
           self: this.view,
           members,
-          find: (id) => members().find(({ card }) => card.id === id),
+          find: (id) => members().find(({ metadata }) => metadata.id === id),
         },
         wire: {
           rpc: {
@@ -64,7 +64,7 @@ class Neighbour implements Disposable {
 
   #send(topic: string, body: unknown): unknown {
     this.letters++;
-    const from = { id: this.view.card.id };
+    const from = { id: this.view.metadata.id };
     const listens = this.other === undefined ? undefined : this.other.#answers.get(topic);
     const answer = listens?.(from, JSON.parse(JSON.stringify(body)));
     if (answer === undefined) throw new AppError('UNREACHABLE', 'nobody answers');

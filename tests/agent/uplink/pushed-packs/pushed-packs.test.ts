@@ -265,7 +265,7 @@ test('a write failure keeps the active packs and is retried', async () => {
   expect(standing).toMatchObject({ revision: IN_FORCE, refused: 0, reason: /global\.new/ });
   expect(rig.limit).toBe(2);
   const mended = new Promise((resolve) => {
-    rig.pushed.onTaken(({ scopes }) => resolve(scopes[0]?.revision));
+    rig.pushed.onApplied(({ scopes }) => resolve(scopes[0]?.revision));
   });
   await rig.clock.advance(30_000);
   expect([await mended, rig.limit]).toEqual([NEXT, 3]);

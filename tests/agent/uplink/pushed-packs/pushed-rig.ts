@@ -106,7 +106,7 @@ export class PushedRig implements Disposable {
     zone = 'lyon',
   ) {
     const standing = new Promise<readonly ScopeApplied[]>((resolve) => {
-      this.pushed.onTaken(({ scopes }) => resolve(scopes));
+      this.pushed.onApplied(({ scopes }) => resolve(scopes));
     });
     this.pushed.take({ zone, global, own }, this.source);
     return standing;

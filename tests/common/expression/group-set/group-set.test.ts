@@ -7,7 +7,7 @@ import {
 } from '@/common/expression/group-set/group-set';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import { chance, SEED, TIMES } from '../../../hostile/support/chance';
-import { groupSetText, isMeant, randomGroupSet, SOME_GROUPS } from './random-group-set';
+import { groupSetText, isSelected, randomGroupSet, SOME_GROUPS } from './random-group-set';
 
 const group = (name: string): GroupSet => ({ is: 'group', group: name });
 const not = (operand: GroupSet): GroupSet => ({ is: 'not', operand });
@@ -69,7 +69,7 @@ test(`a formatted tree parses back and evaluates correctly (seed ${SEED})`, () =
     const read = readGroupSet(text);
     expect(read).toEqual(set);
     const groups = SOME_GROUPS.filter(() => luck.below(2) === 0);
-    expect(compileGroupSet(read)(new Set(groups)), text).toBe(isMeant(set, groups));
+    expect(compileGroupSet(read)(new Set(groups)), text).toBe(isSelected(set, groups));
   }
 });
 

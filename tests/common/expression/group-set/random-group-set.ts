@@ -32,10 +32,10 @@ export function groupSetText(set: GroupSet, luck: Chance): string {
 }
 
 /** Reference evaluation by truth tables. */
-export function isMeant(set: GroupSet, groups: readonly string[]): boolean {
+export function isSelected(set: GroupSet, groups: readonly string[]): boolean {
   if (set.is === 'every-node') return true;
   if (set.is === 'group') return groups.includes(set.group);
-  if (set.is === 'not') return !isMeant(set.operand, groups);
-  const true_ = set.operands.filter((operand) => isMeant(operand, groups)).length;
+  if (set.is === 'not') return !isSelected(set.operand, groups);
+  const true_ = set.operands.filter((operand) => isSelected(operand, groups)).length;
   return set.is === 'and' ? true_ === set.operands.length : true_ > 0;
 }

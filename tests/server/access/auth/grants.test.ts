@@ -14,9 +14,13 @@ const desk = router({
   }),
 });
 
-function callAs(role: User['role'], grants: readonly Grant[], door: ActorSource): Promise<string> {
+function callAs(
+  role: User['role'],
+  grants: readonly Grant[],
+  source: ActorSource,
+): Promise<string> {
   const user = { id: 'u1', name: 'Ada', email: 'ada@example.org', role, grants };
-  const actor = { user, door, address: '127.0.0.1' };
+  const actor = { user, source, address: '127.0.0.1' };
   return createCallerFactory(desk)({ actor, address: '127.0.0.1', services }).desk.run();
 }
 

@@ -9,7 +9,7 @@ import { quietLog } from '../../../support/test-database';
 const user: User = { id: 'u1', name: 'Ada', email: 'ada@x.org', role: 'viewer', grants: [] };
 
 function session(sessionId: string): Actor {
-  return { user, door: { kind: 'browser', sessionId, provenMs: 0 }, address: '127.0.0.1' };
+  return { user, source: { kind: 'browser', sessionId, provenMs: 0 }, address: '127.0.0.1' };
 }
 
 function rig() {

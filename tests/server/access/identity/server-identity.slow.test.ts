@@ -171,11 +171,11 @@ test('agents follow a key rotation, even after being offline, and drop retired k
     await machine.join((await server.as(admin).enrolment.create({})).joinString);
     await machine.startConnected(server.url);
   }
-  const [here, away] = machines as [Machine, Machine];
+  const [here, offline] = machines as [Machine, Machine];
   const pins = ({ directory: where }: Machine) => readServerFile(where)?.keys;
   const first = server.fingerprint;
   expect(pins(here)).toEqual([first]);
-  await away.stop();
+  await offline.stop();
 
   const { enrolment } = server.as(admin);
   await enrolment.rotateServerKey();
@@ -192,8 +192,8 @@ test('agents follow a key rotation, even after being offline, and drop retired k
   const { fingerprint: third } = await enrolment.keys();
   await enrolment.retireServerKey({ keyId: first });
   await enrolment.retireServerKey({ keyId: second });
-  await away.startConnected(server.url);
-  expect(pins(away)).toEqual([third]);
+  await offline.startConnected(server.url);
+  expect(pins(offline)).toEqual([third]);
   expect((await enrolment.keys()).keys.map(({ state }) => state)).toEqual([
     'retired',
     'retired',

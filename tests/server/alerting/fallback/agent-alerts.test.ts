@@ -37,7 +37,7 @@ async function startAgent(hostname: string, mayRelay: boolean) {
   ]);
   agent.start();
   agent.uplink.follow({ alerts: book });
-  await agent.until('it has orders', () => book.orders !== undefined);
+  await agent.until('it has orders', () => book.config !== undefined);
   return { agent, book };
 }
 
@@ -102,27 +102,27 @@ test('zone notifiers receive the fallback configuration, and the server resumes 
   const plain = await startAgent('plain', false);
   await using _gate = gate.agent;
   await using _plain = plain.agent;
-  expect(gate.book.orders?.channels).toMatchObject([
+  expect(gate.book.config?.channels).toMatchObject([
     { id, name: 'ops', kind: 'webhook', values: { address: receiver.url } },
   ]);
-  expect(plain.book.orders).toMatchObject({ channels: [], routes: [], silences: [] });
+  expect(plain.book.config).toMatchObject({ channels: [], routes: [], silences: [] });
 
   await routeTo(id);
-  await gate.agent.until('it hears of the route', () => gate.book.orders?.routes.length === 1);
-  expect(plain.book.orders?.routes).toEqual([]);
+  await gate.agent.until('it hears of the route', () => gate.book.config?.routes.length === 1);
+  expect(plain.book.config?.routes).toEqual([]);
 
   // The agent's dispatcher sends a notification, as it does when no server is reachable.
-  const { orders } = gate.book;
-  if (orders === undefined) throw new Error('there are no orders');
+  const { config } = gate.book;
+  if (config === undefined) throw new Error('there are no orders');
   const desk = new AlertDispatcher(
     {
       ...{ clock: systemClock, random: seededRandom(1), log: quietLog, courier },
       ...{ notes: () => [], onNotified: (told) => gate.book.keep(told) },
     },
-    dispatcherSettings(orders, []),
+    dispatcherSettings(config, []),
     NOTHING_SAVED,
   );
-  desk.evaluate(dispatcherSettings(orders, []), {
+  desk.evaluate(dispatcherSettings(config, []), {
     conditions: [critical(gate.agent.nodeId)],
     gone: [],
   });
@@ -146,9 +146,9 @@ test('a standalone agent receives a fallback configuration for its own alerts', 
   const book = new AlertConfigStore(agent.directory, quietLog);
   agent.start();
   const self = () => ({ mayRelay: false, addresses: [], isLone: true });
-  const zones = { self, take: () => undefined, onTaken: () => () => {} };
+  const zones = { self, take: () => undefined, onApplied: () => () => {} };
   agent.uplink.follow({ alerts: book, zones });
-  const hasChannel = () => book.orders?.channels.some((channel) => channel.id === id) ?? false;
+  const hasChannel = () => book.config?.channels.some((channel) => channel.id === id) ?? false;
   await agent.until('it has channels', hasChannel);
 }, 60_000);
 

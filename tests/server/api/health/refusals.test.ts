@@ -41,7 +41,7 @@ test('rejected samples are counted by reason on every ingest path', async () => 
     labels: [['__name__', name]] as const,
     ...{ times: [atMs], values: [1] },
   });
-  const actor = { user: viewer, door: { kind: 'console' }, address: '' } as const;
+  const actor = { user: viewer, source: { kind: 'console' }, address: '' } as const;
   const batch = batchOf([sample('up', 1), sample('x'.repeat(201), 1)]);
   await server.services.received.take(batch, actor);
   expect(await exposed('opsbro_samples_refused_total')).toEqual({ 'too-old': 1 });

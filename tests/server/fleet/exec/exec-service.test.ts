@@ -37,9 +37,9 @@ beforeAll(async () => {
     ...{ answers: 'all', clock: systemClock, log },
     answerers: { exec: ({ call }) => executor.handle('server', call), presence: () => true },
   });
-  agent.uplink.onQuestion((asked) => requests.answer(asked));
+  agent.uplink.onRequest((asked) => requests.answer(asked));
   await agent.until('the agent accepts requests', () =>
-    server.services.questions.ask(nodeId, { ask: 'presence' }).then(Boolean, () => false),
+    server.services.requests.ask(nodeId, { ask: 'presence' }).then(Boolean, () => false),
   );
 });
 afterAll(async () => {

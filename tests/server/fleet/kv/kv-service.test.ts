@@ -25,7 +25,7 @@ beforeAll(async () => {
     () => member.keyValues.zone,
   );
   const questions = new RequestDispatcher({ answerers, answers: 'all', clock, log });
-  agent.uplink.onQuestion((asked) => questions.answer(asked));
+  agent.uplink.onRequest((asked) => questions.answer(asked));
   await agent.until('the agent listens', async () => {
     const { kv } = server.services;
     return kv.list(agent.nodeId, '').then(
@@ -77,7 +77,7 @@ test('writing generator inputs requires the enforce permission and reauthenticat
   const { clock, kv } = server.services;
   const write = { key: 'ruled', value: 'x' };
   const by = actorFor(operator, clock);
-  const old = { ...by, door: { ...by.door, provenMs: clock.wallMs() - 301_000 } } as Actor;
+  const old = { ...by, source: { ...by.source, provenMs: clock.wallMs() - 301_000 } } as Actor;
   const plain = server.as({ ...operator, grants: [] }).kv;
   await expect(plain.put({ nodeId: agent.nodeId, ...write })).rejects.toThrow('"enforce"');
   await expect(plain.delete(at('ruled'))).rejects.toThrow('"enforce"');

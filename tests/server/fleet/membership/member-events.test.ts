@@ -30,8 +30,8 @@ function changeOf(
   };
 }
 
-const diedBy = (accuser: string, more: Parameters<typeof accusationOf>[2] = {}) =>
-  changeOf('db-2', 'died', { accusations: [accusationOf('db-2', accuser, more)] });
+const diedBy = (reporter: string, more: Parameters<typeof accusationOf>[2] = {}) =>
+  changeOf('db-2', 'died', { accusations: [accusationOf('db-2', reporter, more)] });
 
 /** @returns the added or updated timeline entries */
 async function tell(witness: string, ...changes: MemberChange[]): Promise<string[]> {
@@ -69,11 +69,11 @@ describe('a member event', () => {
   test('describes the failed probes and truncates the list of names', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     await addMembers(database, Object.fromEntries(names.map((name) => [name, 0])), 0);
-    const accusations = [
+    const suspicions = [
       ...names.map((name, index) => accusationOf('db-2', name, { atMs: index })),
       accusationOf('db-2', 'web-1', { failure: 'refused', atMs: 9 }),
     ];
-    expect(await tell('web-1', changeOf('db-2', 'died', { accusations }))).toEqual([
+    expect(await tell('web-1', changeOf('db-2', 'died', { accusations: suspicions }))).toEqual([
       'db-2 died: web-1 found the host up but the agent not running; a, b, c, d and 2 more could not reach it',
     ]);
   });

@@ -25,7 +25,7 @@ beforeEach(async () => {
 });
 
 function service() {
-  const { ask } = questions.questions;
+  const { ask } = questions.requests;
   return createMembershipService({ database, bus: createBus(), clock, ask });
 }
 

@@ -36,7 +36,7 @@ beforeEach(async () => {
   questions = openRequestModule({ database, bus, clock, log });
   const opinions = createOpinionStore(database);
   judge = new PeerFailureDetector({
-    ...{ database, opinions, bus, clock, log, claim: HELD, questions: questions.questions },
+    ...{ database, opinions, bus, clock, log, claim: HELD, requests: questions.requests },
   });
   judge.start();
 });

@@ -12,13 +12,13 @@ export function idOf(name: string): string {
 
 export function accusationOf(
   subject: string,
-  accuser: string,
+  reporter: string,
   more: Partial<SuspicionReport> = {},
 ) {
   return {
     subject: idOf(subject),
     incarnation: 1,
-    accuser: idOf(accuser),
+    accuser: idOf(reporter),
     atMs: 1_000,
     failure: 'no-answer' as const,
     helpers: [],

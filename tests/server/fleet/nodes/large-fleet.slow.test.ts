@@ -60,7 +60,7 @@ test('nodes that connect in sequence share one read of the fallback configuratio
   const first = (await book.read(own.nowMs()))('x');
   const later = [];
   for (let node = 0; node < 10; node++) {
-    later.push(book.read(own.nowMs()).then((ordersOf) => ordersOf(`a${node}`)));
+    later.push(book.read(own.nowMs()).then((configOf) => configOf(`a${node}`)));
     await vi.waitFor(() => expect(own.pendingTimers).toBe(1));
     await own.advance(30);
   }
@@ -75,17 +75,17 @@ test('fallback configuration subscribers share one listener, and a failed read i
   const deps = { database, bus, clock: own, log, sourceName: 'here', seal: undefined as never };
   const feed = new FallbackConfigFeed(deps);
   const stop = new AbortController();
-  const [teller, other] = [feed.follow('x', stop.signal), feed.follow('y', stop.signal)];
+  const [notifier, other] = [feed.follow('x', stop.signal), feed.follow('y', stop.signal)];
   const passing = async <Value>(wanted: Promise<Value>) => {
     const settled = vi.fn();
     void wanted.then(settled);
     await vi.waitUntil(() => own.advance(1_000).then(() => settled.mock.calls.length), 60_000);
     return wanted;
   };
-  await passing(Promise.all([teller.next(), other.next()]));
+  await passing(Promise.all([notifier.next(), other.next()]));
   expect(bus.listenerCount).toBe(1);
 
-  const [told, untold] = [teller.next(), other.next()];
+  const [told, untold] = [notifier.next(), other.next()];
   const steps = [{ afterMs: 0, channelIds: ['c'] }];
   await saveRoute(database, {
     id: 'r',
@@ -98,6 +98,6 @@ test('fallback configuration subscribers share one listener, and a failed read i
   expect(log.lines).toMatchObject([{ message: 'failed to read the fallback configuration' }]);
 
   stop.abort();
-  expect([(await untold).done, (await teller.next()).done]).toEqual([true, true]);
+  expect([(await untold).done, (await notifier.next()).done]).toEqual([true, true]);
   expect(bus.listenerCount).toBe(0);
 });

@@ -58,7 +58,7 @@ export class ZoneAgent implements AsyncDisposable {
     const self = () => ({ mayRelay, addresses: [...addresses] });
     return {
       self,
-      onTaken: () => () => undefined,
+      onApplied: () => () => undefined,
       take: (said) => {
         const orders = zoneConfig.parse(said);
         this.orders = orders;

@@ -121,14 +121,14 @@ describe('key rotation', () => {
   test('advances when all reporting nodes have and then use the key, and offline nodes catch up', async () => {
     await zones().switchGossip({ name: 'default', isOn: true });
     const [first, second] = [await startAgent('first'), await startAgent('second')];
-    const away = await startAgent('away');
+    const offline = await startAgent('away');
     await until(() => agents.every(({ rings }) => rings.default?.length === 1));
     const [oldKey] = (await zone('default')).keys;
     await until(async () => (await confirmations()) === 3);
-    await away.machine.stop();
+    await offline.machine.stop();
     await server.database.query(
       `UPDATE "Node" SET "lastReportAt" = $2, "zoneKeysAt" = $2 WHERE id = $1`,
-      [away.machine.nodeId, new Date(0)],
+      [offline.machine.nodeId, new Date(0)],
     );
 
     second.confirms = false;
@@ -151,16 +151,16 @@ describe('key rotation', () => {
     await until(() => first.rings.default?.length === 1);
     expect(first.rings.default).toEqual([`${newKey?.id} use`]);
 
-    expect(away.rings.default).toEqual([`${oldKey?.id} use`]);
-    await away.connect(server);
-    await until(() => away.rings.default?.[0] === `${newKey?.id} use`);
+    expect(offline.rings.default).toEqual([`${oldKey?.id} use`]);
+    await offline.connect(server);
+    await until(() => offline.rings.default?.[0] === `${newKey?.id} use`);
   });
 
   test('waits for an unreporting node that peers reach, but not for a dead one', async () => {
     await zones().switchGossip({ name: 'default', isOn: true });
     const [silent, gone] = [await startAgent('silent'), await startAgent('gone')];
     await until(async () => (await confirmations()) === 2);
-    for (const [agent, peerState, heardMs] of [
+    for (const [agent, peerState, lastSeenMs] of [
       [silent, 'alive', 0],
       [gone, 'dead', systemClock.wallMs()],
     ] as const) {
@@ -169,7 +169,7 @@ describe('key rotation', () => {
       await server.database.query(
         `UPDATE "Node" SET "peerState" = $2, "peerConfirmedAt" = $3, "lastReportAt" = $4, "zoneKeysAt" = $4
          WHERE id = $1`,
-        [agent.machine.nodeId, peerState, new Date(heardMs), new Date(heardMs)],
+        [agent.machine.nodeId, peerState, new Date(lastSeenMs), new Date(lastSeenMs)],
       );
     }
     await zones().rotateKey({ name: 'default' });
@@ -210,22 +210,22 @@ describe('key rotation', () => {
   );
 
   describe('while a relay-only node is offline', () => {
-    let away: ZoneAgent;
+    let offline: ZoneAgent;
     let oldKey: string | undefined;
 
     /** Its peers consider it dead, as during a reboot. */
     async function leaveBehind(silentMs: number): Promise<void> {
       await zones().switchGossip({ name: 'default', isOn: true });
-      away = await startAgent('away');
+      offline = await startAgent('away');
       await startAgent('up');
       await until(async () => (await confirmations()) === 2);
       oldKey = (await zone('default')).keys[0]?.id;
-      await away.machine.stop();
+      await offline.machine.stop();
       const heardAt = new Date(systemClock.wallMs() - silentMs);
       await server.database.query(
         `UPDATE "Node" SET through = 'relay', "peerState" = 'dead', "peerConfirmedAt" = $3,
            "lastReportAt" = $2, "zoneKeysAt" = $2 WHERE id = $1`,
-        [away.machine.nodeId, heardAt, new Date(systemClock.wallMs())],
+        [offline.machine.nodeId, heardAt, new Date(systemClock.wallMs())],
       );
     }
 
@@ -246,10 +246,10 @@ describe('key rotation', () => {
       await until(async () => (await steps()).join() === 'used,leaving');
       const [used, leaving] = (await zone('default')).keys;
       expect(leaving?.id).toBe(oldKey);
-      await away.connect(server);
+      await offline.connect(server);
       await until(async () => (await zone('default')).change === null);
       expect((await zone('default')).keys).toMatchObject([{ id: used?.id }]);
-      await until(() => away.rings.default?.join() === `${used?.id} use`);
+      await until(() => offline.rings.default?.join() === `${used?.id} use`);
     });
 
     test('the wait can be skipped on request', async () => {

@@ -43,7 +43,7 @@ function service(answer: (question: AgentRequest) => unknown) {
   return createCheckService({ checks: createCheckStore(database), bus: createBus(), clock, ask });
 }
 
-const away = () => {
+const offline = () => {
   throw new AppError('UNREACHABLE', 'The node a is not connected.');
 };
 
@@ -66,7 +66,7 @@ describe('a check explanation', () => {
   });
 
   test('falls back to the one stored at failure time if the node does not respond', async () => {
-    expect(await service(away).explain('a', 'linux.memory')).toMatchObject({
+    expect(await service(offline).explain('a', 'linux.memory')).toMatchObject({
       state: 'critical',
       parts,
       atMs: 7,
@@ -100,11 +100,11 @@ describe('a check explanation', () => {
   });
 
   test('has no parts if the stored format is unknown', async () => {
-    expect(await service(away).explain('a', 'linux.cpu')).toMatchObject({ parts: [] });
+    expect(await service(offline).explain('a', 'linux.cpu')).toMatchObject({ parts: [] });
   });
 
   test('is not requested for an unknown check, and internal errors propagate', async () => {
-    await expect(service(away).explain('a', 'linux.none')).rejects.toThrow(
+    await expect(service(offline).explain('a', 'linux.none')).rejects.toThrow(
       /Check .* not found on node/,
     );
     const broken = service(() => {
@@ -121,7 +121,7 @@ describe('running a check now', () => {
   });
 
   test('says why it could not be run', async () => {
-    await expect(service(away).run('a', 'linux.memory')).rejects.toThrow('is not connected');
+    await expect(service(offline).run('a', 'linux.memory')).rejects.toThrow('is not connected');
     await expect(service(() => 5).run('a', 'linux.memory')).rejects.toThrow(/invalid response/);
     await expect(service(() => 5).run('a', 'linux.none')).rejects.toThrow(
       /Check .* not found on node/,
@@ -143,7 +143,7 @@ describe('a submitted passive result', () => {
   });
 
   test('is rejected with a clear error if the node is offline or has requests disabled', async () => {
-    await expect(service(away).submit('a', 'linux.cpu', result)).rejects.toThrow(
+    await expect(service(offline).submit('a', 'linux.cpu', result)).rejects.toThrow(
       'is not connected',
     );
     await expect(service(() => 5).submit('a', 'no.such', result)).rejects.toThrow(

@@ -26,23 +26,23 @@ const evaluate = (expression: string): AgentRequest => ({ ask: 'evaluate', expre
 /** Makes an agent respond normally. */
 function answering(answerers: RequestHandlers, answers: 'all' | 'none' = 'all', of = agent): void {
   const questions = new RequestDispatcher({ answerers, answers, clock: of.clock, log: of.log });
-  of.uplink.onQuestion((asked) => questions.answer(asked));
+  of.uplink.onRequest((asked) => questions.answer(asked));
 }
 
 /** Makes an agent send forged responses. */
 function lying(lie: (id: string) => AgentResponse | undefined): void {
-  agent.uplink.onQuestion(async (asked) => lie((asked as { id: string }).id));
+  agent.uplink.onRequest(async (asked) => lie((asked as { id: string }).id));
 }
 
 const ask = (question: AgentRequest, timeoutMs?: number, nodeId = agent.nodeId) =>
-  server.services.questions.ask(nodeId, question, timeoutMs === undefined ? {} : { timeoutMs });
+  server.services.requests.ask(nodeId, question, timeoutMs === undefined ? {} : { timeoutMs });
 
 /** Waits until the agent has subscribed to requests. */
 async function listens(of = agent, at = server): Promise<void> {
   answering({ evaluate: () => 'here' }, 'all', of);
   await of.until('the agent listens', async () => {
-    const { questions } = at.services;
-    return (await questions.ask(of.nodeId, evaluate('1')).catch(() => '')) === 'here';
+    const { requests } = at.services;
+    return (await requests.ask(of.nodeId, evaluate('1')).catch(() => '')) === 'here';
   });
 }
 
@@ -133,7 +133,7 @@ describe('a malicious agent', () => {
       ids.push(id);
       return undefined;
     });
-    other.uplink.onQuestion(async () => {
+    other.uplink.onRequest(async () => {
       return { id: ids[0] ?? '', answer: { is: 'json', json: '"a lie"' } };
     });
     const honest = ask(evaluate('1'), 1_500);
@@ -213,22 +213,22 @@ describe.skipIf(!onPostgres)('an agent that is connected to another server', () 
       await using far = await startTestAgent(there, 'far');
       await listens(far, there);
       answering({ evaluate: ({ expression }) => ({ said: expression }) }, 'all', far);
-      const { questions } = here.services;
+      const { requests } = here.services;
       const begunMs = performance.now();
       const texts = ['a', 'b', 'c', 'd', 'e'];
-      const answers = texts.map((text) => questions.ask(far.nodeId, evaluate(text)));
+      const answers = texts.map((text) => requests.ask(far.nodeId, evaluate(text)));
       expect(await Promise.all(answers)).toEqual(texts.map((said) => ({ said })));
       expect(performance.now() - begunMs).toBeLessThan(timeLimit(1_000));
       answering({}, 'none', far);
-      await expect(questions.ask(far.nodeId, evaluate('1'))).rejects.toMatchObject({
+      await expect(requests.ask(far.nodeId, evaluate('1'))).rejects.toMatchObject({
         code: 'FORBIDDEN',
       });
-      far.uplink.onQuestion(async () => undefined);
+      far.uplink.onRequest(async () => undefined);
       await expect(
-        questions.ask(far.nodeId, evaluate('1'), { timeoutMs: 500 }),
+        requests.ask(far.nodeId, evaluate('1'), { timeoutMs: 500 }),
       ).rejects.toMatchObject({ message: 'The agent did not respond within 500 ms.' });
       await far.stop();
-      await expect(questions.ask(far.nodeId, evaluate('1'))).rejects.toMatchObject({
+      await expect(requests.ask(far.nodeId, evaluate('1'))).rejects.toMatchObject({
         code: 'UNREACHABLE',
         message: expect.stringContaining('far '),
       });

@@ -25,7 +25,7 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
   const isOpen = closedMs === null;
   const actions = useIncidentActions({
     rows: [incident],
-    picked: { meant: () => [id], clear: () => undefined },
+    picked: { targetIds: () => [id], clear: () => undefined },
     mayAct: mayAct && isOpen,
   });
   return (

@@ -10,8 +10,8 @@ export function valueSpecOf(
   line: ValueLine,
   rows: readonly SeriesRow[],
 ): ChartSpec | undefined {
-  const meant = rowsOf(rows, line.path).slice(0, LINES_MAX);
-  const [first] = meant;
+  const selected = rowsOf(rows, line.path).slice(0, LINES_MAX);
+  const [first] = selected;
   if (first === undefined) return undefined;
   const isAsIs = line.of(1) === 1 && line.of(2) === 2;
   const isShare = first.unit === 'percent';
@@ -19,7 +19,7 @@ export function valueSpecOf(
     id: `value ${check}`,
     title: isAsIs ? line.path : `Values used by ${check}`,
     collector: first.path.split('.')[0] ?? '',
-    select: meant.map(({ metric, labels }) => ({ metric, labels })),
+    select: selected.map(({ metric, labels }) => ({ metric, labels })),
     unit: isAsIs || isShare ? first.unit : 'ratio',
     ...(isShare && { valueMax: 100 }),
     prepare: (range) => [

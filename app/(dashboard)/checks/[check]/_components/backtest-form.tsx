@@ -10,7 +10,7 @@ import { applyValuesPath, type BacktestValues, FOR, readValues } from './backtes
 
 interface BacktestFormProps {
   /** Undefined if no node reported it. */
-  readonly card: CheckDescriptor | undefined;
+  readonly definition: CheckDescriptor | undefined;
   readonly offered: readonly ReportedParameter[];
   readonly tried: BacktestValues;
   readonly isBusy: boolean;
@@ -19,11 +19,19 @@ interface BacktestFormProps {
 }
 
 /** Trial values for a check, which are not saved. Empty fields use the current value. */
-export function BacktestForm({ card, offered, tried, isBusy, mayKeep, onTry }: BacktestFormProps) {
+export function BacktestForm({
+  definition,
+  offered,
+  tried,
+  isBusy,
+  mayKeep,
+  onTry,
+}: BacktestFormProps) {
   const [values, setValues] = useState(tried);
   const [isTried, setIsTried] = useState(false);
   const { errors } = readValues(values, offered);
-  const kept = card === undefined || !mayKeep ? undefined : applyValuesPath(card.pack, tried);
+  const kept =
+    definition === undefined || !mayKeep ? undefined : applyValuesPath(definition.pack, tried);
   const change = (name: string, value: string) => setValues({ ...values, [name]: value });
   const errorOf = (name: string) => (isTried ? errors[name] : undefined);
 
@@ -55,7 +63,7 @@ export function BacktestForm({ card, offered, tried, isBusy, mayKeep, onTry }: B
           label="Pending period"
           name="try-for"
           autoComplete="off"
-          placeholder={card === undefined ? '' : durationText(card.forMs) || 'none'}
+          placeholder={definition === undefined ? '' : durationText(definition.forMs) || 'none'}
           value={values[FOR] ?? ''}
           error={errorOf(FOR)}
           onChange={({ target }) => change(FOR, target.value)}

@@ -69,7 +69,7 @@ export function CheckBacktest({ detail, nodeId, mayKeep }: CheckBacktestProps) {
       <div className="flex flex-col gap-4">
         <BacktestForm
           key={params.with.join()}
-          card={detail.definitions[0]?.card}
+          definition={detail.definitions[0]?.card}
           offered={offered}
           tried={tried}
           isBusy={isFetching}

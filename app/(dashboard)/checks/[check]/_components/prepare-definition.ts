@@ -8,15 +8,15 @@ export interface DefinitionLine {
 }
 
 /** A check's definition as lines, using the keys of its file. */
-export function definitionLines(card: CheckDescriptor): DefinitionLine[] {
-  const { expressions, command, group, intervalMs, retryMs, attempts, forMs } = card;
-  const { expectEveryMs, delay } = card;
+export function definitionLines(descriptor: CheckDescriptor): DefinitionLine[] {
+  const { expressions, command, group, intervalMs, retryMs, attempts, forMs } = descriptor;
+  const { expectEveryMs, delay } = descriptor;
   const lines: (readonly [key: string, value: string | false])[] = [
-    ['summary', card.summary],
+    ['summary', descriptor.summary],
     ['if_group', group],
     ...expressions.map(({ key, text }) => [key, text] as const),
     ['run', command.join(' ')],
-    ['passive', card.way === 'passive' && 'true'],
+    ['passive', descriptor.way === 'passive' && 'true'],
     ['interval', intervalMs > 0 && formatDuration(intervalMs)],
     ['delay', delay !== null && delayText(delay)],
     ['retry_interval', retryMs !== null && formatDuration(retryMs)],

@@ -37,7 +37,7 @@ export const DISK_TRAFFIC: ChartSpec = {
   ],
   unit: 'bytes/s',
   prepare: (range) =>
-    bothWays(range, 'disk', {
+    bothDirections(range, 'disk', {
       up: { metric: 'iostats.read_bytes/s', word: '↑ read' },
       down: { metric: 'iostats.write_bytes/s', word: '↓ written' },
     }),
@@ -53,7 +53,7 @@ export const NETWORK_TRAFFIC: ChartSpec = {
   ],
   unit: 'bytes/s',
   prepare: (range) =>
-    bothWays(range, 'interface', {
+    bothDirections(range, 'interface', {
       up: { metric: 'networktraffic.trans_bytes/s', word: '↑ sent' },
       down: { metric: 'networktraffic.recv_bytes/s', word: '↓ received' },
     }),
@@ -73,7 +73,7 @@ export const TEMPERATURES: ChartSpec = {
     }),
 };
 
-interface Way {
+interface Direction {
   readonly metric: string;
   /** Includes an arrow for its side of the axis. */
   readonly word: string;
@@ -83,10 +83,10 @@ interface Way {
  * Draws one direction above zero and the other dashed below. One colour per device; the busiest are
  * named.
  */
-function bothWays(
+function bothDirections(
   range: Range,
   label: string,
-  { up, down }: { readonly up: Way; readonly down: Way },
+  { up, down }: { readonly up: Direction; readonly down: Direction },
 ): ChartSeries[] {
   const devices = busiest(range.series, label);
   return devices.flatMap((device, index) =>

@@ -37,7 +37,7 @@ function relaysFirst(nodes: readonly TopologyNode[]): TopologyNode[] {
 }
 
 export interface ZoneCounts {
-  readonly standings: Readonly<Partial<Record<NodeStatusName, number>>>;
+  readonly statuses: Readonly<Partial<Record<NodeStatusName, number>>>;
   /** Number of distinct membership views among reporting agents. */
   readonly views: number;
   /** From one member's list, which represents all if they agree. */
@@ -53,7 +53,7 @@ export function countZone({ nodes }: Pick<Zone, 'nodes'>, nowMs: number): ZoneCo
     if (status === 'live' && node.digest !== '') lists.set(node.digest, listText(node));
   }
   const [list = NOT_KNOWN] = lists.values();
-  return { standings: statusCounts, views: lists.size, list };
+  return { statuses: statusCounts, views: lists.size, list };
 }
 
 /** Summarises a node's member list: `10 members, 2 not alive`. */

@@ -14,17 +14,17 @@ interface OverrideDialogProps {
 }
 
 const NOT_SAVED = { isPending: false, error: null };
-const WAYS = [
+const MODES = [
   { value: 'overload', label: 'Override a file' },
   { value: 'copy', label: 'Copy to a new pack' },
 ] as const;
 
 /** Selects a file to override or names a copy. The next dialog previews the result. */
 export function OverrideDialog({ name: pack, scopes, onChoose, onClose }: OverrideDialogProps) {
-  const [way, setWay] = useState<(typeof WAYS)[number]['value']>('overload');
+  const [mode, setMode] = useState<(typeof MODES)[number]['value']>('overload');
   const [scope, setScope] = useState(scopes[0] ?? 'global');
   const [word, setWord] = useState('');
-  const isCopy = way === 'copy';
+  const isCopy = mode === 'copy';
   const text = word.trim();
 
   function submit(event: FormEvent) {
@@ -42,7 +42,7 @@ export function OverrideDialog({ name: pack, scopes, onChoose, onClose }: Overri
         disabled={isCopy && text === ''}
         onCancel={onClose}
       >
-        <SelectField label="Action" value={way} options={WAYS} onChange={setWay} />
+        <SelectField label="Action" value={mode} options={MODES} onChange={setMode} />
         <SelectField
           label="Scope"
           value={scope}

@@ -22,7 +22,7 @@ export function KindFields({ fields, channel, errors, onChange }: KindFieldsProp
           key={`${fields.kind} ${field.name}`}
           field={field}
           value={fields.values[field.name] ?? ''}
-          isKept={isSecretUnchanged(field.name, fields, channel)}
+          isRetained={isSecretUnchanged(field.name, fields, channel)}
           error={errors[field.name]}
           onChange={(value) => onChange({ values: { ...fields.values, [field.name]: value } })}
         />
@@ -35,12 +35,12 @@ interface KindFieldProps {
   readonly field: ChannelField;
   readonly value: string;
   /** Whether a stored secret is left unchanged. */
-  readonly isKept: boolean;
+  readonly isRetained: boolean;
   readonly error: string | undefined;
   readonly onChange: (value: string) => void;
 }
 
-function KindField({ field, value, isKept: kept, error, onChange }: KindFieldProps) {
+function KindField({ field, value, isRetained: kept, error, onChange }: KindFieldProps) {
   const { name, label, help, example, isSecret, isOptional, choices } = field;
   const [usual = ''] = choices ?? [];
   if (choices !== undefined) {

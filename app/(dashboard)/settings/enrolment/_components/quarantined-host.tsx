@@ -50,20 +50,20 @@ export function QuarantinedHost({ machine, mayDecide, onDecided }: QuarantinedHo
         </p>
       )}
       <ul className="grid gap-3 lg:grid-cols-2">
-        {claimants.map((claimant, index) => (
-          <li key={claimant.id} className="flex flex-col gap-3 rounded-md border border-line p-3">
+        {claimants.map((duplicate, index) => (
+          <li key={duplicate.id} className="flex flex-col gap-3 rounded-md border border-line p-3">
             <p className="flex flex-wrap items-baseline gap-x-2">
               <strong className="font-medium">{index === 0 ? 'Original host' : 'New host'}</strong>
               <span className="text-small text-ink-3">
-                last seen <RelativeTime atMs={claimant.lastSeenMs} />
+                last seen <RelativeTime atMs={duplicate.lastSeenMs} />
               </span>
             </p>
-            <MachineFacts facts={duplicateFacts(claimant, claimants)} />
+            <MachineFacts facts={duplicateFacts(duplicate, claimants)} />
             {mayDecide && (
               <Button
                 className="self-start"
-                onClick={() => setChosen(claimant)}
-                aria-label={`Keep as ${machine.name}: host at ${claimant.address}`}
+                onClick={() => setChosen(duplicate)}
+                aria-label={`Keep as ${machine.name}: host at ${duplicate.address}`}
               >
                 Keep as {machine.name}
               </Button>

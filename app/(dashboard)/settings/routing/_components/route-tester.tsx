@@ -22,13 +22,13 @@ export function RouteTester({ route }: RouteTesterProps) {
   /** `2026-11-22T03:00` in the browser's time zone; empty for now. */
   const [at, setAt] = useState('');
   const atMs = Date.parse(at);
-  const question = {
+  const request = {
     incidentId: alert?.id ?? '0',
     ...(route !== undefined && { route }),
     ...(atMs >= 0 && { atMs }),
   };
   const { data, error, refetch } = useQuery(
-    trpc.routes.preview.queryOptions(question, {
+    trpc.routes.preview.queryOptions(request, {
       enabled: alert !== undefined,
       placeholderData: keepPreviousData,
       retry: false,

@@ -129,9 +129,10 @@ export class SmallZone {
     };
     return {
       ...way,
-      wayTo: () => way,
+      routeTo: () => way,
       broadcastBytesMax: this.broadcastBytesMax,
-      sizeOf: (news: Broadcast) => JSON.stringify(news, (_, value) => compact(value)).length,
+      sizeOf: (broadcast: Broadcast) =>
+        JSON.stringify(broadcast, (_, value) => compact(value)).length,
       isBehind: () => this.behindMs.has(address),
       listen: (receiver) => this.#listening.set(address, receiver),
     };

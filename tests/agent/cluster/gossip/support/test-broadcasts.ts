@@ -5,28 +5,28 @@ import { factsOf } from './small-zone';
 import { memberId, TestKeys } from './test-keys';
 
 /** The metadata broadcast of the named member. */
-export function cardNews(name: string, card: Partial<MemberMetadata> = {}): MetadataBroadcast {
+export function cardNews(name: string, metadata: Partial<MemberMetadata> = {}): MetadataBroadcast {
   const keys = new TestKeys(name);
   const facts = factsOf(name, `10.0.0.${name}:6768`);
-  const said = { ...createMetadata(facts, keys.id, 0, 1_000), ...card };
-  const unsigned = { kind: 'alive', card: said, lineage: keys.lineage } as const;
+  const said = { ...createMetadata(facts, keys.id, 0, 1_000), ...metadata };
+  const unsigned = { kind: 'alive', metadata: said, lineage: keys.lineage } as const;
   return { ...unsigned, signature: keys.sign(unsigned) };
 }
 
 export function accusedNews(
-  accuser: string,
+  reporter: string,
   subject: string,
   failure: SuspicionReport['failure'] = 'no-answer',
   incarnation = 0,
 ): SuspectBroadcast {
-  const accusation = {
+  const report = {
     subject: memberId(subject),
     incarnation,
-    accuser: memberId(accuser),
+    accuser: memberId(reporter),
     atMs: 0,
     failure,
     helpers: [],
   };
-  const unsigned = { kind: 'accused', accusation } as const;
-  return { ...unsigned, signature: new TestKeys(accuser).sign(unsigned) };
+  const unsigned = { kind: 'accused', report } as const;
+  return { ...unsigned, signature: new TestKeys(reporter).sign(unsigned) };
 }

@@ -13,14 +13,14 @@ export class TestKeys implements MemberKeys {
     this.lineage = { firstKey: Buffer.from(this.id), successions: [] };
   }
 
-  sign(news: Unsigned<Broadcast>): Signature {
-    return signed(news, this.id);
+  sign(broadcast: Unsigned<Broadcast>): Signature {
+    return signed(broadcast, this.id);
   }
 
-  verify(news: Broadcast, lineage: KeyLineage): boolean {
-    const isMaster = news.kind === 'left' && news.by === 'master';
+  verify(broadcast: Broadcast, lineage: KeyLineage): boolean {
+    const isMaster = broadcast.kind === 'left' && broadcast.by === 'master';
     const signer = isMaster ? 'master' : Buffer.from(lineage.firstKey).toString();
-    return Buffer.compare(news.signature, signed(news, signer)) === 0;
+    return Buffer.compare(broadcast.signature, signed(broadcast, signer)) === 0;
   }
 }
 
@@ -31,12 +31,12 @@ export function memberId(name: string): string {
 
 /** Signs as the zone master key would. */
 export function signedByMaster(id: string, incarnation: number): Broadcast {
-  const news = { kind: 'left', id, incarnation, by: 'master' } as const;
-  return { ...news, signature: signed(news, 'master') };
+  const broadcast = { kind: 'left', id, incarnation, by: 'master' } as const;
+  return { ...broadcast, signature: signed(broadcast, 'master') };
 }
 
-function signed(news: Unsigned<Broadcast>, signer: string): Signature {
-  const { signature: _, lineage: __, ...said } = news as Record<string, unknown>;
+function signed(broadcast: Unsigned<Broadcast>, signer: string): Signature {
+  const { signature: _, lineage: __, ...said } = broadcast as Record<string, unknown>;
   return createHash('sha512')
     .update(`${signer} ${JSON.stringify(said)}`)
     .digest();

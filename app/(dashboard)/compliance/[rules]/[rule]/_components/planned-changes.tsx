@@ -18,7 +18,7 @@ export function PlannedChanges({ plan, nodeName }: PlannedChangesProps) {
         <li key={name} className="flex min-w-0 flex-col gap-2">
           <h3 className="flex flex-wrap items-center gap-x-3 gap-y-1 font-medium">
             {title ?? name}
-            <RuleStatus standing={state} />
+            <RuleStatus status={state} />
           </h3>
           {reason !== '' && <p className="text-ink-2 [overflow-wrap:anywhere]">{reason}</p>}
           {planned.length === 0 && <p className="text-ink-2">This requires manual remediation.</p>}

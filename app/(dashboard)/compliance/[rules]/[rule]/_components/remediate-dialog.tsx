@@ -73,7 +73,7 @@ function Outcome({ rules }: { readonly rules: EnforcedRules }) {
     <ul className="flex flex-col gap-2" aria-label="Result">
       {rules.map(({ name, title, state, reason }) => (
         <li key={name} className="flex flex-wrap items-start gap-x-3 gap-y-0.5">
-          <RuleStatus standing={state} />
+          <RuleStatus status={state} />
           <span className="font-medium">{title ?? name}</span>
           {reason !== '' && (
             <span className="basis-full text-ink-2 [overflow-wrap:anywhere]">{reason}</span>

@@ -53,9 +53,9 @@ function Entry({
   return (
     <li className="flex flex-wrap items-start gap-x-3 gap-y-0.5 px-4 py-1.5">
       <span className="inline-flex items-center gap-1.5">
-        <RuleStatus standing={from} />
+        <RuleStatus status={from} />
         <ArrowRight aria-label="became" className="size-3.5 text-ink-3" />
-        <RuleStatus standing={to} />
+        <RuleStatus status={to} />
       </span>
       <Link
         href={`/nodes/${nodeId}/compliance`}

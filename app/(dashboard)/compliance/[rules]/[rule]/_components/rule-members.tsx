@@ -39,7 +39,7 @@ export function RuleMembers({ rules, rule, members, onWaive, onFix }: RuleMember
                 </Link>
               </RowTh>
               <Td className="align-top">
-                <RuleStatus standing={member.standing} />
+                <RuleStatus status={member.standing} />
               </Td>
               <Td className="align-top">
                 <Evidence {...member} />

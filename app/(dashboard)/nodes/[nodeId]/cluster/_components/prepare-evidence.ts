@@ -7,18 +7,18 @@ export type FailedProbe = SuspicionReport & { readonly failure: 'no-answer' | 'r
 
 /** Failed probes, oldest first, deduplicated across peers. */
 export function failedProbes(heldBy: readonly Witness[]): readonly FailedProbe[] {
-  const byAccuser = new Map<string, FailedProbe>();
-  for (const accusation of heldBy.flatMap(({ accusations }) => accusations)) {
-    const { accuser, atMs } = accusation;
-    const known = byAccuser.get(accuser);
-    if (!isProbe(accusation) || (known !== undefined && known.atMs <= atMs)) continue;
-    byAccuser.set(accuser, accusation);
+  const byReporter = new Map<string, FailedProbe>();
+  for (const report of heldBy.flatMap(({ accusations }) => accusations)) {
+    const { accuser, atMs } = report;
+    const known = byReporter.get(accuser);
+    if (!isProbe(report) || (known !== undefined && known.atMs <= atMs)) continue;
+    byReporter.set(accuser, report);
   }
-  return [...byAccuser.values()].sort((a, b) => a.atMs - b.atMs);
+  return [...byReporter.values()].sort((a, b) => a.atMs - b.atMs);
 }
 
-function isProbe(accusation: SuspicionReport): accusation is FailedProbe {
-  return accusation.failure === 'no-answer' || accusation.failure === 'refused';
+function isProbe(report: SuspicionReport): report is FailedProbe {
+  return report.failure === 'no-answer' || report.failure === 'refused';
 }
 
 export interface Verdict {

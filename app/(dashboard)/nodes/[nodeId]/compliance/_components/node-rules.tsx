@@ -76,7 +76,7 @@ function Row({ rules, rule }: { readonly rules: string; readonly rule: ReportedR
         <span className="block text-small text-ink-3">{rule.why}</span>
       </RowTh>
       <Td className="align-top">
-        <RuleStatus standing={rule.state} />
+        <RuleStatus status={rule.state} />
       </Td>
       <Td className="align-top">
         <Evidence {...rule} />
