@@ -1,7 +1,7 @@
 // Bundles the server into dist/server or the given directory; dependencies stay in node_modules.
 // Also creates an empty database, which the first start copies to save seconds of initdb.
 import { execFileSync } from 'node:child_process';
-import { renameSync, rmSync } from 'node:fs';
+import { chmodSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { build } from 'esbuild';
 
@@ -31,5 +31,10 @@ await build({
 execFileSync(process.execPath, [`${fresh}/pglite-worker.mjs`, `${fresh}/empty-database`], {
   stdio: ['ignore', 'ignore', 'inherit'],
 });
+// The server may run as another user than the build.
+for (const name of ['', ...readdirSync(`${fresh}/empty-database`, { recursive: true })]) {
+  const path = `${fresh}/empty-database/${name}`;
+  chmodSync(path, statSync(path).isDirectory() ? 0o755 : 0o644);
+}
 rmSync(target, { recursive: true, force: true });
 renameSync(fresh, target);
