@@ -1,8 +1,8 @@
 import { version } from '@/agent/platform/version';
+import { describeOption } from '@/common/node/cli/option-form';
 import { COMMAND_GROUPS } from './command-groups';
 import { COMMANDS, loadCommands } from './command-list';
 import type { Command } from './define-command';
-import { describeOption } from './option-form';
 import type { Output } from './output';
 
 type HelpOutput = Pick<Output, 'line' | 'paint'>;

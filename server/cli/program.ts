@@ -1,21 +1,13 @@
 import { Command, CommanderError } from 'commander';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
+import { declareSyntax, readValues, usageSentence } from '@/common/node/cli/command-parser';
 import { consoleActor } from '@/server/api/console/console-actor';
 import { consoleFailure, createConsoleClient } from '@/server/api/console/console-client';
 import { createCliLocations } from './cli-locations';
 import type { CliOutput } from './cli-output';
-import type { CliTools } from './cli-tools';
-import { addBackupCommands } from './commands/backup';
-import { addCallCommand } from './commands/call';
-import { addComplianceCommands } from './commands/compliance';
-import { addEnrolmentCommands } from './commands/enrolment';
-import { addMoveCommand } from './commands/move';
-import { addPackCommands } from './commands/packs';
-import { addServiceCommands } from './commands/service';
-import { addStatusCommands } from './commands/status';
-import { addTokenCommands } from './commands/tokens';
-import { addUserCommands } from './commands/users';
+import { COMMANDS, TOPICS } from './command-list';
+import type { CliTools } from './define-command';
 import type { CliEnvironment } from './env';
 
 export interface ServerProgramDeps {
@@ -70,6 +62,7 @@ export function createProgram({
   const tools: CliTools = {
     out,
     places,
+    projectDirectory,
     clock,
     actor: consoleActor(environment.user),
     client: (options) => createConsoleClient(places.serverDirectory(options), environment.user),
@@ -84,22 +77,22 @@ export function createProgram({
       writeErr: (text) => out.line(text.trimEnd()),
       writeOut: (text) => out.line(text.trimEnd()),
     });
-  addStatusCommands(program, tools);
-  addBackupCommands(program, tools);
-  addMoveCommand(program, tools);
-  addUserCommands(program, tools);
-  addTokenCommands(program, tools);
-  addServiceCommands(program, tools, projectDirectory);
-  addEnrolmentCommands(program, tools);
-  addPackCommands(program, tools);
-  addComplianceCommands(program, tools);
-  addCallCommand(program, tools);
-  for (const command of allOf(program)) command.copyInheritedSettings(program);
+  for (const command of COMMANDS) {
+    const parser = declareSyntax(parserAt(program, command.path.split(' ')), command);
+    parser.action(() =>
+      command.run({ ...tools, ...readValues(command, parser.opts(), parser.args) }),
+    );
+  }
   return program;
 }
 
-function allOf(command: Command): Command[] {
-  return command.commands.flatMap((inner) => [inner, ...allOf(inner)]);
+/** Finds or creates the parser of a command path and of its groups. */
+function parserAt(program: Command, path: readonly string[]): Command {
+  const name = path.at(-1);
+  if (name === undefined) return program;
+  const parent = parserAt(program, path.slice(0, -1));
+  const known = parent.commands.find((child) => child.name() === name);
+  return known ?? parent.command(name).description(TOPICS[path.join(' ')] ?? '');
 }
 
 /** The longest command path that the arguments match, such as `opsbro server users list`. */
@@ -115,15 +108,10 @@ function pathOf(program: Command, words: readonly string[]): string {
   return names.join(' ');
 }
 
-/** Reformats commander's `error: unknown option '--x'\n(Did you mean --y?)`. */
 function misuse({ code, message }: CommanderError, out: CliOutput, path: string): number {
   if (/^commander\.(helpDisplayed|version)$/.test(code)) return 0;
   if (code === 'commander.help') return EXIT_MISUSE;
-  const plain = message
-    .replace(/^error: /, '')
-    .replace(/\n\(Did you mean (.+)\?\)$/, '; did you mean $1?');
-  const sentence = plain.charAt(0).toUpperCase() + plain.slice(1);
-  out.error(`${sentence}${/[.?]$/.test(sentence) ? '' : '.'} See "${path} --help".`);
+  out.error(`${usageSentence(message)} See "${path} --help".`);
   return EXIT_MISUSE;
 }
 

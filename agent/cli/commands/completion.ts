@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { describeOption } from '@/common/node/cli/option-form';
 import { completionScript, SHELLS } from '../completion-script';
 import { defineCommand } from '../define-command';
-import { describeOption } from '../option-form';
 import { COMMON_OPTIONS } from '../parse-command';
 
 export default defineCommand({

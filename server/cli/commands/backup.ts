@@ -1,8 +1,9 @@
 import { dirname, join, resolve } from 'node:path';
-import type { Command } from 'commander';
+import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { formatBytes } from '@/common/base/format';
 import { VERSION } from '@/common/base/version';
+import type { ValuesOf } from '@/common/node/cli/command';
 import { isNotListening } from '@/server/api/console/console-request';
 import { recordLastDatabase } from '@/server/db/last-database';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
@@ -21,33 +22,54 @@ import {
   restorePostgres,
 } from '@/server/platform/backups/restore';
 import { asOwnerWithFile, otherOwnerOf } from '../as-owner';
-import { closing, type LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, DATABASE_URL_FILE, type JsonOption } from '../cli-tools';
+import { closing } from '../cli-locations';
+import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { databaseUrlFileOption, flag, SERVER_OPTIONS, text } from '../options';
 
-type Options = LocationOptions & JsonOption;
+type Options = ValuesOf<typeof OPTIONS>;
 
-interface BackupOptions extends Options {
-  readonly to?: string;
-  readonly keys: boolean;
-}
+type BackupOptions = ValuesOf<typeof BACKUP_OPTIONS>;
 
-/** `backup`, `restore` and `check`. */
-export function addBackupCommands(program: Command, tools: CliTools): void {
-  commandOf(program, 'backup', 'Create a backup, online or offline.')
-    .option('--to <file>', 'Output file. Default: the backup directory.')
-    .option('--no-keys', 'Omit the server keys. Agents will not trust a server restored from it.')
-    .option(...DATABASE_URL_FILE)
-    .option('--embedded', 'Use the embedded database even if PostgreSQL is configured.')
-    .action((options: BackupOptions) => backup(tools, options));
-  commandOf(program, 'restore <file>', 'Restore the database, keys and dashboards from a backup.')
-    .option(...DATABASE_URL_FILE)
-    .option('--embedded', 'Use the embedded database even if PostgreSQL is configured.')
-    .action((file: string, options: Options) => restore(tools, file, options));
-  commandOf(program, 'check [file]', 'Verify a backup or the database.')
-    .option(...DATABASE_URL_FILE)
-    .option('--embedded', 'Use the embedded database even if PostgreSQL is configured.')
-    .action((file: string | undefined, options: Options) => check(tools, file, options));
-}
+const OPTIONS = {
+  ...SERVER_OPTIONS,
+  databaseUrlFile: databaseUrlFileOption,
+  embedded: flag('Use the embedded database even if PostgreSQL is configured.'),
+};
+
+const BACKUP_OPTIONS = {
+  ...OPTIONS,
+  to: text('file', 'Output file. Default: the backup directory.').optional(),
+  keys: z
+    .boolean()
+    .default(true)
+    .describe('Omit the server keys. Agents will not trust a server restored from it.'),
+};
+
+export const BACKUP_COMMANDS = [
+  defineCommand({
+    path: 'backup',
+    summary: 'Create a backup, online or offline.',
+    options: BACKUP_OPTIONS,
+    arguments: {},
+    run: (given) => backup(given, given.options),
+  }),
+  defineCommand({
+    path: 'restore',
+    summary: 'Restore the database, keys and dashboards from a backup.',
+    options: OPTIONS,
+    arguments: { file: z.string().describe('Backup file.') },
+    run: (given) => restore(given, given.arguments.file, given.options),
+  }),
+  defineCommand({
+    path: 'check',
+    summary: 'Verify a backup or the database.',
+    options: OPTIONS,
+    arguments: {
+      file: z.string().optional().describe('Backup file. Default: verify the database.'),
+    },
+    run: (given) => check(given, given.arguments.file, given.options),
+  }),
+];
 
 interface Written {
   readonly file: string;

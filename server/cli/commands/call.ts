@@ -1,12 +1,18 @@
-import type { Command } from 'commander';
+import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
-import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf } from '../cli-tools';
+import { defineCommand } from '../define-command';
+import { SERVER_OPTIONS } from '../options';
 
-/** `call`: invokes any API procedure, as shown under “Copy as” in the UI. */
-export function addCallCommand(program: Command, tools: CliTools): void {
-  commandOf(program, 'call <procedure> [input]', 'Call an API procedure with JSON input.').action(
-    async (procedure: string, input: string | undefined, options: LocationOptions) => {
+export const CALL_COMMANDS = [
+  defineCommand({
+    path: 'call',
+    summary: 'Call an API procedure with JSON input.',
+    options: SERVER_OPTIONS,
+    arguments: {
+      procedure: z.string().describe('Procedure, such as nodes.list.'),
+      input: z.string().optional().describe('Input as JSON.'),
+    },
+    async run({ options, arguments: { procedure, input }, ...tools }) {
       if (!/^[a-z]+\.[a-zA-Z]+$/.test(procedure)) {
         throw new AppError(
           'INVALID',
@@ -16,8 +22,8 @@ export function addCallCommand(program: Command, tools: CliTools): void {
       const answer = await tools.client(options).call(procedure, inputOf(input));
       tools.out.json(answer ?? null);
     },
-  );
-}
+  }),
+];
 
 /** @throws {AppError} INVALID for malformed JSON */
 function inputOf(text: string | undefined): unknown {

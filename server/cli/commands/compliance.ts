@@ -1,29 +1,39 @@
-import type { Command } from 'commander';
 import { confirmedText } from '@/common/compliance/fleet-pause';
 import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
+import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { reasonOption, SERVER_OPTIONS } from '../options';
 
 type Options = LocationOptions & JsonOption;
 
-/** `compliance …`: the kill switch of the fleet. */
-export function addComplianceCommands(program: Command, tools: CliTools): void {
-  const topic = topicOf(program, 'compliance', 'Pause or resume changes on all nodes.');
-  commandOf(topic, 'pause', 'Pause changes on all nodes. Auditing continues.')
-    .argument('<reason>', 'Reason, recorded in the history.')
-    .action(async (reason: string, options: Options) => {
+export const COMPLIANCE_COMMANDS = [
+  defineCommand({
+    path: 'compliance pause',
+    summary: 'Pause changes on all nodes. Auditing continues.',
+    options: SERVER_OPTIONS,
+    arguments: { reason: reasonOption },
+    async run({ options, arguments: { reason }, ...tools }) {
       await tools.client(options).api.compliance.pause.mutate({ reason });
       await status(tools, options);
-    });
-  commandOf(topic, 'resume', "Resume changes, subject to each node's allowlist.").action(
-    async (options: Options) => {
+    },
+  }),
+  defineCommand({
+    path: 'compliance resume',
+    summary: "Resume changes, subject to each node's allowlist.",
+    options: SERVER_OPTIONS,
+    arguments: {},
+    async run({ options, ...tools }) {
       await tools.client(options).api.compliance.resume.mutate();
       await status(tools, options);
     },
-  );
-  commandOf(topic, 'status', 'Show the pause status and node confirmations.').action(
-    (options: Options) => status(tools, options),
-  );
-}
+  }),
+  defineCommand({
+    path: 'compliance status',
+    summary: 'Show the pause status and node confirmations.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    run: (given) => status(given, given.options),
+  }),
+];
 
 async function status({ client, out }: CliTools, options: Options): Promise<void> {
   const view = await client(options).api.compliance.killSwitch.query();

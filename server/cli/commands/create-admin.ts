@@ -1,21 +1,24 @@
 import { readFile } from 'node:fs/promises';
-import { text } from 'node:stream/consumers';
-import type { Command } from 'commander';
+import { text as readText } from 'node:stream/consumers';
+import { z } from 'zod';
 import { AppError, messageOf } from '@/common/base/errors';
-import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption } from '../cli-tools';
+import { defineCommand } from '../define-command';
+import { SERVER_OPTIONS, text } from '../options';
 
-interface Options extends LocationOptions, JsonOption {
-  readonly name: string;
-  readonly passwordFile?: string;
-}
-
-/** `users create-admin`: completes the initial setup without a browser. */
-export function addCreateAdminCommand(users: Command, tools: CliTools): void {
-  commandOf(users, 'create-admin <email>', 'Create the first admin account.')
-    .option('--name <name>', 'Display name.', 'Admin')
-    .option('--password-file <file>', 'File that contains the password. Default: standard input.')
-    .action(async (email: string, options: Options) => {
+export const CREATE_ADMIN_COMMANDS = [
+  defineCommand({
+    path: 'users create-admin',
+    summary: 'Create the first admin account.',
+    options: {
+      ...SERVER_OPTIONS,
+      name: text('name', 'Display name. Default: Admin.').default('Admin'),
+      passwordFile: text(
+        'file',
+        'File that contains the password. Default: standard input.',
+      ).optional(),
+    },
+    arguments: { email: z.string().describe('Email address of the account.') },
+    async run({ options, arguments: { email }, ...tools }) {
       const password = (await readPassword(options.passwordFile)).replace(/\r?\n$/, '');
       const client = tools.client(options);
       const link = await client.setUpLink();
@@ -34,8 +37,9 @@ export function addCreateAdminCommand(users: Command, tools: CliTools): void {
       });
       if (options.json) tools.out.json(user);
       else tools.out.line(`Created admin account ${user.email}.`);
-    });
-}
+    },
+  }),
+];
 
 async function readPassword(file: string | undefined): Promise<string> {
   if (file !== undefined) {
@@ -50,5 +54,5 @@ async function readPassword(file: string | undefined): Promise<string> {
       'No password given. Pipe it to this command or use --password-file.',
     );
   }
-  return await text(process.stdin);
+  return await readText(process.stdin);
 }

@@ -1,77 +1,112 @@
-import type { Command } from 'commander';
+import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { lineDifference } from '@/common/base/line-difference';
 import type { ParameterValue } from '@/common/base/parameter';
+import type { ValuesOf } from '@/common/node/cli/command';
 import type { PackEdit } from '@/common/packs/edits/pack-edit';
 import type { PackEditDraft } from '@/common/packs/pack-revision';
-import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
-import { type PlanOptions, planOf, withPlan } from './rollout';
+import { type CliTools, defineCommand } from '../define-command';
+import { flag, reasonOption, SERVER_OPTIONS, text } from '../options';
+import { PLAN_OPTIONS, planOf } from './rollout';
 
-interface Options extends LocationOptions, JsonOption, PlanOptions {
-  readonly scope: string;
-  readonly reason?: string;
-  readonly dryRun?: boolean;
-}
+type Options = ValuesOf<typeof OPTIONS>;
 
-/** `packs overload|set|copy|promote|delete|update … --scope <scope>`: edits packs on the server. */
-export function addEditCommands(packs: Command, tools: CliTools): void {
-  const scoped = (topic: Command, path: string, summary: string) =>
-    commandOf(topic, path, summary).requiredOption(
-      '--scope <scope>',
-      'Scope: global, or a zone such as zone:lyon.',
-    );
-  const command = (path: string, summary: string, topic = packs) =>
-    withPlan(
-      scoped(topic, path, summary)
-        .option('--reason <text>', 'Reason, recorded in the history.')
-        .option('--dry-run', 'Preview changes without deploying.'),
-    );
-  const run = (edit: PackEdit, options: Options) => editPack(tools, edit, options);
-  command('overload <pack> [file]', 'Override a file of a built-in pack.').action(
-    (pack: string, file: string | undefined, options: Options) =>
-      run({ does: 'overload', pack, ...(file !== undefined && { file }) }, options),
-  );
-  command('set <pack> <value...>', 'Set pack parameters, such as port=6380.').action(
-    (pack: string, values: string[], options: Options) =>
-      run({ does: 'set', pack, values }, options),
-  );
-  command('copy <pack> <name>', "Copy a pack's definitions to a new pack.").action(
-    (pack: string, name: string, options: Options) => run({ does: 'copy', pack, name }, options),
-  );
-  command('promote <pack>', "Promote a zone's pack to the global scope.")
-    .requiredOption('--from <scope>', 'Source zone, such as zone:lyon.')
-    .action((pack: string, options: Options & { readonly from: string }) =>
-      run({ does: 'promote', pack, from: options.from }, options),
-    );
-  command('delete <pack>', "Delete the server's overrides of a pack.").action(
-    (pack: string, options: Options) => run({ does: 'delete', pack }, options),
-  );
-  const parameters = topicOf(packs, 'parameters', 'Manage global and zone pack parameters.');
-  command(
-    'set <pack> <name> [value]',
-    'Set a parameter. Omit the value to inherit it.',
-    parameters,
-  ).action((pack: string, name: string, value: string | undefined, options: Options) =>
-    run(
-      value === undefined
-        ? { does: 'set', pack, values: [], without: [name] }
-        : { does: 'set', pack, values: [`${name}=${value}`] },
-      options,
-    ),
-  );
-  scoped(parameters, 'get <pack>', 'Show configured and inherited values.').action(
-    (pack: string, options: Options) => listParameters(tools, pack, options),
-  );
-  command('update <pack>', 'Merge built-in pack updates into the overrides.').action(
-    (pack: string, options: Options) => run({ does: 'update', pack }, options),
-  );
-}
+const READ_OPTIONS = {
+  ...SERVER_OPTIONS,
+  scope: text('scope', 'Scope: global, or a zone such as zone:lyon.'),
+};
+
+const OPTIONS = {
+  ...READ_OPTIONS,
+  reason: reasonOption.optional(),
+  dryRun: flag('Preview changes without deploying.'),
+  ...PLAN_OPTIONS,
+};
+
+const packArgument = z.string().describe('Pack name.');
+
+export const EDIT_COMMANDS = [
+  defineCommand({
+    path: 'packs overload',
+    summary: 'Override a file of a built-in pack.',
+    options: OPTIONS,
+    arguments: { pack: packArgument, file: z.string().optional().describe('File in the pack.') },
+    async run({ options, arguments: { pack, file }, ...tools }) {
+      await editPack(
+        tools,
+        { does: 'overload', pack, ...(file !== undefined && { file }) },
+        options,
+      );
+    },
+  }),
+  defineCommand({
+    path: 'packs set',
+    summary: 'Set pack parameters, such as port=6380.',
+    options: OPTIONS,
+    arguments: {
+      pack: packArgument,
+      values: z.array(z.string()).describe('Parameters as name=value.'),
+    },
+    run: (given) => editPack(given, { does: 'set', ...given.arguments }, given.options),
+  }),
+  defineCommand({
+    path: 'packs copy',
+    summary: "Copy a pack's definitions to a new pack.",
+    options: OPTIONS,
+    arguments: { pack: packArgument, name: z.string().describe('Name of the new pack.') },
+    run: (given) => editPack(given, { does: 'copy', ...given.arguments }, given.options),
+  }),
+  defineCommand({
+    path: 'packs promote',
+    summary: "Promote a zone's pack to the global scope.",
+    options: { ...OPTIONS, from: text('scope', 'Source zone, such as zone:lyon.') },
+    arguments: { pack: packArgument },
+    async run({ options, arguments: { pack }, ...tools }) {
+      await editPack(tools, { does: 'promote', pack, from: options.from }, options);
+    },
+  }),
+  defineCommand({
+    path: 'packs delete',
+    summary: "Delete the server's overrides of a pack.",
+    options: OPTIONS,
+    arguments: { pack: packArgument },
+    run: (given) => editPack(given, { does: 'delete', ...given.arguments }, given.options),
+  }),
+  defineCommand({
+    path: 'packs parameters set',
+    summary: 'Set a parameter. Omit the value to inherit it.',
+    options: OPTIONS,
+    arguments: {
+      pack: packArgument,
+      name: z.string().describe('Parameter name.'),
+      value: z.string().optional().describe('New value.'),
+    },
+    async run({ options, arguments: { pack, name, value }, ...tools }) {
+      const change =
+        value === undefined ? { values: [], without: [name] } : { values: [`${name}=${value}`] };
+      await editPack(tools, { does: 'set', pack, ...change }, options);
+    },
+  }),
+  defineCommand({
+    path: 'packs parameters get',
+    summary: 'Show configured and inherited values.',
+    options: READ_OPTIONS,
+    arguments: { pack: packArgument },
+    run: (given) => listParameters(given, given.arguments.pack, given.options),
+  }),
+  defineCommand({
+    path: 'packs update',
+    summary: 'Merge built-in pack updates into the overrides.',
+    options: OPTIONS,
+    arguments: { pack: packArgument },
+    run: (given) => editPack(given, { does: 'update', ...given.arguments }, given.options),
+  }),
+];
 
 async function listParameters(
   { client, out }: CliTools,
   pack: string,
-  options: Options,
+  options: ValuesOf<typeof READ_OPTIONS>,
 ): Promise<void> {
   const fields = await client(options).api.packs.parameters.query({ scope: options.scope, pack });
   if (options.json) return out.json(fields);

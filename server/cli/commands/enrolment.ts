@@ -1,55 +1,76 @@
-import { type Command, InvalidArgumentError } from 'commander';
-import { DURATION_FORM, formatDuration, parseDuration } from '@/common/base/duration';
+import { z } from 'zod';
+import { formatDuration } from '@/common/base/duration';
 import { ENROLMENT_MS_MIN } from '@/common/fleet/enrolment';
+import type { ValuesOf } from '@/common/node/cli/command';
 import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
+import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { duration, flag, integerUpTo, repeated, SERVER_OPTIONS, text } from '../options';
 
 type Options = LocationOptions & JsonOption;
 
-interface CreateOptions extends Options {
-  readonly note?: string;
-  readonly expires?: number;
-  readonly uses?: number;
-  readonly group?: readonly string[];
-  readonly zone?: string;
-  readonly addressRange?: string;
-  readonly needsApproval?: boolean;
-}
+type CreateOptions = ValuesOf<typeof CREATE_OPTIONS>;
 
-/** `join-token …` and `keys …`. */
-export function addEnrolmentCommands(program: Command, tools: CliTools): void {
-  const tokens = topicOf(program, 'join-token', 'Manage join tokens.');
-  commandOf(tokens, 'create', 'Print a join string for "opsbro agent join" on another host.')
-    .option('--note <text>', 'Description.')
-    .option('--expires <duration>', 'Lifetime. Default: 1h.', duration)
-    .option('--uses <count>', 'Maximum number of hosts. Default: 1.', count)
-    .option('--group <name>', 'Group to assign. Repeatable.', collect)
-    .option('--zone <name>', 'Zone to assign.')
-    .option('--address-range <range>', 'Allowed source addresses, such as 10.0.0.0/8.')
-    .option('--needs-approval', 'Require admin approval for each host.')
-    .action((options: CreateOptions) => create(tools, options));
-  commandOf(tokens, 'list', 'List the tokens, without their secrets.').action((options: Options) =>
-    list(tools, options),
-  );
-  commandOf(tokens, 'revoke <id>', 'Revoke a join token.').action(
-    async (tokenId: string, options: Options) => {
+const CREATE_OPTIONS = {
+  ...SERVER_OPTIONS,
+  note: text('text', 'Description.').optional(),
+  expires: duration('Lifetime. Default: 1h.')
+    .refine(
+      (ms) => ms >= ENROLMENT_MS_MIN,
+      `expected a duration of at least ${formatDuration(ENROLMENT_MS_MIN)}`,
+    )
+    .optional(),
+  uses: integerUpTo(99_999, 'Maximum number of hosts. Default: 1.').optional(),
+  group: repeated('name', 'Group to assign.').optional(),
+  zone: text('name', 'Zone to assign.').optional(),
+  addressRange: text('range', 'Allowed source addresses, such as 10.0.0.0/8.').optional(),
+  needsApproval: flag('Require admin approval for each host.'),
+};
+
+export const ENROLMENT_COMMANDS = [
+  defineCommand({
+    path: 'join-token create',
+    summary: 'Print a join string for "opsbro agent join" on another host.',
+    options: CREATE_OPTIONS,
+    arguments: {},
+    run: (given) => create(given, given.options),
+  }),
+  defineCommand({
+    path: 'join-token list',
+    summary: 'List the tokens, without their secrets.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    run: (given) => list(given, given.options),
+  }),
+  defineCommand({
+    path: 'join-token revoke',
+    summary: 'Revoke a join token.',
+    options: SERVER_OPTIONS,
+    arguments: { id: z.string().describe('Token ID.') },
+    async run({ options, arguments: { id: tokenId }, ...tools }) {
       await tools.client(options).api.enrolment.revokeToken.mutate({ tokenId });
       if (options.json) return tools.out.json({ tokenId });
       tools.out.line(`Revoked token ${tokenId}.`);
     },
-  );
-  const keys = topicOf(program, 'keys', 'Manage server identity keys.');
-  commandOf(keys, 'show', 'List server keys.').action((options: Options) =>
-    showKeys(tools, options),
-  );
-  commandOf(keys, 'rotate', 'Create a new key, signed by the old one.').action(
-    async (options: Options) => {
+  }),
+  defineCommand({
+    path: 'keys show',
+    summary: 'List server keys.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    run: (given) => showKeys(given, given.options),
+  }),
+  defineCommand({
+    path: 'keys rotate',
+    summary: 'Create a new key, signed by the old one.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    async run({ options, ...tools }) {
       const { api } = tools.client(options);
       await api.enrolment.rotateServerKey.mutate();
       await showKeys(tools, options);
     },
-  );
-}
+  }),
+];
 
 async function create(tools: CliTools, options: CreateOptions): Promise<void> {
   const issued = await tools.client(options).api.enrolment.create.mutate({
@@ -90,21 +111,4 @@ async function showKeys(tools: CliTools, options: Options): Promise<void> {
     keys.map((key) => [key.fingerprint, key.state, new Date(key.createdMs).toISOString()]),
   );
   tools.out.line(`Agents still on an old key: ${agentsOnOldKey}.`);
-}
-
-function duration(text: string): number {
-  const durationMs = parseDuration(text);
-  if (durationMs !== undefined && durationMs >= ENROLMENT_MS_MIN) return durationMs;
-  throw new InvalidArgumentError(
-    `expected ${DURATION_FORM}, of at least ${formatDuration(ENROLMENT_MS_MIN)}`,
-  );
-}
-
-function count(text: string): number {
-  if (/^[1-9]\d{0,4}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('Expected a positive integer.');
-}
-
-function collect(text: string, before: readonly string[] = []): readonly string[] {
-  return [...before, text];
 }

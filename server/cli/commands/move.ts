@@ -1,28 +1,34 @@
-import type { Command } from 'commander';
 import { AppError } from '@/common/base/errors';
 import { VERSION } from '@/common/base/version';
+import type { ValuesOf } from '@/common/node/cli/command';
 import { inspectDataDirectory } from '@/server/db/data-directory';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
 import type { TransferResult } from '@/server/db/transfer/fill-database';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
 import { assertNoServers, moveToDirectory, moveToPostgres } from '@/server/platform/backups/move';
-import { closing, type LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, DATABASE_URL_FILE, type JsonOption } from '../cli-tools';
+import { closing } from '../cli-locations';
+import { type CliTools, defineCommand } from '../define-command';
+import { databaseUrlFileOption, flag, SERVER_OPTIONS } from '../options';
 
-interface MoveOptions extends LocationOptions, JsonOption {
-  readonly toPostgres?: boolean;
-  readonly fromPostgres?: boolean;
-}
+type MoveOptions = ValuesOf<typeof OPTIONS>;
 
-/** `move`: migrates between the embedded database and PostgreSQL. */
-export function addMoveCommand(program: Command, tools: CliTools): void {
-  commandOf(program, 'move', 'Migrate to or from PostgreSQL.')
-    .option('--to-postgres', 'Migrate the embedded database to an empty PostgreSQL database.')
-    .option('--from-postgres', 'Migrate from PostgreSQL to a data directory without a database.')
-    .option(...DATABASE_URL_FILE)
-    .action((options: MoveOptions) => move(tools, options));
-}
+const OPTIONS = {
+  ...SERVER_OPTIONS,
+  toPostgres: flag('Migrate the embedded database to an empty PostgreSQL database.'),
+  fromPostgres: flag('Migrate from PostgreSQL to a data directory without a database.'),
+  databaseUrlFile: databaseUrlFileOption,
+};
+
+export const MOVE_COMMANDS = [
+  defineCommand({
+    path: 'move',
+    summary: 'Migrate to or from PostgreSQL.',
+    options: OPTIONS,
+    arguments: {},
+    run: (given) => move(given, given.options),
+  }),
+];
 
 async function move(tools: CliTools, options: MoveOptions): Promise<void> {
   const { out, places, clock, actor } = tools;

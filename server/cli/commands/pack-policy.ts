@@ -1,52 +1,76 @@
-import { type Command, InvalidArgumentError } from 'commander';
+import { z } from 'zod';
 import { formatDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
+import type { ValuesOf } from '@/common/node/cli/command';
 import { frozenBy, type RolloutPolicy } from '@/common/packs/rollout-policy';
 import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
-import { durationArgument } from '../duration-argument';
+import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { duration, SERVER_OPTIONS, text } from '../options';
 
 type Options = LocationOptions & JsonOption;
 
-interface FreezeOptions extends Options {
-  readonly from?: number;
-  readonly for: number;
-  readonly rule?: string;
-  readonly timeZone: string;
-}
+type FreezeOptions = ValuesOf<typeof FREEZE_OPTIONS>;
 
-/** `packs policy …`: change windows and required approvals. */
-export function addPolicyCommands(packs: Command, tools: CliTools): void {
-  const policy = topicOf(packs, 'policy', 'Manage approvals and change freezes.');
-  commandOf(policy, 'show', 'Show the approval policy and change freezes.').action(
-    (options: Options) => show(tools, options),
-  );
-  commandOf(policy, 'approval <on|off>', 'Require a second user to approve each push.').action(
-    (wanted: string, options: Options) => {
+const FREEZE_OPTIONS = {
+  ...SERVER_OPTIONS,
+  for: duration('Duration.'),
+  from: z
+    .string()
+    .transform(Date.parse)
+    .pipe(z.number('expected a time such as 2026-12-24T12:00Z'))
+    .meta({
+      placeholder: 'time',
+      description: 'Start time, such as 2026-12-24T12:00Z. Default: now.',
+    })
+    .optional(),
+  rule: text('rule', 'Recurrence rule, such as FREQ=WEEKLY;BYDAY=FR.').optional(),
+  timeZone: text('zone', 'Time zone of the recurrence. Default: UTC.').default('UTC'),
+};
+
+export const POLICY_COMMANDS = [
+  defineCommand({
+    path: 'packs policy show',
+    summary: 'Show the approval policy and change freezes.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    run: (given) => show(given, given.options),
+  }),
+  defineCommand({
+    path: 'packs policy approval',
+    summary: 'Require a second user to approve each push.',
+    options: SERVER_OPTIONS,
+    arguments: { setting: z.string().describe('on or off.') },
+    async run({ options, arguments: { setting: wanted }, ...tools }) {
       if (wanted !== 'on' && wanted !== 'off') {
         throw new AppError('INVALID', `Expected on or off, found ${wanted}.`);
       }
-      return change(tools, options, (before) => ({ ...before, needsApproval: wanted === 'on' }));
+      await change(tools, options, (before) => ({ ...before, needsApproval: wanted === 'on' }));
     },
-  );
-  commandOf(policy, 'freeze <name>', 'Create a change freeze, during which no wave starts.')
-    .requiredOption('--for <duration>', 'Duration.', durationArgument)
-    .option('--from <time>', 'Start time, such as 2026-12-24T12:00Z. Default: now.', time)
-    .option('--rule <rule>', 'Recurrence rule, such as FREQ=WEEKLY;BYDAY=FR.')
-    .option('--time-zone <zone>', 'Time zone of the recurrence.', 'UTC')
-    .action((name: string, options: FreezeOptions) =>
-      change(tools, options, (before) => frozen(before, name, options, tools.clock.wallMs())),
-    );
-  commandOf(policy, 'unfreeze <name>', 'Delete a change freeze.').action(
-    (name: string, options: Options) =>
-      change(tools, options, (before) => {
+  }),
+  defineCommand({
+    path: 'packs policy freeze',
+    summary: 'Create a change freeze, during which no wave starts.',
+    options: FREEZE_OPTIONS,
+    arguments: { name: z.string().describe('Name of the change freeze.') },
+    async run({ options, arguments: { name }, ...tools }) {
+      await change(tools, options, (before) => frozen(before, name, options, tools.clock.wallMs()));
+    },
+  }),
+  defineCommand({
+    path: 'packs policy unfreeze',
+    summary: 'Delete a change freeze.',
+    options: SERVER_OPTIONS,
+    arguments: { name: z.string().describe('Name of the change freeze.') },
+    async run({ options, arguments: { name }, ...tools }) {
+      await change(tools, options, (before) => {
         const freezes = before.freezes.filter((each) => each.name !== name);
         if (freezes.length < before.freezes.length) return { ...before, freezes };
         const names = before.freezes.map((each) => each.name).join(', ') || 'none';
         throw new AppError('NOT_FOUND', `Change freeze ${name} not found. Available: ${names}.`);
-      }),
-  );
-}
+      });
+    },
+  }),
+];
 
 function frozen(
   before: RolloutPolicy,
@@ -87,10 +111,4 @@ async function show({ client, clock, out }: CliTools, options: Options): Promise
       recurrence === null ? 'never' : `${recurrence.rule}, ${recurrence.timeZone}`,
     ]),
   );
-}
-
-function time(text: string): number {
-  const atMs = Date.parse(text);
-  if (!Number.isNaN(atMs)) return atMs;
-  throw new InvalidArgumentError('Expected a time such as 2026-12-24T12:00Z.');
 }

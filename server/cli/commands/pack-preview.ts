@@ -1,7 +1,7 @@
 import { formatPlural } from '@/common/base/format';
 import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
 import type { LocationOptions } from '../cli-locations';
-import type { CliTools, JsonOption } from '../cli-tools';
+import type { CliTools, JsonOption } from '../define-command';
 import { draftOf } from './pack-folder';
 
 interface Options extends LocationOptions, JsonOption {

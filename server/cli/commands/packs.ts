@@ -1,67 +1,70 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { Command } from 'commander';
+import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
-import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
-import { revisionArgument } from '../revision-argument';
-import { addEditCommands } from './edit-pack';
+import type { ValuesOf } from '@/common/node/cli/command';
+import { type CliTools, defineCommand } from '../define-command';
+import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options';
 import { draftOf, editedSince } from './pack-folder';
-import { addPolicyCommands } from './pack-policy';
 import { previewFolder } from './pack-preview';
-import { addRecordCommand } from './record-pack';
-import { addRolloutCommands, type PlanOptions, planOf, withPlan } from './rollout';
+import { PLAN_OPTIONS, planOf } from './rollout';
 
-interface Options extends LocationOptions, JsonOption {
-  readonly scope: string;
-}
+type Options = ValuesOf<typeof SCOPED_OPTIONS>;
 
-interface ReasonOptions extends Options, PlanOptions {
-  readonly reason: string;
-}
+type ReasonOptions = ValuesOf<typeof CHANGE_OPTIONS>;
 
-interface PushOptions extends ReasonOptions {
-  readonly replace?: boolean;
-}
+type PushOptions = ValuesOf<typeof PUSH_OPTIONS>;
 
-/** `packs …`: global and zone deployments. */
-export function addPackCommands(program: Command, tools: CliTools): void {
-  const packs = topicOf(program, 'packs', 'Deploy packs to nodes.');
-  const command = (path: string, summary: string) =>
-    commandOf(packs, path, summary).option(
-      '--scope <scope>',
-      'Scope: global, or a zone such as zone:lyon.',
-      'global',
-    );
-  const change = (path: string, summary: string) =>
-    command(path, summary).requiredOption('--reason <text>', 'Reason, recorded in the history.');
-  withPlan(
-    change('push <folder>', 'Deploy a folder of packs, replacing the current set.').option(
-      '--replace',
-      'Overwrite edits made on the server.',
-    ),
-  ).action((folder: string, options: PushOptions) => push(tools, folder, options));
-  command('preview <folder>', 'Preview the effect of a push on every node.').action(
-    (folder: string, options: Options) => previewFolder(tools, folder, options),
-  );
-  command('pull <folder>', 'Download the deployed packs to a folder.').action(
-    (folder: string, options: Options) => pull(tools, folder, options),
-  );
-  command('history', 'Show the revision history.').action((options: Options) =>
-    history(tools, options),
-  );
-  command('nodes', 'Show active and rejected revisions by node.').action((options: Options) =>
-    nodes(tools, options),
-  );
-  withPlan(change('rollback', 'Roll back to an earlier revision.'))
-    .argument('<revision>', 'Revision number. 0 removes all deployed packs.', revisionArgument)
-    .action((revision: number, options: ReasonOptions) => rollback(tools, revision, options));
-  addEditCommands(packs, tools);
-  addRecordCommand(packs, tools);
-  addPolicyCommands(packs, tools);
-  addRolloutCommands(packs, tools);
-}
+const CHANGE_OPTIONS = { ...SCOPED_OPTIONS, reason: reasonOption, ...PLAN_OPTIONS };
+const PUSH_OPTIONS = { ...CHANGE_OPTIONS, replace: flag('Overwrite edits made on the server.') };
+
+export const PACK_COMMANDS = [
+  defineCommand({
+    path: 'packs push',
+    summary: 'Deploy a folder of packs, replacing the current set.',
+    options: PUSH_OPTIONS,
+    arguments: { folder: z.string().describe('Folder of packs.') },
+    run: (given) => push(given, given.arguments.folder, given.options),
+  }),
+  defineCommand({
+    path: 'packs preview',
+    summary: 'Preview the effect of a push on every node.',
+    options: SCOPED_OPTIONS,
+    arguments: { folder: z.string().describe('Folder of packs.') },
+    run: (given) => previewFolder(given, given.arguments.folder, given.options),
+  }),
+  defineCommand({
+    path: 'packs pull',
+    summary: 'Download the deployed packs to a folder.',
+    options: SCOPED_OPTIONS,
+    arguments: { folder: z.string().describe('Folder of packs.') },
+    run: (given) => pull(given, given.arguments.folder, given.options),
+  }),
+  defineCommand({
+    path: 'packs history',
+    summary: 'Show the revision history.',
+    options: SCOPED_OPTIONS,
+    arguments: {},
+    run: (given) => history(given, given.options),
+  }),
+  defineCommand({
+    path: 'packs nodes',
+    summary: 'Show active and rejected revisions by node.',
+    options: SCOPED_OPTIONS,
+    arguments: {},
+    run: (given) => nodes(given, given.options),
+  }),
+  defineCommand({
+    path: 'packs rollback',
+    summary: 'Roll back to an earlier revision.',
+    options: CHANGE_OPTIONS,
+    arguments: {
+      revision: revisionArgument.describe('Revision number. 0 removes all deployed packs.'),
+    },
+    run: (given) => rollback(given, given.arguments.revision, given.options),
+  }),
+];
 
 async function push(tools: CliTools, folder: string, options: PushOptions): Promise<void> {
   const { api } = tools.client(options);

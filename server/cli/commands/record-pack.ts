@@ -1,37 +1,42 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from 'commander';
 import { stringify } from 'yaml';
+import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
+import type { ValuesOf } from '@/common/node/cli/command';
 import { type PackDataSnapshot, RECORDINGS } from '@/common/packs/pack-recording';
 import type { ConsoleClient } from '@/server/api/console/console-client';
-import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption } from '../cli-tools';
-import { durationArgument } from '../duration-argument';
+import { type CliTools, defineCommand } from '../define-command';
+import { duration, SERVER_OPTIONS, text } from '../options';
 
-interface Options extends LocationOptions, JsonOption {
-  readonly folder: string;
-  readonly for: number;
-  readonly every: number;
-}
+type Options = ValuesOf<typeof OPTIONS>;
 
 type Api = ConsoleClient['api'];
 
 /** The duration of the last step, long enough for slow conditions to fire. */
 const LAST_MS = 600_000;
 
-/** `packs record`: saves a pack's inputs on a node, for replay by `packs test`. */
-export function addRecordCommand(packs: Command, tools: CliTools): void {
-  commandOf(packs, 'record', 'Record a pack\'s inputs on a node for "opsbro packs test".')
-    .argument('<node>', 'Node name or ID.')
-    .argument('<pack>', 'Pack name.')
-    .option('--folder <folder>', 'Pack folder to store the recording in.', 'packs')
-    .option('--for <duration>', 'Recording duration. Default: one snapshot.', durationArgument, 0)
-    .option('--every <duration>', 'Snapshot interval.', durationArgument, 30_000)
-    .action((node: string, pack: string, options: Options) => record(tools, node, pack, options));
-}
+const OPTIONS = {
+  ...SERVER_OPTIONS,
+  folder: text('folder', 'Pack folder to store the recording in. Default: packs.').default('packs'),
+  for: duration('Recording duration. Default: one snapshot.').default(0),
+  every: duration('Snapshot interval. Default: 30s.').default(30_000),
+};
+
+export const RECORD_COMMANDS = [
+  defineCommand({
+    path: 'packs record',
+    summary: 'Record a pack\'s inputs on a node for "opsbro packs test".',
+    options: OPTIONS,
+    arguments: {
+      node: z.string().describe('Node name or ID.'),
+      pack: z.string().describe('Pack name.'),
+    },
+    run: (given) => record(given, given.arguments.node, given.arguments.pack, given.options),
+  }),
+];
 
 async function record(
   { client, clock, out }: CliTools,

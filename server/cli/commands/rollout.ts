@@ -1,6 +1,6 @@
-import type { Command } from 'commander';
 import { formatDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
+import type { ValuesOf } from '@/common/node/cli/command';
 import {
   isOpen,
   ROLLOUT_STATE_LABELS,
@@ -9,10 +9,8 @@ import {
   type RolloutView,
   rolloutPlan,
 } from '@/common/packs/rollout';
-import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
-import { durationArgument } from '../duration-argument';
-import { revisionArgument } from '../revision-argument';
+import { type CliTools, defineCommand } from '../define-command';
+import { duration, reasonOption, revisionArgument, SCOPED_OPTIONS, text } from '../options';
 
 const NODE_STATE_LABELS: Readonly<Record<RolloutNodeState, string>> = {
   failed: 'failed',
@@ -22,57 +20,74 @@ const NODE_STATE_LABELS: Readonly<Record<RolloutNodeState, string>> = {
   expired: 'expired',
 };
 
-interface Options extends LocationOptions, JsonOption {
-  readonly scope: string;
-}
+type Options = ValuesOf<typeof SCOPED_OPTIONS>;
 
 /** Options shared by a push and an edit of a running rollout. */
-export interface PlanOptions {
-  readonly waves?: string;
-  readonly hold?: number;
-  readonly offlineTimeout?: number;
-  readonly away?: number;
-}
+export type PlanOptions = ValuesOf<typeof PLAN_OPTIONS>;
 
-type Act = 'pause' | 'resume';
+export const PLAN_OPTIONS = {
+  waves: text('list', 'Waves, such as "1, 10%, all" or "zone:lyon, linux & !db, all".').optional(),
+  hold: duration('Time that nodes must stay healthy before the next wave.').optional(),
+  offlineTimeout: duration('Time to wait for offline nodes.').optional(),
+  away: duration('Alias of --offline-timeout.').optional(),
+};
 
-/** `packs rollout …`: staged deployments. */
-export function addRolloutCommands(packs: Command, tools: CliTools): void {
-  const rollout = topicOf(packs, 'rollout', 'Manage rollouts.');
-  const command = (path: string, summary: string) =>
-    commandOf(rollout, path, summary).option(
-      '--scope <scope>',
-      'Scope: global, or a zone such as zone:lyon.',
-      'global',
-    );
-  command('status', 'Show rollout progress.').action((options: Options) => status(tools, options));
-  const acts: readonly [Act, string][] = [
-    ['pause', 'Pause the rollout.'],
-    ['resume', 'Resume the rollout.'],
-  ];
-  for (const [act, summary] of acts) {
-    command(act, summary).action(async (options: Options) => {
-      const { api } = tools.client(options);
-      await api.rollouts[act].mutate({ scope: options.scope });
+export const ROLLOUT_COMMANDS = [
+  defineCommand({
+    path: 'packs rollout status',
+    summary: 'Show rollout progress.',
+    options: SCOPED_OPTIONS,
+    arguments: {},
+    run: (given) => status(given, given.options),
+  }),
+  defineCommand({
+    path: 'packs rollout pause',
+    summary: 'Pause the rollout.',
+    options: SCOPED_OPTIONS,
+    arguments: {},
+    async run({ options, ...tools }) {
+      await tools.client(options).api.rollouts.pause.mutate({ scope: options.scope });
       await status(tools, options);
-    });
-  }
-  command('approve', "Approve another user's push.")
-    .argument('<revision>', 'Revision number that you reviewed.', revisionArgument)
-    .action(async (revision: number, options: Options) => {
+    },
+  }),
+  defineCommand({
+    path: 'packs rollout resume',
+    summary: 'Resume the rollout.',
+    options: SCOPED_OPTIONS,
+    arguments: {},
+    async run({ options, ...tools }) {
+      await tools.client(options).api.rollouts.resume.mutate({ scope: options.scope });
+      await status(tools, options);
+    },
+  }),
+  defineCommand({
+    path: 'packs rollout approve',
+    summary: "Approve another user's push.",
+    options: SCOPED_OPTIONS,
+    arguments: { revision: revisionArgument.describe('Revision number that you reviewed.') },
+    async run({ options, arguments: { revision }, ...tools }) {
       const { scope } = options;
       await tools.client(options).api.rollouts.approve.mutate({ scope, revision });
       await status(tools, options);
-    });
-  command('abort', 'Abort the rollout and roll back.')
-    .requiredOption('--reason <text>', 'Reason, recorded in the history.')
-    .action(async (options: Options & { readonly reason: string }) => {
+    },
+  }),
+  defineCommand({
+    path: 'packs rollout abort',
+    summary: 'Abort the rollout and roll back.',
+    options: { ...SCOPED_OPTIONS, reason: reasonOption },
+    arguments: {},
+    async run({ options, ...tools }) {
       const { scope, reason } = options;
       await tools.client(options).api.rollouts.abort.mutate({ scope, reason });
       await status(tools, options);
-    });
-  withPlan(command('edit', 'Edit the remaining waves and timing.')).action(
-    async (options: Options & PlanOptions) => {
+    },
+  }),
+  defineCommand({
+    path: 'packs rollout edit',
+    summary: 'Edit the remaining waves and timing.',
+    options: { ...SCOPED_OPTIONS, ...PLAN_OPTIONS },
+    arguments: {},
+    async run({ options, ...tools }) {
       const { scope } = options;
       const { api } = tools.client(options);
       const [last] = await api.rollouts.list.query({ scope });
@@ -82,20 +97,8 @@ export function addRolloutCommands(packs: Command, tools: CliTools): void {
       await api.rollouts.edit.mutate({ scope, plan });
       await status(tools, options);
     },
-  );
-}
-
-export function withPlan(command: Command): Command {
-  return command
-    .option('--waves <list>', 'Waves, such as "1, 10%, all" or "zone:lyon, linux & !db, all".')
-    .option(
-      '--hold <duration>',
-      'Time that nodes must stay healthy before the next wave.',
-      durationArgument,
-    )
-    .option('--offline-timeout <duration>', 'Time to wait for offline nodes.', durationArgument)
-    .option('--away <duration>', 'Alias of --offline-timeout.', durationArgument);
-}
+  }),
+];
 
 /**
  * Returns no plan if no rollout option was given.

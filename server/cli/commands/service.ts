@@ -1,51 +1,62 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from 'commander';
+import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
+import type { ValuesOf } from '@/common/node/cli/command';
 import { type Machine, systemMachine } from '@/common/node/machine';
 import { requireRoot } from '@/common/node/require-root';
 import { systemdService } from '@/common/node/systemd-service';
-import type { CliTools, JsonOption } from '../cli-tools';
-import { integerUpTo } from '../integer-argument';
+import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { integerUpTo, jsonOption, text } from '../options';
 import { prepareServiceAccount, SERVICE_USER } from '../service-account';
 import {
   SERVER_SERVICE,
   SERVICE_DATA_DIRECTORY,
   SERVICE_ENVIRONMENT_FILE,
-  type ServerService,
   serverUnit,
 } from '../service-unit';
 
-type InstallOptions = JsonOption &
-  Pick<ServerService, 'data' | 'user' | 'host' | 'port'> & { readonly start: boolean };
+type InstallOptions = ValuesOf<typeof INSTALL_OPTIONS>;
 
 const START_TIMEOUT_MS = 180_000;
 const POLL_INTERVAL_MS = 250;
 
-/** `service-install` and `service-uninstall`. */
-export function addServiceCommands(
-  program: Command,
-  tools: CliTools,
-  projectDirectory: string,
-): void {
-  program
-    .command('service-install')
-    .description('Install and start the server as a systemd service.')
-    .option('--data <dir>', 'Data directory.', SERVICE_DATA_DIRECTORY)
-    .option('--user <name>', 'Account that runs the server.', SERVICE_USER)
-    .option('--host <address>', 'Address to listen on.', '127.0.0.1')
-    .option('--port <port>', 'Port to listen on.', integerUpTo(65_535), 7788)
-    .option('--no-start', 'Install without starting, for example to restore a backup first.')
-    .option('--json', 'Print JSON.')
-    .action((options: InstallOptions) => install(tools, options, projectDirectory));
-  program
-    .command('service-uninstall')
-    .alias('service-remove')
-    .description('Stop and remove the systemd service. Keeps all data.')
-    .option('--json', 'Print JSON.')
-    .action((options: JsonOption) => uninstall(tools, options));
-}
+const INSTALL_OPTIONS = {
+  data: text('dir', `Data directory. Default: ${SERVICE_DATA_DIRECTORY}.`).default(
+    SERVICE_DATA_DIRECTORY,
+  ),
+  user: text('name', `Account that runs the server. Default: ${SERVICE_USER}.`).default(
+    SERVICE_USER,
+  ),
+  host: text('address', 'Address to listen on. Default: 127.0.0.1.').default('127.0.0.1'),
+  port: integerUpTo(65_535, 'Port to listen on. Default: 7788.').default(7788),
+  start: z
+    .boolean()
+    .default(true)
+    .describe('Install without starting, for example to restore a backup first.'),
+  json: jsonOption,
+};
+
+const uninstallCommand = defineCommand({
+  path: 'service-uninstall',
+  summary: 'Stop and remove the systemd service. Keeps all data.',
+  options: { json: jsonOption },
+  arguments: {},
+  run: (given) => uninstall(given, given.options),
+});
+
+export const SERVICE_COMMANDS = [
+  defineCommand({
+    path: 'service-install',
+    summary: 'Install and start the server as a systemd service.',
+    options: INSTALL_OPTIONS,
+    arguments: {},
+    run: (given) => install(given, given.options, given.projectDirectory),
+  }),
+  uninstallCommand,
+  { ...uninstallCommand, path: 'service-remove', summary: 'Alias of service-uninstall.' },
+];
 
 async function install(
   tools: CliTools,

@@ -1,24 +1,34 @@
-import type { Command } from 'commander';
 import { AppError } from '@/common/base/errors';
 import { formatBytes } from '@/common/base/format';
 import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
+import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { SERVER_OPTIONS } from '../options';
 
 type Options = LocationOptions & JsonOption;
 
-/** `status`, `setup-link` and `audit verify`. */
-export function addStatusCommands(program: Command, tools: CliTools): void {
-  commandOf(program, 'status', 'Show server status.').action((options: Options) =>
-    status(tools, options),
-  );
-  commandOf(program, 'setup-link', 'Print a setup link, valid for one hour.').action(
-    (options: Options) => setUpLink(tools, options),
-  );
-  const audit = topicOf(program, 'audit', 'Inspect the audit log.');
-  commandOf(audit, 'verify', "Verify the audit log's hash chain.").action((options: Options) =>
-    verifyAudit(tools, options),
-  );
-}
+export const STATUS_COMMANDS = [
+  defineCommand({
+    path: 'status',
+    summary: 'Show server status.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    run: (given) => status(given, given.options),
+  }),
+  defineCommand({
+    path: 'setup-link',
+    summary: 'Print a setup link, valid for one hour.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    run: (given) => setUpLink(given, given.options),
+  }),
+  defineCommand({
+    path: 'audit verify',
+    summary: "Verify the audit log's hash chain.",
+    options: SERVER_OPTIONS,
+    arguments: {},
+    run: (given) => verifyAudit(given, given.options),
+  }),
+];
 
 async function status(tools: CliTools, options: Options): Promise<void> {
   const { out } = tools;

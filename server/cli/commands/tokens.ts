@@ -1,51 +1,64 @@
-import type { Command } from 'commander';
+import { z } from 'zod';
 import { TOKEN_DAYS_MAX, type TokenRow } from '@/common/admin/api-token';
+import type { ValuesOf } from '@/common/node/cli/command';
 import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
-import { integerUpTo } from '../integer-argument';
+import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { integerUpTo, repeated, SERVER_OPTIONS, text } from '../options';
 import { userIdOf } from './users';
 
 type Options = LocationOptions & JsonOption;
 
-interface CreateOptions extends Options {
-  readonly user: string;
-  readonly scope: string[];
-  readonly days: number;
-  readonly addressRange?: string;
-}
+type CreateOptions = ValuesOf<typeof CREATE_OPTIONS>;
 
-/** `tokens create`, `list`, `scopes` and `revoke`. */
-export function addTokenCommands(program: Command, tools: CliTools): void {
-  const tokens = topicOf(program, 'tokens', 'Manage API tokens.');
-  commandOf(tokens, 'create <name>', 'Create an API token. The secret is printed only once.')
-    .requiredOption('--user <email>', 'Account that owns the token.')
-    .requiredOption(
-      '--scope <scope>',
-      'Scope to grant, such as nodes:read. Repeatable.',
-      (scope: string, scopes: string[] = []) => [...scopes, scope],
-    )
-    .option('--days <days>', 'Days until the token expires.', integerUpTo(TOKEN_DAYS_MAX), 30)
-    .option('--address-range <range>', 'Allowed client addresses, such as 10.0.0.0/8.')
-    .action((name: string, options: CreateOptions) => create(tools, name, options));
-  commandOf(tokens, 'list', 'List the API tokens of all accounts.').action((options: Options) =>
-    list(tools, options),
-  );
-  commandOf(tokens, 'scopes', 'List the available scopes.').action(async (options: Options) => {
-    const scopes = await tools.client(options).api.tokens.scopes.query();
-    if (options.json) return tools.out.json(scopes);
-    tools.out.table(
-      ['scope', 'description'],
-      scopes.map(({ scope, help }) => [scope, help]),
-    );
-  });
-  commandOf(tokens, 'revoke <id>', 'Revoke an API token.').action(
-    async (tokenId: string, options: Options) => {
+const CREATE_OPTIONS = {
+  ...SERVER_OPTIONS,
+  user: text('email', 'Account that owns the token.'),
+  scope: repeated('scope', 'Scope to grant, such as nodes:read.'),
+  days: integerUpTo(TOKEN_DAYS_MAX, 'Days until the token expires. Default: 30.').default(30),
+  addressRange: text('range', 'Allowed client addresses, such as 10.0.0.0/8.').optional(),
+};
+
+export const TOKEN_COMMANDS = [
+  defineCommand({
+    path: 'tokens create',
+    summary: 'Create an API token. The secret is printed only once.',
+    options: CREATE_OPTIONS,
+    arguments: { name: z.string().describe('Token name.') },
+    run: (given) => create(given, given.arguments.name, given.options),
+  }),
+  defineCommand({
+    path: 'tokens list',
+    summary: 'List the API tokens of all accounts.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    run: (given) => list(given, given.options),
+  }),
+  defineCommand({
+    path: 'tokens scopes',
+    summary: 'List the available scopes.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    async run({ options, ...tools }) {
+      const scopes = await tools.client(options).api.tokens.scopes.query();
+      if (options.json) return tools.out.json(scopes);
+      tools.out.table(
+        ['scope', 'description'],
+        scopes.map(({ scope, help }) => [scope, help]),
+      );
+    },
+  }),
+  defineCommand({
+    path: 'tokens revoke',
+    summary: 'Revoke an API token.',
+    options: SERVER_OPTIONS,
+    arguments: { id: z.string().describe('Token ID.') },
+    async run({ options, arguments: { id: tokenId }, ...tools }) {
       await tools.client(options).api.tokens.revoke.mutate({ tokenId });
       if (options.json) return tools.out.json({ tokenId });
       tools.out.line(`Revoked token ${tokenId}.`);
     },
-  );
-}
+  }),
+];
 
 async function create(tools: CliTools, name: string, options: CreateOptions): Promise<void> {
   const { api } = tools.client(options);

@@ -1,35 +1,46 @@
-import type { Command } from 'commander';
+import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { LocationOptions } from '../cli-locations';
-import { type CliTools, commandOf, type JsonOption, topicOf } from '../cli-tools';
-import { addCreateAdminCommand } from './create-admin';
+import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { SERVER_OPTIONS } from '../options';
 
 type Options = LocationOptions & JsonOption;
 
-/** `users list`, `users reset-link` and `users unlock`: account recovery. */
-export function addUserCommands(program: Command, tools: CliTools): void {
-  const users = topicOf(program, 'users', 'Manage user accounts.');
-  addCreateAdminCommand(users, tools);
-  commandOf(users, 'list', 'List the accounts.').action((options: Options) => list(tools, options));
-  commandOf(users, 'reset-link <email>', 'Print a password reset link.').action(
-    async (email: string, options: Options) => {
+export const USER_COMMANDS = [
+  defineCommand({
+    path: 'users list',
+    summary: 'List the accounts.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    run: (given) => list(given, given.options),
+  }),
+  defineCommand({
+    path: 'users reset-link',
+    summary: 'Print a password reset link.',
+    options: SERVER_OPTIONS,
+    arguments: { email: z.string().describe('Email address of the account.') },
+    async run({ options, arguments: { email }, ...tools }) {
       const { api } = tools.client(options);
       const userId = await userIdOf(api, email);
       const { link, expiresMs } = await api.users.resetLink.mutate({ userId });
       if (options.json) return tools.out.json({ link, expiresMs });
       tools.out.line(link);
     },
-  );
-  commandOf(users, 'unlock <email>', 'Unlock an account after failed sign-ins.').action(
-    async (email: string, options: Options) => {
+  }),
+  defineCommand({
+    path: 'users unlock',
+    summary: 'Unlock an account after failed sign-ins.',
+    options: SERVER_OPTIONS,
+    arguments: { email: z.string().describe('Email address of the account.') },
+    async run({ options, arguments: { email }, ...tools }) {
       const { api } = tools.client(options);
       await api.users.unlock.mutate({ userId: await userIdOf(api, email) });
       if (options.json) return tools.out.json({ email });
       tools.out.line(`Unlocked ${email}.`);
     },
-  );
-}
+  }),
+];
 
 async function list(tools: CliTools, options: Options): Promise<void> {
   const users = await tools.client(options).api.users.list.query();

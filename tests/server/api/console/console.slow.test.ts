@@ -244,7 +244,7 @@ test('a rollout in waves can be shown, paused, changed and rolled back', async (
   const [last] = JSON.parse((await say('rollout', 'status', '--json')).said.join(''));
   expect(last).toMatchObject({ state: 'undone', plan: { waves: ['2', 'all'], holdMs: 3_600_000 } });
   expect((await say('rollout', 'approve', 'it')).complaints.join()).toMatch(
-    /Expected a revision number/,
+    /expected a revision number/,
   );
   expect((await say('preview', folder)).code).toBe(0);
   expect((await say('rollout', 'resume')).complaints).toEqual([
@@ -297,7 +297,7 @@ test('a failed command prints a readable error and sets its exit code', async ()
   ]);
   expect((await run('users')).code).toBe(2);
   expect((await run('join-token', 'create', '--uses', '0')).complaints).toEqual([
-    expect.stringMatching(/a positive integer\. See "opsbro server join-token create --help"\.$/),
+    expect.stringMatching(/from 1 to 99999\. See "opsbro server join-token create --help"\.$/),
   ]);
   expect((await run('join-token', 'create', '--expires', '10s')).complaints).toEqual([
     expect.stringContaining('of at least 5 min. See "opsbro server join-token create --help".'),

@@ -5,6 +5,8 @@ export interface OptionForm {
   readonly kind: 'flag' | 'value' | 'list';
   readonly isOptional: boolean;
   readonly help: string;
+  /** The name of the value in the help, from the schema's `meta`. */
+  readonly placeholder: string | undefined;
   /** The allowed values; empty if unrestricted. */
   readonly choices: readonly string[];
 }
@@ -24,6 +26,7 @@ export function describeOption(schema: z.ZodType): OptionForm {
     kind: inner instanceof z.ZodArray ? 'list' : kind,
     isOptional,
     help: help ?? '',
+    placeholder: z.string().optional().parse(inner.meta()?.placeholder),
     choices: inner instanceof z.ZodEnum ? inner.options.map(String) : [],
   };
 }

@@ -1,5 +1,5 @@
-import type { Command } from 'commander';
 import type { Clock } from '@/common/base/clock';
+import { type CommandDefinition, commandDefiner } from '@/common/node/cli/command';
 import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { Actor } from '@/server/platform/actor';
 import type { CliLocations, LocationOptions } from './cli-locations';
@@ -10,6 +10,8 @@ export interface CliTools {
   readonly out: CliOutput;
   readonly places: CliLocations;
   readonly clock: Clock;
+  /** The installation directory. */
+  readonly projectDirectory: string;
   /** The caller, as named in the audit log. */
   readonly actor: Actor;
   /** A client for the server of the selected data directory. */
@@ -20,21 +22,7 @@ export interface JsonOption {
   readonly json?: boolean;
 }
 
-/** Creates a command with the common options. */
-export function commandOf(program: Command, path: string, summary: string): Command {
-  return program
-    .command(path)
-    .description(summary)
-    .option('--data <dir>', 'Data directory of the server.')
-    .option('--json', 'Print JSON, for scripts.');
-}
+export type Command = CommandDefinition<CliTools, void>;
 
-/** Creates a command group, such as `users`. */
-export function topicOf(program: Command, name: string, summary: string): Command {
-  return program.command(name).description(summary);
-}
-
-export const DATABASE_URL_FILE = [
-  '--database-url-file <file>',
-  'File that contains the PostgreSQL connection string. Default: DATABASE_URL.',
-] as const;
+/** A command's path omits `opsbro server`. */
+export const defineCommand = commandDefiner<CliTools, void>();

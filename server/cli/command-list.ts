@@ -1,0 +1,49 @@
+import { BACKUP_COMMANDS } from './commands/backup';
+import { CALL_COMMANDS } from './commands/call';
+import { COMPLIANCE_COMMANDS } from './commands/compliance';
+import { CREATE_ADMIN_COMMANDS } from './commands/create-admin';
+import { EDIT_COMMANDS } from './commands/edit-pack';
+import { ENROLMENT_COMMANDS } from './commands/enrolment';
+import { MOVE_COMMANDS } from './commands/move';
+import { POLICY_COMMANDS } from './commands/pack-policy';
+import { PACK_COMMANDS } from './commands/packs';
+import { RECORD_COMMANDS } from './commands/record-pack';
+import { ROLLOUT_COMMANDS } from './commands/rollout';
+import { SERVICE_COMMANDS } from './commands/service';
+import { STATUS_COMMANDS } from './commands/status';
+import { TOKEN_COMMANDS } from './commands/tokens';
+import { USER_COMMANDS } from './commands/users';
+import type { Command } from './define-command';
+
+/** In the order of the help. */
+export const COMMANDS: readonly Command[] = [
+  ...STATUS_COMMANDS,
+  ...BACKUP_COMMANDS,
+  ...MOVE_COMMANDS,
+  ...CREATE_ADMIN_COMMANDS,
+  ...USER_COMMANDS,
+  ...TOKEN_COMMANDS,
+  ...SERVICE_COMMANDS,
+  ...ENROLMENT_COMMANDS,
+  ...PACK_COMMANDS,
+  ...EDIT_COMMANDS,
+  ...RECORD_COMMANDS,
+  ...POLICY_COMMANDS,
+  ...ROLLOUT_COMMANDS,
+  ...COMPLIANCE_COMMANDS,
+  ...CALL_COMMANDS,
+];
+
+/** The summary of each command group. */
+export const TOPICS: Readonly<Record<string, string>> = {
+  audit: 'Inspect the audit log.',
+  users: 'Manage user accounts.',
+  tokens: 'Manage API tokens.',
+  'join-token': 'Manage join tokens.',
+  keys: 'Manage server identity keys.',
+  packs: 'Deploy packs to nodes.',
+  'packs parameters': 'Manage global and zone pack parameters.',
+  'packs policy': 'Manage approvals and change freezes.',
+  'packs rollout': 'Manage rollouts.',
+  compliance: 'Pause or resume changes on all nodes.',
+};
