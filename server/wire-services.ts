@@ -5,49 +5,32 @@ import { openAccessModule } from './access/access-module';
 import type { OidcConfig } from './access/auth/oidc';
 import type { PasswordCost } from './access/auth/password-hash';
 import { scopesOf } from './access/tokens/token-scopes';
-import { type AlertingModuleDeps, openAlertingModule } from './alerting/alerting-module';
+import { openAlertingModule } from './alerting/alerting-module';
 import { openMonitorsModule } from './alerting/monitors/monitors-module';
-import { expireAlerts } from './alerting/retention-store';
 import { openRulesModule } from './alerting/rules/rules-module';
 import { findMaintenance } from './alerting/silences/node-maintenance';
 import { appRouter } from './api/app-router';
 import { createDemonstrationService } from './api/demonstration/demonstration-service';
-import { createHealthService, type HealthServiceDeps } from './api/health/health-service';
-import { createLoopMonitor } from './api/health/loop-monitor';
+import { openHealthModule } from './api/health/health-module';
 import { tlsProblems } from './api/http/tls-problems';
 import { createMonitoringServices } from './api/monitoring-services';
 import type { Services } from './api/services';
-import { AgentEnforcement, type AgentEnforcementDeps } from './compliance/agent-enforcement';
-import { expireRuleEvents, RULE_EVENTS_RETENTION_MS } from './compliance/rule-event-store';
-import { recordScores } from './compliance/score-store';
+import { AgentEnforcement } from './compliance/agent-enforcement';
 import type { Database } from './db/database';
 import { createExecService } from './fleet/exec/exec-service';
-import {
-  expireMemberEvents,
-  MEMBER_EVENTS_RETENTION_MS,
-} from './fleet/membership/member-event-store';
 import { openMembershipModule } from './fleet/membership/membership-module';
 import { createDocumentStore } from './fleet/nodes/document-store';
-import { expireNodeEvents, NODE_EVENTS_RETENTION_MS } from './fleet/nodes/node-event-store';
-import { createNodeService } from './fleet/nodes/node-service';
+import { openNodeModule } from './fleet/nodes/node-module';
 import { createNodeStore } from './fleet/nodes/node-store';
-import { type StalenessWatchDeps, startStalenessWatch } from './fleet/nodes/staleness-watch';
-import { openZoneModule, type ZoneModuleDeps } from './fleet/zones/zone-module';
-import { createHistoryService } from './history/history-service';
-import { expireProcesses } from './history/process-store';
-import { startSnapshotRecorder } from './history/snapshot-recorder';
-import { expireSnapshots } from './history/snapshot-store';
+import { openZoneModule } from './fleet/zones/zone-module';
+import { openHistoryModule } from './history/history-module';
 import type { AgentSessions } from './ingest/agent-sessions';
 import { openEnrolmentModule } from './ingest/enrolment/enrolment-module';
 import { openIngestModule } from './ingest/ingest-module';
 import type { ForwardConfig } from './metrics/forwarding/forwarding';
 import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
-import { type MetricsModule, openMetricsModule } from './metrics/metrics-module';
+import { openMetricsModule } from './metrics/metrics-module';
 import type { Retention } from './metrics/storage/retention';
-import {
-  CHECK_EVENTS_RETENTION_MS,
-  expireCheckEvents,
-} from './monitoring/checks/check-event-store';
 import { createCheckStore } from './monitoring/checks/check-store';
 import { createCollectorService } from './monitoring/collectors/collector-service';
 import { createCollectorStore } from './monitoring/collectors/collector-store';
@@ -55,18 +38,10 @@ import { createFormWriter } from './packs/form-writer';
 import { createCustomCheckService } from './packs/forms/custom-check-service';
 import { createThresholdService } from './packs/forms/threshold-service';
 import { openPacksModule } from './packs/packs-module';
-import { openAuditService } from './platform/audit/audit-service';
 import { type BackupConfig, openBackupModule } from './platform/backups/backup-module';
-import { Claims } from './platform/jobs/claims';
-import { createBus } from './platform/live/bus';
-import { shareBus } from './platform/live/shared-bus';
+import { openPlatformModule } from './platform/platform-module';
 import { openRequestModule } from './platform/requests/request-service';
-import { createTimelineService, type TimelineService } from './platform/timeline/timeline-service';
-import {
-  createTimelineStore,
-  ENTRIES_RETENTION_MS,
-  expireEntries,
-} from './platform/timeline/timeline-store';
+import type { TimelineService } from './platform/timeline/timeline-service';
 
 export interface WireDeps {
   readonly database: Database;
@@ -110,191 +85,84 @@ function createStores(database: Database) {
     nodes: createNodeStore(database),
     checks: createCheckStore(database),
     collectors: createCollectorStore(database),
-    entries: createTimelineStore(database),
     documents: createDocumentStore(database),
   };
 }
 
-async function expireEvents(database: Database, nowMs: number): Promise<void> {
-  await expireCheckEvents(database, nowMs - CHECK_EVENTS_RETENTION_MS);
-  await expireRuleEvents(database, nowMs - RULE_EVENTS_RETENTION_MS);
-  await recordScores(database, nowMs);
-  await expireMemberEvents(database, nowMs - MEMBER_EVENTS_RETENTION_MS);
-  await expireNodeEvents(database, nowMs - NODE_EVENTS_RETENTION_MS);
-  await expireEntries(database, nowMs - ENTRIES_RETENTION_MS);
-  await expireSnapshots(database, nowMs);
-  await expireProcesses(database, nowMs);
-  await expireAlerts(database, nowMs);
-}
+/** Opens the topics, each after those that it uses. They register their shutdown and retention. */
+export async function wireServices(deps: WireDeps): Promise<WiredServices> {
+  const { database, clock, log } = deps;
+  const platform = await openPlatformModule(deps);
+  const { lifecycle, claims, audit, timeline } = platform;
+  const base = { ...deps, ...platform, ...createStores(database) };
+  const storage = await openMetricsModule({ ...base, log: log.part('samples') });
+  const stored = { ...base, samples: storage.samples, metrics: storage.metrics };
+  const backups = openBackupModule({
+    ...base,
+    claim: claims.claim('backup'),
+    log: log.part('backups'),
+  });
+  const enrolment = await openEnrolmentModule({ ...stored, log: log.part('enrolment') });
+  const requestModule = openRequestModule({ ...base, log: log.part('requests') });
+  const { requests } = requestModule;
+  const shared = { ...stored, identity: enrolment.identity, requests, ask: requests.ask };
+  const topic = (name: string) => ({ ...shared, log: log.part(name) });
 
-interface HealthParts extends Pick<HealthServiceDeps, 'committer' | 'loop'> {
-  readonly backupPart: ReturnType<typeof openBackupModule>;
-  readonly samplePart: MetricsModule;
-}
-
-function createHealth(deps: WireDeps, { backupPart, samplePart, ...parts }: HealthParts) {
-  return createHealthService({
-    ...deps,
-    ...parts,
-    samples: samplePart.samples,
+  const zones = await openZoneModule(topic('zones'));
+  const packs = openPacksModule(topic('packs'));
+  const access = openAccessModule({ ...base, scopes: scopesOf(appRouter._def.procedures) });
+  const { membership } = openMembershipModule(topic('membership'));
+  const nodes = openNodeModule({
+    ...topic('nodes'),
+    maintenanceAt: (nowMs) => findMaintenance(database, nowMs),
+  });
+  const history = openHistoryModule(topic('history'));
+  const alerting = await openAlertingModule(topic('alerts'));
+  const { revisions, packEditor: editor } = packs.services;
+  const writeForm = createFormWriter({ database, clock, revisions });
+  const forms = { database, revisions, editor, writeForm };
+  const { received } = storage.services;
+  const monitors = openMonitorsModule({ ...topic('monitors'), ...forms, received });
+  const queryRules = openRulesModule({ ...topic('rules'), ...storage.services }).service;
+  // Out of order: the jobs above would otherwise wait for their requests to time out.
+  lifecycle.onStop(() => requestModule.stop());
+  const { sessions, committer } = openIngestModule({
+    ...topic('agents'),
+    ...enrolment,
+    zones: zones.agents,
+    agentAlerts: alerting.agents,
+    packs: packs.agents,
+    enforcement: new AgentEnforcement(shared),
+    requests: requestModule.endpoint,
+  });
+  const health = openHealthModule({
+    ...shared,
+    committer,
     dataDirectory: deps.directory,
     problems: () => [
-      ...backupPart.services.backups.problems(),
-      ...samplePart.services.forwarding.problems(),
+      ...backups.services.backups.problems(),
+      ...storage.services.forwarding.problems(),
       ...tlsProblemsOf(deps),
     ],
   });
-}
-
-/** Opens the pushed configuration topics: zones, alerts, packs and change restrictions. */
-async function openPushedTopics(
-  deps: ZoneModuleDeps &
-    AgentEnforcementDeps &
-    AlertingModuleDeps &
-    Parameters<typeof openPacksModule>[0],
-) {
-  const { log } = deps;
-  const zonePart = await openZoneModule({ ...deps, log: log.part('zones') });
-  const alerting = await openAlertingModule({ ...deps, log: log.part('alerts') });
-  const revisionPart = openPacksModule({ ...deps, log: log.part('packs') });
-  const authenticators = {
-    zones: zonePart.agents,
-    agentAlerts: alerting.agents,
-    packs: revisionPart.agents,
-    enforcement: new AgentEnforcement(deps),
+  const services: Services = {
+    ...{ clock, audit, health, membership, nodes, past: history, queryRules, requests, timeline },
+    ...access.services,
+    ...zones.services,
+    ...alerting.services,
+    ...packs.services,
+    ...enrolment.services,
+    ...backups.services,
+    ...monitors.services,
+    ...storage.services,
+    ...createMonitoringServices(shared),
+    thresholds: createThresholdService(forms),
+    customChecks: createCustomCheckService({ ...forms, previewRules: queryRules.preview }),
+    collectors: createCollectorService(shared),
+    demonstration: createDemonstrationService(),
+    exec: createExecService(shared),
   };
-  const services = { ...zonePart.services, ...alerting.services, ...revisionPart.services };
-  return { zonePart, alerting, revisionPart, doors: authenticators, services };
-}
-
-/** Starts staleness detection and snapshot recording. */
-function startNodeWatches({
-  claims,
-  log,
-  ...shared
-}: Omit<StalenessWatchDeps, 'claim'> & { readonly claims: Claims }) {
-  const silence = { claim: claims.claim('silence'), log: log.part('nodes') };
-  const past = { claim: claims.claim('past'), log: log.part('history') };
-  return [
-    startStalenessWatch({ ...shared, ...silence }),
-    startSnapshotRecorder({ ...shared, ...past }),
-  ] as const;
-}
-
-/** Creates and connects all services that use the database. */
-export async function wireServices(deps: WireDeps): Promise<WiredServices> {
-  const { database, clock, log } = deps;
-  const bus = createBus();
-  const stores = createStores(database);
-  const { entries, collectors } = stores;
-  const sharedBus = await shareBus({ bus, database, entries, log: log.part('live') });
-  const claims = new Claims({ database, clock, log: log.part('jobs') });
-  const expireToo = () => expireEvents(database, clock.wallMs());
-  const samplePart = await openMetricsModule({
-    ...deps,
-    log: log.part('samples'),
-    claims,
-    expireToo,
-  });
-  const { samples, metrics } = samplePart;
-  const audit = await openAuditService({ ...deps, log: log.part('audit') });
-  const backupTools = { audit, claim: claims.claim('backup'), log: log.part('backups') };
-  const backupPart = openBackupModule({ ...deps, ...backupTools });
-  const timeline = createTimelineService({ database, entries, bus, clock });
-  const shared = { database, clock, bus, audit, metrics, samples, ...stores };
-  const enrolmentPart = await openEnrolmentModule({
-    ...deps,
-    ...shared,
-    log: log.part('enrolment'),
-  });
-  const requestModule = openRequestModule({ ...shared, log: log.part('requests') });
-  const { endpoint, requests } = requestModule;
-  const { identity } = enrolmentPart;
-  const pushed = await openPushedTopics({
-    ...deps,
-    ...shared,
-    timeline,
-    claims,
-    identity,
-    requests,
-  });
-  const { zonePart, alerting, revisionPart } = pushed;
-  const ingestTools = { ...enrolmentPart, log: log.part('agents') };
-  const ingest = openIngestModule({
-    ...shared,
-    ...pushed.doors,
-    requests: endpoint,
-    ...ingestTools,
-  });
-  const scopes = scopesOf(appRouter._def.procedures);
-  const accountPart = openAccessModule({ ...deps, bus, audit, timeline, scopes });
-  const memberTools = { claims, requests, log: log.part('membership') };
-  const memberPart = openMembershipModule({ ...shared, ...memberTools });
-  const ruleTools = { ...samplePart.services, bus, claims, log: log.part('rules') };
-  const rulePart = openRulesModule({ ...deps, ...ruleTools });
-  const { revisions, packEditor: editor } = revisionPart.services;
-  const formTools = {
-    database,
-    revisions,
-    editor,
-    writeForm: createFormWriter({ database, clock, revisions }),
-  };
-  const monitorTools = {
-    claims,
-    ask: requests.ask,
-    received: samplePart.services.received,
-    log: log.part('monitors'),
-  };
-  const monitorPart = openMonitorsModule({ ...deps, ...shared, ...formTools, ...monitorTools });
-  const loop = createLoopMonitor(clock);
-  const watches = startNodeWatches({ ...shared, claims, log });
-  loop.start();
   await claims.start();
-
-  const health = createHealth(deps, { samplePart, committer: ingest.committer, loop, backupPart });
   await reportStart(timeline, deps.version);
-  return {
-    services: {
-      clock,
-      audit,
-      ...accountPart.services,
-      ...pushed.services,
-      ...enrolmentPart.services,
-      ...backupPart.services,
-      ...monitorPart.services,
-      thresholds: createThresholdService(formTools),
-      customChecks: createCustomCheckService({
-        ...formTools,
-        previewRules: rulePart.service.preview,
-      }),
-      ...createMonitoringServices({ ...deps, ...shared, timeline, ask: requests.ask }),
-      collectors: createCollectorService({ collectors, bus, ask: requests.ask }),
-      demonstration: createDemonstrationService(),
-      exec: createExecService({ ...shared, identity, log, ask: requests.ask }),
-      health,
-      membership: memberPart.membership,
-      ...samplePart.services,
-      nodes: createNodeService({
-        ...shared,
-        timeline,
-        maintenanceAt: (nowMs) => findMaintenance(database, nowMs),
-      }),
-      past: createHistoryService(shared),
-      queryRules: rulePart.service,
-      requests,
-      timeline,
-    },
-    sessions: ingest.sessions,
-    async stop() {
-      for (const part of [ingest.sessions, ingest.committer, requestModule, loop]) part.stop();
-      await rulePart.stop();
-      await monitorPart.stop();
-      await alerting.stop();
-      const ofNodes = [...watches, memberPart, zonePart, revisionPart];
-      const parts = [backupPart, accountPart, ...ofNodes, samplePart, claims];
-      for (const part of parts) await part.stop();
-      sharedBus.stop();
-      await audit.close();
-    },
-  };
+  return { services, sessions, stop: () => lifecycle.stop() };
 }

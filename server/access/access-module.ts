@@ -3,6 +3,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Database } from '@/server/db/database';
 import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import { createAuth } from './auth/auth';
@@ -25,6 +26,7 @@ import { createUserService } from './users/user-service';
 import { createUserStore } from './users/user-store';
 
 export interface AccessModuleDeps {
+  readonly lifecycle: Lifecycle;
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Log;
@@ -66,6 +68,7 @@ export function openAccessModule(deps: AccessModuleDeps) {
     stillOpen: (actors) => stillAllowed(database, actors, clock.wallMs()),
   });
   const recentTokens = createRecentTokens({ clock, tokens, connections });
+  deps.lifecycle.onStop(() => connections.stop());
 
   return {
     services: {
@@ -78,6 +81,5 @@ export function openAccessModule(deps: AccessModuleDeps) {
       tokens: createTokenService(shared),
       users: createUserService(shared),
     },
-    stop: () => connections.stop(),
   };
 }

@@ -6,6 +6,7 @@ import type { Database } from '@/server/db/database';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Claims } from '@/server/platform/jobs/claims';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { openAlertCipher } from './alert-cipher';
@@ -17,10 +18,12 @@ import { listChannels } from './channels/channel-store';
 import { DeliveryWorker } from './channels/delivery-worker';
 import { createAgentAlerts } from './fallback/agent-alerts';
 import { HeartbeatSender } from './heartbeat';
+import { expireAlerts } from './retention-store';
 import { createRouteService } from './route-service';
 import { createSilenceService } from './silences/silence-service';
 
 export interface AlertingModuleDeps {
+  readonly lifecycle: Lifecycle;
   readonly database: Database;
   readonly entries: TimelineStore;
   readonly samples: SampleStore;
@@ -66,6 +69,12 @@ export async function openAlertingModule(deps: AlertingModuleDeps) {
   worker.start();
   heartbeat.start();
   const silences = createSilenceService(deps);
+  deps.lifecycle.onStop(async () => {
+    await heartbeat.stop();
+    await leaderJob.stop();
+    await worker.stop();
+  });
+  deps.lifecycle.onExpire('alerts', (nowMs) => expireAlerts(database, nowMs));
   return {
     agents: createAgentAlerts({ ...deps, silences, seal, sourceName: source.name }),
     services: {
@@ -74,11 +83,6 @@ export async function openAlertingModule(deps: AlertingModuleDeps) {
       channels: createChannelService({ ...deps, courier, seal, source, heartbeat }),
       routes: createRouteService(deps),
       silences,
-    },
-    async stop(): Promise<void> {
-      await heartbeat.stop();
-      await leaderJob.stop();
-      await worker.stop();
     },
   };
 }

@@ -1,14 +1,14 @@
 import type { Clock } from '@/common/base/clock';
 import type { InventoryQuery } from '@/common/fleet/inventory';
 import { createAvailabilityService } from '@/server/alerting/availability-service';
-import { createComplianceService } from '@/server/compliance/compliance-service';
+import { openComplianceModule } from '@/server/compliance/compliance-module';
 import type { Database } from '@/server/db/database';
 import { createGroupService } from '@/server/fleet/groups/group-service';
 import { createGroupStore } from '@/server/fleet/groups/group-store';
 import { createKvService } from '@/server/fleet/kv/kv-service';
 import type { DocumentStore } from '@/server/fleet/nodes/document-store';
 import { createDashboardService } from '@/server/metrics/dashboards/dashboard-service';
-import { createCheckService } from '@/server/monitoring/checks/check-service';
+import { openCheckModule } from '@/server/monitoring/checks/check-module';
 import type { CheckStore } from '@/server/monitoring/checks/check-store';
 import { listInventory } from '@/server/monitoring/inventory/inventory-service';
 import { createLabService } from '@/server/monitoring/lab/lab-service';
@@ -16,6 +16,7 @@ import { createRoleService } from '@/server/monitoring/roles/role-service';
 import { createRoleStore } from '@/server/monitoring/roles/role-store';
 import { createConfigurationService } from '@/server/packs/configuration/configuration-service';
 import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
@@ -29,6 +30,7 @@ export interface MonitoringServicesDeps {
   readonly documents: DocumentStore;
   readonly entries: TimelineStore;
   readonly timeline: TimelineService;
+  readonly lifecycle: Lifecycle;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly ask: RequestNode;
@@ -44,8 +46,8 @@ export function createMonitoringServices(deps: MonitoringServicesDeps) {
   const { database } = deps;
   return {
     availability: createAvailabilityService(deps),
-    checks: createCheckService(deps),
-    compliance: createComplianceService(deps),
+    checks: openCheckModule(deps),
+    compliance: openComplianceModule(deps),
     configuration: createConfigurationService(deps),
     dashboards: createDashboardService(deps),
     groups: createGroupService({ ...deps, groups: createGroupStore(database) }),

@@ -1,6 +1,7 @@
 import { createMemberRecorder } from '@/server/fleet/membership/member-event-store';
 import type { DocumentStore } from '@/server/fleet/nodes/document-store';
 import type { CollectorStore } from '@/server/monitoring/collectors/collector-store';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { type AgentSessionsDeps, createAgentSessions } from './agent-sessions';
 import { type CommitReportsDeps, commitReports } from './commit-reports';
@@ -11,6 +12,7 @@ import { createReportWriter } from './report-writer';
 export interface IngestModuleDeps
   extends Omit<AgentSessionsDeps, 'committer'>,
     Omit<CommitReportsDeps, 'writer'> {
+  readonly lifecycle: Lifecycle;
   readonly collectors: CollectorStore;
   readonly entries: TimelineStore;
   readonly documents: DocumentStore;
@@ -27,5 +29,10 @@ export function openIngestModule(deps: IngestModuleDeps) {
     health: () => database.health(),
     clock,
   });
-  return { committer, sessions: createAgentSessions({ ...deps, committer }) };
+  const sessions = createAgentSessions({ ...deps, committer });
+  deps.lifecycle.onStop(() => {
+    sessions.stop();
+    committer.stop();
+  });
+  return { committer, sessions };
 }

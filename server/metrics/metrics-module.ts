@@ -2,6 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Database } from '@/server/db/database';
 import type { Claims } from '@/server/platform/jobs/claims';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { createExploreService, type ExploreService } from './explore/explore-service';
 import { type ForwardConfig, type Forwarding, openForwarding } from './forwarding/forwarding';
 import { createGraphiteService, type GraphiteService } from './graphite/graphite-service';
@@ -14,6 +15,7 @@ import { createSampleStore, type SampleStore } from './storage/sample-store';
 import { startSealer } from './storage/sealer';
 
 export interface MetricsModuleDeps {
+  readonly lifecycle: Lifecycle;
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Log;
@@ -22,8 +24,6 @@ export interface MetricsModuleDeps {
   /** The Graphite plaintext listen address. */
   readonly lines?: ListenAddress | undefined;
   readonly forward?: ForwardConfig | undefined;
-  /** Additional expiry work on the same schedule. */
-  readonly expireToo: () => Promise<void>;
 }
 
 export interface MetricsModule {
@@ -37,13 +37,11 @@ export interface MetricsModule {
     readonly prometheus: PrometheusService;
     readonly received: SampleReceiver;
   };
-  stop(): Promise<void>;
 }
 
 /** Creates the sample store, its query services and its maintenance tasks. */
 export async function openMetricsModule({
   claims,
-  expireToo,
   ...deps
 }: MetricsModuleDeps): Promise<MetricsModule> {
   const claim = claims.claim('samples');
@@ -61,7 +59,7 @@ export async function openMetricsModule({
     stats: () => samples.stats(),
     async expire() {
       await samples.expire();
-      await expireToo();
+      for (const expire of deps.lifecycle.expiries.values()) await expire(deps.clock.wallMs());
     },
   };
   const sealer = startSealer({ ...deps, store, claim });
@@ -70,6 +68,12 @@ export async function openMetricsModule({
     deps.lines &&
     (await openLinePort(deps.lines, { ...deps, store: samples, counts: received.counts }));
   const graphite = createGraphiteService({ ...deps, store: samples });
+  deps.lifecycle.onStop(async () => {
+    forwarding.stop();
+    await lines?.close();
+    await sealer.stop();
+    await samples.close();
+  });
   return {
     samples,
     metrics,
@@ -80,12 +84,6 @@ export async function openMetricsModule({
       graphite,
       prometheus: createPrometheusService({ ...deps, store: samples }),
       received,
-    },
-    async stop() {
-      forwarding.stop();
-      await lines?.close();
-      await sealer.stop();
-      await samples.close();
     },
   };
 }

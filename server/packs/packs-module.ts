@@ -1,4 +1,5 @@
 import type { Log } from '@/common/base/log';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { type AgentPacksDeps, createAgentPacks } from './agent-packs';
 import { createPackEditor } from './pack-editor';
 import { renewDeployments } from './renew-deployments';
@@ -8,13 +9,17 @@ import { createRolloutService } from './rollouts/rollout-service';
 import { shippedPacks } from './shipped-packs';
 
 export type PacksModuleDeps = AgentPacksDeps &
-  Omit<RevisionServiceDeps, 'shipped'> & { readonly log: Log };
+  Omit<RevisionServiceDeps, 'shipped'> & { readonly log: Log; readonly lifecycle: Lifecycle };
 
 /** Editing, rollout and distribution of server-managed packs. */
 export function openPacksModule(given: PacksModuleDeps) {
   const deps = { ...given, shipped: shippedPacks };
   const stopDriver = new RolloutDriver(deps).start();
   const stopRenewing = renewDeployments(deps);
+  deps.lifecycle.onStop(() => {
+    stopRenewing();
+    return stopDriver();
+  });
   return {
     services: {
       revisions: createRevisionService(deps),
@@ -22,9 +27,5 @@ export function openPacksModule(given: PacksModuleDeps) {
       packEditor: createPackEditor(deps),
     },
     agents: createAgentPacks(deps),
-    stop(): Promise<void> {
-      stopRenewing();
-      return stopDriver();
-    },
   };
 }

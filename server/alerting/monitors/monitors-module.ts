@@ -1,4 +1,5 @@
 import type { Claims } from '@/server/platform/jobs/claims';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { DeployedMonitors } from './deployed-monitors';
 import { MonitorJob, type MonitorJobDeps } from './monitor-job';
 import {
@@ -16,7 +17,7 @@ import {
 type MonitorsModuleDeps = Omit<
   MonitorJobDeps & MonitorServiceDeps & ProberDeps & StatusPageServiceDeps,
   'claim' | 'deployed' | 'prober' | 'wake'
-> & { readonly claims: Claims };
+> & { readonly claims: Claims; readonly lifecycle: Lifecycle };
 
 export interface MonitorServices {
   readonly monitors: MonitorService;
@@ -26,7 +27,6 @@ export interface MonitorServices {
 /** Monitors, heartbeats and the public status page. */
 export function openMonitorsModule(given: MonitorsModuleDeps): {
   services: MonitorServices;
-  stop(): Promise<void>;
 } {
   const parts = {
     ...given,
@@ -35,9 +35,9 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
   };
   const job = new MonitorJob({ ...parts, claim: given.claims.claim('monitors') });
   job.start();
+  given.lifecycle.onStop(() => job.stop());
   const deps = { ...parts, wake: () => job.wake() };
   return {
     services: { monitors: createMonitorService(deps), statusPage: createStatusPageService(deps) },
-    stop: () => job.stop(),
   };
 }

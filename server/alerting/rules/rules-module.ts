@@ -2,6 +2,7 @@ import { AppError } from '@/common/base/errors';
 import { parseRuleFile } from '@/common/metrics/rules/rule-file';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
 import type { Claims } from '@/server/platform/jobs/claims';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { DeployedRules } from './deployed-rules';
 import { evaluateGroup, unevaluatedGroup } from './evaluate-group';
 import { findGroupStatuses, groupKey } from './rule-group-store';
@@ -10,6 +11,7 @@ import { RuleJob, type RuleJobDeps } from './rule-job';
 const PREVIEW_RULES_MAX = 100;
 
 export interface RulesModuleDeps extends Omit<RuleJobDeps, 'claim' | 'deployed'> {
+  readonly lifecycle: Lifecycle;
   readonly claims: Claims;
 }
 
@@ -26,6 +28,7 @@ export function openRulesModule(deps: RulesModuleDeps) {
   const deployed = new DeployedRules(database);
   const job = new RuleJob({ ...deps, deployed, claim: claims.claim('rules') });
   job.start();
+  deps.lifecycle.onStop(() => job.stop());
   const service: QueryRuleService = {
     async list() {
       const statuses = await findGroupStatuses(database);
@@ -43,5 +46,5 @@ export function openRulesModule(deps: RulesModuleDeps) {
       return statuses;
     },
   };
-  return { service, stop: () => job.stop() };
+  return { service };
 }

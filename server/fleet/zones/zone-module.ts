@@ -3,6 +3,7 @@ import type { Log } from '@/common/base/log';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import type { Database } from '@/server/db/database';
 import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import { createAgentZones } from './agent-zones';
@@ -13,6 +14,7 @@ import { createZoneService } from './zone-service';
 import { addZone } from './zone-store';
 
 export interface ZoneModuleDeps {
+  readonly lifecycle: Lifecycle;
   readonly database: Database;
   readonly audit: AuditService;
   readonly timeline: TimelineService;
@@ -29,9 +31,9 @@ export async function openZoneModule(deps: ZoneModuleDeps) {
   await addZone(database, { name: DEFAULT_ZONE, note: '', parent: null }, clock.wallMs());
   const keys = new ZoneKeys(openZoneSecret(deps.directory));
   const progress = new ZoneProgress({ ...deps, keys });
+  deps.lifecycle.onStop(progress.start());
   return {
     services: { zones: createZoneService({ ...deps, keys }) },
     agents: createAgentZones({ ...deps, keys, progress }),
-    stop: progress.start(),
   };
 }

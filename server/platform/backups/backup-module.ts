@@ -8,6 +8,7 @@ import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
 import { runTransferProcess } from '@/server/db/transfer/transfer-process';
 import type { AuditService } from '../audit/audit-service';
 import type { Claim } from '../jobs/claims';
+import type { Lifecycle } from '../jobs/lifecycle';
 import { createBackupFiles } from './backup-files';
 import { startBackupSchedule } from './backup-schedule';
 import { BackupService } from './backup-service';
@@ -21,6 +22,7 @@ export interface BackupConfig {
 }
 
 export interface BackupModuleDeps {
+  readonly lifecycle: Lifecycle;
   readonly database: Database;
   readonly databaseUrl?: string | undefined;
   readonly audit: AuditService;
@@ -69,13 +71,13 @@ export function openBackupModule(deps: BackupModuleDeps) {
       return { keep, days: DAYS, bytesMax: (bavail * bsize + usedBytes) * SHARE_MAX };
     },
   });
+  deps.lifecycle.onStop(async () => {
+    const stopping = schedule.stop();
+    await backups.stop();
+    await stopping;
+    rmSync(scratch, { recursive: true, force: true });
+  });
   return {
     services: { backups },
-    async stop(): Promise<void> {
-      const stopping = schedule.stop();
-      await backups.stop();
-      await stopping;
-      rmSync(scratch, { recursive: true, force: true });
-    },
   };
 }
