@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Command as Commander } from 'commander';
 import { afterEach, expect, test, vi } from 'vitest';
 import { ROUTES } from '@/agent/api/local/local-routes';
+import { routeIndex } from '@/agent/api/local/route-index';
 import { COMMANDS } from '@/agent/cli/command-list';
 import { COMMON_OPTIONS } from '@/agent/cli/parse-command';
 import * as collectorApi from '@/agent/collectors/define-collector';
@@ -12,6 +13,7 @@ import { AUDIT_ONLY } from '@/agent/compliance/allowlist';
 import { generatorSchema } from '@/agent/compliance/generators/read-generator';
 import { RULE_TYPES } from '@/agent/compliance/rule-types';
 import { settings } from '@/agent/config/config';
+import { RENAMED_SETTINGS } from '@/agent/config/original-settings';
 import { settingsFromEnvironment } from '@/agent/config/settings-from-environment';
 import * as handlerApi from '@/agent/packs/define-handler';
 import { readEnvironment } from '@/agent/platform/env';
@@ -22,6 +24,7 @@ import { FUNCTIONS } from '@/common/expression/function-table';
 import * as functionApi from '@/common/expression/pack-function';
 import { dashboardDefinition } from '@/common/metrics/dashboard';
 import { serverDashboard, targetPanel } from '@/common/metrics/dashboard-view';
+import { monitorDefinition } from '@/common/monitoring/monitor';
 import { systemClock } from '@/common/node/system-clock';
 import { packRecording } from '@/common/packs/pack-recording';
 import { openApiDocument } from '@/scripts/api/openapi-document';
@@ -34,19 +37,20 @@ import { schemaPaths, zodPaths } from './support/field-paths';
 import { CURRENT } from './support/paths';
 import type { Untyped } from './support/processes';
 import { publicTypePaths } from './support/public-types';
-import { expectNothingRemoved, released } from './support/snapshot';
+import { expectNothingRemoved, missingFrom, released } from './support/snapshot';
 
 afterEach(() => vi.restoreAllMocks());
 
 test('a snapshot rejects a removal and accepts an addition', () => {
   const pages = released('pages');
-  expect(() => expectNothingRemoved('pages', [...pages, '/new'])).not.toThrow();
-  expect(() =>
-    expectNothingRemoved(
+  expect(missingFrom('pages', [...pages, '/new'])).toEqual([]);
+  const removed = ['/login', '/monitors'];
+  expect(
+    missingFrom(
       'pages',
-      pages.filter((page) => page !== '/login'),
+      pages.filter((page) => !removed.includes(page)),
     ),
-  ).toThrow('/login');
+  ).toEqual(removed);
 });
 
 test('tRPC procedures, their fields and enum values', () => {
@@ -108,7 +112,15 @@ test('local API routes', () => {
     const [method, path = ''] = entry.split(' ');
     return ROUTES.some((route) => route.method === method && route.path.test(path));
   });
-  expectNothingRemoved('local-routes', routed);
+  const listed = routeIndex(ROUTES).map(({ method, uri }) => ({
+    method,
+    path: uri.replaceAll(':name', 'name'),
+  }));
+  const callable = listed.filter(({ path }) => ROUTES.some((route) => route.path.test(path)));
+  expectNothingRemoved('local-routes', [
+    ...routed,
+    ...callable.map(({ method, path }) => `${method} ${path}`),
+  ]);
 });
 
 test('agent commands, flags and arguments', async () => {
@@ -170,6 +182,8 @@ test('YAML keys, rule types and channel fields', () => {
     ...zodPaths('agent', settings),
     ...zodPaths('pack', packManifest),
     ...zodPaths('parameter', parameterDefinition),
+    ...zodPaths('monitor', monitorDefinition),
+    ...[...RENAMED_SETTINGS.keys()].map((key) => `agent.${key}`),
     ...zodPaths('recording', packRecording),
     ...zodPaths('generator', generatorSchema(undefined)),
     ...zodPaths('legacy generator', generatorSchema('generator')),

@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { CURRENT, FIXTURES, RELEASE } from './support/paths';
+import { CURRENT, FIXTURE_PACKS, RELEASES } from './support/paths';
 import { cliJson, cliPath } from './support/processes';
-import { expectNothingRemoved } from './support/snapshot';
+import { expectNothingRemoved, fixtureTexts } from './support/snapshot';
 
 const directory = mkdtempSync(join(tmpdir(), 'opsbro-upgrade-'));
 const variables = { OPSBRO_DATA: directory };
@@ -14,8 +14,8 @@ const check = (packs: string) => cliJson(CURRENT, ['packs', 'check', '--packs', 
 
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('the packs built for release 1 still load', async () => {
-  expect(await check(join(RELEASE, 'dist/agent/packs'))).toMatchObject({
+test.each(RELEASES)('the packs built for release $number still load', async ({ installation }) => {
+  expect(await check(join(installation, 'dist/agent/packs'))).toMatchObject({
     faults: [],
     notLoaded: [],
   });
@@ -63,16 +63,16 @@ function invalidCopies(path: string, value: unknown): { path: string; document: 
 
 test('keys of pack files are accepted, and are not silently ignored', async () => {
   const packs = join(directory, 'custom');
-  cpSync(join(FIXTURES, 'packs'), packs, { recursive: true });
+  cpSync(FIXTURE_PACKS, packs, { recursive: true });
   let count = 0;
   const write = (folder: string, document: unknown) => {
     const file = join(packs, 'shop', folder, `case-${count++}.yaml`);
     writeFileSync(file, JSON.stringify(document));
     return file;
   };
-  const definitions = Object.entries<object[]>(
-    parse(readFileSync(join(FIXTURES, 'definitions.yaml'), 'utf8')),
-  ).flatMap(([folder, documents]) => documents.map((document) => ({ folder, document })));
+  const definitions = fixtureTexts('definitions.yaml')
+    .flatMap((text) => Object.entries<object[]>(parse(text)))
+    .flatMap(([folder, documents]) => documents.map((document) => ({ folder, document })));
   for (const { folder, document } of definitions) write(folder, document);
   expect(await check(packs)).toMatchObject({ faults: [], notLoaded: [] });
 

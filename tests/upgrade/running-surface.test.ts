@@ -5,11 +5,12 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { Deployment } from './support/deployment';
 import { jsonPaths } from './support/field-paths';
-import { CURRENT, FIXTURES } from './support/paths';
+import { CURRENT } from './support/paths';
 import { ADMIN, type Populated, populate } from './support/populate';
+import { populateRelease2 } from './support/populate-release-2';
 import { cliJson, eventually } from './support/processes';
 import type { ServerUnderTest } from './support/server-under-test';
-import { expectNothingRemoved, released } from './support/snapshot';
+import { expectNothingRemoved, fixtureLines, released } from './support/snapshot';
 
 const deployment = new Deployment();
 const agent = deployment.agent(CURRENT, 'web-1');
@@ -25,6 +26,7 @@ beforeAll(async () => {
   server = await deployment.server(CURRENT, 'server');
   server.variables.OPSBRO_ALERTS_PROGRAMS = notifier;
   data = await populate(server, agent, await deployment.receiveWebhooks());
+  await populateRelease2(server, agent);
   await eventually(async () => {
     expect(deployment.webhooks).not.toEqual([]);
     expect(await agent.api('/v1/history/compliance')).not.toEqual([]);
@@ -64,9 +66,7 @@ test('the subscription WebSocket', async () => {
 
 test('JSON keys of commands', async () => {
   const entries = keysOf('agent join $', data.joined);
-  for (const line of readFileSync(join(FIXTURES, 'json-commands.txt'), 'utf8')
-    .trimEnd()
-    .split('\n')) {
+  for (const line of fixtureLines('json-commands.txt')) {
     const args = line.split(' ').map((word) => word.replace('TMP', deployment.directory));
     const output = await (args[0] === 'server' ? server.cli(...args.slice(1)) : agent.cli(...args));
     entries.push(...keysOf(`${line} $`, output));

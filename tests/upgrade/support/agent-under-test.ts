@@ -3,12 +3,14 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { FIXTURES } from './paths';
+import { FIXTURE_PACKS } from './paths';
 import {
+  type CliResult,
   cliJson,
   cliPath,
   freePort,
   type Program,
+  runCli,
   startProgram,
   type Untyped,
   untilReady,
@@ -33,18 +35,31 @@ export class AgentUnderTest {
     this.variables = { OPSBRO_DATA: directory, OPSBRO_CONFIG: `${directory}.yaml` };
   }
 
-  /** Writes the configuration and returns the output of `agent join`. */
-  async join(joinString: string): Promise<Untyped> {
+  /** Creates the data directory and the configuration file. */
+  async configure(settings: object = {}): Promise<void> {
     const { directory } = this;
     const port = await freePort();
     this.url = `http://127.0.0.1:${port}`;
     this.gossipAddress = `127.0.0.1:${await freePort()}`;
     const packs = `${directory}-packs`;
     const gossip = { listen: this.gossipAddress };
-    const config = { name: basename(directory), groups: ['web'], packs, gossip, http: { port } };
+    const config = {
+      name: basename(directory),
+      groups: ['web'],
+      packs,
+      gossip,
+      http: { port },
+      ...settings,
+    };
     mkdirSync(directory, { mode: 0o700 });
-    cpSync(join(FIXTURES, 'packs'), packs, { recursive: true });
+    cpSync(FIXTURE_PACKS, packs, { recursive: true });
     writeFileSync(`${directory}.yaml`, JSON.stringify(config), { mode: 0o600 });
+  }
+
+  /** Configures the agent and returns the output of `agent join`. */
+  async join(joinString: string): Promise<Untyped> {
+    const { directory } = this;
+    await this.configure();
     writeFileSync(`${directory}.join`, joinString, { mode: 0o600 });
     return this.cli('agent', 'join', '--join-file', `${directory}.join`);
   }
@@ -60,6 +75,11 @@ export class AgentUnderTest {
 
   cli(...args: string[]): Promise<Untyped> {
     return cliJson(this.installation, args, this.variables);
+  }
+
+  /** Runs a command whose exit code or text matters. */
+  run(...args: string[]): Promise<CliResult> {
+    return runCli(this.installation, args, this.variables);
   }
 
   /** Calls the local API. */

@@ -1,35 +1,51 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { CURRENT, RELEASE, RELEASE_COMMIT } from './paths';
+import { CURRENT, RELEASES, type Release } from './paths';
 
-// These are names in the release commit. They do not follow moves in the working tree.
+// These are names in the release commits. They do not follow moves in the working tree.
 const FOLDERS = ['agent', 'common', 'packs', 'prisma', 'scripts', 'server'];
 const FILES = ['package.json', 'package-lock.json', 'prisma.config.ts', 'tsconfig.json'];
 const BUILD_SCRIPTS = ['prisma-generate', 'build-agent', 'build-server'];
+/** Development tools and dashboard libraries, whose versions do not affect these builds. */
+const NOT_RUN =
+  /^(@(biomejs|types|tailwindcss|tanstack|fontsource-variable|opentelemetry|seriousme)\/|(ajv|axe-core|fast-check|knip|lucide-react|next|nuqs|pglite-17|playwright-core|postject|react|react-dom|smtp-server|tailwindcss|tsx|typescript|uplot|vite|vitest)$)/;
 
-/** Builds the agent and server of the release from git history, unless they are cached. */
-export default function buildRelease(): void {
-  const stamp = join(RELEASE, 'built');
-  if (existsSync(stamp) && hasReleasedDependencies()) return;
-  extract();
-  if (!hasReleasedDependencies()) run('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund']);
-  for (const name of BUILD_SCRIPTS) run(process.execPath, [join('scripts', `${name}.mjs`)]);
-  disableDashboard();
+/** Builds the agent and server of each release from git history, unless they are cached. */
+export default function buildReleases(): void {
+  for (const release of RELEASES) build(release);
+}
+
+function build(release: Release): void {
+  const { installation } = release;
+  const stamp = join(installation, 'built');
+  if (existsSync(stamp) && hasReleasedDependencies(installation)) return;
+  extract(release);
+  if (!hasReleasedDependencies(installation))
+    run(installation, 'npm', [
+      'ci',
+      '--include=dev',
+      '--ignore-scripts',
+      '--no-audit',
+      '--no-fund',
+    ]);
+  for (const name of BUILD_SCRIPTS)
+    run(installation, process.execPath, [join('scripts', `${name}.mjs`)]);
+  disableDashboard(installation);
   writeFileSync(stamp, '');
 }
 
-function extract(): void {
-  if (spawnSync('git', ['cat-file', '-e', RELEASE_COMMIT], { cwd: CURRENT }).status !== 0) {
+function extract({ commit, installation }: Release): void {
+  if (spawnSync('git', ['cat-file', '-e', commit], { cwd: CURRENT }).status !== 0) {
     throw new Error(
-      `Commit ${RELEASE_COMMIT} was not found in ${CURRENT}. The upgrade tests need a full git clone; in a shallow clone, run "git fetch --unshallow".`,
+      `Commit ${commit} was not found in ${CURRENT}. The upgrade tests need a full git clone; in a shallow clone, run "git fetch --unshallow".`,
     );
   }
-  rmSync(RELEASE, { recursive: true, force: true });
-  mkdirSync(RELEASE, { recursive: true });
-  const archive = join(RELEASE, 'source.tar');
-  run('git', ['-C', CURRENT, 'archive', '-o', archive, RELEASE_COMMIT, ...FOLDERS, ...FILES]);
-  run('tar', ['-xf', archive]);
+  rmSync(installation, { recursive: true, force: true });
+  mkdirSync(installation, { recursive: true });
+  const archive = join(installation, 'source.tar');
+  run(installation, 'git', ['-C', CURRENT, 'archive', '-o', archive, commit, ...FOLDERS, ...FILES]);
+  run(installation, 'tar', ['-xf', archive]);
   rmSync(archive);
 }
 
@@ -37,11 +53,15 @@ function extract(): void {
  * The release shares the checkout's packages only while their versions match. Otherwise a newer
  * PGlite, for example, would write the old data and hide an incompatible change.
  */
-function hasReleasedDependencies(): boolean {
+function hasReleasedDependencies(installation: string): boolean {
   const read = (directory: string) =>
     JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
-  return Object.entries(read(RELEASE).dependencies).every(([name, version]) => {
-    const found = [RELEASE, CURRENT]
+  const { dependencies, devDependencies } = read(installation);
+  const libraries = Object.entries(dependencies ?? devDependencies).filter(
+    ([name]) => !NOT_RUN.test(name),
+  );
+  return libraries.every(([name, version]) => {
+    const found = [installation, CURRENT]
       .map((root) => join(root, 'node_modules', name))
       .find(existsSync);
     return found !== undefined && read(found).version === version;
@@ -49,7 +69,7 @@ function hasReleasedDependencies(): boolean {
 }
 
 /** The server does not start without Next. Pages store no data, so their slow build is skipped. */
-function disableDashboard(): void {
+function disableDashboard(installation: string): void {
   const files = {
     '.next/required-server-files.json': '{"config":{}}',
     'dist/server/node_modules/next/package.json': '{"main":"index.js"}',
@@ -60,11 +80,11 @@ function disableDashboard(): void {
     });`,
   };
   for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(RELEASE, path)), { recursive: true });
-    writeFileSync(join(RELEASE, path), text);
+    mkdirSync(dirname(join(installation, path)), { recursive: true });
+    writeFileSync(join(installation, path), text);
   }
 }
 
-function run(program: string, args: readonly string[]): void {
-  execFileSync(program, args, { cwd: RELEASE, stdio: ['ignore', 'ignore', 'inherit'] });
+function run(cwd: string, program: string, args: readonly string[]): void {
+  execFileSync(program, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] });
 }

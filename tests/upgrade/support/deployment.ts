@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
@@ -5,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import pg from 'pg';
 import { AgentUnderTest } from './agent-under-test';
 import { freePort } from './processes';
 import { ServerUnderTest } from './server-under-test';
@@ -14,9 +16,17 @@ export class Deployment {
   readonly directory = realpathSync(mkdtempSync(join(tmpdir(), 'opsbro-upgrade-')));
   readonly webhooks: { headers: IncomingHttpHeaders; body: string }[] = [];
   readonly #running: { stop(): Promise<unknown> }[] = [];
+  readonly #postgresUrl: string | undefined;
+
+  /** With the URL of a PostgreSQL instance, each server gets an empty database there. */
+  constructor(postgresUrl?: string) {
+    this.#postgresUrl = postgresUrl;
+  }
 
   async server(installation: string, name: string): Promise<ServerUnderTest> {
     const server = new ServerUnderTest(installation, join(this.directory, name), await freePort());
+    if (this.#postgresUrl !== undefined)
+      server.variables.DATABASE_URL = await createDatabase(this.#postgresUrl);
     this.#running.push(server);
     return server;
   }
@@ -41,7 +51,15 @@ export class Deployment {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#running.map((part) => part.stop()));
+    await Promise.all(this.#running.splice(0).map((part) => part.stop()));
     rmSync(this.directory, { recursive: true, force: true });
   }
+}
+
+async function createDatabase(postgresUrl: string): Promise<string> {
+  const name = randomUUID();
+  const client = new pg.Client(postgresUrl);
+  await client.connect();
+  await client.query(`CREATE DATABASE "${name}"`).finally(() => client.end());
+  return new URL(name, postgresUrl).href;
 }

@@ -1,10 +1,29 @@
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const RELEASE_COMMIT = 'eaac8416';
-
-/** The two installations under test. Each has its programs in dist/. */
+/** The checkout. Like each release's installation, it has its programs in dist/. */
 export const CURRENT = resolve(fileURLToPath(import.meta.url), '../../../..');
-export const RELEASE = join(CURRENT, '.cache', `release-${RELEASE_COMMIT}`);
 
-export const FIXTURES = join(CURRENT, 'tests/fixtures/release-1');
+export interface Release {
+  readonly number: number;
+  readonly commit: string;
+  readonly installation: string;
+  /** What this release added to the ones before it. */
+  readonly fixtures: string;
+}
+
+function release(number: number, commit: string): Release {
+  return {
+    number,
+    commit,
+    installation: join(CURRENT, '.cache', `release-${commit}`),
+    fixtures: join(CURRENT, `tests/fixtures/release-${number}`),
+  };
+}
+
+export const RELEASE_1 = release(1, 'eaac8416');
+export const RELEASE_2 = release(2, '0e43cffc');
+export const RELEASES = [RELEASE_1, RELEASE_2];
+
+/** A custom pack that every version loads. */
+export const FIXTURE_PACKS = join(RELEASE_1.fixtures, 'packs');

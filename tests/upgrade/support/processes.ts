@@ -42,14 +42,28 @@ export function cliPath(installation: string): string {
   return join(installation, 'dist/agent/opsbro.mjs');
 }
 
+export interface CliResult {
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+export async function runCli(
+  installation: string,
+  args: readonly string[],
+  variables: Variables,
+): Promise<CliResult> {
+  const { output, exited } = startProgram([cliPath(installation), ...args], variables);
+  return { code: await exited, ...output };
+}
+
 /** Runs `opsbro ... --json`. Status commands exit non-zero by design, so only the JSON is required. */
 export async function cliJson(
   installation: string,
   args: readonly string[],
   variables: Variables,
 ): Promise<Untyped> {
-  const { output, exited } = startProgram([cliPath(installation), ...args, '--json'], variables);
-  const code = await exited;
+  const { code, ...output } = await runCli(installation, [...args, '--json'], variables);
   try {
     return JSON.parse(output.stdout);
   } catch {

@@ -70,6 +70,13 @@ export class ServerUnderTest {
     return unwrap(await fetch(`${this.url}/api/trpc/${path}${search}`, { headers }));
   }
 
+  /** Deploys changes to all nodes. */
+  async push(changes: readonly object[]): Promise<Untyped> {
+    const scope = 'global';
+    const { revision: base } = await this.query('packs.files', { scope });
+    return this.mutate('packs.push', { scope, base, changes, reason: 'test' });
+  }
+
   async mutate(path: string, json: object): Promise<Untyped> {
     return unwrap(await this.post(`/api/trpc/${path}`, { json }));
   }

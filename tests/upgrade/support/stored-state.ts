@@ -74,6 +74,10 @@ export async function agentState(agent: AgentUnderTest): Promise<Untyped> {
   });
 }
 
+export async function outboxLength(agent: AgentUnderTest): Promise<number> {
+  return (await agent.api('/v1/agent')).uplink.outbox.reports;
+}
+
 /** The last seven hours of a series as [time in ms, sum], for each 10-second interval with samples. */
 export async function storedSamples(
   server: ServerUnderTest,

@@ -1,0 +1,52 @@
+import { afterAll, expect, test } from 'vitest';
+import type { AgentUnderTest } from './support/agent-under-test';
+import { Deployment } from './support/deployment';
+import { jsonPaths } from './support/field-paths';
+import { CURRENT, RELEASE_2 } from './support/paths';
+import { eventually } from './support/processes';
+import { expectNothingRemoved } from './support/snapshot';
+
+const deployment = new Deployment();
+const voter = (name: string) => deployment.agent(RELEASE_2.installation, name);
+
+afterAll(() => deployment.close());
+
+/** Returns the fencing token. */
+async function acquireLock(agent: AgentUnderTest): Promise<number> {
+  const { code, stdout, stderr } = await agent.run(
+    'lock',
+    'report',
+    '--timeout',
+    '90',
+    '--',
+    'printenv',
+    'OPSBRO_LOCK_TOKEN',
+  );
+  expect(code, stderr).toBe(0);
+  return Number(stdout);
+}
+
+test('a voter keeps the log of release 2 and forms a quorum with an old voter', async () => {
+  const [upgraded, old, stopped] = [voter('upgraded'), voter('old'), voter('stopped')];
+  for (const agent of [upgraded, old, stopped]) {
+    await agent.configure({ raft: { enabled: true } });
+    await agent.start();
+    if (agent !== upgraded) await agent.cli('gossip', 'join', upgraded.gossipAddress);
+  }
+  const voters = JSON.stringify({ voters: ['upgraded', 'old', 'stopped'] });
+  await eventually(() => upgraded.api('/v1/raft/bootstrap', 'POST', voters));
+  const before = await acquireLock(upgraded);
+
+  // A voter that cannot read its log does not vote, which would leave no quorum.
+  await Promise.all([upgraded.stop(), stopped.stop()]);
+  upgraded.installation = CURRENT;
+  await upgraded.start();
+  await upgraded.cli('gossip', 'join', old.gossipAddress);
+  const after = await acquireLock(upgraded);
+  expect(after).toBeGreaterThan(before);
+  expect(await acquireLock(old)).toBeGreaterThan(after);
+  expectNothingRemoved('raft-json', [
+    ...jsonPaths('raft state $', await upgraded.cli('raft', 'state')),
+    ...jsonPaths('/raft/state $', await upgraded.api('/raft/state')),
+  ]);
+});
