@@ -2,6 +2,7 @@ import type { Heartbeat } from '@/common/alerting/channel';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import { requestUrl } from '@/common/node/http-client';
 import type { Database, Sql } from '@/server/db/database';
 import type { AlertCipher } from './alert-cipher';
 import { deleteSetting, saveSetting } from './alert-settings-store';
@@ -77,8 +78,7 @@ export class HeartbeatSender {
     const cancel = clock.after(TIMEOUT_MS, abort);
     this.#stop.signal.addEventListener('abort', abort, { once: true });
     try {
-      const response = await fetch(url, { signal: end.signal, redirect: 'manual' });
-      await response.body?.cancel();
+      const response = await requestUrl(url, { signal: end.signal, bytesMax: 0, truncates: true });
       this.#last = { atMs: clock.wallMs(), isTaken: response.ok, response: `${response.status}` };
     } catch {
       // The error message may contain the URL.

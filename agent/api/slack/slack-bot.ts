@@ -6,6 +6,7 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Json } from '@/common/base/json';
 import type { Log } from '@/common/base/log';
+import { requestUrl } from '@/common/node/http-client';
 import { replyToUser, type SlackSource } from './slack-commands';
 import type { SlackEnvelope, WrittenToBot } from './slack-envelope';
 import { SlackLink } from './slack-link';
@@ -24,18 +25,17 @@ async function callSlack(
   method: string,
   body: Json,
 ): Promise<z.infer<typeof answerForm>> {
-  const response = await fetch(`${api}/${method}`, {
+  const response = await requestUrl(`${api}/${method}`, {
     method: 'POST',
     headers: {
       authorization: `Bearer ${token}`,
       'content-type': 'application/json; charset=utf-8',
     },
     body: JSON.stringify(body),
-    redirect: 'manual',
-    signal: AbortSignal.timeout(TIMEOUT_MS),
+    timeoutMs: TIMEOUT_MS,
   });
   if (!response.ok) throw new Error(`Slack returned HTTP ${response.status} for ${method}.`);
-  const answer = (await response.json()) as Json;
+  const answer = JSON.parse(response.text) as Json;
   const read = answerForm.safeParse(answer);
   if (read.data?.ok) return read.data;
   throw new Error(slackRefusal(answer)?.refusal ?? `Slack call ${method} failed.`);

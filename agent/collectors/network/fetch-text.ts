@@ -1,4 +1,5 @@
-import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
+import { ResponseTooLarge, requestDirect } from '@/common/node/http-client';
 import type { TlsTrust } from './service-address';
 import { ServiceError, serviceError } from './service-error';
 
@@ -23,57 +24,24 @@ export interface TextResponse {
   readonly text: string;
 }
 
-const BYTES_MAX = 1_048_576;
-
 /**
  * Fetches text on a new connection. Redirects are returned, not followed, because the request data
- * is meant only for this URL. Node's `fetch` would cost several megabytes and lacks Unix sockets.
+ * is meant only for this URL.
  * @throws {ServiceError}
  */
 export async function fetchText(wanted: TextRequest): Promise<TextResponse> {
-  const { signal } = wanted;
+  const { signal, socketPath, tls } = wanted;
   const url = new URL(wanted.url);
-  const where = wanted.socketPath ?? `${url.origin}${url.pathname}`;
+  const where = socketPath ?? `${url.origin}${url.pathname}`;
   if (url.username !== '' || url.password !== '') {
     throw new ServiceError('broken', `the URL of ${where} must not contain a password`);
   }
   try {
-    const response = await respond(url, wanted);
-    const text = await bodyOf(response, where, wanted.bytesMax ?? BYTES_MAX);
-    return { status: response.statusCode ?? 0, headers: response.headers, text };
+    return await requestDirect(url, wanted, { ...(socketPath && { socketPath }), ...tls });
   } catch (cause) {
+    if (cause instanceof ResponseTooLarge) {
+      throw new ServiceError('broken', `${where} returned more than ${cause.bytesMax} bytes`);
+    }
     throw serviceError(where, cause, signal);
   }
-}
-
-async function respond(
-  url: URL,
-  { headers = {}, method = 'GET', body, socketPath, tls, signal }: TextRequest,
-): Promise<IncomingMessage> {
-  const request = url.protocol === 'https:' ? (await import('node:https')).request : requestHttp;
-  return await new Promise((resolve, reject) => {
-    const options = {
-      method,
-      headers,
-      signal,
-      agent: false,
-      ...(socketPath && { socketPath }),
-      ...tls,
-    };
-    request(url, options, resolve).on('error', reject).end(body);
-  });
-}
-
-async function bodyOf(response: IncomingMessage, where: string, bytesMax: number) {
-  const pieces: Buffer[] = [];
-  let sizeBytes = 0;
-  for await (const piece of response as AsyncIterable<Buffer>) {
-    pieces.push(piece);
-    sizeBytes += piece.length;
-    if (sizeBytes > bytesMax) {
-      response.destroy();
-      throw new ServiceError('broken', `${where} returned more than ${bytesMax} bytes`);
-    }
-  }
-  return Buffer.concat(pieces).toString('utf8');
 }

@@ -1,6 +1,7 @@
 import { isLoopback } from '@/common/alerting/channels/loopback';
 import { AppError, type ErrorCode } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
+import { type HttpOptions, requestUrl } from '@/common/node/http-client';
 
 /** Calls a server API procedure with a token's permissions. */
 export type CallServer = <Answer>(
@@ -9,7 +10,7 @@ export type CallServer = <Answer>(
   input: object,
 ) => Promise<Answer>;
 
-const ANSWER_MS_MAX = 15_000;
+const LIMITS = { bytesMax: 64 * 1_048_576, followsRedirects: true };
 
 /**
  * @param url the server's URL; a token is never sent unencrypted over a network
@@ -38,10 +39,9 @@ export function serverCall(url: string, token: string): CallServer {
   };
 }
 
-async function ask(url: string, options: RequestInit): Promise<string> {
+async function ask(url: string, options: HttpOptions): Promise<string> {
   try {
-    const response = await fetch(url, { ...options, signal: AbortSignal.timeout(ANSWER_MS_MAX) });
-    return await response.text();
+    return (await requestUrl(url, { ...options, ...LIMITS })).text;
   } catch (cause) {
     const { host } = new URL(url);
     const message = isDistrusted(cause)

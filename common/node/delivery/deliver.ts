@@ -3,10 +3,11 @@ import type { ChannelRequest, Threads } from '@/common/alerting/channels/channel
 import { type ChannelSettings, secretsOf } from '@/common/alerting/channels/channel-settings';
 import { writeMessage } from '@/common/alerting/channels/write-message';
 import type { Clock } from '@/common/base/clock';
+import type { Fetch } from '../http-client';
 import type { DeliveryOutcome } from './delivery-outcome';
 import { sendRemainingMail } from './mail-progress';
 import { runProgram } from './run-program';
-import { type Fetch, sendHttp } from './send-http';
+import { sendHttp } from './send-http';
 
 export interface DeliveryTools {
   readonly clock: Pick<Clock, 'wallMs'>;

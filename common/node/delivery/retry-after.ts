@@ -4,11 +4,9 @@ import type { Json } from '@/common/base/json';
 const HOUR_MS = 3_600_000;
 
 /** Retry delay from the Retry-After header (RFC 9110 §10.2.3) or the response body. */
-export function retryAfterMs(headers: Headers, answer: Json): number | undefined {
+export function retryAfterMs(header: string | undefined, answer: Json): number | undefined {
   const text =
-    headers.get('retry-after') ??
-    textIn(answer, 'retry_after') ??
-    textIn(answer, 'parameters', 'retry_after');
+    header ?? textIn(answer, 'retry_after') ?? textIn(answer, 'parameters', 'retry_after');
   const seconds = Number(text ?? Number.NaN);
   // HTTP dates are rare, and fall back to the default delay.
   return Number.isFinite(seconds) && seconds >= 0 ? Math.min(seconds * 1_000, HOUR_MS) : undefined;

@@ -1,16 +1,14 @@
 import type { HttpRequest, ResponseVerdict } from '@/common/alerting/channels/channel-request';
 import type { Clock } from '@/common/base/clock';
 import type { Json } from '@/common/base/json';
+import { type Fetch, type HttpResponse, requestUrl } from '../http-client';
 import { type DeliveryOutcome, misconfigured } from './delivery-outcome';
 import { networkErrorText } from './network-error-text';
 import { retryAfterMs } from './retry-after';
 import { signatureHeaders } from './sign-webhook';
 
-const TIMEOUT_MS = 15_000;
 /** Response read limit. */
 const RESPONSE_BYTES_MAX = 65_536;
-
-export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 export interface HttpTools {
   readonly clock: Pick<Clock, 'wallMs'>;
@@ -20,16 +18,18 @@ export interface HttpTools {
 /** Sends one request to exactly the configured URL. */
 export async function sendHttp(request: HttpRequest, tools: HttpTools): Promise<DeliveryOutcome> {
   try {
-    const response = await tools.fetch(request.url, {
-      method: request.method,
-      headers: { 'user-agent': 'OpsBro', ...request.headers, ...signed(request, tools) },
-      body: request.body,
-      // Following redirects could reach the internal network.
-      redirect: 'manual',
-      signal: AbortSignal.timeout(TIMEOUT_MS),
-    });
-    const text = await readResponseBody(response);
-    return outcomeOf(response, text, request);
+    const response = await requestUrl(
+      request.url,
+      {
+        method: request.method,
+        headers: { 'user-agent': 'OpsBro', ...request.headers, ...signed(request, tools) },
+        body: request.body,
+        bytesMax: RESPONSE_BYTES_MAX,
+        truncates: true,
+      },
+      tools.fetch,
+    );
+    return outcomeOf(response, request);
   } catch (error) {
     return { is: 'failed', response: `Cannot reach the service: ${networkErrorText(error)}.` };
   }
@@ -40,34 +40,14 @@ function signed({ signing, body }: HttpRequest, { clock }: HttpTools) {
   return signatureHeaders({ id: signing.id, atMs: clock.wallMs(), body }, signing.secret);
 }
 
-async function readResponseBody({ body }: Response): Promise<string> {
-  if (body === null) return '';
-  const decoder = new TextDecoder();
-  const reader = body.getReader();
-  let text = '';
-  let length = 0;
-  while (length < RESPONSE_BYTES_MAX) {
-    const { done, value } = await reader.read();
-    if (done) return text + decoder.decode();
-    length += value.length;
-    text += decoder.decode(value, { stream: true });
-  }
-  await reader.cancel();
-  return text;
-}
-
-function outcomeOf(
-  response: Response,
-  text: string,
-  { evaluateResponse }: HttpRequest,
-): DeliveryOutcome {
-  const { status } = response;
+function outcomeOf(response: HttpResponse, { evaluateResponse }: HttpRequest): DeliveryOutcome {
+  const { status, text } = response;
   const answer = jsonOf(text);
   const detail = wordsOf(answer, text);
   if (response.ok)
     return outcomeOfVerdict(evaluateResponse?.(answer) ?? {}, detail || `HTTP ${status}`);
   if (status >= 500 || TRANSIENT_STATUSES.has(status)) {
-    const wait = retryAfterMs(response.headers, answer);
+    const wait = retryAfterMs(response.headers['retry-after'], answer);
     const words =
       status === 429 ? 'Rate limited by the service' : 'The service returned a server error';
     const outcome: DeliveryOutcome = { is: 'failed', response: sentence(words, status, detail) };

@@ -1,5 +1,6 @@
 import { genericOAuth } from 'better-auth/plugins';
 import { z } from 'zod';
+import { requestUrl } from '@/common/node/http-client';
 import { OIDC_PROVIDER } from './auth-paths';
 
 /** An OpenID Connect provider. */
@@ -42,10 +43,14 @@ export async function discoverAuthentication({
   issuer,
 }: OidcConfig): Promise<OidcFlow['authentication'] | undefined> {
   try {
-    const signal = AbortSignal.timeout(DISCOVERY_TIMEOUT_MS);
-    const response = await fetch(discoveryUrl(issuer), { signal });
+    const response = await requestUrl(discoveryUrl(issuer), {
+      timeoutMs: DISCOVERY_TIMEOUT_MS,
+      followsRedirects: true,
+    });
     if (!response.ok) return undefined;
-    const methods = discovery.parse(await response.json()).token_endpoint_auth_methods_supported;
+    const methods = discovery.parse(
+      JSON.parse(response.text),
+    ).token_endpoint_auth_methods_supported;
     return methods.includes('client_secret_post') ? 'post' : 'basic';
   } catch {
     return undefined;

@@ -1,6 +1,6 @@
-import { type Agent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import type { Agent } from 'node:http';
 import superjson, { type SuperJSONResult } from 'superjson';
+import { requestDirect } from '@/common/node/http-client';
 import type { CallOptions } from './client-options';
 import { OpsbroError } from './opsbro-error';
 
@@ -64,31 +64,14 @@ function exchange(
   const options = {
     method: body === undefined ? 'GET' : 'POST',
     headers,
-    timeout: SILENCE_MS_MAX,
-    ...(agent && { agent }),
-    ...(signal && { signal }),
+    body,
+    bytesMax: ANSWER_BYTES_MAX,
+    // Only the idle timeout applies, so a large response on a slow link completes.
+    signal: signal ?? new AbortController().signal,
   };
-  return new Promise((resolve, reject) => {
-    const send = url.protocol === 'https:' ? httpsRequest : httpRequest;
-    const fail = (error: unknown) => reject(unreachable(error, url));
-    const sent = send(url, options, (response) => {
-      textOf(response).then((text) => resolve({ status: response.statusCode ?? 0, text }), fail);
-    });
-    sent.on('timeout', () => sent.destroy(new Error('no response')));
-    sent.on('error', fail);
-    sent.end(body);
+  return requestDirect(url, options, { agent, timeout: SILENCE_MS_MAX }).catch((error: unknown) => {
+    throw unreachable(error, url);
   });
-}
-
-async function textOf(response: IncomingMessage): Promise<string> {
-  const parts: Buffer[] = [];
-  let sizeBytes = 0;
-  for await (const part of response) {
-    sizeBytes += part.length;
-    if (sizeBytes > ANSWER_BYTES_MAX) throw new Error('the response is larger than 64 MiB');
-    parts.push(part);
-  }
-  return Buffer.concat(parts).toString('utf8');
 }
 
 function parsed(text: string): Answer | undefined {

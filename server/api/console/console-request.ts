@@ -1,6 +1,5 @@
-import { request } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { AppError } from '@/common/base/errors';
+import { requestDirect } from '@/common/node/http-client';
 
 /** Backups and test restores of large databases are slow. */
 const ANSWER_MS_MAX = 6 * 3_600_000;
@@ -26,18 +25,13 @@ export async function callConsole(
   socketPath: string,
   { path, method = 'GET', body, headers = {}, timeoutMs = ANSWER_MS_MAX }: ConsoleRequest,
 ): Promise<ConsoleResponse> {
-  const signal = AbortSignal.timeout(timeoutMs);
-  return await new Promise((resolve, reject) => {
-    const outgoing = request({ socketPath, path, method, headers, agent: false, signal });
-    outgoing.on('error', (error: NodeJS.ErrnoException) => reject(unreachable(socketPath, error)));
-    outgoing.on('response', (response) => {
-      text(response).then(
-        (content) => resolve({ status: response.statusCode ?? 0, body: content }),
-        (error: NodeJS.ErrnoException) => reject(unreachable(socketPath, error)),
-      );
-    });
-    outgoing.end(body);
-  });
+  const options = { method, headers, body, timeoutMs, bytesMax: Number.POSITIVE_INFINITY };
+  try {
+    const { status, text } = await requestDirect('http://localhost', options, { socketPath, path });
+    return { status, body: text };
+  } catch (error) {
+    throw unreachable(socketPath, error as NodeJS.ErrnoException);
+  }
 }
 
 /** Whether the socket is missing or stale. */

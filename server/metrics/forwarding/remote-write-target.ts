@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { networkErrorText } from '@/common/node/delivery/network-error-text';
+import { type HttpResponse, requestUrl } from '@/common/node/http-client';
 import { packWriteRequest } from '../prometheus/pack-write-request';
 import type { WrittenSeries } from '../prometheus/series-batch';
 import type { ForwardEnd, ForwardedSample, ForwardTarget } from './forward-target';
@@ -21,7 +22,7 @@ export function createRemoteWriteTarget({
   async function post(samples: readonly ForwardedSample[]): Promise<ForwardEnd> {
     const authorization =
       authorizationFile === undefined ? '' : (await readFile(authorizationFile, 'utf8')).trim();
-    const response = await fetch(url, {
+    const response = await requestUrl(url.href, {
       method: 'POST',
       headers: {
         'content-type': 'application/x-protobuf',
@@ -31,8 +32,8 @@ export function createRemoteWriteTarget({
         ...(authorization !== '' && { authorization }),
       },
       body: Buffer.from(packWriteRequest(seriesOf(samples))),
-      redirect: 'manual',
-      signal: AbortSignal.timeout(TIMEOUT_MS),
+      timeoutMs: TIMEOUT_MS,
+      truncates: true,
     });
     return outcomeOf(response);
   }
@@ -63,8 +64,8 @@ function seriesOf(samples: readonly ForwardedSample[]): WrittenSeries[] {
   });
 }
 
-async function outcomeOf(response: Response): Promise<ForwardEnd> {
-  const detail = (await response.text()).replace(/\s+/g, ' ').trim().slice(0, RESPONSE_LENGTH_MAX);
+function outcomeOf(response: HttpResponse): ForwardEnd {
+  const detail = response.text.replace(/\s+/g, ' ').trim().slice(0, RESPONSE_LENGTH_MAX);
   if (response.ok) return { is: 'taken' };
   if (response.status < 400) {
     return {

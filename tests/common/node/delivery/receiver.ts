@@ -1,6 +1,6 @@
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Fetch } from '@/common/node/delivery/send-http';
+import type { Fetch } from '@/common/node/http-client';
 
 export interface Received {
   readonly method: string;
