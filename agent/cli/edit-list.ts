@@ -40,7 +40,7 @@ export async function editList(
   if (client === undefined)
     out.line('The agent is not running. The change applies at its next start.');
   else if (key === 'groups') {
-    await client.configureGroup(change, word);
+    await (change === 'add' ? client.addGroup(word) : client.removeGroup(word));
     out.line('Applied to the running agent.');
   } else await applySeed(client, change, word, out);
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { createLocalClient, isNotRunning, type LocalClient } from '@/agent/api/local/local-client';
+import { isNotRunning } from '@/agent/api/local/call-agent';
+import { createLocalClient, type LocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
 import { SYSTEM_DATA_DIRECTORY } from '@/agent/config/load-config';
 import type { Environment } from '@/agent/platform/env';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ModuleClient } from '@/agent/api/local/module-client';
+import type { LocalClient } from '@/agent/api/local/local-client';
 import type { LockRequest, LockResult } from '@/agent/cluster/raft/lock-table';
 import type { Cancel } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
@@ -21,14 +21,14 @@ export interface LockTerms {
 
 /** The client side of a lease: acquires, renews and releases it through the local agent. */
 export class HeldLock {
-  readonly #client: Pick<ModuleClient, 'lock'>;
+  readonly #client: Pick<LocalClient['modules'], 'lock'>;
   readonly #terms: LockTerms;
   readonly #identity: { readonly name: string; readonly holder: string };
   #confirmedMs = 0;
   #isReleased = false;
   #cancels: Cancel[] = [];
 
-  constructor(client: Pick<ModuleClient, 'lock'>, terms: LockTerms) {
+  constructor(client: Pick<LocalClient['modules'], 'lock'>, terms: LockTerms) {
     this.#client = client;
     this.#terms = terms;
     this.#identity = { name: terms.name, holder: randomUUID() };

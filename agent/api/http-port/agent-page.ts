@@ -3,7 +3,7 @@ import { FOR_APPROVAL, type UplinkStatus } from '@/agent/uplink/uplink-status';
 import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/format';
 import type { LocalApi } from '../local/local-api';
-import type { Route } from '../local/local-routes';
+import type { Route } from '../local/route';
 import { html, type Markup } from './markup';
 import { charts, RANGES, type Range } from './page-charts';
 import { checkList, memberList } from './page-lists';

@@ -1,10 +1,11 @@
 import { z } from 'zod';
 import { type CheckState, RESULT_STATES } from '@/common/base/check-state';
 import { AppError } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
 import type { CheckHistoryEntry, CheckReport } from '@/common/monitoring/check-report';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
 import { originalServices } from './role-routes';
+import { type Handlers, parseBody, type Route, routesOf } from './route';
 
 const submissionBody = z.strictObject({
   state: z.enum(RESULT_STATES),
@@ -13,39 +14,39 @@ const submissionBody = z.strictObject({
 
 const heartbeat = submissionBody.pick({ output: true });
 
+export const CHECK_HANDLERS = {
+  checks: (api) => api.checks(),
+  check: (api, name) => api.check(name),
+  checkHistory: (api) => api.checkHistory(),
+  explainCheck: (api, name) => api.explainCheck(name),
+  runCheck: (api, name) => api.runCheck(name),
+} satisfies Handlers<'checks'>;
+
 /**
  * Check routes: native under `/v1`, and compatible with the original OpsBro. Its specification uses
  * `/agent` where its code uses `/monitoring`, so both are served.
  */
 export const CHECK_ROUTES: readonly Route[] = [
-  { method: 'GET', path: /^\/v1\/checks$/, answer: (api) => api.checks() },
-  { method: 'GET', path: /^\/v1\/history\/checks$/, answer: (api) => api.checkHistory() },
-  { method: 'GET', path: /^\/v1\/checks\/([^/]+)$/, answer: (api, name) => api.check(name) },
-  {
-    method: 'GET',
-    path: /^\/v1\/checks\/([^/]+)\/explain$/,
-    answer: (api, name) => api.explainCheck(name),
-  },
+  ...routesOf('checks', CHECK_HANDLERS),
   {
     method: 'POST',
     path: /^\/v1\/checks\/([^/]+)\/result$/,
-    answer: (api, name, body) => api.submitResult(name, formOf(submissionBody, body, RESULT_FORM)),
+    answer: (api, name, body) =>
+      api.submitResult(name, parseBody(submissionBody, body, RESULT_FORM)),
   },
   {
     method: 'POST',
     path: /^\/v1\/checks\/([^/]+)\/heartbeat$/,
     answer: (api, name, body) =>
-      api.submitResult(name, { state: 'ok', ...formOf(heartbeat, body || '{}', HEARTBEAT_FORM) }),
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/checks\/([^/]+)\/run$/,
-    answer: (api, name) => api.runCheck(name),
+      api.submitResult(name, {
+        state: 'ok',
+        ...parseBody(heartbeat, body || '{}', HEARTBEAT_FORM),
+      }),
   },
   ...['v1', 'monitoring', 'agent'].flatMap((folder): Route[] => {
     const path = new RegExp(`^/${folder}/checks/([^/]+)$`);
     return [
-      { method: 'PUT', path, answer: (api, name, body) => api.defineCheck(name, parsed(body)) },
+      { method: 'PUT', path, answer: (api, name, body) => api.defineCheck(name, parseJson(body)) },
       {
         method: 'DELETE',
         path,
@@ -80,20 +81,6 @@ const RESULT_FORM = `{"state": "${RESULT_STATES.join('|')}", "output": "…"}`;
 /** The maximum length of a requested name in a response. */
 const ASKED_LENGTH = 60;
 const HEARTBEAT_FORM = 'nothing, or {"output": "…"}';
-
-function formOf<Form>(form: z.ZodType<Form>, body: string, expected: string): Form {
-  const read = form.safeParse(parsed(body));
-  if (read.success) return read.data;
-  throw new AppError('INVALID', `Expected ${expected} as the body.`);
-}
-
-function parsed(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    return undefined;
-  }
-}
 
 function originalState(api: LocalApi) {
   return { checks: originalChecks(api.checks()), services: originalServices(api) };

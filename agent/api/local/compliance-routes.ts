@@ -9,45 +9,25 @@ import {
   type RuleResult,
 } from '@/common/compliance/compliance';
 import { findReport } from '@/common/compliance/find-report';
-import type { Route } from './local-routes';
+import { type Handlers, type Route, routesOf } from './route';
+
+export const COMPLIANCE_HANDLERS = {
+  compliance: (api) => api.compliance(),
+  complianceHistory: (api) => api.complianceHistory(),
+  generators: (api) => api.generators(),
+  generatorHistory: (api) => api.generatorHistory(),
+  planGenerators: (api) => api.planGenerators(),
+  runRules: (api, name) => api.runRules(name),
+  planRules: (api, name) => api.planRules(name === '' ? undefined : name),
+  appliedChange: (api, id) => api.appliedChange(id),
+  undoChange: async (api, id) => ({ change: await api.undoChange(id) }),
+  pauseChanges: (api, _name, body) => ({ reason: api.pauseChanges(whyOf(body)) }),
+  resumeChanges: (api) => ({ reason: api.pauseChanges(undefined) }),
+} satisfies Handlers<'compliance'>;
 
 /** Compliance routes: native under `/v1`, and compatible with the original OpsBro. */
 export const COMPLIANCE_ROUTES: readonly Route[] = [
-  { method: 'GET', path: /^\/v1\/compliance$/, answer: (api) => api.compliance() },
-  { method: 'GET', path: /^\/v1\/history\/compliance$/, answer: (api) => api.complianceHistory() },
-  { method: 'GET', path: /^\/v1\/generators$/, answer: (api) => api.generators() },
-  { method: 'GET', path: /^\/v1\/generators\/plan$/, answer: (api) => api.planGenerators() },
-  { method: 'GET', path: /^\/v1\/history\/generators$/, answer: (api) => api.generatorHistory() },
-  {
-    method: 'POST',
-    path: /^\/v1\/compliance\/([^/]+)\/run$/,
-    answer: (api, name) => api.runRules(name),
-  },
-  {
-    method: 'GET',
-    path: /^\/v1\/plan(?:\/([^/]+))?$/,
-    answer: (api, name) => api.planRules(name === '' ? undefined : name),
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/changes\/([^/]+)\/undo$/,
-    answer: async (api, id) => ({ change: await api.undoChange(id) }),
-  },
-  {
-    method: 'GET',
-    path: /^\/v1\/changes\/([^/]+)\/diff$/,
-    answer: (api, id) => api.appliedChange(id),
-  },
-  {
-    method: 'PUT',
-    path: /^\/v1\/changes\/pause$/,
-    answer: (api, _name, body) => ({ reason: api.pauseChanges(whyOf(body)) }),
-  },
-  {
-    method: 'DELETE',
-    path: /^\/v1\/changes\/pause$/,
-    answer: (api) => ({ reason: api.pauseChanges(undefined) }),
-  },
+  ...routesOf('compliance', COMPLIANCE_HANDLERS),
   {
     method: 'GET',
     path: /^\/compliance\/state$/,

@@ -2,12 +2,26 @@ import { ConfigError } from '@/agent/config/config-error';
 import { RENAMED_SETTINGS } from '@/agent/config/original-settings';
 import { AppError } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
-import type { Route } from './local-routes';
+import { type Handlers, type Route, routesOf } from './route';
 
 /** Settings that run programs, grant access or hold secrets are changed only in the file. */
 const UPDATABLE = ['name', 'groups', 'zone', 'logLevel', 'gossip', 'collectors', 'outbox', 'store'];
 
+export const PACK_SYNC_HANDLERS = {
+  async publishPack(api, _name, body) {
+    const sync = api.modules().get('packSync');
+    const { publication } = await import('@/agent/cluster/pack-sync/pack-sync');
+    const request = publication.safeParse(parseJson(body)).data;
+    if (request === undefined)
+      throw new AppError('INVALID', 'Expected level, pack and masterKeyFile.');
+    await sync.publish(request);
+    return null;
+  },
+  fetchPacks: (api, node) => api.modules().get('packSync').copyFrom(api.member(node).metadata.id),
+} satisfies Handlers<'packSync'>;
+
 export const CONFIGURATION_ROUTES: readonly Route[] = [
+  ...routesOf('packSync', PACK_SYNC_HANDLERS),
   {
     method: 'GET',
     path: /^\/configuration\/?$/,
@@ -23,24 +37,6 @@ export const CONFIGURATION_ROUTES: readonly Route[] = [
     method: 'GET',
     path: /^\/agent\/propagate\/(?:configuration|libexec)$/,
     answer: (api) => api.modules().get('packSync').publishAll(),
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/pack-sync\/publish$/,
-    async answer(api, _name, body) {
-      const sync = api.modules().get('packSync');
-      const { publication } = await import('@/agent/cluster/pack-sync/pack-sync');
-      const request = publication.safeParse(parseJson(body)).data;
-      if (request === undefined)
-        throw new AppError('INVALID', 'Expected level, pack and masterKeyFile.');
-      await sync.publish(request);
-      return null;
-    },
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/pack-sync\/fetch\/([^/]+)$/,
-    answer: (api, node) => api.modules().get('packSync').copyFrom(api.member(node).metadata.id),
   },
 ];
 

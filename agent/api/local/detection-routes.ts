@@ -1,32 +1,23 @@
 import type { DetectorRun } from '@/agent/monitoring/detection/detection';
 import type { DetectorDescriptor, GroupChange } from '@/common/monitoring/detection';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
+import { type Handlers, type Route, routesOf } from './route';
 
 const run = (api: LocalApi, name: string) => api.runDetectors(name === '' ? undefined : name);
 
+export const DETECTION_HANDLERS = {
+  detectors: (api) => api.detectors(),
+  runDetectors: run,
+  explainDetector: (api, name) => api.explainDetector(name),
+  memberships: (api) => api.memberships(),
+  groupHistory: (api) => api.groupHistory(),
+  addGroup: (api, group) => ({ changed: api.configureGroup('add', group) }),
+  removeGroup: (api, group) => ({ changed: api.configureGroup('remove', group) }),
+} satisfies Handlers<'detection'>;
+
 /** Detector and group routes: native under `/v1`, and compatible with the original OpsBro. */
 export const DETECTION_ROUTES: readonly Route[] = [
-  { method: 'GET', path: /^\/v1\/detectors$/, answer: (api) => api.detectors() },
-  { method: 'POST', path: /^\/v1\/detectors\/run$/, answer: run },
-  { method: 'POST', path: /^\/v1\/detectors\/([^/]+)\/run$/, answer: run },
-  {
-    method: 'GET',
-    path: /^\/v1\/detectors\/([^/]+)\/explain$/,
-    answer: (api, name) => api.explainDetector(name),
-  },
-  { method: 'GET', path: /^\/v1\/groups$/, answer: (api) => api.memberships() },
-  { method: 'GET', path: /^\/v1\/history\/groups$/, answer: (api) => api.groupHistory() },
-  {
-    method: 'PUT',
-    path: /^\/v1\/groups\/([^/]+)$/,
-    answer: (api, group) => ({ changed: api.configureGroup('add', group) }),
-  },
-  {
-    method: 'DELETE',
-    path: /^\/v1\/groups\/([^/]+)$/,
-    answer: (api, group) => ({ changed: api.configureGroup('remove', group) }),
-  },
+  ...routesOf('detection', DETECTION_HANDLERS),
   {
     method: 'GET',
     path: /^\/agent\/detectors$/,

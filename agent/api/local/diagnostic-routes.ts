@@ -2,18 +2,19 @@ import { threadUsage } from '@/agent/platform/threads';
 import { AppError } from '@/common/base/errors';
 import type { FollowedLog } from '@/common/node/log-tap';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
+import { type Handlers, type Route, routesOf } from './route';
+
+export const DIAGNOSTIC_HANDLERS = {
+  threads: () => threadUsage(),
+  logParts: (api) => api.logTap().parts(),
+  logProblems: (api) => api.logTap().problems(),
+  followLog: (api, _name, _body, query) => follow(api, query),
+} satisfies Handlers<'diagnostics'>;
 
 /** The agent's own log and CPU use. */
 export const DIAGNOSTIC_ROUTES: readonly Route[] = [
-  { method: 'GET', path: /^\/v1\/threads$/, answer: () => threadUsage() },
-  { method: 'GET', path: /^(?:\/v1)?\/log\/parts$/, answer: (api) => api.logTap().parts() },
-  { method: 'GET', path: /^\/v1\/log\/problems$/, answer: (api) => api.logTap().problems() },
-  {
-    method: 'GET',
-    path: /^\/v1\/log\/follow$/,
-    answer: (api, _name, _body, query) => follow(api, query),
-  },
+  ...routesOf('diagnostics', DIAGNOSTIC_HANDLERS),
+  { method: 'GET', path: /^\/log\/parts$/, answer: DIAGNOSTIC_HANDLERS.logParts },
 ];
 
 function follow(api: LocalApi, query: URLSearchParams): FollowedLog {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
+import { type Handlers, type Route, routesOf } from './route';
 
 const facts = z.object({
   problem: z.string().optional(),
@@ -37,8 +37,12 @@ export interface DockerStatus {
   readonly omitted: readonly string[];
 }
 
+export const DOCKER_HANDLERS = {
+  docker: dockerStatus,
+} satisfies Handlers<'docker'>;
+
 export const DOCKER_ROUTES: readonly Route[] = [
-  { method: 'GET', path: /^\/v1\/docker$/, answer: dockerStatus },
+  ...routesOf('docker', DOCKER_HANDLERS),
   { method: 'GET', path: /^\/docker$/, answer: (api) => typeof readDocker(api) !== 'string' },
   {
     method: 'GET',

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { Json } from '@/common/base/json';
+import { parseJson } from '@/common/base/json';
 import type { Explanation } from '@/common/expression/explain';
 import { LIMITS } from '@/common/expression/limits';
 import type { LocalApi } from './local-api';
@@ -12,7 +13,7 @@ const asked = z.strictObject({
 
 /** @throws {AppError} INVALID for a malformed body or expression */
 export function evaluateRequest(api: LocalApi, body: string): Promise<Explanation> {
-  const form = asked.safeParse(parsed(body));
+  const form = asked.safeParse(parseJson(body));
   if (form.success) return api.evaluate(form.data.expression, form.data.pack);
   throw new AppError(
     'INVALID',
@@ -45,12 +46,4 @@ export function originalList(api: LocalApi) {
       parameter.isOptional ? parameter.default : '__NO_DEFAULT__',
     ]),
   }));
-}
-
-function parsed(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    return undefined;
-  }
 }

@@ -2,7 +2,13 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { RawResponse } from '@/agent/platform/raw-response';
 import { AppError, type ErrorCode, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import type { LocalCall } from './local-routes';
+
+export interface LocalCall {
+  readonly method: string;
+  readonly pathname: string;
+  readonly query: URLSearchParams;
+  readonly body: string;
+}
 
 export const CALL_LIMITS = {
   requestTimeout: 10_000,

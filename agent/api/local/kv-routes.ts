@@ -1,18 +1,26 @@
 import { RawResponse } from '@/agent/platform/raw-response';
 import { AppError } from '@/common/base/errors';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
+import { type Handlers, type Route, routesOf } from './route';
 
 const TTL_SECONDS_MAX = 10 * 365 * 86_400;
 
+export const KV_HANDLERS = {
+  list: (api, _name, _body, query) => api.kv().list(query.get('prefix') ?? ''),
+  get: (api, key) => found(api, key),
+  put(api, key, body, query) {
+    const ttlMs = ttlOf(query.get('ttl'));
+    return api.kv().put(key, body, { ttlMs, version: query.get('version') ?? undefined });
+  },
+  delete(api, key, _body, query) {
+    api.kv().delete(key, { version: query.get('version') ?? undefined });
+    return { deleted: key };
+  },
+} satisfies Handlers<'kv'>;
+
 /** Key-value routes: native under `/v1`, and compatible with the original OpsBro. */
 export const KV_ROUTES: readonly Route[] = [
-  {
-    method: 'GET',
-    path: /^\/v1\/kv$/,
-    answer: (api, _name, _body, query) => api.kv().list(query.get('prefix') ?? ''),
-  },
-  { method: 'GET', path: /^\/v1\/kv\/(.+)$/, answer: (api, key) => found(api, key) },
+  ...routesOf('kv', KV_HANDLERS),
   {
     method: 'GET',
     path: /^\/kv$/,
@@ -41,22 +49,8 @@ export const KV_ROUTES: readonly Route[] = [
           { modify_index: version, modify_time: Math.floor(writtenMs / 1_000) },
         ]),
   },
-  {
-    method: 'PUT',
-    path: /^(?:\/v1)?\/kv\/(.+)$/,
-    answer(api, key, body, query) {
-      const ttlMs = ttlOf(query.get('ttl'));
-      return api.kv().put(key, body, { ttlMs, version: query.get('version') ?? undefined });
-    },
-  },
-  {
-    method: 'DELETE',
-    path: /^(?:\/v1)?\/kv\/(.+)$/,
-    answer(api, key, _body, query) {
-      api.kv().delete(key, { version: query.get('version') ?? undefined });
-      return { deleted: key };
-    },
-  },
+  { method: 'PUT', path: /^\/kv\/(.+)$/, answer: KV_HANDLERS.put },
+  { method: 'DELETE', path: /^\/kv\/(.+)$/, answer: KV_HANDLERS.delete },
 ];
 
 /** @throws {AppError} NOT_FOUND */

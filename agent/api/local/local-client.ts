@@ -1,116 +1,97 @@
-import { type IncomingMessage, request } from 'node:http';
-import { AppError, type ErrorCode } from '@/common/base/errors';
-import { isWindows } from '@/common/node/is-windows';
 import type { NodeAlertRequest } from '@/common/protocol/node-alerts';
-import type { AgentInfo } from '../agent-info';
-import { type ClusterClient, createClusterClient } from './cluster-client';
-import { type ComplianceClient, createComplianceClient } from './compliance-client';
-import { createDiagnosticClient, type DiagnosticClient } from './diagnostic-client';
-import type { LocalError } from './http-call';
-import { createKvClient, type KvClient } from './kv-client';
-import type { LocalApi } from './local-api';
-import { createMetricClient, type MetricClient } from './metric-client';
-import { createModuleClient, type ModuleClient } from './module-client';
-import { pipeEndpoint } from './windows-pipe';
+import { callAgent, isNotRunning } from './call-agent';
+import type { CHECK_HANDLERS } from './check-routes';
+import type { CLUSTER_HANDLERS } from './cluster-routes';
+import type { COMPLIANCE_HANDLERS } from './compliance-routes';
+import type { PACK_SYNC_HANDLERS } from './configuration-routes';
+import type { DETECTION_HANDLERS } from './detection-routes';
+import type { DIAGNOSTIC_HANDLERS } from './diagnostic-routes';
+import type { DOCKER_HANDLERS } from './docker-routes';
+import {
+  ENDPOINTS,
+  type EncodedCall,
+  type Endpoint,
+  type Endpoints,
+  METRICS_MS,
+  type TimeRange,
+} from './endpoints';
+import type { KV_HANDLERS } from './kv-routes';
+import type { AGENT_HANDLERS } from './local-routes';
+import type { METRIC_HANDLERS } from './metric-routes';
+import type { MODULE_HANDLERS } from './module-routes';
+import type { RAFT_HANDLERS } from './raft-routes';
+import type { ROLE_HANDLERS } from './role-routes';
 
-/** Operations of the local API as a client calls them. */
-export type Remote<Names extends keyof LocalApi> = {
-  readonly [Name in Names]: (
-    ...given: Parameters<LocalApi[Name]>
-  ) => Promise<Awaited<ReturnType<LocalApi[Name]>>>;
-};
-
-/** The CLI's client for the agent's socket. Every call may throw {AppError}. */
-export interface LocalClient
-  extends ClusterClient,
-    ComplianceClient,
-    DiagnosticClient,
-    Remote<'info' | 'settings' | 'handlers' | 'changeKey' | 'stop'>,
-    Remote<'collectors' | 'collector' | 'run' | 'functions' | 'evaluate'>,
-    Remote<'checks' | 'check' | 'checkHistory' | 'explainCheck' | 'runCheck'>,
-    Remote<'detectors' | 'runDetectors' | 'explainDetector' | 'roles' | 'explainRole'>,
-    Remote<'memberships' | 'groupHistory' | 'configureGroup'> {
-  readonly socketPath: string;
-  metrics: MetricClient;
-  kv: KvClient;
-  modules: ModuleClient;
-  askAlerts<Answer>(request: NodeAlertRequest): Promise<Answer>;
-  /**
-   * Describes the listener, such as `the agent with pid 12`; `undefined` if there is none. Never
-   * throws.
-   */
-  holder(): Promise<string | undefined>;
+interface TopicHandlers {
+  agent: typeof AGENT_HANDLERS;
+  checks: typeof CHECK_HANDLERS;
+  detection: typeof DETECTION_HANDLERS;
+  roles: typeof ROLE_HANDLERS;
+  cluster: typeof CLUSTER_HANDLERS;
+  compliance: typeof COMPLIANCE_HANDLERS;
+  diagnostics: typeof DIAGNOSTIC_HANDLERS;
+  docker: typeof DOCKER_HANDLERS;
+  kv: typeof KV_HANDLERS;
+  metrics: typeof METRIC_HANDLERS;
+  modules: typeof MODULE_HANDLERS;
+  raft: typeof RAFT_HANDLERS;
+  packSync: typeof PACK_SYNC_HANDLERS;
 }
 
-const ANSWER_MS_MAX = 5_000;
-/** A collector may run until the timeout set by its pack. */
-const RUN_MS_MAX = 120_000;
-/** An expression's host queries share a 30-second timeout. */
-const EVALUATE_MS_MAX = 40_000;
-const ANSWER_BYTES_MAX = 16_000_000;
+/** A topic's methods: arguments from its endpoints, results from its handlers. */
+type TopicClient<Topic extends keyof Endpoints> = {
+  readonly [Name in keyof Endpoints[Topic] & keyof TopicHandlers[Topic]]: [
+    Endpoints[Topic][Name],
+    TopicHandlers[Topic][Name],
+  ] extends [Endpoint<infer Arguments>, (...given: never) => infer Result]
+    ? (...given: Arguments) => Promise<Awaited<Result>>
+    : never;
+};
 
-export function createLocalClient(socketPath: string): LocalClient {
-  const ask: CallAgent = (given) => call({ socketPath, ...given });
-  const get = <Answer>(path: string) => ask<Answer>({ path, method: 'GET' });
-  const post = <Answer>(path: string, timeoutMs: number) =>
-    ask<Answer>({ path, method: 'POST', timeoutMs });
-  const explain = <Answer>(path: string) =>
-    ask<Answer>({ path: `${path}/explain`, method: 'GET', timeoutMs: EVALUATE_MS_MAX });
-  const named = (name: string) => `/v1/collectors/${encodeURIComponent(name)}`;
+/** A series in Graphite's render format. */
+export interface RenderedSeries {
+  readonly target: string;
+  readonly datapoints: readonly (readonly [value: number | null, atSeconds: number])[];
+}
+
+export type LocalClient = ReturnType<typeof createLocalClient>;
+
+/** The CLI's client for the agent's socket. Every call may throw {AppError}. */
+export function createLocalClient(socketPath: string) {
+  const bind = <Topic extends keyof Endpoints>(topic: Topic) => topicClient(socketPath, topic);
+  const agent = bind('agent');
   return {
     socketPath,
-    info: () => get('/v1/agent'),
-    collectors: () => get('/v1/collectors'),
-    collector: (name) => get(named(name)),
-    run: (name) => post(`${named(name)}/run`, RUN_MS_MAX),
-    functions: () => get('/v1/evaluator'),
-    handlers: () => get('/v1/handlers'),
-    evaluate: (expression, pack) =>
-      ask({
-        path: '/v1/evaluator',
-        method: 'POST',
-        timeoutMs: EVALUATE_MS_MAX,
-        body: JSON.stringify({ expression, pack }),
-      }),
-    checks: () => get('/v1/checks'),
-    check: (name) => get(`/v1/checks/${encodeURIComponent(name)}`),
-    checkHistory: () => get('/v1/history/checks'),
-    explainCheck: (name) => explain(`/v1/checks/${encodeURIComponent(name)}`),
-    runCheck: (name) => post(`/v1/checks/${encodeURIComponent(name)}/run`, RUN_MS_MAX),
-    detectors: () => get('/v1/detectors'),
-    runDetectors: (name) =>
-      post(
-        `/v1/detectors${name === undefined ? '' : `/${encodeURIComponent(name)}`}/run`,
-        RUN_MS_MAX,
-      ),
-    explainDetector: (name) => explain(`/v1/detectors/${encodeURIComponent(name)}`),
-    memberships: () => get('/v1/groups'),
-    groupHistory: () => get('/v1/history/groups'),
-    async configureGroup(change, group) {
-      const path = `/v1/groups/${encodeURIComponent(group)}`;
-      const method = change === 'add' ? 'PUT' : 'DELETE';
-      return (await ask<{ changed: boolean }>({ path, method })).changed;
+    ...agent,
+    /** The agent relays the server's response, whose type depends on the request. */
+    askAlerts: agent.askAlerts as <Result>(request: NodeAlertRequest) => Promise<Result>,
+    ...bind('checks'),
+    ...bind('detection'),
+    ...bind('roles'),
+    ...bind('cluster'),
+    ...bind('compliance'),
+    ...bind('diagnostics'),
+    ...bind('docker'),
+    kv: bind('kv'),
+    modules: { ...bind('modules'), ...bind('raft'), ...bind('packSync') },
+    metrics: {
+      ...bind('metrics'),
+      /** Uses the Graphite API, whose routes and response format Graphite defines. */
+      render(targets: readonly string[], range: TimeRange, points: number) {
+        const form = new URLSearchParams({ ...range, maxDataPoints: String(points) });
+        for (const target of targets) form.append('target', target);
+        return callAgent<RenderedSeries[]>(socketPath, {
+          method: 'POST',
+          path: '/render',
+          body: `${form}`,
+          timeoutMs: METRICS_MS,
+        });
+      },
     },
-    roles: () => get('/v1/roles'),
-    explainRole: (name) => explain(`/v1/roles/${encodeURIComponent(name)}`),
-    settings: () => get('/v1/settings'),
-    metrics: createMetricClient(ask),
-    kv: createKvClient(ask),
-    modules: createModuleClient(ask),
-    ...createClusterClient(ask),
-    ...createComplianceClient(ask),
-    ...createDiagnosticClient(ask),
-    askAlerts: (request) =>
-      ask({
-        ...{ path: '/v1/alerts', method: 'POST', timeoutMs: EVALUATE_MS_MAX },
-        body: JSON.stringify(request),
-      }),
-    changeKey: async () => void (await post('/v1/change-key', ANSWER_MS_MAX)),
-    stop: async () => void (await post('/v1/stop', ANSWER_MS_MAX)),
-    async holder() {
+    /** Describes the listener, such as `the agent with pid 12`, if there is one. Never throws. */
+    async holder(): Promise<string | undefined> {
       try {
-        const { pid } = await get<AgentInfo>('/v1/agent');
-        return `the agent with pid ${pid}`;
+        return `the agent with pid ${(await agent.info()).pid}`;
       } catch (error) {
         return isNotRunning(error) ? undefined : 'another process';
       }
@@ -118,76 +99,33 @@ export function createLocalClient(socketPath: string): LocalClient {
   };
 }
 
-/** Sends one request to the agent's socket. */
-export type CallAgent = <Answer>(given: Omit<Call, 'socketPath'>) => Promise<Answer>;
-
-interface Call {
-  readonly socketPath: string;
-  readonly path: string;
-  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  readonly timeoutMs?: number;
-  readonly body?: string;
+function topicClient<Topic extends keyof Endpoints>(
+  socketPath: string,
+  topic: Topic,
+): TopicClient<Topic> {
+  const methods = Object.entries<Endpoint>(ENDPOINTS[topic]).map(([name, endpoint]) => [
+    name,
+    (...given: never) => {
+      const call = endpoint.encode(...given);
+      return callAgent(socketPath, {
+        method: endpoint.method,
+        path: pathOf(endpoint.path, call),
+        body: call.body ?? '',
+        timeoutMs: call.timeoutMs ?? endpoint.timeoutMs,
+      });
+    },
+  ]);
+  return Object.fromEntries(methods);
 }
 
-async function call<Answer>(given: Call): Promise<Answer> {
-  const response = await send(given);
-  const answer: unknown = JSON.parse(await textOf(response));
-  if (response.statusCode !== undefined && response.statusCode < 400) return answer as Answer;
-  const { code, message } = (answer as LocalError).error;
-  throw new AppError(code as ErrorCode, message);
-}
-
-function send({ timeoutMs = ANSWER_MS_MAX, body = '', ...target }: Call): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => {
-    let endpoint = {};
-    try {
-      if (isWindows) endpoint = pipeEndpoint(target.socketPath);
-    } catch (error) {
-      reject(unreachable(target, error as NodeJS.ErrnoException));
-      return;
-    }
-    const outgoing = request({
-      ...target,
-      ...endpoint,
-      agent: false,
-      signal: AbortSignal.timeout(timeoutMs),
-    });
-    outgoing.on('response', resolve);
-    outgoing.on('error', (error: NodeJS.ErrnoException) => reject(unreachable(target, error)));
-    outgoing.end(body);
-  });
-}
-
-async function textOf(response: IncomingMessage): Promise<string> {
-  const pieces: Buffer[] = [];
-  let sizeBytes = 0;
-  for await (const piece of response as AsyncIterable<Buffer>) {
-    sizeBytes += piece.length;
-    if (sizeBytes > ANSWER_BYTES_MAX) throw new AppError('INVALID', 'The response is too large.');
-    pieces.push(piece);
+function pathOf(template: string, { name, query = {} }: EncodedCall): string {
+  const path = template.replace(
+    /\/:name[?+]?/,
+    name === undefined ? '' : `/${encodeURIComponent(name)}`,
+  );
+  const search = new URLSearchParams();
+  for (const [key, value] of Object.entries(query)) {
+    if (value !== undefined) search.set(key, String(value));
   }
-  return Buffer.concat(pieces).toString('utf8');
-}
-
-function unreachable({ socketPath }: Pick<Call, 'socketPath'>, error: NodeJS.ErrnoException) {
-  if (error.code === 'EACCES' || error.code === 'EPERM') {
-    return new AppError(
-      'FORBIDDEN',
-      `The agent at ${socketPath} belongs to another user; run this as that user or as root.`,
-      { cause: error },
-    );
-  }
-  const why =
-    error.name === 'AbortError' || error.name === 'TimeoutError'
-      ? 'timed out'
-      : 'connection failed';
-  return new AppError('UNREACHABLE', `Cannot reach the agent at ${socketPath}: ${why}.`, {
-    cause: error,
-  });
-}
-
-/** The socket is missing, or its process has exited. */
-export function isNotRunning(error: unknown): boolean {
-  const cause = AppError.is(error) ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
-  return cause?.code === 'ENOENT' || cause?.code === 'ENOTDIR' || cause?.code === 'ECONNREFUSED';
+  return search.size === 0 ? path : `${path}?${search}`;
 }

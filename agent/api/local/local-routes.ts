@@ -8,6 +8,7 @@ import { DETECTION_ROUTES } from './detection-routes';
 import { DIAGNOSTIC_ROUTES } from './diagnostic-routes';
 import { DOCKER_ROUTES } from './docker-routes';
 import { evaluateForm, evaluateRequest, originalList } from './evaluator-routes';
+import type { LocalCall } from './http-call';
 import { KV_ROUTES } from './kv-routes';
 import type { LocalApi } from './local-api';
 import { METRIC_ROUTES } from './metric-routes';
@@ -15,16 +16,31 @@ import { MODULE_ROUTES } from './module-routes';
 import { ORIGINAL_AGENT_ROUTES } from './original-agent-routes';
 import { ORIGINAL_CLUSTER_ROUTES } from './original-cluster-routes';
 import { ROLE_ROUTES } from './role-routes';
+import { type Handlers, type Route, routesOf } from './route';
 import { routeIndex } from './route-index';
 
-export interface Route {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  readonly path: RegExp;
-  /** @param name the decoded path parameter */
-  readonly answer: (api: LocalApi, name: string, body: string, query: URLSearchParams) => unknown;
-}
+export const AGENT_HANDLERS = {
+  info: (api) => api.info(),
+  settings: (api) => api.settings(),
+  handlers: (api) => api.handlers(),
+  collectors: (api) => api.collectors(),
+  collector: (api, name) => api.collector(name),
+  run: (api, name) => api.run(name),
+  functions: (api) => api.functions(),
+  evaluate: (api, _name, body) => evaluateRequest(api, body),
+  askAlerts: (api, _name, body) => api.askAlerts(alertRequestOf(body)),
+  changeKey(api) {
+    api.changeKey();
+    return { changing: true };
+  },
+  stop(api) {
+    api.stop();
+    return { stopping: true };
+  },
+} satisfies Handlers<'agent'>;
 
 export const ROUTES: readonly Route[] = [
+  ...routesOf('agent', AGENT_HANDLERS),
   ...CHECK_ROUTES,
   ...CLUSTER_ROUTES,
   ...ORIGINAL_CLUSTER_ROUTES,
@@ -38,52 +54,11 @@ export const ROUTES: readonly Route[] = [
   ...ORIGINAL_AGENT_ROUTES,
   { method: 'GET', path: /^\/api$/, answer: () => routeIndex(ROUTES) },
   ...MODULE_ROUTES,
-  { method: 'GET', path: /^\/v1\/agent$/, answer: (api) => api.info() },
-  { method: 'GET', path: /^\/v1\/settings$/, answer: (api) => api.settings() },
-  { method: 'GET', path: /^\/v1\/collectors$/, answer: (api) => api.collectors() },
-  {
-    method: 'GET',
-    path: /^\/v1\/collectors\/([^/]+)$/,
-    answer: (api, name) => api.collector(name),
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/collectors\/([^/]+)\/run$/,
-    answer: (api, name) => api.run(name),
-  },
-  { method: 'GET', path: /^\/v1\/handlers$/, answer: (api) => api.handlers() },
-  { method: 'GET', path: /^\/v1\/evaluator$/, answer: (api) => api.functions() },
-  {
-    method: 'POST',
-    path: /^\/v1\/evaluator$/,
-    answer: (api, _name, body) => evaluateRequest(api, body),
-  },
   { method: 'GET', path: /^\/agent\/evaluator\/list$/, answer: (api) => originalList(api) },
   {
     method: 'POST',
     path: /^\/agent\/evaluator\/eval$/,
     answer: (api, _name, body) => evaluateForm(api, body),
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/alerts$/,
-    answer: (api, _name, body) => api.askAlerts(alertRequestOf(body)),
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/change-key$/,
-    answer(api) {
-      api.changeKey();
-      return { changing: true };
-    },
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/stop$/,
-    answer(api) {
-      api.stop();
-      return { stopping: true };
-    },
   },
 ];
 
@@ -93,13 +68,6 @@ function alertRequestOf(body: string): NodeAlertRequest {
   if (read.success) return read.data;
   const [issue] = read.error.issues;
   throw new AppError('INVALID', `${issue?.path.join('.') || 'the request'}: ${issue?.message}.`);
-}
-
-export interface LocalCall {
-  readonly method: string;
-  readonly pathname: string;
-  readonly query: URLSearchParams;
-  readonly body: string;
 }
 
 /** @throws {AppError} NOT_FOUND for an unknown path or method, or any API error */

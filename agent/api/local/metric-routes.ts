@@ -4,7 +4,7 @@ import { parseJson } from '@/common/base/json';
 import { GRAPHITE_TYPES } from '@/common/metrics/graphite/http-api';
 import { EXPOSITION_TYPE, writeExposition } from '@/common/metrics/promql/write-exposition';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
+import { type Handlers, type Route, routesOf } from './route';
 
 const GRAPHITE =
   /^\/(render|metric\/find|metrics\/find|metrics\/expand|functions|version|tags(?:\/[^/]+){0,2})\/?$/;
@@ -36,25 +36,16 @@ export const READING_METRIC_ROUTES: readonly Route[] = [
   ]),
 ];
 
+export const METRIC_HANDLERS = {
+  list: async (api, _name, _body, query) => (await api.metrics()).list(query.get('start') ?? ''),
+  dump: async (api, name, _body, query) => (await api.metrics()).dump(name, query),
+  put: async (api, _name, body) => ({ name: (await api.metrics()).put(parseJson(body)) }),
+} satisfies Handlers<'metrics'>;
+
 /** Metric routes: third-party formats, and native under `/v1`. */
 export const METRIC_ROUTES: readonly Route[] = [
+  ...routesOf('metrics', METRIC_HANDLERS),
   ...READING_METRIC_ROUTES,
-  {
-    method: 'GET',
-    path: /^\/v1\/metrics$/,
-    answer: async (api, _name, _body, query) =>
-      (await api.metrics()).list(query.get('start') ?? ''),
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/metrics$/,
-    answer: async (api, _name, body) => ({ name: (await api.metrics()).put(parseJson(body)) }),
-  },
-  {
-    method: 'GET',
-    path: /^\/v1\/metrics\/([^/]+)$/,
-    answer: async (api, name, _body, query) => (await api.metrics()).dump(name, query),
-  },
 ];
 
 /** The latest result of each collector. */

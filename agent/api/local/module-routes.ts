@@ -1,7 +1,7 @@
 import { parseJson } from '@/common/base/json';
 import { CONFIGURATION_ROUTES } from './configuration-routes';
-import type { Route } from './local-routes';
 import { RAFT_ROUTES } from './raft-routes';
+import { type Handlers, type Route, routesOf } from './route';
 
 /** Also served on the HTTP port, where Prometheus reads it. */
 export const HTTP_SD_ROUTE: Route = {
@@ -10,17 +10,17 @@ export const HTTP_SD_ROUTE: Route = {
   answer: (api, _name, _body, query) => api.modules().get('dns').httpSd(query),
 };
 
+export const MODULE_HANDLERS = {
+  status: (api) => api.modules().status(),
+  dnsNames: (api) => api.modules().get('dns').names(),
+  callExecutor: (api, node, body) => api.modules().relayExecution(node, parseJson(body)),
+} satisfies Handlers<'modules'>;
+
 export const MODULE_ROUTES: readonly Route[] = [
-  { method: 'GET', path: /^\/v1\/modules$/, answer: (api) => api.modules().status() },
-  { method: 'GET', path: /^\/v1\/dns$/, answer: (api) => api.modules().get('dns').names() },
+  ...routesOf('modules', MODULE_HANDLERS),
   HTTP_SD_ROUTE,
   ...RAFT_ROUTES,
   ...CONFIGURATION_ROUTES,
-  {
-    method: 'POST',
-    path: /^\/v1\/exec\/([^/]+)$/,
-    answer: (api, node, body) => api.modules().relayExecution(node, parseJson(body)),
-  },
   {
     method: 'GET',
     path: /^\/exec\/([^/]+)$/,

@@ -4,7 +4,7 @@ import { threadUsage } from '@/agent/platform/threads';
 import { treeOfCollected } from '@/agent/replay/collected-tree-json';
 import { formatLogLine } from '@/common/node/log-line';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
+import type { Route } from './route';
 
 /** Agent status with the paths and field names of the original OpsBro. */
 export const ORIGINAL_AGENT_ROUTES: readonly Route[] = [

@@ -3,7 +3,7 @@ import { originalNode, originalState } from '@/agent/cluster/original-node';
 import { AppError } from '@/common/base/errors';
 import { type ClusterEvent, type MemberChange, zoneName } from '@/common/fleet/member';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
+import type { Route } from './route';
 
 /** Cluster routes compatible with the original OpsBro. */
 export const ORIGINAL_CLUSTER_ROUTES: readonly Route[] = [

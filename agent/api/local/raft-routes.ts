@@ -4,7 +4,7 @@ import { AppError } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
 import { memberId } from '@/common/fleet/member';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
+import { type Handlers, type Route, routesOf } from './route';
 
 const bootstrap = z.object({ voters: z.array(z.string()) });
 
@@ -14,8 +14,31 @@ const raft = (api: LocalApi) => api.modules().get('raft');
 const idOf = (api: LocalApi, node: string) =>
   memberId.safeParse(node).data ?? api.member(node).metadata.id;
 
+export const RAFT_HANDLERS = {
+  raft: (api) => raft(api).state(),
+  async bootstrapRaft(api, _name, body) {
+    const voters = bootstrap.safeParse(parseJson(body)).data?.voters;
+    if (voters === undefined) throw new AppError('INVALID', 'Expected {"voters": [NODE, …]}.');
+    await raft(api).bootstrap(voters.map((node) => idOf(api, node)));
+    return null;
+  },
+  async recoverRaft(api) {
+    await raft(api).recover();
+    return null;
+  },
+  async addVoter(api, node) {
+    await raft(api).changeVoter('add', idOf(api, node));
+    return null;
+  },
+  async removeVoter(api, node) {
+    await raft(api).changeVoter('remove', idOf(api, node));
+    return null;
+  },
+  lock: (api, _name, body) => raft(api).lock(parseJson(body)),
+} satisfies Handlers<'raft'>;
+
 export const RAFT_ROUTES: readonly Route[] = [
-  { method: 'GET', path: /^\/v1\/raft$/, answer: (api) => raft(api).state() },
+  ...routesOf('raft', RAFT_HANDLERS),
   {
     method: 'GET',
     path: /^\/raft\/state$/,
@@ -27,38 +50,5 @@ export const RAFT_ROUTES: readonly Route[] = [
         nb_nodes: voters.length,
       };
     },
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/raft\/bootstrap$/,
-    async answer(api, _name, body) {
-      const voters = bootstrap.safeParse(parseJson(body)).data?.voters;
-      if (voters === undefined) throw new AppError('INVALID', 'Expected {"voters": [NODE, …]}.');
-      await raft(api).bootstrap(voters.map((node) => idOf(api, node)));
-      return null;
-    },
-  },
-  {
-    method: 'POST',
-    path: /^\/v1\/raft\/recover$/,
-    async answer(api) {
-      await raft(api).recover();
-      return null;
-    },
-  },
-  ...(['PUT', 'DELETE'] as const).map(
-    (method): Route => ({
-      method,
-      path: /^\/v1\/raft\/voters\/([^/]+)$/,
-      async answer(api, node) {
-        await raft(api).changeVoter(method === 'PUT' ? 'add' : 'remove', idOf(api, node));
-        return null;
-      },
-    }),
-  ),
-  {
-    method: 'POST',
-    path: /^\/v1\/locks$/,
-    answer: (api, _name, body) => raft(api).lock(parseJson(body)),
   },
 ];

@@ -1,17 +1,18 @@
 import { AppError } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
 import type { RoleDescriptor } from '@/common/monitoring/role';
 import type { LocalApi } from './local-api';
-import type { Route } from './local-routes';
+import { type Handlers, type Route, routesOf } from './route';
+
+export const ROLE_HANDLERS = {
+  roles: (api) => api.roles(),
+  explainRole: (api, name) => api.explainRole(name),
+} satisfies Handlers<'roles'>;
 
 /** Role routes: native under `/v1`, and as services of the original OpsBro. */
 export const ROLE_ROUTES: readonly Route[] = [
-  { method: 'GET', path: /^\/v1\/roles$/, answer: (api) => api.roles() },
+  ...routesOf('roles', ROLE_HANDLERS),
   { method: 'GET', path: /^\/v1\/roles\/([^/]+)$/, answer: (api, name) => api.role(name) },
-  {
-    method: 'GET',
-    path: /^\/v1\/roles\/([^/]+)\/explain$/,
-    answer: (api, name) => api.explainRole(name),
-  },
   ...['v1/roles', 'monitoring/services', 'agent/services'].flatMap((folder): Route[] => {
     const path = new RegExp(`^/${folder}/([^/]+)$`);
     return [
@@ -43,19 +44,11 @@ const FORM = 'Expected a role as JSON: {"summary": "…", "healthy_if": "…"}.'
 
 /** @throws {AppError} INVALID */
 function documentOf(body: string): object {
-  const document = parsed(body);
+  const document = parseJson(body);
   if (typeof document === 'object' && document !== null && !Array.isArray(document)) {
     return document;
   }
   throw new AppError('INVALID', FORM);
-}
-
-function parsed(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    return undefined;
-  }
 }
 
 /** All services by name. */

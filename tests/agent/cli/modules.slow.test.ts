@@ -65,7 +65,7 @@ async function counters(module: string): Promise<Record<string, number>> {
 
 const addresses = (...names: string[]) => names.map((name) => zone.address(name));
 const setBroken = (name: string, isBroken: boolean) =>
-  zone.client(name).configureGroup(isBroken ? 'add' : 'remove', 'broken');
+  zone.client(name)[isBroken ? 'addGroup' : 'removeGroup']('broken');
 
 test('modules are off by default, and their commands name the setting', async () => {
   const { stdout } = await zone.run('web-1', 'agent', 'modules', 'state');
@@ -170,7 +170,7 @@ describe('WebSocket', () => {
     socket.on('message', (data) => messages.push(JSON.parse(String(data))));
     await zone.client('web-1').kv.put('weight', '10', {});
     await setBroken('hub', true);
-    await zone.client('web-1').configureGroup('add', 'canary');
+    await zone.client('web-1').addGroup('canary');
     for (const [channel, payload] of Object.entries({
       kv: { type: 'put', key: 'weight', value: '10' },
       group: { group: 'broken' },

@@ -150,7 +150,7 @@ describe('samples', () => {
   });
 
   test('can be submitted under names that no collector uses', async () => {
-    expect(await client.metrics.put('shop.orders', 3, START_MS + 5)).toBe(
+    expect((await client.metrics.put('shop.orders', 3, START_MS + 5)).name).toBe(
       'db1_example_org.shop.orders',
     );
     const range = { from: String(START), until: 'now' };

@@ -9,7 +9,10 @@ export default defineCommand({
   arguments: { why: z.string().optional().describe('Reason.') },
   async run({ arguments: { why }, agent, out }) {
     const who = nameOfUser();
-    out.line(await (await agent()).pauseChanges(why === undefined ? who : `${who}: ${why}`));
+    const { reason } = await (await agent()).pauseChanges(
+      why === undefined ? who : `${who}: ${why}`,
+    );
+    out.line(reason);
     return 0;
   },
 });

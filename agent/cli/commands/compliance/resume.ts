@@ -6,7 +6,7 @@ export default defineCommand({
   options: {},
   arguments: {},
   async run({ agent, out }) {
-    const reason = await (await agent()).pauseChanges(undefined);
+    const { reason } = await (await agent()).resumeChanges();
     out.line(reason === '' ? 'changes are resumed, subject to the enforcement allowlist' : reason);
     return reason === '' ? 0 : 1;
   },

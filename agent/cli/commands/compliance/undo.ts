@@ -7,7 +7,7 @@ export default defineCommand({
   options: {},
   arguments: { change: z.string().describe('Change number from "opsbro compliance history".') },
   async run({ arguments: { change }, agent, out }) {
-    const undone = await (await agent()).undoChange(change);
+    const { change: undone } = await (await agent()).undoChange(change);
     out.line(`rolled back by change ${undone}`);
     out.line('an enforced rule will reapply it; use "opsbro compliance pause" to prevent that');
     return 0;

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import type { LocalClient } from '@/agent/api/local/local-client';
-import type { RenderedSeries } from '@/agent/api/local/metric-client';
+import type { LocalClient, RenderedSeries } from '@/agent/api/local/local-client';
 import type { LocalMetric } from '@/agent/metrics/metric-api';
 import { formatValue } from '@/common/base/format';
 import type { DashboardPanel } from '@/common/metrics/dashboard';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { KvClient } from '@/agent/api/local/kv-client';
+import type { LocalClient } from '@/agent/api/local/local-client';
 import { formatDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { KvRecord } from '@/common/fleet/kv';
@@ -35,7 +35,7 @@ export default defineCommand({
   },
 });
 
-async function find(kv: KvClient, key: string): Promise<KvRecord | undefined> {
+async function find(kv: LocalClient['kv'], key: string): Promise<KvRecord | undefined> {
   try {
     return await kv.get(key);
   } catch (error) {

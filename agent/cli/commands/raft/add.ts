@@ -7,7 +7,7 @@ export default defineCommand({
   options: {},
   arguments: { node: z.string().describe('Node name or ID.') },
   async run({ arguments: { node }, agent, out }) {
-    await (await agent()).modules.changeVoter('add', node);
+    await (await agent()).modules.addVoter(node);
     out.line(`${node} is now a voter.`);
     return 0;
   },

@@ -7,7 +7,7 @@ export default defineCommand({
   options: {},
   arguments: { node: z.string().describe('Node name or ID.') },
   async run({ arguments: { node }, agent, out }) {
-    await (await agent()).modules.changeVoter('remove', node);
+    await (await agent()).modules.removeVoter(node);
     out.line(`${node} is no longer a voter.`);
     return 0;
   },

@@ -15,7 +15,7 @@ export default defineCommand({
   },
   async run({ options, arguments: { name, value }, agent, out }) {
     const atMs = options.at === undefined ? undefined : Math.round(options.at * 1_000);
-    const metric = await (await agent()).metrics.put(name, value, atMs);
+    const { name: metric } = await (await agent()).metrics.put(name, value, atMs);
     if (options.json) out.json({ name: metric, value });
     else out.line(`${metric} ${value}`);
     return 0;

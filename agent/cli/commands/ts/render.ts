@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { RenderedSeries } from '@/agent/api/local/metric-client';
+import type { RenderedSeries } from '@/agent/api/local/local-client';
 import { defineCommand } from '../../define-command';
 import { sparkText } from '../../format/spark-text';
 import { jsonOption } from '../../json-option';
