@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import { MINUTE_MS } from '@/common/base/duration';
 import type { Log } from '@/common/base/log';
 import { type Change, interruptedBy } from './change';
 import { StoredState } from './stored-state';
@@ -12,7 +13,6 @@ export interface BudgetLimits {
 }
 
 const BUDGET: BudgetLimits = { changesMax: 10, interruptionMs: 600_000 };
-const MINUTE_MS = 60_000;
 
 const state = z.object({
   version: z.literal(1),

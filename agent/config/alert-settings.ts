@@ -5,12 +5,11 @@ import { alertingId } from '@/common/alerting/channel';
 import { type ChannelSettings, parseChannelUrl } from '@/common/alerting/channels/channel-settings';
 import { shiftOf } from '@/common/alerting/engine/route-calendar';
 import { routeHours } from '@/common/alerting/route-hours';
+import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import { duration, setting } from './setting-schemas';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const CHANNELS_MAX = 50;
 const ROUTES_MAX = 100;
 const PROGRAMS_MAX = 50;

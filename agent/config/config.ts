@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
+import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import type { LogLevel } from '@/common/base/log';
 import { alertSettings, type ResolvedAlertSettings, resolveAlerts } from './alert-settings';
 import { gossipSettings, type ResolvedGossipSettings, resolveGossip } from './gossip-settings';
@@ -18,8 +19,6 @@ import {
 } from './setting-schemas';
 import { type ResolvedSlackSettings, resolveSlack, slackSettings } from './slack-settings';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 86_400_000;
 const MEBIBYTE = 1_048_576;
 
 const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const satisfies LogLevel[];

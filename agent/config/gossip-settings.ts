@@ -1,10 +1,9 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import { duration, oneOf, setting, yesOrNo } from './setting-schemas';
 import { parseSocketAddress, type SocketAddress } from './socket-address';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const SEEDS_MAX = 64;
 
 const PROFILES = ['lan', 'wan', 'local'] as const;

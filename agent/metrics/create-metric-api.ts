@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { SeriesDescription } from '@/common/base/metric';
 import { fetchBy, hasSource } from '@/common/metrics/graphite/fetch-metrics';
@@ -15,8 +16,6 @@ import { rollUpColumns } from '@/common/metrics/series/week-roll-ups';
 import { indexOf } from './local-index';
 import { findLocal, localNames } from './local-names';
 import type { ListItem, LocalMetric, MetricApi, MetricApiDeps } from './metric-api';
-
-const DAY_MS = 24 * HOUR_MS;
 
 const PUT_FORM =
   '{"name": "shop.orders", "value": 3} as the body: the name needs at least two dot-separated segments of letters, digits, _ and -';

@@ -4,6 +4,7 @@ import type { ReportSink, Sample } from '@/agent/collectors/report-sink';
 import { missingBytes, readSpace } from '@/agent/uplink/outbox/disk-floor';
 import { scanRecords } from '@/agent/uplink/outbox/record';
 import type { Cancel, Clock } from '@/common/base/clock';
+import { DAY_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import {
@@ -42,7 +43,6 @@ export interface SampleStoreStatus {
 }
 
 const SERIES_MAX = 10_000;
-const DAY_MS = 24 * HOUR_MS;
 const WEEK_MS = 7 * DAY_MS;
 const YEAR_MS = 365 * DAY_MS;
 

@@ -1,4 +1,4 @@
-import { formatDuration } from '@/common/base/format';
+import { formatSeconds } from '@/common/base/format';
 import { type Availability, availablePercent, percentText } from '@/common/monitoring/availability';
 import { Card } from './ui/card';
 
@@ -48,7 +48,7 @@ function Spent({ downMs, maintenanceMs, unknownMs, ...spent }: Availability) {
         .filter(([, ms]) => ms >= 1_000)
         .map(([word, ms]) => (
           <span key={word} className="block text-small text-ink-3">
-            {formatDuration(ms / nodes / 1_000)} {word}
+            {formatSeconds(ms / nodes / 1_000)} {word}
           </span>
         ))}
     </>

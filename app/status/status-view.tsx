@@ -9,12 +9,12 @@ import type { StatusKind } from '@/app/_components/ui/status';
 import { Status, StatusIcon } from '@/app/_components/ui/status';
 import { useRefetch } from '@/app/_lib/use-refetch';
 import type { CheckState } from '@/common/base/check-state';
-import { formatDuration, formatExact, formatPlural } from '@/common/base/format';
+import { DAY_MS } from '@/common/base/duration';
+import { formatExact, formatPlural, formatSeconds } from '@/common/base/format';
 import { percentText } from '@/common/monitoring/availability';
 import type { PublicComponent, PublicPeriod, PublicStatus } from '@/common/monitoring/status-page';
 
 const REFRESH_MS = 30_000;
-const DAY_MS = 86_400_000;
 
 const LOOKS: Readonly<Record<PublicComponent['state'], { kind: StatusKind; word: string }>> = {
   ok: { kind: 'ok', word: 'Operational' },
@@ -129,7 +129,7 @@ function Periods({ title, periods }: { title: string; periods: readonly PublicPe
             <span className="font-medium [overflow-wrap:anywhere]">{label}</span>
             <span className="text-ink-2">
               {formatExact(startMs, 'UTC')},{' '}
-              {endMs === null ? 'ongoing' : `for ${formatDuration((endMs - startMs) / 1_000)}`}
+              {endMs === null ? 'ongoing' : `for ${formatSeconds((endMs - startMs) / 1_000)}`}
             </span>
           </li>
         ))}

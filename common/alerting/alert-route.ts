@@ -1,9 +1,7 @@
 import { z } from 'zod';
+import { DAY_MS, SECOND_MS } from '@/common/base/duration';
 import { alertMatcher } from './alert-matcher';
 import { routeHours } from './route-hours';
-
-const SECOND_MS = 1_000;
-const DAY_MS = 86_400_000;
 
 /** Routes alerts to channels. The first match wins unless it sets `goesOn`. */
 export const alertRoute = z.strictObject({

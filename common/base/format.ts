@@ -1,3 +1,4 @@
+import { formatDuration } from './duration';
 import type { Unit } from './metric';
 
 /** Shown for an unknown number, instead of zero. */
@@ -20,7 +21,7 @@ const WRITERS: Readonly<Record<Unit, (value: number) => string>> = {
   'bytes/s': formatByteRate,
   percent: formatPercent,
   ratio: (value) => formatNumber(value, 2),
-  seconds: formatDuration,
+  seconds: formatSeconds,
   ms: formatMs,
   celsius: (value) => `${formatNumber(value, 1)} °C`,
   hertz: formatHertz,
@@ -79,28 +80,21 @@ export function formatLoad(load: number | null): string {
   return load === null ? NOT_KNOWN : load.toFixed(2);
 }
 
-/** Short measured times: `0.31 ms`, `12 ms`, `1.2 s`; from a minute on as `formatDuration`. */
+/** Short measured times: `0.31 ms`, `12 ms`, `1.2 s`; from a minute on as `formatSeconds`. */
 export function formatMs(durationMs: number): string {
   if (durationMs < 1) return `${formatNumber(durationMs, 2)} ms`;
   if (durationMs < 10) return `${formatNumber(durationMs, 1)} ms`;
   if (durationMs < 999.5) return `${Math.round(durationMs)} ms`;
   if (durationMs < 59_950) return `${formatNumber(durationMs / 1_000, 1)} s`;
-  return formatDuration(durationMs / 1_000);
+  return formatSeconds(durationMs / 1_000);
 }
 
 const DAY_S = 86_400;
 const HOUR_S = 3_600;
 
-/** The two largest parts: `45 s`, `3 min 5 s`, `2 h 10 min`, `41 d 3 h`. */
-export function formatDuration(durationSeconds: number): string {
-  const seconds = Math.max(0, Math.floor(durationSeconds));
-  if (seconds < 60) return `${seconds} s`;
-  if (seconds < HOUR_S) return parts(Math.floor(seconds / 60), 'min', seconds % 60, 's');
-  if (seconds < DAY_S) {
-    return parts(Math.floor(seconds / HOUR_S), 'h', Math.floor((seconds % HOUR_S) / 60), 'min');
-  }
-  const hours = Math.floor((seconds % DAY_S) / HOUR_S);
-  return parts(Math.floor(seconds / DAY_S), 'd', hours, 'h');
+/** A value in seconds, rounded down: `0 s`, `3 min 5 s`, `41 d 3 h`. */
+export function formatSeconds(seconds: number): string {
+  return seconds < 1 ? '0 s' : formatDuration(Math.floor(seconds) * 1_000);
 }
 
 /** How long ago, in one part: `now`, `12 s`, `3 min`, `5 h`, `41 d`. A future time is `now`. */
@@ -114,7 +108,7 @@ export function formatAge(ageMs: number): string {
 }
 
 /** As `formatAge`, to stand alone in a sentence: `just now`, `12 s ago`. */
-export function formatAgo(ageMs: number): string {
+export function formatElapsed(ageMs: number): string {
   const age = formatAge(ageMs);
   return age === 'now' ? 'just now' : `${age} ago`;
 }
@@ -158,11 +152,6 @@ function formatterOf(timeZone: string | undefined): Intl.DateTimeFormat {
 /** `1 node`, `3 nodes`, `12.3 k nodes`. */
 export function formatPlural(count: number, singular: string, plural = `${singular}s`): string {
   return `${formatCount(count)} ${count === 1 ? singular : plural}`;
-}
-
-function parts(large: number, largeUnit: string, small: number, smallUnit: string): string {
-  const first = `${large} ${largeUnit}`;
-  return small === 0 ? first : `${first} ${small} ${smallUnit}`;
 }
 
 /** At most three digits, with one decimal below 100. Rounding can carry into the next unit. */

@@ -1,10 +1,8 @@
 import { z } from 'zod';
+import { DAY_MS, MINUTE_MS } from '@/common/base/duration';
 import { groupName } from './desired-state';
 import { zoneName } from './member';
 import type { NodeClaimant } from './node';
-
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 
 export const ENROLMENT_MS_MIN = 5 * MINUTE_MS;
 const ENROLMENT_MS_DEFAULT = 60 * MINUTE_MS;

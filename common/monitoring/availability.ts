@@ -1,7 +1,6 @@
 import type { CheckState } from '@/common/base/check-state';
+import { DAY_MS } from '@/common/base/duration';
 import type { NodeStatusName } from '@/common/fleet/node';
-
-const DAY_MS = 86_400_000;
 
 /** The periods for which availability is reported. */
 export const AVAILABILITY_DAYS = [1, 7, 30, 90] as const;

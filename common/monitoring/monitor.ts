@@ -1,6 +1,6 @@
 import { Cron } from 'croner';
 import { z } from 'zod';
-import { formatDuration, parseConfiguredDuration } from '@/common/base/duration';
+import { DAY_MS, formatDuration, parseConfiguredDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import { coerceBoolean } from '@/common/base/typed-values';
 import { groupSetText } from './group-set-text';
@@ -8,7 +8,6 @@ import { DNS_RECORDS, HOST_FORM, PROBE_TIMEOUT_MS_LIMIT, type Probe } from './pr
 
 export const MONITORS_MAX = 200;
 const PROBING_NODES_MAX = 5;
-const DAY_MS = 86_400_000;
 
 export const monitorName = z
   .string()

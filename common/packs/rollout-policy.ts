@@ -1,9 +1,8 @@
 import { z } from 'zod';
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { silenceEdit } from '@/common/alerting/silence';
+import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
-
-const DAY_MS = 86_400_000;
 
 /** A one-off or recurring deployment freeze. */
 const freeze = z

@@ -1,9 +1,7 @@
 import { z } from 'zod';
+import { DAY_MS, MINUTE_MS } from '@/common/base/duration';
 import { ExpressionError } from '@/common/expression/errors';
 import { readWave } from './wave';
-
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 
 const wave = z
   .string()

@@ -1,13 +1,12 @@
 import type { CollectorParameters } from '@/agent/collectors/define-collector';
 import { checkAddress, type ListenAddress } from '@/agent/collectors/listener/listen-address';
+import { MINUTE_MS } from '@/common/base/duration';
 import type { StatsdWindowOptions } from './statsd-window';
 
 export interface StatsdSettings extends StatsdWindowOptions {
   readonly at: ListenAddress;
   readonly linesPerSecondMax: number;
 }
-
-const MINUTE_MS = 60_000;
 
 /** @throws {Error} naming the parameter and what was expected */
 export function readSettings(parameters: CollectorParameters): StatsdSettings {

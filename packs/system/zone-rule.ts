@@ -1,3 +1,5 @@
+import { DAY_MS } from '@/common/base/duration';
+
 const NAME = '(?:[A-Za-z]{3,}|<[A-Za-z0-9+-]+>)';
 const OFFSET = '([+-]?\\d{1,3}(?::\\d\\d){0,2})';
 const RULE = new RegExp(`^${NAME}${OFFSET}(?:${NAME}${OFFSET}?(?:,([^,]+),([^,]+))?)?$`);
@@ -40,8 +42,6 @@ function changeMs(rule: string, year: number): number | undefined {
   const midnightMs = dayMs(day, year);
   return midnightMs === undefined ? undefined : midnightMs + secondsIn(time) * 1_000;
 }
-
-const DAY_MS = 86_400_000;
 
 /** @param day `M3.5.0`: the last Sunday of March; `J60`: March 1st; `59`: 59 days after January 1st. */
 function dayMs(day: string, year: number): number | undefined {

@@ -1,8 +1,7 @@
 import type { ProbeFinding } from '@/agent/collectors/probe/run-probes';
 import type { TlsFinding } from '@/agent/collectors/probe/tls-probe';
+import { DAY_MS } from '@/common/base/duration';
 import type { TlsTarget } from './tls-targets';
-
-const DAY_MS = 86_400_000;
 
 export interface ExpiryThresholds {
   readonly wallMs: number;

@@ -1,9 +1,8 @@
+import { DAY_MS } from '@/common/base/duration';
 import { COMPLIANCE_STATES, type ComplianceState } from '@/common/compliance/compliance';
 import type { RuleHistoryRow } from '@/common/compliance/compliance-view';
 import type { ReportedRuleEvent } from '@/common/compliance/reported-rules';
 import type { Database, Sql, SqlValue } from '@/server/db/database';
-
-const DAY_MS = 86_400_000;
 
 export const RULE_EVENTS_RETENTION_MS = 90 * DAY_MS;
 

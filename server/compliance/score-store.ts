@@ -1,3 +1,4 @@
+import { DAY_MS } from '@/common/base/duration';
 import {
   type ComplianceGrouping,
   type DayScore,
@@ -11,7 +12,6 @@ import { STALE_AFTER_MS } from '@/common/fleet/node';
 import type { Sql } from '@/server/db/database';
 import { RULE_STATUS_SQL } from './rule-status-sql';
 
-const DAY_MS = 86_400_000;
 /** Allows a year-over-year comparison. */
 const RETENTION_DAYS = 400;
 

@@ -1,4 +1,5 @@
 import type { Clock } from '@/common/base/clock';
+import { MINUTE_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 
@@ -111,7 +112,6 @@ type Task = {
 );
 
 const MEGABYTE = 1024 * 1024;
-const MINUTE_MS = 60_000;
 /** One cheap statement each; at 10 MB/s the WAL grows by 100 MB in between. */
 const PERIOD_MS = 10_000;
 const SIZE_PERIOD_MS = MINUTE_MS;

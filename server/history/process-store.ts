@@ -1,8 +1,8 @@
+import { MINUTE_MS } from '@/common/base/duration';
 import type { FactValue } from '@/common/base/fact';
 import type { PastProcesses } from '@/common/fleet/inventory';
 import type { Sql } from '@/server/db/database';
 
-const MINUTE_MS = 60_000;
 /** Samples are kept by the minute for two hours, then by the quarter of an hour for two days. */
 const DETAIL_MS = 120 * MINUTE_MS;
 const COARSE_STEP_MS = 15 * MINUTE_MS;

@@ -1,4 +1,5 @@
 import type { Cancel, Clock } from '@/common/base/clock';
+import { SECOND_MS } from '@/common/base/duration';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import { type CheckedReport, hasParts } from './checked-report';
 
@@ -8,7 +9,6 @@ const DELAY_MS = 400;
 const ENOUGH = 64;
 /** Minimum nodes reporting within a second for a delay to be worthwhile. */
 const SIBLINGS = 30;
-const SECOND_MS = 1_000;
 
 /**
  * Group commit, like PostgreSQL's `commit_delay` and `commit_siblings`. A transaction costs as much

@@ -1,7 +1,7 @@
 import { RawResponse } from '@/agent/platform/raw-response';
 import { FOR_APPROVAL, type UplinkStatus } from '@/agent/uplink/uplink-status';
 import type { Clock } from '@/common/base/clock';
-import { formatDuration } from '@/common/base/format';
+import { formatSeconds } from '@/common/base/format';
 import type { LocalApi } from '../local/local-api';
 import type { Route } from '../local/route';
 import { html, type Markup } from './markup';
@@ -60,7 +60,7 @@ ${isPaused ? '' : html`<meta http-equiv="refresh" content="${REFRESH_SECONDS}">`
 <title>${name} · OpsBro agent</title><style>${{ html: PAGE_STYLE }}</style>
 <main><header><h1>${name}</h1>
 <nav aria-label="Refresh"><a href="${linkTo({ ...view, isPaused: !isPaused })}">${isPaused ? 'Resume' : 'Pause'}</a></nav></header>
-<p class="about">OpsBro agent ${version} · running for ${formatDuration((nowMs - startedMs) / 1_000)} · as of ${new Date(nowMs).toISOString().slice(11, 19)} UTC</p>
+<p class="about">OpsBro agent ${version} · running for ${formatSeconds((nowMs - startedMs) / 1_000)} · as of ${new Date(nowMs).toISOString().slice(11, 19)} UTC</p>
 <ul class="groups" aria-label="Groups">${groups.map((group) => html`<li>${group}</li>`)}</ul>
 ${serverLine(uplink, nowMs)}
 <div class="lists">${checkList(api, nowMs)}${memberList(api, nowMs)}</div>
@@ -81,7 +81,7 @@ function serverLine(uplink: UplinkStatus, nowMs: number): Markup {
   if (serverUrl === null) return line('pending', 'No server', 'This agent is standalone.');
   if (state === 'connected') {
     const via = through === null ? '' : ` through ${through}`;
-    const since = formatDuration((nowMs - sinceMs) / 1_000);
+    const since = formatSeconds((nowMs - sinceMs) / 1_000);
     return line('ok', 'Connected', `${serverUrl}${via}, for ${since}.`);
   }
   const words = [serverUrl, reason, `reports queued on disk: ${outbox.reports}`]

@@ -1,3 +1,5 @@
+import { HOUR_MS } from '@/common/base/duration';
+
 /** Protocol settings. Use a preset, and override fields only as a test or network requires. */
 export interface GossipConfig {
   /**
@@ -71,8 +73,6 @@ export interface GossipConfig {
   /** Limits the memory that a holder of the zone key can make others use. */
   readonly membersMax: number;
 }
-
-const HOUR_MS = 3_600_000;
 
 /** One site: round trips of a few milliseconds. */
 export const LAN: GossipConfig = {

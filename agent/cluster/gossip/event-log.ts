@@ -1,4 +1,5 @@
 import type { Cancel } from '@/common/base/clock';
+import { MINUTE_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import { type ClusterEvent, clusterEvent } from '@/common/fleet/member';
 import { broadcastKey, type EventBroadcast } from './broadcast';
@@ -7,7 +8,6 @@ import type { GossipDeps } from './gossip-deps';
 const OWN_A_MINUTE_MAX = 30;
 /** The limit for other senders, with a margin for clock and network differences. */
 const OTHER_A_MINUTE_MAX = 60;
-const MINUTE_MS = 60_000;
 const EVENTS_MAX = 512;
 const BYTES_MAX = 262_144;
 /** Expired events are remembered to prevent replays. */

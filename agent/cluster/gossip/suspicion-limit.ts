@@ -1,8 +1,9 @@
+import { MINUTE_MS } from '@/common/base/duration';
+
 const OPEN_MIN = 3;
 const OPEN_SHARE = 1 / 8;
 const NEW_A_MINUTE_MAX = 30;
 const REPROACHES_A_MINUTE_MAX = 4;
-const MINUTE_MS = 60_000;
 
 interface Account {
   openCount: number;

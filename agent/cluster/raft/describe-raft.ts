@@ -1,10 +1,10 @@
+import { HOUR_MS } from '@/common/base/duration';
 import type { RaftStatus } from '@/common/fleet/raft-status';
 import type { ZonePeers } from '../zone-peers';
 import type { RaftReplica } from './raft-replica';
 
 const SLOW_MS = 200;
 const FREQUENT_ELECTIONS = 4;
-const HOUR_MS = 3_600_000;
 
 export const NO_CLUSTER: RaftStatus = {
   ...{ state: 'client', cluster: '', term: 0, commitIndex: 0, leader: null, voters: [], locks: [] },

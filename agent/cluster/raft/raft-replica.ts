@@ -1,5 +1,6 @@
 import { BoundedCache } from '@/common/base/bounded-cache';
 import type { Clock } from '@/common/base/clock';
+import { HOUR_MS } from '@/common/base/duration';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import type { ZonePeers } from '../zone-peers';
@@ -13,7 +14,6 @@ import { type LeaderOperation, RAFT_TOPIC, type RaftCall, type Submission } from
 
 const SNAPSHOT_EVERY = 512;
 const RESPONSIVE_MS = 1_000;
-const HOUR_MS = 3_600_000;
 
 export interface RaftReplicaDeps {
   readonly clock: Clock;

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type { Clock } from '@/common/base/clock';
+import { SECOND_MS } from '@/common/base/duration';
 import { broadcastBytes } from '../gossip/codec/broadcast-codec';
 import {
   decodePacket,
@@ -32,7 +33,6 @@ const DATAGRAM_BYTES_MAX = 1_400;
  * one of their datagrams arrives early in a second.
  */
 const FORGED_MAX = 2_000;
-const SECOND_MS = 1_000;
 
 /** The response to a duplicate instance. */
 const STALE =

@@ -5,6 +5,7 @@ import { parseStatuses, probeHttp } from '@/agent/collectors/probe/http-probe';
 import type { ProbeRun } from '@/agent/collectors/probe/run-probes';
 import { probeTcp } from '@/agent/collectors/probe/tcp-probe';
 import { probeTls } from '@/agent/collectors/probe/tls-probe';
+import { DAY_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import type { Probe, ProbeResult } from '@/common/monitoring/probe';
@@ -13,7 +14,6 @@ import { ping } from './ping';
 export type ProbeHost = Pick<Host, 'nowMs' | 'wallMs' | 'run' | 'platform'>;
 type HttpProbe = Extract<Probe, { type: 'http' }>;
 
-const DAY_MS = 86_400_000;
 const REDIRECTS_MAX = 5;
 const OUTPUT_LENGTH_MAX = 300;
 

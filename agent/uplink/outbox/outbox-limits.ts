@@ -1,3 +1,5 @@
+import { DAY_MS } from '@/common/base/duration';
+
 /** Buffer limits while the server is offline. */
 export interface OutboxLimits {
   /** The disk limit. A larger one covers a longer outage: about 8 KB every 10 s is 64 MiB a day. */
@@ -11,7 +13,6 @@ export interface OutboxLimits {
 }
 
 const MEBIBYTE = 1_048_576;
-const DAY_MS = 86_400_000;
 
 export const OUTBOX_LIMITS: OutboxLimits = {
   bytes: 64 * MEBIBYTE,

@@ -10,7 +10,7 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { shownNowMs, useNow } from '@/app/_lib/now';
 import { useTRPCClient } from '@/app/_lib/trpc';
 import { sumOfCounts } from '@/common/base/check-counts';
-import { formatDuration, formatPlural, NOT_KNOWN } from '@/common/base/format';
+import { formatPlural, formatSeconds, NOT_KNOWN } from '@/common/base/format';
 import { type NodeRow, nodeState, REPORT_INTERVAL_MS } from '@/common/fleet/node';
 import { NodePanels } from './node-panels';
 import { VITALS_SERIES, type VitalsHistory, vitalsHistory } from './vitals-history';
@@ -83,7 +83,7 @@ function Activity({ node }: { node: NodeRow }) {
           up{' '}
           {node.vitals.uptimeSeconds === null
             ? NOT_KNOWN
-            : formatDuration(node.vitals.uptimeSeconds)}
+            : formatSeconds(node.vitals.uptimeSeconds)}
         </span>
         <span>agent {node.agentVersion}</span>
         {sumOfCounts(node.checks) > 0 && (
@@ -101,7 +101,7 @@ function Activity({ node }: { node: NodeRow }) {
           </span>
         )}
         {history !== undefined && (
-          <span className="ml-auto">last {formatDuration(history.spanMs / 1_000)}</span>
+          <span className="ml-auto">last {formatSeconds(history.spanMs / 1_000)}</span>
         )}
       </footer>
     </>

@@ -1,3 +1,4 @@
+import { MINUTE_MS } from '@/common/base/duration';
 import type { Range, SeriesSelector } from '@/common/metrics/range';
 
 type Values = readonly (number | null)[];
@@ -27,8 +28,6 @@ export const VITALS_SERIES: readonly SeriesSelector[] = [
   { metric: RECEIVED, labels: {} },
   { metric: SENT, labels: {} },
 ];
-
-const MINUTE_MS = 60_000;
 
 /** The window grows with the available history, so a new node's charts fill quickly. */
 const SPANS_MS = [3, 5, 10, 15].map((minutes) => minutes * MINUTE_MS);

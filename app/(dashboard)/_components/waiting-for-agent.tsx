@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'react';
 import { CodeLine } from '@/app/_components/ui/code-line';
 import { useRunningNow } from '@/app/_lib/now';
-import { formatDuration } from '@/common/base/format';
+import { formatSeconds } from '@/common/base/format';
 
 const COMMAND = 'opsbro start';
 
@@ -10,7 +10,7 @@ const COMMAND = 'opsbro start';
 export function WaitingForAgent() {
   const [sinceMs, setSinceMs] = useState<number>();
   useEffect(() => setSinceMs(Date.now()), []);
-  const waited = useRunningNow((nowMs) => formatDuration((nowMs - (sinceMs ?? nowMs)) / 1_000));
+  const waited = useRunningNow((nowMs) => formatSeconds((nowMs - (sinceMs ?? nowMs)) / 1_000));
   return (
     <section
       aria-label="Waiting for an agent"

@@ -1,8 +1,8 @@
+import { DAY_MS } from '@/common/base/duration';
 import type { Range, RangeSeries } from '@/common/metrics/range';
 import type { StoredSamples } from '@/common/metrics/stored-samples';
 import type { TimeSpan } from './time-range';
 
-const DAY_MS = 86_400_000;
 /** Delays shorter than this many intervals are not gaps. */
 const GAP_INTERVALS = 2.5;
 

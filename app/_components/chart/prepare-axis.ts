@@ -1,3 +1,4 @@
+import { DAY_MS, MINUTE_MS } from '@/common/base/duration';
 import { formatValue } from '@/common/base/format';
 import type { Unit } from '@/common/base/metric';
 
@@ -43,9 +44,6 @@ export function axisLabel(value: number, unit: Unit): string {
   if (value === 0) return '0';
   return formatValue(Math.abs(value), unit).replace('−', '');
 }
-
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 
 /**
  * Time axis label in the browser's time zone. Shows seconds if needed, and the date at midnight.

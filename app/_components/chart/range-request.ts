@@ -1,3 +1,4 @@
+import { HOUR_MS } from '@/common/base/duration';
 import { spanOf, type TimeRange } from './time-range';
 
 /** A chart's server query. It changes only occasionally as the window slides. */
@@ -11,7 +12,6 @@ export interface RangeRequest {
 const POINTS_MAX = 720;
 /** Higher limit for raw samples, enough for four hours at 10 s intervals. */
 const SAMPLES_MAX = 1_500;
-const HOUR_MS = 3_600_000;
 /** Ranges of this length or more use the server's hourly rollups. */
 const HOURS_FROM_MS = 48 * HOUR_MS;
 

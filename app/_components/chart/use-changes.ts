@@ -3,10 +3,10 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
+import { MINUTE_MS } from '@/common/base/duration';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { spanOf, type TimeRange } from './time-range';
 
-const MINUTE_MS = 60_000;
 const REFRESH_MS = 15_000;
 const NODES_MAX = 100;
 const NONE: readonly TimelineEntry[] = [];

@@ -2,11 +2,10 @@
 import { type FormEvent, useState } from 'react';
 import { localText, zoneName } from '@/app/_lib/local-time';
 import { shownNowMs } from '@/app/_lib/now';
+import { HOUR_MS } from '@/common/base/duration';
 import { Button } from '../ui/button';
 import { Dialog } from '../ui/dialog';
 import { TextField } from '../ui/text-field';
-
-const HOUR_MS = 3_600_000;
 
 const OFFERED = [
   { label: 'An hour ago', agoMs: HOUR_MS },

@@ -1,6 +1,6 @@
 'use client';
 import { useNow } from '@/app/_lib/now';
-import { formatAge, formatAgo, formatExact } from '@/common/base/format';
+import { formatAge, formatElapsed, formatExact } from '@/common/base/format';
 
 interface RelativeTimeProps {
   readonly atMs: number;
@@ -11,7 +11,7 @@ interface RelativeTimeProps {
 
 /** Live relative time. The exact time and zone are in the tooltip and machine-readable. */
 export function RelativeTime({ atMs, short = false, className }: RelativeTimeProps) {
-  const text = useNow((nowMs) => (short ? formatAge(nowMs - atMs) : formatAgo(nowMs - atMs)));
+  const text = useNow((nowMs) => (short ? formatAge(nowMs - atMs) : formatElapsed(nowMs - atMs)));
   return (
     // The exact time uses the server's time zone until hydration.
     <time

@@ -1,8 +1,8 @@
+import { HOUR_MS } from '@/common/base/duration';
 import type { ChannelTerms } from '../alert-route';
 import type { NotifiedChannel } from './notified';
 import type { PendingNotification } from './pending-notification';
 
-const HOUR_MS = 3_600_000;
 /** Share of the rate limit reserved for urgent alerts, so that minor ones cannot crowd them out. */
 const RESERVE_SHARE = 0.2;
 

@@ -1,8 +1,7 @@
+import { HOUR_MS } from '@/common/base/duration';
 import type { SavedAlerts } from './alert-effects';
 import type { Incident, IncidentSubject } from './incident';
 import type { NotifiedChannel, NotifiedIncident } from './notified';
-
-const HOUR_MS = 3_600_000;
 
 /**
  * Merges the states of two notifiers, such as a server and an agent or two partitions. The later

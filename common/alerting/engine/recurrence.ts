@@ -1,4 +1,5 @@
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '@/common/base/duration';
+
 /** Ends the search for a day that never comes, such as the 31st of every second February. */
 const DAYS_MAX = 366 * 30;
 

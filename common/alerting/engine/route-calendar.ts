@@ -1,9 +1,9 @@
+import { DAY_MS } from '@/common/base/duration';
 import type { RouteHours } from '../route-hours';
 import { WEEKDAYS, weekdayOf } from './recurrence';
 import type { SilenceSpan } from './silence-calendar';
 import { momentOf, wallTimeOf } from './zoned-time';
 
-const DAY_MS = 86_400_000;
 /** Search range for adjacent hours. No route step has a longer delay. */
 const DAYS_AROUND = 8;
 

@@ -1,9 +1,8 @@
+import { DAY_MS } from '@/common/base/duration';
 import type { SilenceEdit } from '../silence';
 import { readRecurrence } from './read-recurrence';
 import { lastDay, nextDay, type Recurrence } from './recurrence';
 import { momentOf, wallTimeOf } from './zoned-time';
-
-const DAY_MS = 86_400_000;
 
 export interface SilenceSpan {
   readonly startMs: number;

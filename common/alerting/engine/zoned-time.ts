@@ -1,6 +1,5 @@
+import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
-
-const DAY_MS = 86_400_000;
 
 /** Cached, because creating a formatter costs 50 times as much as using it. */
 const formats = new Map<string, Intl.DateTimeFormat>();

@@ -1,3 +1,4 @@
+import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import { parsePromDuration } from './durations';
 import type { InstantOutcome, Steps } from './evaluate-query';
@@ -52,8 +53,6 @@ export async function handlePrometheusRequest(
     `Unknown endpoint ${path}; available: ${[...HANDLERS.keys()].join(', ')}.`,
   );
 }
-
-const DAY_MS = 86_400_000;
 
 /** Lists only series active since the start time. Default: one day ago. */
 const selectionOf = (given: URLSearchParams, nowMs: number) => {

@@ -1,3 +1,4 @@
+import { HOUR_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { Unit } from '@/common/base/metric';
 import { QueryError } from '../graphite/query-error';
@@ -12,8 +13,6 @@ import {
 import { parseQuery } from './parse-query';
 import type { Matcher } from './syntax';
 import type { Labels, Outcome } from './vector';
-
-const HOUR_MS = 3_600_000;
 
 /** Maximum chunks read per query. */
 const CHUNKS_MAX = 20_000;

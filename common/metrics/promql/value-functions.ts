@@ -1,7 +1,6 @@
+import { DAY_MS } from '@/common/base/duration';
 import type { Arguments, InstantFunction } from './instant-function';
 import { vectorOf } from './vector';
-
-const DAY_MS = 86_400_000;
 
 const MATH = [
   ...(['abs', 'ceil', 'floor', 'sqrt', 'exp', 'log2', 'log10'] as const),

@@ -1,7 +1,6 @@
 import { textIn } from '@/common/alerting/channels/channel-request';
+import { HOUR_MS } from '@/common/base/duration';
 import type { Json } from '@/common/base/json';
-
-const HOUR_MS = 3_600_000;
 
 /** Retry delay from the Retry-After header (RFC 9110 §10.2.3) or the response body. */
 export function retryAfterMs(header: string | undefined, answer: Json): number | undefined {

@@ -1,9 +1,10 @@
+import { HOUR_MS } from '@/common/base/duration';
+
 interface Sample {
   readonly atMs: number;
   readonly availableBytes: number;
 }
 
-const HOUR_MS = 3_600_000;
 const WINDOW_MS = 3 * HOUR_MS;
 
 /** Extrapolates the free space of one file system. */

@@ -8,10 +8,9 @@ import {
 } from '@/agent/collectors/probe/run-probes';
 import { probeTls, type TlsFinding } from '@/agent/collectors/probe/tls-probe';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { DAY_MS } from '@/common/base/duration';
 import { certificateErrors } from '../certificate-errors';
 import { readTlsTargets } from '../tls-targets';
-
-const DAY_MS = 86_400_000;
 
 /** Performs only the TLS handshake. */
 export default defineCollector({

@@ -1,6 +1,7 @@
 import type { IssuedToken, NewToken, TokenRow, TokenScope } from '@/common/admin/api-token';
 import { mayActAs } from '@/common/admin/user';
 import type { Clock } from '@/common/base/clock';
+import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -23,8 +24,6 @@ export interface TokenServiceDeps {
   /** The available token scopes. */
   readonly scopes: readonly TokenScope[];
 }
-
-const DAY_MS = 24 * 3_600_000;
 
 /** API token management for owners and admins. */
 export function createTokenService(deps: TokenServiceDeps) {

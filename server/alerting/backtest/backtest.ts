@@ -4,6 +4,7 @@ import { type BacktestProblem, problemsOf } from '@/common/alerting/engine/backt
 import { countMessages } from '@/common/alerting/engine/backtest-messages';
 import type { Backtest, PastAlerts } from '@/common/alerting/incident';
 import type { Clock } from '@/common/base/clock';
+import { DAY_MS } from '@/common/base/duration';
 import { formatPlural } from '@/common/base/format';
 import { scopeOfZone } from '@/common/packs/pack-revision';
 import type { Database } from '@/server/db/database';
@@ -27,7 +28,6 @@ interface Span {
   readonly untilMs: number;
 }
 
-const DAY_MS = 86_400_000;
 const NODES_MAX = 2_000;
 const ROWS_MAX = 200;
 const WORST_MAX = 5;

@@ -1,3 +1,4 @@
+import { HOUR_MS } from '@/common/base/duration';
 import type { Labels } from '@/common/base/metric';
 import { segmentsOf } from '@/common/expression/collected-tree';
 import type { Path } from '@/common/expression/path';
@@ -5,8 +6,6 @@ import type { Samples } from '@/common/metrics/series/samples';
 import type { Sql } from '@/server/db/database';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import { findSeriesOfCollectors, type StoredSeries } from '@/server/metrics/storage/series-queries';
-
-const HOUR_MS = 3_600_000;
 
 /** A node's series and its stored samples. */
 export interface HistoricalSeries extends Samples {

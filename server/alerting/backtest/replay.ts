@@ -1,6 +1,6 @@
 import type { BacktestRequest } from '@/common/alerting/alert-query';
 import { type BacktestRun, delayed, replay } from '@/common/alerting/engine/backtest-check';
-import { formatDuration } from '@/common/base/format';
+import { formatSeconds } from '@/common/base/format';
 import { FLAP_BOUNDS } from '@/common/monitoring/check-flapping';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import { createDocumentStore } from '@/server/fleet/nodes/document-store';
@@ -100,7 +100,7 @@ export function createReplay(
     const isShort = coveredMs < (untilMs - sinceMs) / 2;
     return [
       isShort &&
-        `Samples cover only the last ${formatDuration(coveredMs / 1_000)}, so problems may be missing`,
+        `Samples cover only the last ${formatSeconds(coveredMs / 1_000)}, so problems may be missing`,
       isHourly && 'Data older than 7 days is stored as hourly means, which hide short problems',
     ].filter((note) => note !== false);
   }

@@ -1,8 +1,7 @@
 import type { Flapper, NoiseReport, NoisyCheck } from '@/common/alerting/incident';
-import { formatDuration } from '@/common/base/duration';
+import { DAY_MS, formatDuration } from '@/common/base/duration';
 import type { Sql } from '@/server/db/database';
 
-const DAY_MS = 86_400_000;
 const ROWS_MAX = 20;
 /** Problems shorter than this count as self-resolving. */
 const SHORT_MS = 300_000;

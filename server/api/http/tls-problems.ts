@@ -1,8 +1,8 @@
+import { DAY_MS } from '@/common/base/duration';
 import type { TlsView } from '@/common/fleet/enrolment';
 
 type Ending = Pick<TlsView, 'mode' | 'notAfterMs'>;
 
-const DAY_MS = 86_400_000;
 /** By this point, automatic renewal has been failing for weeks. */
 const SOON_MS = 7 * DAY_MS;
 

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
+import { DAY_MS } from '@/common/base/duration';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 import { openKeyDirectory } from '@/server/access/identity/server-key-file';
 import { parseAddress } from '@/server/platform/address-range';
 import { checkCertificate, type TlsCertificate } from './tls-certificate';
 
-const DAY_MS = 86_400_000;
 /** Browsers reject longer validity, even for manually trusted certificates. */
 const VALID_MS = 397 * DAY_MS;
 const RENEW_MS = 60 * DAY_MS;

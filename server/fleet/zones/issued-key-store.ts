@@ -1,3 +1,4 @@
+import { DAY_MS } from '@/common/base/duration';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { isGone } from '../nodes/status-sql';
@@ -35,8 +36,6 @@ export async function recordIssued(
   );
   return affected === 1;
 }
-
-const DAY_MS = 86_400_000;
 
 /** How long to wait for a stale node; enough for a weekend. */
 const STALE_NODE_WAIT_MS = 3 * DAY_MS;

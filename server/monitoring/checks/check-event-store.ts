@@ -1,8 +1,7 @@
+import { DAY_MS } from '@/common/base/duration';
 import type { Json } from '@/common/base/json';
 import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
 import type { Database, Sql } from '@/server/db/database';
-
-const DAY_MS = 86_400_000;
 
 /** Retention of check events, about 200 bytes each. */
 export const CHECK_EVENTS_RETENTION_MS = 90 * DAY_MS;

@@ -1,3 +1,4 @@
+import { HOUR_MS } from '@/common/base/duration';
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import {
   legacyRolledBackText,
@@ -8,8 +9,6 @@ import {
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { listRollouts, type StoredRollout } from './rollout-store';
-
-const HOUR_MS = 3_600_000;
 
 /** Rollouts with node names for display, newest first. */
 export async function viewRollouts(

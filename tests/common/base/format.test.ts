@@ -2,11 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   formatAge,
-  formatAgo,
   formatByteRate,
   formatBytes,
   formatCount,
-  formatDuration,
+  formatElapsed,
   formatExact,
   formatHertz,
   formatLoad,
@@ -14,6 +13,7 @@ import {
   formatNumber,
   formatPercent,
   formatPlural,
+  formatSeconds,
   formatValue,
   NOT_KNOWN,
 } from '@/common/base/format';
@@ -104,7 +104,7 @@ test.each([
   [3_553_200, '41 d 3 h'],
   [-5, '0 s'],
 ])('%d seconds are formatted as %s', (seconds, text) => {
-  expect(formatDuration(seconds)).toBe(text);
+  expect(formatSeconds(seconds)).toBe(text);
 });
 
 test.each([
@@ -124,8 +124,8 @@ test('an age has one unit, and a future time from clock skew is now', () => {
   expect(formatAge(3 * 60_000 + 59_000)).toBe('3 min');
   expect(formatAge(5 * 3_600_000)).toBe('5 h');
   expect(formatAge(41 * 86_400_000)).toBe('41 d');
-  expect(formatAgo(12_900)).toBe('12 s ago');
-  expect(formatAgo(0)).toBe('just now');
+  expect(formatElapsed(12_900)).toBe('12 s ago');
+  expect(formatElapsed(0)).toBe('just now');
 });
 
 test('an exact timestamp includes its time zone', () => {

@@ -6,7 +6,7 @@ import { ButtonLink } from '@/app/_components/ui/button';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { useRunningNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import { formatDuration } from '@/common/base/format';
+import { formatSeconds } from '@/common/base/format';
 import { ApproveHere } from './approve-here';
 import { type Arrival, arrivalsWith } from './prepare-arrivals';
 
@@ -96,7 +96,7 @@ function ArrivalStatus({ arrival: { kind, nodeId, name }, onDecided }: ArrivalSt
 function Waiting({ among, isFirst }: { among: number; isFirst: boolean }) {
   const [sinceMs, setSinceMs] = useState<number>();
   useEffect(() => setSinceMs(Date.now()), []);
-  const waited = useRunningNow((nowMs) => formatDuration((nowMs - (sinceMs ?? nowMs)) / 1_000));
+  const waited = useRunningNow((nowMs) => formatSeconds((nowMs - (sinceMs ?? nowMs)) / 1_000));
   return (
     <p className="flex items-center gap-3 px-3 py-3 text-ink-2">
       <span aria-hidden className="relative grid size-4 place-items-center">

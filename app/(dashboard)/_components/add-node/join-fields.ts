@@ -1,4 +1,5 @@
 import { addressRangeError } from '@/app/_lib/address-range';
+import { HOUR_MS } from '@/common/base/duration';
 
 const EXPIRIES = ['1h', '24h', '7d', '30d'] as const;
 type Expiry = (typeof EXPIRIES)[number];
@@ -32,8 +33,6 @@ export const EXPIRY_LABELS: Readonly<Record<Expiry, string>> = {
   '7d': '1 week',
   '30d': '30 days',
 };
-
-const HOUR_MS = 3_600_000;
 
 const EXPIRY_MS: Readonly<Record<Expiry, number>> = {
   '1h': HOUR_MS,

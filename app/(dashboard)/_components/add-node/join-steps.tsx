@@ -5,7 +5,7 @@ import { CodeLine } from '@/app/_components/ui/code-line';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useNow } from '@/app/_lib/now';
-import { formatDuration, formatExact } from '@/common/base/format';
+import { formatExact, formatSeconds } from '@/common/base/format';
 import type { IssuedEnrolmentToken } from '@/common/fleet/enrolment';
 import { AwaitedNodes } from './awaited-nodes';
 import { LoopbackNotice } from './loopback-notice';
@@ -83,7 +83,7 @@ export function JoinSteps({ token, usesMax, onClose }: JoinStepsProps) {
 function Expiry({ expiresMs, usesMax }: { expiresMs: number; usesMax: number }) {
   const left = useNow((nowMs) => {
     const seconds = Math.floor((expiresMs - nowMs) / 1_000);
-    return seconds <= 0 ? '' : formatDuration(seconds < 120 ? seconds : seconds - (seconds % 60));
+    return seconds <= 0 ? '' : formatSeconds(seconds < 120 ? seconds : seconds - (seconds % 60));
   });
   if (left === '') {
     return (

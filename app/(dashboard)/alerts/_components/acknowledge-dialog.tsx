@@ -9,9 +9,8 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPCClient } from '@/app/_lib/trpc';
+import { HOUR_MS } from '@/common/base/duration';
 import { formatPlural } from '@/common/base/format';
-
-const HOUR_MS = 3_600_000;
 
 const ENDS = [
   { value: 'over', label: 'when resolved', forMs: null },

@@ -2,7 +2,7 @@
 import { CodeLine } from '@/app/_components/ui/code-line';
 import { useNow } from '@/app/_lib/now';
 import type { OneTimeLink as Link } from '@/common/admin/account';
-import { formatDuration, formatExact } from '@/common/base/format';
+import { formatExact, formatSeconds } from '@/common/base/format';
 
 interface OneTimeLinkProps {
   readonly link: Link;
@@ -13,7 +13,7 @@ interface OneTimeLinkProps {
 /** A single-use link, shown only once. */
 export function OneTimeLink({ link, children }: OneTimeLinkProps) {
   const left = useNow((nowMs) =>
-    formatDuration(Math.floor((link.expiresMs - nowMs) / 3_600_000) * 3_600),
+    formatSeconds(Math.floor((link.expiresMs - nowMs) / 3_600_000) * 3_600),
   );
   return (
     <div className="flex flex-col gap-3">

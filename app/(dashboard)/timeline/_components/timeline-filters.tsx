@@ -11,6 +11,7 @@ import { Button } from '@/app/_components/ui/button';
 import { Chip } from '@/app/_components/ui/chip';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { shownNowMs } from '@/app/_lib/now';
+import { DAY_MS } from '@/common/base/duration';
 import { TIMELINE_TOPICS, type TimelineTopic } from '@/common/fleet/timeline';
 import type { TimelineParams } from './timeline-params';
 
@@ -31,8 +32,6 @@ const WORDS: Readonly<Record<TimelineTopic, string>> = {
   execution: 'Executions',
   login: 'Sign-ins',
 };
-
-const DAY_MS = 86_400_000;
 
 interface TimelineFiltersProps {
   readonly params: TimelineParams;

@@ -7,10 +7,9 @@ import { requireUser } from '@/app/_lib/current-user';
 import { pastMoment } from '@/app/_lib/past-moment';
 import { serverApi } from '@/app/_lib/server-api';
 import { serverNowMs } from '@/app/_lib/server-now';
+import { DAY_MS } from '@/common/base/duration';
 import { ChangedNodes } from '../_components/changed-nodes';
 import { SpanButton } from '../_components/span-button';
-
-const DAY_MS = 86_400_000;
 
 export const metadata = { title: 'Changes' };
 

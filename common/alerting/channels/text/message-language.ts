@@ -1,3 +1,4 @@
+import { DAY_MS } from '@/common/base/duration';
 import { defineFunction } from '@/common/expression/define-function';
 import { templateLanguage } from '@/common/expression/jinja/template-language';
 import type { Language } from '@/common/expression/parser';
@@ -31,8 +32,6 @@ const CAPITALIZE_FIRST = defineFunction({
     return /^[a-z]+(\s|$)/.test(given) ? given.charAt(0).toUpperCase() + given.slice(1) : given;
   },
 });
-
-const DAY_MS = 86_400_000;
 
 function clockIn(timeZone: string) {
   const options = { hour: '2-digit', minute: '2-digit', timeZone } as const;

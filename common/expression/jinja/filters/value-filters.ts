@@ -1,4 +1,4 @@
-import { formatDuration, formatExact } from '@/common/base/format';
+import { formatExact, formatSeconds } from '@/common/base/format';
 import { defineFunction } from '../../define-function';
 import { OperationError } from '../../errors';
 import { isTrue, Missing } from '../../values';
@@ -38,7 +38,7 @@ export const VALUE_FILTERS = [
     parameters: [seconds],
     returns: 'a string',
     examples: [['185 | duration', "'3 min 5 s'"]],
-    run: (given) => formatDuration(given.seconds),
+    run: (given) => formatSeconds(given.seconds),
   }),
   defineFunction({
     name: 'time',

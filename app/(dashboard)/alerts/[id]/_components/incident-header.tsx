@@ -7,7 +7,7 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentDetail } from '@/common/alerting/incident';
-import { formatDuration, formatPlural } from '@/common/base/format';
+import { formatPlural, formatSeconds } from '@/common/base/format';
 import { SEVERITY_STATUS, SeverityStatus } from '../../_components/severity-status';
 import { openText } from '../../_components/status-text';
 import { useIncidentActions } from '../../_components/use-incident-actions';
@@ -83,7 +83,7 @@ function IncidentState({ incident }: { readonly incident: IncidentDetail }) {
       ) : (
         <span>
           resolved <RelativeTime atMs={closedMs} />, after{' '}
-          {formatDuration((closedMs - openedMs) / 1_000)}
+          {formatSeconds((closedMs - openedMs) / 1_000)}
           {`; highest severity: ${SEVERITY_STATUS[worst].word.toLowerCase()}`}
         </span>
       )}

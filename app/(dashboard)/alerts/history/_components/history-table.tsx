@@ -2,7 +2,7 @@ import Link from 'next/link';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import type { IncidentPage } from '@/common/alerting/incident';
-import { formatCount, formatDuration } from '@/common/base/format';
+import { formatCount, formatSeconds } from '@/common/base/format';
 import { SeverityStatus } from '../../_components/severity-status';
 
 /** Resolved alerts with severity and duration. */
@@ -45,7 +45,7 @@ export function HistoryTable({ page }: { readonly page: IncidentPage }) {
               {formatCount(subjects)}
             </Td>
             <Td label="Duration" className="whitespace-nowrap text-ink-2">
-              {closedMs !== null && formatDuration((closedMs - openedMs) / 1_000)}
+              {closedMs !== null && formatSeconds((closedMs - openedMs) / 1_000)}
             </Td>
             <Td label="Resolved" className="whitespace-nowrap text-ink-2">
               {closedMs !== null && <RelativeTime atMs={closedMs} />}

@@ -2,7 +2,7 @@ import Link from 'next/link';
 import { Card } from '@/app/_components/ui/card';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import type { NoisyCheck } from '@/common/alerting/incident';
-import { formatCount, formatDuration } from '@/common/base/format';
+import { formatCount, formatSeconds } from '@/common/base/format';
 
 /** Checks ranked by alert count, with tuning suggestions. */
 export function NoisyCheckTable({ talkers }: { readonly talkers: readonly NoisyCheck[] }) {
@@ -48,7 +48,7 @@ export function NoisyCheckTable({ talkers }: { readonly talkers: readonly NoisyC
                   {formatCount(talker.nodes)}
                 </Td>
                 <Td numeric label="Median duration" className="align-top text-ink-2">
-                  {formatDuration(talker.medianMs / 1_000)}
+                  {formatSeconds(talker.medianMs / 1_000)}
                 </Td>
                 <Td numeric label="Resolved within 5 min" className="align-top text-ink-2">
                   {formatCount(talker.short)}

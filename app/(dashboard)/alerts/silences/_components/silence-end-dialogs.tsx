@@ -9,6 +9,7 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { SilenceRow } from '@/common/alerting/silence-view';
+import { HOUR_MS } from '@/common/base/duration';
 import { formatPlural } from '@/common/base/format';
 import { momentText } from '../../_components/span-text';
 
@@ -42,8 +43,6 @@ export function EndDialog({ silence, onDone, onClose }: SilenceVerbProps) {
     </ConfirmDialog>
   );
 }
-
-const HOUR_MS = 3_600_000;
 
 const LONGER = [
   { value: '1', label: '1 hour' },

@@ -8,7 +8,7 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { PastAlerts as Alerts } from '@/common/alerting/incident';
-import { formatCount, formatDuration } from '@/common/base/format';
+import { formatCount, formatSeconds } from '@/common/base/format';
 import type { CheckDetail } from '@/common/monitoring/check-view';
 import { BacktestForm } from './backtest-form';
 import { BacktestStrip } from './backtest-strip';
@@ -125,7 +125,7 @@ export function BacktestSummaryView({ title, alerts }: BacktestSummaryViewProps)
                 {name}
               </Link>
               <span>
-                {formatCount(problems)}×, {formatDuration(lastedMs / 1_000)}
+                {formatCount(problems)}×, {formatSeconds(lastedMs / 1_000)}
               </span>
             </li>
           ))}

@@ -1,10 +1,10 @@
 import type { PastAlerts } from '@/common/alerting/incident';
-import { formatCount, formatDuration, formatPlural } from '@/common/base/format';
+import { formatCount, formatPlural, formatSeconds } from '@/common/base/format';
 
 /** Formats the problem count and median duration. */
 export function problemText({ problems, medianMs }: PastAlerts): string {
   if (problems === 0) return 'no problems';
-  const length = formatDuration(medianMs / 1_000);
+  const length = formatSeconds(medianMs / 1_000);
   const half = problems === 1 ? `, lasting ${length}` : `, median duration ${length}`;
   return `${formatPlural(problems, 'problem')}${half}`;
 }

@@ -7,6 +7,7 @@ import { useChanges } from '@/app/_components/chart/use-changes';
 import { Button } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { Skeleton } from '@/app/_components/ui/skeleton';
+import { DAY_MS } from '@/common/base/duration';
 import type { Explored, NodeChoice } from '@/common/metrics/explore';
 import { exploreDisplays } from './explore-display';
 import type { Comparison } from './explore-params';
@@ -20,8 +21,6 @@ interface ExploreChartsProps {
   readonly onTime: (time: TimeRange) => void;
   readonly answer: ExploredResponse;
 }
-
-const DAY_MS = 86_400_000;
 
 /** One chart per unit. */
 export function ExploreCharts({ targets, choice, compare, answer, ...rest }: ExploreChartsProps) {

@@ -12,6 +12,7 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
+import { DAY_MS } from '@/common/base/duration';
 import { MetricTabs } from '../../_components/metric-tabs';
 import { AddToDashboard } from './add-to-dashboard';
 import { CataloguePanel } from './catalogue-panel';
@@ -27,8 +28,6 @@ const COMPARED: readonly { readonly value: Comparison; readonly label: string }[
   { value: 'day', label: 'previous day' },
   { value: 'week', label: 'previous week' },
 ];
-
-const DAY_MS = 86_400_000;
 
 /** Finds, combines and compares series across nodes. */
 export function ExploreView({ mayEdit }: { mayEdit: boolean }) {

@@ -4,7 +4,7 @@ import { CopyButton } from '@/app/_components/ui/copy-button';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
-import { formatBytes, formatDuration, formatMs, NOT_KNOWN } from '@/common/base/format';
+import { formatBytes, formatMs, formatSeconds, NOT_KNOWN } from '@/common/base/format';
 import { type NodeDetail, nodeState } from '@/common/fleet/node';
 
 const SKEW_MS_SHOWN = 2_000;
@@ -31,9 +31,7 @@ export function NodeFacts({ node }: { node: NodeDetail }) {
       <Fact name="Memory">
         {memoryTotalBytes === null ? NOT_KNOWN : formatBytes(memoryTotalBytes)}
       </Fact>
-      <Fact name="Uptime">
-        {uptimeSeconds === null ? NOT_KNOWN : formatDuration(uptimeSeconds)}
-      </Fact>
+      <Fact name="Uptime">{uptimeSeconds === null ? NOT_KNOWN : formatSeconds(uptimeSeconds)}</Fact>
       <Fact name="Agent">{node.agentVersion || NOT_KNOWN}</Fact>
       <Fact name="Node settings">
         <Revision {...node} />

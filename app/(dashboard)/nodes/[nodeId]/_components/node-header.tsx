@@ -14,7 +14,8 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useHotkey } from '@/app/_lib/hotkeys';
 import { useNow } from '@/app/_lib/now';
-import { formatAgo, formatExact } from '@/common/base/format';
+import { HOUR_MS } from '@/common/base/duration';
+import { formatElapsed, formatExact } from '@/common/base/format';
 import {
   groupsInOrder,
   type NodeDetail,
@@ -138,7 +139,7 @@ function Evidence({ node }: { node: NodeDetail }) {
 /** The last report time and the staleness limit. */
 function lastSeenText(node: NodeDetail, nowMs: number): string {
   if (node.lastReportMs === null) return 'no report yet';
-  const lastSeen = `last report ${formatAgo(nowMs - node.lastReportMs)}`;
+  const lastSeen = `last report ${formatElapsed(nowMs - node.lastReportMs)}`;
   if (nodeStatus(node, nowMs) !== 'live') return lastSeen;
   return `${lastSeen}; marked “No data” after ${STALE_AFTER_MS / 1_000} s without a report`;
 }
@@ -148,8 +149,6 @@ const SILENCES: Readonly<Partial<Record<NodeState, string>>> = {
   unreporting: 'This node is reachable from its peers but is not reporting to this server.',
   left: 'This node has left the cluster and is not reporting.',
 };
-
-const HOUR_MS = 3_600_000;
 
 /** Shows the age of an offline node's data, which remains readable. */
 function OfflineBanner({ node }: { node: NodeDetail }) {

@@ -4,7 +4,7 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useNow } from '@/app/_lib/now';
 import type { BackupState } from '@/common/admin/backup';
-import { formatDuration, formatMs } from '@/common/base/format';
+import { formatMs, formatSeconds } from '@/common/base/format';
 import { backupStatus } from './prepare-backups';
 
 /** Backup availability, location and restore instructions. */
@@ -38,7 +38,7 @@ export function BackupStateCard({ state }: { state: BackupState }) {
         <dd>
           {state.intervalMs === 0
             ? 'off'
-            : `every ${formatDuration(state.intervalMs / 1_000)}; retains the last ${state.keep}, plus one per day for a week`}
+            : `every ${formatSeconds(state.intervalMs / 1_000)}; retains the last ${state.keep}, plus one per day for a week`}
         </dd>
         <dt className="text-ink-3">Directory</dt>
         <dd className="-my-1.5 flex items-center gap-1">

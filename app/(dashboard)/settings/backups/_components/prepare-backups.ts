@@ -1,6 +1,6 @@
 import type { StatusKind } from '@/app/_components/ui/status';
 import type { BackupState } from '@/common/admin/backup';
-import { formatAgo } from '@/common/base/format';
+import { formatElapsed } from '@/common/base/format';
 
 interface BackupSummary {
   readonly kind: StatusKind;
@@ -18,7 +18,7 @@ export function backupStatus({ lastOkMs, lastFailure }: BackupState, nowMs: numb
       ? { kind: 'critical', words: 'No backups exist and the last attempt failed' }
       : { kind: 'pending', words: 'No backups yet' };
   }
-  const words = `Last successful backup: ${formatAgo(nowMs - lastOkMs)}`;
+  const words = `Last successful backup: ${formatElapsed(nowMs - lastOkMs)}`;
   if (nowMs - lastOkMs > OVERDUE_MS) return { kind: 'critical', words };
   return { kind: failing ? 'warning' : 'ok', words };
 }

@@ -2,9 +2,9 @@ import type { ServerHealth } from '@/common/admin/server-health';
 import {
   formatBytes,
   formatCount,
-  formatDuration,
   formatMs,
   formatPlural,
+  formatSeconds,
   NOT_KNOWN,
 } from '@/common/base/format';
 
@@ -18,7 +18,7 @@ export interface Fact {
 export function processFacts(health: ServerHealth): Fact[] {
   const { memory, loop } = health;
   return [
-    { name: 'Uptime', value: formatDuration((health.nowMs - health.startedMs) / 1_000) },
+    { name: 'Uptime', value: formatSeconds((health.nowMs - health.startedMs) / 1_000) },
     {
       name: 'Memory',
       value: formatBytes(memory.rssBytes),
@@ -66,7 +66,7 @@ export function serverFacts({ servers, nowMs }: ServerHealth): Fact[] {
   const others = servers.others.map(({ id, address, sinceMs }) => ({
     name: `Server ${id}`,
     value: address === '' ? 'on the database host' : `at ${address}`,
-    note: `for ${formatDuration(Math.max(0, nowMs - sinceMs) / 1_000)}`,
+    note: `for ${formatSeconds(Math.max(0, nowMs - sinceMs) / 1_000)}`,
   }));
   return [{ name: `Server ${servers.own}`, value: 'this server' }, ...others];
 }

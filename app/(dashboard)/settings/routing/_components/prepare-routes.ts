@@ -1,6 +1,6 @@
 import type { ChannelRow } from '@/common/alerting/channel';
 import type { RouteAnswer, RouteRow } from '@/common/alerting/route-view';
-import { formatDuration, formatPlural } from '@/common/base/format';
+import { formatPlural, formatSeconds } from '@/common/base/format';
 
 /** Moves the item at `from` to `to`. */
 export function movedTo<T>(all: readonly T[], from: number, to: number): readonly T[] {
@@ -33,7 +33,7 @@ export function stepText(
 
 export function whenText(afterMs: number): string {
   if (afterMs === 0) return 'immediately';
-  return `after ${formatDuration(afterMs / 1_000)}, if unacknowledged`;
+  return `after ${formatSeconds(afterMs / 1_000)}, if unacknowledged`;
 }
 
 /** Formats the number of current matching problems. */

@@ -8,6 +8,7 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
+import { DAY_MS } from '@/common/base/duration';
 import type { GroupName } from '@/common/monitoring/group-view';
 
 /** The target node; empty means all nodes. */
@@ -23,8 +24,6 @@ interface WaiveDialogProps extends Waived {
   readonly onDone: () => void;
   readonly onClose: () => void;
 }
-
-const DAY_MS = 86_400_000;
 
 const ENDS = [
   { value: '7', label: 'in a week' },

@@ -1,7 +1,7 @@
 import { Card } from '@/app/_components/ui/card';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import { formatDuration, formatMs, formatPlural, NOT_KNOWN } from '@/common/base/format';
+import { formatMs, formatPlural, formatSeconds, NOT_KNOWN } from '@/common/base/format';
 import type { RaftStatus } from '@/common/fleet/raft-status';
 
 export function RaftCard({ status }: { status: RaftStatus }) {
@@ -21,7 +21,7 @@ export function RaftCard({ status }: { status: RaftStatus }) {
       <div className="flex flex-col gap-1 p-4 [overflow-wrap:anywhere]">
         {leader && (
           <p>
-            {leader.name} has been the leader for {formatDuration((leaderForMs ?? 0) / 1_000)} (term{' '}
+            {leader.name} has been the leader for {formatSeconds((leaderForMs ?? 0) / 1_000)} (term{' '}
             {term}). The cluster tolerates{' '}
             {formatPlural(Math.max(0, failureTolerance), 'more voter failure')}.
           </p>

@@ -13,9 +13,9 @@ import { cx } from '@/app/_lib/cx';
 import { useTRPC } from '@/app/_lib/trpc';
 import {
   formatCount,
-  formatDuration,
   formatMs,
   formatPercent,
+  formatSeconds,
   NOT_KNOWN,
 } from '@/common/base/format';
 import type { CollectorView } from '@/common/fleet/node';
@@ -84,7 +84,7 @@ export function CollectorRow({
           <Badge>{view.pack}</Badge>
         </Td>
         <Td numeric className="wide align-top whitespace-nowrap">
-          {formatDuration(view.intervalMs / 1_000)}
+          {formatSeconds(view.intervalMs / 1_000)}
         </Td>
         <Td numeric className="wide align-top whitespace-nowrap text-ink-2">
           {view.lastRunMs === null ? NOT_KNOWN : <RelativeTime atMs={view.lastRunMs} short />}

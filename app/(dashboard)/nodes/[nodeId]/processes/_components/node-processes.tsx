@@ -8,13 +8,12 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
+import { MINUTE_MS } from '@/common/base/duration';
 import { formatExact } from '@/common/base/format';
 import type { CollectorView } from '@/common/fleet/node';
 import { CollectorNotice } from '../../_components/collector-notice';
 import { TopProcesses } from '../../_components/top-processes';
 import { useCollectors } from '../../_components/use-collectors';
-
-const MINUTE_MS = 60_000;
 
 /** The format of a `datetime-local` input, in the browser's time zone. */
 function localText(atMs: number): string {

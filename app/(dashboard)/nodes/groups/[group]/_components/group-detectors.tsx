@@ -1,7 +1,7 @@
 import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
-import { formatCount, formatDuration, formatPlural } from '@/common/base/format';
+import { formatCount, formatPlural, formatSeconds } from '@/common/base/format';
 import { DETECTOR_STATES, type DetectorState } from '@/common/monitoring/detection';
 import type { GroupDetector } from '@/common/monitoring/group-view';
 
@@ -58,7 +58,7 @@ function Detector({ detector }: { detector: GroupDetector }) {
       </p>
       <p className="text-small text-ink-3 [overflow-wrap:anywhere]">
         Assigns <span className="font-mono">{groups.join(', ')}</span>, evaluated every{' '}
-        {formatDuration(intervalMs / 1_000)}. <span className="font-mono">{path}</span>
+        {formatSeconds(intervalMs / 1_000)}. <span className="font-mono">{path}</span>
       </p>
     </>
   );
