@@ -8,7 +8,11 @@ import type {
   CheckHistoryEntry,
   CheckReport,
 } from '@/common/monitoring/check-report';
-import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
+import {
+  CHECK_REASON_LENGTH,
+  pickCheckStatus,
+  type ReportedCheckStatus,
+} from '@/common/monitoring/check-status';
 import { explanationJson } from './explanation-json';
 
 export interface CheckReporterDeps {
@@ -166,20 +170,11 @@ function problemOf({ state, sinceMs }: CheckReport): string {
   return `${state} ${sinceMs}`;
 }
 
-const REASON_LENGTH = 1_024;
-
 /**
  * A check's status, for reporting.
  * @param explanationJson see `explanationJson`
  */
 function statusOf(report: CheckReport, explanationJson: string): ReportedCheckStatus {
-  const { id, state, sinceMs, applies, reason, output, isFlapping, soft } = report;
-  return {
-    check: id,
-    ...{ state, sinceMs, applies, output, isFlapping, soft, explanationJson },
-    reason: reason.slice(0, REASON_LENGTH),
-    changePercent: report.changePercent,
-    lastResultMs: report.lastResultMs,
-    durationMs: report.durationMs,
-  };
+  const reason = report.reason.slice(0, CHECK_REASON_LENGTH);
+  return { check: report.id, ...pickCheckStatus(report), reason, explanationJson };
 }

@@ -1,7 +1,8 @@
-import { type CheckState, isProblem, type ResultState } from '@/common/base/check-state';
+import { isProblem, type ResultState } from '@/common/base/check-state';
 import type { CheckEvent, CheckResult } from './check';
 import { type CheckDelay, nextTransition, type ResultTransition } from './check-delay';
 import { changePercent, FLAP_RESULTS } from './check-flapping';
+import type { CheckStatus, SoftStatus } from './check-status';
 
 /** Rules for turning results into a confirmed state. */
 export interface CheckPolicy {
@@ -26,24 +27,19 @@ export interface Instant {
 }
 
 /** A check's state between results. */
-export interface CheckLifecycle {
-  readonly state: CheckState;
-  readonly sinceMs: number;
+export interface CheckLifecycle extends Pick<CheckStatus, 'state' | 'sinceMs' | 'isFlapping'> {
   /** Unconfirmed failures or, with a delay, unconfirmed recoveries. */
   readonly soft: SoftState | null;
   /** Null for a check without a delay. */
   readonly turn: ResultTransition | null;
   /** The problem that persists until a separate recovery condition is met. */
   readonly problem: 'warning' | 'critical' | null;
-  readonly isFlapping: boolean;
   /** Confirmed results and recoveries, oldest first. */
   readonly recent: readonly ResultState[];
   readonly last: (CheckResult & { readonly atMs: number }) | null;
 }
 
-export interface SoftState {
-  readonly state: ResultState;
-  readonly attempt: number;
+export interface SoftState extends SoftStatus {
   /** Monotonic time of the first of these results. */
   readonly sinceNowMs: number;
 }

@@ -1,36 +1,14 @@
 import { z } from 'zod';
-import type { CheckState, ResultState } from '@/common/base/check-state';
-import type { PackLevel } from '@/common/base/pack';
 import type { Explanation } from '@/common/expression/explain';
-import { checkEvent } from './check';
-import type { PerfValue } from './perfdata';
+import { type CheckResult, checkEvent } from './check';
+import type { CheckDescriptor, CheckStatus } from './check-status';
 
 /** A check's status as reported by the agent. */
-export interface CheckReport {
-  /** `linux.memory` */
-  readonly id: string;
-  readonly name: string;
-  readonly pack: string;
-  readonly level: PackLevel;
-  readonly path: string;
-  readonly summary: string;
-  readonly way: 'evaluated' | 'plugin' | 'passive';
-  readonly state: CheckState;
-  readonly sinceMs: number;
-  /** Whether the check applies to the host; see `reason`. */
-  readonly applies: boolean;
-  readonly reason: string;
-  readonly output: string;
-  readonly perfdata: readonly PerfValue[];
-  readonly isFlapping: boolean;
-  readonly changePercent: number;
-  /** Soft state: failures that are not yet confirmed. */
-  readonly soft: { readonly state: ResultState; readonly attempt: number } | null;
-  readonly attempts: number;
-  readonly forMs: number;
-  readonly intervalMs: number;
-  readonly lastResultMs: number | null;
-  readonly durationMs: number | null;
+export interface CheckReport
+  extends CheckStatus,
+    Readonly<Pick<CheckDescriptor, 'id' | 'name' | 'pack' | 'level' | 'path' | 'summary' | 'way'>>,
+    Readonly<Pick<CheckDescriptor, 'attempts' | 'forMs' | 'intervalMs'>> {
+  readonly perfdata: CheckResult['perfdata'];
   /** Since the start of the agent. */
   readonly runs: number;
 }

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { CHECK_STATES, RESULT_STATES } from '@/common/base/check-state';
+import { CHECK_STATES } from '@/common/base/check-state';
 import { moment } from '@/common/base/moment';
 import { PACK_LEVELS } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
-import { CHECK_OUTPUT_LENGTH } from './check';
+import { checkResult } from './check';
 
 const expression = machineText(16_000);
 
@@ -48,23 +48,43 @@ export const checkDescriptor = z.strictObject({
 
 export type CheckDescriptor = z.infer<typeof checkDescriptor>;
 
-/** The status of a node's check. */
-export const reportedCheckStatus = z.strictObject({
-  check: machineText(200, 1),
+export const CHECK_REASON_LENGTH = 1_024;
+
+/**
+ * The status of a check. The agent's report, the wire format, the database row and the API row
+ * are derived from it.
+ */
+const checkStatus = z.strictObject({
   state: z.enum(CHECK_STATES),
   sinceMs: moment,
   /** Whether the check applies to the host; see `reason`. */
   applies: z.boolean(),
-  reason: machineText(1_024),
-  output: machineText(CHECK_OUTPUT_LENGTH),
+  reason: machineText(CHECK_REASON_LENGTH),
+  output: checkResult.shape.output,
   isFlapping: z.boolean(),
   changePercent: z.number().min(0).max(100),
   /** Soft state: failures that are not yet confirmed. */
   soft: z
-    .strictObject({ state: z.enum(RESULT_STATES), attempt: z.number().int().min(1) })
+    .strictObject({ state: checkResult.shape.state, attempt: z.number().int().min(1) })
     .nullable(),
   lastResultMs: moment.nullable(),
-  durationMs: z.number().min(0).nullable(),
+  durationMs: checkResult.shape.durationMs.nullable(),
+});
+
+export type CheckStatus = Readonly<z.infer<typeof checkStatus>>;
+export type SoftStatus = Readonly<NonNullable<CheckStatus['soft']>>;
+
+const STATUS_FIELDS = Object.keys(checkStatus.shape) as (keyof CheckStatus)[];
+
+/** Copies the status out of a larger object. */
+export function pickCheckStatus(source: CheckStatus): CheckStatus {
+  return Object.fromEntries(STATUS_FIELDS.map((field) => [field, source[field]])) as CheckStatus;
+}
+
+/** The status of a node's check, as sent to the server. */
+export const reportedCheckStatus = z.strictObject({
+  check: machineText(200, 1),
+  ...checkStatus.shape,
   /**
    * JSON of the `CheckExplanation` parts from the start of the problem, shown while the node is
    * offline. Empty if the check is OK, the JSON is too long, or the agent has none since starting.

@@ -1,38 +1,26 @@
 import type { CheckCounts } from '@/common/base/check-counts';
-import type { CheckState, ResultState } from '@/common/base/check-state';
+import type { CheckState } from '@/common/base/check-state';
 import type { ReportedParameter } from '@/common/base/pack-descriptor';
 import type { NodeSigns } from '@/common/fleet/node';
 import type { CheckExplanationPart } from './check-report';
 import type { CheckSpan } from './check-span';
-import type { CheckDescriptor } from './check-status';
+import type { CheckDescriptor, CheckStatus, SoftStatus } from './check-status';
 
 /** The last reported status of a check on a node. */
-export interface CheckRow extends NodeSigns {
+export interface CheckRow extends NodeSigns, CheckStatus {
   readonly nodeId: string;
   readonly nodeName: string;
   /** `linux.memory` */
   readonly check: string;
   readonly pack: string;
-  readonly state: CheckState;
-  readonly sinceMs: number;
-  /** Whether the check applies to the host; see `reason`. */
-  readonly applies: boolean;
-  readonly reason: string;
-  readonly output: string;
-  readonly isFlapping: boolean;
-  readonly changePercent: number;
   /** Soft state: failures that are not yet confirmed. */
   readonly soft: SoftResult | null;
-  readonly lastResultMs: number | null;
-  readonly durationMs: number | null;
   /** Why notifications are inhibited; otherwise empty. */
   readonly held: string;
 }
 
 /** A soft state and the conditions for confirming it. */
-export interface SoftResult {
-  readonly state: ResultState;
-  readonly attempt: number;
+export interface SoftResult extends SoftStatus {
   readonly sinceMs: number | null;
   /** Required consecutive failures and duration; null if not reported. */
   readonly attempts: number | null;

@@ -8,6 +8,7 @@ import type { Program } from '@/common/expression/program';
 import { findIn, type RootScope } from '@/common/expression/scope';
 import { reprOf } from '@/common/expression/show';
 import { isTrue, Missing, type Value, WholeFloat } from '@/common/expression/values';
+import type { CheckResult } from './check';
 import type { CheckDefinition } from './check-definition';
 
 /** A check's compiled expressions. */
@@ -27,12 +28,7 @@ export interface CheckOutput {
 }
 
 /** An evaluation outcome, before its duration is added. */
-export interface CheckEvaluation {
-  readonly state: ResultState;
-  readonly output: string;
-  /** True if the recovery condition is unmet. */
-  readonly holds: boolean;
-}
+export type CheckEvaluation = Readonly<Pick<CheckResult, 'state' | 'output' | 'holds'>>;
 
 /** Builds a check's evaluation context from its variables. */
 export type ContextOf = (variables: RootScope) => EvaluationContext;

@@ -1,6 +1,7 @@
 import { type Condition, severityOfCheck } from '@/common/alerting/alert';
 import type { Sql } from '@/server/db/database';
-import { checkState, LAST_PROBLEM } from '@/server/monitoring/checks/check-row';
+import { checkState } from '@/server/monitoring/checks/check-columns';
+import { LAST_PROBLEM } from '@/server/monitoring/checks/check-row';
 import { placeOf, type WatchedNode } from './node-condition-queries';
 
 interface StoredState {

@@ -1,7 +1,7 @@
 import { type CheckSpan, spansOf } from '@/common/monitoring/check-span';
 import type { CheckHistoryRow, CheckRow } from '@/common/monitoring/check-view';
 import type { Sql, SqlValue } from '@/server/db/database';
-import { checkState } from './check-row';
+import { checkState } from './check-columns';
 
 /** The limit per query, which bounds flapping checks. */
 const CHANGES_MAX = 40_000;

@@ -4,10 +4,11 @@ import type { CheckQuery } from '@/common/monitoring/check-query';
 import type { CheckPage } from '@/common/monitoring/check-view';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
+import { checkState } from './check-columns';
 import { countChecks } from './check-count-queries';
 import { applies, every, filterSql } from './check-filter-sql';
 import { afterSql, cursorOf, orderSql } from './check-order';
-import { CHECK_COLUMNS, checkRow, checkState, type StoredCheck } from './check-row';
+import { CHECK_COLUMNS, checkRow, type StoredCheck } from './check-row';
 import { findNameMatches } from './name-search-queries';
 
 /**

@@ -1,10 +1,10 @@
 import { CHECK_STATES_BY_RANK, rankOf } from '@/common/base/check-counts';
-import type { Json } from '@/common/base/json';
 import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 import { isNewer, type Origin } from '@/server/platform/report-origin';
 import { storedExplanation } from '../stored-explanation';
+import { STATUS_COLUMNS, toColumns } from './check-columns';
 
 const COUNTS = CHECK_STATES_BY_RANK.map(
   (_, rank) => `(count(*) FILTER (WHERE c.rank = ${rank}))::int4`,
@@ -57,51 +57,23 @@ export async function saveStatuses(sql: Sql, reported: readonly ReportedStatuses
   ]);
 }
 
-function rowOf(status: ReportedCheckStatus): Json {
-  const { check, state, soft, durationMs } = status;
+function rowOf({ check, explanationJson, ...status }: ReportedCheckStatus): object {
   return {
     check,
     pack: check.split('.', 1)[0] ?? '',
-    state,
-    rank: rankOf(state),
-    since: new Date(status.sinceMs).toISOString(),
-    applies: status.applies,
-    reason: status.reason,
-    output: status.output,
-    isFlapping: status.isFlapping,
-    changePercent: rounded(status.changePercent),
-    softState: soft?.state ?? null,
-    softAttempt: soft === null ? null : Math.min(soft.attempt, ATTEMPT_MAX),
-    lastResultAt: status.lastResultMs === null ? null : new Date(status.lastResultMs).toISOString(),
-    durationMs: durationMs === null ? null : rounded(durationMs),
-    explanation: storedExplanation(status.explanationJson),
+    rank: rankOf(status.state),
+    ...toColumns(status),
+    explanation: storedExplanation(explanationJson),
   };
 }
 
-const ATTEMPT_MAX = 1_000_000;
-
-/** A `real` cannot represent very large or very small doubles. */
-function rounded(value: number): number {
-  return Math.round(Math.min(value, 1e12) * 1_000) / 1_000;
-}
-
 /** The updated columns. The row key is the node and check. */
-const COLUMNS = [
-  ['pack', 'text'],
-  ['state', 'text'],
-  ['rank', 'int2'],
-  ['since', 'timestamptz'],
-  ['applies', 'boolean'],
-  ['reason', 'text'],
-  ['output', 'text'],
-  ['isFlapping', 'boolean'],
-  ['changePercent', 'float4'],
-  ['softState', 'text'],
-  ['softAttempt', 'int4'],
-  ['lastResultAt', 'timestamptz'],
-  ['durationMs', 'float4'],
-  ['explanation', 'jsonb'],
-] as const;
+const COLUMNS = Object.entries({
+  pack: 'text',
+  rank: 'int2',
+  ...STATUS_COLUMNS,
+  explanation: 'jsonb',
+});
 
 const NAMES = COLUMNS.map(([name]) => `"${name}"`);
 
