@@ -2,8 +2,9 @@
 // router to detect API changes.
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { openApiText } from './api/openapi-text';
+import { openApiFiles } from './api/openapi-text';
 
 const root = fileURLToPath(new URL('..', import.meta.url)).replace(/\/$/, '');
 
-writeFileSync(`${root}/server/api/openapi/openapi.json`, openApiText(root));
+for (const [path, text] of Object.entries(openApiFiles(root)))
+  writeFileSync(`${root}/${path}`, text);

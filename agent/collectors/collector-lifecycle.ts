@@ -18,7 +18,7 @@ export interface CollectorLifecycleDeps {
 }
 
 /** The last good data of a collector, with its time. */
-export interface CollectedData extends Omit<Flattened, 'news'> {
+export interface CollectedData extends Omit<Flattened, 'updates'> {
   readonly atMs: number;
 }
 

@@ -28,7 +28,7 @@ export class CollectorReporter {
 
   runEnded(before: CollectorStatus, life: CollectorLifecycle, { result, atMs }: RunEnd): void {
     const { status } = life;
-    if (result.kind === 'data') this.#sink.samples(atMs, result.flattened.news);
+    if (result.kind === 'data') this.#sink.samples(atMs, result.flattened.updates);
     this.#reportFacts(life);
     this.#reportStatus(status);
     this.#reportChange(before, status);

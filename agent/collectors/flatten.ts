@@ -2,7 +2,7 @@ import type { FactValue } from '@/common/base/fact';
 import type { SeriesDescription } from '@/common/base/metric';
 import type { Sample } from './report-sink';
 import { createSeriesNode, forget, type SeriesNode, seriesNodeAt } from './series-tree';
-import type { MetricNode, Received, Shape, Spec } from './shape';
+import type { LegacyReceived, MetricNode, Received, Shape, Spec } from './shape';
 
 /** One run's output: numbers as samples, and facts as a tree with lower-case keys. */
 export interface Flattened {
@@ -12,7 +12,7 @@ export interface Flattened {
    * The samples to store. They differ from `samples` only for series received from external
    * senders.
    */
-  readonly news: readonly Sample[];
+  readonly updates: readonly Sample[];
   /** `null` when there are none. */
   readonly facts: FactValue;
   /** `facts` as JSON text; `''` when there are none. */
@@ -46,10 +46,10 @@ export function createFlattener(collector: string, spec: Spec): Flatten {
     const factsJson = facts === null ? '' : JSON.stringify(facts);
     checkFactsSize(collector, factsJson);
     if (run % FORGET_AFTER_RUNS === 0) forget(root, run - FORGET_AFTER_RUNS);
-    if (received.length === 0) return { samples, news: samples, facts, factsJson };
+    if (received.length === 0) return { samples, updates: samples, facts, factsJson };
     return {
-      samples: [...samples, ...received.flatMap(({ standing }) => standing)],
-      news: [...samples, ...received.flatMap(({ news }) => news)],
+      samples: [...samples, ...received.flatMap(({ current }) => current)],
+      updates: [...samples, ...received.flatMap(({ updates }) => updates)],
       facts,
       factsJson,
     };
@@ -188,17 +188,19 @@ function addSample(state: Walk, node: MetricNode, value: unknown, place: SeriesN
 /**
  * The listener has already described these series. This checks only their path prefix and values.
  */
-function checkReceived({ standing, news }: Received, { path }: SeriesNode): Received {
-  if (standing.length > RECEIVED_MAX) {
+function checkReceived(given: Received | LegacyReceived, { path }: SeriesNode): Received {
+  const { current, updates } =
+    'standing' in given ? { current: given.standing, updates: given.news } : given;
+  if (current.length > RECEIVED_MAX) {
     throw new Error(`${path}: expected at most ${RECEIVED_MAX} series from external senders`);
   }
-  for (const { series, value } of [...standing, ...news]) {
+  for (const { series, value } of [...current, ...updates]) {
     const isHere = series.path.startsWith(`${path}.`) && series.metric.startsWith(`${path}.`);
     if (isHere && Number.isFinite(value)) continue;
     throw new Error(`${path}: expected numbers below it, found ${series.path} = ${show(value)}`);
   }
-  const held = standing.map(roundedSample);
-  return { standing: held, news: news === standing ? held : news.map(roundedSample) };
+  const held = current.map(roundedSample);
+  return { current: held, updates: updates === current ? held : updates.map(roundedSample) };
 }
 
 function roundedSample(sample: Sample): Sample {

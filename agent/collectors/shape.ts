@@ -89,13 +89,19 @@ export function open<const S extends Shape>(
 /** Series named by external senders. Their names start with this node's path. */
 export interface Received {
   /** The current sample of each series, for expressions and display. */
-  readonly standing: readonly Sample[];
+  readonly current: readonly Sample[];
   /** New samples since the previous run, to be stored. A series may have several. */
+  readonly updates: readonly Sample[];
+}
+
+/** @deprecated Use `Received`. */
+export interface LegacyReceived {
+  readonly standing: readonly Sample[];
   readonly news: readonly Sample[];
 }
 
 /** A branch whose metrics are not known beforehand, see `Received`. */
-export function received(help: string): Spec<Received> {
+export function received(help: string): Spec<Received | LegacyReceived> {
   return { node: { is: 'received', help } };
 }
 

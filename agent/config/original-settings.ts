@@ -11,9 +11,10 @@ interface Renamed {
 
 const isTrue = (value: unknown): boolean => String(value).toLowerCase() === 'true';
 
-/** Settings of the original OpsBro that have an equivalent. */
+/** Settings of the original OpsBro that have an equivalent, and aliases. */
 export const RENAMED_SETTINGS: ReadonlyMap<string, Renamed> = new Map<string, Renamed>([
   ['display_name', { key: 'name', convert: (value) => (value === '' ? undefined : value) }],
+  ['serverRequests', { key: 'answers' }],
   ['node-zone', { key: 'zone' }],
   ['seeds', { key: 'gossip.seeds' }],
   ['data', { key: 'dataDirectory' }],

@@ -20,7 +20,7 @@ export default async function DashboardLayout({ children }: { children: ReactNod
   const user = await currentUser();
   // Omit the shell. The page redirects to the login because it knows the return path.
   if (user === undefined) return children;
-  const demonstration = await (await serverApi()).demonstration.show();
+  const demonstration = await (await serverApi()).demo.show();
   return (
     <div className="flex min-h-dvh flex-col kiosk:block print:block print:min-h-0 md:grid md:grid-cols-[13rem_minmax(0,1fr)]">
       <a

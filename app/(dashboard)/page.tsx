@@ -17,8 +17,8 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
   const api = await serverApi();
   const atMs = pastMoment((await searchParams).at, serverNowMs());
   if (atMs !== undefined) {
-    const fleet = await api.past.fleet({ atMs });
-    const compliance = await api.past.compliance({ atMs });
+    const fleet = await api.history.fleet({ atMs });
+    const compliance = await api.history.compliance({ atMs });
     const past = await api.timeline.list({ untilMs: atMs, limit: EVENTS_SHOWN });
     return <HistoryOverview fleet={fleet} compliance={compliance} events={past} />;
   }

@@ -16,25 +16,33 @@ const wave = z
     }
   });
 
+const offlineTimeoutMs = z
+  .number()
+  .int()
+  .min(0)
+  .max(30 * DAY_MS);
+
 /** Waves and timing of a rollout. */
-export const rolloutPlan = z.strictObject({
-  /** Waves in order, such as `1`, `10%`, `all`. Remaining nodes follow the last wave. */
-  waves: z.array(wave).min(1).max(20).default(['1', '10%', 'all']),
-  /** How long updated nodes must stay healthy before the next wave. */
-  holdMs: z
-    .number()
-    .int()
-    .min(1_000)
-    .max(7 * DAY_MS)
-    .default(5 * MINUTE_MS),
-  /** How long to wait for an offline node. Nodes that return later are updated unmonitored. */
-  awayMs: z
-    .number()
-    .int()
-    .min(0)
-    .max(30 * DAY_MS)
-    .default(15 * MINUTE_MS),
-});
+export const rolloutPlan = z
+  .strictObject({
+    /** Waves in order, such as `1`, `10%`, `all`. Remaining nodes follow the last wave. */
+    waves: z.array(wave).min(1).max(20).default(['1', '10%', 'all']),
+    /** How long updated nodes must stay healthy before the next wave. */
+    holdMs: z
+      .number()
+      .int()
+      .min(1_000)
+      .max(7 * DAY_MS)
+      .default(5 * MINUTE_MS),
+    /** How long to wait for an offline node. Nodes that return later are updated unmonitored. */
+    offlineTimeoutMs: offlineTimeoutMs.optional(),
+    /** The stored name of `offlineTimeoutMs`. */
+    awayMs: offlineTimeoutMs.default(15 * MINUTE_MS),
+  })
+  .transform(({ offlineTimeoutMs: timeoutMs, ...plan }) => ({
+    ...plan,
+    awayMs: timeoutMs ?? plan.awayMs,
+  }));
 
 export type RolloutPlan = z.infer<typeof rolloutPlan>;
 

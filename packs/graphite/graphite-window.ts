@@ -76,7 +76,7 @@ export class GraphiteWindow {
       track.unsent.clear();
     }
     this.#points = 0;
-    return { standing: current, news: updates };
+    return { current, updates };
   }
 
   /** The last value within a second wins, as in carbon. */

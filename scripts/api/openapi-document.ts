@@ -1,6 +1,13 @@
 import { z } from 'zod';
 import { appRouter } from '@/server/api/app-router';
 import type { Policy } from '@/server/platform/policy';
+import {
+  addResponseFields,
+  deprecatedPaths,
+  deprecation,
+  markRequestFields,
+  successorOf,
+} from './deprecations';
 import { type ProcedureTypes, readProcedures } from './read-procedures';
 import { type JsonSchema, SCHEMAS } from './type-schema';
 
@@ -21,7 +28,14 @@ export function openApiDocument(directory: string, version: string) {
   const described = procedures.map((types) => ({ types, definition: definitionOf(types.path) }));
   const calls = described.filter(({ definition }) => definition.type !== 'subscription');
   const streams = described.filter(({ definition }) => definition.type === 'subscription');
-  return {
+  const named = Object.entries(schemas).map(([name, schema]) => [name, addResponseFields(schema)]);
+  const deprecatedFields = described.flatMap(({ types, definition }) => {
+    const paths = deprecatedPaths(types.output, schemas);
+    if (paths.length === 0) return [];
+    if (definition.type !== 'subscription') return [[types.path, paths] as const];
+    throw new Error(`The subscription ${types.path} must use standard names instead of ${paths}.`);
+  });
+  const document = {
     openapi: '3.1.0',
     info: {
       title: 'OpsBro',
@@ -32,8 +46,12 @@ export function openApiDocument(directory: string, version: string) {
     servers: [{ url: '/' }],
     paths: Object.fromEntries(calls.map((call) => [`/api/trpc/${call.types.path}`, pathOf(call)])),
     'x-subscriptions': Object.fromEntries(streams.map((one) => [one.types.path, streamOf(one)])),
-    components: { schemas: { ...schemas, Problem: PROBLEM }, securitySchemes: SECURITY },
+    components: {
+      schemas: { ...Object.fromEntries(named), Problem: PROBLEM },
+      securitySchemes: SECURITY,
+    },
   };
+  return { document, deprecatedFields: Object.fromEntries(deprecatedFields) };
 }
 
 interface Described {
@@ -54,12 +72,15 @@ function pathOf({ types, definition }: Described) {
   const operation = {
     operationId: types.path,
     tags: [types.path.split('.', 1)[0] ?? ''],
-    ...wordsOf(types.about),
+    ...wordsOf(types),
     security: securityOf(definition, types.path),
     'x-policy': policyOf(definition, types.path),
   };
   const responses = {
-    200: answer('Successful response.', envelope({ result: { data: { json: types.output } } })),
+    200: answer(
+      'Successful response.',
+      envelope({ result: { data: { json: addResponseFields(types.output) } } }),
+    ),
     429: TOO_MANY,
     default: answer('The request was rejected or failed.', { $ref: `${SCHEMAS}Problem` }),
   };
@@ -73,7 +94,7 @@ function pathOf({ types, definition }: Described) {
 function streamOf({ types, definition }: Described) {
   const schema = schemaOf(definition);
   return {
-    ...wordsOf(types.about),
+    ...wordsOf(types),
     'x-policy': policyOf(definition, types.path),
     ...(schema && { input: inputSchema(schema), required: isRequired(schema) }),
     output: types.output,
@@ -96,7 +117,7 @@ function schemaOf({ inputs }: Definition): z.ZodType | undefined {
 
 function inputSchema(schema: z.ZodType): JsonSchema {
   const { $schema: _dialect, ...converted } = z.toJSONSchema(schema, { io: 'input' });
-  return converted as JsonSchema;
+  return markRequestFields(converted as JsonSchema);
 }
 
 function isRequired(schema: z.ZodType): boolean {
@@ -117,7 +138,9 @@ function securityOf(definition: Definition, path: string) {
   return proven ? [{ session: [] }] : [token, { session: [] }];
 }
 
-function wordsOf(about: string) {
+function wordsOf({ path, about }: ProcedureTypes) {
+  const successor = successorOf(path);
+  if (successor !== undefined) return deprecation(successor);
   const description = about.replaceAll(/\s+/g, ' ').trim();
   return description === '' ? {} : { description };
 }

@@ -1,8 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { openApiDocument } from './openapi-document';
 
-/** The document in its committed format. */
-export function openApiText(directory: string): string {
+/** The generated files by path, in their committed format. */
+export function openApiFiles(directory: string): Record<string, string> {
   const { version } = JSON.parse(readFileSync(`${directory}/package.json`, 'utf8'));
-  return `${JSON.stringify(openApiDocument(directory, version), null, 2)}\n`;
+  const { document, deprecatedFields } = openApiDocument(directory, version);
+  const text = (value: object): string => `${JSON.stringify(value, null, 2)}\n`;
+  return {
+    'server/api/openapi/openapi.json': text(document),
+    'server/platform/trpc/deprecated-fields.json': text(deprecatedFields),
+  };
 }

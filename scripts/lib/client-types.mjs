@@ -1,6 +1,6 @@
 /**
  * @typedef {{ readonly [word: string]: any }} Schema a JSON Schema from the OpenAPI document
- * @typedef {{ description?: string, input?: Schema, required?: boolean, output: Schema, type: string }} Procedure
+ * @typedef {{ description?: string, deprecated?: boolean, input?: Schema, required?: boolean, output: Schema, type: string }} Procedure
  */
 
 /**
@@ -28,6 +28,7 @@ function proceduresOf({ paths, 'x-subscriptions': streams }) {
       {
         type: get ? 'query' : 'mutate',
         description: operation.description,
+        deprecated: operation.deprecated,
         input: body && schemaOf(body).properties.json,
         required: body?.required,
         output: schemaOf(operation.responses[200]).properties.result.properties.data.properties
@@ -58,13 +59,13 @@ function apiText(procedures) {
 }
 
 /** @param {[path: string, procedure: Procedure]} entry */
-function verbText([path, { type, description, input, required, output }]) {
+function verbText([path, { type, description, deprecated, input, required, output }]) {
   const verb = path.split('.')[1];
   const word = input === undefined ? 'undefined' : typeText(input, '      ');
   const words = `(input${required ? '' : '?'}: ${word}, options?: CallOptions)`;
   const gives = output.type === 'null' ? 'void' : typeText(output, '      ');
   const answer = `${type === 'subscribe' ? 'AsyncIterable' : 'Promise'}<${gives}>`;
-  return `${comment({ description }, '    ')}    readonly ${verb}: { readonly ${type}: ${words} => ${answer} };\n`;
+  return `${comment({ description, deprecated }, '    ')}    readonly ${verb}: { readonly ${type}: ${words} => ${answer} };\n`;
 }
 
 /**
@@ -133,8 +134,9 @@ function objectText({ properties = {}, required = [], additionalProperties }, in
  * @param {Schema} schema
  * @param {string} indent
  */
-function comment({ description }, indent) {
-  return description ? `${indent}/** ${description.replaceAll('*/', '* /')} */\n` : '';
+function comment({ description, deprecated }, indent) {
+  const tag = deprecated ? '@deprecated ' : '';
+  return description ? `${indent}/** ${tag}${description.replaceAll('*/', '* /')} */\n` : '';
 }
 
 const HEAD = `// Generated from server/api/openapi/openapi.json.

@@ -4,18 +4,18 @@ import {
   backtestRequest,
   incidentHistoryQuery,
   incidentId,
-  incidentQuery,
   noiseQuery,
   noteRequest,
 } from '@/common/alerting/alert-query';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+import { incidentQueryInput } from './input-aliases';
 
 const numbered = z.strictObject({ id: incidentId });
 
 export const alertRouter = router({
   /** List open incidents, most severe first, then newest. */
   list: viewerProcedure
-    .input(incidentQuery)
+    .input(incidentQueryInput)
     .query(({ ctx, input }) => ctx.services.alerts.list(input)),
 
   /** Get an incident with its subjects, events, notifications and related changes. */

@@ -31,7 +31,7 @@ import { auditRouter } from '@/server/platform/audit/audit-router';
 import { backupRouter } from '@/server/platform/backups/backup-router';
 import { timelineRouter } from '@/server/platform/timeline/timeline-router';
 import { createCallerFactory, router } from '@/server/platform/trpc/init';
-import { demonstrationRouter } from './demonstration/demonstration-router';
+import { demonstrationRouter, demoRouter } from './demonstration/demonstration-router';
 import { healthRouter } from './health/health-router';
 import { searchRouter } from './search/search-router';
 
@@ -49,11 +49,14 @@ export const appRouter = router({
   compliance: complianceRouter,
   configuration: configurationRouter,
   dashboards: dashboardRouter,
+  demo: demoRouter,
+  /** @deprecated Use `demo`. */
   demonstration: demonstrationRouter,
   enrolment: enrolmentRouter,
   exec: execRouter,
   groups: groupRouter,
   health: healthRouter,
+  history: historyRouter,
   inventory: inventoryRouter,
   kv: kvRouter,
   lab: labRouter,
@@ -62,6 +65,7 @@ export const appRouter = router({
   monitors: monitorRouter,
   nodes: nodeRouter,
   packs: revisionRouter,
+  /** @deprecated Use `history`. */
   past: historyRouter,
   roles: roleRouter,
   rollouts: rolloutRouter,

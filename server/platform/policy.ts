@@ -1,5 +1,6 @@
 import { type Grant, mayActAs, type Role } from '@/common/admin/user';
 import { AppError } from '@/common/base/errors';
+import { STANDARD_AREAS } from '@/common/base/standard-names';
 import type { Actor } from './actor';
 
 /** A procedure's access requirements. A test verifies that every procedure has a policy. */
@@ -71,6 +72,7 @@ function checkScope(
   }
   const area = path.split('.', 1)[0] ?? '';
   const right = type === 'mutation' ? 'write' : 'read';
-  if (source.scopes.includes(`${area}:${right}`) || source.scopes.includes(`*:${right}`)) return;
+  const names = [...STANDARD_AREAS].find((pair) => pair.includes(area)) ?? [area];
+  if (['*', ...names].some((name) => source.scopes.includes(`${name}:${right}`))) return;
   throw new AppError('FORBIDDEN', `The token "${source.name}" lacks the scope ${area}:${right}.`);
 }

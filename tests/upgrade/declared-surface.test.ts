@@ -54,7 +54,7 @@ test('a snapshot rejects a removal and accepts an addition', () => {
 });
 
 test('tRPC procedures, their fields and enum values', () => {
-  const document: Untyped = openApiDocument(CURRENT, '0');
+  const document: Untyped = openApiDocument(CURRENT, '0').document;
   const body = (part: Untyped) => part?.content['application/json'].schema.properties;
   const entries = (kind: string, name: string, input: Untyped, output: Untyped) => [
     `${name} ${kind}`,

@@ -1,5 +1,6 @@
 import type { IncidentRow } from '@/common/alerting/incident';
 import { formatAgo, formatDuration } from '@/common/base/duration';
+import { withStandardNames } from '@/common/base/standard-names';
 import { systemClock } from '@/common/node/system-clock';
 import type { Incidents } from '../alert-client';
 import type { Output, Paint } from '../output';
@@ -17,7 +18,7 @@ export async function showIncidents(
   { isJson, none }: { readonly isJson: boolean; readonly none: string },
 ): Promise<void> {
   if (total > rows.length) out.error(`Showing ${rows.length} of ${total}.`);
-  if (isJson) return out.json(rows);
+  if (isJson) return out.json(withStandardNames(rows, ['*.standing', '*.toldMs', '*.held']));
   if (rows.length === 0) return out.line(none);
   const nowMs = systemClock.wallMs();
   await out.table({

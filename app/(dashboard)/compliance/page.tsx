@@ -12,7 +12,7 @@ export default async function CompliancePage({ searchParams }: PageProps<'/compl
   const api = await serverApi();
   const atMs = pastMoment((await searchParams).at, serverNowMs());
   if (atMs !== undefined) {
-    return <ComplianceHistoryView past={await api.past.compliance({ atMs })} />;
+    return <ComplianceHistoryView past={await api.history.compliance({ atMs })} />;
   }
   const mayPause = user.role !== 'viewer';
   return (

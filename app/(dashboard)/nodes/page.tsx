@@ -23,7 +23,7 @@ export default async function NodesPage({ searchParams }: NodesPageProps) {
   const api = await serverApi();
   const atMs = pastMoment((await searchParams).at, serverNowMs());
   if (atMs !== undefined) {
-    const { nodes, sinceMs } = await api.past.fleet({ atMs });
+    const { nodes, sinceMs } = await api.history.fleet({ atMs });
     const { page } = await readParams(searchParams);
     return (
       <HistoryFrame title="Nodes" path="/nodes" {...{ atMs, sinceMs }} isKnown={nodes.length > 0}>

@@ -30,7 +30,7 @@ export function ReauthDialog() {
     setBusy(true);
     try {
       const password = String(form.get('password'));
-      await api.account.prove.mutate({ password, ...(code === '' ? {} : { code }) });
+      await api.account.reauthenticate.mutate({ password, ...(code === '' ? {} : { code }) });
       handleReauth(true);
     } catch (failure) {
       setError(failure instanceof Error ? failure.message : 'The server rejected the request.');

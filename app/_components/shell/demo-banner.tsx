@@ -18,7 +18,7 @@ interface DemoBannerProps {
 export function DemoBanner({ first, role }: DemoBannerProps) {
   const trpc = useTRPC();
   const [shown, show] = useState<Demonstration | null>(first);
-  useSubscription(trpc.demonstration.watch.subscriptionOptions(undefined, { onData: show }));
+  useSubscription(trpc.demo.watch.subscriptionOptions(undefined, { onData: show }));
   if (shown === null) return null;
   const { agents, isPlaying, happening } = shown;
   return (
@@ -65,7 +65,7 @@ function Happening({ happening }: Pick<Demonstration, 'happening'>) {
 
 function DemoMenu({ shown: { incidents, isPlaying } }: { shown: Demonstration }) {
   const trpc = useTRPC();
-  const { mutate } = useMutation(trpc.demonstration.wish.mutationOptions());
+  const { mutate } = useMutation(trpc.demo.trigger.mutationOptions());
   return (
     <Menu
       label="Trigger an incident"

@@ -56,7 +56,7 @@ export default defineCollector({
         failed: runs.flatMap(({ name, problem }) =>
           problem === undefined ? [] : [`${name}: ${problem}`],
         ),
-        values: { standing: samples, news: samples },
+        values: { current: samples, updates: samples },
       },
     };
   },

@@ -69,8 +69,8 @@ export default defineCollector({
         down: [...invalid, ...downTargets(findings)],
         refused: { ...registry.refused },
         metrics: {
-          standing: samples.filter(({ value }) => !isMarker(value)),
-          news: [...samples, ...registry.staleMarkers(samples)],
+          current: samples.filter(({ value }) => !isMarker(value)),
+          updates: [...samples, ...registry.staleMarkers(samples)],
         },
       },
     };

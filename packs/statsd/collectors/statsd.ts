@@ -28,7 +28,7 @@ export default defineCollector({
     const settings = readSettings(parameters);
     const listener = await keep(JSON.stringify(settings), () => open(settings, host));
     const { counters, gauges, timers, sets, histograms } = listener.window.flush(host.nowMs());
-    const toSamples = (samples: typeof counters) => ({ standing: samples, news: samples });
+    const toSamples = (samples: typeof counters) => ({ current: samples, updates: samples });
     return {
       kind: 'data',
       data: {

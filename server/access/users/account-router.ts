@@ -2,6 +2,10 @@ import { accountName, identityProof, sessionTarget } from '@/common/admin/accoun
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
 
 /** The caller's account. Operations that set cookies are HTTP routes under `/api/auth/`. */
+const reauthenticate = viewerProcedure
+  .input(identityProof)
+  .mutation(({ ctx, input }) => ctx.services.account.prove(ctx.actor, input));
+
 export const accountRouter = router({
   /** Get the caller's account. */
   show: viewerProcedure.query(({ ctx }) => ctx.services.account.show(ctx.actor)),
@@ -25,7 +29,7 @@ export const accountRouter = router({
     .mutation(({ ctx, input }) => ctx.services.account.rename(ctx.actor, input.name)),
 
   /** Confirm the password before a sensitive action. */
-  prove: viewerProcedure
-    .input(identityProof)
-    .mutation(({ ctx, input }) => ctx.services.account.prove(ctx.actor, input)),
+  reauthenticate,
+  /** @deprecated Use `account.reauthenticate`. */
+  prove: reauthenticate,
 });

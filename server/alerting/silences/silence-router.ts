@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { alertingId } from '@/common/alerting/channel';
-import { silenceEdit } from '@/common/alerting/silence';
+import {} from '@/common/alerting/silence';
 import { moment } from '@/common/base/moment';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+import { silenceInput } from '../input-aliases';
 
 const named = z.strictObject({ id: alertingId });
 
@@ -14,12 +15,12 @@ export const silenceRouter = router({
 
   /** Show what a silence would suppress. */
   preview: viewerProcedure
-    .input(silenceEdit)
+    .input(silenceInput)
     .query(({ ctx, input }) => ctx.services.silences.preview(input)),
 
   /** Create a silence. */
   create: operatorProcedure
-    .input(silenceEdit)
+    .input(silenceInput)
     .mutation(({ ctx, input }) => ctx.services.silences.create(input, ctx.actor)),
 
   /** Change the end of a silence, or of each window of a recurring one. */

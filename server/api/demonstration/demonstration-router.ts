@@ -1,7 +1,7 @@
 import { demonstrationRequest } from '@/common/admin/demonstration';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
-export const demonstrationRouter = router({
+export const demoRouter = router({
   /** Get the demo's status; null if no demo is running. */
   show: viewerProcedure.query(({ ctx }) => ctx.services.demonstration.now()),
 
@@ -10,7 +10,13 @@ export const demonstrationRouter = router({
   ),
 
   /** Trigger a demo event, or start or stop automatic events. */
-  wish: operatorProcedure
+  trigger: operatorProcedure
     .input(demonstrationRequest)
     .mutation(({ ctx, input }) => ctx.services.demonstration.trigger(input)),
+});
+
+export const demonstrationRouter = router({
+  show: demoRouter.show,
+  watch: demoRouter.watch,
+  wish: demoRouter.trigger,
 });

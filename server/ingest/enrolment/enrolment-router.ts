@@ -1,5 +1,6 @@
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
+import { AppError } from '@/common/base/errors';
 import { machineText } from '@/common/base/text';
 import { newEnrolmentToken } from '@/common/fleet/enrolment';
 import {
@@ -14,11 +15,19 @@ const nodeId = machineText(64, 1);
 const tokenId = z.string().regex(/^[a-z2-7]{8,32}$/);
 const keyId = z.string().regex(/^[\w-]{22}$/);
 
+const duplicateId = z
+  .string()
+  .regex(/^[0-9a-f]{16}$/)
+  .optional();
+
 const resolveConflict = provenAdminProcedure
-  .input(z.strictObject({ nodeId, claimant: z.string().regex(/^[0-9a-f]{16}$/) }))
-  .mutation(({ ctx, input }) =>
-    ctx.services.admission.settle(input.nodeId, input.claimant, ctx.actor),
-  );
+  .input(z.strictObject({ nodeId, duplicateId, claimant: duplicateId }))
+  .mutation(({ ctx, input }) => {
+    const chosen = input.duplicateId ?? input.claimant;
+    if (chosen === undefined)
+      throw new AppError('INVALID', 'Set duplicateId to the host that keeps the identity.');
+    return ctx.services.admission.settle(input.nodeId, chosen, ctx.actor);
+  });
 
 const rotateNodeKey = provenAdminProcedure
   .input(z.strictObject({ nodeId }))
@@ -53,7 +62,7 @@ export const enrolmentRouter = router({
 
   /** Resolve an identity conflict by choosing the host that keeps the identity. */
   resolveConflict,
-  /** Alias of `enrolment.resolveConflict`. */
+  /** @deprecated Use `enrolment.resolveConflict`. */
   settle: resolveConflict,
 
   /** Revoke a node's access. */
@@ -63,7 +72,7 @@ export const enrolmentRouter = router({
 
   /** Request a key rotation from a node. */
   rotateNodeKey,
-  /** Alias of `enrolment.rotateNodeKey`. */
+  /** @deprecated Use `enrolment.rotateNodeKey`. */
   askNewKey: rotateNodeKey,
 
   /** List the server's keys. */

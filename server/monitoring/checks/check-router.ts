@@ -96,7 +96,7 @@ export const checkRouter = router({
 
   /** Submit a result to a passive check. Fails if the node is offline. */
   submit,
-  /** Alias of `checks.submit`. */
+  /** @deprecated Use `checks.submit`. */
   tell: submit,
 
   /** Submit an OK result to a passive check. */

@@ -1,9 +1,11 @@
 import { initTRPC } from '@trpc/server';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
+import { withStandardNames } from '@/common/base/standard-names';
 import { authorise, type Policy, reasonOf } from '../policy';
 import type { Context } from './context';
 import { counted, isIterable } from './counted-subscription';
+import deprecatedFields from './deprecated-fields.json' with { type: 'json' };
 import { asTrpcError } from './error-codes';
 import { inputErrors } from './input-errors';
 import { transformer } from './transformer';
@@ -46,12 +48,23 @@ const countSubscriptions = trpc.middleware(async ({ ctx, next }) => {
   return { ...result, data: counted(result.data, ctx.subscriptions) };
 });
 
+/** Written by `npm run openapi`. */
+const DEPRECATED_FIELDS: Readonly<Record<string, readonly string[]>> = deprecatedFields;
+
+const addStandardNames = trpc.middleware(async ({ path, next }) => {
+  const result = await next();
+  const fields = DEPRECATED_FIELDS[path];
+  if (!result.ok || fields === undefined) return result;
+  return { ...result, data: withStandardNames(result.data, fields) };
+});
+
 export const { router, createCallerFactory } = trpc;
 
 /** For unauthenticated calls, such as the setup state and the current user. */
 export const publicProcedure = trpc.procedure
   .use(translateErrors)
   .use(countSubscriptions)
+  .use(addStandardNames)
   .meta({ policy: { role: 'anyone' } });
 
 /** For policies that the predefined procedures below do not cover. */

@@ -235,16 +235,16 @@ describe('received metrics', () => {
   });
 
   test('current values are visible, and new ones are stored as history', () => {
-    const standing = [sample('x.told.a', 2, 2_000)];
-    const news = [sample('x.told.a', 1.000_04, 1_000), sample('x.told.a', 2, 2_000)];
-    const flat = flatten('x', spec, { own: 7, told: { standing, news } });
+    const current = [sample('x.told.a', 2, 2_000)];
+    const updates = [sample('x.told.a', 1.000_04, 1_000), sample('x.told.a', 2, 2_000)];
+    const flat = flatten('x', spec, { own: 7, told: { current, updates } });
     const values = (samples: typeof flat.samples) =>
       samples.map(({ value, atMs }) => [value, atMs]);
     expect(values(flat.samples)).toEqual([
       [7, undefined],
       [2, 2_000],
     ]);
-    expect(values(flat.news)).toEqual([
+    expect(values(flat.updates)).toEqual([
       [7, undefined],
       [1, 1_000],
       [2, 2_000],
@@ -255,7 +255,7 @@ describe('received metrics', () => {
     ['a name of another place', sample('x.own', 1)],
     ['no number', sample('x.told.a', Number.NaN)],
   ])('%s is an error that says what was expected', (_, told) => {
-    const data = { own: 7, told: { standing: [told], news: [] } };
+    const data = { own: 7, told: { current: [told], updates: [] } };
     expect(() => flatten('x', spec, data)).toThrow(/x\.told: expected numbers below it/);
   });
 });

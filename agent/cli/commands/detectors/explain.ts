@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { withStandardNames } from '@/common/base/standard-names';
 import type { ExplainedGroup } from '@/common/monitoring/detection';
 import { defineCommand } from '../../define-command';
 import { detectorStateText } from '../../format/detector-text';
@@ -14,7 +15,7 @@ export default defineCommand({
   async run({ options, arguments: { name }, agent, out }) {
     const explained = await (await agent()).explainDetector(name);
     if (options.json) {
-      out.json(explained);
+      out.json(withStandardNames(explained, ['card']));
       return 0;
     }
     const { card, condition, groups } = explained;

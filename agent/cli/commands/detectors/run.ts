@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { DetectorRun } from '@/agent/monitoring/detection/detection';
+import { withStandardNames } from '@/common/base/standard-names';
 import { defineCommand } from '../../define-command';
 import { detectorStateText } from '../../format/detector-text';
 import { jsonOption } from '../../json-option';
@@ -12,7 +13,7 @@ export default defineCommand({
   arguments: { name: z.string().optional().describe('Detector, such as system.os. Default: all.') },
   async run({ options, arguments: { name }, agent, out }) {
     const runs = await (await agent()).runDetectors(name);
-    if (options.json) out.json(runs);
+    if (options.json) out.json(withStandardNames(runs, ['*.card']));
     else for (const run of runs) print(run, out);
     return runs.some(({ card }) => card.state === 'error') ? 1 : 0;
   },

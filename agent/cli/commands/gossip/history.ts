@@ -1,3 +1,4 @@
+import { withStandardNames } from '@/common/base/standard-names';
 import type { MemberChange } from '@/common/fleet/member';
 import { defineCommand } from '../../define-command';
 import { changeText } from '../../format/member-change-text';
@@ -16,7 +17,7 @@ export default defineCommand({
     return negativeResult(out, async () => {
       const [changes, members] = await Promise.all([client.memberHistory(), client.members()]);
       if (options.json) {
-        out.json(changes);
+        out.json(withStandardNames(changes, ['*.accusations.*.accuser', '*.accusations']));
         return 0;
       }
       if (changes.length === 0) {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { ClusterStatus } from '@/agent/cluster/cluster-api';
+import { DEPRECATED_MEMBER_FIELDS, withStandardNames } from '@/common/base/standard-names';
 import { MEMBER_STATES, type MemberState, type MemberView } from '@/common/fleet/member';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
@@ -30,7 +31,7 @@ export default defineCommand({
       const [known, status] = await Promise.all([client.members(), client.cluster()]);
       const members = known.filter((member) => isWanted(member, options)).sort(byZoneAndUrgency);
       if (options.json) {
-        out.json(members);
+        out.json(withStandardNames(members, DEPRECATED_MEMBER_FIELDS));
         return 0;
       }
       const shown = { out, nowMs: systemClock.wallMs(), selfId: status.id };

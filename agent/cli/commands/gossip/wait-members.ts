@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { formatDuration } from '@/common/base/duration';
+import { DEPRECATED_MEMBER_FIELDS, withStandardNames } from '@/common/base/standard-names';
 import { MEMBER_STATES, type MemberView } from '@/common/fleet/member';
 import { defineCommand } from '../../define-command';
 import { byZoneAndUrgency, memberStateText } from '../../format/member-text';
@@ -39,7 +40,7 @@ export default defineCommand({
         isDone: (members) => members.length >= options.count,
         describe: (members) => `waiting for ${what}: ${members.length} so far`,
       });
-      if (options.json) out.json(found);
+      if (options.json) out.json(withStandardNames(found, DEPRECATED_MEMBER_FIELDS));
       if (found.length < options.count) {
         const waited = formatDuration(options.timeout);
         const there = found.length === 0 ? 'found none' : `found ${found.length}`;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { withStandardNames } from '@/common/base/standard-names';
 import { defineCommand } from '../../define-command';
 import { checkNote, checkStateText } from '../../format/check-text';
 import { explanationLines } from '../../format/explanation-lines';
@@ -12,7 +13,7 @@ export default defineCommand({
   async run({ options, arguments: { name }, agent, out }) {
     const explained = await (await agent()).explainCheck(name);
     if (options.json) {
-      out.json(explained);
+      out.json(withStandardNames(explained, ['report.way']));
       return 0;
     }
     const { report, parts } = explained;

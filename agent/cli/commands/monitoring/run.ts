@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { withStandardNames } from '@/common/base/standard-names';
 import { defineCommand } from '../../define-command';
 import { checkNote, checkStateText } from '../../format/check-text';
 import { jsonOption } from '../../json-option';
@@ -10,7 +11,7 @@ export default defineCommand({
   arguments: { name: z.string().describe('A check, such as linux.memory.') },
   async run({ options, arguments: { name }, agent, out }) {
     const check = await (await agent()).runCheck(name);
-    if (options.json) out.json(check);
+    if (options.json) out.json(withStandardNames(check, ['way']));
     else out.line(`${checkStateText(check.state, out)} ${check.id}: ${checkNote(check)}`);
     return check.state === 'ok' ? 0 : 1;
   },

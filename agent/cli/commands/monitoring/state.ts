@@ -1,4 +1,5 @@
 import { formatDuration } from '@/common/base/duration';
+import { withStandardNames } from '@/common/base/standard-names';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
@@ -14,7 +15,7 @@ export default defineCommand({
   async run({ options, agent, out }) {
     const checks = [...(await (await agent()).checks())].sort(byUrgency);
     if (options.json) {
-      out.json(checks);
+      out.json(withStandardNames(checks, ['*.way']));
       return 0;
     }
     const nowMs = systemClock.wallMs();

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { withStandardNames } from '@/common/base/standard-names';
 import { defineCommand } from '../../define-command';
 import { explanationLines } from '../../format/explanation-lines';
 import { healthText } from '../../format/role-text';
@@ -12,7 +13,7 @@ export default defineCommand({
   async run({ options, arguments: { name }, agent, out }) {
     const explained = await (await agent()).explainRole(name);
     if (options.json) {
-      out.json(explained);
+      out.json(withStandardNames(explained, ['card']));
       return 0;
     }
     const { card, healthyIf } = explained;

@@ -26,7 +26,7 @@ export default async function ComparePage({ searchParams }: PageProps<'/nodes/co
   const right = await sideOf(params.right, params.rightAt);
   const parts =
     left.node !== undefined && right.node !== undefined
-      ? await api.past.compare({ left: momentOf(left), right: momentOf(right) })
+      ? await api.history.compare({ left: momentOf(left), right: momentOf(right) })
       : undefined;
   return (
     <>

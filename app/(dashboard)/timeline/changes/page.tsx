@@ -20,7 +20,7 @@ export default async function ChangesPage({ searchParams }: PageProps<'/timeline
   const toMs = pastMoment(to, nowMs);
   const fromMs = Math.min(pastMoment(from, nowMs) ?? nowMs - DAY_MS, toMs ?? nowMs);
   const api = await serverApi();
-  const changes = await api.past.changes({ fromMs, ...(toMs === undefined ? {} : { toMs }) });
+  const changes = await api.history.changes({ fromMs, ...(toMs === undefined ? {} : { toMs }) });
   const isIncomplete = changes.sinceMs === null || changes.sinceMs > fromMs;
   return (
     <>

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { Ajv2020 } from 'ajv/dist/2020';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { openApiText } from '@/scripts/api/openapi-text';
+import { openApiFiles } from '@/scripts/api/openapi-text';
 import { appRouter } from '@/server/api/app-router';
 import document from '@/server/api/openapi/openapi.json';
 import { apiToken } from '../../../support/api-token';
@@ -10,8 +10,9 @@ import { startTestServer, type TestServer } from '../../../support/test-server';
 import { addNodes } from '../../fleet/nodes/fleet';
 
 test('the committed document matches the router', () => {
-  const committed = readFileSync('server/api/openapi/openapi.json', 'utf8');
-  expect(openApiText(process.cwd()), 'npm run openapi writes it anew').toBe(committed);
+  for (const [path, text] of Object.entries(openApiFiles(process.cwd()))) {
+    expect(text, 'npm run openapi writes it anew').toBe(readFileSync(path, 'utf8'));
+  }
 });
 
 test('the document is valid OpenAPI 3.1', async () => {

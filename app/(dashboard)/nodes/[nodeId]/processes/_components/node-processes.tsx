@@ -30,7 +30,7 @@ export function NodeProcesses({
   const collectors = useCollectors(nodeId, first);
   const [atMs, setAtMs] = useQueryState('moment', parseAsInteger);
   const past = useQuery(
-    useTRPC().past.processes.queryOptions(
+    useTRPC().history.processes.queryOptions(
       { nodeId, atMs: atMs ?? 0 },
       { enabled: atMs !== null, retry: false },
     ),
