@@ -12,11 +12,10 @@ const WITHIN = { timeout: 30_000, interval: 50 };
 test('the profile sets the pace: wan probes every three seconds, local every second', async () => {
   const probesOf = ({ cluster }: RiggedMember) => cluster.requireGossip().gossip.counters.probes;
   const near = await rig.start('near');
-  const startMs = performance.now();
   const far = await rig.start('far', { profile: 'wan', seeds: [near.api.cluster().address] });
   await expect.poll(() => probesOf(near), WITHIN).toBeGreaterThanOrEqual(5);
   expect(probesOf(far)).toBeGreaterThan(0);
-  expect(probesOf(far)).toBeLessThanOrEqual(1 + (performance.now() - startMs) / 3_000);
+  expect(probesOf(far)).toBeLessThan(probesOf(near) - 1);
 });
 
 test('the dead are kept for as long as forgetAfter says', async () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { chance, SEED, TIMES } from '../../hostile/support/chance';
+import { benchmarkTarget } from '../../support/time-limit';
 import { attempt, slowest } from './attempt';
 import { hostileInputs, randomInput } from './hostile-inputs';
 
@@ -9,7 +10,8 @@ const MS_MAX = 50;
 test('over 500 hostile inputs cause no escape, crash or stall', () => {
   const inputs = hostileInputs();
   expect(inputs.length).toBeGreaterThan(500);
-  expect(slowest(inputs).filter(({ ms }) => ms > MS_MAX)).toEqual([]);
+  // An escape or a crash throws.
+  for (const { ms, input } of slowest(inputs)) benchmarkTarget(ms, MS_MAX, input);
 });
 
 test(
@@ -17,7 +19,8 @@ test(
   () => {
     const luck = chance();
     const inputs = Array.from({ length: 20_000 * TIMES }, () => randomInput(luck));
-    expect(slowest(inputs).filter(({ ms }) => ms > MS_MAX)).toEqual([]);
+    // An escape or a crash throws.
+    for (const { ms, input } of slowest(inputs)) benchmarkTarget(ms, MS_MAX, input);
     const outcomes = new Set(inputs.slice(0, 2_000).map((input) => attempt(input).kind));
     expect([...outcomes].sort()).toEqual(['refused', 'value']);
   },

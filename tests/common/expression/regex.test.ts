@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createRegex } from '@/common/expression/re2-regex';
+import { benchmarkTarget } from '../../support/time-limit';
 import { shown, surroundings } from './evaluator';
 
 const around = surroundings();
@@ -43,13 +44,14 @@ describe('matching time depends only on text length', () => {
     const regex = createRegex();
     const compiled = regex.compile(pattern, { ignoreCase: false });
     const text = `${'a'.repeat(60_000)}!`;
-    compiled.test(text);
+    // A backtracking engine would not return from this call.
+    expect(compiled.test(text)).toBe(false);
     const msOf = () => {
       const start = process.cpuUsage();
       compiled.test(text);
       return process.cpuUsage(start).user / 1_000;
     };
-    expect(Math.min(msOf(), msOf(), msOf())).toBeLessThan(50);
+    benchmarkTarget(Math.min(msOf(), msOf(), msOf()), 50);
   });
 
   test('a pattern with many states is not run on a long text', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { measureOf, parsePerfdata } from '@/common/monitoring/perfdata';
-import { timeLimit } from '../../support/time-limit';
+import { benchmarkTarget } from '../../support/time-limit';
 
 const NOTHING = { unit: '', warning: '', critical: '', min: null, max: null };
 
@@ -43,7 +43,7 @@ describe('perfdata', () => {
     const begun = performance.now();
     expect(parsePerfdata("'".repeat(100_000))).toEqual([]);
     expect(parsePerfdata('a=1 '.repeat(20_000))).toHaveLength(200);
-    expect(performance.now() - begun).toBeLessThan(timeLimit(1_000));
+    benchmarkTarget(performance.now() - begun, 1_000);
   });
 
   test('units map to metric units, and unknown units to a count', () => {

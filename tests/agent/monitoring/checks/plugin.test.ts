@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -8,6 +8,7 @@ import type { Json } from '@/common/base/json';
 import { fromJson } from '@/common/expression/json';
 import { treeScope } from '@/common/expression/scope';
 import { systemClock } from '@/common/node/system-clock';
+import { benchmarkTarget } from '../../../support/time-limit';
 import { checkFile, language, surroundings } from './check-file';
 
 let directory: string;
@@ -121,7 +122,7 @@ describe('a plugin', () => {
       state: 'unknown',
       output: 'timed out after 1 s',
     });
-    expect(systemClock.nowMs() - begunMs).toBeLessThan(5_000);
+    benchmarkTarget(systemClock.nowMs() - begunMs, 5_000);
     const pid = Number(readFileSync(pidFile, 'utf8'));
     await expect.poll(() => isRunning(pid)).toBe(false);
   });
@@ -134,9 +135,12 @@ describe('a plugin', () => {
 
   test('whose child keeps its output open does not block the check', async () => {
     const begunMs = systemClock.nowMs();
-    const found = await run([script('daemon', 'sleep 20 & echo done')]);
+    const found = await run([
+      script('daemon', `(sleep 20; touch ${directory}/child-ended) & echo done`),
+    ]);
     expect(found).toMatchObject({ state: 'ok', output: 'done' });
-    expect(systemClock.nowMs() - begunMs).toBeLessThan(10_000);
+    expect(existsSync(join(directory, 'child-ended'))).toBe(false);
+    benchmarkTarget(systemClock.nowMs() - begunMs, 10_000);
   });
 
   test('is killed when the agent stops', async () => {

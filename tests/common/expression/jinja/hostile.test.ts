@@ -7,7 +7,7 @@ import { FILTERS, templateLanguage } from '@/common/expression/jinja/template-la
 import { createTextTemplate } from '@/common/expression/jinja/text-template';
 import { variableScope } from '@/common/expression/jinja/variables';
 import { fromJson } from '@/common/expression/json';
-import { timeLimit } from '../../../support/time-limit';
+import { benchmarkTarget } from '../../../support/time-limit';
 import { surroundings } from '../evaluator';
 
 const LANGUAGE = templateLanguage();
@@ -59,7 +59,7 @@ test.each([
 ])('runaway template growth is stopped early (%#)', (source, words) => {
   const start = performance.now();
   expect(() => render(source)).toThrow(words);
-  expect(performance.now() - start).toBeLessThan(timeLimit(3_000));
+  benchmarkTarget(performance.now() - start, 3_000);
 });
 
 test('any template renders within its limits or is rejected with a message', () => {

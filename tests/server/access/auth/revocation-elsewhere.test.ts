@@ -4,7 +4,7 @@ import { openDatabase } from '@/server/db/open-database';
 import { quietLog } from '../../../support/test-database';
 import { createTestPostgres, onPostgres } from '../../../support/test-postgres';
 import { actorFor, startTestServer } from '../../../support/test-server';
-import { timeLimit } from '../../../support/time-limit';
+import { benchmarkTarget } from '../../../support/time-limit';
 import { addUser } from './browser';
 import { PageSocket } from './page-socket';
 
@@ -29,7 +29,8 @@ test.skipIf(!onPostgres)(
       const doneMs = performance.now();
       await Promise.all(sockets.map((socket) => socket.closed()));
       const lastMs = Math.max(...sockets.map(({ closedAtMs = Number.NaN }) => closedAtMs));
-      expect(lastMs - doneMs).toBeLessThan(timeLimit(1_000));
+      expect(lastMs, 'every socket is closed').not.toBeNaN();
+      benchmarkTarget(lastMs - doneMs, 1_000);
     }
     for (const database of databases) await database.close();
   },

@@ -256,9 +256,10 @@ describe('a session', () => {
 
   test('has its last use recorded once a minute', async () => {
     const browser = await age('"updatedAt"', '2 hours');
+    const beforeMs = Date.now();
     await me(browser);
     const { updatedAt } = await server.database.prisma.session.findFirstOrThrow();
-    expect(Date.now() - updatedAt.getTime()).toBeLessThan(30_000);
+    expect(updatedAt.getTime()).toBeGreaterThanOrEqual(beforeMs);
     await me(browser);
     const again = await server.database.prisma.session.findFirstOrThrow();
     expect(again.updatedAt).toEqual(updatedAt);

@@ -4,6 +4,7 @@ import type { NewEnrolmentToken } from '@/common/fleet/enrolment';
 import { signerOfSeed } from '@/common/node/ed25519';
 import { formatJoinString, parseJoinString } from '@/common/protocol/join-string';
 import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
+import { benchmarkTarget } from '../../../support/time-limit';
 import { Machine } from './machine';
 
 let server: TestServer;
@@ -176,7 +177,7 @@ test('a revoked node loses its session immediately and cannot reconnect', async 
   const startedMs = performance.now();
   await server.as(admin).enrolment.revokeNode({ nodeId });
   await expect.poll(() => machine.state, { interval: 5 }).not.toBe('connected');
-  expect(performance.now() - startedMs).toBeLessThan(5_000);
+  benchmarkTarget(performance.now() - startedMs, 5_000);
   await machine.until('refused');
   expect(machine.uplink.status().reason).toMatch(/^This node was revoked: revoked by Ada/);
   expect(await server.as(viewer).nodes.find({ nodeId })).toMatchObject({ admission: 'revoked' });

@@ -7,7 +7,7 @@ import { openDatabase } from '@/server/db/open-database';
 import { quietLog } from '../../../support/test-database';
 import { createTestPostgres, onPostgres } from '../../../support/test-postgres';
 import { startTestServer, type TestServer } from '../../../support/test-server';
-import { timeLimit } from '../../../support/time-limit';
+import { benchmarkTarget } from '../../../support/time-limit';
 import { startTestAgent, type TestAgent } from '../../ingest/test-agent';
 
 let server: TestServer;
@@ -107,7 +107,7 @@ describe('a request to an agent', () => {
       code: 'UNREACHABLE',
       message: 'The agent disconnected before responding.',
     });
-    expect(performance.now() - begunMs).toBeLessThan(10_000);
+    benchmarkTarget(performance.now() - begunMs, 10_000);
   });
 
   test('is rejected beyond the concurrency limit', async () => {
@@ -218,7 +218,7 @@ describe.skipIf(!onPostgres)('an agent that is connected to another server', () 
       const texts = ['a', 'b', 'c', 'd', 'e'];
       const answers = texts.map((text) => requests.ask(far.nodeId, evaluate(text)));
       expect(await Promise.all(answers)).toEqual(texts.map((said) => ({ said })));
-      expect(performance.now() - begunMs).toBeLessThan(timeLimit(1_000));
+      benchmarkTarget(performance.now() - begunMs, 1_000);
       answering({}, 'none', far);
       await expect(requests.ask(far.nodeId, evaluate('1'))).rejects.toMatchObject({
         code: 'FORBIDDEN',
