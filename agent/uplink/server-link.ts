@@ -75,7 +75,7 @@ export interface ServerLink {
   enforcement(onConfig: (config: unknown) => void): void;
   /** Reports the applied kill switch state. */
   confirmSwitch(held: SignedSwitch): Promise<void>;
-  /** `onQuestion` receives unvalidated server requests until the connection ends. */
+  /** `onRequest` receives unvalidated server requests until the connection ends. */
   requests(onRequest: (asked: unknown) => void): void;
   /** A late response is rejected, which is harmless. */
   answer(answer: AgentResponse): Promise<void>;

@@ -41,9 +41,9 @@ export function loadChecks(
       try {
         const check = compileCheck(file, language);
         const former = before.get(check.id);
-        const isKept = retained.has(check.id);
+        const isRetained = retained.has(check.id);
         const life = former?.life ?? retained.get(check.id) ?? newCheckLifecycle(at);
-        const past = { life, former, isKept };
+        const past = { life, former, isRetained };
         const entry = new CheckEntry(check, parameters, past, at.nowMs);
         entry.overrides = overrides.filter((override) => override.check === file.name);
         entries.set(check.id, entry);

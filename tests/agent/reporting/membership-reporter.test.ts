@@ -59,7 +59,7 @@ describe('cluster view', () => {
   test('includes only dead members of other zones, since those that left may have moved', () => {
     const ofZone = (name: string, state: MemberState) => {
       const view = viewOf(name, state);
-      return { ...view, card: { ...view.metadata, zone: 'below' } };
+      return { ...view, metadata: { ...view.metadata, zone: 'below' } };
     };
     cluster.views.push(ofZone('db', 'dead'), ofZone('web', 'left'), ofZone('cache', 'alive'));
     expect(reportedMembership.parse(membershipDocument(cluster))).toMatchObject({

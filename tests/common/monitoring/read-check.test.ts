@@ -22,8 +22,8 @@ describe('a native check', () => {
       condition: null,
       intervalMs: 10_000,
       variables: {},
-      way: {
-        is: 'evaluated',
+      source: {
+        kind: 'evaluated',
         criticalIf: '{{collector.a.b}} > 90',
         warningIf: null,
         recoverIf: null,
@@ -48,10 +48,10 @@ describe('a native check', () => {
 
   test('supports a program argument list and heartbeats', () => {
     expect(read('summary: x\nrun: [check_ping, -p, 5]\ntimeout: 5s')).toMatchObject({
-      way: { is: 'plugin', words: ['check_ping', '-p', '5'], timeoutMs: 5_000 },
+      source: { kind: 'plugin', words: ['check_ping', '-p', '5'], timeoutMs: 5_000 },
     });
     expect(read('summary: x\npassive: true\nexpect_every: 10m')).toMatchObject({
-      way: { is: 'passive', expectEveryMs: 600_000, graceMs: 60_000 },
+      source: { kind: 'passive', expectEveryMs: 600_000, graceMs: 60_000 },
     });
   });
 
@@ -69,7 +69,7 @@ describe('a native check', () => {
       'expected a duration',
     ],
     ['two ways at once', 'summary: x\nwarning_if: "1"\nrun: [a]', [], 'more than one'],
-    ['no way at all', 'summary: x', [], 'none of them'],
+    ['no source at all', 'summary: x', [], 'none of them'],
     [
       'attempts beside for',
       'summary: x\nwarning_if: "1"\nattempts: 2\nfor: 1m',
@@ -133,7 +133,7 @@ check:
       summary: 'CPU',
       group: 'linux',
       intervalMs: 30_000,
-      way: {
+      source: {
         criticalIf: expect.stringContaining('cpu_critical'),
         outputs: { areExpressions: true },
       },
@@ -148,8 +148,8 @@ check:
   script: "/usr/lib/nagios/plugins/check_dummy $exit_status$ '$exit_text | it is bad$'"`;
     expect(read(text)).toMatchObject({
       group: null,
-      way: {
-        is: 'plugin',
+      source: {
+        kind: 'plugin',
         words: ['/usr/lib/nagios/plugins/check_dummy', '$exit_status$', '$exit_text | it is bad$'],
         macros: { exit_status: '2' },
       },
@@ -158,9 +158,9 @@ check:
 
   test('is read as a service too', () => {
     expect(read('service:\n  check:\n    script: "true"')).toMatchObject({
-      way: { words: ['true'] },
+      source: { words: ['true'] },
     });
-    expect(read('service:\n  script: "true"')).toMatchObject({ way: { words: ['true'] } });
+    expect(read('service:\n  script: "true"')).toMatchObject({ source: { words: ['true'] } });
   });
 
   test('reports the line that needs a shell', () => {

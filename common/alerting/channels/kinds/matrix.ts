@@ -78,5 +78,5 @@ function requests(delivery: Delivery) {
   const url = `${server.replace(/\/+$/, '')}/_matrix/client/v3/${path}`;
   const request = postJson(url, body, { authorization: `Bearer ${token}` });
   const evaluate = (answer: Json) => threadsFrom(delivery, textIn(answer, 'event_id'));
-  return [{ ...request, method: 'PUT' as const, judge: evaluate }];
+  return [{ ...request, method: 'PUT' as const, evaluateResponse: evaluate }];
 }

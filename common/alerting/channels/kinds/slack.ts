@@ -84,7 +84,7 @@ function requests(delivery: Delivery) {
   const request = postJson('https://slack.com/api/chat.postMessage', body, {
     authorization: `Bearer ${token}`,
   });
-  return [{ ...request, judge: (answer: Json) => interpretResponse(answer, delivery) }];
+  return [{ ...request, evaluateResponse: (answer: Json) => interpretResponse(answer, delivery) }];
 }
 
 function interpretResponse(answer: Json, delivery: Delivery): ResponseVerdict {

@@ -81,5 +81,5 @@ function requests(delivery: Delivery) {
   };
   const request = postJson(`https://api.telegram.org/bot${token}/sendMessage`, body);
   const evaluate = (answer: Json) => threadsFrom(delivery, textIn(answer, 'result', 'message_id'));
-  return [{ ...request, judge: evaluate }];
+  return [{ ...request, evaluateResponse: evaluate }];
 }

@@ -22,9 +22,9 @@ test('after a minute without the server, exactly one agent notifies for the zone
   zone.agent(3).fail('linux.disks');
   zone.agent(4).kill();
   await zone.pass(59);
-  expect(zone.tellers).toEqual([]);
+  expect(zone.notifiers).toEqual([]);
   await zone.pass(120);
-  expect(zone.tellers).toHaveLength(1);
+  expect(zone.notifiers).toHaveLength(1);
   const told = zone.take();
   expect(told).toHaveLength(1);
   expect(told[0]).toMatch(/problem: .*linux.disks is critical on web-3/);
@@ -37,11 +37,11 @@ test('another agent takes over from a dead notifier and reports its death, witho
   zone.isServerUp = false;
   zone.agent(3).fail('linux.disks');
   await zone.pass(180);
-  const [first] = zone.tellers;
+  const [first] = zone.notifiers;
   expect(zone.take()).toEqual([`${first?.name} problem: linux.disks is critical on web-3`]);
   first?.kill();
   await zone.pass(120);
-  const [second] = zone.tellers;
+  const [second] = zone.notifiers;
   expect(second?.name).not.toBe(first?.name);
   expect(zone.take()).toEqual([`${second?.name} problem: ${first?.name} is down`]);
   zone.agent(3).heal('linux.disks');
@@ -61,10 +61,10 @@ test('a silence ended by recovery stays ended after a takeover', async () => {
   zone.agent(3).heal('linux.disks');
   await zone.pass(180);
   expect(zone.take()).toEqual([]);
-  const [first] = zone.tellers;
+  const [first] = zone.notifiers;
   first?.kill();
   await zone.pass(120);
-  expect(zone.take()).toEqual([`${zone.tellers[0]?.name} problem: ${first?.name} is down`]);
+  expect(zone.take()).toEqual([`${zone.notifiers[0]?.name} problem: ${first?.name} is down`]);
 });
 
 test('notifications for one incident share a thread', async () => {
@@ -89,7 +89,7 @@ test('a returning server learns which notifications were sent', async () => {
   expect(zone.take()).toHaveLength(1);
   zone.isServerUp = true;
   await zone.pass(30);
-  expect(zone.tellers).toEqual([]);
+  expect(zone.notifiers).toEqual([]);
   const [told] = zone.told.told;
   expect(Object.values(told?.subjects ?? {})).toEqual([
     { severity: 'critical', isFlapping: false },
@@ -140,7 +140,7 @@ test('both sides of a partition notify, warn of duplicates and converge afterwar
   zone.connects = () => true;
   zone.agent(4).heal('linux.disks');
   await zone.pass(900);
-  expect(zone.tellers).toHaveLength(1);
+  expect(zone.notifiers).toHaveLength(1);
   reader.read(zone.sent.splice(0));
   expect(reader.faults).toEqual([]);
   expect([...reader.wrong]).toEqual([]);

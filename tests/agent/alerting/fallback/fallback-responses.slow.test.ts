@@ -37,7 +37,7 @@ test('a locally silenced node that goes down triggers no notification until the 
     return [...reader.wrong.keys()].map((subject) => subject.trim()).sort();
   };
   expect(await wrongAfter(300)).toEqual([]);
-  const [notifier] = zone.tellers;
+  const [notifier] = zone.notifiers;
   notifier?.kill();
   expect(await wrongAfter(300)).toEqual([notifier?.name]);
   expect(await wrongAfter(1_200)).toEqual([notifier?.name, 'web-4']);

@@ -51,10 +51,10 @@ export class AwayZone {
   /** Whether one agent can reach another. */
   connects: (from: ZoneAgent, to: ZoneAgent) => boolean = () => true;
 
-  /** @param tellers number of agents, from the first, that have channels */
-  constructor(count: number, tellers = 2) {
+  /** @param notifiers number of agents, from the first, that have channels */
+  constructor(count: number, notifiers = 2) {
     for (let number = 1; number <= count; number++) {
-      this.agents.push(new ZoneAgent(this, number, number <= tellers));
+      this.agents.push(new ZoneAgent(this, number, number <= notifiers));
     }
     for (const agent of this.agents) agent.start();
   }
@@ -66,7 +66,7 @@ export class AwayZone {
   }
 
   /** The current notifiers. */
-  get tellers(): readonly ZoneAgent[] {
+  get notifiers(): readonly ZoneAgent[] {
     return this.agents.filter(({ isUp, alerts }) => isUp && alerts.status().by === 'self');
   }
 

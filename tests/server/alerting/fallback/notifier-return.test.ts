@@ -24,25 +24,25 @@ test('a brief restart does not wait for fallback notifiers', async () => {
 });
 
 test('after an outage, the server first waits for all fallback notifiers', async () => {
-  const tellers = startAfter(100_000);
-  expect(await tellers.isOver()).toBe(false);
+  const notifiers = startAfter(100_000);
+  expect(await notifiers.isOver()).toBe(false);
   rig.clock.freeze(2_000);
   await rig.report('web-1');
-  expect([await tellers.isOver(), await tellers.isOver()]).toEqual([false, false]);
+  expect([await notifiers.isOver(), await notifiers.isOver()]).toEqual([false, false]);
   rig.clock.freeze(2_000);
   await rig.report('web-2');
-  expect(await tellers.isOver()).toBe(false);
+  expect(await notifiers.isOver()).toBe(false);
   rig.clock.freeze(4_000);
-  expect(await tellers.isOver()).toBe(true);
+  expect(await notifiers.isOver()).toBe(true);
 });
 
 test('the wait for a missing notifier is bounded, and skipped if it was already offline', async () => {
   rig.clock.freeze(100_000);
   await rig.report('web-1');
-  const tellers = startAfter(100_000);
-  expect(await tellers.isOver()).toBe(false);
+  const notifiers = startAfter(100_000);
+  expect(await notifiers.isOver()).toBe(false);
   rig.clock.freeze(RETURN_MS_MAX);
-  expect(await tellers.isOver()).toBe(true);
+  expect(await notifiers.isOver()).toBe(true);
 
   const others = startAfter(100_000);
   expect(await others.isOver()).toBe(false);
