@@ -234,6 +234,13 @@ describe('received metrics', () => {
     ...(atMs === undefined ? {} : { atMs }),
   });
 
+  test('a collector may use the deprecated field names', () => {
+    const [standing, news] = [[sample('x.told.a', 2)], [sample('x.told.a', 1, 1_000)]];
+    expect(flatten('x', spec, { own: 7, told: { standing, news } })).toEqual(
+      flatten('x', spec, { own: 7, told: { current: standing, updates: news } }),
+    );
+  });
+
   test('current values are visible, and new ones are stored as history', () => {
     const current = [sample('x.told.a', 2, 2_000)];
     const updates = [sample('x.told.a', 1.000_04, 1_000), sample('x.told.a', 2, 2_000)];
