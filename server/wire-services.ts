@@ -39,6 +39,7 @@ import { createCustomCheckService } from './packs/forms/custom-check-service';
 import { createThresholdService } from './packs/forms/threshold-service';
 import { openPacksModule } from './packs/packs-module';
 import { type BackupConfig, openBackupModule } from './platform/backups/backup-module';
+import { RetentionJob } from './platform/jobs/retention-job';
 import { openPlatformModule } from './platform/platform-module';
 import { openRequestModule } from './platform/requests/request-service';
 import type { TimelineService } from './platform/timeline/timeline-service';
@@ -124,6 +125,9 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const { received } = storage.services;
   const monitors = openMonitorsModule({ ...topic('monitors'), ...forms, received });
   const queryRules = openRulesModule({ ...topic('rules'), ...storage.services }).service;
+  // Samples must expire on the server that seals them.
+  const retention = new RetentionJob({ ...topic('retention'), claim: claims.claim('samples') });
+  await retention.start();
   // Out of order: the jobs above would otherwise wait for their requests to time out.
   lifecycle.onStop(() => requestModule.stop());
   const { sessions, committer } = openIngestModule({
@@ -142,6 +146,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     problems: () => [
       ...backups.services.backups.problems(),
       ...storage.services.forwarding.problems(),
+      ...retention.problems(),
       ...tlsProblemsOf(deps),
     ],
   });

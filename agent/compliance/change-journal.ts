@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { RetentionClock } from '@/agent/platform/retention-clock';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -61,11 +62,13 @@ export class ChangeJournal {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #copies: FileBackups;
+  readonly #retention: RetentionClock;
   #stamp = 0;
 
   constructor(directory: string, { clock, log }: { readonly clock: Clock; readonly log: Log }) {
     this.#directory = directory;
     this.#copies = new FileBackups(directory);
+    this.#retention = new RetentionClock(directory, clock);
     this.#clock = clock;
     this.#log = log;
   }
@@ -83,7 +86,7 @@ export class ChangeJournal {
     this.#stamp = Math.max(atMs, this.#stamp + 1);
     const id = `${this.#stamp.toString(36).padStart(9, '0')}-${randomBytes(4).toString('hex')}`;
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    this.#purge(atMs);
+    this.#purge();
     try {
       const begun = { id, atMs, ...by, ...(await prepare(this.#copies.folderOf(id))) };
       writeFileAtomic(this.#pathOf(id, BEGUN), JSON.stringify(begun));
@@ -126,7 +129,7 @@ export class ChangeJournal {
 
   /** Changes by rules, oldest first, except reverted ones. */
   since(fromMs: number): readonly JournalEntry[] {
-    const ids = this.#ids().filter((id) => Number.parseInt(id.slice(0, 9), 36) >= fromMs);
+    const ids = this.#ids().filter((id) => timeOf(id) >= fromMs);
     const entries = this.#readable(ids);
     const undone = new Set(entries.map(({ rule }) => rule).filter((rule) => rule.startsWith(UNDO)));
     return entries.filter(({ id, rule }) => !rule.startsWith(UNDO) && !undone.has(UNDO + id));
@@ -163,9 +166,10 @@ export class ChangeJournal {
     }
   }
 
-  #purge(nowMs: number): void {
+  #purge(): void {
     const ids = this.#ids();
-    const ageMs = (id: string) => nowMs - Number.parseInt(id.slice(0, 9), 36);
+    const nowMs = this.#retention.read(ids.map(timeOf).at(-1));
+    const ageMs = (id: string) => nowMs - timeOf(id);
     const surplus = Math.max(0, ids.length + 1 - RETAINED_MAX);
     const gone = new Set(ids.filter((id, at) => at < surplus || ageMs(id) > RETENTION_MS));
     for (const id of gone) unlinkIfThere(this.#pathOf(id));
@@ -174,4 +178,8 @@ export class ChangeJournal {
     const known = new Set([...ids, ...this.#ids(BEGUN)]);
     this.#copies.purge((id) => !gone.has(id) && (known.has(id) || ageMs(id) < PREPARED_MS));
   }
+}
+
+function timeOf(id: string): number {
+  return Number.parseInt(id.slice(0, 9), 36);
 }

@@ -2,7 +2,7 @@ import type { Database } from '@/server/db/database';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { createComplianceService } from './compliance-service';
 import { expireRuleEvents, RULE_EVENTS_RETENTION_MS } from './rule-event-store';
-import { recordScores } from './score-store';
+import { expireScores, recordScores } from './score-store';
 
 type ComplianceModuleDeps = Parameters<typeof createComplianceService>[0] & {
   readonly database: Database;
@@ -14,6 +14,9 @@ export function openComplianceModule(deps: ComplianceModuleDeps) {
   lifecycle.onExpire('rule events', (nowMs) =>
     expireRuleEvents(database, nowMs - RULE_EVENTS_RETENTION_MS),
   );
-  lifecycle.onExpire('compliance scores', (nowMs) => recordScores(database, nowMs));
+  lifecycle.onExpire('compliance scores', async (nowMs) => {
+    await recordScores(database, deps.clock.wallMs());
+    await expireScores(database, nowMs);
+  });
   return createComplianceService(deps);
 }

@@ -74,6 +74,10 @@ export async function recordScores(sql: Sql, nowMs: number): Promise<void> {
      ON CONFLICT (by, key, day) DO UPDATE SET kept = excluded.kept, counted = excluded.counted`,
     [JSON.stringify(rows)],
   );
+}
+
+export async function expireScores(sql: Sql, nowMs: number): Promise<void> {
+  const day = Math.floor(nowMs / DAY_MS);
   await sql.query('DELETE FROM "ComplianceDay" WHERE day < $1', [day - RETENTION_DAYS]);
 }
 

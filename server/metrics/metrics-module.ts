@@ -53,16 +53,8 @@ export async function openMetricsModule({
   });
   const metrics = createMetricService({ store: samples, forward: forwarding.take });
   await samples.open();
-  const store = {
-    seal: (signal?: AbortSignal) => samples.seal(signal),
-    checkpoint: (signal?: AbortSignal) => samples.checkpoint(signal),
-    stats: () => samples.stats(),
-    async expire() {
-      await samples.expire();
-      for (const expire of deps.lifecycle.expiries.values()) await expire(deps.clock.wallMs());
-    },
-  };
-  const sealer = startSealer({ ...deps, store, claim });
+  const sealer = startSealer({ ...deps, store: samples, claim });
+  deps.lifecycle.onExpire('samples', (nowMs) => samples.expire(nowMs));
   const received = createSampleReceiver({ ...deps, store: samples });
   const lines =
     deps.lines &&

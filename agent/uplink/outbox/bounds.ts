@@ -7,7 +7,8 @@ import { stripSegment } from './strip';
 
 export interface BoundsContext {
   readonly limits: OutboxLimits;
-  readonly wallMs: number;
+  /** The time from which ages are measured. */
+  readonly retentionMs: number;
   /** The bytes currently needed to reach the minimum free space. */
   readonly missingBytes: () => number;
   readonly isHeld: (segment: Segment, sequence: number) => boolean;
@@ -45,7 +46,7 @@ function enforceOn(
 ): void {
   const here = () => segments.filter((segment) => segment.place === place);
   const isOver = () => here().reduce((sum, { bytes }) => sum + bytes, 0) > bytesMax;
-  const oldestMs = context.wallMs - context.limits.ageMs;
+  const oldestMs = context.retentionMs - context.limits.ageMs;
   for (const segment of here()) {
     if (segment.stripped) continue;
     if (segment.lastMs >= oldestMs && !isOver()) break;

@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { RetentionClock } from '@/agent/platform/retention-clock';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -46,12 +47,14 @@ export class Outbox {
   readonly #held = new Set<string>();
   readonly #reader = new SegmentReader();
   readonly #ledger: LossLedger;
+  readonly #retention: RetentionClock;
   #writer: SegmentWriter;
   #isShort = false;
 
   constructor(options: OutboxOptions) {
     this.#options = options;
     this.#makeDirectory();
+    this.#retention = new RetentionClock(options.directory, options.clock);
     this.#ledger = new LossLedger(join(options.directory, 'loss.json'), options.log);
     this.#writer = this.#writerOf(options.epoch);
     this.#openEarlier();
@@ -228,7 +231,7 @@ export class Outbox {
     enforceBounds(this.#segments, {
       missingBytes: () => this.#missingBytes(),
       limits: this.#options.limits,
-      wallMs: this.#options.clock.wallMs(),
+      retentionMs: this.#retention.read(this.#segments.at(-1)?.lastMs),
       isHeld: (segment, sequence) => this.#isHeld(segment, sequence),
       seal: (segment) => this.#writer.seal(segment),
       lose: (cause, loss) => this.#ledger.enter(cause, loss),

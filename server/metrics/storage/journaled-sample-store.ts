@@ -247,9 +247,9 @@ export class JournaledSampleStore implements SampleStore {
     });
   }
 
-  expire(): Promise<void> {
+  expire(nowMs = this.#clock.wallMs()): Promise<void> {
     return this.#exclusive(async () => {
-      const bereft = await this.#expiry.expire();
+      const bereft = await this.#expiry.expire(nowMs);
       this.#memory.sealed.clear();
       for (const nodeId of bereft) this.#index.forget(nodeId);
     });

@@ -56,16 +56,11 @@ export async function expireSamples(
   await shrink(database, ROLL_UPS, rollUps.sizeBytesMax);
 }
 
-/** The start of retained raw samples. Older data has only roll-ups. */
-export async function samplesBeginMs(
-  database: Database,
-  nowMs: number,
-  { samples }: Retention,
-): Promise<number> {
-  const begunMs = nowMs - samples.ageMsMax;
-  if (samples.sizeBytesMax === undefined) return begunMs;
+/** The start of raw samples under a size limit, or 0. Older data has only roll-ups. */
+export async function sizeCutMs(database: Database, { samples }: Retention): Promise<number> {
+  if (samples.sizeBytesMax === undefined) return 0;
   const { first } = await timesOf(database, SAMPLES);
-  return Math.max(begunMs, (first ?? 0) * HOUR_MS);
+  return (first ?? 0) * HOUR_MS;
 }
 
 async function deleteBefore(

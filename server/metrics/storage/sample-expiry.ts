@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import type { Database } from '@/server/db/database';
-import { expireSamples, type Retention, samplesBeginMs } from './retention';
+import { expireSamples, type Retention, sizeCutMs } from './retention';
 import { expireSeries } from './series-expiry';
 
 interface SampleExpiryDeps {
@@ -12,7 +12,7 @@ interface SampleExpiryDeps {
 /** Applies retention limits and tracks the start of raw samples. */
 export class SampleExpiry {
   readonly #deps: SampleExpiryDeps;
-  /** Samples before this time have been deleted. */
+  /** Samples before this time have been deleted to meet the size limit. */
   #cutMs = 0;
 
   constructor(deps: SampleExpiryDeps) {
@@ -20,8 +20,8 @@ export class SampleExpiry {
   }
 
   async open(): Promise<void> {
-    const { database, clock, retention } = this.#deps;
-    this.#cutMs = await samplesBeginMs(database, clock.wallMs(), retention);
+    const { database, retention } = this.#deps;
+    this.#cutMs = await sizeCutMs(database, retention);
   }
 
   /** @see SampleStore.beginMs */
@@ -31,9 +31,8 @@ export class SampleExpiry {
   }
 
   /** @returns the nodes and sources whose series were deleted */
-  async expire(): Promise<ReadonlySet<string>> {
-    const { database, clock, retention } = this.#deps;
-    const nowMs = clock.wallMs();
+  async expire(nowMs: number): Promise<ReadonlySet<string>> {
+    const { database, retention } = this.#deps;
     await expireSamples(database, nowMs, retention);
     await this.open();
     const { samples, rollUps } = retention;

@@ -184,7 +184,7 @@ export interface SampleStore {
   checkpoint(signal?: AbortSignal): Promise<void>;
 
   /** Deletes expired data and that of removed nodes, in bounded batches. */
-  expire(): Promise<void>;
+  expire(nowMs?: number): Promise<void>;
 
   stats(): SampleStoreStats;
 }

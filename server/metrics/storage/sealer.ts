@@ -5,7 +5,7 @@ import type { Claim } from '@/server/platform/jobs/claims';
 import type { SampleStore, SampleStoreStats } from './sample-store';
 
 export interface SealerDeps {
-  readonly store: Pick<SampleStore, 'seal' | 'checkpoint' | 'expire'> & {
+  readonly store: Pick<SampleStore, 'seal' | 'checkpoint'> & {
     stats(): Pick<SampleStoreStats, 'journalBytes' | 'openBytes'>;
   };
   readonly clock: Clock;
@@ -23,12 +23,6 @@ const ROUND_MS = 60_000;
 const CHECKPOINT_MS = 600_000;
 const JOURNAL_BYTES_MAX = 32_000_000;
 
-const EXPIRE_MS = 3_600_000;
-
-/** A larger clock step may be a mistake: a jump of a year would expire everything. */
-const CLOCK_JUMP_MS = 600_000;
-const CLOCK_TRUSTED_AFTER_MS = 86_400_000;
-
 export interface Sealer {
   /**
    * Stops, aborting the current round at its next step. Checkpoints for a faster restart, unless
@@ -37,29 +31,15 @@ export interface Sealer {
   stop(): Promise<void>;
 }
 
-/**
- * Seals a minute after each round, and periodically checkpoints and applies retention. Failures are
- * logged and retried. After a clock change, nothing is deleted for a day in case it was a mistake.
- */
+/** Seals a minute after each round, and periodically checkpoints. Failures are logged and retried. */
 export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
   let cancel: Cancel = () => {};
   const stopping = new AbortController();
   let round = Promise.resolve();
   let checkpointDueMs = clock.nowMs() + CHECKPOINT_MS;
   let snapshotBytes = 0;
-  let expireDueMs = clock.nowMs() + ROUND_MS;
-  let wallOriginMs = clock.wallMs() - clock.nowMs();
 
-  function lookAtClock(): void {
-    const originMs = clock.wallMs() - clock.nowMs();
-    const jumpMs = originMs - wallOriginMs;
-    wallOriginMs = originMs;
-    if (Math.abs(jumpMs) <= CLOCK_JUMP_MS) return;
-    expireDueMs = clock.nowMs() + CLOCK_TRUSTED_AFTER_MS;
-    log.warn('clock changed, retention paused for a day', { jumpMs });
-  }
-
-  async function attempt(what: 'seal' | 'checkpoint' | 'expire', signal?: AbortSignal) {
+  async function attempt(what: 'seal' | 'checkpoint', signal?: AbortSignal) {
     if (signal?.aborted) return false;
     try {
       await store[what](signal);
@@ -86,8 +66,6 @@ export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
       checkpointDueMs = nowMs + CHECKPOINT_MS;
       snapshotBytes = store.stats().journalBytes;
     }
-    lookAtClock();
-    if (nowMs >= expireDueMs && (await attempt('expire', signal))) expireDueMs = nowMs + EXPIRE_MS;
   }
 
   function arm(): void {

@@ -1,4 +1,4 @@
-/** Deletes a topic's data that has expired at `nowMs`. */
+/** Deletes a topic's data that has expired at `nowMs`, which lags behind an untrusted wall clock. */
 export type Expire = (nowMs: number) => Promise<void>;
 
 /** Where each topic registers its shutdown and retention. */

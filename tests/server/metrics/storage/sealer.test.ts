@@ -6,7 +6,7 @@ import { FakeClock } from '../../../support/fake-clock';
 import { quietLog } from '../../../support/test-database';
 import { HOUR_MS, MINUTE_MS, START_MS } from './store-fixture';
 
-type Work = 'seal' | 'checkpoint' | 'expire';
+type Work = 'seal' | 'checkpoint';
 
 /** A stub store that models only when work starts, how long it takes and whether it fails. */
 function workplace() {
@@ -24,7 +24,6 @@ function workplace() {
   const store = {
     seal: work('seal'),
     checkpoint: work('checkpoint'),
-    expire: work('expire'),
     stats: () => ({ journalBytes: state.journalBytes, openBytes: 0 }),
   };
   const minutesOf = (what: Work) =>
@@ -35,13 +34,12 @@ function workplace() {
 type Hold = Promise<void> | undefined;
 
 describe('the sealer', () => {
-  test('seals every minute, compacts the journal every ten and expires data hourly', async () => {
+  test('seals every minute and compacts the journal every ten', async () => {
     const { clock, store, log, claim, minutesOf } = workplace();
     startSealer({ store, clock, log, claim });
     await clock.advance(HOUR_MS + 5 * MINUTE_MS);
     expect(minutesOf('seal')).toEqual(Array.from({ length: 65 }, (_, index) => index + 1));
     expect(minutesOf('checkpoint')).toEqual([10, 20, 30, 40, 50, 60]);
-    expect(minutesOf('expire')).toEqual([1, 61]);
   });
 
   test('compacts a long journal immediately', async () => {
@@ -102,20 +100,6 @@ describe('the sealer', () => {
     claim.isHeld = false;
     await sealer.stop();
     expect(minutesOf('checkpoint')).toEqual([]);
-  });
-
-  test.each([
-    [366 * 24 * HOUR_MS, 'ahead'],
-    [-366 * 24 * HOUR_MS, 'back'],
-  ])('deletes nothing for a day after a clock step of %i ms, %s', async (jumpMs) => {
-    const { clock, store, log, claim, minutesOf } = workplace();
-    startSealer({ store, clock, log, claim });
-    await clock.advance(30 * MINUTE_MS);
-    clock.jumpWall(jumpMs);
-    await clock.advance(23 * HOUR_MS);
-    expect(minutesOf('expire')).toEqual([1]);
-    await clock.advance(2 * HOUR_MS);
-    expect(minutesOf('expire')).toHaveLength(2);
   });
 
   test('aborts running work on stop and leaves a long journal uncompacted', async () => {
