@@ -20,6 +20,7 @@ export interface TlsCertificate {
   /** SHA-256 of the certificate, as browsers show it: `AB:CD:…`. */
   readonly fingerprint: string;
   readonly notAfterMs: number;
+  readonly notBeforeMs: number;
   /** The subject alternative names and addresses. */
   readonly names: readonly string[];
 }
@@ -47,6 +48,7 @@ export function checkCertificate(pair: PemPair): TlsCertificate {
     cert: pair.cert,
     spkiPin: spkiPin(key),
     fingerprint: certificate.fingerprint256,
+    notBeforeMs: Date.parse(certificate.validFrom),
     notAfterMs: Date.parse(certificate.validTo),
     names: namesOf(certificate),
   };

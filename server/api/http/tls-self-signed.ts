@@ -17,8 +17,8 @@ const BACKDATED_MS = DAY_MS;
 const NAMES_MAX = 64;
 
 /**
- * The default self-signed certificate, `keys/tls.crt`. It is regenerated if it is missing, is about
- * to expire or lacks a current host name. The key, and therefore the pin, is preserved.
+ * The default self-signed certificate, `keys/tls.crt`. It is regenerated if it is missing, is not
+ * yet valid, is about to expire or lacks a current host name. The key, and so the pin, is preserved.
  */
 export async function openSelfSignedCertificate(
   directory: string,
@@ -33,7 +33,8 @@ export async function openSelfSignedCertificate(
     const cert = readIfExists(files.certFile) ?? '';
     return checkCertificate({ mode: 'own', key, cert, ...files });
   });
-  const lasts = known !== undefined && known.notAfterMs > nowMs + RENEW_MS;
+  const lasts =
+    known !== undefined && known.notBeforeMs <= nowMs && known.notAfterMs > nowMs + RENEW_MS;
   if (lasts && wanted.every((name) => known.names.includes(name))) return known;
   const cert = await makeCertificate(key, wanted, nowMs);
   writeFileAtomic(files.certFile, cert);

@@ -18,11 +18,13 @@ export interface ReturnedNode {
 const NEWLY_STALE = `"silentToldAt" IS NULL AND "lastReportAt" < $1
   AND admission = 'active' AND "admissionAt" < $1`;
 const RETURNED = '"silentToldAt" IS NOT NULL AND "lastReportAt" >= $1';
+/** Written while the server's clock was ahead, by more than servers may differ. */
+const FUTURE_DATED = `greatest("lastReportAt", "admissionAt") > $1::timestamptz + interval '10 minutes'`;
 
 /** Whether any node has to be marked, unmarked or have a new status recorded. */
 export async function hasStatusChanges(sql: Sql, before: Date): Promise<boolean> {
   const { rows } = await sql.query(
-    `SELECT id FROM "Node" WHERE (${NEWLY_STALE}) OR (${RETURNED})
+    `SELECT id FROM "Node" WHERE (${NEWLY_STALE}) OR (${RETURNED}) OR ${FUTURE_DATED}
        OR "recordedState" <> ${statusSql({ staleBefore: '$1' })} LIMIT 1`,
     [before],
   );
@@ -58,4 +60,16 @@ export async function markReturned(
     [before],
   );
   return rows.map(({ id, toldAt }) => ({ id, silentMs: now.getTime() - toldAt.getTime() }));
+}
+
+/** A node with a report from the future would never become stale. Stale nodes remain so. */
+export async function resetFutureDates(sql: Sql, before: Date, now: Date): Promise<void> {
+  await sql.query(
+    `UPDATE "Node" SET "admissionAt" = least("admissionAt", $2),
+       "silentToldAt" = CASE WHEN "silentToldAt" > $2 THEN $2 ELSE "silentToldAt" END,
+       "lastReportAt" = CASE WHEN "lastReportAt" IS NULL OR "lastReportAt" <= $2 THEN "lastReportAt"
+         WHEN "silentToldAt" IS NULL THEN $2 ELSE $1::timestamptz - interval '1 second' END
+     WHERE id = ANY(ARRAY(SELECT id FROM "Node" WHERE ${FUTURE_DATED} ${UNLESS_BUSY}))`,
+    [before, now],
+  );
 }

@@ -7,7 +7,7 @@ import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
 import type { NewEntry, TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { lastSeenMs, recordStatuses, recordUnwatched } from './node-event-store';
-import { hasStatusChanges, markReturned, markStale } from './staleness-store';
+import { hasStatusChanges, markReturned, markStale, resetFutureDates } from './staleness-store';
 
 export interface StalenessWatchDeps {
   readonly database: Database;
@@ -127,6 +127,7 @@ async function publishChanges({
   const before = new Date(now.getTime() - STALE_AFTER_MS);
   const timeline = await database.transaction(async (sql) => {
     await claim.assertHeld(sql);
+    await resetFutureDates(sql, before, now);
     const silent = (await markStale(sql, before, now)).map(
       ({ id, lastReportMs }): NewEntry => ({
         ...about(id, now),
