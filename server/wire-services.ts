@@ -98,7 +98,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const base = { ...deps, ...platform, ...createStores(database) };
   const storage = await openMetricsModule({ ...base, log: log.part('samples') });
   const stored = { ...base, samples: storage.samples, metrics: storage.metrics };
-  const backups = openBackupModule({
+  const backups = await openBackupModule({
     ...base,
     claim: claims.claim('backup'),
     log: log.part('backups'),
@@ -144,7 +144,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     committer,
     dataDirectory: deps.directory,
     problems: () => [
-      ...backups.services.backups.problems(),
+      ...backups.problems(),
       ...storage.services.forwarding.problems(),
       ...retention.problems(),
       ...tlsProblemsOf(deps),

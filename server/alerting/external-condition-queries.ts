@@ -1,6 +1,7 @@
 import { type Condition, SEVERITIES } from '@/common/alerting/alert';
 import type { Sql } from '@/server/db/database';
 import { findRollbacks } from '@/server/packs/rollouts/rollout-store';
+import { findBackupProblem } from '@/server/platform/backups/backup-watch';
 import { findNodesNamed, placeOf, type WatchedNode } from './node-condition-queries';
 
 /** External monitors resend firing alerts. One not resent within this time expires. */
@@ -21,7 +22,18 @@ export async function findExternalConditions(
     findNotified(sql, nowMs),
     findFailing(sql, nowMs),
   ]);
-  return [...notified, ...failing, ...(await findRollbackConditions(sql, nowMs))];
+  return [
+    ...notified,
+    ...failing,
+    ...(await findBackupConditions(sql)),
+    ...(await findRollbackConditions(sql, nowMs)),
+  ];
+}
+
+async function findBackupConditions(sql: Sql): Promise<readonly Condition[]> {
+  const problem = await findBackupProblem(sql);
+  if (problem === null) return [];
+  return [{ ...aboutNoNode('external:backup', 'server.backup'), severity: 'warning', ...problem }];
 }
 
 async function findRollbackConditions(sql: Sql, nowMs: number): Promise<readonly Condition[]> {

@@ -38,8 +38,7 @@ export function createBackupFiles(directory: string) {
 
     /** Newest first. */
     list(): BackupRow[] {
-      const names = existsSync(directory) ? readdirSync(directory) : [];
-      return names
+      return namesIn(directory)
         .flatMap((name) => rowOf(name, pathOf(name), verdictPath(name)))
         .sort((one, other) => other.atMs - one.atMs);
     },
@@ -53,6 +52,15 @@ export function createBackupFiles(directory: string) {
       rmSync(verdictPath(name), { force: true });
     },
   };
+}
+
+/** An unusable directory has no backups. The next backup fails with the reason. */
+function namesIn(directory: string): string[] {
+  try {
+    return readdirSync(directory);
+  } catch {
+    return [];
+  }
 }
 
 function rowOf(name: string, path: string, verdictFile: string): BackupRow[] {

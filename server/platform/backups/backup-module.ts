@@ -9,9 +9,13 @@ import { runTransferProcess } from '@/server/db/transfer/transfer-process';
 import type { AuditService } from '../audit/audit-service';
 import type { Claim } from '../jobs/claims';
 import type { Lifecycle } from '../jobs/lifecycle';
+import { repeat } from '../jobs/repeat';
+import { findRetentionMs } from '../jobs/retention-job';
+import type { Bus } from '../live/bus';
 import { createBackupFiles } from './backup-files';
 import { startBackupSchedule } from './backup-schedule';
 import { BackupService } from './backup-service';
+import { BackupWatch } from './backup-watch';
 import { removeStaleCopies, takeBackup } from './take-backup';
 
 export interface BackupConfig {
@@ -26,6 +30,7 @@ export interface BackupModuleDeps {
   readonly database: Database;
   readonly databaseUrl?: string | undefined;
   readonly audit: AuditService;
+  readonly bus: Bus;
   readonly claim: Claim;
   readonly clock: Clock;
   readonly log: Log;
@@ -36,20 +41,25 @@ export interface BackupModuleDeps {
 
 const BACKUP_DEFAULTS: BackupConfig = { intervalMs: 6 * 3_600_000, keep: 8 };
 
+const WATCH_INTERVAL_MS = 60_000;
 const DAYS = 7;
 /** The maximum share of free space plus existing backups. */
 const SHARE_MAX = 0.5;
 
 /** Manual and scheduled backups. */
-export function openBackupModule(deps: BackupModuleDeps) {
+export async function openBackupModule(deps: BackupModuleDeps) {
   const { directory, database, databaseUrl, version } = deps;
   const { intervalMs, keep, directory: chosen } = deps.backup ?? BACKUP_DEFAULTS;
   const files = createBackupFiles(chosen ?? join(directory, 'backups'));
   const scratch = join(directory, 'pg.test-restore');
   removeStaleCopies(directory);
   rmSync(scratch, { recursive: true, force: true });
+  const watch = new BackupWatch({ ...deps, intervalMs });
+  await watch.update();
+  deps.lifecycle.onStop(repeat(deps.clock, WATCH_INTERVAL_MS, () => watch.update()));
   const backups = new BackupService({
     ...deps,
+    watch,
     files,
     intervalMs,
     keep,
@@ -65,6 +75,8 @@ export function openBackupModule(deps: BackupModuleDeps) {
     files,
     backups,
     intervalMs,
+    hasProblem: () => watch.problems().length > 0,
+    retentionMs: () => findRetentionMs(database, deps.clock.wallMs()),
     async rule() {
       const { bavail, bsize } = await statfs(files.directory);
       const usedBytes = files.list().reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
@@ -79,5 +91,6 @@ export function openBackupModule(deps: BackupModuleDeps) {
   });
   return {
     services: { backups },
+    problems: () => watch.problems(),
   };
 }

@@ -15,6 +15,10 @@ export interface BackupScheduleDeps {
   readonly log: Log;
   /** 0 for none. */
   readonly intervalMs: number;
+  /** Whether the last backup failed or is overdue. */
+  readonly hasProblem: () => boolean;
+  /** The time from which ages are measured. */
+  readonly retentionMs: () => Promise<number>;
   readonly rule: () => Promise<RetentionRule>;
 }
 
@@ -42,6 +46,7 @@ export function startBackupSchedule(deps: BackupScheduleDeps) {
     try {
       await backups.create('server', { kind: 'rolling', withKeys: true });
       await backups.settled();
+      if (deps.hasProblem()) notBeforeMs = clock.nowMs() + RETRY_MS;
       await removeSurplus();
     } catch (error) {
       notBeforeMs = clock.nowMs() + RETRY_MS;
@@ -51,14 +56,19 @@ export function startBackupSchedule(deps: BackupScheduleDeps) {
 
   function isDue(): boolean {
     if (stopped || intervalMs === 0 || !claim.isHeld || clock.nowMs() < notBeforeMs) return false;
-    const newest = files.list().find(({ kind }) => kind === 'rolling');
-    const ageMs = clock.wallMs() - (newest?.atMs ?? Number.NEGATIVE_INFINITY);
-    // A clock that was set back must not delay backups for long.
-    return ageMs >= intervalMs || ageMs < -intervalMs;
+    // A backup from when the clock was far ahead does not count.
+    const hasRecent = files
+      .list()
+      .some(({ kind, atMs }) => kind === 'rolling' && Math.abs(clock.wallMs() - atMs) < intervalMs);
+    return !hasRecent || deps.hasProblem();
   }
 
   async function removeSurplus(): Promise<void> {
-    for (const { name } of expiredBackups(files.list(), await deps.rule(), clock.wallMs())) {
+    for (const { name } of expiredBackups(
+      files.list(),
+      await deps.rule(),
+      await deps.retentionMs(),
+    )) {
       files.remove(name);
       log.info('expired backup removed', { name });
     }

@@ -5,8 +5,8 @@ import type { Log } from '@/common/base/log';
 import { deferred } from '@/server/db/deferred';
 import type { AuditAuthor } from '../audit/audit-change';
 import type { AuditService } from '../audit/audit-service';
-import type { Claim } from '../jobs/claims';
 import type { BackupFiles } from './backup-files';
+import type { BackupWatch } from './backup-watch';
 import type { TakeBackupOptions, TakenBackup } from './take-backup';
 
 export interface BackupServiceDeps {
@@ -18,8 +18,7 @@ export interface BackupServiceDeps {
    */
   readonly verify: (name: string, signal: AbortSignal) => Promise<void>;
   readonly audit: Pick<AuditService, 'recordAlone'>;
-  /** Only one of several servers makes backups, in its own directory. */
-  readonly claim: Pick<Claim, 'isHeld'>;
+  readonly watch: Pick<BackupWatch, 'record'>;
   readonly clock: Clock;
   readonly log: Log;
   readonly intervalMs: number;
@@ -31,14 +30,9 @@ export interface CreateBackup {
   readonly withKeys: boolean;
 }
 
-/** Reported as a problem after this long without a successful backup. */
-const OVERDUE_MS = 2 * 86_400_000;
-
 /** Creates backups one at a time, and verifies each with a restore into a scratch database. */
 export class BackupService {
   readonly #deps: BackupServiceDeps;
-  /** Since when this server is responsible for reporting missing backups. */
-  #dutyFromMs: number;
   readonly #ending = new AbortController();
   #running: BackupState['running'] = null;
   #lastFailure: BackupState['lastFailure'] = null;
@@ -47,7 +41,6 @@ export class BackupService {
 
   constructor(deps: BackupServiceDeps) {
     this.#deps = deps;
-    this.#dutyFromMs = deps.clock.wallMs();
   }
 
   list(): BackupRow[] {
@@ -82,6 +75,8 @@ export class BackupService {
       await this.#deps.audit.recordAlone(change);
       written.resolve(backup);
       await this.#prove(name);
+      // A backup without keys cannot rebuild the server.
+      if (wanted.withKeys) await this.#deps.watch.record({ ok: true });
       return backup;
     });
     // Later failures come from verification and appear in the state and list.
@@ -91,21 +86,6 @@ export class BackupService {
   /** Waits for the running backup and its verification. */
   async settled(): Promise<void> {
     await this.#work;
-  }
-
-  /** Problems for administrators, reported by the server responsible for backups. */
-  problems(): string[] {
-    const { intervalMs, clock, claim } = this.#deps;
-    if (intervalMs === 0) return [];
-    const nowMs = clock.wallMs();
-    if (!claim.isHeld) {
-      this.#dutyFromMs = nowMs;
-      return [];
-    }
-    const { lastOkMs, lastFailure } = this.state();
-    if (nowMs - (lastOkMs ?? this.#dutyFromMs) < OVERDUE_MS) return [];
-    const why = lastFailure === null ? '' : ` The last attempt failed: ${lastFailure.reason}`;
-    return [`No backup has succeeded for two days.${why}`];
   }
 
   async stop(): Promise<void> {
@@ -137,6 +117,7 @@ export class BackupService {
         const reason = messageOf(error);
         this.#lastFailure = { atMs: this.#deps.clock.wallMs(), reason };
         this.#deps.log.error('backup failed', { reason });
+        await this.#deps.watch.record({ ok: false, reason });
       }
       throw error;
     }

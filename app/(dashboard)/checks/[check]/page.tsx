@@ -33,6 +33,7 @@ export default async function CheckPage({ params, searchParams }: PageProps<'/ch
     if (check.startsWith('monitors.'))
       redirect(`/monitors/${encodeURIComponent(check.slice('monitors.'.length))}`);
     if (check === 'packs.rollback') redirect('/packs/revisions');
+    if (check === 'server.backup') redirect('/settings/backups');
     notFound();
   }
   const spans = await api.checks.spans({ check, nodeIds: page.rows.map((row) => row.nodeId) });
