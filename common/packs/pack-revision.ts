@@ -104,7 +104,7 @@ export const packDraft = z.strictObject({
   scope: packScope,
   /** The base revision. A newer one causes a conflict instead of being overwritten. */
   base: z.number().int().min(0),
-  changes: z.array(packFileChange).min(1, 'no changes').max(REVISION_FILES_MAX),
+  changes: z.array(packFileChange).max(REVISION_FILES_MAX),
 });
 
 export type PackDraft = z.infer<typeof packDraft>;

@@ -14,6 +14,7 @@ import type { TimelineService } from '@/server/platform/timeline/timeline-servic
 import {
   addRevision,
   findRevision,
+  hasNodeAhead,
   lockRevisions,
   nextNumber,
   type StoredRevision,
@@ -61,7 +62,9 @@ export async function commitRevision(
   const files = checkedFiles(next.files);
   const changed = differencesOf(before.files, files);
   await change.check?.(changed, before);
-  if (changed.length === 0) throw new AppError('INVALID', 'No changes to deploy.');
+  if (changed.length === 0 && !(await hasNodeAhead(sql, scope))) {
+    throw new AppError('INVALID', 'No changes to deploy.');
+  }
   const number = await nextNumber(sql, scope);
   const made = { author, reason, createdMs: clock.wallMs() };
   const marked = (await change.mark?.(sql, changed)) ?? changed;

@@ -101,6 +101,17 @@ export async function nextNumber(sql: Sql, scope: string): Promise<number> {
   return rows[0]?.next ?? 1;
 }
 
+/** Whether a node runs a revision that was lost in a restore, and so rejects the newest one. */
+export async function hasNodeAhead(sql: Sql, scope: string): Promise<boolean> {
+  const { rows } = await sql.query(
+    `SELECT 1 FROM "NodePacks",
+       (SELECT COALESCE(max(number), 0) AS newest FROM "PackRevision" WHERE scope = $1) own
+     WHERE scope = $1 AND (revision > newest OR (revision = newest AND refused > 0)) LIMIT 1`,
+    [scope],
+  );
+  return rows.length > 0;
+}
+
 export async function addRevision(sql: Sql, revision: NewRevision): Promise<void> {
   const { scope, number, files, changed, author, reason, createdMs, source, sourced } = revision;
   await sql.query(

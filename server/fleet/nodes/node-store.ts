@@ -54,7 +54,7 @@ function nodeChanges({ prisma }: Database) {
       return count === 1;
     },
 
-    /** Saves the settings and increments the revision. */
+    /** Saves the settings and increments the revision, past the agent's if it is ahead of a restore. */
     async edit(
       sql: Sql,
       edit: NodeEdit,
@@ -67,7 +67,8 @@ function nodeChanges({ prisma }: Database) {
         `UPDATE "Node" SET "displayName" = $2, groups = $3,
            "memberOf" = ${memberOfSql('$3::text[]')},
            name = CASE WHEN $2 <> '' THEN $2 WHEN "displayName" <> '' THEN hostname ELSE name END,
-           "collectorIntervals" = $4::jsonb, "desiredRevision" = "desiredRevision" + 1
+           "collectorIntervals" = $4::jsonb,
+           "desiredRevision" = greatest("desiredRevision", "appliedRevision") + 1
          WHERE id = $1 RETURNING *`,
         [
           edit.nodeId,
