@@ -26,6 +26,7 @@ import type { Database } from '@/server/db/database';
 import type { ForwardConfig } from '@/server/metrics/forwarding/forwarding';
 import type { Actor } from '@/server/platform/actor';
 import type { AddressRange } from '@/server/platform/address-range';
+import type { BackupConfig } from '@/server/platform/backups/backup-module';
 import { createClientAddress } from '@/server/platform/client-address';
 import { type WiredServices, wireServices } from '@/server/wire-services';
 import { openTestDatabase, quietLog } from './test-database';
@@ -62,6 +63,7 @@ export interface TestServerOptions {
   readonly passwordCost?: PasswordCost;
   readonly alertPrograms?: readonly string[];
   readonly forward?: ForwardConfig;
+  readonly backup?: BackupConfig;
   /** A server on the same PostgreSQL, whose keys this one has a copy of. */
   readonly beside?: TestServer;
 }
@@ -126,6 +128,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     passwordCost: options.passwordCost ?? CHEAP_PASSWORDS,
     alertPrograms: options.alertPrograms,
     forward: options.forward,
+    backup: options.backup,
     version: '0.0.0-test',
     connections: () => ({ agents: agents.sockets.clients.size, pages: 0 }),
   });

@@ -138,7 +138,7 @@ test('an interrupted extraction is rolled back on restart', async () => {
   renameSync(join(journal, entry), join(journal, `${entry}.begun`));
   unlinkSync(machine.at('/opt/site/v2'));
   const next = rig.start();
-  await expect.poll(() => readdirSync(journal), { timeout: 20_000 }).toEqual([]);
+  await expect.poll(() => readdirSync(journal), { timeout: 20_000 }).toEqual(['retention-time']);
   await next.compliance.stop();
   await next.generators.stop();
   expect([machine.text('/opt/site/bin/run'), machine.names('/opt/site')]).toEqual(['old', ['bin']]);

@@ -129,6 +129,15 @@ describe('on overflow', () => {
     expect(drain(outbox).map(({ sequence }) => sequence)).toEqual([2, 3]);
   });
 
+  test('a clock far in the future drops no samples, even across restarts', () => {
+    rig.open(FIRST, { segmentBytes: 1 }).append(rig.report(1), []);
+    rig.clock.jumpWall(400 * 86_400_000);
+    const second = rig.open(SECOND, { segmentBytes: 1 });
+    second.append({ ...rig.report(1), epoch: SECOND }, []);
+    const third = rig.open(`${SECOND.slice(0, -1)}z`);
+    expect(third.status).toMatchObject({ reports: 2, droppedSamples: 0 });
+  });
+
   test('the loss record survives restarts until reported', () => {
     const limits = { bytes: 20_000, segmentBytes: 2_000 };
     const killed = rig.open(FIRST, limits);

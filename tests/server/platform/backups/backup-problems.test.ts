@@ -1,55 +1,104 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { createBackupFiles } from '@/server/platform/backups/backup-files';
 import { BackupService } from '@/server/platform/backups/backup-service';
-import { FakeClock } from '../../../support/fake-clock';
+import { BackupWatch, type BackupWatchDeps } from '@/server/platform/backups/backup-watch';
+import { HELD } from '@/server/platform/jobs/claims';
 import { quietLog } from '../../../support/test-database';
+import { admin, startTestServer } from '../../../support/test-server';
+import { AlertRig } from '../../alerting/alert-rig';
+import { testFolder } from '../../db/transfer/transfer-rig';
 
-const DAY_MS = 86_400_000;
-const OVERDUE = ['No backup has succeeded for two days.'];
+const HOUR_MS = 3_600_000;
 
-let folder: string;
-let clock: FakeClock;
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'opsbro-backups-'));
-  clock = new FakeClock(Date.UTC(2026, 10, 22));
+let rig: AlertRig;
+beforeAll(async () => {
+  rig = await AlertRig.start();
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => rig.reset());
+afterAll(() => rig[Symbol.asyncDispose]());
 
-function open(claim: { readonly isHeld: boolean }): BackupService {
-  const fails = async () => {
-    throw new Error('no backup in this test');
-  };
-  const files = createBackupFiles(folder);
-  const audit = { recordAlone: fails };
-  const parts = { files, audit, claim, clock, log: quietLog, take: fails, verify: fails };
-  return new BackupService({ ...parts, intervalMs: 6 * 3_600_000, keep: 8 });
+function openWatch(change: Partial<BackupWatchDeps> = {}): BackupWatch {
+  const { database, bus, clock } = rig;
+  return new BackupWatch({
+    database,
+    bus,
+    clock,
+    log: quietLog,
+    claim: HELD,
+    intervalMs: 6 * HOUR_MS,
+    ...change,
+  });
 }
 
-test('the backup server reports two days without a successful backup', async () => {
-  const backups = open({ isHeld: true });
-  await clock.advance(2 * DAY_MS - 1);
-  expect(backups.problems()).toEqual([]);
-  await clock.advance(1);
-  expect(backups.problems()).toEqual(OVERDUE);
+async function problemsAfter(hours: number, watch = openWatch()): Promise<string[]> {
+  rig.clock.freeze(hours * HOUR_MS);
+  await watch.update();
+  return watch.problems();
+}
+
+async function notifications(): Promise<readonly string[]> {
+  for (let round = 0; round < 4; round++) await rig.pass(5 * 60_000);
+  return rig.receiver.titles;
+}
+
+test('a failure notifies through the default route, and only a complete backup resolves it', async () => {
+  using folder = testFolder();
+  async function backUp({ withKeys = true, isRestorable = true }) {
+    const backups = new BackupService({
+      ...{ clock: rig.clock, log: quietLog, intervalMs: 6 * HOUR_MS, keep: 8 },
+      files: createBackupFiles(folder.path),
+      audit: { recordAlone: async () => undefined },
+      watch: openWatch(),
+      take: async () => ({ rows: 1, sizeBytes: 1, pauseMs: 0 }),
+      verify: () => (isRestorable ? Promise.resolve() : Promise.reject(new Error('damaged'))),
+    });
+    await backups.create('server', { kind: 'manual', withKeys });
+    await backups.settled();
+  }
+  await rig.addChannel('ops');
+  await rig.route('ops');
+  await backUp({ isRestorable: false });
+  expect(await notifications()).toEqual([expect.stringMatching(/backup/)]);
+  await rig.restart();
+  await backUp({ withKeys: false });
+  expect(await problemsAfter(0)).toEqual(['The last backup failed: damaged']);
+  expect(await notifications()).toHaveLength(1);
+  await backUp({});
+  expect((await notifications()).slice(1)).toEqual([expect.stringMatching(/^(resolved|recover)/)]);
 });
 
-test('another server with an empty backup folder reports no problem', async () => {
-  const backups = open({ isHeld: false });
-  await clock.advance(30 * DAY_MS);
-  expect(backups.problems()).toEqual([]);
+test('an unusable backup directory opens an incident and degrades the server', async () => {
+  await using server = await startTestServer({ database: rig.database });
+  const api = server.as(admin);
+  writeFileSync(join(server.directory, 'backups'), '');
+  await expect(api.backups.create()).rejects.toThrow();
+  await expect
+    .poll(async () => (await api.alerts.list({ check: 'server.backup' })).rows)
+    .toMatchObject([{ severity: 'warning' }]);
+  expect((await api.health.server()).problems).toContainEqual(
+    expect.stringContaining('backup failed'),
+  );
+  rmSync(join(server.directory, 'backups'));
 });
 
-test('a server that takes over gets a new two-day grace period', async () => {
-  const claim = { isHeld: false };
-  const backups = open(claim);
-  await clock.advance(30 * DAY_MS);
-  expect(backups.problems()).toEqual([]);
-  claim.isHeld = true;
-  await clock.advance(DAY_MS);
-  expect(backups.problems()).toEqual([]);
-  await clock.advance(DAY_MS);
-  expect(backups.problems()).toEqual(OVERDUE);
+test('a backup is overdue after 13 hours of running time, counted across restarts', async () => {
+  expect(await problemsAfter(6)).toEqual([]);
+  rig.clock.jumpWall(1_000 * HOUR_MS);
+  expect(await problemsAfter(6)).toEqual([]);
+  expect(await problemsAfter(1)).toEqual([expect.stringContaining('No backup has succeeded')]);
+});
+
+test('disabled backups raise no alert and end an open one', async () => {
+  await openWatch().record({ ok: false, reason: 'no space' });
+  expect(await problemsAfter(1_000, openWatch({ intervalMs: 0 }))).toEqual([]);
+});
+
+test('a server that does not hold the job neither raises nor resolves the alert', async () => {
+  const other = openWatch({ claim: { isHeld: false } });
+  expect(await problemsAfter(1_000, other)).toEqual([]);
+  await openWatch().record({ ok: false, reason: 'no space' });
+  await other.record({ ok: true });
+  expect(await problemsAfter(0)).toEqual(['The last backup failed: no space']);
 });

@@ -9,7 +9,10 @@ import { testFolder } from '../../db/transfer/transfer-rig';
 
 const HOUR_MS = 3_600_000;
 
-function startSchedule(path: string, change: { isHeld?: boolean; fails?: boolean } = {}) {
+function startSchedule(
+  path: string,
+  change: { isHeld?: boolean; fails?: boolean; hasProblem?: boolean } = {},
+) {
   const clock = new FakeClock(Date.UTC(2026, 10, 22));
   const files = createBackupFiles(path);
   let tries = 0;
@@ -29,6 +32,8 @@ function startSchedule(path: string, change: { isHeld?: boolean; fails?: boolean
     clock,
     log: quietLog,
     intervalMs: 6 * HOUR_MS,
+    hasProblem: () => change.hasProblem ?? false,
+    retentionMs: async () => clock.wallMs(),
     rule: async () => ({ keep: 3, days: 0, bytesMax: Number.POSITIVE_INFINITY }),
   });
   return { clock, files, schedule, tries: () => tries };
@@ -72,5 +77,22 @@ test('a server that does not hold the job makes no backups', async () => {
   const { clock, schedule, tries } = startSchedule(folder.path, { isHeld: false });
   await pass(clock, 13);
   expect(tries()).toBe(0);
+  await schedule.stop();
+});
+
+test('a backup with a future date neither delays nor multiplies later ones', async () => {
+  using folder = testFolder();
+  writeFileSync(folder.file('opsbro-20361121T230000Z-rolling.backup'), '');
+  const { clock, schedule, tries } = startSchedule(folder.path);
+  await pass(clock, 7);
+  expect(tries()).toBe(2);
+  await schedule.stop();
+});
+
+test('a failed test restore is retried after 15 minutes', async () => {
+  using folder = testFolder();
+  const { clock, schedule, tries } = startSchedule(folder.path, { hasProblem: true });
+  await pass(clock, 1);
+  expect(tries()).toBe(4);
   await schedule.stop();
 });

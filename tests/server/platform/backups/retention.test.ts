@@ -35,3 +35,15 @@ test('when space is short the oldest go first, but never the newest two', () => 
   expect(keptOf(everySixHours, { ...RULE, bytesMax: 35 })).toEqual(['0 h', '6 h', '12 h']);
   expect(keptOf(everySixHours, { ...RULE, bytesMax: 0 })).toEqual(['0 h', '6 h']);
 });
+
+test.each([
+  ['a future date', (index: number) => backup(-10_000 - index)],
+  [
+    'a failed test restore',
+    (index: number) => backup(-1 - index, { verified: { atMs: 0, ok: false, reason: 'damaged' } }),
+  ],
+])('backups with %s displace no good one, and do not accumulate', (_, make) => {
+  const kept = keptOf([...everySixHours, ...Array.from({ length: 20 }, (_, index) => make(index))]);
+  expect(kept).toEqual(expect.arrayContaining(keptOf(everySixHours)));
+  expect(kept.length).toBeLessThanOrEqual(13 + 9);
+});
