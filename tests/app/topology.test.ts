@@ -65,7 +65,7 @@ test('only the views of reporting agents are counted', () => {
   ]);
   if (zone === undefined) throw new Error('no zone');
   expect(countZone(zone, NOW_MS)).toEqual({
-    ...{ standings: { live: 3, stale: 1 }, views: 2 },
+    ...{ statuses: { live: 3, stale: 1 }, views: 2 },
     list: '4 members, 1 not alive',
   });
 });

@@ -40,7 +40,7 @@ test('a label with a deprecated name is left alone, and so is the original', () 
 test('a script that reads a route, changes a deprecated field and saves it is obeyed', async () => {
   const { routes } = server.as(admin);
   await routes.save({ name: 'all', matcher: {}, steps: [] });
-  const [route] = await routes.list();
+  const [{ matching: _count, ...route }] = await routes.list();
   await routes.save({ ...route, goesOn: true });
   expect(await routes.list()).toMatchObject([{ goesOn: true }]);
 });
