@@ -3,6 +3,7 @@ import { signatureOf } from '@/common/expression/bind-arguments';
 import { createLanguage, describeFunctions } from '@/common/expression/function-table';
 import { functionsMarkdown } from '@/common/expression/functions-markdown';
 import { FILTERS } from '@/common/expression/jinja/template-language';
+import { channelReference } from './channel-reference';
 import { cliReference } from './cli-reference';
 import { code, table, withGenerated } from './markdown';
 import { BUILT_IN, collectorReference, packReference } from './pack-reference';
@@ -13,6 +14,7 @@ type Pages = Readonly<Record<string, () => Promise<string>>>;
 /** Renderers by path, relative to the project root, which must be the working directory. */
 export const REFERENCE_PAGES: Pages = {
   ...page('api', apiReference),
+  ...page('channels', channelReference),
   ...page('cli', cliReference),
   ...page('collectors', collectorReference),
   ...page('configuration', settingsReference),

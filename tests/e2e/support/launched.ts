@@ -18,6 +18,8 @@ export interface Launched extends AsyncDisposable {
 interface Given {
   readonly data?: string;
   readonly port?: string;
+  /** Further options of `npm start`. */
+  readonly options?: readonly string[];
   /** Added to the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
   /** A wrapper command, such as `nice`, that execs the launcher. */
@@ -29,6 +31,7 @@ export async function launch(given: Given = {}): Promise<Launched> {
   const data = given.data ?? mkdtempSync(join(tmpdir(), 'opsbro-e2e-'));
   const startedMs = performance.now();
   const words = ['scripts/start.mjs', '--port', given.port ?? '0', '--data', data];
+  words.push(...(given.options ?? []));
   const [program = '', ...all] = [...(given.through ?? []), process.execPath, ...words];
   const child = spawn(program, all, {
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -1,0 +1,3 @@
+name: journal
+version: 1.0.0
+summary: Records check changes in a file.

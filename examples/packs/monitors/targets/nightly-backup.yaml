@@ -1,0 +1,4 @@
+type: heartbeat
+schedule: 30 3 * * *
+timezone: Europe/Paris
+grace: 1h

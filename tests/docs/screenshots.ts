@@ -1,0 +1,63 @@
+// npm run screenshots: writes docs/images from a demo fleet.
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { openBrowser, openPage } from '../e2e/support/browser';
+import { launch } from '../e2e/support/launched';
+
+/** Long enough for charts to have a shape and for an incident to open. */
+const WARM_UP_MS = 180_000;
+
+await using demo = await launch({ options: ['--demo', '6', '--name', 'ops-1'] });
+await using browser = await openBrowser();
+const { url } = demo;
+const { page } = await openPage(browser, url, { viewport: { width: 1280, height: 800 } });
+
+async function post(path: string, data: object) {
+  const response = await page.request.post(url + path, { data, headers: { origin: url } });
+  if (!response.ok()) throw new Error(`${path}: ${await response.text()}`);
+}
+
+const mutate = (procedure: string, json: object) => post(`/api/trpc/${procedure}`, { json });
+
+async function firstRow(procedure: string) {
+  const response = await page.request.get(`${url}/api/trpc/${procedure}?input={"json":{}}`);
+  return (await response.json()).result.data.json.rows[0];
+}
+
+async function capture(name: string, path: string, prepare?: () => Promise<void>) {
+  await page.goto(url + path);
+  await sleep(4_000);
+  await prepare?.();
+  await page.screenshot({ path: `docs/images/${name}.png`, animations: 'disabled' });
+}
+
+const account = { email: 'admin@example.org', password: randomUUID() };
+await mutate('auth.setUp', { ...account, name: 'Admin', code: demo.setUpLink?.split('#')[1] });
+await post('/api/auth/sign-in/email', account);
+await mutate('demo.trigger', { isPlaying: false });
+for (const [name, definition] of Object.entries({
+  dashboard: { type: 'http', target: `${url}/healthz`, interval: '10s' },
+  'agent-port': { type: 'tcp', target: new URL(url).host, interval: '10s' },
+  'nightly-backup': { type: 'heartbeat', schedule: '30 3 * * *' },
+})) {
+  await mutate('monitors.save', { name, definition });
+}
+await sleep(WARM_UP_MS);
+await mutate('demo.trigger', { cause: 'check' });
+await sleep(20_000);
+
+await capture('incident', `/alerts/${(await firstRow('alerts.list')).id}`);
+await capture('overview', '/');
+await capture('node', `/nodes/${(await firstRow('nodes.list')).id}`);
+await capture('check', '/checks/linux.memory');
+await capture('monitors', '/monitors');
+await capture('compliance', '/compliance');
+await capture('topology', '/nodes/topology');
+await capture('channel', '/settings/channels', async () => {
+  await page
+    .getByRole('button', { name: /(new|add).* channel/i })
+    .first()
+    .click();
+  await page.getByLabel('Or paste a URL').fill('ntfy://ntfy.example.org/ops');
+  await page.getByLabel('Name', { exact: true }).fill('ops');
+});
