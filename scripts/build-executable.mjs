@@ -1,8 +1,18 @@
 // Builds dist/agent/opsbro-<platform>, a single executable with the running Node.js binary and the
-// packs. The server offers it to enrolling hosts without Node.js. Build the agent first. See
+// packs. The .deb and .rpm packages install it. See
 // https://nodejs.org/docs/latest-v20.x/api/single-executable-applications.html
 import { execFile } from 'node:child_process';
-import { chmod, copyFile, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  copyFile,
+  mkdir,
+  mkdtemp,
+  readFile,
+  rename,
+  rm,
+  stat,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -18,7 +28,6 @@ import {
   packNames,
   sizePlugins,
 } from './lib/agent-bundle.mjs';
-import { packExecutable } from './lib/agent-manifest.mjs';
 
 /** The sentinel in the Node.js binary that indicates an injected application. */
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
@@ -35,6 +44,7 @@ try {
   await bundle(join(work, 'main.cjs'));
   await promisify(execFile)(process.execPath, ['--experimental-sea-config', await seaConfig()]);
   const fresh = `${target}.new`;
+  await mkdir(directory, { recursive: true });
   await copyFile(process.execPath, fresh);
   await putInside(fresh, await readFile(join(work, 'main.blob')));
   await chmod(fresh, 0o755);
@@ -42,9 +52,9 @@ try {
 } finally {
   await rm(work, { recursive: true, force: true });
 }
-const { sizeBytes, unpackedBytes } = await packExecutable(directory, platform);
+const { size } = await stat(target);
 console.log(
-  `${relative(process.cwd(), target)}: ${mb(unpackedBytes)}, ${mb(sizeBytes)} to download, in ${((performance.now() - started) / 1_000).toFixed(1)} s`,
+  `${relative(process.cwd(), target)}: ${mb(size)} in ${((performance.now() - started) / 1_000).toFixed(1)} s`,
 );
 
 /** @param {string} outfile */

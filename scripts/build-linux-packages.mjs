@@ -1,10 +1,11 @@
 // npm run build:linux-packages -- [--format deb|rpm] [--out DIR] [--release N]
 // Builds agent packages that embed the running Node.js binary, for this machine's architecture.
-import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { command } from './lib/command.mjs';
+import { isOwnNodePortable, nodeLicence } from './lib/node-runtime.mjs';
 import { checkNode, installPackages, projectVersion, root } from './lib/set-up.mjs';
 import { run, ScriptError, stage } from './lib/stages.mjs';
 import { buildDeb, buildRpm, DOCUMENTATION, EXECUTABLE } from './package/linux-packages.mjs';
@@ -55,10 +56,7 @@ function checkEmbeddableNode() {
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) {
     throw new ScriptError('Agent packages can only be built on Linux x64 or arm64.');
   }
-  const needsLibraries = Object.entries(process.config.variables).some(
-    ([name, value]) => name.startsWith('node_shared') && value === true,
-  );
-  if (needsLibraries) {
+  if (!isOwnNodePortable()) {
     throw new ScriptError(
       `${process.execPath} needs shared libraries that other hosts may not have. Build with Node.js from https://nodejs.org.`,
     );
@@ -77,14 +75,12 @@ async function buildPayload(work) {
     chmodSync(join(payload, path), mode);
   };
   add(join(root, 'LICENSE'), `${DOCUMENTATION}/copyright`, 0o644);
-  const nodeLicence = ['LICENSE', 'share/doc/nodejs/LICENSE']
-    .map((path) => join(process.execPath, '../..', path))
-    .find((path) => existsSync(path));
-  if (nodeLicence !== undefined) add(nodeLicence, `${DOCUMENTATION}/LICENSE.node`, 0o644);
-  else console.warn('Warning: the Node.js licence file was not found and is not included.');
-  for (const script of ['scripts/build-agent.mjs', 'scripts/build-executable.mjs']) {
-    await command(process.execPath, [script, agent], { cwd: root, failure: `${script} failed.` });
-  }
+  const licence = nodeLicence(process.execPath);
+  if (licence !== undefined) add(licence, `${DOCUMENTATION}/LICENSE.node`, 0o644);
+  await command(process.execPath, ['scripts/build-executable.mjs', agent], {
+    cwd: root,
+    failure: 'Failed to build the executable.',
+  });
   add(join(agent, `opsbro-linux-${process.arch}`), EXECUTABLE, 0o755);
   return payload;
 }

@@ -9,9 +9,15 @@ export interface InstallSource {
 
 /**
  * The command to paste on a new host. The join string never appears in arguments or URLs. Nothing
- * runs before the last line, so a truncated download has no effect.
+ * runs before the last line, so a truncated download has no effect. Stock Debian has wget, but
+ * neither curl nor sudo.
  */
 export function installCommand({ origin, spkiPin, joinString }: InstallSource): string {
-  const flags = spkiPin === null ? '-fsS' : `-fsSk --pinnedpubkey 'sha256//${spkiPin}'`;
-  return `(curl ${flags} '${origin}/install.sh' && echo "opsbro_join '${joinString}'") | sudo sh`;
+  const pin = spkiPin === null ? '' : ` --pinnedpubkey 'sha256//${spkiPin}'`;
+  // Both programs verify the pin even if they do not verify the certificate.
+  const curl = `curl -fsS${pin && 'k'} "$@"`;
+  const wget = `wget -nv -O-${pin && ' --check-certificate=quiet'} "$@"`;
+  const download = `set --${pin} '${origin}/install.sh'; if command -v curl >/dev/null; then ${curl}; else ${wget}; fi`;
+  const call = `opsbro_join '${joinString}'`;
+  return `(${download} && echo "${call}" || echo exit 1) | $(command -v sudo >/dev/null && echo sudo) sh`;
 }

@@ -3,7 +3,7 @@ import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { NODE_MIN } from './set-up.mjs';
-import { tarOf } from './tar.mjs';
+import { TAR_END_BYTES, tarOf } from './tar.mjs';
 
 /**
  * Downloads for enrolling hosts: `manifest.json` and the files that it lists.
@@ -11,7 +11,7 @@ import { tarOf } from './tar.mjs';
  * @property {string} version
  * @property {string} nodeMin the oldest Node that runs the archive, such as `20.19`
  * @property {Download} archive the program and its packs, tar.gz
- * @property {readonly (Download & { platform: string })[]} executables with embedded Node.js, gzipped
+ * @property {readonly (Download & { platform: string })[]} executables the archive plus Node.js
  * @property {readonly { path: string, sizeBytes: number, sha256: string }[]} files of the archive
  */
 
@@ -27,16 +27,22 @@ import { tarOf } from './tar.mjs';
  * Packs a built agent: writes the archive and the manifest into its directory.
  * @param {string} directory
  * @param {string} version
+ * @param {import('./node-runtime.mjs').Runtimes} [runtimes]
  */
-export async function packAgent(directory, version) {
+export async function packAgent(directory, version, runtimes = new Map()) {
   const files = await programFiles(directory);
   const tar = tarOf(files);
-  const archive = await addDownload(directory, `opsbro-agent-${version}`, 'tar.gz', tar);
+  const archive = await addDownload(
+    directory,
+    `opsbro-agent-${version}`,
+    gzipSync(tar),
+    tar.length,
+  );
   await writeManifest(directory, {
     version,
     nodeMin: NODE_MIN.join('.'),
     archive,
-    executables: [],
+    executables: await addBundles(directory, version, tar, runtimes),
     files: files.map(({ path, content }) => ({
       path,
       sizeBytes: content.length,
@@ -46,25 +52,25 @@ export async function packAgent(directory, version) {
 }
 
 /**
- * Compresses an executable and adds it to the manifest of the same agent build.
+ * Writes one archive of the agent and Node.js per platform. Concatenated gzip files unpack as one,
+ * so the runtimes are not compressed again.
  * @param {string} directory
- * @param {string} platform such as `linux-x64`
+ * @param {string} version
+ * @param {Buffer} tar the agent
+ * @param {import('./node-runtime.mjs').Runtimes} runtimes
  */
-export async function packExecutable(directory, platform) {
-  const manifest = await readManifest(directory);
-  const content = await readFile(join(directory, `opsbro-${platform}`));
-  const name = `opsbro-${platform}-${manifest.version}`;
-  const executable = { platform, ...(await addDownload(directory, name, 'gz', content)) };
-  await writeManifest(directory, { ...manifest, executables: [executable] });
-  return executable;
-}
-
-/**
- * @param {string} directory
- * @returns {Promise<AgentManifest>}
- */
-async function readManifest(directory) {
-  return JSON.parse(await readFile(join(directory, 'manifest.json'), 'utf8'));
+function addBundles(directory, version, tar, runtimes) {
+  const entries = tar.subarray(0, -TAR_END_BYTES);
+  const bundles = [...runtimes].map(async ([platform, runtime]) => {
+    const packed = Buffer.concat([gzipSync(entries), runtime]);
+    // A gzip file ends with its uncompressed size.
+    const unpackedBytes = entries.length + runtime.readUInt32LE(runtime.length - 4);
+    return {
+      platform,
+      ...(await addDownload(directory, `opsbro-${platform}-${version}`, packed, unpackedBytes)),
+    };
+  });
+  return Promise.all(bundles);
 }
 
 /**
@@ -78,16 +84,15 @@ async function writeManifest(directory, manifest) {
 /**
  * @param {string} directory
  * @param {string} stem
- * @param {string} ending
- * @param {Buffer} content
+ * @param {Buffer} packed
+ * @param {number} unpackedBytes
  * @returns {Promise<Download>}
  */
-async function addDownload(directory, stem, ending, content) {
-  const packed = gzipSync(content);
+async function addDownload(directory, stem, packed, unpackedBytes) {
   const sum = sha256(packed);
-  const name = `${stem}-${sum.slice(0, 12)}.${ending}`;
+  const name = `${stem}-${sum.slice(0, 12)}.tar.gz`;
   await writeFile(join(directory, name), packed);
-  return { name, sizeBytes: packed.length, unpackedBytes: content.length, sha256: sum };
+  return { name, sizeBytes: packed.length, unpackedBytes, sha256: sum };
 }
 
 /**

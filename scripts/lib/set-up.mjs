@@ -127,6 +127,15 @@ export async function setUp() {
   await installPackages();
   await makeTogether([databaseClient]);
   await makeTogether([agent, server, client, pages]);
+  warnWithoutRuntime();
+}
+
+function warnWithoutRuntime() {
+  const { executables } = JSON.parse(readFileSync(join(root, 'dist/agent/manifest.json'), 'utf8'));
+  if (executables.length > 0) return;
+  process.stderr.write(
+    `  New hosts need their own Node.js, because ${process.execPath} is not a self-contained Linux build.\n  To bundle one from nodejs.org, run "npm run build:agent -- --node PATH/bin/node".\n`,
+  );
 }
 
 /**

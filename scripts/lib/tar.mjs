@@ -1,4 +1,6 @@
 const BLOCK = 512;
+/** The empty blocks that end an archive. */
+export const TAR_END_BYTES = 2 * BLOCK;
 
 /**
  * A reproducible ustar archive (POSIX.1-1988) of regular files owned by root. The output does not
@@ -13,7 +15,7 @@ export function tarOf(files) {
     content,
     Buffer.alloc((BLOCK - (content.length % BLOCK)) % BLOCK),
   ]);
-  return Buffer.concat([...blocks, Buffer.alloc(2 * BLOCK)]);
+  return Buffer.concat([...blocks, Buffer.alloc(TAR_END_BYTES)]);
 }
 
 /**

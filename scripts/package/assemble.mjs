@@ -17,7 +17,7 @@ const ASSETS = [
 const EXCLUDED = [
   /^\.next\/(build|cache|dev|diagnostics|trace|trace-build|turbopack|types)$/,
   /^\.next\/.*\.(map|nft\.json)$/,
-  // The output of build:executable. The server only needs the compressed copy.
+  // The output of build:executable.
   /^dist\/agent\/opsbro-\w+-\w+$/,
 ];
 

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 'vitest';
 import { canRunHosts } from './support/can-run-hosts';
 import { startHost, type TestHost } from './support/host';
-import { type HostsServer, pasted, startHostsServer } from './support/hosts-server';
+import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
 
 const NODE = '/usr/local/bin/node';
@@ -39,7 +39,7 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
     (await host.sh('find / -xdev -path /proc -prune -o -name "*opsbro*" -print')).output;
   const fetched = async () => (await server.issue()).oneLiner.replace(/ && echo .*/, ')');
   const paste = async (change: (line: string) => string = (line) => line) =>
-    host.sh(change(pasted(await server.issue())));
+    host.sh(change((await server.issue()).oneLiner));
 
   test('a script truncated at any point does nothing', async () => {
     const { output: counted } = await host.sh(
@@ -58,9 +58,7 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
   });
 
   test('a non-root user gets instructions', async () => {
-    const { code, output } = await paste((line) =>
-      line.replace(/\| sh$/, '| su nobody -s /bin/sh'),
-    );
+    const { code, output } = await paste((line) => line.replace(/ sh$/, ' su nobody -s /bin/sh'));
     expect({ code, output }).toMatchObject({ code: 1 });
     expect(output).toContain('installation requires root');
     expect(await traces()).toBe('');
@@ -72,13 +70,13 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
     expect(await traces()).toBe('');
   });
 
-  test('an outdated Node falls back to the executable, with the reason', async () => {
+  test('an outdated Node falls back to the bundled one, with the reason', async () => {
     const old = `mv ${NODE} ${NODE}.new-enough; printf '#!/bin/sh\\necho 18.20.4\\n' >${NODE}; chmod 755 ${NODE}`;
     await host.sh(old);
     try {
       const { code, output } = await paste();
       expect(output).toContain('is Node 18.20.4, but 20.19 or newer is required');
-      expect(output).toContain('using the standalone executable');
+      expect(output).toContain('using the bundled Node');
       expect({ code, output }).toMatchObject({ code: 0 });
       expect((await host.sh('opsbro agent info')).output).toContain('● connected');
       expect((await host.sh('opsbro collectors run memory')).output).toContain('● ok');
@@ -87,7 +85,7 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
     }
   });
 
-  test('without Node and without an executable it says what to install', async () => {
+  test('without Node and without a bundled one it says what to install', async () => {
     const path = join(agentDirectory, 'manifest.json');
     const manifest = readFileSync(path, 'utf8');
     writeFileSync(path, JSON.stringify({ ...JSON.parse(manifest), executables: [] }));
@@ -96,7 +94,7 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
       const { code, output } = await paste();
       expect(code).toBe(1);
       expect(output).toContain('Node is not installed');
-      expect(output).toMatch(/no executable is available for linux-x64. .*apt-get/);
+      expect(output).toMatch(/no Node is bundled for linux-x64. .*nodejs.org/);
       expect(await traces()).toBe('');
     } finally {
       await host.sh(`mv ${NODE}.away ${NODE}`);
@@ -156,7 +154,7 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
 
   test('rerunning the installer repairs an installation killed at any point', async () => {
     for (const afterS of ['0.3', '0.7', '1.2', '2', '3']) {
-      const line = pasted(await server.issue()).replace(/\| sh$/, '| timeout -s KILL');
+      const line = (await server.issue()).oneLiner.replace(/ sh$/, ' timeout -s KILL');
       await host.sh(`${line} ${afterS} sh`);
       const { code, output } = await paste();
       expect({ code, output }).toMatchObject({ code: 0 });

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { canRunHosts } from './support/can-run-hosts';
 import { startHost, type TestHost } from './support/host';
-import { type HostsServer, pasted, startHostsServer } from './support/hosts-server';
+import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
 
 const HOSTS = 5;
@@ -40,8 +40,8 @@ describe.skipIf(!canRunHosts)('several hosts on an isolated network', () => {
   test('a server with another key than the pinned one installs nothing', async () => {
     const token = await server.issue();
     const wrong = `${server.spkiPin.startsWith('A') ? 'B' : 'A'}${server.spkiPin.slice(1)}`;
-    const line = pasted(token).replace(server.spkiPin, wrong);
-    expect(line).not.toBe(pasted(token));
+    const line = token.oneLiner.replace(server.spkiPin, wrong);
+    expect(line).not.toBe(token.oneLiner);
     const { output } = await last().sh(line);
     expect(output).toContain('does not match pinned public key');
     expect((await nothingOf(last())).output).toBe('');
@@ -50,7 +50,7 @@ describe.skipIf(!canRunHosts)('several hosts on an isolated network', () => {
 
   test('a token for another address range is rejected with an error', async () => {
     const token = await server.issue({ addressRange: '10.231.99.0/24' });
-    const { code, output } = await last().sh(pasted(token));
+    const { code, output } = await last().sh(token.oneLiner);
     expect(code).toBe(1);
     expect(output).toContain('it is restricted to 10.231.99.0/24');
     expect(output).toContain('enrolment failed');
@@ -60,7 +60,7 @@ describe.skipIf(!canRunHosts)('several hosts on an isolated network', () => {
 
   test('a five-use token enrols five hosts and rejects a sixth', async () => {
     const token = await server.issue({ usesMax: HOSTS, addressRange: '10.231.220.0/24' });
-    const line = pasted(token);
+    const line = token.oneLiner;
     const joining = hosts.slice(0, HOSTS).map((host) => host.sh(line));
     for (const { code, output } of await Promise.all(joining)) {
       expect({ code, output }).toMatchObject({ code: 0 });
@@ -78,7 +78,7 @@ describe.skipIf(!canRunHosts)('several hosts on an isolated network', () => {
 
   test('a host that needs approval installs, waits and reports once approved', async () => {
     const token = await server.issue({ needsApproval: true });
-    const { code, output } = await last().sh(pasted(token));
+    const { code, output } = await last().sh(token.oneLiner);
     expect(output).toContain('Waiting for approval');
     expect(code).toBe(0);
     const pending = (await server.nodes()).find(({ name }) => name === last().name);

@@ -5,7 +5,7 @@ import { timeLimit } from '../support/time-limit';
 import { canRunHosts } from './support/can-run-hosts';
 import type { RootKind } from './support/debian-root';
 import { startHost, type TestHost } from './support/host';
-import { type HostsServer, pasted, startHostsServer } from './support/hosts-server';
+import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
 
 const APPEARS_S_MAX = 10;
@@ -75,7 +75,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
   test('the install command creates a reporting node within seconds', async () => {
     const startedMs = performance.now();
     const seconds = () => (performance.now() - startedMs) / 1_000;
-    const installing = host.sh(pasted(await server.issue()));
+    const installing = host.sh((await server.issue()).oneLiner);
     await until(async () => (await server.nodes())[0]);
     const appearedS = seconds();
     await until(async () => (await server.nodes())[0]?.lastReportMs ?? undefined);
@@ -95,7 +95,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     const { joinString } = await server.issue();
     const secret = joinString.split('.')[2] ?? '';
     const watch = `(while [ ! -e /tmp/done ]; do cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' '; done >/tmp/seen) &\n`;
-    const line = pasted({ oneLiner: (await server.issue()).oneLiner });
+    const line = (await server.issue()).oneLiner;
     const withSecret = line.replace(/ops1\.[^']*/, joinString);
     await host.sh(`${watch}sleep 0.3\n${withSecret}\ntouch /tmp/done\nsleep 0.3`);
     const { output } = await host.sh(
@@ -110,7 +110,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
 
   test('reinstalling preserves the node identity', async () => {
     const { nodeId, pid } = await connectedAgent(host);
-    const { code, output } = await host.sh(pasted(await server.issue()));
+    const { code, output } = await host.sh((await server.issue()).oneLiner);
     expect(output).toContain('is already installed');
     expect(code).toBe(0);
     const again = await connectedAgent(host, (other) => other !== pid);

@@ -3,8 +3,12 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { packAgent, packExecutable } from '../../scripts/lib/agent-manifest.mjs';
+import { packAgent } from '../../scripts/lib/agent-manifest.mjs';
+import { describeElf } from '../../scripts/lib/elf.mjs';
+import { packRuntimes } from '../../scripts/lib/node-runtime.mjs';
+import { tarOf } from '../../scripts/lib/tar.mjs';
 
 let directory: string;
 beforeEach(() => {
@@ -43,16 +47,42 @@ test('the archive is reproducible', async () => {
   expect(manifestOf().archive).toEqual(first);
 });
 
-test('the manifest lists an executable with its archive', async () => {
-  await packAgent(directory, '1.2.3');
-  const { archive } = manifestOf();
-  writeFileSync(join(directory, 'opsbro-linux-x64'), 'z'.repeat(2_000));
-  await packExecutable(directory, 'linux-x64');
-  const { executables, archive: still } = manifestOf();
-  expect(still).toEqual(archive);
-  expect(executables).toMatchObject([{ platform: 'linux-x64', unpackedBytes: 2_000 }]);
-  expect(sumOf(join(directory, executables[0].name))).toBe(executables[0].sha256);
+test('a bundle unpacks to the agent and its runtime', async () => {
+  const runtime = gzipSync(
+    tarOf([{ path: 'runtime/node', content: Buffer.from('z'), mode: 0o755 }]),
+  );
+  await packAgent(directory, '1.2.3', new Map([['linux-arm64', runtime]]));
+  const [bundle] = manifestOf().executables;
+  const path = join(directory, bundle.name);
+  expect(bundle).toMatchObject({
+    platform: 'linux-arm64',
+    sha256: sumOf(path),
+    unpackedBytes: gunzipSync(readFileSync(path)).length,
+  });
+  expect(execFileSync('tar', ['-tzf', path], { encoding: 'utf8' })).toBe(
+    'exact\nopsbro.mjs\npacks/linux/pack.yaml\nruntime/node\n',
+  );
 });
+
+test.each([
+  ['missing', 'ENOENT'],
+  ['scripts', 'EISDIR'],
+  ['package.json', 'not Node.js'],
+  ['/bin/sh', 'not Node.js'],
+])('%s is not bundled as Node.js', (path, reason) => {
+  expect(() => packRuntimes([path])).toThrow(`Cannot bundle ${path}: ${reason}`);
+});
+
+test.runIf(process.platform === 'linux')(
+  'the platform and libraries of a program agree with the system',
+  () => {
+    const { platform, loader, libraries } = describeElf(readFileSync('/bin/ls'));
+    const linked = execFileSync('ldd', ['/bin/ls'], { encoding: 'utf8' });
+    expect(platform).toContain(`linux-${process.arch}`);
+    expect(libraries).toContainEqual(expect.stringMatching(/^libc\./));
+    for (const name of [loader, ...libraries]) expect(linked).toContain(name);
+  },
+);
 
 function sumOf(path: string): string {
   return createHash('sha256').update(readFileSync(path)).digest('hex');

@@ -6,10 +6,6 @@ opsbro_fetch() {
   cat "$opsbro_upload" >"$2"
 }
 
-opsbro_node_advice() {
-  printf 'Install Node %s or newer there.' "$opsbro_node_min"
-}
-
 opsbro_prepare() {
   opsbro_started=$(date +%s)
   cd /
@@ -23,7 +19,7 @@ opsbro_prepare() {
     opsbro_node=
     opsbro_platform=$(opsbro_executable_platform)
     printf '%s\n' "$opsbro_executables" | grep -q "^$opsbro_platform " ||
-      opsbro_fail "the deploying agent is an executable for another platform than $opsbro_platform."
+      opsbro_fail "the deploying agent is built for another platform than $opsbro_platform. Deploy from the full OpsBro package."
   fi
 }
 

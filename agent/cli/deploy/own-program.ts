@@ -29,7 +29,7 @@ export function ownPayloads({ execPath, script }: ProgramStart): Payload[] {
   const payloads = readdirSync(directory).flatMap((name) => {
     const kind = /^opsbro-agent.*\.tar\.gz$/.test(name)
       ? 'archive'
-      : /^opsbro-(linux-\w+)-.*\.gz$/.exec(name)?.[1];
+      : /^opsbro-(linux-\w+(?:-musl)?)-.*\.gz$/.exec(name)?.[1];
     return kind === undefined ? [] : [payload(kind, readFileSync(join(directory, name)))];
   });
   if (payloads.length > 0) return payloads;
@@ -47,7 +47,8 @@ function programDirectory(script: string): string {
 }
 
 function payload(kind: string, content: Buffer): Payload {
-  // A gzip file ends with its uncompressed size.
+  // A gzip file ends with the uncompressed size of its last member. In a bundle that is Node.js,
+  // and the margin covers the agent.
   const bytes = content.length + content.readUInt32LE(content.length - 4);
   return {
     kind,

@@ -22,7 +22,7 @@ opsbro_pin='@pin@'
 # Minimum Node version.
 opsbro_node_min='@nodeMin@'
 # Downloads, with SHA-256 and installed size in kB: the archive for hosts that have Node, and the
-# standalone executables, one per line: platform, file, checksum, kB.
+# builds that include Node, one per line: platform, file, checksum, kB.
 opsbro_archive='@archive@'
 opsbro_archive_sum='@archiveSum@'
 opsbro_archive_kb='@archiveKb@'
@@ -53,7 +53,7 @@ opsbro_check_machine() {
   [ "$(uname -s)" = Linux ] ||
     opsbro_fail "this script requires Linux, but this host runs $(uname -s)."
   [ "$(id -u)" = 0 ] ||
-    opsbro_fail 'installation requires root. End the command with "| sudo sh" instead of "| sh".'
+    opsbro_fail 'installation requires root. Run the command in a root shell ("su -") or as a user with sudo access.'
   for opsbro_tool in tar gzip sed mktemp date df find cksum sort sync readlink; do
     opsbro_has "$opsbro_tool" || opsbro_fail "required command $opsbro_tool not found. Install it first."
   done
@@ -78,7 +78,7 @@ opsbro_check_join_string() {
 }
 
 # Sets opsbro_node to a supported Node. Without one, leaves it empty and sets opsbro_platform for the
-# standalone executable.
+# build that includes Node.
 opsbro_choose_runtime() {
   opsbro_node=
   opsbro_platform=
@@ -93,10 +93,10 @@ opsbro_choose_runtime() {
   done
   opsbro_platform=$(opsbro_executable_platform)
   if printf '%s\n' "$opsbro_executables" | grep -q "^$opsbro_platform "; then
-    opsbro_say "$opsbro_node_trouble; using the standalone executable"
+    opsbro_say "$opsbro_node_trouble; using the bundled Node"
     return 0
   fi
-  opsbro_fail "$opsbro_node_trouble, and no executable is available for $opsbro_platform. $(opsbro_node_advice)"
+  opsbro_fail "$opsbro_node_trouble, and no Node is bundled for $opsbro_platform. $(opsbro_node_advice)"
 }
 
 opsbro_is_usable() {
@@ -179,10 +179,9 @@ opsbro_executable_platform() {
     aarch64 | arm64) opsbro_arch=arm64 ;;
     *) opsbro_arch=$(uname -m) ;;
   esac
-  # The executables require glibc.
-  for opsbro_libc in /lib/ld-musl-*; do
-    if [ -e "$opsbro_libc" ]; then opsbro_arch="$opsbro_arch-musl"; fi
-  done
+  # A 64-bit kernel may run a 32-bit system, and a glibc system may also have musl installed.
+  if [ "$(getconf LONG_BIT 2>/dev/null)" = 32 ]; then opsbro_arch="$opsbro_arch-32bit"; fi
+  case $(ldd --version 2>&1 || :) in *musl*) opsbro_arch="$opsbro_arch-musl" ;; esac
   printf 'linux-%s\n' "$opsbro_arch"
 }
 
@@ -191,25 +190,16 @@ opsbro_node_advice() {
     printf 'Install Node with "apk add nodejs" and run the command again.'
   elif opsbro_has dnf; then
     printf 'Install Node with "dnf module install -y nodejs:22" (or "dnf install -y nodejs") and run the command again.'
-  elif opsbro_has apt-get; then
-    opsbro_offered=$(LC_ALL=C apt-cache policy nodejs 2>/dev/null | sed -n 's/^ *Candidate: //p')
-    if opsbro_is_new_enough "${opsbro_offered#*:}" 2>/dev/null; then
-      printf 'Install Node with "apt-get install -y nodejs" and run the command again.'
-    else
-      printf 'apt-get offers Node %s here, which is too old: run "npm run build:executable" on the server, or install Node from nodejs.org, and run the command again.' "${opsbro_offered:-none}"
-    fi
+  elif opsbro_is_new_enough "$(LC_ALL=C apt-cache policy nodejs 2>/dev/null | sed -n 's/^ *Candidate: \([0-9]*:\)\{0,1\}//p')"; then
+    printf 'Install Node with "apt-get install -y nodejs" and run the command again.'
   else
-    printf 'Install Node from nodejs.org and run the command again.'
+    printf 'Copy Node %s or newer for this platform from nodejs.org to this host, unpack it with "tar -xf node-*.tar.gz -C /usr/local --strip-components=1 --no-same-owner" and run the command again.' "$opsbro_node_min"
   fi
 }
 
 # ── fetching ───────────────────────────────────────────────────────────────────────────────────────
 opsbro_check_tools_for_fetching() {
-  if opsbro_has curl || [ -n "$opsbro_node" ]; then return 0; fi
-  if opsbro_has wget && [ -z "$opsbro_pin" ]; then return 0; fi
-  if opsbro_has wget; then
-    opsbro_fail 'wget does not support public key pinning, which this server requires. Install curl.'
-  fi
+  if opsbro_has curl || opsbro_has wget || [ -n "$opsbro_node" ]; then return 0; fi
   opsbro_fail 'neither curl nor wget is available to download the agent. Install curl.'
 }
 
@@ -225,7 +215,8 @@ opsbro_fetch() {
   elif [ -n "$opsbro_node" ]; then
     opsbro_fetch_with_node "$opsbro_url" "$2"
   else
-    wget -q -O "$2" "$opsbro_url" </dev/null
+    # Like curl, wget verifies the pin even if it does not verify the certificate.
+    wget -nv ${opsbro_pin:+--check-certificate=quiet "--pinnedpubkey=sha256//$opsbro_pin"} -O "$2" "$opsbro_url" </dev/null
   fi || opsbro_fail "failed to download $opsbro_url. Fix the error above and run the command again."
 }
 
@@ -288,7 +279,7 @@ opsbro_make_places() {
   if [ -e "$opsbro_bin" ] || [ -L "$opsbro_bin" ]; then
     case $(readlink "$opsbro_bin" 2>/dev/null || :) in
       "$opsbro_lib"/*) ;;
-      *) opsbro_fail "$opsbro_bin already exists and does not belong to the agent. Move it and run the command again." ;;
+      *) opsbro_fail "$opsbro_bin already exists and does not belong to the agent. If it is the full OpsBro package, run \"opsbro agent join\" and \"opsbro agent service-install\" instead. Otherwise move it and run the command again." ;;
     esac
   fi
   for opsbro_place in "$opsbro_lib" "$opsbro_data"; do
@@ -339,21 +330,31 @@ opsbro_put_program() {
 }
 
 opsbro_unpack() {
-  if [ -n "$opsbro_node" ]; then
-    gzip -dc "$opsbro_work/download" | tar -xf - -C "$opsbro_work" || return 1
-    [ -s "$opsbro_work/opsbro.mjs" ] || return 1
-    # Kept for "opsbro deploy".
-    mv "$opsbro_work/download" "$opsbro_work/opsbro-agent.tar.gz"
-  else
+  # An agent from a .deb or .rpm deploys itself as a single executable.
+  if gzip -dc "$opsbro_work/download" 2>/dev/null | head -c 4 | grep -q ELF; then
     gzip -dc "$opsbro_work/download" >"$opsbro_work/program" || return 1
     chmod 755 "$opsbro_work/program"
     "$opsbro_work/program" version </dev/null >/dev/null || return 1
+    rm -f "$opsbro_work/download"
+  else
+    gzip -dc "$opsbro_work/download" | tar -xf - -C "$opsbro_work" || return 1
+    [ -s "$opsbro_work/opsbro.mjs" ] || return 1
+    [ -n "$opsbro_node" ] || opsbro_check_runtime
+    # Kept for "opsbro deploy".
+    mv "$opsbro_work/download" "$opsbro_work/opsbro-${opsbro_platform:+$opsbro_platform-}agent.tar.gz"
   fi
-  rm -f "$opsbro_work/download"
   mkdir -p "$opsbro_work/bin"
   # A power failure can leave empty files, so sync them before writing the completion marker.
   sync
   opsbro_list_files "$opsbro_work" >"$opsbro_work/complete"
+}
+
+# The bundled Node may need a newer C library, or other libraries, than this host has.
+opsbro_check_runtime() {
+  opsbro_found=$("$opsbro_work/runtime/node" -p process.versions.node </dev/null) ||
+    opsbro_fail "the bundled Node does not run on this host; see the error above. Nothing was installed. $(opsbro_node_advice)"
+  opsbro_is_new_enough "$opsbro_found" ||
+    opsbro_fail "the bundled Node is $opsbro_found, but $opsbro_node_min or newer is required. Nothing was installed. $(opsbro_node_advice)"
 }
 
 # Lists the program's files with checksums, to detect empty or corrupt files.
@@ -367,8 +368,8 @@ opsbro_is_whole() {
 
 # Activates the new version with two atomic renames.
 opsbro_switch() {
-  if [ -n "$opsbro_node" ]; then
-    printf '#!/bin/sh\nexec "%s" %s/current/opsbro.mjs "$@"\n' "$opsbro_node" "$opsbro_lib" >"$opsbro_home/bin/opsbro.new"
+  if [ -e "$opsbro_home/opsbro.mjs" ]; then
+    printf '#!/bin/sh\nexec "%s" %s/current/opsbro.mjs "$@"\n' "${opsbro_node:-$opsbro_lib/current/runtime/node}" "$opsbro_lib" >"$opsbro_home/bin/opsbro.new"
     chmod 755 "$opsbro_home/bin/opsbro.new"
     mv -f "$opsbro_home/bin/opsbro.new" "$opsbro_home/bin/opsbro"
   else

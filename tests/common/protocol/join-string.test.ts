@@ -57,11 +57,12 @@ describe('a join string that cannot be used says why, and never quotes the secre
 test('the one-liner runs nothing until complete, and keeps the secret out of curl arguments', () => {
   const joinString = formatJoinString(JOIN);
   const line = installCommand({ origin: 'https://192.0.2.7:7788', spkiPin: 'cGlu', joinString });
-  expect(line).toBe(
-    `(curl -fsSk --pinnedpubkey 'sha256//cGlu' 'https://192.0.2.7:7788/install.sh' && echo "opsbro_join '${joinString}'") | sudo sh`,
-  );
+  const [download, call] = line.split(' && echo ');
+  expect(download).toContain("--pinnedpubkey 'sha256//cGlu' 'https://192.0.2.7:7788/install.sh'");
+  expect(download).not.toContain(joinString);
+  expect(call).toContain(`"opsbro_join '${joinString}'"`);
   const trusted = installCommand({ origin: 'https://ops.example.org', spkiPin: null, joinString });
-  expect(trusted).not.toMatch(/-k|pinned/);
+  expect(trusted).not.toMatch(/-fsSk|pinned|check-certificate/);
 });
 
 test('no two lists of parts are signed as the same bytes', () => {

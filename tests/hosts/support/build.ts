@@ -8,23 +8,19 @@ import { canRunHosts, tellWhySkipped } from './can-run-hosts';
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** The agent build that the server distributes, including the executable. */
+    /** The agent build that the server distributes, with bundled Node.js. */
     readonly agentDirectory: string;
   }
 }
 
-/**
- * For `globalSetup`: builds the agent once, and its executable if hosts without Node can be
- * started.
- */
+/** For `globalSetup`: builds the agent once. */
 export default function setup({ provide }: TestProject): (() => void) | undefined {
   tellWhySkipped();
   if (!canRunHosts && lacksSwitch() !== undefined) return undefined;
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-hosts-build-'));
   const agentDirectory = join(directory, 'agent');
-  for (const script of canRunHosts ? ['build-agent', 'build-executable'] : ['build-agent']) {
-    execFileSync(process.execPath, [`scripts/${script}.mjs`, agentDirectory]);
-  }
+  const runtime = canRunHosts ? ['--node', process.execPath] : [];
+  execFileSync(process.execPath, ['scripts/build-agent.mjs', agentDirectory, ...runtime]);
   provide('agentDirectory', agentDirectory);
   return () => rmSync(directory, { recursive: true, force: true });
 }

@@ -98,8 +98,3 @@ export async function startHostsServer(
     },
   };
 }
-
-/** The install command, adapted for a root shell without sudo. */
-export function pasted({ oneLiner }: Pick<IssuedEnrolmentToken, 'oneLiner'>): string {
-  return oneLiner.replace('| sudo sh', '| sh');
-}

@@ -32,7 +32,7 @@ export function JoinSteps({ token, usesMax, onClose }: JoinStepsProps) {
     <div ref={element} tabIndex={-1} className="flex flex-col gap-4 p-4 outline-none">
       <LoopbackNotice />
       <div className="flex flex-col gap-2">
-        <p>Run this command on the new host as a user with sudo access:</p>
+        <p>Run this command on the new host as root or a user with sudo access:</p>
         <CodeLine wrapped text={token.oneLiner} copyLabel="Copy install command" />
         <Expiry expiresMs={token.expiresMs} usesMax={usesMax} />
       </div>

@@ -15,7 +15,9 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { tarOf } from '../../../../scripts/lib/tar.mjs';
 
 const script = readFileSync('agent/cli/service/install.sh', 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'opsbro-install-script-'));
@@ -104,6 +106,46 @@ describe('an installed program', () => {
     await run('opsbro_put_program; opsbro_switch', `${inside('tools')}:${process.env.PATH}`);
     expect(readFileSync(notes, 'utf8')).toBe('opsbro.mjs\ncomplete opsbro opsbro.mjs\n');
     expect(readFileSync(join(lib, 'current/bin/opsbro'), 'utf8')).toContain('current/opsbro.mjs');
+  });
+});
+
+describe('a host without Node.js', () => {
+  const install = (content: Buffer) => {
+    const packed = gzipSync(content);
+    writeFileSync(inside('bundle'), packed);
+    return run(`opsbro_node= opsbro_platform=linux-x64
+      opsbro_executables='linux-x64 bundle ${createHash('sha256').update(packed).digest('hex')} 1'
+      opsbro_fetch() { cp ${inside('bundle')} "$2"; }
+      trap opsbro_clean EXIT
+      opsbro_put_program; opsbro_switch; "$opsbro_bin" started`);
+  };
+
+  test.each([
+    [
+      'echo "GLIBC_2.28 not found" >&2; exit 1',
+      /GLIBC_2.28 not found.*does not run on this host.*again/s,
+    ],
+    ['echo 18.20.4', /the bundled Node is 18.20.4.*again/],
+  ])('installs nothing if the bundled one runs: %s', async (node, message) => {
+    const file = { content: Buffer.from(`#!/bin/sh\n${node}\n`), mode: 0o755 };
+    const bundle = tarOf(['opsbro.mjs', 'runtime/node'].map((path) => ({ ...file, path })));
+    await expect(install(bundle)).rejects.toMatchObject({ stderr: expect.stringMatching(message) });
+    expect(execFileSync('ls', ['-A', lib], { encoding: 'utf8' })).toBe('');
+  });
+
+  test('accepts a single executable', async () => {
+    expect(await install(readFileSync('/bin/echo'))).toMatch(/started\n$/);
+  });
+
+  test.each([
+    ['x86_64', 64, 'GNU libc', 'linux-x64'],
+    ['x86_64', 64, 'musl libc', 'linux-x64-musl'],
+    ['aarch64', 64, 'GNU libc', 'linux-arm64'],
+    ['aarch64', 32, 'GNU libc', 'linux-arm64-32bit'],
+    ['riscv64', 64, 'GNU libc', 'linux-riscv64'],
+  ])('on %s with %i bits and %s needs the build for %s', async (cpu, bits, libc, platform) => {
+    const host = `uname() { echo ${cpu}; }; getconf() { echo ${bits}; }; ldd() { echo ${libc} >&2; false; }`;
+    expect(await run(`${host}; opsbro_executable_platform`)).toBe(`${platform}\n`);
   });
 });
 
