@@ -17,6 +17,7 @@ export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default:
   'agent rekey': () => import('./commands/agent/rekey'),
   'agent rotate-key': () => import('./commands/agent/rotate-key'),
   'agent print': () => import('./commands/agent/print'),
+  'agent allow': () => import('./commands/agent/allow'),
   'agent service-install': () => import('./commands/agent/service-install'),
   'agent service-remove': () => import('./commands/agent/service-remove'),
   'agent uninstall': () => import('./commands/agent/uninstall'),

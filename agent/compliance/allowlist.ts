@@ -18,7 +18,7 @@ const LEGACY_FILE = 'ceiling.yaml';
 
 const words = z.array(z.string().min(1).max(4_096)).max(1_000).default([]);
 
-const allowlistSchema = z.strictObject({
+export const allowlistSchema = z.strictObject({
   /** Rule types that may change this host; `*` for all. */
   enforce: words,
   /** Writable paths: a file, or everything under a directory that ends in `/`. */

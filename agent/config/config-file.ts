@@ -101,11 +101,14 @@ export class ConfigFile {
     return this.#document.has(originalName(key)) ? originalName(key) : key;
   }
 
-  /** Also converts a comma-separated string to a list. */
+  /** Also converts a string to a list. Commas separate items, except in commands and log paths. */
   #list(key: string): unknown[] {
     const found = this.#document.getIn(key.split('.'));
     if (isSeq(found)) return found.toJSON();
-    const words = typeof found === 'string' ? found.split(',').map((word) => word.trim()) : [];
+    const text = typeof found === 'string' ? found : '';
+    const words = /^(?:exec|logs)\./.test(key)
+      ? [text]
+      : text.split(',').map((word) => word.trim());
     const items = words.filter((word) => word !== '');
     this.#edit(() => this.#document.setIn(key.split('.'), this.#document.createNode(items)));
     return items;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DAY_MS, MINUTE_MS } from '@/common/base/duration';
 import { groupName } from './desired-state';
+import { HOST_PERMISSION_NAMES } from './host-permissions';
 import { zoneName } from './member';
 import type { NodeClaimant } from './node';
 
@@ -35,6 +36,8 @@ export const newEnrolmentToken = z
     /** CIDR or one address; empty for any. */
     addressRange: z.string().trim().max(64).default(''),
     needsApproval: z.boolean().default(false),
+    /** Adds `--allow-…` flags to the install command. The token itself grants nothing. */
+    allow: z.array(z.enum(HOST_PERMISSION_NAMES)).max(16).default([]),
     /** Host and port from the user's address bar, which agents also use to reach the server. */
     reachedAt: z
       .string()

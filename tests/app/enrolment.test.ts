@@ -25,6 +25,7 @@ test('a single-host token lasts an hour by default and a day at most', () => {
     zone: '',
     addressRange: '',
     needsApproval: false,
+    allow: [],
   });
   expect(tokenRequestOf({ ...DEFAULT_JOIN_FIELDS, expiry: '30d' })?.expiresInMs).toBe(
     24 * 3_600_000,

@@ -37,11 +37,14 @@ describe('the dialog that adds a node', () => {
   test('shows a real second agent by name as soon as it joins', async () => {
     await using agent = secondAgent('second-machine');
     const { page, faults } = await open('/nodes');
-    const joinString = await joinStringOf(page, (dialog) =>
-      dialog.getByLabel('Groups').fill('web canary'),
-    );
+    const joinString = await joinStringOf(page, async (dialog) => {
+      await dialog.getByLabel('Groups').fill('web canary');
+      for (const label of ['Remediate drift', 'Run commands', 'Read logs'])
+        await dialog.getByLabel(label).check();
+      await dialog.getByLabel('Run commands').uncheck();
+    });
     const oneLiner = await page.locator('code', { hasText: 'install.sh' }).innerText();
-    expect(oneLiner).toContain(joinString);
+    expect(oneLiner).toContain(`${joinString}' --allow-logs --allow-remediation"`);
     await agent.join(joinString);
     agent.start();
     const greeting = page.getByText(/has joined\./);

@@ -1,12 +1,14 @@
 #!/bin/sh
 # Installs the OpsBro agent on this host and enrols it with the server that sent this script. It
 # downloads only from that server and requires root. The script only defines functions: nothing runs
-# until the last line, opsbro_join '<join string>', which the "Add a node" command appends.
+# until the last line, opsbro_join '<join string>', which the "Add a node" command appends. Flags
+# after it, such as --allow-logs, grant the permissions of "opsbro agent allow".
 #
 # Installed files:
 #   /usr/local/lib/opsbro/<version>   the program; the link "current" points to the active version
 #   /usr/local/bin/opsbro             the command, a link into the above
 #   /etc/opsbro/agent.yaml            settings, initially empty
+#   /etc/opsbro/allowlist.yaml        only with --allow-remediation
 #   /var/lib/opsbro                   key, server address, logs and unsent reports
 #   a service, opsbro-agent           for systemd, OpenRC or System V init
 # It is safe to run again: it repairs an incomplete installation and keeps the node key.
@@ -19,6 +21,8 @@ opsbro_version='@version@'
 opsbro_scheme='@scheme@'
 # SHA-256 of the server's public key, if no public CA signed its certificate.
 opsbro_pin='@pin@'
+# Valid names for --allow-<name>.
+opsbro_permissions='@permissions@'
 # Minimum Node version.
 opsbro_node_min='@nodeMin@'
 # Downloads, with SHA-256 and installed size in kB: the archive for hosts that have Node, and the
@@ -75,6 +79,20 @@ opsbro_check_join_string() {
       esac
       ;;
   esac
+}
+
+# Sets opsbro_allow from the flags that follow the join string.
+opsbro_read_flags() {
+  shift
+  opsbro_allow=
+  for opsbro_flag in "$@"; do
+    for opsbro_name in $opsbro_permissions; do
+      [ "$opsbro_flag" = "--allow-$opsbro_name" ] || continue
+      opsbro_allow="$opsbro_allow $opsbro_name"
+      continue 2
+    done
+    opsbro_fail "unknown flag $opsbro_flag. Valid flags:$(printf ' --allow-%s' $opsbro_permissions)."
+  done
 }
 
 # Sets opsbro_node to a supported Node. Without one, leaves it empty and sets opsbro_platform for the
@@ -417,6 +435,7 @@ opsbro_join() {
   trap 'exit 130' INT TERM HUP
   opsbro_check_machine
   opsbro_check_join_string "$1"
+  opsbro_read_flags "$@"
   printf '\nOpsBro agent %s, from %s\n\n' "$opsbro_version" "$opsbro_address"
   opsbro_choose_runtime
   opsbro_check_tools_for_fetching
@@ -424,6 +443,9 @@ opsbro_join() {
   opsbro_put_program
   opsbro_switch
   opsbro_enrol "$1"
+  # Without flags, this only shows the permissions, which a reinstallation keeps.
+  "$opsbro_bin" agent allow $opsbro_allow --skip-restart --data "$opsbro_data" --config "$opsbro_config" </dev/null ||
+    opsbro_fail 'failed to set the permissions. Fix the error above and run the command again.'
   "$opsbro_bin" agent service-install --data "$opsbro_data" --config "$opsbro_config" --wait 30s </dev/null ||
     opsbro_fail 'the agent is installed but not running correctly. See the error above and "opsbro agent info".'
   opsbro_remove_old

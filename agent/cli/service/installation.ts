@@ -10,6 +10,7 @@ import type { ServiceManager } from './service-manager';
 const PROGRAM = '/usr/local/lib/opsbro';
 const COMMAND = '/usr/local/bin/opsbro';
 const CONFIG = '/etc/opsbro/agent.yaml';
+const ALLOWLIST = '/etc/opsbro/allowlist.yaml';
 
 export interface Installation {
   /** The items to remove, shown to the user beforehand. */
@@ -38,7 +39,7 @@ export function findInstallation(places: InstallationPaths): Installation {
   const command = machine.path(COMMAND);
   const files = [
     ...(isOurLink(command) ? [command] : []),
-    ...[machine.path(CONFIG), machine.path(PROGRAM)].filter(isThere),
+    ...[machine.path(CONFIG), machine.path(ALLOWLIST), machine.path(PROGRAM)].filter(isThere),
     ...(data === undefined ? [] : [data]),
   ];
   return {

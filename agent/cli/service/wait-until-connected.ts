@@ -16,11 +16,23 @@ const ASK_EVERY_MS = 100;
  * @returns the agent's status: connected or awaiting approval
  * @throws {AppError} UNREACHABLE with the last agent or network error
  */
-export async function waitUntilConnected(wait: ConnectionWait): Promise<AgentInfo> {
+export function waitUntilConnected(wait: ConnectionWait): Promise<AgentInfo> {
+  return waitFor(wait, ({ uplink }) => isStatusFinal(uplink));
+}
+
+/** Waits until the agent responds, even if its server does not. @throws {AppError} UNREACHABLE */
+export function waitUntilStarted(wait: ConnectionWait): Promise<AgentInfo> {
+  return waitFor(wait, () => true);
+}
+
+async function waitFor(
+  wait: ConnectionWait,
+  isReady: (info: AgentInfo) => boolean,
+): Promise<AgentInfo> {
   let info: AgentInfo | undefined;
   for (let waitedMs = 0; waitedMs <= wait.timeoutMs; waitedMs += ASK_EVERY_MS) {
     info = (await tryInfo(wait.client)) ?? info;
-    if (info !== undefined && isStatusFinal(info.uplink)) return info;
+    if (info !== undefined && isReady(info)) return info;
     await wait.sleep(ASK_EVERY_MS);
   }
   throw new AppError('UNREACHABLE', sentence(info, wait.timeoutMs));

@@ -2,4 +2,4 @@ export const EXEC_TOPIC = 'exec';
 
 /** The response of a node on which the module is not running. */
 export const EXEC_DISABLED =
-  'Remote execution and logs are not enabled on this node. Set exec.allow, logs.units or logs.files.';
+  'Remote execution and logs are not enabled on this node. Run "opsbro agent allow logs" or "opsbro agent allow commands" on the host.';

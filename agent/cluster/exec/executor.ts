@@ -143,10 +143,10 @@ export class Executor {
   #refusalOf(task: ExecTask): string | undefined {
     const { exec, logs } = this.#deps.config;
     if (task.kind === 'command' && !isCommandAllowed(task.words, exec.allow)) {
-      return "The command is not in this node's exec.allow.";
+      return `The command is not in this node's exec.allow. Add it on the host with "opsbro agent allow".`;
     }
     if (task.kind === 'log' && !isLogAllowed(task.source, logs)) {
-      return "The source is not in this node's logs.units or logs.files.";
+      return `The source is not in this node's logs.units or logs.files. Add it on the host with "opsbro agent allow".`;
     }
     const running = [...this.#jobs.values()].filter(({ isRunning }) => isRunning).length;
     return running < RUNNING_MAX ? undefined : `${RUNNING_MAX} requests are already running.`;

@@ -91,8 +91,8 @@ function listSources({ units, files }: AllowedLogs): string[] {
     try {
       const paths = readdirSync(directory).map((name) => posix.join(directory, name));
       return paths.filter((path) => matchesPattern(path, pattern)).sort();
-    } catch {
-      return [pattern];
+    } catch (error) {
+      return hasErrno(error, 'ENOENT') ? [] : [pattern];
     }
   };
   return [...units, ...files.flatMap((file) => (file.includes('*') ? expand(file) : file))];

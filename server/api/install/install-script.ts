@@ -1,3 +1,4 @@
+import { HOST_PERMISSION_NAMES } from '@/common/fleet/host-permissions';
 import type { AgentManifest, Download } from './agent-files';
 
 /** How a new machine reaches this server. */
@@ -23,6 +24,7 @@ export function installScript(
   const values: Readonly<Record<string, string>> = {
     version,
     nodeMin,
+    permissions: HOST_PERMISSION_NAMES.join(' '),
     scheme: endpoint.isEncrypted ? 'https' : 'http',
     pin: endpoint.spkiPin ?? '',
     archive: archive.name,

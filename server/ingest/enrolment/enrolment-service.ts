@@ -52,7 +52,7 @@ function tokensOf(deps: EnrolmentServiceDeps) {
       checkRange(wanted.addressRange);
       const seed = new Uint8Array(randomBytes(32));
       const now = clock.wallMs();
-      const { expiresInMs, groups, reachedAt, ...rest } = wanted;
+      const { expiresInMs, groups, reachedAt, allow, ...rest } = wanted;
       const token = {
         ...rest,
         id: newTokenId(),
@@ -69,7 +69,7 @@ function tokensOf(deps: EnrolmentServiceDeps) {
         }
         await addToken(sql, token);
         const { note, usesMax, zone, addressRange, needsApproval } = wanted;
-        const after = { note, usesMax, groups, zone, addressRange, needsApproval };
+        const after = { note, usesMax, groups, zone, addressRange, needsApproval, allow };
         await audit.record(sql, {
           by,
           action: 'enrolment-token.create',
@@ -78,7 +78,7 @@ function tokensOf(deps: EnrolmentServiceDeps) {
           after: { ...after, expiresAt: token.expiresAt.toISOString() },
         });
       });
-      return issued(deps, { ...token, seed, reachedAt });
+      return issued(deps, { ...token, seed, reachedAt, allow });
     },
 
     /** @throws {AppError} NOT_FOUND */
@@ -149,6 +149,7 @@ function issued(
     readonly seed: Uint8Array<ArrayBuffer>;
     readonly expiresAt: Date;
     readonly reachedAt: string | undefined;
+    readonly allow: NewEnrolmentToken['allow'];
   },
 ): IssuedEnrolmentToken {
   const { id: tokenId, seed, reachedAt } = token;
@@ -160,7 +161,7 @@ function issued(
   return {
     tokenId,
     joinString,
-    oneLiner: installCommand({ origin: place, spkiPin: pin, joinString }),
+    oneLiner: installCommand({ origin: place, spkiPin: pin, joinString, allow: token.allow }),
     expiresMs: token.expiresAt.getTime(),
   };
 }

@@ -1,17 +1,9 @@
-import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import type { AgentInfo } from '@/agent/api/agent-info';
 import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
-import {
-  type Allowlist,
-  AUDIT_ONLY,
-  allowlistPaths,
-  OWNER_DIRECTORY,
-  readAllowlist,
-} from '@/agent/compliance/allowlist';
 import { loadConfig } from '@/agent/config/load-config';
 import { parseDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
@@ -19,12 +11,8 @@ import { systemMachine } from '@/common/node/machine';
 import { requireRoot } from '@/common/node/require-root';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
-import type { Output } from '../../output';
-import { type Confinement, confinementOf } from '../../service/confinement';
+import { configureService } from '../../service/configure-service';
 import { detectServiceManager } from '../../service/detect-manager';
-import { installService } from '../../service/install-service';
-import { programStart } from '../../service/program-start';
-import { serviceDefinition } from '../../service/service-definition';
 import { waitUntilConnected } from '../../service/wait-until-connected';
 
 const waitTime = z
@@ -40,7 +28,7 @@ export default defineCommand({
   arguments: {},
   async run({ options, environment, currentDirectory, packsDirectory, out }) {
     requireRoot('opsbro agent service-install');
-    const { dataDirectory, exec, nagios } = loadConfig({
+    const config = loadConfig({
       environment,
       flags: options,
       currentDirectory,
@@ -50,52 +38,17 @@ export default defineCommand({
     const manager = detectServiceManager(systemMachine());
     const startedMs = systemClock.nowMs();
 
-    // The service can write only to this directory and does not start without it.
-    mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
-    const ofRules = confinementOf(effectiveAllowlist(out));
-    const [unconfinedBy = ''] = [
-      ...(exec.allow.length > 0 ? ['exec.allow'] : []),
-      ...(nagios.enabled ? ['nagios.enabled'] : []),
-    ];
-    const confinement: Confinement = unconfinedBy === '' ? ofRules : { is: 'free' };
-    const places = { dataDirectory, configFile, confinement };
-    await installService(manager, serviceDefinition(programStart(), places));
-    out.line(`The agent is running as a service under ${manager.name} (${manager.file}).`);
-    out.line(whatRulesMay(ofRules));
-    if (unconfinedBy !== '') out.line(`The service has no sandbox because ${unconfinedBy} is set.`);
+    await configureService(manager, { ...config, configFile }, out);
 
     const timeoutMs = parseDuration(options.wait ?? '');
     if (timeoutMs === undefined) return 0;
-    const client = createLocalClient(socketPath(dataDirectory));
+    const client = createLocalClient(socketPath(config.dataDirectory));
     const info = await waitUntilConnected({ client, timeoutMs, sleep });
     const seconds = (systemClock.nowMs() - startedMs) / 1_000;
     out.line(`${connectionStatusText(info)} (${seconds.toFixed(1)} s)`);
     return 0;
   },
 });
-
-/** An invalid allowlist allows nothing, but does not prevent installation. */
-function effectiveAllowlist(out: Output): Allowlist {
-  try {
-    return readAllowlist(OWNER_DIRECTORY);
-  } catch (error) {
-    if (!AppError.is(error)) throw error;
-    out.line(error.message);
-    return AUDIT_ONLY;
-  }
-}
-
-function whatRulesMay(confinement: Confinement): string {
-  const [path] = allowlistPaths(OWNER_DIRECTORY);
-  switch (confinement.is) {
-    case 'looks':
-      return `Rules are audit-only because ${path} allows no changes.`;
-    case 'writes':
-      return `Rules may change files under ${confinement.folders.join(', ')}, as allowed by ${path}.`;
-    case 'free':
-      return `Rules may make the changes allowed by ${path}.`;
-  }
-}
 
 /** @throws {AppError} FORBIDDEN with the server's message */
 function connectionStatusText({ uplink, nodeId }: AgentInfo): string {

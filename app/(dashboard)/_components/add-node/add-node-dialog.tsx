@@ -24,7 +24,12 @@ export function AddNodeDialog({ onClose }: { onClose: () => void }) {
           onClose={onClose}
         />
       ) : (
-        <JoinSteps token={create.data} usesMax={Number(fields.uses)} onClose={onClose} />
+        <JoinSteps
+          token={create.data}
+          allow={fields.allow}
+          usesMax={Number(fields.uses)}
+          onClose={onClose}
+        />
       )}
     </Dialog>
   );

@@ -1,5 +1,6 @@
 import { addressRangeError } from '@/app/_lib/address-range';
 import { HOUR_MS } from '@/common/base/duration';
+import type { HostPermission } from '@/common/fleet/host-permissions';
 
 const EXPIRIES = ['1h', '24h', '7d', '30d'] as const;
 type Expiry = (typeof EXPIRIES)[number];
@@ -15,6 +16,7 @@ export interface JoinFields {
   readonly zone: string;
   readonly addressRange: string;
   readonly needsApproval: boolean;
+  readonly allow: readonly HostPermission[];
 }
 
 export const DEFAULT_JOIN_FIELDS: JoinFields = {
@@ -25,6 +27,7 @@ export const DEFAULT_JOIN_FIELDS: JoinFields = {
   zone: '',
   addressRange: '',
   needsApproval: false,
+  allow: [],
 };
 
 export const EXPIRY_LABELS: Readonly<Record<Expiry, string>> = {
@@ -89,6 +92,7 @@ export interface TokenRequest {
   readonly zone: string;
   readonly addressRange: string;
   readonly needsApproval: boolean;
+  readonly allow: HostPermission[];
 }
 
 /** @returns undefined if any field is invalid */
@@ -110,6 +114,7 @@ export function tokenRequestOf(fields: JoinFields): TokenRequest | undefined {
     zone: fields.zone.trim(),
     addressRange: fields.addressRange.trim(),
     needsApproval: fields.needsApproval,
+    allow: [...fields.allow],
   };
 }
 

@@ -8,6 +8,7 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { addressRangeError } from '@/app/_lib/address-range';
+import { HOST_PERMISSION_NAMES, HOST_PERMISSIONS } from '@/common/fleet/host-permissions';
 import {
   EXPIRY_LABELS,
   expiriesFor,
@@ -82,6 +83,7 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
         checked={fields.needsApproval}
         onChange={(needsApproval) => set({ needsApproval })}
       />
+      <Permissions fields={fields} onChange={set} />
       <More fields={fields} onChange={set} />
       <CopyAs path="enrolment.create" input={wanted} />
       <FormError>{error}</FormError>
@@ -97,12 +99,37 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
   );
 }
 
-interface MoreProps {
+interface SectionProps {
   readonly fields: JoinFields;
   readonly onChange: (change: Partial<JoinFields>) => void;
 }
 
-function More({ fields, onChange }: MoreProps) {
+function Permissions({ fields: { allow }, onChange }: SectionProps) {
+  return (
+    <fieldset className="flex flex-col gap-2">
+      <legend className="mb-1 font-medium">Allow on this host</legend>
+      <p className="text-small text-ink-3">
+        Each box adds a flag to the command. The host's owner can narrow or revoke it with{' '}
+        <code className="font-mono">opsbro agent allow</code>.
+      </p>
+      {HOST_PERMISSION_NAMES.map((name) => (
+        <CheckField
+          key={name}
+          label={HOST_PERMISSIONS[name].label}
+          hint={HOST_PERMISSIONS[name].hint}
+          checked={allow.includes(name)}
+          onChange={(isChecked) =>
+            onChange({
+              allow: isChecked ? [...allow, name] : allow.filter((other) => other !== name),
+            })
+          }
+        />
+      ))}
+    </fieldset>
+  );
+}
+
+function More({ fields, onChange }: SectionProps) {
   return (
     <Disclosure summary="Zone, address range, note">
       <div className="mt-3 grid gap-5 sm:grid-cols-2">

@@ -7,6 +7,7 @@ import { StatusIcon } from '@/app/_components/ui/status';
 import { useNow } from '@/app/_lib/now';
 import { formatExact, formatSeconds } from '@/common/base/format';
 import type { IssuedEnrolmentToken } from '@/common/fleet/enrolment';
+import type { HostPermission } from '@/common/fleet/host-permissions';
 import { AwaitedNodes } from './awaited-nodes';
 import { LoopbackNotice } from './loopback-notice';
 
@@ -15,13 +16,14 @@ const WINDOWS_COMMANDS =
 
 interface JoinStepsProps {
   readonly token: IssuedEnrolmentToken;
+  readonly allow: readonly HostPermission[];
   /** Maximum token uses. */
   readonly usesMax: number;
   readonly onClose: () => void;
 }
 
 /** The install command, its explanation and alternatives, followed by the enrolling hosts. */
-export function JoinSteps({ token, usesMax, onClose }: JoinStepsProps) {
+export function JoinSteps({ token, allow, usesMax, onClose }: JoinStepsProps) {
   const element = useRef<HTMLDivElement>(null);
   // The focused button unmounted with its form, so move focus to the top.
   useEffect(() => {
@@ -46,6 +48,9 @@ export function JoinSteps({ token, usesMax, onClose }: JoinStepsProps) {
             <li>Checks for Node.js and, if it is missing, uses an agent build that includes it.</li>
             <li>Installs the agent in /usr/local/lib/opsbro and verifies all checksums.</li>
             <li>Generates the agent key and enrols the node with the join token.</li>
+            {allow.length > 0 && (
+              <li>Allows {allow.join(', ')} in the host's files under /etc/opsbro.</li>
+            )}
             <li>Starts the agent as a systemd, OpenRC or init service.</li>
           </ol>
           <p className="mb-3 pl-6 text-ink-2">
@@ -71,6 +76,12 @@ export function JoinSteps({ token, usesMax, onClose }: JoinStepsProps) {
             Then run <code className="font-mono">sudo opsbro agent service-install</code>, which
             detects systemd, OpenRC or init.
           </p>
+          {allow.length > 0 && (
+            <p className="mt-2 text-ink-2">
+              A join string grants no permissions, so also run{' '}
+              <code className="font-mono">sudo opsbro agent allow {allow.join(' ')}</code>.
+            </p>
+          )}
         </Disclosure>
       </div>
       <div className="flex justify-end">

@@ -73,7 +73,8 @@ export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProp
         <FormError>{(log.error ?? listing.error)?.message}</FormError>
         {listing.isSuccess && sources.length === 0 && (
           <p className="text-ink-2">
-            This node allows no logs. Set logs.units or logs.files in its agent.yaml.
+            This node allows no logs. Run{' '}
+            <code className="font-mono">sudo opsbro agent allow logs</code> on the host.
           </p>
         )}
         {shown?.note && <p className="text-warning">{shown.note}</p>}

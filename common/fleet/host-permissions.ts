@@ -1,0 +1,76 @@
+/** A list in one of the host owner's files. */
+export interface PermissionList {
+  readonly key: string;
+  /** The option of `opsbro agent allow` that names single entries. */
+  readonly option: string;
+  readonly help: string;
+  /** The entries that grant the whole permission. */
+  readonly all: readonly string[];
+}
+
+interface PermissionDefinition {
+  readonly label: string;
+  readonly hint: string;
+  readonly file: 'config' | 'allowlist';
+  readonly lists: readonly PermissionList[];
+}
+
+/**
+ * What a host's owner can allow beyond monitoring. Each entry is a box in "Add a node", a flag of
+ * the install command and an argument of `opsbro agent allow`. The server cannot grant any of them.
+ */
+export const HOST_PERMISSIONS = {
+  logs: {
+    label: 'Read logs',
+    hint: 'The journal of every unit, and the system and web server logs in /var/log.',
+    file: 'config',
+    lists: [
+      { key: 'logs.units', option: 'logUnit', help: 'Journal unit to read.', all: ['*'] },
+      {
+        key: 'logs.files',
+        option: 'logFile',
+        help: 'Log file to read.',
+        all: ['*.log', 'syslog', 'messages', 'nginx/*.log', 'apache2/*.log', 'httpd/*_log'].map(
+          (name) => `/var/log/${name}`,
+        ),
+      },
+    ],
+  },
+  commands: {
+    label: 'Run commands',
+    hint: 'Any command as root, for users with the exec permission.',
+    file: 'config',
+    lists: [
+      {
+        key: 'exec.allow',
+        option: 'command',
+        help: 'Command to run, such as "systemctl restart *".',
+        all: ['**'],
+      },
+    ],
+  },
+  remediation: {
+    label: 'Remediate drift',
+    hint: 'Enforced rules may change any file, package or service. This equals root access.',
+    file: 'allowlist',
+    lists: [
+      { key: 'enforce', option: 'ruleType', help: 'Rule type that may make changes.', all: ['*'] },
+      {
+        key: 'files',
+        option: 'rulePath',
+        help: 'File, or directory with a final /, that rules may change.',
+        all: ['/'],
+      },
+      {
+        key: 'exec',
+        option: 'ruleCommand',
+        help: 'Command prefix that rules may run.',
+        all: ['*'],
+      },
+    ],
+  },
+} as const satisfies Record<string, PermissionDefinition>;
+
+export type HostPermission = keyof typeof HOST_PERMISSIONS;
+
+export const HOST_PERMISSION_NAMES = Object.keys(HOST_PERMISSIONS) as HostPermission[];
