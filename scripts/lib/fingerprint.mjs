@@ -24,7 +24,7 @@ export function fingerprint(root, paths) {
  * @param {string} path
  * @returns {string[]}
  */
-function filesIn(root, path) {
+export function filesIn(root, path) {
   const full = join(root, path);
   if (!existsSync(full)) return [];
   if (!statSync(full).isDirectory()) return [path];

@@ -87,7 +87,7 @@ async function start(args) {
 }
 
 /** @param {{ url: string, setUpLink: string | undefined, ownCertificate: string | undefined }} place */
-function printAddresses({ url, setUpLink, ownCertificate }) {
+export function printAddresses({ url, setUpLink, ownCertificate }) {
   process.stdout.write(`\n  Dashboard   ${url}\n`);
   if (setUpLink !== undefined) {
     process.stdout.write(
@@ -107,7 +107,7 @@ let stopping = false;
  * Ctrl-C and SIGTERM stop everything in order; a second one does not wait.
  * @param {() => Promise<void>} stop
  */
-function stopOnSignal(stop) {
+export function stopOnSignal(stop) {
   for (const signal of ['SIGINT', 'SIGTERM']) {
     process.on(signal, () => {
       if (stopping) process.exit(1);
@@ -124,7 +124,7 @@ function stopOnSignal(stop) {
 }
 
 /** @param {string} url */
-function openBrowser(url) {
+export function openBrowser(url) {
   const program = process.platform === 'darwin' ? 'open' : 'xdg-open';
   const child = spawn(program, [url], { stdio: 'ignore', detached: true });
   child.on('error', () =>

@@ -19,19 +19,23 @@ const STDERR_LENGTH_MAX = 4_000;
 
 /**
  * Starts the server and listens for its IPC messages.
- * @param {import('./launch-options.mjs').LaunchOptions} options
+ * @param {import('./launch-options.mjs').LaunchOptions & { isDevelopment?: boolean }} options
  * @param {(step: string) => void} onStep reports startup progress
  * @returns {ServerProcess}
  */
-export function startServerProcess({ port, host, data }, onStep) {
+export function startServerProcess({ port, host, data, isDevelopment = false }, onStep) {
   const flags = JSON.parse(readFileSync(join(root, 'server/v8-flags.json'), 'utf8'));
   const malloc = JSON.parse(readFileSync(join(root, 'server/malloc-settings.json'), 'utf8'));
-  const child = spawn(process.execPath, [...flags, 'dist/server/main.mjs'], {
+  // The production memory flags do not suit the page compiler.
+  const words = isDevelopment
+    ? ['--import', 'tsx', 'server/main.ts']
+    : [...flags, 'dist/server/main.mjs'];
+  const child = spawn(process.execPath, words, {
     cwd: root,
     env: {
       ...malloc,
       ...process.env,
-      NODE_ENV: 'production',
+      NODE_ENV: isDevelopment ? 'development' : 'production',
       NEXT_TELEMETRY_DISABLED: '1',
       OPSBRO_PORT: port,
       OPSBRO_HOST: host,

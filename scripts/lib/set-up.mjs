@@ -122,10 +122,20 @@ export function installPackages() {
   return makeTogether([packages]);
 }
 
-/** Installs, generates and builds whatever is missing or outdated. */
-export async function setUp() {
+/** Installs and generates what the server needs to run from source. */
+export async function setUpSources() {
   await installPackages();
   await makeTogether([databaseClient]);
+}
+
+/** Builds the agent if it is outdated. */
+export function buildAgent() {
+  return makeTogether([agent]);
+}
+
+/** Installs, generates and builds whatever is missing or outdated. */
+export async function setUp() {
+  await setUpSources();
   await makeTogether([agent, server, client, pages]);
   warnWithoutRuntime();
 }
