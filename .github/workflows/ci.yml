@@ -1,0 +1,77 @@
+name: CI
+
+on:
+  pull_request:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+defaults:
+  run:
+    shell: bash
+
+env:
+  # Releases bundle this version.
+  NODE_VERSION: "20"
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ env.NODE_VERSION }}
+          cache: npm
+      - run: npm run build
+      - run: npm run check
+      - run: npm run migrate -- --check
+      - run: npm test
+
+  release:
+    if: github.ref_type == 'tag'
+    needs: check
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ env.NODE_VERSION }}
+      - name: Compare the tag with package.json
+        run: test "$GITHUB_REF_NAME" = "v$(jq -r .version package.json)"
+      - name: Install the packaging tools
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y rpm wixl gcc-mingw-w64-x86-64-win32
+      - name: Download Node.js for arm64 and Windows
+        working-directory: ${{ runner.temp }}
+        run: |
+          version=$(node --version)
+          for file in SHASUMS256.txt "node-$version-linux-arm64.tar.gz" "node-$version-win-x64.zip"; do
+            curl -fsSO "https://nodejs.org/dist/$version/$file"
+          done
+          sha256sum --check --ignore-missing SHASUMS256.txt
+          tar -xf "node-$version-linux-arm64.tar.gz"
+          unzip -q "node-$version-win-x64.zip"
+      - name: Build the release files
+        run: |
+          prefix="$RUNNER_TEMP/node-$(node --version)"
+          npm run build:release -- --node "$prefix-linux-arm64/bin/node" --windows-node "$prefix-win-x64/node.exe"
+      - name: Create a draft release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: gh release create "$GITHUB_REF_NAME" dist/release/* --draft --verify-tag --notes "See CHANGELOG.md."
