@@ -17,10 +17,10 @@ interface Machine {
   readonly hasNode: boolean;
 }
 
+// The package suite covers systemd without Node.
 const MACHINES: readonly (Machine & { readonly title: string; readonly id: number })[] = [
   { id: 216, kind: 'systemd', hasNode: true, title: 'systemd, with Node' },
-  { id: 217, kind: 'systemd', hasNode: false, title: 'systemd, without Node' },
-  { id: 218, kind: 'openrc', hasNode: true, title: 'OpenRC' },
+  { id: 218, kind: 'openrc', hasNode: false, title: 'OpenRC, without Node' },
   { id: 219, kind: 'init', hasNode: true, title: 'System V init' },
 ];
 
@@ -116,6 +116,12 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     const again = await connectedAgent(host, (other) => other !== pid);
     expect(again.nodeId).toBe(nodeId);
     expect(await server.nodes()).toHaveLength(1);
+  });
+
+  test('agent allow restarts the service with the new permissions', async () => {
+    expect(await host.sh('opsbro agent allow logs remediation')).toMatchObject({ code: 0 });
+    await connectedAgent(host);
+    expect((await host.sh('opsbro logs /var/log/dpkg.log')).output).toContain('status installed');
   });
 
   test('an agent that is killed is started again', async () => {

@@ -1,15 +1,26 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
 import { startHost, type TestHost } from '../hosts/support/host';
 import { type Network, openNetwork } from '../hosts/support/network';
-import { exec } from './support/commands';
+import { exec, temporaryDirectory } from './support/commands';
 
 const hasRpm = spawnSync('rpmbuild', ['--version']).status === 0;
 const AGENT_UNIT = 'etc/systemd/system/opsbro-agent.service';
 const AGENT_KEY = 'var/lib/opsbro/identity/agent.key';
+
+const SHOP_PACK = `mkdir -p /srv/packs/shop/checks /srv/packs/shop/compliance && cd /srv/packs/shop
+echo '{name: shop, version: 1.0.0, summary: Shop}' >pack.yaml
+echo '{summary: Memory, if_group: shop, interval: 5s, warning_if: "{{collector.memory.phys_used}} > 0"}' >checks/memory.yaml
+echo '{summary: Greeting, mode: enforce, rule: {motd: {text: Shop host}}}' >compliance/motd.yaml`;
+
+const USE_POSTGRES = `set -e
+runuser -u postgres -- psql -c "CREATE USER opsbro PASSWORD 'secret'" -c 'CREATE DATABASE opsbro OWNER opsbro'
+port=$(pg_lsclusters --no-header | awk '{ print $3 }')
+install -D -m 600 /dev/null /etc/opsbro/server.env
+echo "DATABASE_URL=postgresql://opsbro:secret@127.0.0.1:$port/opsbro" >/etc/opsbro/server.env`;
 
 async function sh(host: TestHost, script: string): Promise<string> {
   const { code, output } = await host.sh(script);
@@ -34,17 +45,59 @@ describe.skipIf(!canRunHosts)('system installation', () => {
   let network: Network;
   let server: TestHost;
   let agent: TestHost;
+  /** Every server host gets the same address, which is all that it shares with its predecessor. */
+  let serverSlot: Awaited<ReturnType<Network['addHost']>>;
+  let prefix: string;
+  let installCommand: string;
+  let nodeId: string;
+
+  async function startServerHost(): Promise<void> {
+    server = await startHost({
+      network: { ...network, addHost: async () => serverSlot },
+      name: 'package-server',
+      kind: 'postgres',
+    });
+    await exec('cp', [
+      '-a',
+      join(prefix, 'bin'),
+      join(prefix, 'lib'),
+      join(server.root, 'usr/local'),
+    ]);
+  }
+
+  const call = async (procedure: string, input: object) =>
+    JSON.parse(await sh(server, `opsbro server call ${procedure} '${JSON.stringify(input)}'`));
+  const mainPid = () => sh(agent, 'systemctl show -p MainPID --value opsbro-agent');
+  const isSandboxed = async () =>
+    (await sh(agent, `cat /proc/${await mainPid()}/status`)).includes('NoNewPrivs:\t1');
+
+  const readUptime = async () => Number.parseFloat(await sh(agent, 'cat /proc/uptime'));
+
+  /** Waits for a sample from after `uptime`, which no earlier report or backup contains. */
+  async function expectMetricsAfter(uptime: number, id = nodeId): Promise<void> {
+    const memoryKb = Number(await sh(agent, "awk '/MemTotal/ { print $2 }' /proc/meminfo"));
+    await expect
+      .poll(async () => (await call('nodes.find', { nodeId: id })).vitals, { interval: 2_000 })
+      .toMatchObject({
+        uptimeSeconds: expect.toSatisfy((seconds) => seconds > uptime),
+        memoryTotalBytes: memoryKb * 1_024,
+        load1: expect.any(Number),
+      });
+  }
+
+  async function runFromServer(...words: string[]) {
+    await expect.poll(() => sh(agent, 'opsbro agent info')).toContain('● connected');
+    const { id } = await call('exec.start', { nodeIds: [nodeId], words });
+    await expect.poll(() => call('exec.get', { id })).toMatchObject({ isFinished: true });
+    return (await call('exec.get', { id })).groups[0];
+  }
 
   beforeAll(async () => {
     network = await openNetwork(245);
-    server = await startHost({ network, name: 'package-server' });
-    agent = await startHost({ network, name: 'package-agent', hasNode: false });
-    const target = [
-      '--prefix',
-      join(server.root, 'usr/local'),
-      '--cache',
-      join(server.root, 'srv'),
-    ];
+    serverSlot = await network.addHost();
+    agent = await startHost({ network, name: 'package-agent', kind: 'stock', hasNode: false });
+    prefix = temporaryDirectory();
+    const target = ['--prefix', prefix, '--cache', join(prefix, 'cache')];
     const formats = hasRpm ? [] : ['--format', 'deb'];
     await Promise.all([
       exec('npm', ['install', '--global', '--offline', ...target, inject('tarball')]),
@@ -55,10 +108,12 @@ describe.skipIf(!canRunHosts)('system installation', () => {
         ...formats,
       ]),
     ]);
+    await startServerHost();
   });
 
   afterAll(async () => {
     for (const resource of [agent, server, network]) await resource?.[Symbol.asyncDispose]();
+    if (prefix) rmSync(prefix, { recursive: true });
   });
 
   test('service-install rejects an unknown user and data of another owner', async () => {
@@ -91,13 +146,120 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     expect(await sh(server, 'curl -fsSk https://127.0.0.1/login')).toContain('name="password"');
   });
 
+  test('the install command changes nothing with another server key or an unknown flag', async () => {
+    const wanted = { groups: ['shop'], allow: ['logs'], reachedAt: `${server.address}:443` };
+    installCommand = (await call('enrolment.create', wanted)).oneLiner;
+    for (const [line, message] of [
+      [
+        installCommand.replace(/sha256\/\/[^']+/, `sha256//${'A'.repeat(43)}=`),
+        'pinned public key',
+      ],
+      [installCommand.replace('--allow-logs', '--allow-log'), 'Valid flags: --allow-logs'],
+    ]) {
+      expect(await agent.sh(line)).toEqual({ code: 1, output: expect.stringContaining(message) });
+    }
+    expect(has(agent, 'usr/local/lib/opsbro')).toBe(false);
+  });
+
+  test('the pasted line enrols a host without Node.js, curl, sudo or internet access, and can be repeated', async () => {
+    expect(await sh(agent, 'which node nodejs curl sudo; ip route show default')).toBe('');
+    const uptime = await readUptime();
+    expect(await sh(agent, installCommand)).toContain('Connected to wss://');
+    nodeId = await sh(agent, 'opsbro agent print id');
+    expect(await sh(agent, installCommand)).toContain('is already installed');
+    await expectMetricsAfter(uptime);
+    expect((await call('nodes.list', {})).rows).toMatchObject([
+      { id: nodeId, name: 'package-agent' },
+    ]);
+  });
+
+  test('the groups and flags of the command apply, and nothing else is allowed', async () => {
+    await sh(server, `${SHOP_PACK}\nopsbro server packs push /srv/packs --reason Shop`);
+    await expect
+      .poll(() => call('checks.problems', {}).then(JSON.stringify))
+      .toContain('shop.memory');
+    for (const source of ['*', 'opsbro-agent']) {
+      expect((await call('exec.logs', { nodeId, source })).text).toContain('Started opsbro-agent');
+    }
+    expect(await runFromServer('true')).toMatchObject({ state: 'refused' });
+    expect((await agent.sh('opsbro compliance launch shop.motd')).output).toContain('not allowed');
+    expect(await isSandboxed()).toBe(true);
+  });
+
+  test('agent allow enables commands and remediation, and revoking restores the sandbox', async () => {
+    await call('zones.switchGossip', { name: 'default', isOn: true });
+    await expect.poll(() => has(agent, 'var/lib/opsbro/gossip/default.key')).toBe(true);
+    const created = await sh(agent, 'opsbro zone key master --master-key /root/master.key --json');
+    const key = `--master-public-key ${JSON.parse(created).public}`;
+    const withoutKey = await sh(agent, `opsbro agent allow --revoke ${key} --skip-restart --json`);
+    expect(JSON.parse(withoutKey).masterPublicKey).toBeNull();
+
+    await sh(agent, `opsbro agent allow commands remediation ${key}`);
+    expect(await runFromServer('touch', '/etc/by-server')).toMatchObject({ state: 'ok' });
+    await sh(
+      agent,
+      'opsbro exec shop --master-key /root/master.key -- mv /etc/by-server /etc/by-key',
+    );
+    expect(has(agent, 'etc/by-key')).toBe(true);
+    await expect
+      .poll(() => sh(agent, 'opsbro compliance launch shop.motd >/dev/null; cat /etc/motd'))
+      .toContain('Shop host');
+
+    await sh(agent, 'opsbro agent allow --revoke commands remediation');
+    expect(await runFromServer('true')).toMatchObject({ state: 'refused' });
+    expect(await isSandboxed()).toBe(true);
+    expect(await sh(agent, 'opsbro agent allow')).toMatch(
+      /logs.units +\*.*exec.allow +none.*enforce +none/s,
+    );
+  });
+
+  test.each(['embedded', 'PostgreSQL'])(
+    'a destroyed server on the %s database is restored, and the untouched agent reports',
+    async (database) => {
+      const isPostgres = database === 'PostgreSQL';
+      if (isPostgres) {
+        await sh(
+          server,
+          `${USE_POSTGRES}
+        systemctl stop opsbro-server; opsbro server move --to-postgres; systemctl start opsbro-server`,
+        );
+        await expect.poll(() => call('nodes.find', { nodeId })).toMatchObject({ id: nodeId });
+      }
+      const pid = await mainPid();
+      await sh(server, 'opsbro server backup --to /root/fleet.backup');
+      const backup = readFileSync(join(server.root, 'root/fleet.backup'));
+      await server[Symbol.asyncDispose]();
+    const uptime = await readUptime();
+
+      await startServerHost();
+      writeFileSync(join(server.root, 'root/fleet.backup'), backup, { mode: 0o600 });
+      if (isPostgres) await sh(server, USE_POSTGRES);
+      await sh(
+        server,
+        `set -e; cd /root
+      sudo opsbro server service-install --host 0.0.0.0 --port 443 --no-start
+      sudo opsbro server restore fleet.backup
+      sudo systemctl start opsbro-server`,
+      );
+      await expectMetricsAfter(uptime);
+      expect(await mainPid()).toBe(pid);
+      expect(await sh(server, 'opsbro server users list')).toContain('a@example.org');
+      expect(has(server, 'var/lib/opsbro-server/server/pg/PG_VERSION')).toBe(!isPostgres);
+    },
+  );
+
+  test('uninstalling removes the bundled Node.js and the permissions', async () => {
+    await sh(agent, 'opsbro agent uninstall --yes');
+    expect(await sh(agent, 'find /etc /usr/local /var/lib -name "*opsbro*"')).toBe('');
+  });
+
   test('the .deb installs, joins, reinstalls and uninstalls on a host without Node.js', async () => {
+    const uptime = await readUptime();
     expect(await sh(agent, 'dpkg -i /srv/*.deb')).toContain('opsbro agent join');
     const { joinString } = JSON.parse(await sh(server, 'opsbro server join-token create --json'));
     await sh(agent, `echo '${joinString}' | opsbro agent join && opsbro agent service-install`);
-    await expect.poll(() => sh(server, 'opsbro server call nodes.list {}')).toMatch(/"load1": ?\d/);
+    await expectMetricsAfter(uptime, await sh(agent, 'opsbro agent print id'));
 
-    const mainPid = () => sh(agent, 'systemctl show -p MainPID --value opsbro-agent');
     const before = await mainPid();
     await sh(agent, 'dpkg -i /srv/*.deb && systemctl is-active opsbro-agent');
     expect(await mainPid()).not.toBe(before);
@@ -131,7 +293,7 @@ describe.skipIf(!canRunHosts)('system installation', () => {
   test('service-uninstall stops the server and keeps its data', async () => {
     await sh(server, 'opsbro server service-uninstall');
     expect((await server.sh('pgrep -u opsbro')).code).toBe(1);
-    expect(has(server, 'var/lib/opsbro-server/server/pg/PG_VERSION')).toBe(true);
+    expect(has(server, 'var/lib/opsbro-server/server/keys/identity.key')).toBe(true);
     expect(await sh(server, 'opsbro server service-uninstall')).toContain('not installed');
   });
 });

@@ -5,19 +5,30 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { must } from './run';
 
-/** The init system. `ssh` is systemd with OpenSSH and sudo. */
-export type RootKind = 'systemd' | 'init' | 'openrc' | 'ssh';
+/**
+ * The init system, or a variant of systemd: `ssh` and `postgres` add that server and sudo, and
+ * `stock` has wget instead of curl, like a standard Debian installation.
+ */
+export type RootKind = 'systemd' | 'init' | 'openrc' | 'ssh' | 'postgres' | 'stock';
 
 const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
 const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps'];
 const PACKAGES: Record<RootKind, readonly string[]> = {
   systemd: ['systemd', 'systemd-sysv'],
   ssh: ['openssh-server', 'sudo'],
+  postgres: ['postgresql', 'sudo'],
+  // A final minus removes a package.
+  stock: ['wget', 'curl-'],
   init: ['sysvinit-core'],
   openrc: ['openrc'],
 };
 /** Roots that extend another. OpenRC replaces sysv-rc, which debootstrap cannot do. */
-const BASE: Partial<Record<RootKind, RootKind>> = { ssh: 'systemd', openrc: 'init' };
+const BASE: Partial<Record<RootKind, RootKind>> = {
+  ssh: 'systemd',
+  postgres: 'systemd',
+  stock: 'systemd',
+  openrc: 'init',
+};
 
 /**
  * A minimal Debian 12 without Node, built once by debootstrap and cached. It is the read-only lower
@@ -39,7 +50,13 @@ export async function debianRoot(kind: RootKind): Promise<string> {
   } else {
     await patiently('cp', ['-a', await debianRoot(base), draft]);
     const install = ['apt-get', 'install', '-y', '--no-install-recommends', ...PACKAGES[kind]];
-    await patiently('chroot', [draft, ...install]);
+    await patiently('chroot', [
+      draft,
+      'env',
+      'DEBIAN_FRONTEND=noninteractive',
+      'LC_ALL=C.UTF-8',
+      ...install,
+    ]);
   }
   await must('chroot', draft, 'apt-get', 'clean');
   renameSync(draft, directory);

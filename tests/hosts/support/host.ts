@@ -119,9 +119,13 @@ async function inside(container: ChildProcess, script: string): Promise<Ran> {
   return run('nsenter', [...words, ...shell], script);
 }
 
+const SYSTEMD_UP = 'systemctl is-system-running | grep -qE "running|degraded"';
+
 /** Detects that each init system has finished booting. */
 const UP: Record<RootKind, string> = {
-  systemd: 'systemctl is-system-running | grep -qE "running|degraded"',
+  systemd: SYSTEMD_UP,
+  stock: SYSTEMD_UP,
+  postgres: SYSTEMD_UP,
   ssh: 'systemctl is-active ssh',
   init: 'runlevel | grep -q " [2-5]$"',
   openrc: '[ "$(cat /run/openrc/softlevel)" = default ] && runlevel | grep -q " [2-5]$"',
