@@ -147,8 +147,7 @@ describe.skipIf(!canRunHosts)('system installation', () => {
   });
 
   test('the install command changes nothing with another server key or an unknown flag', async () => {
-    const wanted = { groups: ['shop'], allow: ['logs'], reachedAt: `${server.address}:443` };
-    installCommand = (await call('enrolment.create', wanted)).oneLiner;
+    installCommand = await sh(server, 'opsbro server join-token create --group shop --allow logs');
     for (const [line, message] of [
       [
         installCommand.replace(/sha256\/\/[^']+/, `sha256//${'A'.repeat(43)}=`),
@@ -229,7 +228,7 @@ describe.skipIf(!canRunHosts)('system installation', () => {
       await sh(server, 'opsbro server backup --to /root/fleet.backup');
       const backup = readFileSync(join(server.root, 'root/fleet.backup'));
       await server[Symbol.asyncDispose]();
-    const uptime = await readUptime();
+      const uptime = await readUptime();
 
       await startServerHost();
       writeFileSync(join(server.root, 'root/fleet.backup'), backup, { mode: 0o600 });

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { formatDuration } from '@/common/base/duration';
 import { ENROLMENT_MS_MIN } from '@/common/fleet/enrolment';
+import { HOST_PERMISSION_NAMES } from '@/common/fleet/host-permissions';
 import type { ValuesOf } from '@/common/node/cli/command';
 import type { LocationOptions } from '../cli-locations';
 import { type CliTools, defineCommand, type JsonOption } from '../define-command';
@@ -24,6 +25,14 @@ const CREATE_OPTIONS = {
   zone: text('name', 'Zone to assign.').optional(),
   addressRange: text('range', 'Allowed source addresses, such as 10.0.0.0/8.').optional(),
   needsApproval: flag('Require admin approval for each host.'),
+  installCommand: flag('Print the command that installs and enrols the agent.'),
+  allow: z
+    .array(z.enum(HOST_PERMISSION_NAMES))
+    .meta({
+      placeholder: 'permission',
+      description: `Print the install command with a permission: ${HOST_PERMISSION_NAMES.join(', ')}. Repeatable.`,
+    })
+    .optional(),
 };
 
 export const ENROLMENT_COMMANDS = [
@@ -81,9 +90,11 @@ async function create(tools: CliTools, options: CreateOptions): Promise<void> {
     zone: options.zone,
     addressRange: options.addressRange,
     needsApproval: options.needsApproval,
+    ...(options.allow && { allow: options.allow }),
   });
   if (options.json) tools.out.json(issued);
-  else tools.out.line(issued.joinString);
+  else
+    tools.out.line(options.installCommand || options.allow ? issued.oneLiner : issued.joinString);
 }
 
 async function list(tools: CliTools, options: Options): Promise<void> {

@@ -32,12 +32,15 @@ const START_TIMEOUT_MS = 60_000;
 
 type EntryOption = (typeof HOST_PERMISSIONS)[HostPermission]['lists'][number]['option'];
 
-const entryList = z.array(z.string().min(1, 'expected a value')).optional();
+const entryList = z.array(z.string().min(1, 'expected a value'));
 const entryOptions = Object.fromEntries(
   Object.values(HOST_PERMISSIONS).flatMap(({ lists }) =>
-    lists.map(({ option, help }) => [option, entryList.describe(`${help} Repeatable.`)]),
+    lists.map(({ option, help }) => [
+      option,
+      entryList.meta({ placeholder: 'entry', description: `${help} Repeatable.` }).optional(),
+    ]),
   ),
-) as Record<EntryOption, typeof entryList>;
+) as Record<EntryOption, z.ZodOptional<typeof entryList>>;
 
 export default defineCommand({
   path: 'agent allow',
