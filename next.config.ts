@@ -6,6 +6,8 @@ const config: NextConfig = {
   poweredByHeader: false,
   reactStrictMode: true,
   devIndicators: false,
+  // Hot reload accepts only localhost by default, but the launcher prints this address.
+  allowedDevOrigins: ['127.0.0.1'],
   // CI checks types, so a first start does not have to wait for that.
   typescript: { ignoreBuildErrors: true },
   // Ignores the lock file of a project that contains this checkout.
