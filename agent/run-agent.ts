@@ -52,6 +52,7 @@ const POOL_BYTES = 1_024;
 interface ConfigSources {
   readonly settings: readonly EffectiveSetting[];
   readonly configPath: string;
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -72,6 +73,7 @@ export async function runAgent(
   const logTap = new LogTap(systemClock);
   const output = openLog(config, console, logTap);
   const { log } = output;
+  for (const reason of sources.warnings) log.warn('configuration warning', { reason });
   const server = await openLocalServer(path, log.part('local-api'));
   try {
     await live(config, sources, { log, logTap }, server);

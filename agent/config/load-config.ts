@@ -4,7 +4,7 @@ import type { Environment } from '@/agent/platform/env';
 import { SYSTEM_CONFIG_DIRECTORY, SYSTEM_DATA_DIRECTORY } from '@/agent/platform/system-paths';
 import { type AgentConfig, resolveConfig, type Settings } from './config';
 import { settingsFromEnvironment } from './settings-from-environment';
-import { settingsFromFile } from './settings-from-file';
+import { settingsFromFile, validSettingsFromFile } from './settings-from-file';
 import { type ConfigFlags, settingsFromFlags } from './settings-from-flags';
 import { readSettings, type SettingsSource } from './settings-source';
 
@@ -33,6 +33,8 @@ export interface ConfigLayers {
   /** Highest precedence first. */
   readonly layers: readonly SettingsLayer[];
   readonly dataDirectory: string;
+  /** Ignored settings and files. */
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -51,8 +53,14 @@ export function configLayers(inputs: ConfigInputs): ConfigLayers {
   const { layers, dataDirectory, file } = layersAboveFile(inputs);
   const localJson = join(dirname(configCandidates(dataDirectory)[0] ?? ''), 'local.json');
   const files = [file ?? [], localJson !== file && existsSync(localJson) ? localJson : []].flat();
-  const fromFiles = files.map((path) => layer('file', settingsFromFile(path)));
-  return { layers: [...layers, ...fromFiles], dataDirectory };
+  const isNamed = (inputs.flags.config ?? inputs.environment.opsbro.CONFIG) !== undefined;
+  const warnings: string[] = [];
+  const fromFiles = files.map((path) => {
+    // Release 1 did not look for agent.yml or local.json, so they can hold anything.
+    const isStrict = path === file && (isNamed || path.endsWith('.yaml'));
+    return layer('file', isStrict ? settingsFromFile(path) : validSettingsFromFile(path, warnings));
+  });
+  return { layers: [...layers, ...fromFiles], dataDirectory, warnings };
 }
 
 function layersAboveFile({ environment, flags, currentDirectory }: ConfigInputs) {

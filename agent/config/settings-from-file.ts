@@ -3,11 +3,43 @@ import { messageOf } from '@/common/base/errors';
 import { parseYaml } from '@/common/base/parse-yaml';
 import { ConfigError } from './config-error';
 import { withCurrentNames } from './original-settings';
-import type { SettingsSource } from './settings-source';
+import { readSettings, type SettingsSource } from './settings-source';
 import { readTextFile } from './text-file';
 
 /** @throws {ConfigError} if the file is unreadable or invalid YAML */
 export function settingsFromFile(path: string): SettingsSource {
+  return withCurrentNames(parseFile(path));
+}
+
+/** Reads the valid top-level settings of a file, and warns about the rest. */
+export function validSettingsFromFile(path: string, warnings: string[]): SettingsSource {
+  const attempt = <Value>(ignored: string, read: () => Value): Value | undefined => {
+    try {
+      return read();
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      warnings.push(`Ignoring ${ignored}. ${error.message}`);
+      return undefined;
+    }
+  };
+  const { values, placeOf } = attempt('a file', () => parseFile(path)) ?? {
+    values: {},
+    placeOf: () => path,
+  };
+  const isValid = (ignored: string, candidate: unknown): boolean =>
+    attempt(ignored, () => readSettings(withCurrentNames({ values: candidate, placeOf }))) !==
+    undefined;
+  const isMapping = typeof values === 'object' && !Array.isArray(values);
+  if (!isMapping) warnings.push(`Ignoring a file. ${path}: expected a mapping.`);
+  let valid = {};
+  for (const [key, value] of isMapping ? Object.entries(Object(values)) : []) {
+    const candidate = { ...valid, [key]: value };
+    if (isValid(key, candidate)) valid = candidate;
+  }
+  return withCurrentNames({ values: valid, placeOf });
+}
+
+function parseFile(path: string): SettingsSource {
   const lines = new LineCounter();
   const document = parseYaml(readConfigFile(path), lines);
   const [error] = document.errors;
@@ -25,7 +57,7 @@ export function settingsFromFile(path: string): SettingsSource {
   } catch (cause) {
     throw new ConfigError(`${path}: ${messageOf(cause)}.`, { cause });
   }
-  return withCurrentNames({ values, placeOf });
+  return { values, placeOf };
 }
 
 function readConfigFile(path: string): string {

@@ -24,7 +24,7 @@ export function readSettings({ values, placeOf }: SettingsSource): Settings {
 
 /** The message may start with a lower-case location, such as `the flag --name`. */
 function asSentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+  return text.replace(/^the /, 'The ');
 }
 
 function describeIssue(issue: z.core.$ZodIssue, placeOf: SettingsSource['placeOf']): string {

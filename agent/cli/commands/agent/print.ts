@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { z } from 'zod';
 import { socketPath } from '@/agent/api/local/socket-path';
 import type { AgentConfig } from '@/agent/config/config';
-import { loadConfig } from '@/agent/config/load-config';
+import { configLayers, loadConfig } from '@/agent/config/load-config';
 import { parseSocketAddress } from '@/agent/config/socket-address';
 import { version } from '@/agent/platform/version';
 import { agentFlags } from '../../agent-flags';
@@ -53,7 +53,9 @@ export default defineCommand({
       return 0;
     }
     const flags = agentFlags({ environment, currentDirectory, options });
-    const config = loadConfig({ environment, flags, currentDirectory, packsDirectory });
+    const inputs = { environment, flags, currentDirectory, packsDirectory };
+    const config = loadConfig(inputs);
+    for (const warning of configLayers(inputs).warnings) out.error(`Warning: ${warning}`);
     out.line(await THINGS[what](config));
     return 0;
   },

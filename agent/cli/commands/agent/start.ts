@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { effectiveSettings } from '@/agent/config/effective-settings';
-import { configFilePath, loadConfig } from '@/agent/config/load-config';
+import { configFilePath, configLayers, loadConfig } from '@/agent/config/load-config';
 import { defineCommand } from '../../define-command';
 
 const words = z.string().optional();
@@ -59,7 +59,11 @@ export default defineCommand({
     const { runAgent } = await import('@/agent/run-agent');
     await runAgent(
       config,
-      { settings: effectiveSettings(inputs), configPath: configFilePath(inputs) },
+      {
+        settings: effectiveSettings(inputs),
+        configPath: configFilePath(inputs),
+        warnings: configLayers(inputs).warnings,
+      },
       {
         write: (line) => out.write(line),
         isTTY: out.isTerminal,
