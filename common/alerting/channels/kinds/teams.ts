@@ -1,4 +1,3 @@
-import { AppError } from '@/common/base/errors';
 import type { Json } from '@/common/base/json';
 import type { Severity } from '../../alert';
 import type { ChannelKind } from '../channel-kind';
@@ -34,16 +33,16 @@ export const teams: ChannelKind = {
     const [workflow, signature] = url.path;
     // `workflows://host/workflow/signature`; any other form is the URL itself.
     if (url.scheme === 'teams' || url.scheme === 'https') return { webhook: `https:${url.rest}` };
-    if (/^(yes|true|1|on)$/i.test(parameterOf(url, 'pa', 'powerautomate'))) {
-      throw new AppError(
-        'INVALID',
-        'Teams: pa=yes is not supported. Paste the full workflow URL instead.',
-      );
-    }
+    const isPowerPlatform = /^(yes|true|1|on)$/i.test(parameterOf(url, 'pa', 'powerautomate'));
+    const [prefix, version] = isPowerPlatform
+      ? ['/powerautomate/automations/direct', '1']
+      : ['', '2016-06-01'];
     const port = url.port === '' ? '' : `:${url.port}`;
-    const run = `triggers/manual/paths/invoke?api-version=2016-06-01&sp=%2Ftriggers%2Fmanual%2Frun&sv=1.0`;
+    const run = `triggers/manual/paths/invoke?api-version=${version}&sp=%2Ftriggers%2Fmanual%2Frun&sv=1.0`;
     const sig = encodeURIComponent(signature ?? '');
-    return { webhook: `https://${url.host}${port}/workflows/${workflow}/${run}&sig=${sig}` };
+    return {
+      webhook: `https://${url.host}${port}${prefix}/workflows/${workflow}/${run}&sig=${sig}`,
+    };
   },
   write: ({ webhook = '' }) => `teams:${webhook.replace(/^https:/, '')}`,
   target: ({ webhook = '' }) => /^https:\/\/([^/:?]+)/.exec(webhook)?.[1] ?? 'a workflow',

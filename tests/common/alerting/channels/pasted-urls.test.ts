@@ -12,6 +12,8 @@ test.each([
   expect(parseChannelUrl(formatChannelUrl(settings))).toEqual(settings);
 });
 
-test('a Teams URL in an unsupported form is rejected', () => {
-  expect(() => parseChannelUrl('workflows://example.org/a/b?pa=yes')).toThrow('full workflow URL');
+test('a Teams URL with pa=yes uses the path of Power Platform', () => {
+  expect(JSON.stringify(parseChannelUrl('workflows://example.org/a/b?pa=yes'))).toContain(
+    'https://example.org/powerautomate/automations/direct/workflows/a/',
+  );
 });
