@@ -19,6 +19,7 @@ import {
 } from '@/common/compliance/compliance';
 import type { RuleOutcome } from './apply-rule';
 import type { CompiledRules } from './compiled-rules';
+import type { DormantRules } from './dormant-rules';
 import { FileWatch } from './file-watch';
 import type { LoadedRules } from './loaded-rules';
 import { planRules } from './plan-rules';
@@ -31,6 +32,7 @@ export interface ComplianceDeps extends Omit<RunRulesDeps, 'evaluator'> {
   readonly evaluator: Pick<Evaluator, 'surroundings'>;
   readonly source: RuleSource;
   readonly memory: RuleStateStore;
+  readonly dormant?: Pick<DormantRules, 'load' | 'activate'>;
   /** Enforcing rule files wait for this promise. */
   readonly ready?: Promise<void> | undefined;
   /**
@@ -97,6 +99,7 @@ export class Compliance {
         if (file.enabled) this.#add(file, pack, before);
     }
     for (const id of before.keys()) if (!this.#entries.has(id)) this.#watch.follow(id, new Set());
+    this.#deps.dormant?.load(this.definitions());
     this.#deps.memory.keepOnly(new Set(this.#entries.keys()));
     const markOf = definitionFingerprints(packs);
     this.#schedule.replace(
@@ -169,6 +172,7 @@ export class Compliance {
   async run(name: string): Promise<ComplianceReport> {
     const entry = this.#find(name);
     this.#deps.turn.take();
+    this.#deps.dormant?.activate(entry.compiled.id);
     entry.isLaunched = entry.compiled.file.root !== undefined && this.#deps.auditOnly !== true;
     await this.#run(entry.compiled.id);
     return entry.report;
@@ -184,6 +188,7 @@ export class Compliance {
       throw new AppError('CONFLICT', `${id} is audit-only (mode: audit)`);
     }
     this.#deps.turn.take();
+    this.#deps.dormant?.activate(id);
     await this.#run(id);
     return this.#find(id).report;
   }

@@ -13,6 +13,7 @@ import { ChangeJournal } from './change-journal';
 import { compileRules } from './compiled-rules';
 import { Compliance, type ComplianceDeps, type RuleSource } from './compliance';
 import { detachedPrograms } from './detached-program';
+import { DormantRules } from './dormant-rules';
 import { Enforcer } from './enforcer';
 import { FileWriter } from './files/file-writer';
 import type { FleetRestrictions } from './fleet/fleet-restrictions';
@@ -89,6 +90,7 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
       log,
       path: join(dataDirectory, `${source.kind}.json`),
     });
+    const dormant = new DormantRules({ log, dataDirectory, kind: source.kind, memory });
     const owed = new PendingCommands({ log, path: join(directory, `owed-${source.kind}.json`) });
     const followUps = new FollowUps({
       log,
@@ -96,7 +98,8 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     });
     const stateWriter = new Compliance({
       ...{ ...options, onRun, source, machine, enforcer, turn, memory, owed, followUps, root },
-      waiverOf: waivers[source.kind],
+      dormant,
+      waiverOf: (rules, rule) => waivers[source.kind](rules, rule) ?? dormant.reason(rules, rule),
       ready: recovered.then(() => fleet?.ready),
     });
     fleet?.onChange(() => stateWriter.retry());
