@@ -21,6 +21,7 @@ import type { CommandTools, CommonOptions } from './define-command';
 export interface AuditLocally extends ComplianceExport {
   /** Pack errors, each with its location. */
   readonly faults: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 type Given = CommandTools & { readonly options: CommonOptions };
@@ -52,7 +53,10 @@ export async function auditLocally(directory: string, given: Given): Promise<Aud
     const own = (path: string) => path.startsWith(place.path);
     const shown = (text: string) => text.replaceAll(place.path, place.shown);
     const wrong = [...faults, ...tree.faults].filter(({ path }) => own(path));
-    requireRules(tree, own, asked, wrong.length > 0);
+    const warnings = tree.warnings
+      .filter(({ path }) => own(path))
+      .map(({ message }) => shown(message));
+    if (wrong.length === 0) requireRules(tree, own, asked, warnings);
     const reports = await auditPacks({
       tree,
       added,
@@ -64,6 +68,7 @@ export async function auditLocally(directory: string, given: Given): Promise<Aud
       host: hostname(),
       atMs: systemClock.wallMs(),
       faults: wrong.map(({ message }) => shown(message)),
+      warnings,
       reports: reports.map((report) => ({ ...report, path: shown(report.path) })),
     };
   } finally {
@@ -108,9 +113,9 @@ function requireRules(
   { packs }: PackTree,
   own: (path: string) => boolean,
   asked: string,
-  isWrong: boolean,
+  warnings: readonly string[],
 ): void {
-  if (isWrong || packs.some(({ files }) => files.compliance.some(({ path }) => own(path)))) return;
+  if (packs.some(({ files }) => files.compliance.some(({ path }) => own(path)))) return;
   const message = `No rules found in ${asked}: expected a pack with compliance/<name>.yaml, or a directory of such packs.`;
-  throw new AppError('INVALID', message);
+  throw new AppError('INVALID', [message, ...warnings].join('\n'));
 }

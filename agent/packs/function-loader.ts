@@ -8,6 +8,7 @@ import type { PackLocation } from './pack-locations';
 import { roleOf } from './pack-part';
 import { type PackEntry, packDirectories } from './pack-source';
 import type { PackError } from './pack-tree';
+import { REPLACEABLE_FUNCTIONS } from './replaceable-built-ins';
 
 /** The functions that packs add to expressions. */
 export interface PackFunctions {
@@ -145,7 +146,8 @@ function problemOf(exported: unknown, name: string): string | undefined {
   if (form.data.name !== name) {
     return `name: expected ${name} to match the file name, found ${form.data.name}`;
   }
-  if (OWN_NAMES.has(name)) return `name: ${name} is a built-in function; choose another name`;
+  if (OWN_NAMES.has(name) && !REPLACEABLE_FUNCTIONS.has(name))
+    return `name: ${name} is a built-in function; choose another name`;
   return undefined;
 }
 

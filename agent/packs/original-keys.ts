@@ -56,3 +56,33 @@ export function unknownOriginalKeys({
   const nested = root === 'service' ? unknownIn(check, ['check']) : [];
   return [...unknownIn(document, []), ...nested];
 }
+
+/** Release 1 ignored these keys of a rule file, so a working file can hold anything there. */
+const LATER_RULE_KEYS = ['display_name', 'environments', 'variables', 'if'];
+
+/** Every non-empty subset, smallest first. */
+const KEY_SETS = LATER_RULE_KEYS.reduce<string[][]>(
+  (sets, key) => sets.concat(sets.map((set) => [...set, key])),
+  [[]],
+)
+  .slice(1)
+  .sort((left, right) => left.length - right.length);
+
+/** Makes a rule file valid by ignoring as few of those keys as possible, if that is enough. */
+export function withoutInvalidKeys<File extends Pick<PackFile, 'root' | 'document'>>(
+  invalid: File,
+  fault: string,
+  validate: (file: File) => string | undefined,
+): { readonly file: File; readonly warning: string } | undefined {
+  if (invalid.root !== 'compliance') return undefined;
+  const document: object = Object(invalid.document);
+  for (const keys of KEY_SETS.filter((set) => set.every((key) => key in document))) {
+    const rest = Object.entries(document).filter(([key]) => !keys.includes(key));
+    const file = { ...invalid, document: Object.fromEntries(rest) };
+    if (validate(file) !== undefined) continue;
+    const effect =
+      keys.includes('if') && !('verify_if' in document) ? ', so the rules do not run' : '';
+    return { file, warning: `${fault} (ignoring ${keys.join(' and ')}${effect})` };
+  }
+  return undefined;
+}

@@ -19,6 +19,7 @@ interface Laying {
   readonly validators: PackFileValidators;
   /** Collects errors. */
   readonly faults: PackError[];
+  readonly warnings: PackError[];
 }
 
 /**
@@ -87,7 +88,7 @@ function layKind(
   kind: PackFileKind,
   pack: string,
   files: readonly FileAt[],
-  { memory, validators, faults }: Laying,
+  { memory, validators, faults, warnings }: Laying,
 ): PackFile[] {
   const versions = new Map<string, PackFileVersion[]>();
   for (const { entry, level, isOriginal, isPushed, role } of files) {
@@ -101,8 +102,12 @@ function layKind(
       isPushed,
       validator: validators[kind],
     };
-    const { read, faults: wrong } = readPackFile(entry, memory, around);
-    faults.push(...wrong.map((message) => ({ pack, level, path: entry.path, message })));
+    const { read, ...problems } = readPackFile(entry, memory, around);
+    const located = (message: string): PackError => ({ pack, level, path: entry.path, message });
+    faults.push(...problems.faults.map(located));
+    warnings.push(
+      ...[...problems.warnings, ...nameConflicts(entry, versions.get(role.name))].map(located),
+    );
     if (read !== undefined) versions.set(role.name, [...(versions.get(role.name) ?? []), read]);
   }
   const inForce: PackFile[] = [];
@@ -112,6 +117,16 @@ function layKind(
     else faults.push(...own.map((version) => switchesNothing(version, [...versions.values()])));
   }
   return inForce.sort(byName);
+}
+
+/** Such as `compliance/a.yaml` beside `installors/a.yaml`, which define the same name. */
+function nameConflicts(
+  { name, path }: PackEntry,
+  higher: readonly PackFileVersion[] = [],
+): string[] {
+  return higher
+    .filter((other) => !other.isSwitch && other.path.startsWith(path.slice(0, -name.length)))
+    .map((other) => `${path}: ignored, because ${other.path} has the same name; rename one.`);
 }
 
 function switchesNothing(

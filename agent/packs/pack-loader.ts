@@ -5,6 +5,7 @@ import type { PackLocation } from './pack-locations';
 import { type PackPart, readPart, roleOf } from './pack-part';
 import { type PackDirectory, packDirectories } from './pack-source';
 import type { LostPack, Pack, PackError, PackFileValidators, PackTree } from './pack-tree';
+import { withoutReplacedCollectors } from './replaceable-built-ins';
 import { dependencyErrors } from './role-dependency-errors';
 import { didYouMean } from './schema-error';
 
@@ -21,21 +22,28 @@ export interface PackLoaderDeps {
  */
 export function loadPackTree({ places, memory, validators }: PackLoaderDeps): PackTree {
   const faults: PackError[] = [];
-  const parts = places.flatMap((place) => partsAt(place, memory, faults));
+  const warnings: PackError[] = [];
+  const found = places.flatMap((place) => partsAt(place, memory, faults, warnings));
+  const parts = withoutReplacedCollectors(found, warnings);
   const packs: Pack[] = [];
   const lost: LostPack[] = [];
   for (const [name, own] of partsByPack(parts)) {
     for (const part of own) faults.push(...faultsOf(name, part));
-    const pack = overlayPack(name, own, { memory, validators, faults });
+    const pack = overlayPack(name, own, { memory, validators, faults, warnings });
     if (pack !== undefined) packs.push(pack);
     else lost.push(lostPack(name, own, packNames(parts), faults));
   }
   faults.push(...dependencyErrors(packs));
   memory.forgetAllBut(new Set(parts.flatMap(({ directory }) => directory.files.map(pathOf))));
-  return { packs: packs.sort(byName), lost, faults };
+  return { packs: packs.sort(byName), lost, faults, warnings };
 }
 
-function partsAt(place: PackLocation, memory: LastGoodCache, faults: PackError[]): PackPart[] {
+function partsAt(
+  place: PackLocation,
+  memory: LastGoodCache,
+  faults: PackError[],
+  warnings: PackError[],
+): PackPart[] {
   const isNeeded = place.level === 'core';
   let directories: PackDirectory[];
   try {
@@ -45,7 +53,12 @@ function partsAt(place: PackLocation, memory: LastGoodCache, faults: PackError[]
     faults.push({ pack: '', ...place, message: messageOf(error) });
     return [];
   }
-  return directories.map((directory) => readPart(place, directory, memory));
+  for (const { name: pack, path, skipped } of directories) {
+    if (skipped) warnings.push({ pack, level: place.level, path, message: `${path}: ${skipped}.` });
+  }
+  return directories
+    .filter(({ skipped, files }) => !skipped || files.length > 0)
+    .map((directory) => readPart(place, directory, memory));
 }
 
 /** An overload without a manifest may be named after the pack or the pack's directory. */

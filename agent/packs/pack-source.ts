@@ -15,8 +15,10 @@ export interface PackDirectory {
   /** For error messages. */
   readonly path: string;
   readonly files: readonly PackEntry[];
-  /** Why some or all of its files cannot be listed. */
+  /** Why its files cannot be listed. */
   readonly problem?: string;
+  /** Broken links, and files beyond the limits. */
+  readonly skipped?: string;
 }
 
 export interface PackEntry {
@@ -53,14 +55,15 @@ function inDirectory(name: string, path: string): PackDirectory {
   try {
     const listing: Listing = { names: [], problems: [] };
     listFiles(path, [], listing);
-    const problem = listing.problems.slice(0, 5).join('; ');
+    const skipped = listing.problems.slice(0, 5).join('; ');
     return {
       name,
       path,
       files: fileEntries(path, listing.names),
-      ...(problem !== '' && { problem }),
+      ...(skipped !== '' && { skipped }),
     };
   } catch (error) {
+    if (hasErrno(error, 'ENOENT')) return { name, path, files: [], skipped: 'broken link' };
     return { name, path, files: [], problem: messageOf(error) };
   }
 }
@@ -101,7 +104,7 @@ function directoriesIn(directory: string, isNeeded: boolean): string[] {
   }
 }
 
-/** A broken link counts, so that it is reported as an unreadable pack. */
+/** A broken link counts, so that it is reported. */
 function isPackDirectory(parent: string, entry: Dirent): boolean {
   const path = join(parent, entry.name);
   return entry.isSymbolicLink()

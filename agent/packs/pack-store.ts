@@ -186,8 +186,12 @@ export class PackStore {
     for (const fault of faults) {
       if (!this.#reportedErrors.has(fault)) this.#deps.log.warn('invalid pack', { reason: fault });
     }
+    const warnings = tree.warnings.map(({ message }) => message);
+    for (const reason of warnings) {
+      if (!this.#reportedErrors.has(reason)) this.#deps.log.warn('pack warning', { reason });
+    }
     this.#reportedErrors.clear();
-    for (const fault of faults) this.#reportedErrors.add(fault);
+    for (const fault of [...faults, ...warnings]) this.#reportedErrors.add(fault);
   }
 
   #lookLater(): void {

@@ -9,6 +9,8 @@ export interface PackTree {
   readonly lost: readonly LostPack[];
   /** All errors. Affected files are skipped or keep their last valid version. */
   readonly faults: readonly PackError[];
+  /** Ignored keys and files. They never reject a revision or change an exit code. */
+  readonly warnings: readonly PackError[];
 }
 
 export interface Pack {

@@ -2,7 +2,7 @@ import type { PackFileKind, PackLevel } from '@/common/base/pack';
 import { coerceBoolean } from '@/common/base/typed-values';
 import { readCheck } from '@/common/monitoring/read-check';
 import type { LastGoodCache } from './last-good-cache';
-import { unknownOriginalKeys } from './original-keys';
+import { unknownOriginalKeys, withoutInvalidKeys } from './original-keys';
 import type { PackEntry } from './pack-source';
 import type { PackFile, PackFileValidator } from './pack-tree';
 import { type GoodRead, readLastGood } from './read-last-good';
@@ -35,25 +35,36 @@ const ROOT_KEYS: Readonly<Record<PackFileKind, readonly string[]>> = {
   generators: ['generator'],
 };
 
+/** Release 1 did not read these folders, so a deployed pack can hold anything there. */
+const INSTALLER_FOLDER = /^install[eo]rs\//;
+
 /** Parses and validates one definition. */
 export function readPackFile(
   entry: PackEntry,
   memory: LastGoodCache,
   around: PackFileContext,
-): GoodRead<PackFileVersion> {
-  let unknownKeys: readonly string[] | undefined;
-  const result = readLastGood(entry, memory, (text) => {
-    const version = versionOf(entry, text, around);
-    if (typeof version === 'string') return { read: undefined, faults: [version] };
-    unknownKeys ??= unknownOriginalKeys(version);
-    const fault = version.isSwitch
+): GoodRead<PackFileVersion> & { readonly warnings: readonly string[] } {
+  const validate = (version: PackFileVersion): string | undefined =>
+    version.isSwitch
       ? undefined
       : (pushedFault(version, around) ?? around.validator?.({ ...version, hides: [] }));
-    return fault === undefined
-      ? { read: version, faults: [] }
-      : { read: undefined, faults: [fault] };
+  let ignored: readonly string[] | undefined;
+  const { read, faults } = readLastGood(entry, memory, (text) => {
+    const version = versionOf(entry, text, around);
+    if (typeof version === 'string') return { read: undefined, faults: [version] };
+    const fault = validate(version);
+    const reduced = fault === undefined ? undefined : withoutInvalidKeys(version, fault, validate);
+    ignored ??= [...unknownOriginalKeys(version), ...(reduced ? [reduced.warning] : [])];
+    if (fault !== undefined && reduced === undefined) return { read: undefined, faults: [fault] };
+    return { read: reduced?.file ?? version, faults: [] };
   });
-  return { ...result, faults: [...(unknownKeys ?? []), ...result.faults] };
+  const warnings = ignored ?? [];
+  if (!INSTALLER_FOLDER.test(entry.name)) return { read, faults, warnings };
+  return {
+    read,
+    faults: [],
+    warnings: [...warnings, ...faults.map((fault) => `${fault} (not loaded)`)],
+  };
 }
 
 /** A server may define monitoring, but only the host decides which programs run. */

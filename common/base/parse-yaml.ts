@@ -49,7 +49,9 @@ export function parseYaml(
       if (aliases++ === ALIASES_MAX)
         addError(document, `More than ${ALIASES_MAX} aliases`, range?.[0]);
     },
-    Pair(_, { key, value }) {
+    Pair(_, { key, value }, ancestors) {
+      // At the top level, this is a pack parameter with a type of its own.
+      if (ancestors.at(-1) === document.contents) return;
       // As a number, 0o620 would be indistinguishable from the mode 400.
       if (!isScalar(key) || key.value !== 'permissions' || !isScalar(value)) return;
       if (/^0o?[0-7]{3,4}$/.test(value.source ?? '')) value.value = value.source;

@@ -48,7 +48,7 @@ export function translateSpecification(
   source: unknown,
   root: string,
 ): Translation | { readonly problem: DefinitionProblem } {
-  const placeholder = findPlaceholder(source, []);
+  const placeholder = findPlaceholder(pick(source, EVALUATED_KEYS), []);
   if (placeholder !== undefined) return { problem: placeholder };
   const {
     if: condition,
@@ -133,6 +133,13 @@ function withOurNames(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withOurNames(each)]));
 }
 
+const EVALUATED_KEYS = ['if', 'verify_if', 'variables', 'environments', 'rule', 'rules'];
+const LITERAL_KEYS = ['name', 'title', 'why', 'post_commands'];
+
+function pick(source: unknown, keys: readonly string[]): Mapping {
+  return Object.fromEntries(keys.map((key) => [key, Object(source)[key]]));
+}
+
 function findPlaceholder(
   value: unknown,
   path: readonly PropertyKey[],
@@ -144,6 +151,7 @@ function findPlaceholder(
   }
   if (typeof value !== 'object' || value === null) return undefined;
   return Object.entries(value)
+    .filter(([key]) => !LITERAL_KEYS.includes(key))
     .map(([key, each]) => findPlaceholder(each, [...path, key]))
     .find((problem) => problem !== undefined);
 }

@@ -108,8 +108,9 @@ function describe(each: ExpressionFunction): FunctionDoc {
 
 /**
  * The functions and path roots available to expressions.
- * @param added pack functions
+ * @param added pack functions, which replace built-in ones of the same name
  */
 export function createLanguage(added: readonly ExpressionFunction[] = []): Language {
-  return { functions: functionTable([...FUNCTIONS, ...added]), roots: ROOTS };
+  const builtIn = FUNCTIONS.filter(({ name }) => !added.some((each) => each.name === name));
+  return { functions: functionTable([...builtIn, ...added]), roots: ROOTS };
 }

@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { CURRENT, FIXTURE_PACKS, RELEASES } from './support/paths';
-import { cliJson, cliPath } from './support/processes';
+import { REPLACEABLE_COLLECTORS, REPLACEABLE_FUNCTIONS } from '@/agent/packs/replaceable-built-ins';
+import { CURRENT, FIXTURE_PACKS, RELEASE_1, RELEASES } from './support/paths';
+import { cliJson, cliPath, type Untyped } from './support/processes';
 import { expectNothingRemoved, fixtureTexts } from './support/snapshot';
 
 const directory = mkdtempSync(join(tmpdir(), 'opsbro-upgrade-'));
@@ -27,6 +28,20 @@ test('built-in definitions, which overrides and silences refer to by name', () =
     encoding: 'utf8',
   });
   expectNothingRemoved('pack-files', files);
+});
+
+test.each([
+  ['evaluator', REPLACEABLE_FUNCTIONS],
+  ['collectors', REPLACEABLE_COLLECTORS],
+])('custom packs can keep every name that %s list has gained', async (topic, replaceable) => {
+  const names = async (installation: string): Promise<string[]> =>
+    (await cliJson(installation, [topic, 'list'], variables)).map(
+      ({ name, collector }: Untyped) => name ?? collector,
+    );
+  const before = await names(RELEASE_1.installation);
+  expect(new Set((await names(CURRENT)).filter((name) => !before.includes(name)))).toEqual(
+    replaceable,
+  );
 });
 
 test('pack parameters and collected fields', () => {
@@ -74,7 +89,7 @@ test('keys of pack files are accepted, and are not silently ignored', async () =
     .flatMap((text) => Object.entries<object[]>(parse(text)))
     .flatMap(([folder, documents]) => documents.map((document) => ({ folder, document })));
   for (const { folder, document } of definitions) write(folder, document);
-  expect(await check(packs)).toMatchObject({ faults: [], notLoaded: [] });
+  expect(await check(packs)).toMatchObject({ faults: [], warnings: [], notLoaded: [] });
 
   const invalid = definitions.flatMap(({ folder, document }) =>
     invalidCopies(folder, document).map((copy) => ({
@@ -82,7 +97,8 @@ test('keys of pack files are accepted, and are not silently ignored', async () =
       file: write(folder, copy.document),
     })),
   );
-  const errors = (await check(packs)).faults.join('\n');
+  const { faults, warnings } = await check(packs);
+  const errors = [...faults, ...warnings].join('\n');
   expectNothingRemoved(
     'pack-keys',
     invalid.filter(({ file }) => errors.includes(file)).map(({ path }) => path),

@@ -14,8 +14,11 @@ import { directory } from './directory';
 
 const DEFAULT_FILES = ['.ssh/authorized_keys', '.ssh/authorized_keys2'];
 
+/** Such a line loads even if sshd would ignore it, so that the file's other rules still apply. */
+const CONTAINS_KEY = /(?:^|\s)(?:ssh|ecdsa|sk)-[\w@.-]+\s+[A-Za-z0-9+/]{32}/;
+
 const authorizedKey = oneLine.refine(
-  (line) => parseAuthorizedKey(line) !== undefined,
+  (line) => CONTAINS_KEY.test(line) || parseAuthorizedKey(line) !== undefined,
   'expected a public key such as ssh-ed25519 AAAA… ada',
 );
 
@@ -31,6 +34,15 @@ export const authorizedKeys = defineRuleType({
     exclusive: yesOrNo.default(false).describe('Whether other keys are removed.'),
   }),
   async inspect({ user, keys, exclusive }, machine) {
+    const invalid = keys.find((line) => parseAuthorizedKey(line) === undefined);
+    if (invalid !== undefined) {
+      const difference = {
+        what: `key ${keys.indexOf(invalid) + 1} of the rule`,
+        expected: 'a public key',
+        found: 'a comment or invalid options',
+      };
+      return manualFinding([difference], 'correct the rule: sshd would ignore this line');
+    }
     const { users } = await machine.accounts();
     const account = users.find(({ name }) => name === user);
     if (account === undefined)

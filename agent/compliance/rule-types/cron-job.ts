@@ -1,8 +1,11 @@
 import { z } from 'zod';
-import { defineRuleType } from '../define-rule-type';
+import { defineRuleType, manualFinding } from '../define-rule-type';
 import { canonicalCrontab, portableSchedule, scheduleError } from '../formats/crontab';
 import { accountName, entryName, oneLine, present } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
+
+/** Such a schedule loads even if it never runs, so that the file's other rules still apply. */
+const FIVE_FIELDS = /^[0-9A-Za-z*,/-]+(?: [0-9A-Za-z*,/-]+){4}$/;
 
 export const cronJob = defineRuleType({
   name: 'cron-job',
@@ -13,6 +16,7 @@ export const cronJob = defineRuleType({
       schedule: z
         .string()
         .superRefine((schedule, context) => {
+          if (FIVE_FIELDS.test(schedule)) return;
           const message = scheduleError(portableSchedule(schedule));
           if (message !== undefined) context.addIssue({ code: 'custom', message });
         })
@@ -29,9 +33,18 @@ export const cronJob = defineRuleType({
         !present || (schedule !== undefined && command !== undefined),
       { error: 'expected a schedule and a command' },
     ),
-  inspect({ name, schedule = '', command = '', user, present }, machine) {
+  async inspect({ name, schedule = '', command = '', user, present }, machine) {
     const file = `/etc/cron.d/${name}`;
     if (!present) return absentFinding(file, machine);
+    const error = scheduleError(portableSchedule(schedule));
+    if (error !== undefined) {
+      const difference = {
+        what: `schedule of ${name}`,
+        expected: 'a schedule that runs',
+        found: schedule,
+      };
+      return manualFinding([difference], `correct the rule: ${error}`);
+    }
     // cron ends the command at an unescaped %.
     const escaped = command.replace(/\\.|%/g, (match) => (match === '%' ? '\\%' : match));
     const wanted = `${portableSchedule(schedule)} ${user} ${escaped}\n`;

@@ -70,15 +70,16 @@ test.each([
   ['motd', rules('motd: { text: "Hello {{collector.system.hostname}}" }'), /drifted[\s\S]*motd/],
   ['an empty placeholder', rules('motd: { text: "Hello {{}}" }'), /:6:\d+: \{\{\}\} is an empty/],
   ['a wrong status', rules('services: { name: a, status: up }'), /:6:\d+: status: .*started/],
-  [
-    'a misspelt key',
-    rules('packages: { name: bash }', 'displayçname: Example'),
-    /:2:3: unknown key displayçname .* did you mean display_name/,
-  ],
 ])('%s is evaluated or explained', async (_title, text, expected) => {
   const { code, output } = await audit(text);
   expect(output).toMatch(expected);
   expect(code).toBe(1);
+});
+
+test('a misspelt key is a warning', async () => {
+  const { code, output } = await audit(rules('packages: { name: bash }', 'displayçname: Example'));
+  expect(output).toMatch(/Warning: .*:2:3: unknown key displayçname .* did you mean display_name/);
+  expect(code).toBe(0);
 });
 
 test('an installer loads from its own folder', async () => {

@@ -55,7 +55,7 @@ test('links are followed; loops and broken links are reported', () => {
     {
       name: 'shop',
       files: [{ name: 'checks/a.yaml' }],
-      problem: expect.stringMatching(/gone is a broken link.*link loop/),
+      skipped: expect.stringMatching(/gone is a broken link.*link loop/),
     },
   ]);
 });

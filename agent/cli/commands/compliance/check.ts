@@ -18,15 +18,16 @@ export default defineCommand({
     const { options, out } = given;
     const { auditLocally } = await import('../../audit-locally');
     const audit = await auditLocally(given.arguments.directory, given);
-    const { faults, reports } = audit;
-    if (options.json) out.json({ faults, reports });
+    const { faults, warnings, reports } = audit;
+    if (options.json) out.json({ faults, warnings, reports });
     else if (options.format !== 'text') out.write(exportCompliance(audit, options.format));
     else {
       printRules(reports, out, false);
       if (reports.length > 0) out.line();
       out.line(ruleCountsText(reports, out));
     }
-    if (!options.json) for (const fault of faults) out.error(fault);
+    const problems = [...faults, ...warnings.map((warning) => `Warning: ${warning}`)];
+    if (!options.json) for (const problem of problems) out.error(problem);
     return faults.length > 0 || reports.some(isOpen) ? 1 : 0;
   },
 });

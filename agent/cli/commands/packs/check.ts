@@ -20,9 +20,11 @@ export default defineCommand({
       ...new Set([...tree.faults.map(({ message }) => message), ...reasons, ...paths]),
     ];
     const notLoaded = tree.packs.flatMap((pack) => pack.notLoaded);
-    if (options.json) out.json({ faults, notLoaded });
+    const warnings = tree.warnings.map(({ message }) => message);
+    if (options.json) out.json({ faults, warnings, notLoaded });
     else {
       for (const fault of faults) out.line(fault);
+      for (const warning of warnings) out.line(out.paint('yellow', `Warning: ${warning}`));
       for (const path of notLoaded) out.line(out.paint('yellow', `${path}: not loaded.`));
       const wrong = faults.length === 0 ? 'nothing' : String(faults.length);
       out.line(`${tree.packs.length} packs, ${collectors.length} collectors, ${wrong} wrong.`);

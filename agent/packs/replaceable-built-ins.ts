@@ -1,0 +1,73 @@
+import { type PackPart, roleOf } from './pack-part';
+import type { PackEntry } from './pack-source';
+import type { PackError } from './pack-tree';
+
+// Custom packs may already use a name that became built in after release 1, so their definition
+// takes precedence. The upgrade tests fail for a new built-in name that is not listed here.
+
+export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set(['is_leader']);
+
+export const REPLACEABLE_COLLECTORS: ReadonlySet<string> = new Set([
+  'azure',
+  'clock_sync',
+  'disk_health',
+  'ipmi',
+  'kernel_limits',
+  'mdraid',
+  'mongodb',
+  'postfix',
+  'reboot',
+  'smart',
+  'windows_services',
+  'zfs',
+]);
+
+/** Removes each replaced collector, and the built-in definitions that expect its fields. */
+export function withoutReplacedCollectors(
+  parts: readonly PackPart[],
+  warnings: PackError[],
+): PackPart[] {
+  const builtIn = parts.filter(({ level }) => level === 'core').flatMap(replaceableIn);
+  const replacing = parts
+    .filter(({ level }) => level !== 'core')
+    .flatMap(replaceableIn)
+    .filter(({ name, part }) =>
+      builtIn.some((core) => core.name === name && !overloads(part, core.part)),
+    );
+  for (const { name, part, path } of replacing) {
+    const message = `${path}: replaces the built-in collector ${name}, whose checks are not loaded; rename it to use both.`;
+    warnings.push({ pack: part.name, level: part.level, path, message });
+  }
+  return parts.map((part) => {
+    if (part.level !== 'core') return part;
+    const files = part.directory.files.filter(
+      (file) => !replacing.some(({ name }) => dependsOn(file, name)),
+    );
+    return { ...part, directory: { ...part.directory, files } };
+  });
+}
+
+function replaceableIn(part: PackPart): { name: string; path: string; part: PackPart }[] {
+  return part.directory.files.flatMap(({ name, path }) => {
+    const role = roleOf(name);
+    return role.is === 'collector' && REPLACEABLE_COLLECTORS.has(role.name)
+      ? [{ name: role.name, path, part }]
+      : [];
+  });
+}
+
+/** An overload has no manifest, or a copy of the built-in one. */
+function overloads({ name, manifest }: PackPart, core: PackPart): boolean {
+  return (
+    name === core.name && (manifest === undefined || manifest.summary === core.manifest?.summary)
+  );
+}
+
+function dependsOn(file: PackEntry, collector: string): boolean {
+  const role = roleOf(file.name);
+  if (role.is === 'collector') return role.name === collector;
+  return (
+    role.is === 'definition' &&
+    new RegExp(`(?:collector\\.|metric: )${collector}\\b`).test(file.text())
+  );
+}
