@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { build } from 'esbuild';
+import { buildCommit } from './lib/build-commit.mjs';
 
 const target = resolve(process.argv[2] ?? 'dist/server');
 // Build in a sibling directory and rename it, so that a running server keeps its files meanwhile.
@@ -25,6 +26,7 @@ await build({
   platform: 'node',
   target: 'node20',
   packages: 'external',
+  define: { OPSBRO_COMMIT: JSON.stringify(buildCommit(process.cwd())) },
   sourcemap: true,
   logLevel: 'warning',
 });

@@ -4,6 +4,7 @@ import type { SampleStoreStatus } from '@/agent/metrics/sample-store';
 import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
 import type { AgentDeps } from '@/agent/runtime/agent-deps';
 import type { UplinkStatus } from '@/agent/uplink/uplink-status';
+import { COMMIT } from '@/common/base/commit';
 import type { CollectorState } from '@/common/fleet/collector';
 
 export interface AgentFacts
@@ -17,6 +18,7 @@ export function agentInfo(deps: AgentDeps, { groups, ...facts }: AgentFacts): Ag
   return {
     ...facts,
     version,
+    commit: COMMIT,
     nodeId: uplink.nodeId,
     publicKey: Buffer.from(uplink.publicKey).toString('base64'),
     hostname: host.hostname,
@@ -32,6 +34,7 @@ export function agentInfo(deps: AgentDeps, { groups, ...facts }: AgentFacts): Ag
 
 export interface AgentInfo {
   readonly version: string;
+  readonly commit: string;
   readonly nodeId: string;
   /** Raw Ed25519, base64. */
   readonly publicKey: string;

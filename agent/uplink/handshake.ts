@@ -1,6 +1,8 @@
 import type { Clock } from '@/common/base/clock';
+import { COMMIT } from '@/common/base/commit';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import { CAPABILITIES, CAPABILITIES_PROTOCOL } from '@/common/protocol/capabilities';
 import {
   agentKeyTranscript,
   agentTranscript,
@@ -69,6 +71,10 @@ export async function performHandshake(
   const claim = {
     ...own,
     ...(through === '' || protocol < THROUGH_SINCE ? {} : { through }),
+    ...(protocol >= CAPABILITIES_PROTOCOL && {
+      commit: COMMIT,
+      capabilities: Object.keys(CAPABILITIES),
+    }),
     publicKey: identity.publicKey,
     ticket,
   };

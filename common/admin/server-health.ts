@@ -1,6 +1,8 @@
 /** Server health, as reported by `/readyz` and the dashboard. */
 export interface ServerHealth {
   readonly version: string;
+  /** The commit of the build; empty if it is unknown. */
+  readonly commit: string;
   readonly nodeVersion: string;
   readonly startedMs: number;
   readonly nowMs: number;

@@ -114,6 +114,8 @@ export interface NodeRow {
   /** Such as `Debian GNU/Linux 12`; null until reported. */
   readonly os: string | null;
   readonly agentVersion: string;
+  /** The commit of the agent's build; empty if it is unknown. */
+  readonly agentCommit: string;
   /** Collectors in error or missing their configuration. */
   readonly collectorsFailing: number;
   /** Applicable checks by last reported state. */
@@ -124,6 +126,8 @@ export interface NodeRow {
 
 export interface NodeDetail extends NodeRow {
   readonly displayName: string;
+  /** What the agent supports; null until it has connected to this version of the server. */
+  readonly capabilities: readonly string[] | null;
   readonly kernel: string | null;
   readonly architecture: string | null;
   readonly addresses: readonly string[];

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
+import { capabilityList } from './capabilities';
 import { TICKET_BYTES } from './ticket';
 import { nonceParts, type SessionNonces, transcript } from './transcript';
 
@@ -92,6 +93,10 @@ export const sessionProof = z.strictObject({
   /** The node's latest ticket; empty before the first session. */
   ticket: bytes(0, TICKET_BYTES),
   agentVersion: machineText(64, 1),
+  /** The commit of the agent's build (since protocol 10). */
+  commit: machineText(64).optional(),
+  /** Since protocol 10. */
+  capabilities: capabilityList.optional(),
   hostname: machineText(255, 1),
   /** The configured name. A display name takes precedence. */
   name: machineText(NODE_NAME_LENGTH_MAX, 1).optional(),

@@ -9,8 +9,9 @@
  * - 7: kill switch and waivers.
  * - 8: one subscription for all pushed configuration.
  * - 9: rule titles.
+ * - 10: the agent's commit and capabilities; pack warnings.
  */
-export const PROTOCOL = 9;
+export const PROTOCOL = 10;
 export const PROTOCOL_MIN = 2;
 /**
  * The version in an agent's challenge request. A server rejects versions above its own, so this is

@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
+import { buildCommit } from './build-commit.mjs';
 import { NODE_MIN, root } from './set-up.mjs';
 
 /** Options shared by the agent's module and single-executable builds. */
@@ -30,6 +31,7 @@ export async function buildConstants(version) {
   const deploy = await readFile(join(root, 'agent/cli/deploy/deploy.sh'), 'utf8');
   return {
     OPSBRO_VERSION: JSON.stringify(version),
+    OPSBRO_COMMIT: JSON.stringify(buildCommit(root)),
     OPSBRO_DEPLOY_SCRIPT: JSON.stringify(install.replace('@nodeMin@', NODE_MIN.join('.')) + deploy),
   };
 }

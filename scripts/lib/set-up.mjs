@@ -4,6 +4,7 @@ import fs, { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isSourceCheckout } from '../../common/node/install-layout.mjs';
+import { buildCommit } from './build-commit.mjs';
 import { command } from './command.mjs';
 import { fingerprint } from './fingerprint.mjs';
 import { ScriptError, stage } from './stages.mjs';
@@ -154,7 +155,7 @@ function warnWithoutRuntime() {
  */
 async function makeTogether(products) {
   const wanted = products
-    .map((product) => ({ product, mark: fingerprint(root, product.sources) }))
+    .map((product) => ({ product, mark: wantedMark(product) }))
     .filter(({ product, mark }) => markOf(product) !== mark);
   if (wanted.length === 0) return;
   const names = wanted.map(({ product }) => product.name).join(', ');
@@ -169,6 +170,12 @@ async function makeTogether(products) {
     const ends = await Promise.allSettled(makings);
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
   });
+}
+
+/** @param {Product} product */
+function wantedMark(product) {
+  const containsCommit = product === agent || product === server;
+  return fingerprint(root, product.sources) + (containsCommit ? buildCommit(root) : '');
 }
 
 /** @param {Product} product */

@@ -5,6 +5,7 @@ import { AppError } from '@/common/base/errors';
 import type { Admission } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { nodeIdOf } from '@/common/node/node-id';
+import { inferredBuild } from '@/common/protocol/capabilities';
 import type { ReceivedRange, SessionOpened, SessionProof } from '@/common/protocol/session';
 import { makeTicket, ticketIssuedMs } from '@/common/protocol/ticket';
 import type { Database, Sql } from '@/server/db/database';
@@ -171,11 +172,12 @@ async function takeDown(
   { id, ticket, nextTicket }: NodeRecord,
   { proof, address }: SessionRequest,
 ): Promise<void> {
+  const inferred = inferredBuild(proof.protocol);
   await sql.query(
     `UPDATE "Node" SET hostname = $2, "agentVersion" = $3, "clockSkewMs" = $4, "machineId" = $5,
        "bootId" = $6, "lastAddress" = $7, "sessionAt" = $8,
        name = CASE WHEN "displayName" = '' THEN $9 ELSE name END, through = $10,
-       ticket = $11, "nextTicket" = $12
+       ticket = $11, "nextTicket" = $12, "agentCommit" = $13, capabilities = $14::jsonb
      WHERE id = $1`,
     [
       id,
@@ -190,6 +192,8 @@ async function takeDown(
       proof.through ?? '',
       ticket,
       nextTicket,
+      proof.commit ?? inferred.commit,
+      JSON.stringify(proof.capabilities ?? inferred.capabilities),
     ],
   );
 }

@@ -224,13 +224,12 @@ describe.each(cases)('release $release.number, $database database', ({ release, 
         const { nodeId } = await oldAgent.api('/v1/agent');
         const check = { nodeId, check: 'shop.payments' };
         const result = { state: 'warning', output: 'slow' };
-        await oldAgent.cli('ts', 'put', 'shop.mixed', '3.5');
+        await oldAgent.cli('ts', 'put', 'shop.online', '3.5');
         await original.mutate('checks.tell', { ...check, ...result });
         await expect
           .poll(() => original.query('checks.list', check))
           .toMatchObject({ rows: [result] });
-        await expect.poll(() => outboxLength(oldAgent)).toBe(0);
-        await expect.poll(() => values('shop_mixed')).toEqual([3.5]);
+        await expect.poll(() => values('shop_online{node="old"}')).toEqual([3.5]);
       });
 
       test('both agents apply a new revision', async () => {

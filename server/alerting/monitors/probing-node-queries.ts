@@ -42,7 +42,8 @@ export async function findProbingNodes(
   const inGroup = group === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const { rows } = await sql.query<ProbingNode>(
     `SELECT id, name FROM "Node" WHERE ${isLiveSql({ staleBefore: '$1' })} AND ${inGroup}
-     ORDER BY id = ANY($2::text[]), id <> ALL($3::text[]), md5(id) LIMIT $4`,
+     ORDER BY (capabilities ? 'monitors') IS FALSE, id = ANY($2::text[]),
+       id <> ALL($3::text[]), md5(id) LIMIT $4`,
     values,
   );
   return rows;

@@ -1,5 +1,6 @@
 import type { ServerHealth } from '@/common/admin/server-health';
 import type { Clock } from '@/common/base/clock';
+import { COMMIT } from '@/common/base/commit';
 import type { Database, DatabaseHealth } from '@/server/db/database';
 import type { Committer } from '@/server/ingest/committer';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
@@ -38,6 +39,7 @@ export function createHealthService(deps: HealthServiceDeps) {
       const memory = process.memoryUsage();
       return {
         version: deps.version,
+        commit: COMMIT,
         nodeVersion: process.versions.node,
         startedMs,
         nowMs: deps.clock.wallMs(),

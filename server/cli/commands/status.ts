@@ -1,3 +1,4 @@
+import { formatVersion } from '@/common/base/commit';
 import { AppError } from '@/common/base/errors';
 import { formatBytes } from '@/common/base/format';
 import type { LocationOptions } from '../cli-locations';
@@ -40,7 +41,7 @@ async function status(tools: CliTools, options: Options): Promise<void> {
   ];
   if (options.json) return out.json({ pid, health, backups });
   const { database, ingest } = health;
-  out.line(`OpsBro ${health.version}, pid ${pid}: ${health.state}`);
+  out.line(`OpsBro ${formatVersion(health.version, health.commit)}, pid ${pid}: ${health.state}`);
   for (const problem of health.problems) out.line(`  ${problem}`);
   const size = database.sizeBytes === null ? '' : `, ${formatBytes(database.sizeBytes)}`;
   out.line(`  database: ${database.version}${size}`);

@@ -1,12 +1,13 @@
 import { countsOf } from '@/common/base/check-counts';
 import { MEMBER_STATES } from '@/common/fleet/member';
 import { ADMISSIONS, type NodeDetail, type NodeRow, type NodeSigns } from '@/common/fleet/node';
+import { capabilityList } from '@/common/protocol/capabilities';
 import type { NodeModel } from '@/server/db/generated/models';
 import { duplicateIdentitiesOf, duplicateView } from './duplicate-identities';
 
 const ROW_COLUMNS = [
   ...(['id', 'name', 'hostname', 'groups', 'memberOf', 'os', 'agentVersion'] as const),
-  ...(['admission', 'lastReportAt', 'peerState', 'peerConfirmedAt'] as const),
+  ...(['agentCommit', 'admission', 'lastReportAt', 'peerState', 'peerConfirmedAt'] as const),
   ...(['collectorsFailing', 'checkCounts', 'clockSkewMs', 'uptimeSeconds'] as const),
   ...(['cpuPercent', 'cpuCount', 'load1', 'memoryPercent', 'memoryTotalBytes'] as const),
   ...(['diskPercent', 'diskTotalBytes', 'diskUsedBytes', 'diskMount'] as const),
@@ -27,6 +28,7 @@ export function nodeRow(node: StoredRow): Unmarked<NodeRow> {
     memberOf: node.memberOf,
     os: node.os,
     agentVersion: node.agentVersion,
+    agentCommit: node.agentCommit,
     collectorsFailing: node.collectorsFailing,
     checks: countsOf(node.checkCounts),
     clockSkewMs: node.clockSkewMs,
@@ -84,6 +86,7 @@ export function nodeDetail(
   return {
     ...nodeRow(node),
     displayName: node.displayName,
+    capabilities: capabilityList.safeParse(node.capabilities).data ?? null,
     kernel: node.kernel,
     architecture: node.architecture,
     addresses: node.addresses,

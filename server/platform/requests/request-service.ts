@@ -6,6 +6,7 @@ import { type Json, parseJson } from '@/common/base/json';
 import type { Log } from '@/common/base/log';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import type { AgentRequest, AgentResponse, RequestEnvelope } from '@/common/protocol/agent-request';
+import { CAPABILITIES, lacks, REQUEST_CAPABILITIES } from '@/common/protocol/capabilities';
 import type { Database } from '@/server/db/database';
 import type { Bus } from '../live/bus';
 import { type AgentResult, PendingRequests } from './pending-requests';
@@ -63,6 +64,13 @@ export function openRequestModule(deps: RequestServiceDeps): RequestModule {
   async function ask(nodeId: string, request: AgentRequest, { timeoutMs }: RequestOptions = {}) {
     const node = await store.nodeOf(nodeId);
     if (node === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
+    const needed = REQUEST_CAPABILITIES[request.ask];
+    if (needed !== undefined && lacks(node.capabilities, needed)) {
+      throw new AppError(
+        'INVALID',
+        `The agent on ${node.name} does not support ${CAPABILITIES[needed]}. Upgrade it.`,
+      );
+    }
     const asked = { id: randomBytes(12).toString('hex'), question: request };
     const limitMs = Math.min(timeoutMs ?? TIMEOUT_MS, TIMEOUT_MS_MAX);
     const answer = await answerOf(nodeId, asked, limitMs);

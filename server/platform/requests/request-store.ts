@@ -59,13 +59,27 @@ export function createRequestStore(database: Database) {
     /** Node details for the error message about an unreachable agent. */
     async nodeOf(
       nodeId: string,
-    ): Promise<{ readonly name: string; readonly lastReportMs: number | null } | undefined> {
-      const { rows } = await database.query<{ name: string; lastReportAt: Date | null }>(
-        'SELECT name, "lastReportAt" FROM "Node" WHERE id = $1',
-        [nodeId],
-      );
+    ): Promise<
+      | {
+          readonly name: string;
+          readonly lastReportMs: number | null;
+          readonly capabilities: readonly string[] | null;
+        }
+      | undefined
+    > {
+      const { rows } = await database.query<{
+        name: string;
+        lastReportAt: Date | null;
+        capabilities: string[] | null;
+      }>('SELECT name, "lastReportAt", capabilities FROM "Node" WHERE id = $1', [nodeId]);
       const [row] = rows;
-      return row && { name: row.name, lastReportMs: row.lastReportAt?.getTime() ?? null };
+      return (
+        row && {
+          name: row.name,
+          capabilities: row.capabilities,
+          lastReportMs: row.lastReportAt?.getTime() ?? null,
+        }
+      );
     },
   };
 }

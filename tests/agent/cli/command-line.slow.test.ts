@@ -6,6 +6,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMANDS } from '@/agent/cli/command-list';
 import { startCommand } from '@/agent/cli/find-agent';
 import { printHelp } from '@/agent/cli/help';
+import { formatVersion } from '@/common/base/commit';
+import { buildCommit } from '@/scripts/lib/build-commit.mjs';
 import manifest from '../../../package.json' with { type: 'json' };
 import { freePort } from '../api/http-port/port-rig';
 import { BuiltAgent } from './built-agent';
@@ -32,14 +34,15 @@ test('every file below commands/ is a command of that path, and the other way ro
 }, 120_000);
 
 test('runs without node_modules and prints its version', async () => {
+  const commit = buildCommit('.');
   expect(existsSync(join(built.directory, 'node_modules'))).toBe(false);
   expect(await built.run(['version'])).toEqual({
     code: 0,
-    stdout: `${manifest.version}\n`,
+    stdout: `${formatVersion(manifest.version, commit)}\n`,
     stderr: '',
   });
   const { stdout } = await built.run(['version', '--json']);
-  expect(JSON.parse(stdout)).toEqual({ version: manifest.version });
+  expect(JSON.parse(stdout)).toEqual({ version: manifest.version, commit });
 });
 
 test('"agent join" retries an unreachable server and then fails', async () => {

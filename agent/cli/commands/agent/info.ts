@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { HandlerReport } from '@/agent/alerting/handlers/handler-queue';
 import type { AgentInfo } from '@/agent/api/agent-info';
 import type { ClusterStatus } from '@/agent/cluster/cluster-api';
+import { formatVersion } from '@/common/base/commit';
 import { formatAgo, formatDuration } from '@/common/base/duration';
 import { formatLogLine } from '@/common/node/log-line';
 import { systemClock } from '@/common/node/system-clock';
@@ -52,7 +53,10 @@ function printInfo(info: AgentInfo, { cluster, handlers }: Parts, out: Output): 
   const lines: readonly (readonly [string, string])[] = [
     ['node', `${out.paint('bold', info.name)}${groups}`],
     ['id', info.nodeId],
-    ['agent', `${info.version}, pid ${info.pid}, up ${formatDuration(upMs)}`],
+    [
+      'agent',
+      `${formatVersion(info.version, info.commit)}, pid ${info.pid}, up ${formatDuration(upMs)}`,
+    ],
     ['cost', `${byteText(info.rssBytes)} of memory, ${cpuPercent.toFixed(2)} % CPU`],
     ['data', info.dataDirectory],
     ['server', serverText(info, out, nowMs)],

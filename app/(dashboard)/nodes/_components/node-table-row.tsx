@@ -8,6 +8,7 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
+import { formatVersion } from '@/common/base/commit';
 import { formatLoad, NOT_KNOWN } from '@/common/base/format';
 import { groupsInOrder, type NodeRow, nodeStatus } from '@/common/fleet/node';
 import { CollectorsFailing } from './collectors-failing';
@@ -111,7 +112,9 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
       <Td>
         <CollectorsFailing failing={row.collectorsFailing} isKnown={row.lastReportMs !== null} />
       </Td>
-      <Td className="whitespace-nowrap">{row.agentVersion || NOT_KNOWN}</Td>
+      <Td className="whitespace-nowrap">
+        {formatVersion(row.agentVersion, row.agentCommit) || NOT_KNOWN}
+      </Td>
       <Td numeric className="whitespace-nowrap">
         {row.lastReportMs === null ? NOT_KNOWN : <RelativeTime atMs={row.lastReportMs} short />}
       </Td>

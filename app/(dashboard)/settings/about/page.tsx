@@ -1,18 +1,19 @@
 import { Card } from '@/app/_components/ui/card';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { formatVersion } from '@/common/base/commit';
 
 export const metadata = { title: 'About' };
 
 export default async function AboutPage() {
   await requireUser('/settings/about');
   const api = await serverApi();
-  const { version, nodeVersion, database } = await api.health.server();
+  const { version, commit, nodeVersion, database } = await api.health.server();
   return (
     <div className="grid items-start gap-5 lg:grid-cols-2">
       <Card flush title="This server">
         <dl className="divide-y divide-line">
-          <Line name="OpsBro">{version}</Line>
+          <Line name="OpsBro">{formatVersion(version, commit)}</Line>
           <Line name="Node.js">{nodeVersion}</Line>
           <Line name="Database">
             {database.kind === 'pglite' ? 'embedded' : 'external'}, {database.version}

@@ -4,6 +4,7 @@ import { CopyButton } from '@/app/_components/ui/copy-button';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
+import { formatVersion } from '@/common/base/commit';
 import { formatBytes, formatMs, formatSeconds, NOT_KNOWN } from '@/common/base/format';
 import { type NodeDetail, nodeState } from '@/common/fleet/node';
 
@@ -32,7 +33,7 @@ export function NodeFacts({ node }: { node: NodeDetail }) {
         {memoryTotalBytes === null ? NOT_KNOWN : formatBytes(memoryTotalBytes)}
       </Fact>
       <Fact name="Uptime">{uptimeSeconds === null ? NOT_KNOWN : formatSeconds(uptimeSeconds)}</Fact>
-      <Fact name="Agent">{node.agentVersion || NOT_KNOWN}</Fact>
+      <Fact name="Agent">{formatVersion(node.agentVersion, node.agentCommit) || NOT_KNOWN}</Fact>
       <Fact name="Node settings">
         <Revision {...node} />
       </Fact>

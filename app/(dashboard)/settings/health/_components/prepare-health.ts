@@ -1,4 +1,5 @@
 import type { ServerHealth } from '@/common/admin/server-health';
+import { formatVersion } from '@/common/base/commit';
 import {
   formatBytes,
   formatCount,
@@ -29,7 +30,11 @@ export function processFacts(health: ServerHealth): Fact[] {
       value: formatMs(loop.meanMs),
       note: `p99 ${formatMs(loop.p99Ms)}, max ${formatMs(loop.maxMs)}`,
     },
-    { name: 'Version', value: health.version, note: `Node ${health.nodeVersion}` },
+    {
+      name: 'Version',
+      value: formatVersion(health.version, health.commit),
+      note: `Node ${health.nodeVersion}`,
+    },
   ];
 }
 

@@ -1,0 +1,45 @@
+import { z } from 'zod';
+import { machineText } from '@/common/base/text';
+import type { AgentRequest } from './agent-request';
+
+/** What an agent supports beyond release 1, with the name that messages use. */
+export const CAPABILITIES = {
+  'check-overrides': 'check overrides',
+  monitors: 'monitors',
+  exec: 'remote commands and logs',
+  modules: 'modules',
+} as const;
+
+export type Capability = keyof typeof CAPABILITIES;
+
+/** Unknown names are accepted, so a new capability needs no new protocol version. */
+export const capabilityList = z.array(machineText(64, 1)).max(256);
+
+/** The first protocol version in which agents announce their commit and capabilities. */
+export const CAPABILITIES_PROTOCOL = 10;
+
+export const REQUEST_CAPABILITIES: Partial<Record<AgentRequest['ask'], Capability>> = {
+  probe: 'monitors',
+  exec: 'exec',
+  modules: 'modules',
+};
+
+interface AgentBuild {
+  readonly commit: string;
+  readonly capabilities: readonly Capability[];
+}
+
+/** Both releases of version 0.1.0 announce nothing, but they differ in their protocol. */
+const RELEASES: ReadonlyMap<number, AgentBuild> = new Map([
+  [8, { commit: 'eaac8416', capabilities: [] }],
+  [9, { commit: '0e43cffc', capabilities: ['check-overrides', 'monitors', 'exec', 'modules'] }],
+]);
+
+export function inferredBuild(protocol: number): AgentBuild {
+  return RELEASES.get(protocol) ?? { commit: '', capabilities: [] };
+}
+
+/** @param announced null if the node has not connected since the server began to record this */
+export function lacks(announced: readonly string[] | null, capability: Capability): boolean {
+  return announced !== null && !announced.includes(capability);
+}

@@ -1,0 +1,3 @@
+ALTER TABLE "Node" ADD COLUMN "agentCommit" TEXT NOT NULL DEFAULT '', ADD COLUMN "capabilities" JSONB;
+
+ALTER TABLE "NodePacks" ADD COLUMN "alertAt" TIMESTAMPTZ(3);
