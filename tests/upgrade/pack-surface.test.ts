@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { REPLACEABLE_COLLECTORS, REPLACEABLE_FUNCTIONS } from '@/agent/packs/replaceable-built-ins';
+import { FUNCTIONS } from '@/common/expression/function-table';
 import { CURRENT, FIXTURE_PACKS, RELEASE_1, RELEASES } from './support/paths';
-import { cliJson, cliPath, type Untyped } from './support/processes';
+import { cliJson, cliPath } from './support/processes';
 import { expectNothingRemoved, fixtureTexts } from './support/snapshot';
 
 const directory = mkdtempSync(join(tmpdir(), 'opsbro-upgrade-'));
@@ -30,18 +31,24 @@ test('built-in definitions, which overrides and silences refer to by name', () =
   expectNothingRemoved('pack-files', files);
 });
 
-test.each([
-  ['evaluator', REPLACEABLE_FUNCTIONS],
-  ['collectors', REPLACEABLE_COLLECTORS],
-])('custom packs can keep every name that %s list has gained', async (topic, replaceable) => {
-  const names = async (installation: string): Promise<string[]> =>
-    (await cliJson(installation, [topic, 'list'], variables)).map(
-      ({ name, collector }: Untyped) => name ?? collector,
-    );
-  const before = await names(RELEASE_1.installation);
-  expect(new Set((await names(CURRENT)).filter((name) => !before.includes(name)))).toEqual(
-    replaceable,
+test('custom packs can keep every name that became built in after release 1', () => {
+  const collectors = (installation: string) =>
+    readdirSync(join(installation, 'dist/agent/packs'), {
+      recursive: true,
+      encoding: 'utf8',
+    }).flatMap((file) => /collectors.(\w+)\.mjs$/.exec(file)?.[1] ?? []);
+  const added = (now: string[], before: string[]) =>
+    new Set(now.filter((name) => !before.includes(name)));
+  const [functions = ''] = fixtureTexts('surface/functions.txt');
+  expect(added(collectors(CURRENT), collectors(RELEASE_1.installation))).toEqual(
+    REPLACEABLE_COLLECTORS,
   );
+  expect(
+    added(
+      FUNCTIONS.map(({ name }) => name),
+      functions.split('\n'),
+    ),
+  ).toEqual(REPLACEABLE_FUNCTIONS);
 });
 
 test('pack parameters and collected fields', () => {
