@@ -1,4 +1,4 @@
-import type { Pack, PackParameter, PackTree } from '@/agent/packs/pack-tree';
+import type { Pack, PackError, PackParameter, PackTree } from '@/agent/packs/pack-tree';
 import { PACK_FILE_KINDS } from '@/common/base/pack';
 import type { PackDescriptor, ReportedPackErrors } from '@/common/base/pack-descriptor';
 import { redactValue } from '@/common/base/redact';
@@ -10,6 +10,8 @@ const LIMITS = {
   files: 500,
   notLoaded: 200,
   faults: 200,
+  /** Fewer, to leave room for the errors in the same document. */
+  warnings: 25,
   hides: 8,
 };
 
@@ -30,12 +32,15 @@ export function packDescriptorOf(pack: Pack): PackDescriptor {
   };
 }
 
-export function packErrorsOf({ faults }: PackTree): ReportedPackErrors {
+export function packErrorsOf({ faults, warnings }: PackTree): ReportedPackErrors {
   return {
-    faults: faults.slice(0, LIMITS.faults).map(({ pack, level, path, message }) => {
-      return { pack: cut(pack, 64), level, path: cut(path, 4_096), message: cut(message, 2_048) };
-    }),
+    faults: faults.slice(0, LIMITS.faults).map(reportedError),
+    ...(warnings.length > 0 && { warnings: warnings.slice(0, LIMITS.warnings).map(reportedError) }),
   };
+}
+
+function reportedError({ pack, level, path, message }: PackError): PackError {
+  return { pack: cut(pack, 64), level, path: cut(path, 4_096), message: cut(message, 2_048) };
 }
 
 function reportedParameter({ name, definition, value, level, place, hides }: PackParameter) {

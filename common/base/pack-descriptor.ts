@@ -57,6 +57,10 @@ const reportedPackError = z.strictObject({
   message: machineText(2_048),
 });
 
-export const reportedPackErrors = z.strictObject({ faults: z.array(reportedPackError).max(200) });
+export const reportedPackErrors = z.strictObject({
+  faults: z.array(reportedPackError).max(200),
+  /** Since protocol 10. */
+  warnings: z.array(reportedPackError).max(200).optional(),
+});
 
 export type ReportedPackErrors = z.infer<typeof reportedPackErrors>;

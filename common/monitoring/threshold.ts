@@ -51,6 +51,8 @@ export interface ThresholdLevel {
   readonly enabled: boolean | null;
   /** Whether it applies to the requested node, or to all nodes if none was requested. */
   readonly applies: boolean;
+  /** Names of the nodes whose agent is too old for it; at most the requested node. */
+  readonly ignoredBy: readonly string[];
 }
 
 export interface Thresholds {

@@ -36,6 +36,10 @@ export interface NodeConfiguration {
   readonly packs: readonly PackDescriptor[];
   /** File errors. The last valid version of each file stays active. */
   readonly faults: ReportedPackErrors['faults'];
+  /** Ignored keys and files. */
+  readonly warnings: ReportedPackErrors['faults'];
+  /** Rejected revisions and unsupported settings, with advice. */
+  readonly deploymentProblems: readonly string[];
   /** Group memberships with their sources. */
   readonly memberships: readonly GroupMembership[];
   readonly detectors: readonly DetectorDescriptor[];

@@ -215,6 +215,13 @@ export interface PackNodeRow {
   readonly refused: number;
   readonly reason: string;
   readonly atMs: number | null;
+  /** The revision that it should run. During a rollout, this depends on its wave. */
+  readonly desired: number;
+  /** `partial`: the revision is active, but the agent does not support some of its settings. */
+  readonly status: 'applied' | 'pending' | 'rejected' | 'partial';
+  /** What is wrong and how to fix it; empty if nothing is. */
+  readonly problem: string;
+  readonly isLive: boolean;
 }
 
 export function differencesOf(

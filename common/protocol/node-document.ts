@@ -74,9 +74,14 @@ export function readDocument<Kind extends DocumentKind>(
 }
 
 const RULE_TITLES_PROTOCOL = 9;
+const PACK_WARNINGS_PROTOCOL = 10;
 
 /** Removes the fields that a server with an older protocol would reject. */
 export function documentForProtocol(protocol: number, document: NodeDocument): NodeDocument {
+  if (protocol < PACK_WARNINGS_PROTOCOL && document.kind === 'pack-faults') {
+    const faults = readDocument('pack-faults', document.json)?.faults;
+    return faults === undefined ? document : { ...document, json: JSON.stringify({ faults }) };
+  }
   if (protocol >= RULE_TITLES_PROTOCOL || document.kind !== 'rules') return document;
   const content = readDocument('rules', document.json);
   if (content === undefined) return document;

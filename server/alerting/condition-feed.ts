@@ -4,6 +4,7 @@ import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { Database } from '@/server/db/database';
 import { findInactiveNodes } from '@/server/fleet/nodes/admission-store';
 import { findCheckConditions, findFailingNodes } from './check-condition-queries';
+import { findDeploymentConditions } from './deployment-conditions';
 import { findExternalConditions } from './external-condition-queries';
 import { findMonitorConditions } from './monitors/monitor-conditions';
 import {
@@ -92,6 +93,11 @@ export class ConditionFeed {
       const found = [
         ...(await findExternalConditions(database, this.#deps.clock.wallMs())),
         ...(await findMonitorConditions(database)),
+        ...(await findDeploymentConditions(
+          database,
+          this.#deps.clock.wallMs(),
+          this.#wrong.get(''),
+        )),
       ];
       yield this.#compared(found, [...(this.#wrong.get('')?.values() ?? [])]);
     }

@@ -76,6 +76,7 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
 
     async recordApplied(nodeId, { scopes }) {
       await database.transaction((sql) => saveApplied(sql, nodeId, scopes, clock.wallMs()));
+      bus.publish({ kind: 'alerts', what: 'outside', id: '' });
     },
   };
 }

@@ -34,7 +34,6 @@ import {
   type RevisionChange,
   revisionOf,
 } from './commit-revision';
-import { listNodes } from './node-packs-store';
 import { previewPush } from './preview-push';
 import {
   findTexts,
@@ -47,6 +46,7 @@ import {
 import { admit } from './rollouts/admit-push';
 import { commitBesideRollout } from './rollouts/commit-beside-rollout';
 import { addRollout, lockOpenRollout } from './rollouts/rollout-store';
+import { listNodes } from './status/node-status-queries';
 import { validateText } from './validate-text';
 
 export interface RevisionServiceDeps {
@@ -63,7 +63,6 @@ export interface RevisionServiceDeps {
 export type RevisionService = ReturnType<typeof createRevisionService>;
 
 const HISTORY_PAGE = 50;
-const NODES_MAX = 1_000;
 
 /** Manages packs at the `global` and `zone` levels. */
 export function createRevisionService(deps: RevisionServiceDeps) {
@@ -90,7 +89,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     },
 
     /** Each node's revision of a scope, failures first. */
-    nodes: (scope: string) => listNodes(database, scope, NODES_MAX),
+    nodes: (scope: string) => listNodes(database, scope, deps.clock.wallMs()),
 
     /**
      * Previews a push on the agents' current data.
@@ -99,13 +98,17 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     async preview(draft: PackDraft, by: Actor): Promise<FleetPreview> {
       for (const change of draft.changes) validateText(change, draft.scope);
       authoriseRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
-      const nodes = await listNodes(database, draft.scope, NODES_MAX);
+      const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());
       return previewPush(draft, nodes, deps.requests);
     },
 
     /** Validates a draft as a node would, without revealing node data. */
     check: async (draft: PackDraft): Promise<PackDraftCheck> =>
-      validateDraft(draft, await listNodes(database, draft.scope, NODES_MAX), deps.requests),
+      validateDraft(
+        draft,
+        await listNodes(database, draft.scope, deps.clock.wallMs()),
+        deps.requests,
+      ),
 
     /**
      * Explains one file of a draft.

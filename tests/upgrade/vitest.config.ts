@@ -1,6 +1,6 @@
 import { suiteConfig } from '../support/suite-config.ts';
 
-/** Compatibility of the current build in dist/ with release 1. See docs/operations/upgrade.md. */
+/** Compatibility of the current build in dist/ with each release. See docs/internals/testing.md. */
 export default suiteConfig({
   include: ['tests/upgrade/**/*.test.ts'],
   globalSetup: ['tests/upgrade/support/build-release.ts'],

@@ -20,7 +20,9 @@ export function ThresholdLevels({
 }: ThresholdLevelsProps) {
   const winnerOf = (name: string) =>
     levels.findLast(({ applies, values }) => applies && name in values);
-  const switchWinner = levels.findLast(({ applies, enabled }) => applies && enabled !== null);
+  const switchWinner = levels.findLast(
+    ({ applies, enabled, ignoredBy }) => applies && enabled !== null && ignoredBy.length === 0,
+  );
   const exception = levels.some(({ scope }) => scope?.mount)
     ? ', except on mounts with their own level'
     : '';
@@ -57,6 +59,7 @@ export function ThresholdLevels({
                 onClick={() => level.scope && onEdit(level.scope)}
               />
             )}
+            <IgnoredNotice nodes={level.ignoredBy} />
           </li>
         ))}
       </ul>
@@ -65,6 +68,19 @@ export function ThresholdLevels({
         {mount === '' ? exception : `, mount ${mount}`}. Later levels override earlier ones.
       </p>
     </div>
+  );
+}
+
+const NAMES_MAX = 5;
+
+function IgnoredNotice({ nodes }: { nodes: readonly string[] }) {
+  if (nodes.length === 0) return null;
+  const more = nodes.length > NAMES_MAX ? ` and ${nodes.length - NAMES_MAX} more` : '';
+  return (
+    <p className="w-full text-small text-warning [overflow-wrap:anywhere]">
+      Not applied on {nodes.slice(0, NAMES_MAX).join(', ')}
+      {more}: the agent is too old for overrides. Upgrade it.
+    </p>
   );
 }
 

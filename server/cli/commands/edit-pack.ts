@@ -7,6 +7,7 @@ import type { PackEdit } from '@/common/packs/edits/pack-edit';
 import type { PackEditDraft } from '@/common/packs/pack-revision';
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, reasonOption, SERVER_OPTIONS, text } from '../options';
+import { awaitDeployment } from './await-deployment';
 import { PLAN_OPTIONS, planOf } from './rollout';
 
 type Options = ValuesOf<typeof OPTIONS>;
@@ -134,6 +135,7 @@ async function editPack(tools: CliTools, edit: PackEdit, options: Options): Prom
   else if (revision !== draft.base) {
     out.line(`Revision ${revision} of ${scope}. Status: opsbro packs nodes`);
   }
+  if (revision !== draft.base) await awaitDeployment(tools, options);
 }
 
 /**

@@ -6,6 +6,7 @@ import { AppError } from '@/common/base/errors';
 import type { ValuesOf } from '@/common/node/cli/command';
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options';
+import { awaitDeployment } from './await-deployment';
 import { draftOf, editedSince } from './pack-folder';
 import { previewFolder } from './pack-preview';
 import { PLAN_OPTIONS, planOf } from './rollout';
@@ -22,7 +23,8 @@ const PUSH_OPTIONS = { ...CHANGE_OPTIONS, replace: flag('Overwrite edits made on
 export const PACK_COMMANDS = [
   defineCommand({
     path: 'packs push',
-    summary: 'Deploy a folder of packs, replacing the current set.',
+    summary:
+      'Deploy a folder of packs, replacing the current set. Exits 1 if a node cannot apply it.',
     options: PUSH_OPTIONS,
     arguments: { folder: z.string().describe('Folder of packs.') },
     run: (given) => push(given, given.arguments.folder, given.options),
@@ -79,6 +81,7 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
   const source = sourceOf(folder);
   const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout });
   printRevision(tools, options, pushed, `${draft.changes.length} changed`);
+  await awaitDeployment(tools, options);
 }
 
 async function rollback(tools: CliTools, revision: number, options: ReasonOptions): Promise<void> {
@@ -89,6 +92,7 @@ async function rollback(tools: CliTools, revision: number, options: ReasonOption
   const base = newest?.number ?? 0;
   const pushed = await api.packs.restore.mutate({ scope, base, revision, reason, rollout });
   printRevision(tools, options, pushed, `restored from ${revision}`);
+  await awaitDeployment(tools, options);
 }
 
 function printRevision(
@@ -137,10 +141,10 @@ async function nodes(tools: CliTools, options: Options): Promise<void> {
   const rows = await tools.client(options).api.packs.nodes.query({ scope });
   if (json) return tools.out.json(rows);
   tools.out.table(
-    ['node', 'active', 'rejected', 'reason'],
-    rows.map(({ name, revision, refused, reason }) => [
-      ...[name, revision === 0 ? 'none' : String(revision)],
-      ...[refused === 0 ? '' : String(refused), reason],
+    ['node', 'status', 'active', 'rejected', 'reason'],
+    rows.map(({ name, status, revision, refused, problem }) => [
+      ...[name, status, revision === 0 ? 'none' : String(revision)],
+      ...[refused === 0 ? '' : String(refused), problem],
     ]),
   );
 }

@@ -2,6 +2,7 @@ import { AppError } from '@/common/base/errors';
 import type { NodeConfiguration, PackDetail, PackRow } from '@/common/packs/configuration-view';
 import type { Database } from '@/server/db/database';
 import type { DocumentStore } from '@/server/fleet/nodes/document-store';
+import { findDeploymentProblems } from '../status/node-status-queries';
 import { findPackDetail, listPacks } from './pack-store';
 
 export interface ConfigurationServiceDeps {
@@ -31,9 +32,14 @@ export function createConfigurationService({ database, documents }: Configuratio
         database.prisma.nodeDocument.aggregate({ where: { nodeId }, _max: { at: true } }),
       ]);
       const memberships = [...(groups?.memberships ?? [])];
+      const problems = (await findDeploymentProblems(database)).filter(
+        (each) => each.nodeId === nodeId,
+      );
       return {
         packs,
         faults: faults?.faults ?? [],
+        warnings: faults?.warnings ?? [],
+        deploymentProblems: problems.map(({ text }) => text),
         memberships: memberships.sort((a, b) => a.group.localeCompare(b.group)),
         detectors,
         roles,

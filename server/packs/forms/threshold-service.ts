@@ -24,6 +24,11 @@ import type { WriteForm } from '../form-writer';
 import type { PackEditor } from '../pack-editor';
 import type { RevisionService } from '../revision-service';
 import { shippedPacks } from '../shipped-packs';
+import {
+  findOutdatedNodes,
+  ignoresOverride,
+  type OutdatedNode,
+} from '../status/unsupported-setting-queries';
 import { overridesIn, valuesIn, withOverride, withThresholds } from './threshold-files';
 
 export interface ThresholdServiceDeps {
@@ -117,6 +122,9 @@ async function readThresholds(
   });
   const node = nodes.find(({ id }) => id === nodeId);
   const target = { id: node?.id ?? '', groups: new Set(node?.memberOf) };
+  const outdated = (await findOutdatedNodes(database, GLOBAL_SCOPE)).filter(
+    ({ id }) => id === (nodeId ?? id),
+  );
   const levelOf = (override: ZonedOverride): ThresholdLevel => {
     const { zone, group, mount, values, enabled } = override;
     const nodeName = nodes.find(({ id }) => id === override.node)?.name ?? override.node;
@@ -125,18 +133,25 @@ async function readThresholds(
         .filter(Boolean)
         .join(', ') || 'all nodes';
     const isInZone = zone === '' || (node !== undefined && zone === (node.zone || 'default'));
+    // Values without selectors are ordinary parameters, which every agent supports.
+    const hasPlainValues = overrideLabel(override) === '' && Object.keys(values).length > 0;
+    const ignoredBy =
+      hasPlainValues && enabled === null ? [] : namesIgnoring(outdated, info.pack, override);
+    const isIgnored = node !== undefined && ignoredBy.length > 0 && !hasPlainValues;
     return {
       label: label.charAt(0).toUpperCase() + label.slice(1),
       scope: { zone, group, nodeId: override.node, mount },
       values,
       enabled,
-      applies: isInZone && matchingOverrides([override], target, targetMount).length > 0,
+      ignoredBy,
+      applies:
+        !isIgnored && isInZone && matchingOverrides([override], target, targetMount).length > 0,
     };
   };
   const fixed = (label: string, values: Record<string, number>): ThresholdLevel[] =>
     Object.keys(values).length === 0
       ? []
-      : [{ label, scope: null, values, enabled: null, applies: true }];
+      : [{ label, scope: null, values, enabled: null, applies: true, ignoredBy: [] }];
   const local = info.parameters
     .filter(
       ({ parameter }) =>
@@ -153,6 +168,18 @@ async function readThresholds(
       ...fixed('File on the host', Object.fromEntries(local)),
     ],
   };
+}
+
+function namesIgnoring(
+  nodes: readonly OutdatedNode[],
+  pack: string,
+  override: ZonedOverride,
+): string[] {
+  return nodes
+    .filter(
+      (node) => ['', node.zone].includes(override.zone) && ignoresOverride(node, pack, override),
+    )
+    .map(({ name }) => name);
 }
 
 /** The level's plain values count as an override without selectors. */

@@ -15,6 +15,8 @@ import {
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
+import { unsupportedText } from '../status/problem-text';
+import { findUnsupportedSettings } from '../status/unsupported-setting-queries';
 
 export interface Observed {
   readonly scope: string;
@@ -48,11 +50,19 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
     [scope, new Date(nowMs - STALE_AFTER_MS), nodeIds, GLOBAL_SCOPE, scopeOfZone('')],
   );
   const signs = await healthSignalsOf(sql, asked);
+  const unsupported = await findUnsupportedSettings(sql, scope);
   return rows.map(({ memberOf, zone, ...node }) => ({
     ...node,
     groups: new Set([...memberOf, scopeOfZone(zone)]),
-    signs: signs.get(node.nodeId) ?? [],
+    signs: [
+      ...(signs.get(node.nodeId) ?? []),
+      ...(unsupported.get(node.nodeId) ?? []).map(unsupportedSignal),
+    ],
   }));
+}
+
+function unsupportedSignal(setting: string): HealthSignal {
+  return { key: `unsupported:${setting}`, rank: 0, isSure: true, text: unsupportedText([setting]) };
 }
 
 /** The last reported reason why recent drift was not remediated. */

@@ -178,17 +178,19 @@ export interface DeployTarget {
  * A node's target revision. During a rollout, it is the previous one until the node's wave starts.
  */
 export async function revisionFor(sql: Sql, scope: string, nodeId: string): Promise<DeployTarget> {
-  const { rows } = await sql.query<DeployTarget>(
-    `SELECT CASE WHEN rollout.scope IS NULL THEN newest.number WHEN turn.is_new THEN COALESCE(node.pinned, rollout.revision) ELSE rollout.base END AS revision, NOT turn.is_new AS "isForAll"
+  const { rows } = await sql.query<DeployTarget>(deployTargetSql('$2'), [scope, nodeId]);
+  return rows[0] ?? { revision: 0, isForAll: false };
+}
+
+/** Selects the `DeployTarget` of the scope `$1`. @param nodeId an SQL expression */
+export function deployTargetSql(nodeId: string): string {
+  return `SELECT CASE WHEN rollout.scope IS NULL THEN newest.number WHEN turn.is_new THEN COALESCE(node.pinned, rollout.revision) ELSE rollout.base END AS revision, NOT turn.is_new AS "isForAll"
      FROM (SELECT COALESCE(max(number), 0)::int4 AS number FROM "PackRevision" WHERE scope = $1) newest
      LEFT JOIN "PackRollout" rollout ON rollout.scope = $1 AND rollout.${OPEN}
      LEFT JOIN "PackRolloutNode" node ON node.scope = rollout.scope
-       AND node.revision = rollout.revision AND node."nodeId" = $2
+       AND node.revision = rollout.revision AND node."nodeId" = ${nodeId}
      CROSS JOIN LATERAL
-       (SELECT COALESCE(node.state IN ('handed', 'taken', 'failed'), false) AS is_new) turn`,
-    [scope, nodeId],
-  );
-  return rows[0] ?? { revision: 0, isForAll: false };
+       (SELECT COALESCE(node.state IN ('handed', 'taken', 'failed'), false) AS is_new) turn`;
 }
 
 /** Earlier rolled-back revisions, newest first, up to the protocol's limit. */

@@ -35,7 +35,7 @@ export async function populate(server: ServerUnderTest, agent: AgentUnderTest, w
   return { ...accounts, ...channel, joinString, joined, nodeId, samples, incidentId };
 }
 
-async function createAccounts(server: ServerUnderTest) {
+export async function createAccounts(server: ServerUnderTest) {
   const codeOf = ({ link }: { link: string }) => new URL(link).hash.slice(1);
   const code = codeOf(await eventually(() => server.cli('setup-link')));
   await server.mutate('auth.setUp', { code, name: 'Admin', email: ADMIN, password: PASSWORD });
@@ -59,7 +59,7 @@ async function createAccounts(server: ServerUnderTest) {
   return { token, revokedToken: revoked.token };
 }
 
-async function createChannel(server: ServerUnderTest, address: string) {
+export async function createChannel(server: ServerUnderTest, address: string) {
   const webhookKey = randomBytes(32);
   const channel = { name: 'pager', kind: 'webhook', values: { address }, terms: { hourlyMax: 77 } };
   const values = { address, secret: `whsec_${webhookKey.toString('base64')}` };

@@ -8,7 +8,6 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
-import { formatVersion } from '@/common/base/commit';
 import { formatLoad, NOT_KNOWN } from '@/common/base/format';
 import { groupsInOrder, type NodeRow, nodeStatus } from '@/common/fleet/node';
 import { CollectorsFailing } from './collectors-failing';
@@ -113,7 +112,8 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         <CollectorsFailing failing={row.collectorsFailing} isKnown={row.lastReportMs !== null} />
       </Td>
       <Td className="whitespace-nowrap">
-        {formatVersion(row.agentVersion, row.agentCommit) || NOT_KNOWN}
+        {row.agentVersion || NOT_KNOWN}
+        <span className="block text-small text-ink-3">{row.agentCommit}</span>
       </Td>
       <Td numeric className="whitespace-nowrap">
         {row.lastReportMs === null ? NOT_KNOWN : <RelativeTime atMs={row.lastReportMs} short />}

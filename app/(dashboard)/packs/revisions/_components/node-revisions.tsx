@@ -11,7 +11,9 @@ interface NodeRevisionsProps {
 
 /** Counts up-to-date nodes and lists the others with a reason. */
 export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
-  const others = nodes.filter(({ revision, refused }) => revision !== present || refused > 0);
+  const others = nodes.filter(
+    ({ revision, status }) => revision !== present || status !== 'applied',
+  );
   return (
     <Card
       flush
@@ -23,7 +25,7 @@ export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
           {nodes.length === 0 ? 'No nodes in this scope.' : 'All nodes run the deployed revision.'}
         </p>
       ) : (
-        <Table caption="Nodes on another revision" className="cards-on-phones">
+        <Table caption="Nodes that are not up to date" className="cards-on-phones">
           <TableHead columns={['Node', 'Running', 'Reason']} />
           <tbody>
             {others.map((node) => (
@@ -35,6 +37,7 @@ export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
                 </RowTh>
                 <Td label="Running">
                   {node.revision === 0 ? 'none' : `revision ${node.revision}`}
+                  {node.status === 'partial' && ', partly'}
                 </Td>
                 <Td className="[overflow-wrap:anywhere]">{reasonOf(node)}</Td>
               </tr>
@@ -46,9 +49,8 @@ export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
   );
 }
 
-function reasonOf({ refused, reason, atMs }: PackNodeRow): string {
-  if (refused > 0) return `Rejected revision ${refused}. ${reason}`;
-  if (reason !== '') return `Retrying. ${reason}`;
+function reasonOf({ problem, atMs }: PackNodeRow): string {
+  if (problem !== '') return problem;
   return atMs === null
     ? 'The agent has not reported support for deployments. It is offline or older than this server.'
     : 'The latest revision has not been received yet.';

@@ -50,7 +50,17 @@ export function ConfigView({ node, first }: ConfigViewProps) {
           {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
+      {data.deploymentProblems.map((problem) => (
+        <ErrorCard key={problem} title="Deployment not applied">
+          {problem}
+        </ErrorCard>
+      ))}
       <PackErrors faults={data.faults} />
+      {data.warnings.length > 0 && (
+        <Card title="Pack warnings" note="These do not block deployments.">
+          <PackMessages messages={data.warnings} />
+        </Card>
+      )}
       <NodeGroupsCard node={node} configuration={data} />
       <Card
         flush
@@ -66,8 +76,7 @@ export function ConfigView({ node, first }: ConfigViewProps) {
       >
         {data.packs.length === 0 ? (
           <EmptyState icon={Package} title="No packs reported yet">
-            Agents report their packs on connection and whenever a pack file changes. This requires
-            agent 0.2 or later.
+            Agents report their packs on connection and whenever a pack file changes.
           </EmptyState>
         ) : (
           <>
@@ -100,22 +109,30 @@ function PackErrors({ faults }: { faults: ReportedPackErrors['faults'] }) {
   if (faults.length === 0) return null;
   return (
     <ErrorCard title={`Pack errors in ${formatPlural(faults.length, 'file')}`}>
-      <p>The last valid version of each file stays active until the error is fixed.</p>
-      <ul className="mt-2 flex flex-col gap-2">
-        {faults.map(({ pack, level, path, message }) => (
-          <li key={`${path} ${message}`} className="flex items-start gap-2">
-            <span className="min-w-0 flex-1">
-              <span className="text-small text-ink-3">
-                {pack}, level {level}
-              </span>
-              <code className="block font-mono text-small whitespace-pre-wrap [overflow-wrap:anywhere]">
-                {message}
-              </code>
-            </span>
-            <CopyButton text={message} label="Copy errors" />
-          </li>
-        ))}
-      </ul>
+      <p className="mb-2">
+        The last valid version of each file stays active until the error is fixed.
+      </p>
+      <PackMessages messages={faults} />
     </ErrorCard>
+  );
+}
+
+function PackMessages({ messages }: { messages: ReportedPackErrors['faults'] }) {
+  return (
+    <ul className="flex flex-col gap-2">
+      {messages.map(({ pack, level, path, message }) => (
+        <li key={`${path} ${message}`} className="flex items-start gap-2">
+          <span className="min-w-0 flex-1">
+            <span className="text-small text-ink-3">
+              {pack}, level {level}
+            </span>
+            <code className="block font-mono text-small whitespace-pre-wrap [overflow-wrap:anywhere]">
+              {message}
+            </code>
+          </span>
+          <CopyButton text={message} label="Copy message" />
+        </li>
+      ))}
+    </ul>
   );
 }

@@ -1,0 +1,42 @@
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { findDeploymentConditions } from '@/server/alerting/deployment-conditions';
+import { saveApplied } from '@/server/packs/node-packs-store';
+import { startTestServer, type TestServer } from '../../support/test-server';
+import { addNodes } from '../fleet/nodes/fleet';
+
+const MINUTE_MS = 60_000;
+const startMs = Date.now();
+let server: TestServer;
+
+const report = (minute: number, refused: number, reason: string) =>
+  saveApplied(
+    server.database,
+    'web-1',
+    [{ scope: 'global', revision: 0, refused, reason }],
+    startMs + minute * MINUTE_MS,
+  );
+const conditions = (minute: number) =>
+  findDeploymentConditions(server.database, startMs + minute * MINUTE_MS);
+
+beforeAll(async () => {
+  server = await startTestServer();
+  await addNodes(server, [{ id: 'web-1' }], startMs);
+});
+beforeEach(() => report(0, 0, ''));
+afterAll(() => server[Symbol.asyncDispose](), 60_000);
+
+test('a rejection alerts at once, and a retry is no recovery', async () => {
+  await report(0, 1, 'invalid check');
+  expect(await conditions(0)).toMatchObject([{ nodeId: 'web-1', severity: 'warning' }]);
+  await report(1, 0, 'disk full');
+  expect(await conditions(1)).toMatchObject([{ text: expect.stringContaining('disk full') }]);
+  await report(2, 0, '');
+  expect(await conditions(10)).toEqual([]);
+});
+
+test('retries alert five minutes after the first failure', async () => {
+  await report(0, 0, 'disk full');
+  await report(4, 0, 'disk full');
+  expect(await conditions(4)).toEqual([]);
+  expect(await conditions(5)).toHaveLength(1);
+});
