@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
+import { portableSchedule, scheduleError } from '@/agent/compliance/formats/crontab';
 import { cronJob } from '@/agent/compliance/rule-types/cron-job';
 import { canCompareWith, filesOf, testMachine } from './differential';
 
-const isValid = (schedule: string) =>
-  cronJob.parameters.safeParse({ name: 'job', schedule, command: 'true' }).success;
+const isValid = (schedule: string) => scheduleError(portableSchedule(schedule)) === undefined;
 
 test.runIf(canCompareWith('/usr/bin/crontab'))(
   'schedules agree with the syntax check of crontab',
