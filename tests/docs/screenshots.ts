@@ -28,6 +28,17 @@ async function capture(name: string, path: string, prepare?: () => Promise<void>
   await page.goto(url + path);
   await sleep(4_000);
   await prepare?.();
+  // Explanations name files. Their directories differ with every checkout and run.
+  await page.evaluate(
+    (directories) => {
+      const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+      for (let node = texts.nextNode(); node !== null; node = texts.nextNode()) {
+        for (const directory of directories)
+          node.nodeValue = String(node.nodeValue).replaceAll(directory, '…');
+      }
+    },
+    [demo.data, process.cwd()],
+  );
   await page.screenshot({ path: `docs/images/${name}.png`, animations: 'disabled' });
 }
 

@@ -13,7 +13,7 @@ const TOPICS = Object.keys(WANTED) as (keyof typeof WANTED)[];
 /** Uses a session that echoes the name and input of each topic. */
 function callerOfSession() {
   const topics = TOPICS.map((topic) => [
-    topic,
+    topic === 'questions' ? 'requests' : topic,
     async function* (...words: unknown[]) {
       yield [topic, ...words.slice(0, -1)];
       await once(words.at(-1) as AbortSignal, 'abort');
