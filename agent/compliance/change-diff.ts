@@ -1,8 +1,10 @@
+import { compareLines, type DifferenceLine } from '@/common/base/line-difference';
 import type { Change } from './change';
 
 const CONTEXT_LINES = 3;
+const MARKS = { same: ' ', added: '+', removed: '-' } as const;
 
-/** A file change as a single-hunk unified diff; empty for other changes. */
+/** A file change as a unified diff; empty for other changes. */
 export function changeDiff(change: Change): string {
   if (change.is === 'file') return unifiedDiff(change.path, change.was ?? '', change.content);
   if (change.is !== 'remove' || change.was.is !== 'file') return '';
@@ -10,28 +12,34 @@ export function changeDiff(change: Change): string {
 }
 
 function unifiedDiff(path: string, was: string, will: string): string {
-  const [old, fresh] = [linesOf(was), linesOf(will)];
-  const shorter = Math.min(old.length, fresh.length);
-  let start = 0;
-  while (start < shorter && old[start] === fresh[start]) start += 1;
-  let end = 0;
-  while (end < shorter - start && old.at(-1 - end) === fresh.at(-1 - end)) end += 1;
-  if (start === old.length && start === fresh.length) return '';
-  const from = Math.max(0, start - CONTEXT_LINES);
-  const gone = old.slice(start, old.length - end);
-  const added = fresh.slice(start, fresh.length - end);
-  const after = old.slice(old.length - end).slice(0, CONTEXT_LINES);
-  const around = start - from + after.length;
-  const span = (count: number) => `${count === 0 ? from : from + 1},${count}`;
-  return [
-    `--- ${path}`,
-    `+++ ${path}`,
-    `@@ -${span(gone.length + around)} +${span(added.length + around)} @@`,
-    ...old.slice(from, start).map((line) => ` ${line}`),
-    ...gone.map((line) => `-${line}`),
-    ...added.map((line) => `+${line}`),
-    ...after.map((line) => ` ${line}`),
-  ].join('\n');
+  const lines = compareLines(linesOf(was), linesOf(will));
+  const hunks = hunksOf(lines).flatMap(({ start, end }) => {
+    const [before, hunk] = [lines.slice(0, start), lines.slice(start, end)];
+    const span = (other: DifferenceLine['is']): string => {
+      const [skipped = 0, count] = [before, hunk].map(
+        (part) => part.filter(({ is }) => is !== other).length,
+      );
+      return `${count === 0 ? skipped : skipped + 1},${count}`;
+    };
+    return [
+      `@@ -${span('added')} +${span('removed')} @@`,
+      ...hunk.map(({ is, text }) => MARKS[is] + text),
+    ];
+  });
+  return hunks.length === 0 ? '' : [`--- ${path}`, `+++ ${path}`, ...hunks].join('\n');
+}
+
+/** The changed ranges with their context. Ranges that touch are merged. */
+function hunksOf(lines: readonly DifferenceLine[]): { start: number; end: number }[] {
+  const hunks: { start: number; end: number }[] = [];
+  for (const [at, { is }] of lines.entries()) {
+    if (is === 'same') continue;
+    const [start, end] = [Math.max(0, at - CONTEXT_LINES), at + CONTEXT_LINES + 1];
+    const last = hunks.at(-1);
+    if (last !== undefined && start <= last.end) last.end = end;
+    else hunks.push({ start, end });
+  }
+  return hunks;
 }
 
 /** Marks a missing final newline, as `diff` does. */

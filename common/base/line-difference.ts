@@ -9,7 +9,10 @@ const PAIRS_MAX = 1_000_000;
 
 /** Computes a minimal line diff. */
 export function lineDifference(before: string, after: string): DifferenceLine[] {
-  const [old, fresh] = [linesOf(before), linesOf(after)];
+  return compareLines(linesOf(before), linesOf(after));
+}
+
+export function compareLines(old: readonly string[], fresh: readonly string[]): DifferenceLine[] {
   let start = 0;
   while (start < old.length && start < fresh.length && old[start] === fresh[start]) start += 1;
   let end = 0;
