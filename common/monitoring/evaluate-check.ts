@@ -1,4 +1,3 @@
-import type { ResultState } from '@/common/base/check-state';
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { Meter } from '@/common/expression/limits';

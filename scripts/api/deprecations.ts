@@ -47,7 +47,9 @@ export function markRequestFields(schema: JsonSchema): JsonSchema {
 /** Adds the standard fields that the server adds to a response. */
 export function addResponseFields(schema: JsonSchema): JsonSchema {
   return mapObjects(schema, (object, properties) => {
-    const required = [...(object.required ?? [])];
+    const required = object.required?.flatMap((name) =>
+      [name, standardField(name, properties) ?? []].flat(),
+    );
     for (const [name, field] of Object.entries(properties)) {
       const standard = standardField(name, properties);
       if (standard === undefined) continue;
@@ -55,9 +57,8 @@ export function addResponseFields(schema: JsonSchema): JsonSchema {
         throw new Error(`A response has both ${name} and ${standard}. Rename the newer field.`);
       properties[standard] = field;
       properties[name] = { ...field, ...deprecation(standard) };
-      if (required.includes(name)) required.push(standard);
     }
-    return { ...object, properties, ...(object.required && { required }) };
+    return { ...object, properties, ...(required && { required }) };
   });
 }
 

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { alertingId } from '@/common/alerting/channel';
-import {} from '@/common/alerting/silence';
 import { moment } from '@/common/base/moment';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 import { silenceInput } from '../input-aliases';
