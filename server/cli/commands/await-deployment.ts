@@ -31,7 +31,7 @@ export async function awaitDeployment(
     ({ status, isLive, problem }) => problem !== '' && (status !== 'pending' || isLive),
   );
   const pending = nodes.length - applied - failed.length;
-  if (!options.json) {
+  if (!options.json && nodes.length > 0) {
     const rest = pending === 0 ? '' : `; no response from ${pending} yet`;
     out.line(`Applied on ${applied} of ${formatPlural(nodes.length, 'node')}${rest}.`);
   }
