@@ -51,6 +51,10 @@ test('a node that has not reported is marked as such', async () => {
   expect(await of('c')).toEqual({
     packs: [],
     faults: [],
+    warnings: [],
+    deploymentProblems: [],
+    errors: [],
+    reportedMs: null,
     memberships: [],
     detectors: [],
     roles: [],
