@@ -34,15 +34,16 @@ test('every file below commands/ is a command of that path, and the other way ro
 }, 120_000);
 
 test('runs without node_modules and prints its version', async () => {
-  const commit = buildCommit('.');
+  const { version, commit } = JSON.parse((await built.run(['version', '--json'])).stdout);
+  expect(version).toBe(manifest.version);
+  // The build can be older than HEAD.
+  expect(commit).toHaveLength(buildCommit('.').length);
   expect(existsSync(join(built.directory, 'node_modules'))).toBe(false);
   expect(await built.run(['version'])).toEqual({
     code: 0,
     stdout: `${formatVersion(manifest.version, commit)}\n`,
     stderr: '',
   });
-  const { stdout } = await built.run(['version', '--json']);
-  expect(JSON.parse(stdout)).toEqual({ version: manifest.version, commit });
 });
 
 test('"agent join" retries an unreachable server and then fails', async () => {
