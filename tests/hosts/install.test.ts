@@ -123,7 +123,7 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
       expect(code).toBe(1);
       expect(output).toContain('checksum mismatch');
       expect((await host.sh('ls -A /usr/local/lib/opsbro /var/lib/opsbro')).output).not.toMatch(
-        /new|0\.1/,
+        /new|\d\.\d/,
       );
     } finally {
       writeFileSync(path, good);
