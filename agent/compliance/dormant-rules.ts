@@ -2,13 +2,20 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { GroupStore } from '@/agent/monitoring/detection/group-store';
+import { DesiredStore } from '@/agent/uplink/desired-store';
 import type { Log } from '@/common/base/log';
 import type { RuleResult } from '@/common/compliance/compliance';
 import type { CompiledRule, CompiledRules } from './compiled-rules';
 import type { RuleStateStore } from './rule-state-store';
 import { StoredState } from './stored-state';
 
-const dormantRule = z.object({ rules: z.string(), rule: z.string(), version: z.string() });
+const dormantRule = z.object({
+  rules: z.string(),
+  rule: z.string(),
+  version: z.string(),
+  /** A condition that was false. The rule is dormant only if it names a join token's group. */
+  condition: z.string().optional(),
+});
 type DormantRule = z.output<typeof dormantRule>;
 
 export interface DormantRulesDeps {
@@ -60,7 +67,7 @@ export class DormantRules {
     };
     this.#save(known.filter((rule) => !isEdited(rule)));
     for (const { id } of files) {
-      if (this.#rules?.some(({ rules }) => rules === id))
+      if (this.#rules?.some((each) => each.rules === id && this.#isDormant(each)))
         this.#deps.log.warn('rules that were inactive before the upgrade only audit', {
           rules: id,
         });
@@ -69,12 +76,23 @@ export class DormantRules {
 
   /** Why a rule is not enforced; `undefined` unless it is dormant. */
   reason(rules: string, rule: string): string | undefined {
-    const isDormant = this.#rules?.some((each) => each.rules === rules && each.rule === rule);
+    const isDormant = this.#rules?.some(
+      (each) => each.rules === rules && each.rule === rule && this.#isDormant(each),
+    );
     return isDormant ? this.#advice(rules) : undefined;
   }
 
   activate(id: string): void {
     if (this.#rules !== undefined) this.#save(this.#rules.filter(({ rules }) => rules !== id));
+  }
+
+  /** Version 0.1.0 ignored the groups of revision 0, which lasts until the node is edited. */
+  #isDormant({ condition }: DormantRule): boolean {
+    if (condition === undefined) return true;
+    const { dataDirectory, log } = this.#deps;
+    const { revision, groups } = new DesiredStore(join(dataDirectory, 'desired-state.json'), log)
+      .current;
+    return revision === 0 && condition.split(/[^\w.:-]+/).some((word) => groups.includes(word));
   }
 
   #advice(id: string): string {
@@ -88,15 +106,22 @@ export class DormantRules {
   #find(file: CompiledRules): DormantRule[] {
     if (file.definition.mode === 'audit') return [];
     const stored = this.#deps.memory.of(file.id)?.rules ?? [];
-    return file.rules
-      .filter((rule) => wasDormant(file, rule, stored, this.#hadZoneGroup))
-      .map(({ definition, version }) => ({ rules: file.id, rule: definition.name, version }));
+    return file.rules.flatMap((rule) => {
+      const found = { rules: file.id, rule: rule.definition.name, version: rule.version };
+      if (wasDormant(file, rule, stored, this.#hadZoneGroup)) return [found];
+      const condition = failedCondition(stored.find(({ name }) => name === found.rule));
+      return condition === undefined ? [] : [{ ...found, condition }];
+    });
   }
 
   #save(rules: DormantRule[]): void {
     if (rules.length !== this.#rules?.length) this.#file.write(rules);
     this.#rules = rules;
   }
+}
+
+function failedCondition(result: RuleResult | undefined): string | undefined {
+  return /^(.*) is not true here$/s.exec(result?.reason ?? '')?.[1];
 }
 
 /** A rule whose unchanged condition was false is not dormant: it applies when that becomes true. */
@@ -110,7 +135,7 @@ function wasDormant(
   if (before === undefined) return true;
   if (['compliant', 'fixed', 'drifted'].includes(before.state)) return false;
   if (before.state !== 'not-eligible') return before.version !== rule.version;
-  const failed = /^(.*) is not true here$/s.exec(before.reason)?.[1];
+  const failed = failedCondition(before);
   if (failed === undefined) return before.version !== rule.version;
   if (failed.includes('zone::') && !hadZoneGroup) return true;
   return ![file.condition?.text, rule.condition?.text].includes(failed);

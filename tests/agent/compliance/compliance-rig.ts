@@ -36,9 +36,6 @@ export function rulePack(
   return { name: 'test', parameters: [], templates: [], files: { compliance, generators: [] } };
 }
 
-/** A host in the linux group. */
-const GROUPS = { static: () => [], all: () => ['linux'] };
-
 /** An allowlist that permits everything on the test host. */
 const ALL = 'enforce: ["*"]\nfiles: [/]\nexec: ["*"]\n';
 
@@ -48,6 +45,7 @@ export class ComplianceRig {
   readonly clock = new FakeClock();
   readonly log = new QuietLog();
   readonly told: ComplianceReport[] = [];
+  readonly groups = ['linux'];
   /** Members visible to generators; this host is `self`. */
   members: readonly MemberView[] = [viewOf('self', 'alive')];
   /** Local to this host. */
@@ -68,7 +66,11 @@ export class ComplianceRig {
   /** Starts another run of the agent on the same host. */
   start(fleet?: ComplianceOptions['fleet']) {
     const { clock, log, machine, keyValues } = this;
-    const known = { groups: GROUPS, cluster: undefined, keyValues };
+    const known = {
+      groups: { static: () => [], all: () => this.groups },
+      cluster: undefined,
+      keyValues,
+    };
     const host = createMachineFacts({
       cluster: clusterFacts(known, () => false),
       environment: {},

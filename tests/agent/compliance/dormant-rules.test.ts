@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { NO_DESIRED_STATE } from '@/common/fleet/desired-state';
 import { ComplianceRig, rulePack } from './compliance-rig';
 
 let rig: ComplianceRig;
@@ -53,3 +54,19 @@ test.each([
     expect(rig.machine.text('/etc/motd')).toBe(content);
   },
 );
+
+test.each([
+  ['only audits if version 0.1.0 ignored the group', { revision: 0, groups: ['shop'] }, 'old'],
+  ['is enforced once the node is edited', { revision: 1, groups: ['shop'] }, 'new'],
+  ['is enforced if the group is detected', { revision: 0, groups: ['shop-eu'] }, 'new'],
+])('a rule for a group that appears after the upgrade %s', async (_, assigned, content) => {
+  const text = `if: is_in_group('shop')\n${motd('new')}`;
+  await restart(text);
+  expect(open.compliance.reports()).toMatchObject([{ rules: [{ state: 'not-eligible' }] }]);
+  rmSync(rig.machine.at('/data/compliance/dormant-compliance.json'));
+  await restart(text);
+  rig.groups.push('shop');
+  rig.machine.put('/data/desired-state.json', JSON.stringify({ ...NO_DESIRED_STATE, ...assigned }));
+  await restart(text);
+  expect(rig.machine.text('/etc/motd')).toBe(content);
+});
