@@ -69,7 +69,9 @@ describe.each(cases)('release $release.number, $database database', ({ release, 
   /** By design, a restore ends all sessions and revokes all tokens. */
   async function restoreBackup() {
     const server = await deployment.server(CURRENT, 'restored');
-    expectNothingRemoved('restore-json', jsonPaths('$', await server.cli('restore', backup)));
+    const restored = await server.cli('restore', backup);
+    // The output lists the backup's tables, and only the latest release has all of them.
+    if (release === RELEASES.at(-1)) expectNothingRemoved('restore-json', jsonPaths('$', restored));
     await server.start();
     server.cookie = await server.signIn(ADMIN);
     await server.mutate('account.prove', { password: PASSWORD });
