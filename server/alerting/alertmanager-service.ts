@@ -8,8 +8,8 @@ import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import {
-  deleteExternalAlerts,
   deleteUnlistedAlerts,
+  resolveExternalAlerts,
   saveExternalAlerts,
 } from './external-alert-store';
 import { EXTERNAL_ALERT_TTL_MS } from './external-condition-queries';
@@ -67,7 +67,7 @@ export function createAlertmanagerService({
       );
       const over = rows.map((row) => row.fingerprint).filter((one) => !isFiring.has(one));
       await database.transaction(async (sql) => {
-        let ended = await deleteExternalAlerts(sql, over);
+        let ended = await resolveExternalAlerts(sql, over);
         if (group !== null && truncatedAlerts === 0)
           ended += await deleteUnlistedAlerts(sql, group, [...isFiring]);
         const added = await saveExternalAlerts(sql, JSON.stringify(firing));

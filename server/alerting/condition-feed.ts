@@ -14,6 +14,7 @@ import {
   nodeKey,
   type WatchedNode,
 } from './node-condition-queries';
+import { findRecoveries } from './recovery-queries';
 import { withCauses } from './shared-cause-queries';
 
 /** The inputs to re-evaluate. */
@@ -89,18 +90,21 @@ export class ConditionFeed {
     for (let from = 0; from < ids.length; from += NODES_AT_ONCE) {
       yield await this.#lookAtChecks(ids.slice(from, from + NODES_AT_ONCE));
     }
-    if (isOutside) {
-      const found = [
-        ...(await findExternalConditions(database, this.#deps.clock.wallMs())),
-        ...(await findMonitorConditions(database)),
-        ...(await findDeploymentConditions(
-          database,
-          this.#deps.clock.wallMs(),
-          this.#wrong.get(''),
-        )),
-      ];
-      yield this.#compared(found, [...(this.#wrong.get('')?.values() ?? [])]);
-    }
+    if (isOutside) yield await this.#lookAtExternal();
+  }
+
+  async #lookAtExternal(): Promise<ObservedConditions> {
+    const { database, clock } = this.#deps;
+    const [known, nowMs] = [this.#wrong.get(''), clock.wallMs()];
+    const found = [
+      ...(await findExternalConditions(database, nowMs)),
+      ...(await findMonitorConditions(database)),
+      ...(await findDeploymentConditions(database, nowMs, known)),
+    ];
+    const keys = new Set(found.map(({ key }) => key));
+    const before = [...(known?.values() ?? [])];
+    const ended = before.filter(({ key }) => !keys.has(key));
+    return this.#compared([...found, ...(await findRecoveries(database, ended, nowMs))], before);
   }
 
   /** Nodes with problems that were removed, revoked or quarantined and are no longer monitored. */

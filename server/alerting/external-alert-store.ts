@@ -11,6 +11,19 @@ export async function deleteExternalAlerts(
   return affected;
 }
 
+/** Keeps the rows until retention, so that a recovery can be distinguished from a removal. */
+export async function resolveExternalAlerts(
+  sql: Sql,
+  fingerprints: readonly string[],
+): Promise<number> {
+  const { affected } = await sql.query(
+    `UPDATE "AlertExternal" SET severity = 'ok', "group" = NULL
+     WHERE fingerprint = ANY($1::text[]) AND severity <> 'ok'`,
+    [fingerprints],
+  );
+  return affected;
+}
+
 export async function saveExternalAlerts(sql: Sql, rowsJson: string) {
   const { rows } = await sql.query<{ isNew: boolean }>(
     `INSERT INTO "AlertExternal"
@@ -19,7 +32,10 @@ export async function saveExternalAlerts(sql: Sql, rowsJson: string) {
        severity = excluded.severity, since = excluded.since, text = excluded.text,
        labels = excluded.labels, link = excluded.link, "saidAt" = excluded."saidAt",
        "expiresAt" = excluded."expiresAt", "group" = excluded."group"
-     RETURNING xmax = 0 AS "isNew"`,
+     RETURNING NOT EXISTS (
+       SELECT FROM "AlertExternal" previous
+       WHERE previous.fingerprint = "AlertExternal".fingerprint AND previous.severity <> 'ok'
+     ) AS "isNew"`,
     [rowsJson],
   );
   return rows;

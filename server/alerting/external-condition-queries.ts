@@ -59,7 +59,7 @@ interface StoredExternal {
 async function findNotified(sql: Sql, nowMs: number): Promise<readonly Condition[]> {
   const { rows } = await sql.query<StoredExternal>(
     `SELECT fingerprint, name, severity, since, text, labels, link FROM "AlertExternal"
-     WHERE "saidAt" >= $1 AND ("expiresAt" IS NULL OR "expiresAt" > $2)
+     WHERE severity <> 'ok' AND "saidAt" >= $1 AND ("expiresAt" IS NULL OR "expiresAt" > $2)
      ORDER BY fingerprint LIMIT 10000`,
     [new Date(nowMs - EXTERNAL_ALERT_TTL_MS), new Date(nowMs)],
   );

@@ -8,6 +8,7 @@ import { RULE_FINGERPRINT_PREFIX } from '../external-condition-queries';
 import { groupKey } from './rule-group-store';
 
 const TEXT_LENGTH_MAX = 1_024;
+const FAILURE_ALERT = 'EvaluationFailed';
 
 /** A row of `AlertExternal`, from which the alert engine builds incidents. */
 export interface FiringAlert {
@@ -29,10 +30,18 @@ export function firingAlerts(group: RuleGroupStatus | undefined): Map<string, Fi
   return new Map(firing.map((alert) => rowOf(group, alert)).map((row) => [row.fingerprint, row]));
 }
 
+/** Whether the rule behind an alert still exists and ran without an error. */
+export function isEvaluated(alertName: string, group: RuleGroupStatus | undefined): boolean {
+  const rules = (group?.rules ?? []).filter(({ name }) =>
+    [name, FAILURE_ALERT].includes(alertName),
+  );
+  return rules.length > 0 && rules.every(({ health }) => health === 'ok');
+}
+
 function failureAlert({ file, name, rules, evaluatedMs }: RuleGroupStatus): RuleAlert[] {
   const failed = rules.find(({ health }) => health === 'err');
   if (failed === undefined) return [];
-  const labels = { alertname: 'EvaluationFailed', file, group: name };
+  const labels = { alertname: FAILURE_ALERT, file, group: name };
   const summary = `Rule ${failed.name} in ${file} failed: ${failed.lastError}`;
   return [
     { labels, annotations: { summary }, state: 'firing', activeAtMs: evaluatedMs, value: '1' },

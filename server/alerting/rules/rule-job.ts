@@ -6,10 +6,14 @@ import type { Database } from '@/server/db/database';
 import type { SampleReceiver } from '@/server/metrics/prometheus/sample-receiver';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
-import { deleteExternalAlerts, saveExternalAlerts } from '../external-alert-store';
+import {
+  deleteExternalAlerts,
+  resolveExternalAlerts,
+  saveExternalAlerts,
+} from '../external-alert-store';
 import type { DeployedGroup, DeployedRules } from './deployed-rules';
 import { type EvaluateGroupDeps, evaluateGroup, keyedRules } from './evaluate-group';
-import { firingAlerts } from './rule-alerts';
+import { firingAlerts, isEvaluated } from './rule-alerts';
 import {
   deleteGroupStatus,
   findGroupStatuses,
@@ -135,17 +139,24 @@ export class RuleJob {
     const { database, claim, bus } = this.#deps;
     const before = firingAlerts(this.#statuses?.get(key));
     const firing = firingAlerts(status);
-    const resolved = [...before.keys()].filter((fingerprint) => !firing.has(fingerprint));
+    const ended = [...before.values()].filter(({ fingerprint }) => !firing.has(fingerprint));
+    const fingerprints = (isResolved: boolean): string[] =>
+      ended
+        .filter(({ name }) => isEvaluated(name, status) === isResolved)
+        .map(({ fingerprint }) => fingerprint);
     await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
       if (status === undefined) await deleteGroupStatus(sql, key);
       else await saveGroupStatus(sql, status);
-      if (resolved.length > 0) await deleteExternalAlerts(sql, resolved);
+      if (ended.length > 0) {
+        await resolveExternalAlerts(sql, fingerprints(true));
+        await deleteExternalAlerts(sql, fingerprints(false));
+      }
       if (firing.size > 0) await saveExternalAlerts(sql, JSON.stringify([...firing.values()]));
     });
     if (status === undefined) this.#statuses?.delete(key);
     else this.#statuses?.set(key, status);
-    if (resolved.length > 0 || firing.size !== before.size) {
+    if (ended.length > 0 || firing.size !== before.size) {
       bus.publish({ kind: 'alerts', what: 'outside', id: '' });
     }
   }

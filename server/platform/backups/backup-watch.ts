@@ -25,6 +25,8 @@ const backupStatus = z.object({
   /** Running time since the last good backup. Downtime and clock changes do not count. */
   waitedMs: z.number(),
   problem: z.object({ sinceMs: z.number(), text: z.string() }).nullable(),
+  /** Set if a good backup, rather than a disabled schedule, ended the last problem. */
+  hasSucceeded: z.boolean().optional(),
 });
 
 type BackupStatus = z.infer<typeof backupStatus>;
@@ -37,6 +39,10 @@ const store = jobStateStore('backup', backupStatus);
 
 export async function findBackupProblem(sql: Sql): Promise<BackupStatus['problem']> {
   return (await store.find(sql))?.problem ?? null;
+}
+
+export async function hasBackupSucceeded(sql: Sql): Promise<boolean> {
+  return (await store.find(sql))?.hasSucceeded === true;
 }
 
 /** Tracks failed and overdue backups in the database, where alerting finds them. */
@@ -87,7 +93,8 @@ export class BackupWatch {
 
   #next(before: BackupStatus, outcome: BackupOutcome | undefined, runningMs: number): BackupStatus {
     const { intervalMs, clock } = this.#deps;
-    if (intervalMs === 0 || outcome?.ok) return HEALTHY;
+    if (outcome?.ok) return { ...HEALTHY, hasSucceeded: true };
+    if (intervalMs === 0) return HEALTHY;
     const waitedMs = before.waitedMs + runningMs;
     const sinceMs = before.problem?.sinceMs ?? clock.wallMs();
     if (outcome !== undefined) {

@@ -66,7 +66,7 @@ test('a failure notifies through the default route, and only a complete backup r
   expect(await problemsAfter(0)).toEqual(['The last backup failed: damaged']);
   expect(await notifications()).toHaveLength(1);
   await backUp({});
-  expect((await notifications()).slice(1)).toEqual([expect.stringMatching(/^(resolved|recover)/)]);
+  expect((await notifications()).slice(1)).toEqual(['recovery: server.backup is OK again']);
 });
 
 test('an unusable backup directory opens an incident and degrades the server', async () => {

@@ -79,7 +79,7 @@ function Subject({ member }: { readonly member: IncidentMember }) {
         {check !== null && (
           <>
             <CheckName member={member} check={check} />
-            {' on '}
+            {nodeName !== '' && ' on '}
           </>
         )}
         {nodeId === null ? (

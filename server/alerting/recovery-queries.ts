@@ -1,0 +1,35 @@
+import type { Condition } from '@/common/alerting/alert';
+import type { Sql } from '@/server/db/database';
+import { hasBackupSucceeded } from '@/server/platform/backups/backup-watch';
+
+/**
+ * Finds which problems of monitors, rules, Alertmanager, channels and backups ended with a good
+ * result. The others were removed, paused or have expired, which is not a recovery.
+ * @param ended problems that their source no longer lists
+ */
+export async function findRecoveries(
+  sql: Sql,
+  ended: readonly Condition[],
+  nowMs: number,
+): Promise<Condition[]> {
+  if (ended.length === 0) return [];
+  const { rows } = await sql.query<{ key: string; text: string }>(
+    `SELECT key, text FROM (
+       SELECT 'external:monitor-' || name AS key, status ->> 'output' AS text FROM "Monitor"
+       WHERE status ->> 'state' = 'ok'
+       UNION ALL
+       SELECT 'external:' || fingerprint, 'the alert is no longer firing' FROM "AlertExternal"
+       WHERE severity = 'ok'
+       UNION ALL
+       SELECT 'external:channel-' || id, 'a notification was delivered' FROM "AlertChannel"
+       WHERE "isOn" AND "troubleAt" IS NULL
+     ) healthy WHERE key = ANY($1::text[])`,
+    [ended.map(({ key }) => key)],
+  );
+  const texts = new Map(rows.map(({ key, text }) => [key, text]));
+  if (await hasBackupSucceeded(sql)) texts.set('external:backup', 'The last backup succeeded.');
+  return ended.flatMap(({ order: _order, ...problem }): Condition[] => {
+    const text = texts.get(problem.key);
+    return text === undefined ? [] : [{ ...problem, severity: 'ok', sinceMs: nowMs, text }];
+  });
+}
