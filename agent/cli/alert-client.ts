@@ -125,7 +125,7 @@ const ASKS: Readonly<Record<string, 'acknowledge' | 'unacknowledge'>> = {
 
 function needsToken(): AppError {
   const help =
-    'Without a token, a node can only silence itself entirely, starting now. Set OPSBRO_TOKEN and OPSBRO_URL, or use "opsbro server call" on the server host.';
+    'This needs a server and an API token. Without them, a node can only silence itself entirely, starting now. Set OPSBRO_TOKEN and OPSBRO_URL, or use "opsbro server call" on the server host.';
   return new AppError('FORBIDDEN', help);
 }
 

@@ -5,12 +5,13 @@ import { jsonOption } from '../json-option';
 
 export default defineCommand({
   path: 'version',
-  summary: 'Print the version and the commit of the build.',
+  summary: 'Print the version. A terminal or --json also shows the commit.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, out }) {
     if (options.json) out.json({ version, commit: COMMIT });
-    else out.line(formatVersion(version, COMMIT));
+    // Scripts compare the piped output with a version number.
+    else out.line(out.isTerminal ? formatVersion(version, COMMIT) : version);
     return 0;
   },
 });

@@ -87,7 +87,7 @@ function silenceWriter({ database, entries, audit, bus, clock }: SilenceServiceD
       const target = { target: `silence:${silence.id}`, targetName: silence.reason };
       await audit.record(sql, { by: author, action: `silence.${verb}`, ...target, after });
       const kind = verb === 'end' ? 'silence-ended' : 'silence-started';
-      const text = textOf(verb, silence);
+      const text = textOf(verb, silence, clock.wallMs());
       const entry = { atMs: clock.wallMs(), kind, nodeId, actor: name, text } as const;
       return { silence, added: await entries.add(sql, [entry]) };
     });
@@ -186,9 +186,15 @@ function overMs({ recurrence, startsMs, durationMs }: StoredSilence): number | n
   return recurrence === null ? startsMs + durationMs : null;
 }
 
-function textOf(verb: 'create' | 'extend' | 'end', { kind, reason }: StoredSilence): string {
+function textOf(
+  verb: 'create' | 'extend' | 'end',
+  { kind, reason, startsMs }: StoredSilence,
+  nowMs: number,
+): string {
+  // The client's clock may be slightly ahead.
+  const create = startsMs > nowMs + 60_000 ? 'scheduled' : 'began';
   const what = kind === 'maintenance' ? 'maintenance' : 'a silence';
-  const words = { create: 'began', extend: 'changed the end of', end: 'ended' } as const;
+  const words = { create, extend: 'changed the end of', end: 'ended' } as const;
   return `${words[verb]} ${what}: ${reason}`;
 }
 

@@ -1,4 +1,4 @@
-import { lstatSync, readdirSync } from 'node:fs';
+import { lstatSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { AppError } from '@/common/base/errors';
 import { decodeTextFile } from '@/common/node/decode-text-file';
@@ -61,6 +61,12 @@ export async function editedSince(
 
 /** Lists the files in pack directories, skipping hidden entries such as `.git`. */
 function pathsIn(folder: string): readonly string[] {
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) {
+    throw new AppError(
+      'INVALID',
+      `${folder} is not a directory. Pass the folder that contains your packs.`,
+    );
+  }
   return (
     readdirSync(folder, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() || entry.isSymbolicLink())

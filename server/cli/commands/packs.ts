@@ -114,6 +114,7 @@ function printRevision(
 async function pull(tools: CliTools, folder: string, options: Options): Promise<void> {
   const { scope, json } = options;
   const { revision, files } = await tools.client(options).api.packs.files.query({ scope });
+  mkdirSync(folder, { recursive: true });
   for (const { path, text } of files) {
     const target = join(folder, path);
     mkdirSync(dirname(target), { recursive: true });

@@ -6,7 +6,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMANDS } from '@/agent/cli/command-list';
 import { startCommand } from '@/agent/cli/find-agent';
 import { printHelp } from '@/agent/cli/help';
-import { formatVersion } from '@/common/base/commit';
 import { buildCommit } from '@/scripts/lib/build-commit.mjs';
 import manifest from '../../../package.json' with { type: 'json' };
 import { freePort } from '../api/http-port/port-rig';
@@ -41,7 +40,7 @@ test('runs without node_modules and prints its version', async () => {
   expect(existsSync(join(built.directory, 'node_modules'))).toBe(false);
   expect(await built.run(['version'])).toEqual({
     code: 0,
-    stdout: `${formatVersion(manifest.version, commit)}\n`,
+    stdout: `${manifest.version}\n`,
     stderr: '',
   });
 });

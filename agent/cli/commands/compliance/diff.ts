@@ -7,7 +7,7 @@ export default defineCommand({
   path: 'compliance diff',
   summary: 'Show what a rule or a generator changed, as a diff.',
   options: { json: jsonOption },
-  arguments: { change: z.string().describe('Change number from "opsbro compliance history".') },
+  arguments: { change: z.string().describe('Change ID from "opsbro compliance history".') },
   async run({ options, arguments: { change }, agent, out }) {
     const made = await (await agent()).appliedChange(change);
     if (options.json) out.json(made);

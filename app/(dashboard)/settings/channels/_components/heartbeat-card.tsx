@@ -50,7 +50,7 @@ function HeartbeatStatus({ heartbeat: { host, last } }: { readonly heartbeat: He
       </p>
     );
   }
-  if (last === null) return <p>Pings {host} every minute. No heartbeat has been sent yet.</p>;
+  if (last === null) return <p>Pings {host} every minute. Waiting for the next heartbeat.</p>;
   return (
     <p className="flex items-start gap-2">
       <StatusIcon kind={last.isTaken ? 'ok' : 'critical'} className="mt-0.5" />
