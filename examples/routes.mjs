@@ -13,10 +13,14 @@ const channel = await client.channels.save.mutate({
   values: { address },
   terms: { severity: 'warning' },
 });
-await client.routes.save.mutate({
-  id: idOf(await client.routes.list.query(), 'All alerts'),
-  name: 'All alerts',
+const route = await client.routes.save.mutate({
+  id: idOf(await client.routes.list.query(), 'All alerts to ops'),
+  name: 'All alerts to ops',
   matcher: {},
+  continue: true,
   steps: [{ afterMs: 0, channelIds: [channel.id] }],
 });
+// A new route is last, where an earlier catch-all route would hide it.
+const others = (await client.routes.list.query()).filter(({ id }) => id !== route.id);
+await client.routes.order.mutate({ ids: [route.id, ...others.map(({ id }) => id)] });
 console.log('All alerts go to the channel ops.');

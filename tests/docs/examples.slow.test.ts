@@ -79,10 +79,14 @@ test('the client script creates one channel and one route, however often it runs
   };
   const run = () =>
     promisify(execFile)(process.execPath, ['--import=tsx', 'examples/routes.mjs'], { env });
+  await server.as(admin).routes.save({ name: 'All alerts', matcher: {}, steps: [] });
   await run();
   await run();
   const channelIds = (await server.as(admin).channels.list()).map(({ id }) => id);
-  expect(await server.as(admin).routes.list()).toMatchObject([{ steps: [{ channelIds }] }]);
+  expect(await server.as(admin).routes.list()).toMatchObject([
+    { steps: [{ channelIds }], goesOn: true },
+    { name: 'All alerts', steps: [] },
+  ]);
 });
 
 test('the webhook receiver accepts only the right secret', async () => {
