@@ -334,7 +334,11 @@ function expected(path: string, type: string, caller: Caller): Outcome {
   if (ROLES.indexOf(caller.role) < ROLES.indexOf(role)) return 'FORBIDDEN';
   if (caller.scopes === undefined) return proven && !caller.isProven ? 'FORBIDDEN' : 'let in';
   const right = type === 'mutation' ? 'write' : 'read';
-  const wanted = [`${path.split('.')[0]}:${right}`, `*:${right}`];
+  const [area = ''] = path.split('.');
+  const alias = { demo: 'demonstration', demonstration: 'demo', history: 'past', past: 'history' }[
+    area
+  ];
+  const wanted = [area, alias ?? area, '*'].map((name) => `${name}:${right}`);
   return !proven && caller.scopes.some((scope) => wanted.includes(scope)) ? 'let in' : 'FORBIDDEN';
 }
 

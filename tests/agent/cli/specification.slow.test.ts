@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '@/tests/scripts/launched';
 import { recordedAnswer } from '../../support/recorded-answer';
 import { BuiltAgent, exitOf } from './built-agent';
@@ -282,8 +282,14 @@ describe('commands', () => {
     ],
     ['name: a\ndisplay_name: b', /line 2: display_name and name are the same setting/],
     ['log_level: LOUD', /line 1: logLevel: expected/],
-  ])('the setting %j is rejected', async (text, expected) => {
+  ])('the setting %j warns in agent.yml and fails in agent.yaml', async (text, expected) => {
     write('agent.yml', text);
+    expect(await run('agent print name')).toEqual({
+      code: 0,
+      output: expect.stringMatching(expected),
+    });
+    write('agent.yaml', text);
+    onTestFinished(() => rmSync(join(built.data, 'agent.yaml')));
     expect(await run('agent print name')).toEqual({
       code: 78,
       output: expect.stringMatching(expected),

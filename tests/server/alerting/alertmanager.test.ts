@@ -49,7 +49,7 @@ test('an Alertmanager alert stays open until resolved, regardless of its size', 
   await addNodes(server, [{ id: 'shop-1' }], Date.now());
   const token = await apiToken(server, ['alertmanager:write']);
   const firing = webhook('firing', 'LABELS = map[…] '.repeat(500));
-  expect(await send(token, firing)).toEqual({ status: 200, answer: { taken: 1 } });
+  expect(await send(token, firing)).toEqual({ status: 200, answer: { accepted: 1, taken: 1 } });
   await expect
     .poll(titles, PATIENCE)
     .toEqual(['critical: alertmanager.HighLatency is critical on shop-1']);

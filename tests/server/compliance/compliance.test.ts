@@ -87,7 +87,7 @@ test('the score is stored daily, overall and per pack, group and zone', async ()
   await recordScores(server.database, AT);
   const api = server.as(viewer);
   const { days } = await api.compliance.overview();
-  expect(days).toEqual([{ day: Math.floor(AT / DAY_MS), kept: 3, counted: 6 }]);
+  expect(days).toEqual([{ day: Math.floor(AT / DAY_MS), compliant: 3, kept: 3, counted: 6 }]);
   const groups = await api.compliance.groups({ by: 'group' });
   expect(groups.map(({ key, days }) => [key, days[0]?.kept, days[0]?.counted])).toEqual([
     ['web', 3, 4],
