@@ -123,7 +123,10 @@ describe('recovery', () => {
     expect(existsSync(join(host.data, 'server/pg'))).toBe(false);
     await expectRestored();
     await expect.poll(nodePacks).toMatchObject({ revision: 3, refused: 2 });
-    await deploy([]);
+    const folder = join(host.home, 'packs');
+    await server.cli('packs', 'pull', folder);
+    await server.cli('packs', 'push', folder, '--reason', 'After the restore');
+    await expect.poll(nodePacks).toMatchObject({ revision: 4, refused: 0 });
     await expect
       .poll(() => agent.cli('evaluator', 'eval', '{{collector.queue.depth}}'))
       .toMatchObject({ value: 32 });

@@ -36,7 +36,12 @@ export async function draftOf(
       .filter(({ path }) => textIn(wanted, path) === undefined)
       .map(({ path }) => ({ path, text: null })),
   ];
-  if (changes.length > 0) return { scope, base: present.revision, changes };
+  const draft = { scope, base: present.revision, changes };
+  if (changes.length > 0) return draft;
+  // After a restore, nodes that run a lost revision need the same files under a higher number.
+  const nodes = await api.packs.nodes.query({ scope });
+  if (nodes.some(({ status, revision }) => status !== 'applied' && revision >= draft.base))
+    return draft;
   throw new AppError('CONFLICT', `${folder} is already deployed.`);
 }
 
