@@ -6,6 +6,7 @@ import type { Admission } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { nodeIdOf } from '@/common/node/node-id';
 import { inferredBuild } from '@/common/protocol/capabilities';
+import { REVOKED } from '@/common/protocol/revocation';
 import type { ReceivedRange, SessionOpened, SessionProof } from '@/common/protocol/session';
 import { makeTicket, ticketIssuedMs } from '@/common/protocol/ticket';
 import type { Database, Sql } from '@/server/db/database';
@@ -250,7 +251,7 @@ function unknown({ publicKey }: SessionProof): string {
 }
 
 function revoked({ admissionReason }: NodeRecord): string {
-  return `This node was revoked${admissionReason === '' ? '' : `: ${admissionReason}`}. To enrol it again, run "opsbro agent rekey", then "opsbro agent join" with a new join string.`;
+  return `${REVOKED}${admissionReason === '' ? '' : `: ${admissionReason}`}. To enrol it again, run "opsbro agent rekey", then "opsbro agent join" with a new join string.`;
 }
 
 /** The stored state of a node with an open session. */

@@ -174,9 +174,10 @@ export class FallbackAlerting {
     this.#deps.cluster.factsChanged();
   }
 
-  /** A server's configuration overrides the local one. */
+  /** A server's configuration overrides the local one, until the node is revoked. */
   #plan(): AlertPlan {
-    const config = this.#server.hasServer ? this.configStore.config : undefined;
+    const { hasServer, isRevoked } = this.#server;
+    const config = hasServer && !isRevoked ? this.configStore.config : undefined;
     return config ?? this.#deps.ownPlan();
   }
 

@@ -1,10 +1,11 @@
 import type { UplinkStatus } from '@/agent/uplink/uplink-status';
 import type { Clock } from '@/common/base/clock';
 import type { NotifierState } from '@/common/fleet/member';
+import { REVOKED } from '@/common/protocol/revocation';
 
 export interface ServerWatchDeps {
   readonly clock: Clock;
-  readonly uplink: { status(): Pick<UplinkStatus, 'serverUrl' | 'state'> };
+  readonly uplink: { status(): Pick<UplinkStatus, 'serverUrl' | 'state' | 'reason'> };
   /** Time without a response before the server is considered offline. */
   readonly afterMs: number;
 }
@@ -14,6 +15,7 @@ export class ServerWatch {
   readonly #deps: ServerWatchDeps;
   readonly #startedMs: number;
   #servedMs: number | undefined;
+  #isRevoked = false;
 
   constructor(deps: ServerWatchDeps) {
     this.#deps = deps;
@@ -22,7 +24,16 @@ export class ServerWatch {
 
   look(): void {
     const { clock, uplink } = this.#deps;
-    if (uplink.status().state === 'connected') this.#servedMs = clock.nowMs();
+    const { state, reason } = uplink.status();
+    if (state === 'refused' && reason.startsWith(REVOKED)) this.#isRevoked = true;
+    if (state !== 'connected') return;
+    this.#servedMs = clock.nowMs();
+    this.#isRevoked = false;
+  }
+
+  /** Other rejections do not count: a restored server may merely have forgotten this node. */
+  get isRevoked(): boolean {
+    return this.#isRevoked;
   }
 
   get hasServer(): boolean {

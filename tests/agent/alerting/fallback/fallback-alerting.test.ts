@@ -159,3 +159,15 @@ test('an agent that alone has lost the server notifies only for itself', () => {
   expect(alertRole({ ...signs, canNotify: false })).toEqual({ is: 'rest' });
   expect(alertRole({ ...signs, hasServer: true })).toEqual({ is: 'rest' });
 });
+
+test.each([
+  ['This node was revoked: retired.', 0],
+  ['Unknown node.', 1],
+])('an agent rejected with "%s" sends %d notifications', async (rejection, count) => {
+  zone = new AwayZone(1);
+  await zone.pass(10);
+  zone.rejection = rejection;
+  zone.agent(1).fail('linux.disks');
+  await zone.pass(300);
+  expect(zone.take()).toHaveLength(count);
+});

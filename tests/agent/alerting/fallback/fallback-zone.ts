@@ -38,6 +38,8 @@ export class AwayZone {
   readonly agents: ZoneAgent[] = [];
   readonly sent: Sent[] = [];
   isServerUp = true;
+  /** The message with which the server rejects every agent. */
+  rejection = '';
   /** The server's notification log. */
   told: SavedAlerts = NOTHING_SAVED;
   /** Silences on the server. */
@@ -199,11 +201,12 @@ export class ZoneAgent {
 
   /** Server and agent exchange state on each connection, as in a real session. */
   #uplink() {
-    const { isServerUp } = this.#zone;
+    const { isServerUp, rejection: reason } = this.#zone;
+    if (reason !== '') return { serverUrl: 'wss://ops.example', state: 'refused' as const, reason };
     if (isServerUp && this.isUp) this.#meetServer();
     this.#isServed = isServerUp;
     const state = isServerUp ? ('connected' as const) : ('waiting' as const);
-    return { serverUrl: 'wss://ops.example', state };
+    return { serverUrl: 'wss://ops.example', state, reason };
   }
 
   #meetServer(): void {
