@@ -60,6 +60,9 @@ const CAUSES: Readonly<Record<Attention['kind'], Cause>> = {
   'collectors-failing': { status: 'warning', title: 'Failing collectors', href: '/nodes' },
 };
 
+/** Alerts that can name a node without being one of its checks. */
+const RAISED_BY_SERVER = /^(packs|rules|alertmanager)\./;
+
 interface NeedsAttentionProps {
   readonly nodes: readonly NodeRow[];
   /** Number of omitted nodes, none more urgent than those listed. */
@@ -78,7 +81,10 @@ export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: Need
   const attention = attentionOf(nodes, problems, nowMs);
   const serverProblems = useServerProblems();
   const { incidents, isCut } = useOpenIncidents();
-  const outside = incidents.filter(({ node, check }) => node === null && check !== null);
+  const outside = incidents.filter(({ node, check }) => {
+    if (check === 'server.backup') return serverProblems.length === 0;
+    return check !== null && (node === null || RAISED_BY_SERVER.test(check));
+  });
   const lost = useConnectionLost();
   const count = attention.length + serverProblems.length + outside.length;
   const mayBeMore =

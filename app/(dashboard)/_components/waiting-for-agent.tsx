@@ -1,10 +1,7 @@
 'use client';
 import { useEffect, useState } from 'react';
-import { CodeLine } from '@/app/_components/ui/code-line';
 import { useRunningNow } from '@/app/_lib/now';
 import { formatSeconds } from '@/common/base/format';
-
-const COMMAND = 'opsbro start';
 
 /** Empty state before the first node, with the time waited and how to connect an agent. */
 export function WaitingForAgent() {
@@ -26,16 +23,12 @@ export function WaitingForAgent() {
         </h2>
       </div>
       <p className="max-w-prose text-ink-2">
-        The local agent connects a few seconds after the server starts. This page updates
-        automatically when it reports.
+        Select “Add a node” to get the install command for a host. This page updates when the first
+        agent reports.
       </p>
-      <div className="max-w-prose text-ink-2">
-        If it does not appear, check the server console. This command starts both the server and the
-        agent:
-        <CodeLine text={COMMAND} copyLabel="Copy command" className="mt-2" />
-      </div>
       <p className="max-w-prose text-ink-2">
-        For other hosts, select “Add a node” to get an install command.
+        The server service has no agent of its own. With <code>opsbro start</code>, the local agent
+        connects within a few seconds.
       </p>
     </section>
   );
