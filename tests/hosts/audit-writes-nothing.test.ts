@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -56,6 +56,7 @@ test.runIf(canTrace)(
     try {
       const program = await buildRuleKeeper(directory);
       const [trace, data] = [join(directory, 'trace'), join(directory, 'data')];
+      mkdirSync(data);
       const strace = ['strace', '-fA', '-o', trace, `--trace=${CALLS.join()}`, process.execPath];
       let { rules } = parse(DRIFTED.replace('user: me', 'user: root')) as { rules: unknown[] };
       // Rules after one that fails on this host are skipped, so they get another run.

@@ -57,9 +57,7 @@ export function createRequestStore(database: Database) {
     },
 
     /** Node details for the error message about an unreachable agent. */
-    async nodeOf(
-      nodeId: string,
-    ): Promise<
+    async nodeOf(nodeId: string): Promise<
       | {
           readonly name: string;
           readonly lastReportMs: number | null;

@@ -30,7 +30,7 @@ test('identical results are grouped, and a node without an allowlist refuses', a
   });
   const all = await exec('*', 'echo hi');
   expect(all.code).toBe(1);
-  expect(all.stdout).toMatch(/db: refused .*exec\.allow/);
+  expect(all.stdout).toMatch(/db: refused .*opsbro agent allow commands/);
   expect((await exec('web & !node::web-1', '--dry-run', 'id')).stdout).toBe('web-2\n');
   expect((await exec('nobody', 'id')).stderr).toContain('No node matches');
   expect((await zone.run('db', 'executors', 'exec', 'web', 'id')).stderr).toContain('--master-key');

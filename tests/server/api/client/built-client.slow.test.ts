@@ -1,9 +1,12 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { standardField } from '@/common/base/standard-names';
+import { clientTypes } from '@/scripts/lib/client-types.mjs';
+import document from '@/server/api/openapi/openapi.json';
 import { apiToken } from '../../../support/api-token';
 import { startTestServer, type TestServer } from '../../../support/test-server';
 
@@ -53,9 +56,24 @@ describe('an external project', () => {
     await expect(compile('elsewhere', text)).resolves.toMatchObject({ stdout: '' });
   });
 
-  test('gets exactly the types of the router', async () => {
+  test('gets exactly the types of the router, plus the standard names', async () => {
+    // A middleware adds the standard names, so the router's types lack them.
+    const withoutAdded = JSON.parse(JSON.stringify(document), (_key, schema) => {
+      if (!Array.isArray(schema?.required)) return schema;
+      const added = schema.required.map((name: string) =>
+        standardField(name, schema.properties ?? {}),
+      );
+      return {
+        ...schema,
+        required: schema.required.filter((name: string) => !added.includes(name)),
+      };
+    });
+    const declared = (source: typeof document) =>
+      clientTypes(source).replace('./client-options', './client-options.mjs');
+    expect(readFileSync(`${client}/client-api.d.mts`, 'utf8')).toBe(declared(document));
+    writeFileSync(`${client}/router-api.d.mts`, declared(withoutAdded));
     const text = `
-      import type { ClientApi as Published } from '${client}/client-api.mjs';
+      import type { ClientApi as Published } from '${client}/router-api.mjs';
       import type { ClientApi } from '${root}/server/api/client/client-api';
       export const published = (ours: ClientApi): Published => ours;
       type Names<Api> = { readonly [Area in keyof Api]: keyof Api[Area] };
