@@ -43,7 +43,7 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await dialog.getByLabel('Reason').fill('A slip');
   await dialog.getByLabel('Waves').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
-  await page.getByText(/Rejected revision 2\. linux\/checks\/ours\.yaml:2:/).waitFor();
+  await page.getByText(/Rejected revision 2 of global: linux\/checks\/ours\.yaml:2:/).waitFor();
 
   await page.getByRole('button', { name: 'Compare' }).nth(1).click();
   await dialog.getByText(/^\+ critical_if: .* < 0"$/).waitFor();
