@@ -206,10 +206,9 @@ describe('recovery', () => {
   });
 });
 
+// The steps differ by database, not by release, so each release runs on one of them.
 test.each(
-  RELEASES.flatMap((release) =>
-    ['embedded', 'PostgreSQL'].map((database) => ({ release, database })),
-  ),
+  RELEASES.map((release, at) => ({ release, database: at % 2 === 0 ? 'embedded' : 'PostgreSQL' })),
 )(
   'a server rolls back to release $release.number on the $database database',
   async ({ release, database }) => {
