@@ -73,7 +73,9 @@ export function leftIn(root: string): string[] {
     'the file is not edited': !isEdited(root),
     'the directory lacks its rights': made === undefined || (made.mode & 0o7777) !== 0o755,
     'something is left beside the file': fs.readdirSync(`${root}/etc`).length > 2,
-    'something is left in the journal': journalOf(root).some((path) => !path.endsWith('.json')),
+    'something is left in the journal': journalOf(root).some(
+      (path) => !/(\.json|\/retention-time)$/.test(path),
+    ),
   });
 }
 
