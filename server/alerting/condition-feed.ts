@@ -83,7 +83,6 @@ export class ConditionFeed {
 
   /** Yields batches, so that many changes do not block other work. */
   async *look({ nodeIds, isOutside }: Changed): AsyncGenerator<ObservedConditions> {
-    const { database } = this.#deps;
     yield await this.#lookAtSilence();
     // After stale nodes, so that a node removed while down does not briefly expose its checks.
     const ids = [...new Set([...nodeIds, ...(await this.#inactiveNodeIds())])];

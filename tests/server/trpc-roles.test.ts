@@ -338,7 +338,7 @@ function expected(path: string, type: string, caller: Caller): Outcome {
   const alias = { demo: 'demonstration', demonstration: 'demo', history: 'past', past: 'history' }[
     area
   ];
-  const wanted = [area, alias ?? area, '*'].map((name) => `${name}:${right}`);
+  const wanted = [area, alias, '*'].map((name) => `${name}:${right}`);
   return !proven && caller.scopes.some((scope) => wanted.includes(scope)) ? 'let in' : 'FORBIDDEN';
 }
 
