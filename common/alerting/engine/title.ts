@@ -97,7 +97,7 @@ function checkTitle(what: string, subjects: readonly Named[], tense: Tense): str
 function checksTitle(subjects: readonly Named[], tense: Tense, count: number): string {
   const found = new Set(subjects.map(({ severity }) => severity));
   const bad = SEVERITIES.filter((severity) => found.has(severity)).reverse();
-  const state = { over: 'OK again', gone: 'no longer monitored' };
+  const state = { over: resolvedState(subjects), gone: 'no longer monitored' };
   const how = tense === 'over' || tense === 'gone' ? state[tense] : bad.join(' or ');
   return `${count} checks ${ARE[tense]} ${how}${placeOf(subjects)}`;
 }
@@ -131,9 +131,17 @@ function zoneOf(group: readonly Named[]): string {
 }
 
 function stateOf(group: readonly Named[], tense: Tense): string {
-  if (tense === 'over') return 'OK again';
+  if (tense === 'over') return resolvedState(group);
   if (tense === 'gone') return 'no longer monitored';
   return group[0]?.isFlapping ? BOUNCING[tense][0] : (group[0]?.severity ?? '');
+}
+
+/** A Prometheus alert also ends when its series disappear, so its end is not a measured OK. */
+function resolvedState(group: readonly Named[]): string {
+  const hasRule = group.some(
+    (one) => one.condition.kind === 'external' && /^(rules|alertmanager)\./.test(checkOf(one)),
+  );
+  return hasRule ? 'no longer firing' : 'OK again';
 }
 
 function verbOf(state: string, tense: Tense): string {

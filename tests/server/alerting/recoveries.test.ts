@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { titleOf } from '@/common/alerting/engine/title';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
 import {
   deleteExternalAlerts,
   resolveExternalAlerts,
   saveExternalAlerts,
 } from '@/server/alerting/external-alert-store';
+import { aboutNoNode } from '@/server/alerting/external-condition-queries';
 import { isEvaluated } from '@/server/alerting/rules/rule-alerts';
 import { AlertRig } from './alert-rig';
 
@@ -43,7 +45,7 @@ test.each([
     'monitors.shop is no longer monitored',
   ],
   ['a removed monitor', monitor('critical'), removeMonitor, 'monitors.shop is no longer monitored'],
-  ['a resolved rule', fire, resolve, 'rules.Slow is OK again'],
+  ['a resolved rule', fire, resolve, 'rules.Slow is no longer firing'],
   ['a removed rule', fire, removeRule, 'rules.Slow is no longer monitored'],
 ])('only a good result is a recovery, also after a restart: %s', async (_, fail, end, title) => {
   await rig.addChannel('ops');
@@ -72,4 +74,24 @@ test('a rule that failed or was removed does not count as evaluated', () => {
     names.filter((name) => isEvaluated(name, { rules } as unknown as RuleGroupStatus)),
   ).toEqual(['Good']);
   expect(names.filter((name) => isEvaluated(name, undefined))).toEqual([]);
+});
+
+test.each([
+  ['alertmanager.A', 'alertmanager.A is no longer firing'],
+  ['monitors.a rules.A', 'monitors.a is OK again and rules.A is no longer firing'],
+  ['rules.A rules.B rules.C rules.D', '4 checks are no longer firing'],
+  ['monitors.a monitors.b monitors.c rules.A', '4 checks are no longer firing'],
+  ['monitors.a monitors.b monitors.c monitors.d', '4 checks are OK again'],
+])('the end of %s claims OK only if it was measured', (checks, title) => {
+  const subjects = checks
+    .split(' ')
+    .map(
+      (check) =>
+        ({
+          condition: { ...aboutNoNode(check, check), severity: 'ok', sinceMs: 0, text: '' },
+          severity: 'warning',
+          isFlapping: false,
+        }) as const,
+    );
+  expect(titleOf(subjects, 'over')).toBe(title);
 });
