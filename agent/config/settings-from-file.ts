@@ -8,27 +8,35 @@ import { readTextFile } from './text-file';
 
 /** @throws {ConfigError} if the file is unreadable or invalid YAML */
 export function settingsFromFile(path: string): SettingsSource {
-  return withCurrentNames(parseFile(path));
+  return withCurrentNames(parseFile(path, readConfigFile(path)));
 }
 
-/** Reads the valid top-level settings of a file, and warns about the rest. */
+/** Settings whose defaults allow more than the file may intend. */
+const RESTRICTION = /(?:^|[{,])\s*["']?(?:answers|serverRequests|gossip|kv)["']?\s*:/m;
+
+/**
+ * Reads the valid top-level settings of a file, and warns about the rest.
+ * @throws {ConfigError} if ignoring an error would drop a restriction
+ */
 export function validSettingsFromFile(path: string, warnings: string[]): SettingsSource {
-  const attempt = <Value>(ignored: string, read: () => Value): Value | undefined => {
+  const attempt = <Value>(ignored: string, text: string, read: () => Value): Value | undefined => {
     try {
       return read();
     } catch (error) {
-      if (!(error instanceof ConfigError)) throw error;
+      if (!(error instanceof ConfigError) || RESTRICTION.test(text)) throw error;
       warnings.push(`Ignoring ${ignored}. ${error.message}`);
       return undefined;
     }
   };
-  const { values, placeOf } = attempt('a file', () => parseFile(path)) ?? {
+  const text = attempt('a file', '', () => readConfigFile(path)) ?? '{}';
+  const { values, placeOf } = attempt('a file', text, () => parseFile(path, text)) ?? {
     values: {},
     placeOf: () => path,
   };
   const isValid = (ignored: string, candidate: unknown): boolean =>
-    attempt(ignored, () => readSettings(withCurrentNames({ values: candidate, placeOf }))) !==
-    undefined;
+    attempt(ignored, `${ignored}:`, () =>
+      readSettings(withCurrentNames({ values: candidate, placeOf })),
+    ) !== undefined;
   const isMapping = typeof values === 'object' && !Array.isArray(values);
   if (!isMapping) warnings.push(`Ignoring a file. ${path}: expected a mapping.`);
   let valid = {};
@@ -39,9 +47,9 @@ export function validSettingsFromFile(path: string, warnings: string[]): Setting
   return withCurrentNames({ values: valid, placeOf });
 }
 
-function parseFile(path: string): SettingsSource {
+function parseFile(path: string, text: string): SettingsSource {
   const lines = new LineCounter();
-  const document = parseYaml(readConfigFile(path), lines);
+  const document = parseYaml(text, lines);
   const [error] = document.errors;
   if (error !== undefined) {
     const { line } = lines.linePos(error.pos[0]);
