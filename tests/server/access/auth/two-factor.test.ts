@@ -29,7 +29,8 @@ const ROOM_MS = 5_000;
 /** Near the end of a time step, the previous code could expire in transit. */
 async function roomInStep(): Promise<void> {
   const leftMs = STEP_MS - (Date.now() % STEP_MS);
-  if (leftMs < ROOM_MS) await sleep(leftMs);
+  // A timer can fire just before the wall clock reaches the next step.
+  if (leftMs < ROOM_MS) await sleep(leftMs + 100);
 }
 
 async function withTwoFactor() {
