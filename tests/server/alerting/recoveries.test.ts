@@ -83,15 +83,13 @@ test.each([
   ['monitors.a monitors.b monitors.c rules.A', '4 checks are no longer firing'],
   ['monitors.a monitors.b monitors.c monitors.d', '4 checks are OK again'],
 ])('the end of %s claims OK only if it was measured', (checks, title) => {
-  const subjects = checks
-    .split(' ')
-    .map(
-      (check) =>
-        ({
-          condition: { ...aboutNoNode(check, check), severity: 'ok', sinceMs: 0, text: '' },
-          severity: 'warning',
-          isFlapping: false,
-        }) as const,
-    );
+  const subjects = checks.split(' ').map(
+    (check) =>
+      ({
+        condition: { ...aboutNoNode(check, check), severity: 'ok', sinceMs: 0, text: '' },
+        severity: 'warning',
+        isFlapping: false,
+      }) as const,
+  );
   expect(titleOf(subjects, 'over')).toBe(title);
 });
