@@ -24,6 +24,8 @@ export interface AlertSubject {
   readonly roles?: readonly string[];
   /** Check ID; null for an alert about the node itself. */
   readonly check: string | null;
+  /** The mount, unit or other item of a check with `for_each`. It also ends the key. */
+  readonly item?: string;
 }
 
 /** The current state of an alert subject, independent of notifications. */
@@ -34,6 +36,8 @@ export interface Condition extends AlertSubject {
   /** The check output or the node's problem, in one line. */
   readonly text: string;
   readonly isFlapping: boolean;
+  /** Unknown without ever having had a measured result: a set-up task rather than a failure. */
+  readonly neverWorked?: boolean;
   /** HTTP(S) link to the external monitor. */
   readonly link?: string;
   /**
