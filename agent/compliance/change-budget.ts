@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import { StoredState } from '@/agent/platform/stored-state';
 import { MINUTE_MS } from '@/common/base/duration';
 import type { Log } from '@/common/base/log';
 import { type Change, interruptedBy } from './change';
-import { StoredState } from './stored-state';
 
 export interface BudgetLimits {
   /** Maximum changes per minute on this host. */

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { GroupStore } from '@/agent/monitoring/detection/group-store';
+import { StoredState } from '@/agent/platform/stored-state';
 import { DesiredStore } from '@/agent/uplink/desired-store';
 import type { Log } from '@/common/base/log';
 import type { RuleResult } from '@/common/compliance/compliance';
 import type { CompiledRule, CompiledRules } from './compiled-rules';
 import type { RuleStateStore } from './rule-state-store';
-import { StoredState } from './stored-state';
 
 const dormantRule = z.object({
   rules: z.string(),

@@ -1,8 +1,8 @@
 import { z } from 'zod';
+import { StoredState, type StoredStateDeps } from '@/agent/platform/stored-state';
 import type { Change, CommandChange } from './change';
 import { type Finding, joinFindings } from './define-rule-type';
 import type { ChangeAuthor } from './remediation-loops';
-import { StoredState, type StoredStateDeps } from './stored-state';
 
 const command = z.object({
   is: z.literal('command'),

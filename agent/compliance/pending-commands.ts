@@ -1,10 +1,10 @@
 import { z } from 'zod';
+import { StoredState } from '@/agent/platform/stored-state';
 import type { Log } from '@/common/base/log';
 import { type CommandChange, interruptedBy } from './change';
 import type { Enforced, Enforcer } from './enforcer';
 import { postCommand } from './post-command';
 import type { ChangeAuthor } from './remediation-loops';
-import { StoredState } from './stored-state';
 
 type Commands = readonly (readonly string[])[];
 type Make = Pick<Enforcer, 'make'>;

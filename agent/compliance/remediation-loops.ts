@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import { StoredState } from '@/agent/platform/stored-state';
 import type { Log } from '@/common/base/log';
-import { StoredState } from './stored-state';
 
 /** The rule that requests a change. */
 export interface ChangeAuthor {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { expandGlob } from './expand-glob';
 
 export const SSHD_CONFIG = '/etc/ssh/sshd_config';
 /** The include limit of sshd. */
@@ -148,25 +149,4 @@ function withoutOverridden(settings: readonly SshdSetting[]): SshdSetting[] {
       (winner.name !== setting.name && winner.values.join() === setting.values.join())
     );
   });
-}
-
-/** Matching paths in the order of glob(3). */
-async function expandGlob(pattern: string, files: ConfigFiles): Promise<string[]> {
-  if (!/[*?[]/.test(pattern)) return [pattern];
-  const matcher = globMatcher(posix.basename(pattern));
-  const paths: string[] = [];
-  for (const directory of await expandGlob(posix.dirname(pattern), files)) {
-    const names = (await files.names(directory)).filter((name) => matcher.test(name));
-    paths.push(...names.map((name) => posix.join(directory, name)));
-  }
-  return paths.sort();
-}
-
-function globMatcher(pattern: string): RegExp {
-  const source = pattern.replace(/\[!?[\w.-]+\]|\*+|\W/g, (part) => {
-    if (part.startsWith('*')) return '.*';
-    if (part === '?') return '.';
-    return part.length > 1 ? part.replace('!', '^') : `\\${part}`;
-  });
-  return new RegExp(`^${pattern.startsWith('.') ? '' : '(?!\\.)'}${source}$`, 's');
 }

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { StoredState } from '@/agent/platform/stored-state';
 import type { Log } from '@/common/base/log';
 import { FLEET_IS_PAUSED } from '@/common/compliance/compliance';
 import { switchKeyId, verifiedSwitch } from '@/common/node/switch-signature';
@@ -7,7 +8,6 @@ import {
   type SwitchPosition,
   storedSwitch,
 } from '@/common/protocol/enforcement-config';
-import { StoredState } from '../stored-state';
 
 export interface FleetSwitchDeps {
   readonly log: Log;

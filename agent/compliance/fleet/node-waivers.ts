@@ -1,9 +1,9 @@
 import { z } from 'zod';
+import { StoredState } from '@/agent/platform/stored-state';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { IS_WAIVED } from '@/common/compliance/compliance';
 import { type NodeWaiver, nodeWaiver } from '@/common/protocol/enforcement-config';
-import { StoredState } from '../stored-state';
 
 export interface NodeWaiversDeps {
   readonly clock: Clock;
