@@ -4,6 +4,7 @@ import type { CollectorRunner } from '@/agent/collectors/runner';
 import type { OpenCompliance } from '@/agent/compliance/open-compliance';
 import type { SubmittedResult } from '@/agent/monitoring/checks/check-runner';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import { forgetItem } from '@/agent/monitoring/forget-item';
 import { findPack } from '@/agent/packs/find-in-pack';
 import type { PackTree } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
@@ -50,6 +51,8 @@ export function createOperations({
     checks: () => checks.reports(),
     check: (name: string) => checks.report(name),
     checkHistory: () => checks.history(),
+    itemHistory: (item: string) => checks.history(item),
+    forgetItem: (item: string) => forgetItem(monitoring, item),
     explainCheck: (name: string) => checks.explain(name),
     /** @throws {AppError} CONFLICT unless the check is passive */
     submitResult: (name: string, result: SubmittedResult) => checks.submitResult(name, result),

@@ -1,3 +1,4 @@
+import { listItems } from '@/agent/monitoring/checks/run-items';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { checkScope } from '@/agent/monitoring/roles/check-scope';
 import { CHECKS_ROOT } from '@/agent/monitoring/roles/compiled-role';
@@ -6,8 +7,10 @@ import { parameterScope } from '@/agent/packs/parameter-scope';
 import { readYaml } from '@/agent/packs/yaml-text';
 import { AppError } from '@/common/base/errors';
 import { createProgram, type Program } from '@/common/expression/program';
+import { Missing } from '@/common/expression/values';
 import type { CheckExplanationPart, CheckReport } from '@/common/monitoring/check-report';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
+import { itemScope, withItemRoot } from '@/common/monitoring/listed-items';
 import type { PackFileChange } from '@/common/packs/pack-revision';
 
 export interface ExplainDraftDeps {
@@ -40,7 +43,7 @@ export async function explainDraft(
   if (fault !== undefined) throw new AppError('INVALID', fault);
   const { surroundings, language: plain } = evaluator;
   // Roles may reference checks. Validation reports such a reference in any other file.
-  const language = { ...plain, roots: new Set([...plain.roots, CHECKS_ROOT]) };
+  const language = withItemRoot({ ...plain, roots: new Set([...plain.roots, CHECKS_ROOT]) });
   const written = expressionsIn(readYaml(path, text ?? '').value).map(
     ({ keys, text: expression }): Written => ({
       key: keys.join('.').slice(0, KEY_LENGTH),
@@ -55,8 +58,16 @@ export async function explainDraft(
   const variables = written
     .filter(({ isVariable }) => isVariable)
     .map(({ name, program }) => [name, program] as const);
+  const list = written.find(({ key }) => key === 'for_each')?.program;
+  const items = list === undefined ? [] : await listItems(list, surroundings({ parameters }));
+  const [first] = items instanceof Missing ? [] : items;
   const around = await contextOfCheck({ variables }, (scope) =>
-    surroundings({ parameters, variables: scope, [CHECKS_ROOT]: checkScope(checks()) }),
+    surroundings({
+      parameters,
+      variables: scope,
+      ...(first && { item: itemScope(first) }),
+      [CHECKS_ROOT]: checkScope(checks()),
+    }),
   );
   const parts: CheckExplanationPart[] = [];
   for (const { key, program } of written.slice(0, PARTS_MAX)) {
@@ -65,7 +76,7 @@ export async function explainDraft(
   return parts;
 }
 
-/** Expressions are the values of `if`, `…_if` and variables in every file type. */
+/** Expressions are the values of `if`, `…_if`, `for_each` and variables in every file type. */
 function expressionsIn(
   value: unknown,
   around: readonly string[] = [],
@@ -73,7 +84,7 @@ function expressionsIn(
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]: [string, unknown]) => {
     const keys = [...around, key];
-    const isExpression = /^(?:\w+_)?if$/.test(key) || around.at(-1) === 'variables';
+    const isExpression = /^(?:(?:\w+_)?if|for_each)$/.test(key) || around.at(-1) === 'variables';
     return isExpression && typeof inner === 'string'
       ? [{ keys, text: inner }]
       : expressionsIn(inner, keys);

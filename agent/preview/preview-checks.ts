@@ -1,11 +1,17 @@
 import { applicability } from '@/agent/monitoring/checks/applicability';
 import { type CompiledCheck, compileCheck } from '@/agent/monitoring/checks/compiled-check';
+import { listItems } from '@/agent/monitoring/checks/run-items';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { restrictedFacts } from '@/agent/monitoring/expression/restricted-facts';
 import type { Pack } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
+import { rankOf } from '@/common/base/check-counts';
+import type { EvaluationContext } from '@/common/expression/frame';
 import type { RootScope } from '@/common/expression/scope';
+import { Missing } from '@/common/expression/values';
+import { ITEM_LIMITS } from '@/common/monitoring/check';
 import { resolveCheck } from '@/common/monitoring/evaluate-check';
+import { itemScope } from '@/common/monitoring/listed-items';
 import type { PackPreview, PreviewedCheck } from '@/common/packs/pack-preview';
 
 export interface CheckPreviewDeps {
@@ -75,8 +81,12 @@ async function evaluated(defined: Defined | undefined, deps: CheckPreviewDeps): 
   const check = compileCheck(defined.file, evaluator.language);
   const parameters = parameterScope(defined.pack);
   let isRefused = false;
-  const around = (variables?: RootScope) => {
-    const made = evaluator.surroundings({ parameters, ...(variables && { variables }) });
+  const around = (variables?: RootScope, item?: RootScope) => {
+    const made = evaluator.surroundings({
+      parameters,
+      ...(variables && { variables }),
+      ...(item && { item }),
+    });
     const host =
       made.host &&
       restrictedFacts(made.host, () => {
@@ -89,8 +99,24 @@ async function evaluated(defined: Defined | undefined, deps: CheckPreviewDeps): 
   if (!selection.applies) return ABSENT;
   const doubt = selection.failure ?? doubtOf(check);
   if (doubt !== '') return { ...ABSENT, doubt };
-  const found = await resolveCheck(check, around);
+  const found = await worstResult(check, around);
   return isRefused ? { ...ABSENT, doubt: LOOKS } : { ...found, doubt };
+}
+
+async function worstResult(
+  check: CompiledCheck,
+  around: (variables?: RootScope, item?: RootScope) => EvaluationContext,
+): Promise<Omit<Known, 'doubt'>> {
+  if (check.items === null) return resolveCheck(check, around);
+  const items = await listItems(check.items.list, around());
+  if (items instanceof Missing) return { state: 'unknown', output: items.reason };
+  const results = await Promise.all(
+    items
+      .slice(0, ITEM_LIMITS.count)
+      .map((item) => resolveCheck(check, (variables) => around(variables, itemScope(item)))),
+  );
+  const [worst] = results.sort((a, b) => rankOf(a.state) - rankOf(b.state));
+  return worst ?? { state: 'ok', output: 'no items found' };
 }
 
 const LOOKS = 'previews do not inspect the host';

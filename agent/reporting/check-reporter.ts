@@ -156,14 +156,30 @@ export class CheckReporter {
 }
 
 /** Fields whose changes are reported immediately. */
-function urgentFieldsOf({ state, sinceMs, applies, isFlapping, soft }: CheckReport): string {
+function urgentFieldsOf({
+  state,
+  sinceMs,
+  applies,
+  isFlapping,
+  soft,
+  items = [],
+}: CheckReport): string {
   const trying = soft === null ? '' : `${soft.state} ${soft.attempt}`;
-  return `${state} ${sinceMs} ${applies} ${isFlapping} ${trying}`;
+  const ofItems = items.map((item) => [
+    item.name,
+    item.state,
+    item.sinceMs,
+    item.soft?.state,
+    item.isFlapping,
+    item.isMissing,
+    item.isOutdated,
+  ]);
+  return `${state} ${sinceMs} ${applies} ${isFlapping} ${trying} ${ofItems.join('\n')}`;
 }
 
 /** Fields whose changes are reported periodically. */
-function textOf({ output, reason }: CheckReport): string {
-  return reason === '' ? output : reason;
+function textOf({ output, reason, items = [] }: CheckReport): string {
+  return reason === '' ? [output, ...items.map((item) => item.output)].join('\n') : reason;
 }
 
 function problemOf({ state, sinceMs }: CheckReport): string {

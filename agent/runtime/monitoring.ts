@@ -79,7 +79,12 @@ export class Monitoring {
       store: new CheckStore(join(deps.dataDirectory, 'checks.json'), ofChecks),
       searchPath,
       onChange: (report, events) => {
-        bus.emit('checkChanged', report, events);
+        deps.sink.add('checkEvents', ...events.filter(({ item }) => item !== undefined));
+        bus.emit(
+          'checkChanged',
+          report,
+          events.filter(({ item }) => item === undefined),
+        );
         if (events.length > 0) this.roles.look();
       },
       onEnd: (events) => deps.sink.add('checkEvents', ...events),

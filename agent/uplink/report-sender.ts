@@ -3,6 +3,7 @@ import { documentForProtocol } from '@/common/protocol/node-document';
 import { REPORT_LIMITS, type Report, type SampleFrame } from '@/common/protocol/report';
 import { SECTION_NAMES, SECTIONS } from '@/common/protocol/report-sections';
 import { eachSample, frameLength, packFrame } from '@/common/protocol/sample-frame';
+import { ITEMS_PROTOCOL } from '@/common/protocol/version';
 import type { EpochState } from './epoch-state';
 import { addLoss, type Loss } from './outbox/loss';
 import type { Outbox } from './outbox/outbox';
@@ -108,8 +109,20 @@ function understoodBy(protocol: number, report: Report): Report {
   const newer: string[] = SECTION_NAMES.filter((name) => SECTIONS[name].sinceProtocol > protocol);
   const documents = report.documents.map((each) => documentForProtocol(protocol, each));
   return Object.fromEntries(
-    Object.entries({ ...report, documents }).filter(([key]) => !newer.includes(key)),
+    Object.entries({
+      ...report,
+      ...(protocol < ITEMS_PROTOCOL && withoutItems(report)),
+      documents,
+    }).filter(([key]) => !newer.includes(key)),
   ) as Report;
+}
+
+/** An older server gets each check as the worst of its items. */
+function withoutItems({ checks, checkEvents }: Report): Pick<Report, 'checks' | 'checkEvents'> {
+  return {
+    checks: checks.map(({ items: _items, neverWorked: _neverWorked, ...status }) => status),
+    checkEvents: checkEvents.filter(({ item }) => item === undefined),
+  };
 }
 
 /** Keeps a report's known series and records the rest as a loss. */

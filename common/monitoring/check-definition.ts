@@ -7,6 +7,8 @@ export interface CheckDefinition {
   readonly group: string | null;
   /** Runs only where this expression is true. */
   readonly condition: string | null;
+  /** Null for a check with a single state. */
+  readonly items: ItemRules | null;
   readonly intervalMs: number;
   /** Run interval during a soft state; null uses the normal interval. */
   readonly retryMs: number | null;
@@ -16,6 +18,19 @@ export interface CheckDefinition {
   readonly attempts: number;
   readonly forMs: number;
   readonly delay: CheckDelay | null;
+}
+
+export const WHEN_MISSING = ['forget', 'ok', 'keep', 'warning', 'critical'] as const;
+
+/** How a check lists its items, and what it means when one leaves the list. */
+export interface ItemRules {
+  readonly forEach: string;
+  readonly whenMissing: (typeof WHEN_MISSING)[number];
+  /** `whenMissing` applies to an item once this has been true; null for all items. */
+  readonly rememberIf: string | null;
+  /** Evaluated on the last data of an absent item. */
+  readonly forgetIf: string | null;
+  readonly missingOutput: string | null;
 }
 
 export type CheckType = ExpressionCheck | PluginCheck | PassiveCheck;

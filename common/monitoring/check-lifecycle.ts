@@ -37,6 +37,8 @@ export interface CheckLifecycle extends Pick<CheckStatus, 'state' | 'sinceMs' | 
   /** Confirmed results and recoveries, oldest first. */
   readonly recent: readonly ResultState[];
   readonly last: (CheckResult & { readonly atMs: number }) | null;
+  /** It has had a result other than unknown. */
+  readonly hasWorked: boolean;
 }
 
 export interface SoftState extends SoftStatus {
@@ -60,6 +62,7 @@ export function newCheckLifecycle({ wallMs }: Instant): CheckLifecycle {
     isFlapping: false,
     recent: [],
     last: null,
+    hasWorked: false,
   };
 }
 
@@ -76,12 +79,13 @@ export function afterResult(
 ): CheckStep {
   const found = effectiveState(life, result);
   const last = { ...result, atMs: at.wallMs };
+  const hasWorked = life.hasWorked || found !== 'unknown';
   const turn = policy.delay && nextTransition(life.turn, found, policy.delay, at.nowMs);
   const soft = turn === null ? untilEnough(life, found, policy, at) : untilDue(life, turn, at);
-  if (soft === null) return confirmed({ ...life, turn, last }, found, policy, at);
+  if (soft === null) return confirmed({ ...life, turn, last, hasWorked }, found, policy, at);
   const { state, attempt } = soft;
   const event = { kind: 'attempt', state, attempt, ...submitted(result, at) } as const;
-  return { life: { ...life, turn, soft, last }, events: [event] };
+  return { life: { ...life, turn, soft, last, hasWorked }, events: [event] };
 }
 
 /** @returns the soft state; null if the result is confirmed */
@@ -141,7 +145,12 @@ export function afterEnd(life: CheckLifecycle, reason: string, at: Instant): Che
   if (life.state !== 'pending') {
     events.push({ kind: 'state', from: life.state, to: 'pending', ...about });
   }
-  return { life: newCheckLifecycle(at), events };
+  return { life: { ...newCheckLifecycle(at), hasWorked: life.hasWorked }, events };
+}
+
+/** Whether a problem is a set-up task rather than a failure. */
+export function neverWorked({ state, hasWorked }: CheckLifecycle): boolean {
+  return isProblem(state) && !hasWorked;
 }
 
 /** An OK result keeps the problem state until the recovery condition is met. */

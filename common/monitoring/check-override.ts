@@ -17,6 +17,7 @@ export interface CheckOverride {
   readonly check: string;
   readonly group: string;
   readonly node: string;
+  /** A mount or any other item of the check, written as `mount=` or `item=`. */
   readonly mount: string;
   /** Null to inherit. */
   readonly enabled: boolean | null;
@@ -33,7 +34,14 @@ export function parseOverride(line: string): CheckOverride {
       throw new Error(`expected name=value, found ${word}`);
     return [key, value] as const;
   });
-  const { group = '', node = '', mount = '', enabled, ...rest } = Object.fromEntries(pairs);
+  const {
+    group = '',
+    node = '',
+    item = '',
+    mount = item,
+    enabled,
+    ...rest
+  } = Object.fromEntries(pairs);
   if (enabled !== undefined && !/^(?:true|false)$/.test(enabled))
     throw new Error('enabled: expected true or false');
   const values = Object.entries(rest).map(([key, text]) => {
@@ -58,12 +66,17 @@ export function overrideLine({
   enabled,
   values,
 }: CheckOverride): string {
-  const words = Object.entries({ group, node, mount, enabled, ...values })
+  const words = Object.entries({ group, node, [itemKey(mount)]: mount, enabled, ...values })
     .filter(([, value]) => value !== '' && value !== null)
     .map(([key, value]) =>
       /^[^\s"']+$/.test(String(value)) ? `${key}=${value}` : `${key}='${value}'`,
     );
   return [check, ...words].join(' ');
+}
+
+/** Older agents know only `mount`. */
+function itemKey(name: string): string {
+  return name.startsWith('/') ? 'mount' : 'item';
 }
 
 const overrideList = z.union([
@@ -110,7 +123,9 @@ export function matchingOverrides<Override extends CheckOverride>(
   return overrides
     .filter((one) => one.group === '' || groups.has(one.group))
     .filter(
-      (one) => (one.node === '' || one.node === id) && (one.mount === '' || one.mount === mount),
+      (one) =>
+        (one.node === '' || one.node === id) &&
+        (one.mount === '' || one.mount.toLowerCase() === mount.toLowerCase()),
     )
     .sort(byPriority);
 }
@@ -129,7 +144,7 @@ export function overrideLabel({
   node,
   mount,
 }: Pick<CheckOverride, 'group' | 'node' | 'mount'>): string {
-  return Object.entries({ group, node, mount })
+  return Object.entries({ group, node, [itemKey(mount)]: mount })
     .flatMap(([key, value]) => (value === '' ? [] : [`${key} ${value}`]))
     .join(', ');
 }

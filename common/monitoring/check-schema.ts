@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { duration, expression, line, summary } from '@/common/base/definition-schema';
 import { coerceBoolean } from '@/common/base/typed-values';
+import { WHEN_MISSING } from './check-definition';
 import { readDelay } from './check-delay';
 
 const INTERVAL_MS = 10_000;
@@ -20,11 +21,30 @@ const common = {
   critical_output: line.optional(),
 } as const;
 
+/** Writes a YAML value as an expression. */
+function literalOf(value: unknown): string {
+  if (value === null) return 'None';
+  if (typeof value === 'boolean') return value ? 'True' : 'False';
+  if (Array.isArray(value)) return `[${value.map(literalOf).join(', ')}]`;
+  if (typeof value !== 'object') return JSON.stringify(value);
+  const pairs = Object.entries(value).map(
+    ([key, inner]) => `${literalOf(key)}: ${literalOf(inner)}`,
+  );
+  return `{ ${pairs.join(', ')} }`;
+}
+
 /** The native check file format. */
 export const nativeCheck = z.strictObject({
   ...common,
   summary,
   if: expression.optional(),
+  for_each: z
+    .preprocess((value) => (Array.isArray(value) ? literalOf(value) : value), expression)
+    .optional(),
+  when_missing: z.enum(WHEN_MISSING).optional(),
+  remember_if: expression.optional(),
+  forget_if: expression.optional(),
+  missing_output: line.optional(),
   recover_if: expression.optional(),
   attempts: z.int().min(1).max(100).default(1),
   for: duration(0).optional(),

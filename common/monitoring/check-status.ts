@@ -3,7 +3,7 @@ import { CHECK_STATES } from '@/common/base/check-state';
 import { moment } from '@/common/base/moment';
 import { PACK_LEVELS } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
-import { checkResult } from './check';
+import { checkResult, ITEM_LIMITS, itemName } from './check';
 
 const expression = machineText(16_000);
 
@@ -50,6 +50,31 @@ export type CheckDescriptor = z.infer<typeof checkDescriptor>;
 
 export const CHECK_REASON_LENGTH = 1_024;
 
+const softStatus = z.strictObject({
+  state: checkResult.shape.state,
+  attempt: z.number().int().min(1),
+});
+
+/** The status of one mount, unit or other item of a check. */
+const itemStatus = z.strictObject({
+  name: itemName,
+  state: z.enum(CHECK_STATES),
+  sinceMs: moment,
+  /** Always includes the name. */
+  output: machineText(ITEM_LIMITS.outputLength),
+  soft: softStatus.nullable(),
+  isFlapping: z.boolean(),
+  neverWorked: z.boolean(),
+  /** It is expected, but not present. */
+  isMissing: z.boolean(),
+  /** Its problem depends on what the agent has learned, so forgetting the item ends it. */
+  canForget: z.boolean(),
+  /** The check cannot list its items, so this is the last known status. */
+  isOutdated: z.boolean(),
+});
+
+export type ItemStatus = Readonly<z.infer<typeof itemStatus>>;
+
 /**
  * The status of a check. The agent's report, the wire format, the database row and the API row
  * are derived from it.
@@ -64,11 +89,17 @@ const checkStatus = z.strictObject({
   isFlapping: z.boolean(),
   changePercent: z.number().min(0).max(100),
   /** Soft state: failures that are not yet confirmed. */
-  soft: z
-    .strictObject({ state: checkResult.shape.state, attempt: z.number().int().min(1) })
-    .nullable(),
+  soft: softStatus.nullable(),
   lastResultMs: moment.nullable(),
   durationMs: checkResult.shape.durationMs.nullable(),
+  /** True if it is unknown or stale and has never had a measured result. */
+  neverWorked: z.boolean().optional(),
+  /** Worst first; only for a check with `for_each`. One extra item reports an exceeded limit. */
+  items: z
+    .array(itemStatus)
+    .max(ITEM_LIMITS.count + 1)
+    .readonly()
+    .optional(),
 });
 
 export type CheckStatus = Readonly<z.infer<typeof checkStatus>>;
@@ -78,7 +109,8 @@ const STATUS_FIELDS = Object.keys(checkStatus.shape) as (keyof CheckStatus)[];
 
 /** Copies the status out of a larger object. */
 export function pickCheckStatus(source: CheckStatus): CheckStatus {
-  return Object.fromEntries(STATUS_FIELDS.map((field) => [field, source[field]])) as CheckStatus;
+  const present = STATUS_FIELDS.filter((field) => source[field] !== undefined);
+  return Object.fromEntries(present.map((field) => [field, source[field]])) as CheckStatus;
 }
 
 /** The status of a node's check, as sent to the server. */

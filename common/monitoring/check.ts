@@ -7,6 +7,11 @@ import { perfValue } from './perfdata';
 /** Maximum stored output length. */
 export const CHECK_OUTPUT_LENGTH = 4_096;
 
+/** Limits of a check with `for_each`. */
+export const ITEM_LIMITS = { count: 1_000, nameLength: 200, outputLength: 500 } as const;
+
+export const itemName = machineText(ITEM_LIMITS.nameLength, 1);
+
 export const checkResult = z.strictObject({
   state: z.enum(RESULT_STATES),
   output: machineText(CHECK_OUTPUT_LENGTH),
@@ -37,7 +42,7 @@ const flapped = z.strictObject({
 /** A check event. Events are in chronological order. */
 export const checkEvent = z.intersection(
   z.discriminatedUnion('kind', [changed, attempted, flapped]),
-  z.object({ atMs: moment, output: machineText(CHECK_OUTPUT_LENGTH) }),
+  z.object({ atMs: moment, output: machineText(CHECK_OUTPUT_LENGTH), item: itemName.optional() }),
 );
 
 export type CheckEvent = z.infer<typeof checkEvent>;

@@ -1,5 +1,5 @@
 import { type DefinitionProblem, definitionProblem } from '@/common/base/definition-schema';
-import type { CheckDefinition, CheckType, ExpressionCheck } from './check-definition';
+import type { CheckDefinition, CheckType, ExpressionCheck, ItemRules } from './check-definition';
 import {
   type NativeCheck,
   nativeCheck,
@@ -49,6 +49,7 @@ function fromOwn(read: NativeCheck): ReadCheck {
     summary: read.summary,
     group: groupOf(read.if_group),
     condition: read.if ?? null,
+    items: itemRulesOf(read),
     intervalMs: read.interval,
     retryMs: read.retry_interval ?? null,
     variables: read.variables,
@@ -78,7 +79,29 @@ function contradiction(read: NativeCheck): DefinitionProblem | undefined {
       message: 'recover_if requires critical_if or warning_if',
     };
   }
-  return wrongPatience(read) ?? wrongRetry(read);
+  return wrongPatience(read) ?? wrongRetry(read) ?? wrongItems(read);
+}
+
+const ITEM_KEYS = ['when_missing', 'remember_if', 'forget_if', 'missing_output'] as const;
+
+function wrongItems(read: NativeCheck): DefinitionProblem | undefined {
+  if (read.for_each === undefined) {
+    const key = ITEM_KEYS.find((one) => read[one] !== undefined);
+    return key && { path: [key], message: `${key} requires for_each` };
+  }
+  if (!read.passive) return undefined;
+  return { path: ['for_each'], message: 'for_each is not allowed with passive: true' };
+}
+
+function itemRulesOf(read: NativeCheck): ItemRules | null {
+  if (read.for_each === undefined) return null;
+  return {
+    forEach: read.for_each,
+    whenMissing: read.when_missing ?? 'forget',
+    rememberIf: read.remember_if ?? null,
+    forgetIf: read.forget_if ?? null,
+    missingOutput: read.missing_output ?? null,
+  };
 }
 
 function wrongPatience(read: NativeCheck): DefinitionProblem | undefined {
@@ -139,6 +162,7 @@ function fromOriginal(read: OriginalCheck, name: string): ReadCheck {
     summary: read.display_name ?? name,
     group: groupOf(read.if_group),
     condition: null,
+    items: null,
     intervalMs: read.interval,
     retryMs: null,
     variables: read.variables,

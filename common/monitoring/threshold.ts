@@ -17,9 +17,10 @@ const thresholdScope = z.strictObject({
     .string()
     .regex(/^[\w-]{0,64}$/)
     .default(''),
+  /** A mount point, or any item of a check with `for_each`. */
   mount: z
     .string()
-    .regex(/^(?:\/[^'\p{Cc}]{0,500})?$/u, 'expected a mount point such as /var')
+    .regex(/^[^'\p{Cc}]{0,501}$/u, 'expected an item such as /var or cron.service')
     .default(''),
 });
 
@@ -59,6 +60,8 @@ export interface Thresholds {
   readonly fields: readonly ThresholdField[];
   /** Whether the check can be set per mount. */
   readonly hasMounts: boolean;
+  /** Whether the check can be set per item, including mounts. */
+  readonly hasItems: boolean;
   /** In ascending priority. */
   readonly levels: readonly ThresholdLevel[];
   readonly zones: readonly string[];

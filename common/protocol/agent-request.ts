@@ -33,6 +33,8 @@ export const agentRequest = z.discriminatedUnion('ask', [
     state: z.enum(RESULT_STATES),
     output: machineText(CHECK_OUTPUT_LENGTH),
   }),
+  /** Stops expecting an item and returns the IDs of the affected checks. */
+  z.strictObject({ ask: z.literal('forget-item'), item: name }),
   /** A `DetectorExplanation`. */
   z.strictObject({ ask: z.literal('explain-detector'), detector: name }),
   /** The `Explanation` of its health. */

@@ -8,6 +8,7 @@ export const CAPABILITIES = {
   monitors: 'monitors',
   exec: 'remote commands and logs',
   modules: 'modules',
+  'check-items': 'check items',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;
@@ -20,6 +21,7 @@ export const CAPABILITIES_PROTOCOL = 10;
 
 export const REQUEST_CAPABILITIES: Partial<Record<AgentRequest['ask'], Capability>> = {
   probe: 'monitors',
+  'forget-item': 'check-items',
   exec: 'exec',
   modules: 'modules',
 };

@@ -61,7 +61,11 @@ const sections = {
     limit: 512,
     sinceProtocol: 3,
     key: ({ check }) => check,
-    textLength: (one) => one.output.length + one.reason.length + one.explanationJson.length,
+    textLength: (one) =>
+      one.output.length +
+      one.reason.length +
+      one.explanationJson.length +
+      JSON.stringify(one.items ?? '').length,
   }),
   checkEvents: section(checkHistoryEntry, {
     limit: 512,

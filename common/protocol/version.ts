@@ -10,8 +10,9 @@
  * - 8: one subscription for all pushed configuration.
  * - 9: rule titles.
  * - 10: the agent's commit and capabilities; pack warnings.
+ * - 11: check items.
  */
-export const PROTOCOL = 10;
+export const PROTOCOL = 11;
 export const PROTOCOL_MIN = 2;
 /**
  * The version in an agent's challenge request. A server rejects versions above its own, so this is
@@ -22,3 +23,6 @@ export const CHALLENGE_PROTOCOL = 8;
 export function supportsProtocol(version: number): boolean {
   return version >= PROTOCOL_MIN && version <= PROTOCOL;
 }
+
+/** The first version with the items of checks. */
+export const ITEMS_PROTOCOL = 11;

@@ -1,16 +1,17 @@
-import { type Condition, severityOfCheck } from '@/common/alerting/alert';
+import type { Condition } from '@/common/alerting/alert';
+import { checkKey, checkSubjects, withOpenChecks } from '@/common/alerting/check-subjects';
 import type { Sql } from '@/server/db/database';
-import { checkState } from '@/server/monitoring/checks/check-columns';
+import { checkState, type StatusColumns } from '@/server/monitoring/checks/check-columns';
 import { LAST_PROBLEM } from '@/server/monitoring/checks/check-row';
 import { placeOf, type WatchedNode } from './node-condition-queries';
 
-interface StoredState {
+interface StoredState
+  extends Pick<
+    StatusColumns,
+    'state' | 'since' | 'output' | 'isFlapping' | 'neverWorked' | 'items'
+  > {
   readonly nodeId: string;
   readonly check: string;
-  readonly state: string;
-  readonly since: Date;
-  readonly output: string;
-  readonly isFlapping: boolean;
 }
 
 /** Nodes with a failing check. */
@@ -32,7 +33,8 @@ export async function findCheckConditions(
   before: readonly Condition[],
 ): Promise<readonly Condition[]> {
   const { rows } = await sql.query<StoredState>(
-    `SELECT "nodeId", "check", state, since, output, "isFlapping" FROM "NodeCheck"
+    `SELECT "nodeId", "check", state, since, output, "isFlapping", "neverWorked", items
+     FROM "NodeCheck"
      WHERE "nodeId" = ANY($1::text[]) AND applies AND (rank <= ${LAST_PROBLEM} OR "isFlapping"
        OR state <> 'pending' AND ("nodeId", "check") IN (SELECT * FROM unnest($2::text[], $3::text[])))`,
     [
@@ -41,22 +43,24 @@ export async function findCheckConditions(
       before.map(({ check }) => check ?? ''),
     ],
   );
-  return rows.flatMap((row) => {
-    const node = nodes.get(row.nodeId);
-    return node === undefined ? [] : [checkCondition(row, node)];
-  });
+  const keys = new Set(before.map(({ key }) => key));
+  const conditions = rows
+    .flatMap((row) => {
+      const node = nodes.get(row.nodeId);
+      return node === undefined ? [] : checkConditions(row, node);
+    })
+    .filter(({ key, severity, isFlapping }) => severity !== 'ok' || isFlapping || keys.has(key));
+  return withOpenChecks(conditions, before);
 }
 
-function checkCondition(stored: StoredState, node: WatchedNode): Condition {
-  const { check, state, since, output, isFlapping } = stored;
-  return {
-    key: `check:${node.id}:${check}`,
+function checkConditions({ check, ...row }: StoredState, node: WatchedNode): Condition[] {
+  const state = checkState(row.state) ?? 'unknown';
+  const status = { ...row, state, sinceMs: row.since.getTime(), items: row.items ?? [] };
+  return checkSubjects(status).map((subject) => ({
+    key: checkKey(node.id, check, subject.item),
     kind: 'check',
     ...placeOf(node),
     check,
-    severity: severityOfCheck(checkState(state) ?? 'unknown'),
-    sinceMs: since.getTime(),
-    text: output,
-    isFlapping,
-  };
+    ...subject,
+  }));
 }

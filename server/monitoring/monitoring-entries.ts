@@ -19,16 +19,28 @@ export function monitoringEntries(
 ): readonly Reported[] {
   const { checkEvents, groupChanges, ruleEvents } = report;
   return [
-    ...checkEvents.flatMap(checkEntry),
+    ...distinctEvents(checkEvents).flatMap(checkEntry),
     ...groupChanges.map(groupEntry),
     ...ruleEvents.flatMap((event) => ruleEntry(event, generators.has(event.rules))),
   ];
 }
 
+/** One event per run of a check: that of the whole check, otherwise that of one item. */
+function distinctEvents(events: readonly CheckHistoryEntry[]): CheckHistoryEntry[] {
+  const runOf = ({ check, atMs }: CheckHistoryEntry) => `${check} ${atMs}`;
+  const runs = new Set(events.filter(({ item }) => item === undefined).map(runOf));
+  return events.filter((event) => {
+    const isFirst = event.item === undefined || !runs.has(runOf(event));
+    runs.add(runOf(event));
+    return isFirst;
+  });
+}
+
 /** Only the start and end of a problem. Other events stay in the check's history. */
 function checkEntry(event: CheckHistoryEntry): Reported[] {
   if (event.kind !== 'state' || isProblem(event.from) === isProblem(event.to)) return [];
-  const { check, to, atMs, output } = event;
+  const { to, atMs, output } = event;
+  const check = event.item === undefined ? event.check : `${event.check} (${event.item})`;
   const [line = ''] = output.split('\n', 1);
   const excerpt = cut(line);
   // A check that no longer runs ends as pending, and its output gives the reason.

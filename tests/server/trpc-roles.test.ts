@@ -56,6 +56,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'checks.explain': 'viewer',
   'checks.get': 'viewer',
   'checks.groups': 'viewer',
+  'checks.forgetItem': 'operator',
   'checks.heartbeat': 'operator',
   'checks.history': 'viewer',
   'checks.list': 'viewer',

@@ -18,6 +18,8 @@ export const CHECK_HANDLERS = {
   checks: (api) => api.checks(),
   check: (api, name) => api.check(name),
   checkHistory: (api) => api.checkHistory(),
+  itemHistory: (api, name) => api.itemHistory(name),
+  forgetItem: (api, name) => api.forgetItem(name),
   explainCheck: (api, name) => api.explainCheck(name),
   runCheck: (api, name) => api.runCheck(name),
 } satisfies Handlers<'checks'>;

@@ -86,6 +86,8 @@ export const ENDPOINTS = {
     checks: endpoint('GET', '/v1/checks', none),
     check: endpoint('GET', '/v1/checks/:name', named),
     checkHistory: endpoint('GET', '/v1/history/checks', none),
+    itemHistory: endpoint('GET', '/v1/history/items/:name', named),
+    forgetItem: endpoint('DELETE', '/v1/items/:name', named),
     explainCheck: endpoint('GET', '/v1/checks/:name/explain', named, EVALUATE_MS),
     runCheck: endpoint('POST', '/v1/checks/:name/run', named, RUN_MS),
   },

@@ -13,6 +13,7 @@ import type { WithDraft } from '@/agent/runtime/agent-deps';
 import type { Monitoring } from '@/agent/runtime/monitoring';
 import { AppError } from '@/common/base/errors';
 import { FUNCTIONS, type FunctionDoc } from '@/common/expression/function-table';
+import type { CheckReport } from '@/common/monitoring/check-report';
 import type { Operations } from '../operations';
 import { completePath } from './complete-path';
 import { kvHandlers } from './kv-handlers';
@@ -83,8 +84,12 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
     },
     members: () => membersSeenBy(gossiping(deps.membership?.())),
     functions: () => addedFunctions(operations.functions()),
-    'explain-check': ({ check }) => operations.explainCheck(check),
-    'run-check': ({ check }) => operations.runCheck(check),
+    'explain-check': async ({ check }) => {
+      const { report, parts } = await operations.explainCheck(check);
+      return { report: withoutItems(report), parts };
+    },
+    'run-check': async ({ check }) => withoutItems(await operations.runCheck(check)),
+    'forget-item': ({ item }) => operations.forgetItem(item),
     'tell-check': ({ check, state, output }) => operations.submitResult(check, { state, output }),
     'run-collector': ({ collector }) => operations.run(collector),
     'explain-detector': ({ detector }) => operations.explainDetector(detector),
@@ -107,4 +112,9 @@ function gossiping(membership: Membership | undefined): Membership {
 function addedFunctions(all: readonly FunctionDoc[]): FunctionDoc[] {
   const known = new Set(FUNCTIONS.map(({ name }) => name));
   return all.filter(({ name }) => !known.has(name));
+}
+
+/** Items reach the server in reports, and could exceed the size of a response. */
+function withoutItems({ items: _items, ...report }: CheckReport): CheckReport {
+  return report;
 }

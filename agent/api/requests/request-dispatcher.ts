@@ -58,6 +58,7 @@ const MUTATING_REQUESTS: readonly Ask[] = [
   'run-check',
   'run-collector',
   'tell-check',
+  'forget-item',
   'enforce-rules',
   'kv-put',
   'kv-delete',

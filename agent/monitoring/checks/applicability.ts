@@ -1,8 +1,9 @@
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { isGroupName } from '@/common/expression/group-set/group-set';
+import { createPath } from '@/common/expression/path';
 import { isTrue, Missing } from '@/common/expression/values';
-import { CollectorFailure } from '../expression/collector-scope';
+import { CollectorAbsence, CollectorFailure } from '../expression/collector-scope';
 import type { CompiledCheck } from './compiled-check';
 
 /** Whether a check runs on this host and, if not, why. */
@@ -12,7 +13,12 @@ export type Applicability =
       /** Set if the condition reads a failing collector. The check is then unknown and does not run. */
       readonly failure?: string;
     }
-  | { readonly applies: false; readonly reason: string };
+  | {
+      readonly applies: false;
+      readonly reason: string;
+      /** The condition reads a collector that found nothing to monitor. */
+      readonly isAbsent?: boolean;
+    };
 
 /** Whether a check applies to this host. */
 export async function applicability(
@@ -29,7 +35,7 @@ export async function applicability(
       const { reason } = value;
       return value instanceof CollectorFailure
         ? { applies: true, failure: reason }
-        : { applies: false, reason };
+        : { applies: false, reason, isAbsent: value instanceof CollectorAbsence };
     }
     if (isTrue(value)) return { applies: true };
     return { applies: false, reason: `${condition.text} is not true here` };
@@ -37,6 +43,16 @@ export async function applicability(
     if (!(error instanceof ExpressionError)) throw error;
     return { applies: false, reason: `if: ${error.sentence}` };
   }
+}
+
+/** Whether a service that the check reads is down, so that its values are temporarily absent. */
+export function readsUnavailableService(
+  { collectors }: CompiledCheck,
+  { scope }: EvaluationContext,
+): boolean {
+  return [...collectors].some(
+    (name) => scope.lookup(createPath('collector', [name, 'available'])) === 0,
+  );
 }
 
 function notApplicable(group: string): string {

@@ -11,17 +11,22 @@ import {
   type CheckLifecycle,
   type CheckStep,
   type Instant,
+  neverWorked,
 } from '@/common/monitoring/check-lifecycle';
 import type { CheckOverride } from '@/common/monitoring/check-override';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import type { Applicability } from './applicability';
 import type { CheckVariant } from './check-variants';
 import type { CompiledCheck } from './compiled-check';
+import { ItemRegistry } from './item-registry';
+import { afterItems } from './item-summary';
 import { PerfSeries } from './perf-series';
+import type { ItemRun } from './run-items';
 
 /** A check's state before its definition was loaded. */
 export interface CheckEntryHistory {
   readonly life: CheckLifecycle;
+  readonly items?: ItemRegistry | undefined;
   /** The state was restored from an earlier run, and this run has no result yet. */
   readonly isRetained?: boolean;
   /** The check's previous definition, whose applicability holds until this one runs. */
@@ -33,6 +38,7 @@ export class CheckEntry {
   readonly check: CompiledCheck;
   readonly parameters: RootScope;
   readonly series: PerfSeries;
+  readonly items: ItemRegistry;
   life: CheckLifecycle;
   overrides: readonly CheckOverride[] = [];
   /** The variant that produced the last result, for explanations. */
@@ -46,7 +52,7 @@ export class CheckEntry {
   constructor(
     check: CompiledCheck,
     parameters: RootScope,
-    { life, former, isRetained = false }: CheckEntryHistory,
+    { life, items, former, isRetained = false }: CheckEntryHistory,
     nowMs: number,
   ) {
     this.#isSettled = former?.isSettled ?? !isRetained;
@@ -55,17 +61,44 @@ export class CheckEntry {
     this.check = check;
     this.parameters = parameters;
     this.life = life;
+    this.items = (check.items && items) ?? new ItemRegistry();
     this.series = new PerfSeries(check.id);
   }
 
   /** @returns the resulting events */
-  take(found: CheckResult, at: Instant): readonly CheckEvent[] {
-    const output = found.output.slice(0, CHECK_OUTPUT_LENGTH);
-    const result = { ...found, output };
+  take(found: CheckResult | ItemRun, at: Instant): readonly CheckEvent[] {
     this.#runs += 1;
     this.#isSettled = true;
     this.#submittedMs = at.nowMs;
+    if ('outcomes' in found) {
+      const events = this.items.update(found.outcomes, this.check, this.life, at);
+      return [...events, ...this.#step(afterItems(this, this.items.all(), found, at))];
+    }
+    this.items.isOutdated = true;
+    const result = { ...found, output: found.output.slice(0, CHECK_OUTPUT_LENGTH) };
     return this.#step(afterResult(this.life, result, this.check.policy, at));
+  }
+
+  /** @returns the resulting events */
+  forget(item: string, at: Instant): readonly CheckEvent[] {
+    const events = this.items.forget(item, at);
+    const { life } = this;
+    if (this.items.isOutdated || life.state === 'stale' || life.last === null) return events;
+    return [...events, ...this.#step(afterItems(this, this.items.all(), life.last, at))];
+  }
+
+  /** Whether it has learned items whose absence is a problem. */
+  get expectsItems(): boolean {
+    return this.#alertsOnAbsence && this.items.all().some(({ isRemembered }) => isRemembered);
+  }
+
+  misses(name: string): boolean {
+    const item = this.items.find(name);
+    return this.#alertsOnAbsence && item?.isRemembered === true && item.isMissing;
+  }
+
+  get #alertsOnAbsence(): boolean {
+    return this.check.items?.alertsOnAbsence === true;
   }
 
   /**
@@ -87,7 +120,7 @@ export class CheckEntry {
   }
 
   /** Records a run that had no data yet. */
-  wait({ nowMs }: Instant): void {
+  wait({ nowMs }: Pick<Instant, 'nowMs'>): void {
     this.#submittedMs = nowMs;
   }
 
@@ -109,13 +142,16 @@ export class CheckEntry {
     this.#applicability = applicability;
     if (applicability.applies || !(before || this.life.state !== 'pending')) return [];
     this.#submittedMs = at.nowMs;
-    return this.#step(afterEnd(this.life, applicability.reason, at));
+    const { reason } = applicability;
+    return [...this.items.clear(reason, at), ...this.#step(afterEnd(this.life, reason, at))];
   }
 
   /** The delay between its last result and its next run. */
   get paceMs(): number {
     const { intervalMs, retryMs } = this.check.definition;
-    const isWorse = this.life.soft !== null && this.life.soft.state !== 'ok';
+    const isWorse = [this, ...this.items.all()].some(
+      ({ life }) => life.soft !== null && life.soft.state !== 'ok',
+    );
     return isWorse ? (retryMs ?? intervalMs) : intervalMs;
   }
 
@@ -130,6 +166,7 @@ export class CheckEntry {
     const { id, file, definition } = this.check;
     const { state, sinceMs, soft, isFlapping, recent, last } = this.life;
     const applicability = this.#applicability;
+    const items = this.check.items && this.items.statuses(this.check, this.life);
     return {
       id,
       name: file.name,
@@ -144,7 +181,7 @@ export class CheckEntry {
       reason: applicability.applies ? '' : applicability.reason,
       output: last?.output ?? '',
       perfdata: last?.perfdata ?? [],
-      isFlapping,
+      isFlapping: isFlapping || (items?.some((item) => item.isFlapping) ?? false),
       changePercent: changePercent(recent),
       soft: soft && { state: soft.state, attempt: soft.attempt },
       attempts: definition.attempts,
@@ -153,6 +190,8 @@ export class CheckEntry {
       lastResultMs: last?.atMs ?? null,
       durationMs: last?.durationMs ?? null,
       runs: this.#runs,
+      ...(neverWorked(this.life) && { neverWorked: true }),
+      ...(items && { items }),
     };
   }
 

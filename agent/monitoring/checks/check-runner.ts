@@ -9,7 +9,6 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
-import type { RootScope } from '@/common/expression/scope';
 import type { CheckEvent, CheckResult } from '@/common/monitoring/check';
 import { afterEnd, type CheckLifecycle, type Instant } from '@/common/monitoring/check-lifecycle';
 import type {
@@ -17,28 +16,24 @@ import type {
   CheckHistoryEntry,
   CheckReport,
 } from '@/common/monitoring/check-report';
-import type { Evaluator } from '../expression/evaluator';
-import { type Applicability, applicability } from './applicability';
+import { type Applicability, applicability, readsUnavailableService } from './applicability';
+import { type CheckContextDeps, CheckContexts } from './check-contexts';
 import type { CheckEntry } from './check-entry';
 import { CheckHistory } from './check-history';
 import type { CheckStore } from './check-store';
-import { type CheckVariant, variantsOf, withVariant } from './check-variants';
 import type { CompiledCheck } from './compiled-check';
 import { explainCheck } from './explain-check';
+import type { ItemRegistry } from './item-registry';
 import { type CheckPack, loadChecks } from './load-checks';
-import { createCheckRun, type RunCheck } from './run-check';
+import { createCheckRun, plainResult, type RunCheck } from './run-check';
+import { type ItemRun, runItems } from './run-items';
 import { StalenessWatch } from './staleness-watch';
 import { WarmUp } from './warm-up';
 
-interface CheckRunnerDeps {
+interface CheckRunnerDeps extends CheckContextDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
-  /** The groups that this node is in. */
-  readonly groups: () => ReadonlySet<string>;
-  /** Selects the check overrides for this node. */
-  readonly nodeId?: string | undefined;
   readonly sink: Pick<ReportSink, 'samples'>;
   readonly store: CheckStore;
   /** `PATH` of the programs that checks run. */
@@ -72,6 +67,8 @@ export class CheckRunner {
   readonly #stop = new AbortController();
   /** Restored states of checks not yet loaded in this run. */
   readonly #retained: Map<string, CheckLifecycle>;
+  readonly #retainedItems: Map<string, ItemRegistry>;
+  readonly #contexts: CheckContexts;
   readonly #stateWriter: StateWriter;
   readonly #watch: StalenessWatch;
   readonly #warmUp: WarmUp;
@@ -82,6 +79,8 @@ export class CheckRunner {
     this.#warmUp = new WarmUp(deps.clock);
     const kept = deps.store.read(deps.clock.nowMs());
     this.#retained = new Map(kept.lives);
+    this.#retainedItems = new Map(kept.items);
+    this.#contexts = new CheckContexts(deps);
     this.#history.add(kept.history);
     this.#stateWriter = new StateWriter({ clock: deps.clock, write: () => this.#write() });
     const { clock, searchPath } = deps;
@@ -100,11 +99,19 @@ export class CheckRunner {
     const at = this.#at();
     const { language } = evaluator;
     const before = this.#entries;
-    this.#entries = loadChecks(packs, { language, log, at, before, retained: this.#retained });
+    this.#entries = loadChecks(packs, {
+      language,
+      log,
+      at,
+      before,
+      retained: this.#retained,
+      retainedItems: this.#retainedItems,
+    });
     const lives = [...this.#retained, ...[...before].map(([id, { life }]) => [id, life] as const)];
     const ended = removedChecks(lives, (id) => this.#entries.has(id), at);
     // A check that is removed and added again starts without its restored state.
     this.#retained.clear();
+    this.#retainedItems.clear();
     if (ended.length > 0) {
       this.#remember(ended);
       this.#deps.onEnd?.(ended);
@@ -156,15 +163,26 @@ export class CheckRunner {
     return [...this.#entries.values()].map(({ check }) => check);
   }
 
-  /** Oldest first. */
-  history(): readonly CheckHistoryEntry[] {
-    return this.#history.entries;
+  /** The events of whole checks, or those of one item. Oldest first. */
+  history(item?: string): readonly CheckHistoryEntry[] {
+    return this.#history.entries.filter((entry) => entry.item === item);
   }
 
   /** @throws {AppError} NOT_FOUND */
   explain(name: string): Promise<CheckExplanation> {
-    const entry = this.#find(name);
-    return explainCheck(entry, (variables) => this.#surroundings(entry, variables, entry.variant));
+    return explainCheck(this.#find(name), this.#contexts);
+  }
+
+  /**
+   * Stops expecting an item, in every check where it is missing or differs from what was learned.
+   * @returns the IDs of those checks
+   */
+  forget(item: string): string[] {
+    const entries = [...this.#entries.values()].filter(({ report }) =>
+      report.items?.some(({ name, canForget }) => canForget && name === item),
+    );
+    for (const entry of entries) this.#happened(entry, entry.forget(item, this.#at()));
+    return entries.map(({ check }) => check.id);
   }
 
   /** @throws {AppError} NOT_FOUND; CONFLICT unless the check is passive and applies to this host */
@@ -179,7 +197,7 @@ export class CheckRunner {
     const { id, applies, reason } = entry.report;
     if (!applies)
       throw new AppError('CONFLICT', `Check ${id} does not apply to this node: ${reason}.`);
-    this.#take(entry, { state, output, perfdata: [], holds: false, durationMs: 0 });
+    this.#take(entry, plainResult(state, output));
     return entry.report;
   }
 
@@ -236,26 +254,22 @@ export class CheckRunner {
     return this.#entries.get(entry.check.id) === entry;
   }
 
-  /** @returns `undefined` if the check does not apply to this host */
-  async #found(entry: CheckEntry): Promise<CheckResult | undefined> {
+  /** @returns `undefined` if the check does not apply to this host, or must wait for a service */
+  async #found(entry: CheckEntry): Promise<CheckResult | ItemRun | undefined> {
     const selection = await this.#look(entry);
     if (!selection.applies) return undefined;
-    if (selection.failure !== undefined)
-      return {
-        state: 'unknown',
-        output: selection.failure,
-        perfdata: [],
-        holds: false,
-        durationMs: 0,
-      };
-    if (entry.overrides.length === 0)
-      return this.#runCheck(entry.check, (variables) => this.#surroundings(entry, variables));
+    if (selection.failure !== undefined) return plainResult('unknown', selection.failure);
+    const contexts = this.#contexts;
+    if (entry.check.items !== null) {
+      const isMissing = (name: string) =>
+        [...this.#entries.values()].some((one) => one.misses(name));
+      return runItems(entry, entry.check.items, { contexts, run: this.#runCheck, isMissing });
+    }
+    if (entry.overrides.length === 0) return this.#runCheck(entry.check, contexts.ofCheck(entry));
     let worst: CheckResult | undefined;
     let holds = false;
-    for (const variant of this.#variants(entry)) {
-      const result = await this.#runCheck(entry.check, (variables) =>
-        this.#surroundings(entry, variables, variant),
-      );
+    for (const variant of contexts.variants(entry)) {
+      const result = await this.#runCheck(entry.check, contexts.ofCheck(entry, variant));
       holds ||= result.holds;
       if (worst !== undefined && rankOf(result.state) >= rankOf(worst.state)) continue;
       entry.variant = variant;
@@ -265,25 +279,29 @@ export class CheckRunner {
     return worst && { ...worst, holds };
   }
 
-  #variants(entry: CheckEntry): CheckVariant[] {
-    const { nodeId = '', groups, evaluator } = this.#deps;
-    return variantsOf(
-      entry.overrides,
-      { id: nodeId, groups: groups() },
-      evaluator.surroundings().scope,
-    );
-  }
-
   /** @returns whether it is for this machine */
   async #look(entry: CheckEntry): Promise<Applicability> {
     const { check } = entry;
     // A former definition may have had conditions.
     const isForAll = check.condition === null && check.isFor === null;
     let found: Applicability = { applies: true };
-    if (entry.overrides.length > 0 && this.#variants(entry).length === 0)
+    if (!this.#contexts.isEnabled(entry))
       found = { applies: false, reason: 'disabled by an override' };
-    else if (!isForAll)
-      found = await applicability(check, this.#surroundings(entry), this.#deps.groups());
+    else if (!isForAll) {
+      const [around, groups] = [this.#contexts.ofCheck(entry)(), this.#deps.groups()];
+      found = await applicability(check, around, groups);
+      if (!found.applies && found.isAbsent && entry.expectsItems) found = { applies: true };
+      // An outage of the service ends neither its other problems nor what was learned about it.
+      const mustWait =
+        !found.applies &&
+        (entry.life.problem !== null || entry.expectsItems) &&
+        check.isFor?.(groups) !== false &&
+        readsUnavailableService(check, around);
+      if (mustWait) {
+        entry.wait(this.#at());
+        return found;
+      }
+    }
     const events = entry.applyIf(found, this.#at());
     if (events.length > 0 && this.#isInForce(entry)) this.#happened(entry, events);
     return found;
@@ -304,17 +322,11 @@ export class CheckRunner {
     }
   }
 
-  #surroundings({ parameters }: CheckEntry, variables?: RootScope, variant?: CheckVariant) {
-    const roots = variables === undefined ? { parameters } : { parameters, variables };
-    const context = this.#deps.evaluator.surroundings(roots);
-    return variant === undefined ? context : withVariant(context, variant);
-  }
-
-  #take(entry: CheckEntry, found: CheckResult): void {
+  #take(entry: CheckEntry, found: CheckResult | ItemRun): void {
     const at = this.#at();
     this.#happened(entry, entry.take(found, at));
     this.#schedule.pace(entry.check.id, entry.paceMs);
-    if (entry.life.state === 'pending' && found.state === 'unknown') {
+    if (entry.life.state === 'pending' && entry.life.soft?.state === 'unknown') {
       this.#schedule.tryAgain(entry.check.id);
     }
     const samples = entry.series.samples(found.perfdata);
@@ -326,6 +338,8 @@ export class CheckRunner {
     const entries = events.map((event) => ({ check: check.id, ...event }));
     const changes = entries.filter(({ kind }) => kind !== 'attempt');
     this.#remember(changes);
+    if (entry.items.hasLearned) this.#stateWriter.remember(true);
+    entry.items.hasLearned = false;
     this.#deps.onChange?.(entry.report, changes);
   }
 
@@ -347,7 +361,8 @@ export class CheckRunner {
   #write(): void {
     const { clock, store } = this.#deps;
     const lives = new Map([...this.#entries].map(([id, { life }]) => [id, life]));
-    store.write({ lives, history: this.#history.entries }, clock.nowMs());
+    const items = new Map([...this.#entries].map(([id, entry]) => [id, entry.items]));
+    store.write({ lives, items, history: this.#history.entries }, clock.nowMs());
   }
 
   #at(): Instant {
@@ -360,9 +375,9 @@ export class CheckRunner {
 function logChanges(log: Log, changes: readonly CheckHistoryEntry[]): void {
   for (const change of changes) {
     if (change.kind !== 'state') continue;
-    const { check, from, to } = change;
+    const { check, item, from, to } = change;
     if (to === 'stale') log.warn('check stopped running', { check });
-    else log.info('check changed', { check, from, to });
+    else log.info('check changed', { check, ...(item !== undefined && { item }), from, to });
   }
 }
 

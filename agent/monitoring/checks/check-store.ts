@@ -2,13 +2,18 @@ import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { CHECK_STATES, RESULT_STATES } from '@/common/base/check-state';
 import { messageOf } from '@/common/base/errors';
+import type { Json } from '@/common/base/json';
 import type { Log } from '@/common/base/log';
 import { moment } from '@/common/base/moment';
-import { checkResult } from '@/common/monitoring/check';
+import { fromJson, toJson } from '@/common/expression/json';
+import { Meter } from '@/common/expression/limits';
+import type { Value } from '@/common/expression/values';
+import { checkResult, itemName } from '@/common/monitoring/check';
 import { FLAP_RESULTS } from '@/common/monitoring/check-flapping';
 import type { CheckLifecycle } from '@/common/monitoring/check-lifecycle';
 import { type CheckHistoryEntry, checkHistoryEntry } from '@/common/monitoring/check-report';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
+import { ItemRegistry } from './item-registry';
 
 /** A check's lifecycle on disk. Monotonic times are not valid across runs. */
 const storedLife = z.object({
@@ -30,22 +35,39 @@ const storedLife = z.object({
   isFlapping: z.boolean(),
   recent: z.array(z.enum(RESULT_STATES)).max(FLAP_RESULTS),
   last: checkResult.extend({ atMs: moment }).nullable(),
+  hasWorked: z.boolean().optional(),
+});
+
+const storedItem = z.object({
+  name: itemName,
+  value: z.custom<Json>(),
+  isInitial: z.boolean(),
+  seenMs: z.number().min(0),
+  isRemembered: z.boolean(),
+  isMissing: z.boolean(),
+  hasFailed: z.boolean().optional(),
+  life: storedLife,
 });
 
 const file = z.object({
   version: z.literal(1),
   checks: z.record(z.string(), z.unknown()),
+  items: z
+    .record(z.string(), z.object({ isOutdated: z.boolean(), list: z.array(z.unknown()) }))
+    .default({}),
   history: z.array(z.unknown()),
 });
 
 /** All persisted check state. */
 export interface StoredChecks {
   readonly lives: ReadonlyMap<string, CheckLifecycle>;
+  /** By check. */
+  readonly items: ReadonlyMap<string, ItemRegistry>;
   /** Oldest first. */
   readonly history: readonly CheckHistoryEntry[];
 }
 
-const NOTHING: StoredChecks = { lives: new Map(), history: [] };
+const NOTHING: StoredChecks = { lives: new Map(), items: new Map(), history: [] };
 
 /** Persists check states in one atomically replaced file. */
 export class CheckStore {
@@ -60,7 +82,7 @@ export class CheckStore {
   /** Skips damaged entries and keeps the rest. */
   read(nowMs: number): StoredChecks {
     try {
-      const { checks, history } = file.parse(JSON.parse(readFileSync(this.#path, 'utf8')));
+      const { checks, items, history } = file.parse(JSON.parse(readFileSync(this.#path, 'utf8')));
       const lives = new Map<string, CheckLifecycle>();
       for (const [id, stored] of Object.entries(checks)) {
         const read = storedLife.safeParse(stored);
@@ -68,7 +90,12 @@ export class CheckStore {
         else this.#log.warn('invalid stored check state', { check: id });
       }
       const entries = history.flatMap((entry) => checkHistoryEntry.safeParse(entry).data ?? []);
-      return { lives, history: entries };
+      const registries = Object.entries(items).map(([id, { isOutdated, list }]) => {
+        const registry = this.#readItems(id, list, nowMs);
+        registry.isOutdated = isOutdated;
+        return [id, registry] as const;
+      });
+      return { lives, items: new Map(registries), history: entries };
     } catch (error) {
       if (!hasErrno(error, 'ENOENT')) {
         const fields = { path: this.#path, reason: messageOf(error) };
@@ -78,14 +105,45 @@ export class CheckStore {
     }
   }
 
+  #readItems(check: string, list: readonly unknown[], nowMs: number): ItemRegistry {
+    const valid = list.flatMap((item) => storedItem.safeParse(item).data ?? []);
+    if (valid.length < list.length) this.#log.warn('invalid stored items', { check });
+    return new ItemRegistry(
+      valid.map((item) => ({
+        ...item,
+        value: fromJson(item.value),
+        life: revived(item.life, nowMs),
+      })),
+    );
+  }
+
   /** A failed write logs a warning and does not affect checks. */
-  write({ lives, history }: StoredChecks, nowMs: number): void {
+  write({ lives, items: registries, history }: StoredChecks, nowMs: number): void {
     const checks = Object.fromEntries([...lives].map(([id, life]) => [id, saved(life, nowMs)]));
+    const items = Object.fromEntries(
+      [...registries].flatMap(([id, one]) => (one.hasListed ? [[id, savedItems(one, nowMs)]] : [])),
+    );
     try {
-      writeFileAtomic(this.#path, `${JSON.stringify({ version: 1, checks, history })}\n`);
+      writeFileAtomic(this.#path, `${JSON.stringify({ version: 1, checks, items, history })}\n`);
     } catch (error) {
       this.#log.warn('failed to save check states', { path: this.#path, reason: messageOf(error) });
     }
+  }
+}
+
+function savedItems(registry: ItemRegistry, nowMs: number): object {
+  const list = registry
+    .all()
+    .map((item) => ({ ...item, value: savedValue(item.value), life: saved(item.life, nowMs) }));
+  return { isOutdated: registry.isOutdated, list };
+}
+
+/** An item whose data is too large is still remembered by name. */
+function savedValue(value: Value): Json {
+  try {
+    return toJson(value, new Meter());
+  } catch {
+    return null;
   }
 }
 
@@ -113,6 +171,8 @@ function revived(
 ): CheckLifecycle {
   return {
     ...life,
+    hasWorked:
+      life.hasWorked ?? (life.problem !== null || life.recent.some((state) => state !== 'unknown')),
     soft: soft && { state: soft.state, attempt: soft.attempt, sinceNowMs: nowMs - soft.lastedMs },
     turn: turn && {
       state: turn.state,

@@ -68,9 +68,11 @@ export function variantsOf(
     overrides: matchingOverrides(overrides, node, ''),
     mounts: own.length === 0 ? null : others,
   };
-  return [...(rest.mounts?.length === 0 ? [] : [rest]), ...own].filter(
-    (variant) => variant.overrides.findLast(({ enabled }) => enabled !== null)?.enabled !== false,
-  );
+  return [...(rest.mounts?.length === 0 ? [] : [rest]), ...own].filter(isEnabled);
+}
+
+export function isEnabled({ overrides }: CheckVariant): boolean {
+  return overrides.findLast(({ enabled }) => enabled !== null)?.enabled !== false;
 }
 
 function mountsIn(scope: Scope): string[] {

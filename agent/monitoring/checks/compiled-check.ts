@@ -6,14 +6,20 @@ import { compileGroupSet } from '@/common/expression/group-set/group-set';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import { Meter } from '@/common/expression/limits';
 import type { Language } from '@/common/expression/parser';
+import { pathsOf } from '@/common/expression/paths-of';
 import { createProgram, type Program } from '@/common/expression/program';
 import { textOf } from '@/common/expression/show';
 import { createTemplate, type Template } from '@/common/expression/template';
 import { Missing } from '@/common/expression/values';
-import type { CheckDefinition, CheckOutputs } from '@/common/monitoring/check-definition';
+import type {
+  CheckDefinition,
+  CheckOutputs,
+  ItemRules,
+} from '@/common/monitoring/check-definition';
 import { FLAP_BOUNDS } from '@/common/monitoring/check-flapping';
 import type { CheckPolicy } from '@/common/monitoring/check-lifecycle';
 import type { CheckOutput, CheckPrograms } from '@/common/monitoring/evaluate-check';
+import { withItemRoot } from '@/common/monitoring/listed-items';
 import { readCheck } from '@/common/monitoring/read-check';
 import { collectorsOf } from '../expression/collectors-of';
 
@@ -27,12 +33,23 @@ export interface CompiledCheck extends CheckPrograms {
   /** Whether it applies to a node in these groups; null for all nodes. */
   readonly isFor: ((groups: ReadonlySet<string>) => boolean) | null;
   readonly condition: Program | null;
+  readonly items: CompiledItems | null;
   /** The program and arguments of a plugin in the native format. */
   readonly words: readonly Template[];
   /** The collectors that it reads from. */
   readonly collectors: ReadonlySet<string>;
   /** One of its expressions queries the host. */
   readonly needsHost: boolean;
+}
+
+export interface CompiledItems extends Pick<ItemRules, 'whenMissing'> {
+  readonly alertsOnAbsence: boolean;
+  readonly list: Program;
+  readonly rememberIf: Program | null;
+  readonly forgetIf: Program | null;
+  readonly missingOutput: CheckOutput | null;
+  /** The state of a present item depends on `{{item.remembered}}`. */
+  readonly usesMemory: boolean;
 }
 
 /** A check is stale after this many intervals without a result, subject to the minimum below. */
@@ -45,28 +62,28 @@ export function checkExpressions(
 ): readonly { readonly key: string; readonly program: Program }[] {
   const written: readonly (readonly [key: string, program: Program | null])[] = [
     ['if', check.condition],
+    ['for_each', check.items?.list ?? null],
     ...check.variables.map(([name, program]) => [`variables.${name}`, program] as const),
     ['critical_if', check.criticalIf],
     ['warning_if', check.warningIf],
     ['recover_if', check.recoverIf],
+    ['remember_if', check.items?.rememberIf ?? null],
   ];
   return written.flatMap(([key, program]) => (program === null ? [] : [{ key, program }]));
 }
 
 /** @throws {AppError} INVALID with the file, line and cause */
-export function compileCheck(file: DefinitionFile, language: Language): CompiledCheck {
+export function compileCheck(file: DefinitionFile, plain: Language): CompiledCheck {
   const definition = readCheck(file);
   if ('problem' in definition) {
     const { path, message } = definition.problem;
     throw new AppError('INVALID', `${file.at(path)}: ${message}`);
   }
   const { source } = definition;
-  const compile = (key: string, text: string) =>
-    withLocation(file, [key], () => createProgram(text, language));
-  const optional = (key: string, text: string | null) =>
-    text === null ? null : compile(key, text);
+  const language = definition.items === null ? plain : withItemRoot(plain);
+  const optional = (key: string, text: string | null) => programOf(file, key, text, language);
   const isEvaluated = source.kind === 'evaluated';
-  const condition = optional('if', definition.condition);
+  const condition = programOf(file, 'if', definition.condition, plain);
   const variables = Object.entries(definition.variables).map(
     ([name, text]) =>
       [name, withLocation(file, ['variables', name], () => createProgram(text, language))] as const,
@@ -82,6 +99,8 @@ export function compileCheck(file: DefinitionFile, language: Language): Compiled
     ...variables.map(([, each]) => each),
   ];
   const present = programs.filter((program) => program !== null);
+  const items = definition.items && compileItems(file, definition.items, plain, present);
+  const reading = items === null ? present : [items.list, ...present];
   return {
     id: `${file.pack}.${file.name}`,
     file,
@@ -89,6 +108,7 @@ export function compileCheck(file: DefinitionFile, language: Language): Compiled
     policy: policyOf(definition),
     isFor: membersOf(file, definition.group),
     condition,
+    items,
     variables,
     criticalIf,
     warningIf,
@@ -98,8 +118,42 @@ export function compileCheck(file: DefinitionFile, language: Language): Compiled
       source.kind === 'plugin' && file.root === undefined
         ? wordsOf(file, source.words, language)
         : [],
-    collectors: new Set(present.flatMap(({ tree }) => collectorsOf(tree))),
+    collectors: new Set(reading.flatMap(({ tree }) => collectorsOf(tree))),
     needsHost: present.some(({ needsHost }) => needsHost),
+  };
+}
+
+function programOf(
+  file: DefinitionFile,
+  key: string,
+  text: string | null,
+  language: Language,
+): Program | null {
+  return text === null ? null : withLocation(file, [key], () => createProgram(text, language));
+}
+
+function compileItems(
+  file: DefinitionFile,
+  { forEach, whenMissing, rememberIf, forgetIf, missingOutput }: ItemRules,
+  plain: Language,
+  conditions: readonly Program[],
+): CompiledItems {
+  const language = withItemRoot(plain);
+  return {
+    list: withLocation(file, ['for_each'], () => createProgram(forEach, plain)),
+    whenMissing,
+    alertsOnAbsence: whenMissing === 'warning' || whenMissing === 'critical',
+    rememberIf: programOf(file, 'remember_if', rememberIf, language),
+    forgetIf: programOf(file, 'forget_if', forgetIf, language),
+    missingOutput:
+      missingOutput === null
+        ? null
+        : withLocation(file, ['missing_output'], () =>
+            createOutput(missingOutput, false, language),
+          ),
+    usesMemory: conditions
+      .flatMap(({ tree }) => pathsOf(tree))
+      .some(({ root, below }) => root === 'item' && below === 'remembered'),
   };
 }
 

@@ -8,9 +8,10 @@ import {
   type Instant,
   newCheckLifecycle,
 } from '@/common/monitoring/check-lifecycle';
-import { CheckEntry } from './check-entry';
+import { CheckEntry, type CheckEntryHistory } from './check-entry';
 import { readOverrides } from './check-variants';
 import { compileCheck } from './compiled-check';
+import type { ItemRegistry } from './item-registry';
 import { overrideErrors } from './override-errors';
 
 /** The parts of a pack that checks use. */
@@ -24,13 +25,15 @@ export interface CheckLoading {
   readonly before: ReadonlyMap<string, CheckEntry>;
   /** The states saved by an earlier run. */
   readonly retained: ReadonlyMap<string, CheckLifecycle>;
+  readonly retainedItems: ReadonlyMap<string, ItemRegistry>;
 }
 
 /** The enabled checks of these packs, by ID. Invalid ones are logged and skipped. */
 export function loadChecks(
   packs: readonly CheckPack[],
-  { language, log, at, before, retained }: CheckLoading,
+  loading: CheckLoading,
 ): ReadonlyMap<string, CheckEntry> {
+  const { language, log, at } = loading;
   const entries = new Map<string, CheckEntry>();
   for (const reason of packs.flatMap(overrideErrors))
     log.error('invalid check override', { reason });
@@ -40,11 +43,7 @@ export function loadChecks(
     for (const file of pack.files.checks.filter(({ enabled }) => enabled)) {
       try {
         const check = compileCheck(file, language);
-        const former = before.get(check.id);
-        const isRetained = retained.has(check.id);
-        const life = former?.life ?? retained.get(check.id) ?? newCheckLifecycle(at);
-        const past = { life, former, isRetained };
-        const entry = new CheckEntry(check, parameters, past, at.nowMs);
+        const entry = new CheckEntry(check, parameters, historyOf(check.id, loading), at.nowMs);
         entry.overrides = overrides.filter((override) => override.check === file.name);
         entries.set(check.id, entry);
       } catch (error) {
@@ -54,4 +53,17 @@ export function loadChecks(
     }
   }
   return entries;
+}
+
+function historyOf(
+  id: string,
+  { at, before, retained, retainedItems }: CheckLoading,
+): CheckEntryHistory {
+  const former = before.get(id);
+  return {
+    life: former?.life ?? retained.get(id) ?? newCheckLifecycle(at),
+    items: former?.items ?? retainedItems.get(id),
+    former,
+    isRetained: retained.has(id),
+  };
 }

@@ -13,7 +13,12 @@ export type CheckContext = (variables?: RootScope) => EvaluationContext;
 export type RunCheck = (check: CompiledCheck, around: CheckContext) => Promise<CheckResult>;
 
 /** Maximum concurrent programs. */
-const PARALLEL_MAX = 4;
+export const PARALLEL_MAX = 4;
+
+/** A result that no evaluation or program produced. */
+export function plainResult(state: CheckResult['state'], output: string): CheckResult {
+  return { state, output, perfdata: [], holds: false, durationMs: 0 };
+}
 
 /** Creates the function that evaluates a check or runs its program, and returns the result. */
 export function createCheckRun(deps: PluginDeps): RunCheck {

@@ -1,6 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import type { CheckResult } from '@/common/monitoring/check';
 import type { CheckEntry } from './check-entry';
+import type { ItemRun } from './run-items';
 
 /** Enough time for every working collector to run, twice for rates. */
 const WARM_UP_MS = 60_000;
@@ -29,9 +30,20 @@ export class WarmUp {
   }
 
   /** Whether a result only reflects pending data. */
-  isNothing(entry: CheckEntry, { state }: CheckResult): boolean {
+  isNothing(entry: CheckEntry, found: CheckResult | ItemRun): boolean {
     const isEvaluated = entry.check.definition.source.kind === 'evaluated';
-    return state === 'unknown' && isEvaluated && this.#holds(entry);
+    if (!this.#holds(entry)) return false;
+    if (!('outcomes' in found))
+      return found.state === 'unknown' && (isEvaluated || entry.check.items !== null);
+    return (
+      isEvaluated &&
+      found.outcomes.some(
+        (one) =>
+          one.is === 'present' &&
+          one.result.state === 'unknown' &&
+          entry.items.find(one.name)?.life.state !== 'unknown',
+      )
+    );
   }
 
   #holds(entry: CheckEntry): boolean {

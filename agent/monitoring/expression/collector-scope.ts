@@ -12,6 +12,9 @@ type CollectorCondition = Pick<CollectorReport, 'state' | 'reason' | 'intervalMs
 /** Data that is missing because its collector fails, as opposed to a collector that does not apply. */
 export class CollectorFailure extends Missing {}
 
+/** Data that is missing because its collector found nothing to monitor. */
+export class CollectorAbsence extends Missing {}
+
 /** The collectors as expressions see them. */
 export interface CollectorValues {
   readonly names: () => readonly string[];
@@ -36,6 +39,8 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
     if (report === undefined) return unknown(name, collectors.names());
     const missing = (reason: string): Missing =>
       report.state === 'error' ? new CollectorFailure(reason) : new Missing(reason);
+    if (data === undefined && isAbsent(report))
+      return new CollectorAbsence(`collector ${name}: ${report.state}, ${report.reason}`);
     if (data === undefined) return missing(`collector ${name}: ${report.state}, ${report.reason}`);
     const ageMs = clock.wallMs() - data.atMs;
     if (ageMs > Math.max(STALE_MS_MIN, STALE_INTERVALS * report.intervalMs)) {
@@ -66,6 +71,10 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
       return { source, atMs, pack: report.pack, ...(unit === undefined ? {} : { unit }) };
     },
   };
+}
+
+function isAbsent({ state, reason }: CollectorCondition): boolean {
+  return state === 'not-eligible' && !reason.startsWith('disabled');
 }
 
 function unknown(name: string, names: readonly string[]): Missing {

@@ -6,17 +6,20 @@ import { parameterMismatch } from '@/common/base/parameter';
 import { ExpressionError } from '@/common/expression/errors';
 import { FUNCTIONS, functionTable } from '@/common/expression/function-table';
 import { fromJson } from '@/common/expression/json';
-import type { Path } from '@/common/expression/path';
+import { createPath, type Path } from '@/common/expression/path';
 import { pathsOf } from '@/common/expression/paths-of';
 import { createProgram, type Program } from '@/common/expression/program';
 import { ROOTS, type RootScope, treeScope } from '@/common/expression/scope';
 import type { CheckType } from '@/common/monitoring/check-definition';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import type { CheckPrograms } from '@/common/monitoring/evaluate-check';
+import { withItemRoot } from '@/common/monitoring/listed-items';
 
 /** A check that can be evaluated against stored samples. */
 export interface CandidateCheck {
   readonly programs: CheckPrograms;
+  /** The collector branch that `for_each` lists; null without items. */
+  readonly list: Path | null;
   readonly parameters: RootScope;
   /** The collector values it reads, such as `memory.phys_used`. */
   readonly reads: readonly Path[];
@@ -27,7 +30,7 @@ export interface Unavailable {
   readonly problem: string;
 }
 
-const LANGUAGE = { functions: functionTable(FUNCTIONS), roots: ROOTS };
+const LANGUAGE = withItemRoot({ functions: functionTable(FUNCTIONS), roots: ROOTS });
 
 /**
  * A node's check definition with the proposed parameter values.
@@ -58,7 +61,15 @@ export function candidateCheck(
     if (strange !== undefined) {
       return { problem: `configuration.${strange.below} is not stored` };
     }
-    return { programs, parameters, reads: paths.filter(({ root }) => root === 'collector') };
+    const reads = paths.filter(({ root }) => root === 'collector');
+    const forEach = descriptor.expressions.find(({ key }) => key === 'for_each')?.text;
+    if (forEach === undefined) return { programs, list: null, parameters, reads };
+    const [list] = pathsOf(createProgram(forEach, LANGUAGE).tree);
+    if (list?.root !== 'collector') return { problem: 'the list of its items is not stored' };
+    const fields = paths
+      .filter(({ root, below }) => root === 'item' && below !== 'name')
+      .map(({ segments }) => createPath('collector', [...list.segments, '*', ...segments]));
+    return { programs, list, parameters, reads: [...reads, ...fields] };
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;
     return { problem: `failed to parse its expressions: ${error.sentence}` };

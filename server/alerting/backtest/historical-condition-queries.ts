@@ -31,7 +31,7 @@ export async function findHistoricalConditions(
   const spans = await findSpans(sql, rows, sinceMs);
   const { rows: turns } = await sql.query<Turn>(
     `SELECT "nodeId", at, kind FROM "CheckEvent"
-     WHERE "nodeId" = ANY($1::text[]) AND "check" = $2 AND at >= $3 AND kind <> 'state'
+     WHERE "nodeId" = ANY($1::text[]) AND "check" = $2 AND item = '' AND at >= $3 AND kind <> 'state'
      ORDER BY at, id`,
     [rows.map(({ nodeId }) => nodeId), rows[0]?.check ?? '', new Date(sinceMs)],
   );

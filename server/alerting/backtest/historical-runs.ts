@@ -1,5 +1,6 @@
 import { setImmediate as othersFirst } from 'node:timers/promises';
 import type { BacktestRun } from '@/common/alerting/engine/backtest-check';
+import { rankOf } from '@/common/base/check-counts';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { seededRandom } from '@/common/base/random';
 import { CollectedTree } from '@/common/expression/collected-tree';
@@ -7,8 +8,9 @@ import type { EvaluationContext } from '@/common/expression/frame';
 import type { Path } from '@/common/expression/path';
 import { createRegex } from '@/common/expression/re2-regex';
 import { type RootScope, scopeOf } from '@/common/expression/scope';
-import type { Value } from '@/common/expression/values';
+import { Missing, type Value } from '@/common/expression/values';
 import { type CheckEvaluation, evaluateCheck } from '@/common/monitoring/evaluate-check';
+import { itemScope, listedItems } from '@/common/monitoring/listed-items';
 import type { CandidateCheck } from './candidate-check';
 import type { HistoricalSeries, HistoricalValues } from './historical-values';
 
@@ -75,13 +77,35 @@ class HistoricalEvaluation {
     const isChanged = this.#values.moveTo(atMs);
     if (this.#last !== undefined && !isChanged && !this.#clock.isRead) return this.#last;
     this.#clock.atMs = atMs;
-    this.#last = evaluateCheck(this.#check.programs, this.#surroundings);
+    this.#last = this.#worst();
     return this.#last;
   }
 
-  readonly #surroundings = (variables: RootScope): EvaluationContext => {
+  #worst(): CheckEvaluation {
+    const { programs, list } = this.#check;
+    if (list === null) return evaluateCheck(programs, this.#surroundings);
+    const items = listedItems(this.#values.lookup(list));
+    const results = (items instanceof Missing ? [] : items)
+      .map((item) =>
+        evaluateCheck(programs, (variables) => this.#surroundings(variables, itemScope(item))),
+      )
+      .sort((a, b) => rankOf(a.state) - rankOf(b.state));
+    return {
+      state: 'unknown',
+      output: '',
+      ...results[0],
+      holds: results.some(({ holds }) => holds),
+    };
+  }
+
+  readonly #surroundings = (variables: RootScope, item?: RootScope): EvaluationContext => {
     const { parameters } = this.#check;
-    const scope = scopeOf({ parameters, variables, collector: this.#values });
+    const scope = scopeOf({
+      parameters,
+      variables,
+      ...(item && { item }),
+      collector: this.#values,
+    });
     return { clock: this.#clock, random: this.#random, regex: REGEX, scope };
   };
 }

@@ -69,7 +69,7 @@ async function findFlappers(sql: Sql, since: Date): Promise<readonly Flapper[]> 
     `WITH event AS (
        SELECT "nodeId", "check", "to", extract(epoch FROM
          lead(at) OVER (PARTITION BY "nodeId", "check" ORDER BY at, id) - at)::float8 * 1000 AS "lastedMs"
-       FROM "CheckEvent" WHERE at >= $1 AND kind = 'state'
+       FROM "CheckEvent" WHERE at >= $1 AND kind = 'state' AND item = ''
      )
      SELECT event."nodeId", node.name AS "nodeName", event."check", count(*)::int4 AS changes,
        coalesce(bool_or(now."isFlapping"), false) AS "isFlapping",

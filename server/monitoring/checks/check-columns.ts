@@ -1,5 +1,5 @@
 import { CHECK_STATES, type CheckState, RESULT_STATES } from '@/common/base/check-state';
-import type { CheckStatus } from '@/common/monitoring/check-status';
+import type { CheckStatus, ItemStatus } from '@/common/monitoring/check-status';
 import type { NodeCheck } from '@/server/db/generated/client';
 
 /** The columns of "NodeCheck" that hold a check's status, with their SQL types. */
@@ -15,15 +15,22 @@ export const STATUS_COLUMNS = {
   softAttempt: 'int4',
   lastResultAt: 'timestamptz',
   durationMs: 'float4',
+  neverWorked: 'boolean',
+  items: 'jsonb',
 } as const;
 
-export type StatusColumns = Readonly<Pick<NodeCheck, keyof typeof STATUS_COLUMNS>>;
+export interface StatusColumns
+  extends Readonly<Pick<NodeCheck, Exclude<keyof typeof STATUS_COLUMNS, 'items'>>> {
+  readonly items: readonly ItemStatus[] | null;
+}
 
 const ATTEMPT_MAX = 1_000_000;
 
 export function toColumns({ sinceMs, soft, lastResultMs, ...status }: CheckStatus): StatusColumns {
   return {
     ...status,
+    neverWorked: status.neverWorked ?? false,
+    items: status.items ?? null,
     since: new Date(sinceMs),
     changePercent: rounded(status.changePercent),
     softState: soft?.state ?? null,
@@ -46,6 +53,8 @@ export function fromColumns(row: StatusColumns): CheckStatus {
     soft: softState === undefined ? null : { state: softState, attempt: row.softAttempt ?? 1 },
     lastResultMs: row.lastResultAt?.getTime() ?? null,
     durationMs: row.durationMs,
+    ...(row.neverWorked && { neverWorked: true }),
+    ...(row.items && { items: row.items }),
   };
 }
 

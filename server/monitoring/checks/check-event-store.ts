@@ -24,11 +24,11 @@ export async function addCheckEvents(
   );
   if (rows.length === 0) return;
   await sql.query(
-    `INSERT INTO "CheckEvent" ("nodeId", "check", at, kind, "from", "to", output)
-     SELECT "nodeId", "check", at, kind, "from", "to", output
-     FROM ROWS FROM (jsonb_to_recordset($1::jsonb) AS ("nodeId" text, "check" text, at timestamptz,
+    `INSERT INTO "CheckEvent" ("nodeId", "check", item, at, kind, "from", "to", output)
+     SELECT "nodeId", "check", item, at, kind, "from", "to", output
+     FROM ROWS FROM (jsonb_to_recordset($1::jsonb) AS ("nodeId" text, "check" text, item text, at timestamptz,
        kind text, "from" text, "to" text, output text))
-       WITH ORDINALITY AS reported("nodeId", "check", at, kind, "from", "to", output, place)
+       WITH ORDINALITY AS reported("nodeId", "check", item, at, kind, "from", "to", output, place)
      ORDER BY place`,
     [JSON.stringify(rows)],
   );
@@ -36,9 +36,9 @@ export async function addCheckEvents(
 
 function rowOf(nodeId: string, event: CheckHistoryEntry): Json[] {
   if (event.kind === 'attempt') return [];
-  const { check, kind, output } = event;
+  const { check, item = '', kind, output } = event;
   const [from, to] = event.kind === 'state' ? [event.from, event.to] : ['', ''];
-  return [{ nodeId, check, at: new Date(event.atMs).toISOString(), kind, from, to, output }];
+  return [{ nodeId, check, item, at: new Date(event.atMs).toISOString(), kind, from, to, output }];
 }
 
 /** Deletes expired check events. */

@@ -21,6 +21,8 @@ interface Row {
 export interface HistoryQuery {
   readonly check?: string | undefined;
   readonly nodeId?: string | undefined;
+  /** Selects the events of one item instead of those of whole checks. */
+  readonly item?: string | undefined;
   /** The last ID of the previous page. */
   readonly before?: string | undefined;
   readonly limit: number;
@@ -30,7 +32,7 @@ export interface HistoryQuery {
 export async function findHistory(sql: Sql, query: HistoryQuery): Promise<CheckHistoryRow[]> {
   const values: SqlValue[] = [];
   const value = (given: SqlValue) => `$${values.push(given)}`;
-  const conditions = ['TRUE'];
+  const conditions = [`event.item = ${value(query.item ?? '')}`];
   if (query.check !== undefined) conditions.push(`event."check" = ${value(query.check)}`);
   if (query.nodeId !== undefined) conditions.push(`event."nodeId" = ${value(query.nodeId)}`);
   if (query.before !== undefined) {
@@ -72,7 +74,7 @@ export async function findSpans(
      FROM unnest($1::text[], $2::text[]) AS wanted("nodeId", "check"),
        LATERAL (SELECT at, id, "from", "to" FROM "CheckEvent"
                 WHERE "nodeId" = wanted."nodeId" AND "check" = wanted."check" AND kind = 'state'
-                  AND at >= $3
+                  AND item = '' AND at >= $3
                 ORDER BY at DESC, id DESC LIMIT ${changesMax}) event
      ORDER BY event.at, event.id`,
     [status.map(({ nodeId }) => nodeId), status.map(({ check }) => check), new Date(sinceMs)],

@@ -71,6 +71,13 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
      */
     submit: (nodeId: string, check: string, result: SubmittedCheck): Promise<Reported> =>
       done(nodeId, { ask: 'tell-check', check, ...result }),
+
+    /** @throws {AppError} NOT_FOUND; CONFLICT for a present item; or the request's failure */
+    async forgetItem(nodeId: string, item: string): Promise<{ checks: string[] }> {
+      const answer = z.array(z.string()).safeParse(await ask(nodeId, { ask: 'forget-item', item }));
+      if (answer.success) return { checks: answer.data };
+      throw new AppError('UNREACHABLE', 'The agent returned an invalid response.');
+    },
   };
 
   async function done(

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { RESULT_STATES } from '@/common/base/check-state';
 import { machineText } from '@/common/base/text';
-import { CHECK_OUTPUT_LENGTH } from '@/common/monitoring/check';
+import { CHECK_OUTPUT_LENGTH, itemName } from '@/common/monitoring/check';
 import { CHECK_GROUPINGS, checkFilter, checkQuery } from '@/common/monitoring/check-query';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
@@ -56,12 +56,13 @@ export const checkRouter = router({
     .input(z.strictObject({ nodeId }))
     .query(({ ctx, input }) => ctx.services.checks.onNode(input.nodeId)),
 
-  /** List check events, newest first. `before` is the last ID of the previous page. */
+  /** List the events of checks, or of one `item`, newest first. `before` is the last ID of the previous page. */
   history: viewerProcedure
     .input(
       z.strictObject({
         check: check.optional(),
         nodeId: nodeId.optional(),
+        item: itemName.optional(),
         before: z
           .string()
           .regex(/^\d{1,18}$/)
@@ -93,6 +94,11 @@ export const checkRouter = router({
   run: operatorProcedure
     .input(ofNode)
     .mutation(({ ctx, input }) => ctx.services.checks.run(input.nodeId, input.check)),
+
+  /** Stop expecting a missing service, mount, disk or container. Fails if the node is offline. */
+  forgetItem: operatorProcedure
+    .input(z.strictObject({ nodeId, item: itemName }))
+    .mutation(({ ctx, input }) => ctx.services.checks.forgetItem(input.nodeId, input.item)),
 
   /** Submit a result to a passive check. Fails if the node is offline. */
   submit,

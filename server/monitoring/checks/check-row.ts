@@ -30,7 +30,7 @@ export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${statusColumns(
     FROM "AlertMember" member JOIN "AlertIncident" incident ON incident.id = member."incidentId"
     WHERE member."nodeId" = c."nodeId" AND member."check" = c."check"
       AND member.severity <> 'ok' AND NOT incident."isSettled"
-    ORDER BY incident.id DESC LIMIT 1
+    ORDER BY c.items IS NOT NULL AND member.hold IS NOT NULL, incident.id DESC LIMIT 1
   ) END AS hold`;
 
 export interface StoredCheck extends SortedRow, StoredStatusFields, StatusColumns {

@@ -50,6 +50,7 @@ interface CheckInfo {
   /** The path of the pack's parameters file. */
   readonly path: string;
   readonly hasMounts: boolean;
+  readonly hasItems: boolean;
   readonly parameters: CheckDetail['parameters'];
 }
 
@@ -73,13 +74,14 @@ async function findCheck(database: Database, check: string, nodeId?: string): Pr
   if (descriptor === undefined)
     throw new AppError('NOT_FOUND', `No node has reported check ${check}.`);
   const hasMounts = descriptor.expressions.some(({ text }) =>
-    text.includes('collector.diskusage.*'),
+    /collector\.diskusage(?:\.\*|\}\})/.test(text),
   );
   return {
     name: descriptor.name,
     pack: descriptor.pack,
     path: `${descriptor.pack}/parameters.yaml`,
     hasMounts,
+    hasItems: hasMounts || descriptor.expressions.some(({ key }) => key === 'for_each'),
     parameters,
   };
 }
@@ -161,6 +163,7 @@ async function readThresholds(
   return {
     fields: fields.map(({ name, help, unit = '' }) => ({ name, help, unit })),
     hasMounts: info.hasMounts,
+    hasItems: info.hasItems,
     zones,
     levels: [
       ...fixed('Default', valuesIn(shippedPacks().get(info.path) ?? '', names)),
@@ -257,11 +260,14 @@ function validateValues({ check, values }: ThresholdEdit, fields: readonly Param
 async function validateScope(
   database: Database,
   { check, scope, values, enabled }: ThresholdEdit,
-  { hasMounts }: CheckInfo,
+  { hasMounts, hasItems }: CheckInfo,
 ): Promise<void> {
   const { nodeId, mount } = scope;
   if (enabled === null && Object.keys(values).length === 0) return;
-  if (mount !== '' && !hasMounts) throw new AppError('INVALID', `${check} does not check mounts.`);
+  if (mount !== '' && !hasItems)
+    throw new AppError('INVALID', `${check} does not check mounts or other items.`);
+  if (hasMounts && !/^(?:$|\/|[a-z]:)/i.test(mount))
+    throw new AppError('INVALID', `Invalid mount ${mount}: expected a mount point such as /var.`);
   if (nodeId !== '' && (await database.prisma.node.count({ where: { id: nodeId } })) === 0) {
     throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
   }

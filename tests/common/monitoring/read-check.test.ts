@@ -20,6 +20,7 @@ describe('a native check', () => {
       summary: 'CPU',
       group: null,
       condition: null,
+      items: null,
       intervalMs: 10_000,
       variables: {},
       source: {

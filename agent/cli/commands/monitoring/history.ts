@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
 import { defineCommand } from '../../define-command';
 import { checkStateText } from '../../format/check-text';
@@ -8,10 +9,16 @@ import type { Output } from '../../output';
 export default defineCommand({
   path: 'monitoring history',
   summary: 'List check events, oldest first.',
-  options: { json: jsonOption },
+  options: {
+    item: z.string().min(1).optional().describe('List the events of one item, such as /data.'),
+    json: jsonOption,
+  },
   arguments: {},
   async run({ options, agent, out }) {
-    const entries = await (await agent()).checkHistory();
+    const client = await agent();
+    const entries = await (options.item === undefined
+      ? client.checkHistory()
+      : client.itemHistory(options.item));
     if (options.json) {
       out.json(entries);
       return 0;

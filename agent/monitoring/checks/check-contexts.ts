@@ -1,0 +1,69 @@
+import type { RootScope } from '@/common/expression/scope';
+import { matchingOverrides, type OverriddenNode } from '@/common/monitoring/check-override';
+import { itemScope, type ListedItem } from '@/common/monitoring/listed-items';
+import type { Evaluator } from '../expression/evaluator';
+import type { CheckEntry } from './check-entry';
+import { type CheckVariant, isEnabled, variantsOf, withVariant } from './check-variants';
+import type { CheckContext } from './run-check';
+
+export interface CheckContextDeps {
+  readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
+  /** The groups that this node is in. */
+  readonly groups: () => ReadonlySet<string>;
+  /** Selects the check overrides for this node. */
+  readonly nodeId?: string | undefined;
+}
+
+/** The evaluation contexts of checks and their items, with this node's overrides. */
+export class CheckContexts {
+  readonly #deps: CheckContextDeps;
+
+  constructor(deps: CheckContextDeps) {
+    this.#deps = deps;
+  }
+
+  ofCheck({ parameters }: CheckEntry, variant?: CheckVariant, item?: RootScope): CheckContext {
+    return (variables) => {
+      const roots = { parameters, ...(variables && { variables }), ...(item && { item }) };
+      const context = this.#deps.evaluator.surroundings(roots);
+      return variant === undefined ? context : withVariant(context, variant);
+    };
+  }
+
+  ofItem(entry: CheckEntry, item: ListedItem): CheckContext {
+    const scope = itemScope(item, entry.items.memoryOf(item.name));
+    return this.ofCheck(entry, this.#variantOf(entry, item.name), scope);
+  }
+
+  /** The enabled variants of a check without `for_each`. */
+  variants({ overrides }: CheckEntry): CheckVariant[] {
+    return variantsOf(overrides, this.#node(), this.#deps.evaluator.surroundings().scope);
+  }
+
+  isEnabled(entry: CheckEntry): boolean {
+    const { overrides, check } = entry;
+    if (overrides.length === 0) return true;
+    if (check.items === null) return this.variants(entry).length > 0;
+    return ['', ...overrides.map(({ mount }) => mount)].some((name) =>
+      this.isItemEnabled(entry, name),
+    );
+  }
+
+  isItemEnabled(entry: CheckEntry, name: string): boolean {
+    const variant = this.#variantOf(entry, name);
+    return variant === undefined || isEnabled(variant);
+  }
+
+  #variantOf({ overrides }: CheckEntry, name: string): CheckVariant | undefined {
+    if (overrides.length === 0) return undefined;
+    return {
+      mount: name,
+      overrides: matchingOverrides(overrides, this.#node(), name),
+      mounts: null,
+    };
+  }
+
+  #node(): OverriddenNode {
+    return { id: this.#deps.nodeId ?? '', groups: this.#deps.groups() };
+  }
+}

@@ -1,0 +1,193 @@
+import { rankOf } from '@/common/base/check-counts';
+import { isProblem } from '@/common/base/check-state';
+import { type CheckEvent, type CheckResult, ITEM_LIMITS } from '@/common/monitoring/check';
+import {
+  afterEnd,
+  afterResult,
+  type CheckLifecycle,
+  type CheckStep,
+  type Instant,
+  neverWorked,
+  newCheckLifecycle,
+} from '@/common/monitoring/check-lifecycle';
+import type { ItemStatus } from '@/common/monitoring/check-status';
+import { type ItemMemory, type ListedItem, NEW_ITEM } from '@/common/monitoring/listed-items';
+import type { CompiledCheck } from './compiled-check';
+
+/** An item with its last data and its state. */
+export interface TrackedItem extends ListedItem, ItemMemory {
+  readonly life: CheckLifecycle;
+  readonly isMissing: boolean;
+  /** It has had a confirmed problem. */
+  readonly hasFailed?: boolean | undefined;
+}
+
+export interface PresentItem extends ListedItem {
+  readonly is: 'present';
+  readonly result: CheckResult;
+  readonly isRemembered: boolean;
+}
+
+/** What one run found out about an item. */
+export type ItemOutcome =
+  | PresentItem
+  /** Absent, which is a result: a problem, or the end of one. */
+  | { readonly is: 'absent'; readonly name: string; readonly result: CheckResult }
+  /** Absent, and its problem stays open. */
+  | { readonly is: 'unmeasured'; readonly name: string }
+  | { readonly is: 'ended'; readonly name: string; readonly reason: string };
+
+/** A forgotten item is not listed for this long, so that its return is not seen as a recovery. */
+const FORGOTTEN_MS = 60_000;
+
+/** The items of one check. */
+export class ItemRegistry {
+  readonly #items: Map<string, TrackedItem>;
+  readonly #forgottenUntilMs = new Map<string, number>();
+  #listedNowMs: number | undefined;
+  /** The check has read its list at least once, also before a restart. */
+  hasListed: boolean;
+  /** The last run could not read the list. */
+  isOutdated = false;
+  /** Something changed that must survive a crash. The caller resets it. */
+  hasLearned = false;
+
+  constructor(stored?: readonly TrackedItem[]) {
+    this.#items = new Map(stored?.map((item) => [item.name, item]));
+    this.hasListed = stored !== undefined;
+  }
+
+  /** Worst first. */
+  all(): TrackedItem[] {
+    return [...this.#items.values()].sort(
+      (a, b) => rankOf(a.life.state) - rankOf(b.life.state) || (a.name < b.name ? -1 : 1),
+    );
+  }
+
+  find(name: string): TrackedItem | undefined {
+    return this.#items.get(name);
+  }
+
+  memoryOf(name: string): ItemMemory {
+    return this.find(name) ?? { ...NEW_ITEM, isInitial: !this.hasListed };
+  }
+
+  /** @param whole the state of the check before this run */
+  update(
+    outcomes: readonly ItemOutcome[],
+    { policy, definition }: CompiledCheck,
+    whole: CheckLifecycle,
+    at: Instant,
+  ): CheckEvent[] {
+    const passedMs = Math.min(
+      at.nowMs - (this.#listedNowMs ?? at.nowMs),
+      2 * definition.intervalMs,
+    );
+    for (const [name, untilMs] of this.#forgottenUntilMs) {
+      if (untilMs <= at.nowMs) this.#forgottenUntilMs.delete(name);
+    }
+    const measured = (item: TrackedItem, result: CheckResult) =>
+      this.#step(item, afterResult(item.life, named(item.name, result), policy, at));
+    const events = outcomes.flatMap((outcome) => {
+      const known = this.find(outcome.name);
+      if (this.#forgottenUntilMs.has(outcome.name)) return [];
+      if (outcome.is === 'ended') return this.#end(outcome.name, outcome.reason, at);
+      if (outcome.is === 'present')
+        return measured(this.#seen(outcome, passedMs, whole, at), outcome.result);
+      if (known === undefined) return [];
+      return outcome.is === 'absent'
+        ? measured({ ...known, isMissing: outcome.result.state !== 'ok' }, outcome.result)
+        : this.#step({ ...known, isMissing: true }, { life: known.life, events: [] });
+    });
+    this.#listedNowMs = at.nowMs;
+    this.hasListed = true;
+    this.isOutdated = false;
+    return events;
+  }
+
+  forget(name: string, at: Instant): CheckEvent[] {
+    this.#forgottenUntilMs.set(name, at.nowMs + FORGOTTEN_MS);
+    return this.#end(name, 'forgotten by an operator', at);
+  }
+
+  /** Ends all items. */
+  clear(reason: string, at: Instant): CheckEvent[] {
+    this.hasListed = false;
+    return [...this.#items.keys()].flatMap((name) => this.#end(name, reason, at));
+  }
+
+  statuses({ items }: CompiledCheck, whole: CheckLifecycle): ItemStatus[] {
+    const isOutdated = whole.state === 'stale' || (whole.state === 'unknown' && this.isOutdated);
+    return this.all().map(({ name, life, isMissing, isRemembered }) => ({
+      name,
+      state: life.state,
+      sinceMs: life.sinceMs,
+      output: life.last?.output ?? name,
+      soft: life.soft && { state: life.soft.state, attempt: life.soft.attempt },
+      isFlapping: life.isFlapping,
+      neverWorked: neverWorked(life),
+      isMissing: isMissing && isRemembered && items?.alertsOnAbsence === true,
+      canForget:
+        isMissing ||
+        isOutdated ||
+        (items?.usesMemory === true && isRemembered && isProblem(life.state)),
+      isOutdated,
+    }));
+  }
+
+  #seen(
+    { name, value, result, isRemembered }: PresentItem,
+    passedMs: number,
+    whole: CheckLifecycle,
+    at: Instant,
+  ): TrackedItem {
+    const known = this.find(name);
+    const { isInitial } = this.memoryOf(name);
+    const seenMs = known === undefined ? 0 : known.seenMs + passedMs;
+    const life = known?.life ?? this.#firstLife(result, whole, at);
+    this.hasLearned ||= isRemembered !== known?.isRemembered;
+    return { ...known, name, value, isInitial, seenMs, isRemembered, life, isMissing: false };
+  }
+
+  /** A problem from before the check had items continues in the items that cause it. */
+  #firstLife(result: CheckResult, whole: CheckLifecycle, at: Instant): CheckLifecycle {
+    const continues =
+      !this.hasListed && whole.problem !== null && (result.state !== 'ok' || result.holds);
+    return continues ? whole : newCheckLifecycle(at);
+  }
+
+  #end(name: string, reason: string, at: Instant): CheckEvent[] {
+    const item = this.find(name);
+    if (item === undefined) return [];
+    const events = this.#step(item, afterEnd(item.life, reason, at));
+    this.#items.delete(name);
+    this.hasLearned = true;
+    return events;
+  }
+
+  /** Healthy items that come and go leave no history. */
+  #step(item: TrackedItem, { life, events }: CheckStep): CheckEvent[] {
+    this.#items.set(item.name, {
+      ...item,
+      life,
+      hasFailed: item.hasFailed || isProblem(life.state),
+    });
+    return events
+      .filter((event) => event.kind !== 'state' || isProblem(event.from) || isProblem(event.to))
+      .map((event) => ({ ...event, item: item.name }));
+  }
+}
+
+function named(name: string, result: CheckResult): CheckResult {
+  const text = result.output.slice(0, ITEM_LIMITS.outputLength);
+  const output = mentions(text, name) ? text : `${name}: ${text}`;
+  return { ...result, perfdata: [], output: output.slice(0, ITEM_LIMITS.outputLength) };
+}
+
+/** Whether the name appears as a whole word. */
+function mentions(text: string, name: string): boolean {
+  const parts = text.split(name);
+  return parts
+    .slice(1)
+    .some((after, at) => !/\w/.test(`${parts[at]?.at(-1) ?? ''}${after[0] ?? ''}`));
+}

@@ -1,0 +1,189 @@
+import { rankOf } from '@/common/base/check-counts';
+import { isProblem } from '@/common/base/check-state';
+import { DAY_MS } from '@/common/base/duration';
+import { ExpressionError } from '@/common/expression/errors';
+import type { EvaluationContext } from '@/common/expression/frame';
+import type { Program } from '@/common/expression/program';
+import { isTrue, Missing, type Value } from '@/common/expression/values';
+import { type CheckResult, ITEM_LIMITS } from '@/common/monitoring/check';
+import { contextOfCheck } from '@/common/monitoring/evaluate-check';
+import { type ListedItem, listedItems } from '@/common/monitoring/listed-items';
+import { CollectorAbsence } from '../expression/collector-scope';
+import type { CheckContexts } from './check-contexts';
+import type { CheckEntry } from './check-entry';
+import type { CompiledItems } from './compiled-check';
+import type { ItemOutcome, PresentItem, TrackedItem } from './item-registry';
+import { PARALLEL_MAX, plainResult, type RunCheck } from './run-check';
+
+export interface ItemRunDeps {
+  readonly contexts: CheckContexts;
+  readonly run: RunCheck;
+  /** Whether a check on this node expects an item of this name and does not find it. */
+  readonly isMissing: (name: string) => boolean;
+}
+
+/** One run of a check with `for_each`. */
+export interface ItemRun extends Pick<CheckResult, 'perfdata' | 'durationMs'> {
+  readonly outcomes: readonly ItemOutcome[];
+}
+
+const LIMIT_ITEM = 'item limit';
+const PERFDATA_MAX = 200;
+/** A recovered item stays listed this long, so that a server that was offline sees the recovery. */
+const RECOVERED_MS = DAY_MS;
+
+export async function listItems(
+  list: Program,
+  around: EvaluationContext,
+): Promise<readonly ListedItem[] | Missing> {
+  return listedItems(await resolved('for_each', list, around));
+}
+
+/** @returns an unknown result if the list cannot be read */
+export async function runItems(
+  entry: CheckEntry,
+  rules: CompiledItems,
+  deps: ItemRunDeps,
+): Promise<ItemRun | CheckResult> {
+  const around = deps.contexts.ofCheck(entry)();
+  const { clock } = around;
+  const begunMs = clock.nowMs();
+  const found = await listItems(rules.list, around);
+  // When the last disk or array disappears, so does its collector.
+  const listed = found instanceof CollectorAbsence && entry.expectsItems ? [] : found;
+  if (listed instanceof Missing) return plainResult('unknown', listed.reason);
+  const known = entry.items.all();
+  const enabled = listed.filter(({ name }) => deps.contexts.isItemEnabled(entry, name));
+  const admitted = withinLimit(enabled, known);
+  const present = await measureAll(entry, rules, admitted, deps);
+  const skipped = enabled.length - admitted.length;
+  if (skipped > 0) present.set(LIMIT_ITEM, limitOutcome(skipped));
+  const outcomes: ItemOutcome[] = [...present.values()];
+  for (const item of known) {
+    if (!present.has(item.name)) outcomes.push(await absence(entry, rules, item, deps));
+  }
+  const perfdata = [...present.values()].flatMap(({ name, result }) =>
+    result.perfdata.map((value) => ({
+      ...value,
+      label: `${name.slice(-60)} ${value.label.slice(0, 60)}`,
+    })),
+  );
+  return {
+    outcomes,
+    perfdata: perfdata.slice(0, PERFDATA_MAX),
+    durationMs: clock.nowMs() - begunMs,
+  };
+}
+
+/** Known items keep their places. */
+function withinLimit(listed: readonly ListedItem[], known: readonly TrackedItem[]): ListedItem[] {
+  const names = new Set(known.map(({ name }) => name));
+  names.delete(LIMIT_ITEM);
+  return listed.filter(({ name }) => {
+    if (names.size < ITEM_LIMITS.count) names.add(name);
+    return names.has(name);
+  });
+}
+
+function limitOutcome(skipped: number): PresentItem {
+  const output = `the ${LIMIT_ITEM} of ${ITEM_LIMITS.count} leaves ${skipped} unchecked; narrow for_each or split the check`;
+  return {
+    is: 'present',
+    name: LIMIT_ITEM,
+    value: null,
+    isRemembered: false,
+    result: plainResult('warning', output),
+  };
+}
+
+/** Of several entries with one name, the worst counts. */
+async function measureAll(
+  entry: CheckEntry,
+  rules: CompiledItems,
+  admitted: readonly ListedItem[],
+  deps: ItemRunDeps,
+): Promise<Map<string, PresentItem>> {
+  const { clock } = deps.contexts.ofCheck(entry)();
+  const present = new Map<string, PresentItem>();
+  for (let from = 0; from < admitted.length; from += PARALLEL_MAX) {
+    const batch = admitted.slice(from, from + PARALLEL_MAX);
+    for (const one of await Promise.all(batch.map((item) => measure(entry, rules, item, deps)))) {
+      const duplicate = present.get(one.name);
+      if (duplicate === undefined || rankOf(one.result.state) < rankOf(duplicate.result.state))
+        present.set(one.name, one);
+    }
+    entry.wait({ nowMs: clock.nowMs() });
+  }
+  return present;
+}
+
+async function measure(
+  entry: CheckEntry,
+  { rememberIf }: CompiledItems,
+  item: ListedItem,
+  { contexts, run }: ItemRunDeps,
+): Promise<PresentItem> {
+  const context = contexts.ofItem(entry, item);
+  const result = await run(entry.check, context);
+  const outcome = { is: 'present', ...item, result } as const;
+  if (rememberIf === null || entry.items.memoryOf(item.name).isRemembered)
+    return { ...outcome, isRemembered: true };
+  const value = await resolved(
+    'remember_if',
+    rememberIf,
+    await contextOfCheck(entry.check, context),
+  );
+  if (!(value instanceof Missing)) return { ...outcome, isRemembered: isTrue(value) };
+  // Otherwise a typo would leave the item unwatched.
+  const doubt = plainResult('unknown', value.reason);
+  return { ...outcome, isRemembered: false, result: result.state === 'ok' ? doubt : result };
+}
+
+async function absence(
+  entry: CheckEntry,
+  { whenMissing, forgetIf, missingOutput }: CompiledItems,
+  item: TrackedItem,
+  { contexts, isMissing }: ItemRunDeps,
+): Promise<ItemOutcome> {
+  const { name } = item;
+  if (!contexts.isItemEnabled(entry, name))
+    return { is: 'ended', name, reason: 'disabled by an override' };
+  const ended = { is: 'ended', name, reason: `${name} is no longer present` } as const;
+  const around = await contextOfCheck(entry.check, contexts.ofItem(entry, item));
+  if (await isMet(forgetIf, around)) return ended;
+  const mode = item.isRemembered ? whenMissing : 'forget';
+  const output = missingOutput?.fill(around);
+  if (mode === 'warning' || mode === 'critical')
+    return { is: 'absent', name, result: plainResult(mode, output ?? `${name} is missing`) };
+  if (staysOpen(item, mode, isMissing)) return { is: 'unmeasured', name };
+  if (mode !== 'ok' || !isRecovery(item, around.clock.wallMs())) return ended;
+  return { is: 'absent', name, result: plainResult('ok', output ?? `${name} is OK`) };
+}
+
+function staysOpen(
+  item: TrackedItem,
+  mode: CompiledItems['whenMissing'],
+  isMissing: ItemRunDeps['isMissing'],
+): boolean {
+  if (!isProblem(item.life.state)) return false;
+  // Waiting for one more run lets another check notice that the item is missing.
+  return mode === 'keep' || isMissing(item.name) || (mode === 'forget' && !item.isMissing);
+}
+
+function isRecovery({ life, hasFailed = false }: TrackedItem, wallMs: number): boolean {
+  return isProblem(life.state) || (hasFailed && wallMs - life.sinceMs < RECOVERED_MS);
+}
+
+async function isMet(forgetIf: Program | null, around: EvaluationContext): Promise<boolean> {
+  const value = forgetIf === null ? false : await resolved('forget_if', forgetIf, around);
+  return !(value instanceof Missing) && isTrue(value);
+}
+
+async function resolved(key: string, program: Program, around: EvaluationContext): Promise<Value> {
+  try {
+    return await program.resolve(around);
+  } catch (error) {
+    if (!(error instanceof ExpressionError)) throw error;
+    return new Missing(`${key}: ${error.sentence}`);
+  }
+}

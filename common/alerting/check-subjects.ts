@@ -1,0 +1,58 @@
+import type { CheckStatus } from '@/common/monitoring/check-status';
+import { byWorst, type Condition, isWorse, severityOfCheck } from './alert';
+
+/** What can alert within a check: the check itself or one item. */
+export type CheckSubject = Pick<
+  Condition,
+  'item' | 'severity' | 'sinceMs' | 'text' | 'isFlapping' | 'neverWorked'
+>;
+
+type Status = Pick<
+  CheckStatus,
+  'state' | 'sinceMs' | 'output' | 'isFlapping' | 'neverWorked' | 'items'
+>;
+
+export function checkKey(nodeId: string, check: string, item?: string): string {
+  return `check:${nodeId}:${check}${item === undefined ? '' : `:${item}`}`;
+}
+
+/**
+ * The subjects that have a result, including those that are OK. A check with items has a problem
+ * of its own only while it cannot list them.
+ */
+export function checkSubjects(status: Status): CheckSubject[] {
+  const { items = [] } = status;
+  const ofItems = items
+    .filter(({ state }) => state !== 'pending')
+    .map((item) => ({ item: item.name, ...subjectOf(item) }));
+  if (status.state === 'pending') return ofItems;
+  if (items.every(({ isOutdated }) => isOutdated)) return [subjectOf(status), ...ofItems];
+  const { sinceMs, output: text } = status;
+  return [{ severity: 'ok', sinceMs, text, isFlapping: false }, ...ofItems];
+}
+
+function subjectOf({ state, sinceMs, output, isFlapping, neverWorked }: Status): CheckSubject {
+  const severity = severityOfCheck(state);
+  return { severity, sinceMs, text: output, isFlapping, ...(neverWorked && { neverWorked }) };
+}
+
+/**
+ * An alert that opened before its check had items, as during an upgrade, stays open until no item
+ * fails.
+ * @param before the previously known problems
+ */
+export function withOpenChecks(
+  conditions: readonly Condition[],
+  before: readonly Condition[],
+): readonly Condition[] {
+  const open = before
+    .filter((one) => one.kind === 'check' && one.item === undefined)
+    .filter(({ severity }) => isWorse(severity, 'unknown'))
+    .flatMap((whole) => {
+      const [worst] = conditions
+        .filter(({ key, severity }) => severity !== 'ok' && key.startsWith(`${whole.key}:`))
+        .sort((a, b) => byWorst(a.severity, b.severity));
+      return worst === undefined ? [] : [{ ...whole, text: worst.text }];
+    });
+  return [...conditions.filter(({ key }) => open.every((one) => one.key !== key)), ...open];
+}

@@ -1,0 +1,76 @@
+import type { Language } from '@/common/expression/parser';
+import { findIn, type RootScope } from '@/common/expression/scope';
+import { Dict, itemsOf, kindOf, Missing, type Value } from '@/common/expression/values';
+import { ITEM_LIMITS } from './check';
+
+/** One entry in the value of `for_each`. */
+export interface ListedItem {
+  readonly name: string;
+  readonly value: Value;
+}
+
+/** What the agent has learned about an item. */
+export interface ItemMemory {
+  /** It was in the check's first list. */
+  readonly isInitial: boolean;
+  readonly seenMs: number;
+  readonly isRemembered: boolean;
+}
+
+export const NEW_ITEM: ItemMemory = { isInitial: false, seenMs: 0, isRemembered: false };
+
+/** Adds `{{item.…}}`. */
+export function withItemRoot(language: Language): Language {
+  return { ...language, roots: new Set([...language.roots, 'item']) };
+}
+
+/** Reads a mapping, a list of names, or a list of mappings with a `name`. */
+export function listedItems(list: Value): readonly ListedItem[] | Missing {
+  if (list instanceof Missing) return list;
+  const pairs =
+    list instanceof Dict
+      ? [...list.entries.values()]
+      : itemsOf(list)?.map((value) => [value, value] as const);
+  if (pairs === undefined)
+    return new Missing(`for_each: expected a list or a mapping, found ${kindOf(list)}`);
+  const items: ListedItem[] = [];
+  for (const [key, value] of pairs) {
+    const name = (value instanceof Dict ? value.entries.get('sname')?.[1] : undefined) ?? key;
+    if (name === '' || (typeof name !== 'string' && typeof name !== 'number')) {
+      return new Missing(
+        `for_each, entry ${items.length + 1}: expected a name, or a mapping with the key name`,
+      );
+    }
+    items.push({ name: boundedName(String(name)), value });
+  }
+  return items;
+}
+
+/** A checksum distinguishes long names with the same beginning. */
+function boundedName(name: string): string {
+  const line = name.replace(/\p{Cc}/gu, ' ');
+  if (line.length <= ITEM_LIMITS.nameLength) return line;
+  let sum = 0;
+  for (let at = 0; at < line.length; at++) sum = (Math.imul(sum, 31) + line.charCodeAt(at)) >>> 0;
+  return `${line.slice(0, ITEM_LIMITS.nameLength - 9)}…${sum.toString(16)}`;
+}
+
+/** `{{item.…}}`: the item's own fields, its name and value, and what was learned. */
+export function itemScope({ name, value }: ListedItem, memory: ItemMemory = NEW_ITEM): RootScope {
+  const builtIn = new Map<string, Value>([
+    ['value', value],
+    ['initial', memory.isInitial],
+    ['seen_seconds', Math.floor(memory.seenMs / 1_000)],
+    ['remembered', memory.isRemembered],
+  ]);
+  return {
+    lookup({ segments }) {
+      const [key = 'name', ...rest] = segments;
+      if (key === 'name') return name;
+      const isOwn = value instanceof Dict && value.entries.has(`s${key}`);
+      const found = isOwn ? undefined : builtIn.get(key);
+      return found === undefined ? findIn(value, segments, name) : findIn(found, rest, name);
+    },
+    origin: () => ({ source: `item ${name}` }),
+  };
+}

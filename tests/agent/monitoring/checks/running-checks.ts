@@ -1,0 +1,106 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { CheckRunner } from '@/agent/monitoring/checks/check-runner';
+import { CheckStore } from '@/agent/monitoring/checks/check-store';
+import type { CheckPack } from '@/agent/monitoring/checks/load-checks';
+import { collectorScope } from '@/agent/monitoring/expression/collector-scope';
+import { seededRandom } from '@/common/base/random';
+import { scopeOf } from '@/common/expression/scope';
+import { pickCheckStatus, reportedCheckStatus } from '@/common/monitoring/check-status';
+import { FakeClock } from '@/tests/support/fake-clock';
+import { QuietLog } from '@/tests/support/quiet-log';
+import { language } from './check-file';
+
+/** A restartable check runner on collector data that the test sets. */
+export class RunningChecks {
+  readonly clock = new FakeClock();
+  readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-items-'));
+  /** By collector: its data, or a state without data such as `error`. */
+  data: Record<string, unknown> = {};
+  /** Files that `file_exists` does not find. */
+  readonly deleted = new Set<string>();
+  pack: CheckPack;
+  runner: CheckRunner;
+  #changes: string[] = [];
+
+  constructor(pack: CheckPack) {
+    this.pack = pack;
+    this.runner = this.#start();
+    onTestFinished(() => rmSync(this.directory, { recursive: true }));
+  }
+
+  restart() {
+    this.runner.stop();
+    this.runner = this.#start();
+  }
+
+  /** Runs the collectors every 30 seconds. Returns the items' state changes since the last call. */
+  async collect(times = 1) {
+    for (let at = 0; at < times; at++) {
+      for (const name of Object.keys(this.data)) this.runner.collectorRan(name);
+      for (const ms of [100, 29_900]) {
+        await this.clock.advance(ms);
+        await new Promise(setImmediate);
+      }
+    }
+    return this.#changes.splice(0);
+  }
+
+  states(check: string) {
+    const { items = [] } = this.runner.report(check);
+    return Object.fromEntries(items.map(({ name, state }) => [name, state]));
+  }
+
+  #start() {
+    const { clock } = this;
+    const [random, log] = [seededRandom(1), new QuietLog()];
+    const stateOf = (name) =>
+      typeof this.data[name] === 'object' ? 'ok' : (this.data[name] ?? 'not-eligible');
+    const collector = collectorScope(
+      {
+        names: () => [],
+        report: (name) => ({ state: stateOf(name), reason: 'test', intervalMs: 30_000, pack: '' }),
+        data: (name) =>
+          stateOf(name) === 'ok'
+            ? {
+                atMs: clock.wallMs(),
+                samples: [],
+                facts: JSON.parse(JSON.stringify(this.data[name])),
+              }
+            : undefined,
+      },
+      clock,
+    );
+    const host = {
+      platform: 'linux',
+      fileKind: async (path) => (this.deleted.has(path) ? undefined : 'file'),
+    };
+    const runner = new CheckRunner({
+      clock,
+      random,
+      log,
+      evaluator: {
+        language,
+        surroundings: (roots) => ({ clock, random, host, scope: scopeOf({ collector, ...roots }) }),
+      },
+      groups: () => new Set(Object.keys(this.data)),
+      sink: { samples: () => undefined },
+      store: new CheckStore(join(this.directory, 'checks.json'), log),
+      searchPath: process.env.PATH ?? '',
+      onChange: (report, events) => {
+        const status = { check: report.id, ...pickCheckStatus(report), explanationJson: '' };
+        const { error } = reportedCheckStatus.safeParse(status);
+        if (error) this.#changes.push(`invalid report: ${error.message}`);
+        for (const event of events) {
+          if (event.item && event.kind === 'state')
+            this.#changes.push(`${report.name} ${event.to}: ${event.output}`);
+        }
+      },
+    });
+    runner.load([this.pack]);
+    runner.start();
+    return runner;
+  }
+}
