@@ -1,6 +1,6 @@
+import { shellQuote } from '@/agent/platform/shell-quote';
 import { version } from '@/agent/platform/version';
 import { AppError } from '@/common/base/errors';
-import { shellQuote } from '../service/shell-quote';
 import type { Payload } from './own-program';
 import { runOverSsh, type SshOptions } from './ssh';
 

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { shellQuote } from '@/agent/platform/shell-quote';
 import { AppError, messageOf } from '@/common/base/errors';
-import { shellQuote } from '../service/shell-quote';
 
 export interface SshOptions {
   readonly configFile?: string | undefined;

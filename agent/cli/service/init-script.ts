@@ -1,6 +1,6 @@
+import { shellQuote } from '@/agent/platform/shell-quote';
 import { exportLines } from './openrc-script';
 import { SERVICE_NAME, SERVICE_SUMMARY, type ServiceDefinition } from './service-definition';
-import { shellQuote } from './shell-quote';
 
 /**
  * An LSB init script that needs only a POSIX shell. System V init does not supervise services, so

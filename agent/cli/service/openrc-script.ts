@@ -1,5 +1,5 @@
+import { shellQuote } from '@/agent/platform/shell-quote';
 import { SERVICE_NAME, SERVICE_SUMMARY, type ServiceDefinition } from './service-definition';
-import { shellQuote } from './shell-quote';
 
 /** An OpenRC service supervised by supervise-daemon(8); see openrc-run(8). */
 export function openrcScript({ words, environment }: ServiceDefinition): string {

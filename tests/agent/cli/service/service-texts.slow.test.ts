@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { initScript } from '@/agent/cli/service/init-script';
 import { openrcScript } from '@/agent/cli/service/openrc-script';
 import { serviceDefinition } from '@/agent/cli/service/service-definition';
-import { shellQuote } from '@/agent/cli/service/shell-quote';
 import { systemdUnit } from '@/agent/cli/service/systemd-unit';
+import { shellQuote } from '@/agent/platform/shell-quote';
 import { systemdWord } from '@/common/node/systemd-service';
 
 const HOSTILE = ["a b'c", '$(id)', '`id`', '"', '\\', '%n', '$HOME', 'a\nb', 'é', ''];
