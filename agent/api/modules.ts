@@ -10,7 +10,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
-import { type JobStatus, jobWithoutOutput } from '@/common/fleet/exec';
+import { execCall, type JobStatus, jobWithoutOutput } from '@/common/fleet/exec';
 import type { NodeModules } from '@/common/fleet/exec-view';
 import type { ModuleStatus } from '@/common/fleet/module-status';
 
@@ -116,7 +116,12 @@ export class Modules {
   /** Handles an exec call for this node. @param caller a node ID, or `server` */
   execute(caller: string, call: unknown): JobStatus {
     const reason = this.#errors.get('exec') ?? EXEC_DISABLED;
-    return this.find('exec')?.handle(caller, call) ?? jobWithoutOutput('refused', reason);
+    const module = this.find('exec');
+    if (module !== undefined) return module.handle(caller, call);
+    if (execCall.safeParse(call).data?.call !== 'poll') return jobWithoutOutput('refused', reason);
+    // The command was started before a restart, so it must not be reported as refused.
+    const isRestarting = this.#isEnabled('exec') && !this.#errors.has('exec');
+    return isRestarting ? jobWithoutOutput('running') : jobWithoutOutput('lost', reason);
   }
 
   /** Passes an exec call from the local socket to a node of the zone. */

@@ -17,11 +17,12 @@ import {
 } from '@/common/fleet/exec';
 import { fingerprintOf, isSignedBy } from '@/common/node/ed25519';
 import { appendAudit } from './audit-file';
+import { CommandRunner } from './command-runner';
 import { isCommandAllowed } from './exec-allowlist';
 import { ExecJob, type JobOutcome } from './exec-job';
 import { isLogAllowed, readLog } from './read-log';
 import { ReplayStore } from './replay-store';
-import { type ProcessContext, runProcess } from './run-process';
+import type { ProcessContext } from './run-process';
 
 export interface ExecutorDeps extends ProcessContext {
   readonly log: Log;
@@ -44,6 +45,8 @@ export class Executor {
   readonly #deps: ExecutorDeps;
   readonly #replays: ReplayStore;
   readonly #auditPath: string;
+  readonly #commands: CommandRunner;
+  readonly #stopped = new AbortController();
   readonly #jobs = new Map<string, ExecJob>();
 
   constructor(deps: ExecutorDeps) {
@@ -52,6 +55,11 @@ export class Executor {
     this.#deps = deps;
     this.#replays = new ReplayStore(join(directory, 'requests.json'));
     this.#auditPath = join(directory, 'audit.jsonl');
+    this.#commands = new CommandRunner(join(directory, 'running'), deps, this.#stopped.signal);
+    for (const { id, owner, deadlineMs } of this.#commands.unfinished()) {
+      const timeoutMs = Math.max(0, deadlineMs - deps.clock.wallMs());
+      this.#track({ id, timeoutMs }, owner, (job) => this.#commands.resume(id, job));
+    }
   }
 
   /** Never throws. @param caller a node ID, `server` or `LOCAL_CALLER` */
@@ -71,8 +79,9 @@ export class Executor {
     return jobWithoutOutput('running');
   }
 
+  /** Commands keep running, and the next agent process reports their result. */
   stop(): void {
-    for (const job of this.#jobs.values()) job.abort('cancelled');
+    this.#stopped.abort();
   }
 
   #tryStart(caller: string, signed: SignedExecRequest): JobStatus {
@@ -110,8 +119,8 @@ export class Executor {
   }
 
   #start(caller: string, request: ExecRequest, key: string): void {
-    const { id, by, task, timeoutMs, expiresMs } = request;
-    const { clock, log } = this.#deps;
+    const { id, by, task, expiresMs } = request;
+    const { clock } = this.#deps;
     // Claimed first, so that a refused request cannot be replayed when conditions have changed.
     if (!this.#replays.claim(id, expiresMs, clock.wallMs())) {
       throw refusal('The request was already used.');
@@ -119,13 +128,22 @@ export class Executor {
     const reason = this.#refusalOf(task);
     this.#audit({ event: reason ? 'refused' : 'started', id, by, key, caller, task, reason });
     if (reason !== undefined) throw refusal(reason);
-    const job = new ExecJob(caller);
+    this.counters.started += 1;
+    this.#track(request, caller, (job) => this.#run(request, job));
+  }
+
+  #track(
+    { id, timeoutMs }: Pick<ExecRequest, 'id' | 'timeoutMs'>,
+    owner: string,
+    run: (job: ExecJob) => Promise<JobOutcome>,
+  ): void {
+    const { clock, log } = this.#deps;
+    const job = new ExecJob(owner);
     const oldest = [...this.#jobs].find(([, { isRunning }]) => !isRunning);
     if (oldest !== undefined && this.#jobs.size >= JOBS_MAX) this.#jobs.delete(oldest[0]);
     this.#jobs.set(id, job);
-    this.counters.started += 1;
     const cancelTimeout = clock.after(timeoutMs, () => job.abort('timed-out'));
-    void this.#run(task, job)
+    void run(job)
       .catch(
         (error): JobOutcome => ({
           state: 'failed',
@@ -135,7 +153,9 @@ export class Executor {
       )
       .then((outcome) => {
         cancelTimeout();
+        if (this.#stopped.signal.aborted) return;
         this.#audit({ event: 'finished', id, ...job.finish(outcome) });
+        this.#commands.remove(id);
       })
       .catch((error) => log.error('cannot write the audit log', { reason: messageOf(error) }));
   }
@@ -152,9 +172,14 @@ export class Executor {
     return running < RUNNING_MAX ? undefined : `${RUNNING_MAX} requests are already running.`;
   }
 
-  async #run(task: ExecTask, job: ExecJob): Promise<JobOutcome> {
-    if (task.kind === 'command') return runProcess(task.words, job, this.#deps);
-    return readLog(task, job, { ...this.#deps, allowed: this.#deps.config.logs });
+  async #run({ id, task, timeoutMs }: ExecRequest, job: ExecJob): Promise<JobOutcome> {
+    if (task.kind === 'command') return this.#commands.run({ id, timeoutMs, ...task }, job);
+    const cancel = () => job.abort('cancelled');
+    const { signal } = this.#stopped;
+    signal.addEventListener('abort', cancel);
+    return readLog(task, job, { ...this.#deps, allowed: this.#deps.config.logs }).finally(() =>
+      signal.removeEventListener('abort', cancel),
+    );
   }
 
   #audit(record: object): void {

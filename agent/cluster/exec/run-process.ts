@@ -4,7 +4,7 @@ import { spawnFailure } from '@/agent/platform/spawn-failure';
 import type { Clock } from '@/common/base/clock';
 import type { ExecJob, JobOutcome } from './exec-job';
 
-const KILL_AFTER_MS = 3_000;
+export const KILL_AFTER_MS = 3_000;
 /** A daemon that the command started may keep the pipes open. */
 const DRAIN_MS = 500;
 
@@ -13,21 +13,35 @@ export interface ProcessContext {
   readonly searchPath: string;
 }
 
+/** Sends SIGTERM to a process group, then SIGKILL. */
+export function terminateGroup(pid: number | undefined, clock: Clock): void {
+  signalGroup(pid, 'SIGTERM');
+  clock.after(KILL_AFTER_MS, () => signalGroup(pid, 'SIGKILL'));
+}
+
+interface ProcessOptions extends ProcessContext {
+  readonly variables?: Readonly<Record<string, string>>;
+  /** Aborting leaves the program running and lets the agent exit. */
+  readonly release?: AbortSignal;
+}
+
 /** Runs a program without a shell or input, in its own process group. Aborting kills the group. */
 export function runProcess(
   [program = '', ...words]: readonly string[],
   job: Pick<ExecJob, 'signal' | 'write'>,
-  { clock, searchPath }: ProcessContext,
+  { clock, searchPath, variables, release }: ProcessOptions,
 ): Promise<JobOutcome> {
-  const env = { PATH: searchPath, LANG: 'C.UTF-8' } as unknown as NodeJS.ProcessEnv;
+  const env = { ...variables, PATH: searchPath, LANG: 'C.UTF-8' } as unknown as NodeJS.ProcessEnv;
   const child = spawn(program, words, {
     ...{ env, cwd: '/', detached: true },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const terminate = () => {
-    signalGroup(child.pid, 'SIGTERM');
-    clock.after(KILL_AFTER_MS, () => signalGroup(child.pid, 'SIGKILL'));
+  const terminate = () => terminateGroup(child.pid, clock);
+  const detach = () => {
+    child.unref();
+    for (const stream of child.stdio) stream?.destroy();
   };
+  release?.addEventListener('abort', detach, { once: true });
   job.signal.addEventListener('abort', terminate, { once: true });
   return new Promise<JobOutcome>((resolve) => {
     child.once('error', (error) =>
@@ -49,5 +63,8 @@ export function runProcess(
       const reason = signal === null ? '' : `terminated by ${signal}`;
       resolve({ state: exitCode === 0 ? 'ok' : 'failed', exitCode, reason });
     });
-  }).finally(() => job.signal.removeEventListener('abort', terminate));
+  }).finally(() => {
+    job.signal.removeEventListener('abort', terminate);
+    release?.removeEventListener('abort', detach);
+  });
 }

@@ -1,7 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { isCommandAllowed } from '@/agent/cluster/exec/exec-allowlist';
@@ -154,6 +162,51 @@ test('a timeout or a cancellation stops the command and its children', async () 
   expect(result?.state).toBe('cancelled');
   const stateOfChild = () => spawnSync('ps', ['-o', 'stat=', '-p', String(Number(result?.stdout))]);
   await expect.poll(() => String(stateOfChild().stdout)).toMatch(/^$|^Z/);
+});
+
+test.each([
+  ['umask', '0022\n'],
+  ['echo $HOME $USER', `${userInfo().homedir} ${userInfo().username}\n`],
+  ['echo by name >/dev/stdout', 'by name\n'],
+  ["exec perl -e 'print wait'", '-1'],
+  ['cat; yes | head -n 1', 'y\n'],
+])('"%s" behaves as in a shell', async (line, stdout) => {
+  expect(await resultOf(begin(shell(line)))).toMatchObject({ state: 'ok', stdout, stderr: '' });
+});
+
+/** Waits for the test, then writes more than a pipe holds to both streams. */
+const lateWriter = () =>
+  `cd ${directory}; touch hold; while [ -e hold ]; do sleep 0.05; done; seq 99999 && seq 99999 >&2 && touch done`;
+const expectFile = (name: string) =>
+  expect.poll(() => existsSync(join(directory, name))).toBe(true);
+
+test.each(['', 'nohup', 'setsid'])('a job left by "%s JOB &" can still write', async (prefix) => {
+  const result = await resultOf(begin(shell(`${prefix} sh -c '${lateWriter()}' &`)));
+  expect(result?.state).toBe('ok');
+  await expectFile('hold');
+  rmSync(join(directory, 'hold'));
+  await expectFile('done');
+});
+
+test.each([
+  ['exit code', { state: 'failed', exitCode: 7 }],
+  ['cancellation', { state: 'cancelled' }],
+  ['timeout', { state: 'timed-out' }],
+])('a command survives a restart, and the next agent reports its %s', async (end, expected) => {
+  const id = randomBytes(16).toString('hex');
+  const first = open();
+  first.handle('peer', start({ id, task: shell(`${lateWriter()}; exit 7`) }));
+  await expectFile('hold');
+  first.stop();
+  if (end === 'timeout') skewMs = 60_000;
+  const next = open();
+  const poll = () => next.handle('peer', { call: 'poll', id, stdout: 0, stderr: 0 });
+  expect(poll().state).toBe('running');
+  if (end === 'exit code') rmSync(join(directory, 'hold'));
+  if (end === 'cancellation') next.handle('peer', { call: 'cancel', id });
+  await expect.poll(poll).toMatchObject(expected);
+  expect(existsSync(join(directory, 'done'))).toBe(end === 'exit code');
+  expect(readdirSync(join(directory, 'exec/running'))).toEqual([]);
 });
 
 test('logs are tailed and searched within the allowed sources only', async () => {

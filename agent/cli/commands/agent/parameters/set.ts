@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseJson } from '@/common/base/json';
 import { defineCommand } from '../../../define-command';
 import { openConfig } from '../../../open-config';
 import { UsageError } from '../../../usage-error';
@@ -11,7 +12,7 @@ export default defineCommand({
     parameter: z
       .string()
       .describe('Setting, such as name, outbox.maxAge or collectors.sshd.enabled.'),
-    value: z.string().describe('Value.'),
+    value: z.string().describe('Value. Write a list in JSON, such as ["a", "b"].'),
   },
   async run(given) {
     const { out } = given;
@@ -22,12 +23,16 @@ export default defineCommand({
       );
     }
     const file = openConfig(given);
-    file.set(parameter, parameter.endsWith('.enabled') ? flagOf(value) : value);
+    file.set(parameter, parameter.endsWith('.enabled') ? flagOf(value) : (listOf(value) ?? value));
     file.write();
     out.line(`${file.path}: ${parameter} is set. Restart the agent to apply it.`);
     return 0;
   },
 });
+
+function listOf(text: string): string[] | undefined {
+  return z.array(z.string()).safeParse(parseJson(text)).data;
+}
 
 /** All other values can be written as strings. */
 function flagOf(text: string): string | boolean {

@@ -1,0 +1,50 @@
+import { shellQuote } from './shell-quote';
+
+export interface Detachment {
+  /** Path prefix for the command's named pipes, which exist only while it starts. */
+  readonly pipes: string;
+  /** Applies even if the agent has exited. */
+  readonly killAfterMs: number;
+  /** The agent is a systemd service, whose limits and end would also apply to the command. */
+  readonly isService: boolean;
+}
+
+/**
+ * Output is forwarded, then discarded once there is no reader: the agent's pipe would kill the
+ * writer, and a file could fill the disk. The relays and the watchdog are forked twice, because a
+ * command may wait for all its children. The shell does not interpret the arguments.
+ */
+const SCRIPT = `pipes=$1 left=$2; shift 2
+rm -f -- "$pipes.out" "$pipes.err"; mkfifo -m 600 -- "$pipes.out" "$pipes.err" || exit 126
+relay() { exec 2>/dev/null <"$1"; cat; exec cat >/dev/null; }
+watchdog() {
+  exec >/dev/null 2>&1
+  while kill -0 $$; do [ $((left -= 1)) -ge 0 ] || kill -KILL 0; sleep 1; done
+}
+(trap '' HUP TERM; relay "$pipes.out" & (exec >&2; relay "$pipes.err") & watchdog &)
+exec >"$pipes.out" 2>"$pipes.err"
+rm -f -- "$pipes.out" "$pipes.err"
+umask 022
+exec "$@"`;
+
+/**
+ * Wraps a command so that it, and whatever it leaves running, behaves as if started from a shell
+ * and outlives the agent. The result must run in its own process group.
+ */
+export function detachedCommand(
+  words: readonly string[],
+  { pipes, killAfterMs, isService }: Detachment,
+): string[] {
+  const seconds = String(Math.ceil(killAfterMs / 1_000));
+  const command = ['sh', '-c', SCRIPT, 'sh', pipes, seconds, ...words];
+  return isService ? inScope(command) : command;
+}
+
+/** Passes the command in a variable, because some versions of systemd-run expand `$` in arguments. */
+function inScope(words: readonly string[]): string[] {
+  return [
+    ...['env', `OPSBRO_COMMAND=unset OPSBRO_COMMAND; exec ${words.map(shellQuote).join(' ')}`],
+    ...['systemd-run', '--scope', '--quiet', '--collect', '--description=OpsBro command', '--'],
+    ...['sh', '-c', 'eval "`printenv OPSBRO_COMMAND`"'],
+  ];
+}
