@@ -6,10 +6,11 @@ import { promisify } from 'node:util';
 import { must } from './run';
 
 /**
- * The init system, or a variant of systemd: `ssh` and `postgres` add that server and sudo, and
- * `stock` has wget instead of curl, like a standard Debian installation.
+ * The init system, or a variant of systemd: `ssh` and `postgres` add that server and sudo,
+ * `stock` has wget instead of curl, like a standard Debian installation, and `services` is a web
+ * and database server.
  */
-export type RootKind = 'systemd' | 'init' | 'openrc' | 'ssh' | 'postgres' | 'stock';
+export type RootKind = 'systemd' | 'init' | 'openrc' | 'ssh' | 'postgres' | 'stock' | 'services';
 
 const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
 const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps'];
@@ -17,6 +18,10 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
   systemd: ['systemd', 'systemd-sysv'],
   ssh: ['openssh-server', 'sudo'],
   postgres: ['postgresql', 'sudo'],
+  services: [
+    ...['dbus', 'cron', 'logrotate', 'nginx', 'redis-server', 'openssh-server'],
+    ...['iputils-ping', 'nftables', 'monitoring-plugins-basic'],
+  ],
   // A final minus removes a package.
   stock: ['wget', 'curl-'],
   init: ['sysvinit-core'],
@@ -26,6 +31,7 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
 const BASE: Partial<Record<RootKind, RootKind>> = {
   ssh: 'systemd',
   postgres: 'systemd',
+  services: 'postgres',
   stock: 'systemd',
   openrc: 'init',
 };
@@ -56,6 +62,7 @@ export async function debianRoot(kind: RootKind): Promise<string> {
       'DEBIAN_FRONTEND=noninteractive',
       'LC_ALL=C.UTF-8',
       ...install,
+      '--option=Dpkg::Options::=--force-unsafe-io',
     ]);
   }
   await must('chroot', draft, 'apt-get', 'clean');

@@ -10,9 +10,10 @@ import {
 } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { debianRoot, type RootKind } from './debian-root';
+import { hostCgroup } from './host-cgroup';
 import type { Network } from './network';
 import { must, type Ran, run } from './run';
 
@@ -28,6 +29,9 @@ export interface TestHost extends AsyncDisposable {
   sh(script: string): Promise<Ran>;
   /** Reboots through init and waits until the host is up. */
   reboot(): Promise<void>;
+  /** Kills every process at once. */
+  powerOff(): Promise<void>;
+  powerOn(): Promise<void>;
   /** Every path below the root with its kind and mode, without what the system itself writes. */
   files(): string[];
 }
@@ -38,44 +42,70 @@ export interface HostOptions {
   readonly kind?: RootKind;
   /** Whether it has the Node that runs this test, as `/usr/local/bin/node`. */
   readonly hasNode?: boolean;
+  /** Block devices that it may mount. */
+  readonly devices?: readonly string[];
 }
 
 /** Exit code of systemd-nspawn for a reboot request, when it has no unit of its own. */
 const BOOT_AGAIN = 133;
-const BOOT_MS_MAX = 60_000;
+const BOOT_MS_MAX = 120_000;
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 export async function startHost(options: HostOptions): Promise<TestHost> {
-  const { network, name, kind = 'systemd', hasNode = true } = options;
+  const { network, name, kind = 'systemd', hasNode = true, devices = [] } = options;
   const { namespace, address } = await network.addHost();
   const directory = await mkdtemp(join(tmpdir(), 'opsbro-host-'));
   const root = await mountRoot(directory, await debianRoot(kind));
   writeFileSync(join(root, 'etc/hostname'), `${name}\n`);
   writeFileSync(join(root, 'etc/machine-id'), `${machineId()}\n`);
   if (hasNode) copyFileSync(process.execPath, join(root, 'usr/local/bin/node'));
-  let container = boot(root, namespace, name);
+  if (kind === 'services') poseAsVirtualMachine(root);
+  const cgroup = hostCgroup(basename(directory));
+  const flags = [
+    ...[
+      `--directory=${root}`,
+      `--machine=${name}`,
+      `--network-namespace-path=/run/netns/${namespace}`,
+    ],
+    ...devices.map((device) => `--bind=${device}`),
+  ];
+  let container = boot(cgroup.enter, flags);
   const sh = (script: string) => inside(container, script);
+  const powerOn = async () => {
+    await cgroup.remove();
+    container = boot(cgroup.enter, flags);
+    await booted(kind, sh);
+  };
   await booted(kind, sh);
   return {
     name,
     address,
     root,
     sh,
+    powerOn,
+    powerOff: () => end(container),
     leader: () => leaderOf(container),
     files: () => listFiles(root),
     async reboot() {
       await sh('(sleep 0.2; reboot) >/dev/null 2>&1 &');
       await ended(container);
       if (container.exitCode !== BOOT_AGAIN) throw new Error(`${name} did not boot anew`);
-      container = boot(root, namespace, name);
-      await booted(kind, sh);
+      await powerOn();
     },
     async [Symbol.asyncDispose]() {
       await end(container);
+      await cgroup.remove();
       await run('umount', [root]);
       rmSync(directory, { recursive: true, force: true });
     },
   };
+}
+
+/** @returns the script's output @throws {Error} if it fails */
+export async function sh(host: TestHost, script: string): Promise<string> {
+  const { code, output } = await host.sh(script);
+  if (code !== 0) throw new Error(`Exit code ${code} on ${host.name}:\n${output}`);
+  return output.trim();
 }
 
 /**
@@ -85,19 +115,26 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
 export async function mountRoot(directory: string, lower: string): Promise<string> {
   const [upper, work, root] = ['upper', 'work', 'root'].map((name) => join(directory, name));
   for (const path of [upper, work, root]) mkdirSync(path ?? '');
-  const layers = `lowerdir=${lower},upperdir=${upper},workdir=${work}`;
+  // The root is discarded, so `volatile` skips fsync.
+  const layers = `volatile,lowerdir=${lower},upperdir=${upper},workdir=${work}`;
   await must('mount', '-t', 'overlay', 'overlay', '-o', layers, root ?? '');
   return root ?? '';
 }
 
-function boot(root: string, namespace: string, name: string): ChildProcess {
+/** The agent skips most host checks in a container, which it recognises by this marker. */
+function poseAsVirtualMachine(root: string): void {
+  writeFileSync(join(root, 'etc/tmpfiles.d/virtual-machine.conf'), 'f+ /run/systemd/container\n');
+}
+
+function boot(prelude: string, flags: readonly string[]): ChildProcess {
   const words = [
-    ...['--quiet', '--boot', `--directory=${root}`, `--machine=${name}`, '--register=no'],
-    ...['--keep-unit', `--network-namespace-path=/run/netns/${namespace}`],
-    ...['--resolv-conf=off', '--timezone=off', '--console=pipe'],
+    ...['--quiet', '--boot', '--register=no', '--keep-unit', ...flags],
+    ...['--resolv-conf=off', '--timezone=off', '--console=pipe', '--capability=CAP_NET_ADMIN'],
   ];
   // Keep stdin open, since EOF would halt the container.
-  return spawn('systemd-nspawn', words, { stdio: ['pipe', 'ignore', 'ignore'] });
+  return spawn('sh', ['-ec', `${prelude}\nexec systemd-nspawn "$@"`, 'sh', ...words], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
 }
 
 /** The outside PID of the container's process 1. */
@@ -126,6 +163,7 @@ const UP: Record<RootKind, string> = {
   systemd: SYSTEMD_UP,
   stock: SYSTEMD_UP,
   postgres: SYSTEMD_UP,
+  services: SYSTEMD_UP,
   ssh: 'systemctl is-active ssh',
   init: 'runlevel | grep -q " [2-5]$"',
   openrc: '[ "$(cat /run/openrc/softlevel)" = default ] && runlevel | grep -q " [2-5]$"',

@@ -77,7 +77,11 @@ export async function startHostsServer(
   };
   http.serve(createHandlers({ services: wired.services, database, userApi, pages, install }));
   const caller = () =>
-    createCaller({ actor: actorFor(admin, clock), address, services: wired.services });
+    createCaller({
+      actor: actorFor({ ...admin, grants: ['exec'] }, clock),
+      address,
+      services: wired.services,
+    });
   return {
     spkiPin,
     issue: (options = {}) => caller().enrolment.create(options),
