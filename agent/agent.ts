@@ -262,6 +262,7 @@ export class Agent {
       collectorState: (name) => (runner.has(name) ? runner.report(name).state : undefined),
       dataDirectory: config.dataDirectory,
       searchPath: variables.PATH,
+      privileged: config.plugins.privileged,
       fleet: new FleetRestrictions(this.#deps, this),
       nodeId: uplink.nodeId,
       nodes: knownNodes(this.cluster, uplink.nodeId, clock),

@@ -218,7 +218,7 @@ async function createAgent({ places, ...parts }: AgentParts) {
   const { config, log, packs, identity, gossip, store } = parts;
   const clock = systemClock;
   const random = systemRandom();
-  const host = createSystemHost(clock);
+  const host = createSystemHost(clock, config.plugins.privileged);
   const uplink = createUplink({
     clock,
     random,

@@ -19,6 +19,7 @@ export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default:
   'agent print': () => import('./commands/agent/print'),
   'agent allow': () => import('./commands/agent/allow'),
   'agent service-install': () => import('./commands/agent/service-install'),
+  'agent service-update': () => import('./commands/agent/service-update'),
   'agent service-remove': () => import('./commands/agent/service-remove'),
   'agent uninstall': () => import('./commands/agent/uninstall'),
   'agent modules state': () => import('./commands/agent/modules/state'),

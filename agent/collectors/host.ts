@@ -46,6 +46,8 @@ export interface Host {
 
   /** Runs a program with a timeout, without a shell or input. Never rejects. */
   run(words: readonly string[], limits: RunLimits): Promise<PluginExit>;
+  /** How to exempt a program that the service's sandbox probably broke; otherwise empty. */
+  sandboxHint?(words: readonly string[], exit: PluginExit): string;
   /**
    * Streams the output of a program, given by its absolute path. Absent on recorded hosts.
    * @throws {Error} during iteration, if the program cannot start or exits with an error
@@ -59,7 +61,10 @@ export interface Host {
   readonly portable?: PortableMachine;
 }
 
-export type RunLimits = Pick<PluginCall, 'timeoutMs' | 'signal'>;
+export interface RunLimits extends Pick<PluginCall, 'timeoutMs' | 'signal'> {
+  /** Runs outside the service's sandbox. Only for read-only commands that no parameter can alter. */
+  readonly isPrivileged?: boolean;
+}
 
 export interface FileSystemSpace {
   readonly totalBytes: number;

@@ -10,7 +10,9 @@ import {
 } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import os from 'node:os';
-import { runPlugin } from '@/agent/platform/plugin-process';
+import { findAgentService } from '@/agent/platform/agent-service';
+import { runSandboxed, sandboxHint } from '@/agent/platform/plugin-sandbox';
+import { runPrivileged } from '@/agent/platform/privileged-program';
 import type { Clock } from '@/common/base/clock';
 import { isWindows } from '@/common/node/is-windows';
 import { type Host, HostFileError, type InterfaceAddress } from './host';
@@ -19,12 +21,16 @@ import { createSpaceReader } from './space-reader';
 import { streamOutput } from './stream-output';
 import { windowsHost } from './windows-host';
 
-/** The machine that this process runs on. */
-export function createSystemHost(clock: Clock): Host {
-  return isWindows ? windowsHost(nativeHost(clock)) : nativeHost(clock);
+/**
+ * The machine that this process runs on.
+ * @param privileged programs that run outside the service's sandbox
+ */
+export function createSystemHost(clock: Clock, privileged: readonly string[] = []): Host {
+  const host = nativeHost(clock, privileged);
+  return isWindows ? windowsHost(host) : host;
 }
 
-function nativeHost(clock: Clock): Host {
+function nativeHost(clock: Clock, privileged: readonly string[]): Host {
   const read = createTextReader();
   const spaces = createSpaceReader(clock);
   const { platform } = process;
@@ -55,7 +61,11 @@ function nativeHost(clock: Clock): Host {
     modifiedMs: (path) => orElse(undefined, () => statSync(path).mtimeMs),
     sizeBytes: (path) => orElse(undefined, () => statSync(path).size),
     space: (path) => spaces.read(path),
-    run: (words, limits) => runPlugin({ words, searchPath: SEARCH_PATH, ...limits }, clock),
+    run(words, { isPrivileged, ...limits }) {
+      const call = { words, searchPath: SEARCH_PATH, ...limits, privileged };
+      return (isPrivileged ? runPrivileged : runSandboxed)(call, clock);
+    },
+    sandboxHint: (words, exit) => sandboxHint({ words, privileged }, exit),
     streamOutput,
     addresses: interfaceAddresses,
   };
@@ -63,6 +73,12 @@ function nativeHost(clock: Clock): Host {
 
 /** The search path for programs named without a directory. */
 const SEARCH_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** The sandbox has extra mounts and read-only flags, so the host's table is that of process 1. */
+function hostPath(path: string): string {
+  if (findAgentService() !== 'confined') return path;
+  return path.replace(/^\/proc\/(?:self\/)?(?=mount(?:s|info)$)/, '/proc/1/');
+}
 
 const TEXT_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -86,7 +102,7 @@ function createTextReader(): (path: string) => string {
   }
 
   return (path) => {
-    const file = openSync(path, OPEN_FLAGS);
+    const file = openSync(hostPath(path), OPEN_FLAGS);
     try {
       return readAll(file);
     } finally {

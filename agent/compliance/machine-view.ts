@@ -32,11 +32,17 @@ export interface MachineViewDeps {
   /** The file system root; a temporary directory in tests. */
   readonly root: string;
   readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
+  /** For queries that the service's sandbox denies. Default: `run`. */
+  readonly runPrivileged?: MachineViewDeps['run'];
 }
 
 const ASK_MS = 10_000;
 
-export function createMachineView({ root, run }: MachineViewDeps): MachineView {
+export function createMachineView({
+  root,
+  run,
+  runPrivileged = run,
+}: MachineViewDeps): MachineView {
   const files = createFileReader(root);
   const packages = createPackagesReader((path) => (root === '/' ? path : `${root}${path}`), run);
   const ask = (words: readonly string[]) => run(words, ASK_MS);
@@ -52,7 +58,7 @@ export function createMachineView({ root, run }: MachineViewDeps): MachineView {
       return manager?.facts(name, { files, ask });
     },
     async firewallChain(words) {
-      const end = await ask(['nft', '--handle', 'list', 'chain', ...words]);
+      const end = await runPrivileged(['nft', '--handle', 'list', 'chain', ...words], ASK_MS);
       return chainText(end, words.join(' '));
     },
   };
@@ -72,6 +78,8 @@ function chainText(end: PluginExit, chain: string): string | undefined {
   }
   if (end.stderr.includes('No such file or directory')) return undefined;
   if (end.stderr.includes('Operation not permitted'))
-    throw invalid('operation not permitted; the agent needs root with CAP_NET_ADMIN');
+    throw invalid(
+      'operation not permitted; the agent needs root with CAP_NET_ADMIN, or "opsbro agent service-install" to update its service',
+    );
   throw invalid(end.stderr.trim().slice(-300) || `exit code ${end.code}`);
 }

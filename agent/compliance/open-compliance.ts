@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { findAgentService } from '@/agent/platform/agent-service';
 import { runPlugin } from '@/agent/platform/plugin-process';
+import { runPrivileged } from '@/agent/platform/privileged-program';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -70,7 +71,11 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
   const { fleet, ownerDirectory = OWNER_DIRECTORY } = options;
   const directory = join(dataDirectory, 'compliance');
   const run = programRunner(clock, searchPath);
-  const machine = createMachineView({ root, run });
+  const machine = createMachineView({
+    root,
+    run,
+    runPrivileged: programRunner(clock, searchPath, runPrivileged),
+  });
   const pause = new PauseSwitch({
     path: join(directory, 'paused'),
     forcePath: join(ownerDirectory, 'force-audit'),
@@ -173,9 +178,9 @@ async function recover(enforcer: Enforcer, log: Log): Promise<void> {
   }
 }
 
-function programRunner(clock: Clock, searchPath: string) {
+function programRunner(clock: Clock, searchPath: string, run = runPlugin) {
   // Never aborted, because interrupting a package manager causes damage.
   const { signal } = new AbortController();
   return (words: readonly string[], timeoutMs: number) =>
-    runPlugin({ words, timeoutMs, searchPath, signal }, clock);
+    run({ words, timeoutMs, searchPath, signal }, clock);
 }

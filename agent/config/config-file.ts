@@ -106,7 +106,7 @@ export class ConfigFile {
     const found = this.#document.getIn(key.split('.'));
     if (isSeq(found)) return found.toJSON();
     const text = typeof found === 'string' ? found : '';
-    const words = /^(?:exec|logs)\./.test(key)
+    const words = /^(?:exec|logs|plugins)\./.test(key)
       ? [text]
       : text.split(',').map((word) => word.trim());
     const items = words.filter((word) => word !== '');

@@ -105,6 +105,14 @@ const logs = z.strictObject({
     .describe('Log files that may be read. * is a wildcard in the file name.'),
 });
 
+const plugins = z.strictObject({
+  privileged: listOf('programs without arguments, or "*" for all', (item) =>
+    /^(?:\*|[^\s*]+)$/.test(item),
+  )
+    .default([])
+    .describe('Programs that run outside the systemd sandbox, as checks name them. * means all.'),
+});
+
 const raft = z.strictObject({
   enabled: yesOrNo.default(false).describe('Allow this node to take locks and to become a voter.'),
 });
@@ -122,7 +130,7 @@ const packSync = z.strictObject({
     .describe("Public key that signs global packs. Default: the zone's master key."),
 });
 
-const SECTIONS = { dns, websocket, nagios, exec, logs, raft, packSync };
+const SECTIONS = { dns, websocket, nagios, exec, logs, plugins, raft, packSync };
 
 /** Sections of the optional modules. Only the configuration file sets them. */
 export const moduleSettings = {
@@ -131,6 +139,7 @@ export const moduleSettings = {
   nagios: nagios.optional().describe('Nagios and Shinken export.'),
   exec: exec.optional().describe('Remote execution.'),
   logs: logs.optional().describe('Logs that may be read on demand.'),
+  plugins: plugins.optional().describe('Check plugins and metric programs.'),
   raft: raft.optional().describe('Leader election and locks.'),
   packSync: packSync.optional().describe('Pack distribution without a server.'),
 };

@@ -1,7 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/duration';
+import { messageOf } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 
 export interface PluginCall {
@@ -37,7 +39,16 @@ const DRAIN_MS = 250;
  * Runs a program in its own process group, without a shell or input. A timeout terminates the whole
  * group. Never rejects.
  */
-export function runPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
+export async function runPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
+  try {
+    return await spawnPlugin(call, clock);
+  } catch (error) {
+    // Node.js throws some errors, such as EPERM for a file capability, instead of emitting them.
+    return { is: 'failed', reason: messageOf(error) };
+  }
+}
+
+async function spawnPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
   const [program = '', ...given] = call.words;
   const env = { PATH: call.searchPath, LC_ALL: 'C' } as unknown as NodeJS.ProcessEnv;
   const child = spawn(program, given, {
@@ -46,6 +57,8 @@ export function runPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
     stdio: ['ignore', 'pipe', 'pipe'],
     env,
   });
+  // Rejects with the cause. Without free file descriptors, the child has no streams.
+  if (child.pid === undefined) await once(child, 'spawn');
   const stdout = new BoundedText(child.stdout, 'start');
   // The cause of a failure is usually at the end of the output.
   const stderr = new BoundedText(child.stderr, 'end');
@@ -57,7 +70,6 @@ export function runPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
   });
   call.signal.addEventListener('abort', end, { once: true });
   return new Promise<PluginExit>((resolve) => {
-    child.once('error', ({ message }) => resolve({ is: 'failed', reason: message }));
     child.once('exit', async (code, signal) => {
       await drained([stdout, stderr], clock);
       if (isLate)

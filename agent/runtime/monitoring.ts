@@ -33,6 +33,8 @@ export interface MonitoringDeps {
   readonly ownerDirectory?: string | undefined;
   /** `PATH` of the programs that checks run. */
   readonly searchPath: string | undefined;
+  /** Programs that run outside the service's sandbox. */
+  readonly privileged?: readonly string[] | undefined;
   readonly fleet: FleetRestrictions;
   /** The nodes available to generators. */
   readonly nodes: KnownNodes;
@@ -78,6 +80,7 @@ export class Monitoring {
       sink: deps.sink,
       store: new CheckStore(join(deps.dataDirectory, 'checks.json'), ofChecks),
       searchPath,
+      privileged: deps.privileged,
       onChange: (report, events) => {
         deps.sink.add('checkEvents', ...events.filter(({ item }) => item !== undefined));
         bus.emit(

@@ -69,6 +69,19 @@ export const HOST_PERMISSIONS = {
       },
     ],
   },
+  plugins: {
+    label: 'Run privileged plugins',
+    hint: "Check plugins installed on the host run outside the agent's sandbox, so sudo works.",
+    file: 'config',
+    lists: [
+      {
+        key: 'plugins.privileged',
+        option: 'plugin',
+        help: 'Program that runs outside the sandbox, as its check names it.',
+        all: ['*'],
+      },
+    ],
+  },
 } as const satisfies Record<string, PermissionDefinition>;
 
 export type HostPermission = keyof typeof HOST_PERMISSIONS;

@@ -16,7 +16,7 @@ const QUERY = [
 
 /** A disk in standby is woken only for its first reading, and afterwards keeps its last status. */
 export async function readDisks(host: Host, ignored: readonly string[], signal: AbortSignal) {
-  const limits = { timeoutMs: 30_000, signal };
+  const limits = { timeoutMs: 30_000, signal, isPrivileged: true };
   const scan = await programOutput(host, ['smartctl', '--json=c', '--scan'], limits);
   const devices = parseScan(scan).filter(({ name }) => !ignored.includes(name));
   const unreadable: string[] = [];

@@ -19,6 +19,7 @@ const HAS_SERVICE = `grep -qs ${EXECUTABLE} /etc/systemd/system/${NAME}.service 
 const AFTER_INSTALL = `if ! ${HAS_SERVICE}; then
   echo 'To start the agent, run "opsbro agent join" and then "opsbro agent service-install".'
 elif [ -d /run/systemd/system ]; then
+  ${EXECUTABLE} agent service-update || echo 'Failed to update the unit of ${NAME}.' >&2
   systemctl try-restart ${NAME}.service || echo 'Failed to restart ${NAME}.' >&2
 elif /etc/init.d/${NAME} status >/dev/null 2>&1; then
   /etc/init.d/${NAME} restart || echo 'Failed to restart ${NAME}.' >&2

@@ -3,7 +3,7 @@ import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
-import { startHost, type TestHost } from '../hosts/support/host';
+import { sh, startHost, type TestHost } from '../hosts/support/host';
 import { type Network, openNetwork } from '../hosts/support/network';
 import { exec, temporaryDirectory } from './support/commands';
 
@@ -21,12 +21,6 @@ runuser -u postgres -- psql -c "CREATE USER opsbro PASSWORD 'secret'" -c 'CREATE
 port=$(pg_lsclusters --no-header | awk '{ print $3 }')
 install -D -m 600 /dev/null /etc/opsbro/server.env
 echo "DATABASE_URL=postgresql://opsbro:secret@127.0.0.1:$port/opsbro" >/etc/opsbro/server.env`;
-
-async function sh(host: TestHost, script: string): Promise<string> {
-  const { code, output } = await host.sh(script);
-  if (code !== 0) throw new Error(`Exit code ${code} on ${host.name}:\n${output}`);
-  return output.trim();
-}
 
 function has(host: TestHost, path: string): boolean {
   return existsSync(join(host.root, path));
@@ -74,10 +68,10 @@ describe.skipIf(!canRunHosts)('system installation', () => {
   const readUptime = async () => Number.parseFloat(await sh(agent, 'cat /proc/uptime'));
 
   /** Waits for a sample from after `uptime`, which no earlier report or backup contains. */
-  async function expectMetricsAfter(uptime: number, id = nodeId): Promise<void> {
+  async function expectMetricsAfter(uptime: number): Promise<void> {
     const memoryKb = Number(await sh(agent, "awk '/MemTotal/ { print $2 }' /proc/meminfo"));
     await expect
-      .poll(async () => (await call('nodes.find', { nodeId: id })).vitals, { interval: 2_000 })
+      .poll(async () => (await call('nodes.find', { nodeId })).vitals, { interval: 2_000 })
       .toMatchObject({
         uptimeSeconds: expect.toSatisfy((seconds) => seconds > uptime),
         memoryTotalBytes: memoryKb * 1_024,
@@ -252,15 +246,26 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     expect(await sh(agent, 'find /etc /usr/local /var/lib -name "*opsbro*"')).toBe('');
   });
 
-  test('the .deb installs, joins, reinstalls and uninstalls on a host without Node.js', async () => {
+  test('the .deb installs, joins, upgrades through exec and uninstalls on a host without Node.js', async () => {
     const uptime = await readUptime();
     expect(await sh(agent, 'dpkg -i /srv/*.deb')).toContain('opsbro agent join');
     const { joinString } = JSON.parse(await sh(server, 'opsbro server join-token create --json'));
     await sh(agent, `echo '${joinString}' | opsbro agent join && opsbro agent service-install`);
-    await expectMetricsAfter(uptime, await sh(agent, 'opsbro agent print id'));
+    nodeId = await sh(agent, 'opsbro agent print id');
+    await expectMetricsAfter(uptime);
 
+    // An upgrade through the agent itself, from an outdated unit that is not enabled.
+    await sh(agent, "opsbro agent allow --command 'dpkg **'");
+    const unit = await sh(agent, `cat /${AGENT_UNIT}`);
+    await sh(agent, `sed -i /^OOMPolicy/d /${AGENT_UNIT}; systemctl disable opsbro-agent`);
     const before = await mainPid();
-    await sh(agent, 'dpkg -i /srv/*.deb && systemctl is-active opsbro-agent');
+    expect(await runFromServer('dpkg', '-i', await sh(agent, 'ls /srv/*.deb'))).toMatchObject({
+      state: 'ok',
+      exitCode: 0,
+    });
+    expect(await sh(agent, 'dpkg --audit; systemctl is-active opsbro-agent')).toBe('active');
+    expect(await sh(agent, `cat /${AGENT_UNIT}`)).toBe(unit);
+    expect((await agent.sh('systemctl is-enabled opsbro-agent')).output).toBe('disabled\n');
     expect(await mainPid()).not.toBe(before);
 
     await sh(agent, 'dpkg --purge opsbro-agent');

@@ -15,24 +15,33 @@ import { programStart } from './program-start';
 import { type ServicePaths, serviceDefinition } from './service-definition';
 import type { ServiceManager } from './service-manager';
 
-/** Writes the service with the strictest sandbox that the host's permissions fit, and restarts it. */
-export async function configureService(
-  manager: ServiceManager,
-  { dataDirectory, configFile, exec, nagios }: AgentConfig & Pick<ServicePaths, 'configFile'>,
+type ServiceConfig = AgentConfig & Pick<ServicePaths, 'configFile'>;
+
+/** The service with the strictest sandbox that the host's permissions fit. */
+export function planService(
+  { dataDirectory, configFile, exec, nagios }: ServiceConfig,
   out: Output,
-): Promise<void> {
-  // The service can write only to this directory and does not start without it.
-  mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
+) {
   const ofRules = confinementOf(effectiveAllowlist(out));
   const [unconfinedBy = ''] = [
     ...(exec.allow.length > 0 ? ['exec.allow'] : []),
     ...(nagios.enabled ? ['nagios.enabled'] : []),
   ];
   const confinement: Confinement = unconfinedBy === '' ? ofRules : { is: 'free' };
-  await installService(
-    manager,
-    serviceDefinition(programStart(), { dataDirectory, configFile, confinement }),
-  );
+  const definition = serviceDefinition(programStart(), { dataDirectory, configFile, confinement });
+  return { definition, ofRules, unconfinedBy };
+}
+
+/** Writes the service and restarts it. */
+export async function configureService(
+  manager: ServiceManager,
+  config: ServiceConfig,
+  out: Output,
+): Promise<void> {
+  // The service does not start without this directory.
+  mkdirSync(config.dataDirectory, { recursive: true, mode: 0o700 });
+  const { definition, ofRules, unconfinedBy } = planService(config, out);
+  await installService(manager, definition);
   out.line(`The agent is running as a service under ${manager.name} (${manager.file}).`);
   out.line(whatRulesMay(ofRules));
   if (unconfinedBy !== '') out.line(`The service has no sandbox because ${unconfinedBy} is set.`);

@@ -1,20 +1,42 @@
+import { RUNTIME_DIRECTORY } from '@/agent/platform/privileged-program';
 import { systemdWord } from '@/common/node/systemd-service';
 import { SERVICE_SUMMARY, type ServiceDefinition } from './service-definition';
 
-const LOOKING = ['CAP_DAC_READ_SEARCH', 'CAP_SYS_PTRACE'];
+/** Starts every generated unit, in all releases. */
+export const UNIT_HEADER = '# Written by "opsbro agent service-install"';
+
+/** To read files and processes, connect to the Unix sockets of other users, and ping. */
+const MONITORING = ['CAP_DAC_READ_SEARCH', 'CAP_SYS_PTRACE', 'CAP_DAC_OVERRIDE', 'CAP_NET_RAW'];
 /** A new file gets the owner, the mode and the attributes of the old one. */
-const WRITING = ['CAP_DAC_OVERRIDE', 'CAP_CHOWN', 'CAP_FOWNER', 'CAP_FSETID', 'CAP_SETFCAP'];
+const WRITING = ['CAP_CHOWN', 'CAP_FOWNER', 'CAP_FSETID', 'CAP_SETFCAP'];
+/**
+ * Kernel settings in /proc. `ProtectKernelTunables` and `ProtectControlGroups` would mount a new
+ * /proc, without the files that a container's manager replaces, such as the boot ID.
+ */
+const TUNABLES = [
+  'sys',
+  'sysrq-trigger',
+  'acpi',
+  'asound',
+  'bus',
+  'fs',
+  'irq',
+  'latency_stats',
+  'mtrr',
+  'scsi',
+];
 
 /**
  * A systemd unit; see systemd.service(5) and systemd.exec(5). The agent reads everything, and
  * writes its own directory and allowlisted paths. Options that would distort monitoring are
- * omitted: `ProtectHome`, `PrivateTmp` and `PrivateDevices` hide mounts and devices,
+ * omitted: `PrivateTmp` and `PrivateDevices` hide mounts and devices, `ProtectKernelModules` hides
+ * installed kernels (the capabilities and the system call filter already deny loading modules),
  * `ProtectHostname` freezes the host name, and `PrivateNetwork`, `PrivateUsers` and `ProtectProc`
  * hide the host. `MemoryDenyWriteExecute` crashes Node.js.
  */
 export function systemdUnit(definition: ServiceDefinition): string {
   const { words, environment } = definition;
-  return `# Written by "opsbro agent service-install". Override settings with "systemctl edit".
+  return `${UNIT_HEADER}. Override settings with "systemctl edit".
 [Unit]
 Description=${SERVICE_SUMMARY}
 After=network.target
@@ -56,15 +78,20 @@ function confinementLines({ confinement, dataDirectory }: ServiceDefinition): st
   const about = writes ? 'its own directory and allowlisted paths' : 'its own directory';
   // A missing directory must not prevent the agent from starting.
   const folders = writes ? confinement.folders.map((folder) => `-${folder}`) : [];
-  return `# The agent can read all files, but write only to ${about}.
-CapabilityBoundingSet=${[...LOOKING, ...(writes ? WRITING : [])].join(' ')}
+  // For the same path, read-only would take precedence.
+  const writesHome = folders.some((folder) => /^-\/(?:home|root|run(?:\/user)?)\/?$/.test(folder));
+  return `# The agent can read all files. Besides temporary files, it writes only to ${about}.
+CapabilityBoundingSet=${[...MONITORING, ...(writes ? WRITING : [])].join(' ')}
 AmbientCapabilities=
 NoNewPrivileges=yes
 ProtectSystem=strict
 ReadWritePaths=${[dataDirectory, ...folders].map(systemdWord).join(' ')}
-ProtectKernelTunables=yes
-ProtectKernelModules=yes
-ProtectControlGroups=yes
+ReadWritePaths=-/tmp -/var/tmp
+ProtectHome=${writesHome ? 'no' : 'read-only'}
+RuntimeDirectory=${RUNTIME_DIRECTORY}
+RuntimeDirectoryMode=0700
+ReadOnlyPaths=-/sys ${TUNABLES.map((name) => `-/proc/${name}`).join(' ')}
+InaccessiblePaths=-/proc/kallsyms -/proc/kcore
 ProtectClock=yes
 RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
 RestrictNamespaces=yes

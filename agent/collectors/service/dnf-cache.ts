@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import type { Host } from '../host';
 
 /**
- * dnf writes locks and logs even for a query, but /var and /tmp are read-only in the agent's systemd
- * unit. This provides a private directory that links to the system's cached metadata.
+ * dnf writes locks and logs even for a query, which must neither change the host nor block an
+ * installation. This provides a private directory that links to the system's cached metadata.
  */
 export async function withDnfCache<Value>(
   host: Host,

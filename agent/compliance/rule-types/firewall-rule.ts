@@ -11,8 +11,7 @@ const word = z.string().regex(/^[A-Za-z_][\w-]{0,63}$/, 'expected a name such as
 
 export const firewallRule = defineRuleType({
   name: 'firewall-rule',
-  summary:
-    'Manages an nftables rule. Reapplied on the first run after a reboot. Even an audit needs CAP_NET_ADMIN, which the default service sandbox denies.',
+  summary: 'Manages an nftables rule. Reapplied on the first run after a reboot.',
   parameters: z.strictObject({
     family: z
       .enum(['inet', 'ip', 'ip6', 'arp', 'bridge', 'netdev'])

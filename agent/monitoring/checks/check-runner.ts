@@ -38,6 +38,8 @@ interface CheckRunnerDeps extends CheckContextDeps {
   readonly store: CheckStore;
   /** `PATH` of the programs that checks run. */
   readonly searchPath: string;
+  /** Programs that run outside the service's sandbox. */
+  readonly privileged?: readonly string[] | undefined;
   /**
    * Called when a check has run, become stale or is not applicable. Receives its current status and
    * the resulting events, excluding attempts.
@@ -83,9 +85,9 @@ export class CheckRunner {
     this.#contexts = new CheckContexts(deps);
     this.#history.add(kept.history);
     this.#stateWriter = new StateWriter({ clock: deps.clock, write: () => this.#write() });
-    const { clock, searchPath } = deps;
+    const { clock, searchPath, privileged } = deps;
     this.#watch = new StalenessWatch({ clock, look: (lostMs) => this.#lookAll(lostMs) });
-    this.#runCheck = createCheckRun({ clock, searchPath, signal: this.#stop.signal });
+    this.#runCheck = createCheckRun({ clock, searchPath, privileged, signal: this.#stop.signal });
     const run = (id: string) => void this.#run(id);
     this.#schedule = new RunSchedule({ clock: deps.clock, random: deps.random, run });
   }

@@ -1,4 +1,5 @@
-import { type PluginExit, runPlugin } from '@/agent/platform/plugin-process';
+import type { PluginExit } from '@/agent/platform/plugin-process';
+import { runSandboxed, sandboxHint } from '@/agent/platform/plugin-sandbox';
 import { RESULT_STATES, type ResultState } from '@/common/base/check-state';
 import type { Clock } from '@/common/base/clock';
 import { ExpressionError } from '@/common/expression/errors';
@@ -22,6 +23,7 @@ export interface PluginResult {
 export interface PluginDeps {
   readonly clock: Clock;
   readonly searchPath: string;
+  readonly privileged?: readonly string[] | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -35,9 +37,12 @@ export async function runPluginCheck(
   if (typeof words === 'string') return unknown(words);
   const { source } = check.definition;
   const timeoutMs = source.kind === 'plugin' ? source.timeoutMs : 0;
-  const { clock, searchPath, signal } = deps;
+  const { clock, searchPath, privileged, signal } = deps;
   if (signal.aborted) return unknown('the agent is stopping');
-  return pluginResult(await runPlugin({ words, timeoutMs, searchPath, signal }, clock));
+  const call = { words, timeoutMs, searchPath, privileged, signal };
+  const exit = await runSandboxed(call, clock);
+  const result = pluginResult(exit);
+  return { ...result, output: result.output + sandboxHint(call, exit) };
 }
 
 /**

@@ -1,8 +1,10 @@
 import type { Host } from '@/agent/collectors/host';
+import { isSandboxDenial } from '@/agent/platform/plugin-sandbox';
 import type { Probe, ProbeResult } from '@/common/monitoring/probe';
 
 /** Errors that concern the target. Any other error means that this host cannot ping. */
 const TARGET_ERROR = /unreachable|not known|resolution|bad address|no address|unknown host/i;
+const UPDATE_UNIT = 'Run "opsbro agent service-install" on the host to update its sandbox.';
 
 /** Sends one ICMP echo request with the system's `ping`, because Node.js has no raw sockets. */
 export async function ping(
@@ -11,7 +13,7 @@ export async function ping(
 ): Promise<ProbeResult> {
   const failed = (state: 'critical' | 'unknown', output: string) => ({
     state,
-    output,
+    output: state === 'unknown' && isSandboxDenial(output) ? `${output}. ${UPDATE_UNIT}` : output,
     latencyMs: null,
   });
   if (host.platform !== 'linux') return failed('unknown', 'ping monitors require a Linux node');

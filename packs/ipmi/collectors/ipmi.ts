@@ -25,6 +25,7 @@ export default defineCollector({
     const text = await programOutput(host, ['ipmitool', 'sdr', 'elist'], {
       timeoutMs: 60_000,
       signal,
+      isPrivileged: true,
     });
     const sensors = parseSensors(text, parameters.texts('sensors_ignored'));
     if (sensors.length === 0) throw new Error('ipmitool returned no sensor readings.');

@@ -19,7 +19,8 @@ export type Query = (...words: string[]) => Promise<string>;
 /** The returned function throws if the command fails, so a failure never means "no updates". */
 export function queryOn(host: Host, signal: AbortSignal): Query {
   return async (...words) => {
-    const exit = await host.run(words, { timeoutMs: 50_000, signal });
+    // dnf and zypper can need more memory than the agent's service may use.
+    const exit = await host.run(words, { timeoutMs: 50_000, signal, isPrivileged: true });
     if (exit.is === 'failed') throw new Error(`${words[0]} failed: ${exit.reason}`);
     // apk only warns about a missing index.
     if (exit.code === 0 && !/^WARNING: (?:opening|Ignoring)/m.test(exit.stderr)) return exit.stdout;

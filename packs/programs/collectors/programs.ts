@@ -69,7 +69,12 @@ async function runOne(
   const begunMs = host.nowMs();
   const end = await host.run(words, { timeoutMs: parameters.whole('timeout_s') * 1_000, signal });
   const durationMs = host.nowMs() - begunMs;
-  const failed = (problem: string) => ({ name, durationMs, samples: [], problem });
+  const failed = (problem: string) => ({
+    name,
+    durationMs,
+    samples: [],
+    problem: problem + (host.sandboxHint?.(words, end) ?? ''),
+  });
   if (end.is === 'failed') return failed(end.reason);
   const truncation = truncationOf(end.stdout);
   try {

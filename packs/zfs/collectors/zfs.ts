@@ -22,7 +22,7 @@ export default defineCollector({
     if (!host.exists('/sys/module/zfs')) return notEligible('the zfs kernel module is not loaded');
     if (!host.exists('/sbin/zpool')) return notEligible('/sbin/zpool not found');
     const zpool = (...words: string[]) =>
-      programOutput(host, ['zpool', ...words], { timeoutMs: 20_000, signal });
+      programOutput(host, ['zpool', ...words], { timeoutMs: 20_000, signal, isPrivileged: true });
     const pools = parsePools(await zpool('list', '-H', '-o', 'name,capacity'));
     const failures = parameters
       .texts('required_pools')

@@ -37,6 +37,7 @@ test.each(['', '# Settings.\n', '{}\n', '\uFEFF# Settings.\r\n'])(
     edit({ names: HOST_PERMISSION_NAMES, revoke: true });
     expect(parse(read('agent.yaml'))).toEqual({
       exec: { allow: [] },
+      plugins: { privileged: [] },
       logs: { units: [], files: [] },
     });
     expect(readAllowlist(directory)).toEqual(AUDIT_ONLY);

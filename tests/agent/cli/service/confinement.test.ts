@@ -14,10 +14,12 @@ const unitFor = (allowed: Parameters<typeof confinementOf>[0]) =>
     confinement: confinementOf(allowed),
   });
 
-test('with an empty allowlist, the service may write only its own directory', () => {
+test('with an empty allowlist, the service may write only its own directory and temporary files', () => {
   const unit = unitFor({ enforce: [], files: ['/'], exec: ['*'] });
-  expect(unit).toContain('\nReadWritePaths=/var/lib/opsbro\n');
-  expect(unit).toContain('\nCapabilityBoundingSet=CAP_DAC_READ_SEARCH CAP_SYS_PTRACE\n');
+  expect(unit).toContain('\nReadWritePaths=/var/lib/opsbro\nReadWritePaths=-/tmp -/var/tmp\n');
+  expect(unit).toContain(
+    '\nCapabilityBoundingSet=CAP_DAC_READ_SEARCH CAP_SYS_PTRACE CAP_DAC_OVERRIDE CAP_NET_RAW\n',
+  );
   expect(unit).toContain('\nProtectSystem=strict\n');
 });
 
@@ -25,6 +27,14 @@ test('file rules get write access to their directories, without privilege escala
   const unit = unitFor(ceiling);
   expect(unit).toContain('\nReadWritePaths=/var/lib/opsbro -/etc "-/srv/a b/"\n');
   expect(unit).toContain('\nNoNewPrivileges=yes\n');
+});
+
+test.each([
+  ['/home/', 'no'],
+  ['/root/.bashrc', 'no'],
+  ['/home/app/.ssh/', 'read-only'],
+])('allowing %s sets ProtectHome=%s', (path, value) => {
+  expect(unitFor({ ...ceiling, files: [path] })).toContain(`\nProtectHome=${value}\n`);
 });
 
 test.each([
