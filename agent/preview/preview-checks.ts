@@ -1,6 +1,6 @@
 import { applicability } from '@/agent/monitoring/checks/applicability';
 import { type CompiledCheck, compileCheck } from '@/agent/monitoring/checks/compiled-check';
-import { listItems } from '@/agent/monitoring/checks/run-items';
+import { listItems, withoutSkipped } from '@/agent/monitoring/checks/run-items';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { restrictedFacts } from '@/agent/monitoring/expression/restricted-facts';
 import type { Pack } from '@/agent/packs/pack-tree';
@@ -11,7 +11,7 @@ import type { RootScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
 import { ITEM_LIMITS } from '@/common/monitoring/check';
 import { resolveCheck } from '@/common/monitoring/evaluate-check';
-import { itemScope } from '@/common/monitoring/listed-items';
+import { itemScope, type ListedItem } from '@/common/monitoring/listed-items';
 import type { PackPreview, PreviewedCheck } from '@/common/packs/pack-preview';
 
 export interface CheckPreviewDeps {
@@ -110,13 +110,12 @@ async function worstResult(
   if (check.items === null) return resolveCheck(check, around);
   const items = await listItems(check.items.list, around());
   if (items instanceof Missing) return { state: 'unknown', output: items.reason };
-  const results = await Promise.all(
-    items
-      .slice(0, ITEM_LIMITS.count)
-      .map((item) => resolveCheck(check, (variables) => around(variables, itemScope(item)))),
-  );
+  const contextOf = (item: ListedItem) => (variables?: RootScope) =>
+    around(variables, itemScope(item));
+  const measurable = await withoutSkipped(check, items.slice(0, ITEM_LIMITS.count), contextOf);
+  const results = await Promise.all(measurable.map((item) => resolveCheck(check, contextOf(item))));
   const [worst] = results.sort((a, b) => rankOf(a.state) - rankOf(b.state));
-  return worst ?? { state: 'ok', output: 'no items found' };
+  return worst ?? { state: 'ok', output: 'nothing to check' };
 }
 
 const LOOKS = 'previews do not inspect the host';

@@ -25,6 +25,8 @@ export const WHEN_MISSING = ['forget', 'ok', 'keep', 'warning', 'critical'] as c
 /** How a check lists its items, and what it means when one leaves the list. */
 export interface ItemRules {
   readonly forEach: string;
+  /** True for an item that is present but cannot be measured now. */
+  readonly skipIf: string | null;
   readonly whenMissing: (typeof WHEN_MISSING)[number];
   /** `whenMissing` applies to an item once this has been true; null for all items. */
   readonly rememberIf: string | null;

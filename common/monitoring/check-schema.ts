@@ -41,6 +41,7 @@ export const nativeCheck = z.strictObject({
   for_each: z
     .preprocess((value) => (Array.isArray(value) ? literalOf(value) : value), expression)
     .optional(),
+  skip_if: expression.optional(),
   when_missing: z.enum(WHEN_MISSING).optional(),
   remember_if: expression.optional(),
   forget_if: expression.optional(),

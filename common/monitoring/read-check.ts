@@ -82,7 +82,13 @@ function contradiction(read: NativeCheck): DefinitionProblem | undefined {
   return wrongPatience(read) ?? wrongRetry(read) ?? wrongItems(read);
 }
 
-const ITEM_KEYS = ['when_missing', 'remember_if', 'forget_if', 'missing_output'] as const;
+const ITEM_KEYS = [
+  'skip_if',
+  'when_missing',
+  'remember_if',
+  'forget_if',
+  'missing_output',
+] as const;
 
 function wrongItems(read: NativeCheck): DefinitionProblem | undefined {
   if (read.for_each === undefined) {
@@ -97,6 +103,7 @@ function itemRulesOf(read: NativeCheck): ItemRules | null {
   if (read.for_each === undefined) return null;
   return {
     forEach: read.for_each,
+    skipIf: read.skip_if ?? null,
     whenMissing: read.when_missing ?? 'forget',
     rememberIf: read.remember_if ?? null,
     forgetIf: read.forget_if ?? null,

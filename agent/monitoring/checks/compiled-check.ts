@@ -45,6 +45,7 @@ export interface CompiledCheck extends CheckPrograms {
 export interface CompiledItems extends Pick<ItemRules, 'whenMissing'> {
   readonly alertsOnAbsence: boolean;
   readonly list: Program;
+  readonly skipIf: Program | null;
   readonly rememberIf: Program | null;
   readonly forgetIf: Program | null;
   readonly missingOutput: CheckOutput | null;
@@ -64,6 +65,7 @@ export function checkExpressions(
     ['if', check.condition],
     ['for_each', check.items?.list ?? null],
     ...check.variables.map(([name, program]) => [`variables.${name}`, program] as const),
+    ['skip_if', check.items?.skipIf ?? null],
     ['critical_if', check.criticalIf],
     ['warning_if', check.warningIf],
     ['recover_if', check.recoverIf],
@@ -134,7 +136,7 @@ function programOf(
 
 function compileItems(
   file: DefinitionFile,
-  { forEach, whenMissing, rememberIf, forgetIf, missingOutput }: ItemRules,
+  { forEach, skipIf, whenMissing, rememberIf, forgetIf, missingOutput }: ItemRules,
   plain: Language,
   conditions: readonly Program[],
 ): CompiledItems {
@@ -143,6 +145,7 @@ function compileItems(
     list: withLocation(file, ['for_each'], () => createProgram(forEach, plain)),
     whenMissing,
     alertsOnAbsence: whenMissing === 'warning' || whenMissing === 'critical',
+    skipIf: programOf(file, 'skip_if', skipIf, language),
     rememberIf: programOf(file, 'remember_if', rememberIf, language),
     forgetIf: programOf(file, 'forget_if', forgetIf, language),
     missingOutput:

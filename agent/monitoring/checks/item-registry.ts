@@ -33,7 +33,7 @@ export type ItemOutcome =
   | PresentItem
   /** Absent, which is a result: a problem, or the end of one. */
   | { readonly is: 'absent'; readonly name: string; readonly result: CheckResult }
-  /** Absent, and its problem stays open. */
+  /** Absent or skipped, and its problem stays open. */
   | { readonly is: 'unmeasured'; readonly name: string }
   | { readonly is: 'ended'; readonly name: string; readonly reason: string };
 

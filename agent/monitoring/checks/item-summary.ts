@@ -46,6 +46,6 @@ function outputOf(items: readonly TrackedItem[], check: CompiledCheck): string {
   if (more > 0) return `${joined(failing.slice(0, PROBLEMS_NAMED))}; and ${more} more`;
   if (failing.length > 0) return joined(failing);
   if (check.items?.whenMissing === 'ok') return 'no problems found';
-  if (items.length === 0) return 'no items found';
+  if (items.length === 0) return 'nothing to check';
   return items.length > HEALTHY_NAMED ? `all ${items.length} items are OK` : joined(items);
 }

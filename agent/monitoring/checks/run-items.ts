@@ -11,9 +11,9 @@ import { type ListedItem, listedItems } from '@/common/monitoring/listed-items';
 import { CollectorAbsence } from '../expression/collector-scope';
 import type { CheckContexts } from './check-contexts';
 import type { CheckEntry } from './check-entry';
-import type { CompiledItems } from './compiled-check';
+import type { CompiledCheck, CompiledItems } from './compiled-check';
 import type { ItemOutcome, PresentItem, TrackedItem } from './item-registry';
-import { PARALLEL_MAX, plainResult, type RunCheck } from './run-check';
+import { type CheckContext, PARALLEL_MAX, plainResult, type RunCheck } from './run-check';
 
 export interface ItemRunDeps {
   readonly contexts: CheckContexts;
@@ -54,13 +54,18 @@ export async function runItems(
   if (listed instanceof Missing) return plainResult('unknown', listed.reason);
   const known = entry.items.all();
   const enabled = listed.filter(({ name }) => deps.contexts.isItemEnabled(entry, name));
-  const admitted = withinLimit(enabled, known);
+  const measurable = await withoutSkipped(entry.check, enabled, (item) =>
+    deps.contexts.ofItem(entry, item),
+  );
+  const admitted = withinLimit(measurable, known);
   const present = await measureAll(entry, rules, admitted, deps);
-  const skipped = enabled.length - admitted.length;
-  if (skipped > 0) present.set(LIMIT_ITEM, limitOutcome(skipped));
+  const excess = measurable.length - admitted.length;
+  if (excess > 0) present.set(LIMIT_ITEM, limitOutcome(excess));
   const outcomes: ItemOutcome[] = [...present.values()];
-  for (const item of known) {
-    if (!present.has(item.name)) outcomes.push(await absence(entry, rules, item, deps));
+  const names = new Set(enabled.map(({ name }) => name));
+  for (const item of known.filter(({ name }) => !present.has(name))) {
+    if (names.has(item.name)) outcomes.push(...whileSkipped(item, rules));
+    else outcomes.push(await absence(entry, rules, item, deps));
   }
   const perfdata = [...present.values()].flatMap(({ name, result }) =>
     result.perfdata.map((value) => ({
@@ -75,6 +80,27 @@ export async function runItems(
   };
 }
 
+export async function withoutSkipped(
+  check: CompiledCheck,
+  items: readonly ListedItem[],
+  contextOf: (item: ListedItem) => CheckContext,
+): Promise<readonly ListedItem[]> {
+  const skipIf = check.items?.skipIf ?? null;
+  if (skipIf === null) return items;
+  const measurable: ListedItem[] = [];
+  for (const item of items) {
+    if (!(await isMet(skipIf, await contextOfCheck(check, contextOf(item))))) measurable.push(item);
+  }
+  return measurable;
+}
+
+/** A skipped item keeps its problem and what was learned. Otherwise it is not shown as OK. */
+function whileSkipped({ name, life }: TrackedItem, rules: CompiledItems): ItemOutcome[] {
+  if (isProblem(life.state)) return [{ is: 'unmeasured', name }];
+  const isKept = life.soft !== null || rules.alertsOnAbsence || rules.usesMemory;
+  return isKept ? [] : [{ is: 'ended', name, reason: 'skip_if is true' }];
+}
+
 /** Known items keep their places. */
 function withinLimit(listed: readonly ListedItem[], known: readonly TrackedItem[]): ListedItem[] {
   const names = new Set(known.map(({ name }) => name));
@@ -85,8 +111,8 @@ function withinLimit(listed: readonly ListedItem[], known: readonly TrackedItem[
   });
 }
 
-function limitOutcome(skipped: number): PresentItem {
-  const output = `the ${LIMIT_ITEM} of ${ITEM_LIMITS.count} leaves ${skipped} unchecked; narrow for_each or split the check`;
+function limitOutcome(excess: number): PresentItem {
+  const output = `the ${LIMIT_ITEM} of ${ITEM_LIMITS.count} leaves ${excess} unchecked; narrow for_each or split the check`;
   return {
     is: 'present',
     name: LIMIT_ITEM,
@@ -174,8 +200,8 @@ function isRecovery({ life, hasFailed = false }: TrackedItem, wallMs: number): b
   return isProblem(life.state) || (hasFailed && wallMs - life.sinceMs < RECOVERED_MS);
 }
 
-async function isMet(forgetIf: Program | null, around: EvaluationContext): Promise<boolean> {
-  const value = forgetIf === null ? false : await resolved('forget_if', forgetIf, around);
+async function isMet(condition: Program | null, around: EvaluationContext): Promise<boolean> {
+  const value = condition === null ? false : await resolved('condition', condition, around);
   return !(value instanceof Missing) && isTrue(value);
 }
 

@@ -85,6 +85,13 @@ describe('items', () => {
     expect(report()).toMatchObject({ applies: true, state: 'critical' });
   });
 
+  test('that are skipped keep their problem, and are not shown as OK', async () => {
+    const { agent, see } = start('skip_if: "{{item.value}} == None"');
+    await see({ mail: 20, pdf: 1 });
+    expect(await see({ mail: null, pdf: null }, 5)).toEqual([]);
+    expect(agent.states('queues')).toEqual({ mail: 'critical' });
+  });
+
   test('continue a problem from before the check had items', async () => {
     const { agent, see } = start();
     agent.runner.load([packOf('summary: Queues\ncritical_if: "True"')]);
