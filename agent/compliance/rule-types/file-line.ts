@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { linePattern } from '@/common/expression/line-pattern';
 import { defineRuleType } from '../define-rule-type';
+import { linePattern } from '../line-pattern';
 import { path, rightsSchema, yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
 

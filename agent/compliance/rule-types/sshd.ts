@@ -8,7 +8,6 @@ import {
   type SshdSetting,
 } from '@/agent/collectors/service/sshd-config';
 import type { Difference } from '@/common/compliance/compliance';
-import { linePattern } from '@/common/expression/line-pattern';
 import {
   COMPLIANT,
   defineRuleType,
@@ -23,6 +22,7 @@ import {
   SSHD_DEFAULTS,
   spellingsOf,
 } from '../formats/sshd-settings';
+import { linePattern } from '../line-pattern';
 import { oneLine } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 

@@ -1,6 +1,6 @@
 import { AppError, messageOf } from '@/common/base/errors';
-import { createRegex } from './re2-regex';
-import { compiledPattern, isSearchable } from './regex';
+import { createRegex } from '@/common/expression/re2-regex';
+import { compiledPattern, isSearchable } from '@/common/expression/regex';
 
 const regex = createRegex();
 
