@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { join } from 'node:path';
 import { type DesiredState, NO_DESIRED_STATE } from '@/common/fleet/desired-state';
 import { Reactions } from './alerting/reactions';
 import { type AgentInfo, agentInfo } from './api/agent-info';
@@ -11,6 +12,7 @@ import { createCluster } from './cluster/create-cluster';
 import { describeHealth, HEALTH_TOPIC, healthRequest } from './cluster/health/node-health';
 import { KeyValues } from './cluster/kv/key-values';
 import { ZonePeers } from './cluster/zone-peers';
+import { CollectorMemory } from './collectors/collector-memory';
 import { countStates } from './collectors/count-states';
 import { hostingDrivers } from './collectors/hosting-drivers';
 import { CollectorRunner } from './collectors/runner';
@@ -25,6 +27,7 @@ import {
 } from './monitoring/expression/agent-evaluators';
 import { clusterFacts } from './monitoring/expression/cluster-facts';
 import { createMachineFacts } from './monitoring/expression/machine-facts';
+import { Watches } from './monitoring/watches';
 import type { Packs } from './packs/pack-store';
 import type { AgentEvents } from './platform/agent-events';
 import { createReporter } from './reporting/create-reporter';
@@ -49,6 +52,8 @@ export class Agent {
   readonly keyValues: KeyValues;
   /** Optional parts, such as the DNS server. */
   readonly modules: Modules;
+  /** Log alerts and what must be running. */
+  readonly watches: Watches;
   readonly #runner: CollectorRunner;
   readonly #evaluators: AgentEvaluators;
   /** Checks, detectors and roles of this machine. */
@@ -68,16 +73,12 @@ export class Agent {
     this.#packs = packs;
     this.#deps = deps;
     this.#startedMs = clock.wallMs();
-    this.#runner = new CollectorRunner({
-      ...{ clock, random, host },
-      sink: deps.store?.follow(uplink.sink) ?? uplink.sink,
-      log: log.part('collectors'),
-      collectors: packs.collectors,
-      settings: config.collectors,
+    this.watches = new Watches({
+      allowedLogs: config.logs,
       groups: () => this.groups.names(),
-      cpuMs: deps.process.cpuMs,
-      onRun: (collector) => this.#bus.emit('collectorRan', collector),
+      names: () => [uplink.nodeId, this.name, host.hostname],
     });
+    this.#runner = this.#createRunner();
     this.groups = openNodeGroups({ clock, log, dataDirectory: config.dataDirectory });
     this.cluster = this.#createCluster();
     this.keyValues = new KeyValues(deps, this.cluster);
@@ -126,6 +127,7 @@ export class Agent {
       atMs: clock.wallMs(),
       text: `agent ${version} started`,
     });
+    this.watches.load(this.#packs.tree.packs);
     this.monitoring.load(this.#packs.tree.packs);
     this.#reporter.reportAll();
     uplink.onResyncRequired(() => this.#reporter.reportAll());
@@ -166,6 +168,7 @@ export class Agent {
   usePacks(packs: Packs): void {
     this.#packs = packs;
     this.#takeFunctions(packs);
+    this.watches.load(packs.tree.packs);
     this.#runner.use(packs.collectors);
     this.reactions.usePacks(packs);
     this.monitoring.load(packs.tree.packs);
@@ -200,6 +203,26 @@ export class Agent {
 
   #takeFunctions({ functions }: Packs): void {
     this.#evaluators.use(functions.map((each) => each.function));
+  }
+
+  #createRunner(): CollectorRunner {
+    const { clock, random, host, uplink, config, packs, store, process } = this.#deps;
+    const log = this.#deps.log.part('collectors');
+    return new CollectorRunner({
+      ...{ clock, random, host, log },
+      sink: store?.follow(uplink.sink) ?? uplink.sink,
+      collectors: packs.collectors,
+      settings: config.collectors,
+      groups: () => this.groups.names(),
+      memory: new CollectorMemory({
+        clock,
+        log,
+        path: join(config.dataDirectory, 'collectors.json'),
+      }),
+      agent: this.watches,
+      cpuMs: process.cpuMs,
+      onRun: (collector) => this.#bus.emit('collectorRan', collector),
+    });
   }
 
   #createCluster(): Cluster {

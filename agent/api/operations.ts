@@ -52,7 +52,7 @@ export function createOperations({
     check: (name: string) => checks.report(name),
     checkHistory: () => checks.history(),
     itemHistory: (item: string) => checks.history(item),
-    forgetItem: (item: string) => forgetItem(monitoring, item),
+    forgetItem: (item: string) => forgetItem({ checks, memory: runner.memory }, item),
     explainCheck: (name: string) => checks.explain(name),
     /** @throws {AppError} CONFLICT unless the check is passive */
     submitResult: (name: string, result: SubmittedResult) => checks.submitResult(name, result),

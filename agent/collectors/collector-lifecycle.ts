@@ -2,14 +2,14 @@ import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/duration';
 import { type CollectorStatus, STATUS_TEXT_MAX } from '@/common/fleet/collector';
 import { type CollectorRun, DEFAULT_TIMEOUT_MS, type RunResult, startRun } from './collector-run';
-import type { Collector, CollectorParameters } from './define-collector';
+import type { CollectContext, Collector, CollectorParameters } from './define-collector';
 import { createFlattener, type Flatten, type Flattened } from './flatten';
 import type { Host } from './host';
 import { OpenResources } from './open-resources';
 import type { ReadyCollector } from './packed-collector';
 import { createRates, type Rates } from './rate';
 
-export interface CollectorLifecycleDeps {
+export interface CollectorLifecycleDeps extends Pick<CollectContext, 'memory' | 'agent'> {
   readonly clock: Clock;
   readonly host: Host;
   readonly groups: () => ReadonlySet<string>;
@@ -154,7 +154,7 @@ export class CollectorLifecycle {
   }
 
   async #runOnce(atMs: number): Promise<RunEnd> {
-    const { clock, host, groups, cpuMs } = this.#deps;
+    const { clock, host, groups, cpuMs, memory, agent } = this.#deps;
     const begunMs = clock.nowMs();
     const cpuBegunMs = cpuMs();
     const askedBefore = this.#askedForRates;
@@ -164,6 +164,8 @@ export class CollectorLifecycle {
       host,
       parameters: this.parameters,
       groups: groups(),
+      memory,
+      agent,
       rate: this.#rateAt(begunMs),
       keep: this.#retained.keep,
       flatten: this.#flatten,
@@ -213,12 +215,18 @@ export class CollectorLifecycle {
   #settle(result: RunResult, atMs: number): void {
     const failed = result.kind === 'error' || result.kind === 'abandoned';
     if (failed) this.#failures += 1;
-    else this.data = result.kind === 'data' ? { ...result.flattened, atMs } : undefined;
+    else this.data = dataOf(result, atMs);
     // The abandoned run keeps the old counters, so that its late updates cannot corrupt the next
     // rates.
     if (result.kind === 'abandoned') this.#rates = createRates();
     this.setStatus(runStatusOf(result, this.collector));
   }
+}
+
+function dataOf(result: RunResult, atMs: number): CollectedData | undefined {
+  if (result.kind === 'data') return { ...result.flattened, atMs };
+  const facts = result.kind === 'missing-configuration' ? result.facts : undefined;
+  return facts && { samples: [], facts, factsJson: JSON.stringify(facts), atMs };
 }
 
 /** A collector's state, its reason and the suggested fix. */

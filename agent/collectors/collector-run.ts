@@ -1,14 +1,13 @@
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import { STATUS_TEXT_MAX } from '@/common/fleet/collector';
 import type {
   CollectContext,
   Collector,
-  CollectorParameters,
   MissingConfiguration,
   NotEligible,
 } from './define-collector';
 import type { Flatten, Flattened } from './flatten';
-import type { Host } from './host';
 
 /** A run's validated result. */
 export type RunResult =
@@ -28,13 +27,8 @@ export interface CollectorRun {
   abort(): void;
 }
 
-export interface CollectorRunDeps {
+export interface CollectorRunDeps extends Omit<CollectContext, 'signal'> {
   readonly clock: Clock;
-  readonly host: Host;
-  readonly parameters: CollectorParameters;
-  readonly groups: CollectContext['groups'];
-  readonly rate: CollectContext['rate'];
-  readonly keep: CollectContext['keep'];
   readonly flatten: Flatten;
 }
 
@@ -74,14 +68,14 @@ async function collect(
 
 /** Packs are third-party code, so their results are validated. */
 function checkOutcome(outcome: unknown, flatten: Flatten): RunResult {
-  const { kind, data, reason, fix } = Object(outcome) as Record<string, unknown>;
+  const { kind, data, reason, fix, facts } = Object(outcome) as Record<string, unknown>;
   switch (kind) {
     case 'data':
       return { kind, flattened: flatten(data) };
     case 'not-eligible':
       return { kind, reason: String(reason ?? '') };
     case 'missing-configuration':
-      return { kind, reason: String(reason ?? ''), fix: String(fix ?? '') };
+      return { kind, reason: String(reason ?? ''), fix: String(fix ?? ''), ...factsOf(facts) };
     default:
       throw new Error(
         `collect must return data, notEligible() or missingConfiguration(); it returned ${
@@ -89,4 +83,13 @@ function checkOutcome(outcome: unknown, flatten: Flatten): RunResult {
         }`,
       );
   }
+}
+
+function factsOf(facts: unknown): Pick<MissingConfiguration, 'facts'> {
+  const { limited, problem } = Object(facts) as Record<string, unknown>;
+  if (typeof problem === 'string')
+    return { facts: { problem: problem.slice(0, STATUS_TEXT_MAX.reason) } };
+  return typeof limited === 'string'
+    ? { facts: { limited: limited.slice(0, STATUS_TEXT_MAX.reason) } }
+    : {};
 }

@@ -1,3 +1,5 @@
+import type { AgentView } from './agent-view';
+import type { CollectorMemory } from './collector-memory';
 import type { Host } from './host';
 import type { AcquireResource } from './open-resources';
 import { group, type Shape, type Spec, type ValuesOf } from './shape';
@@ -16,6 +18,11 @@ export interface MissingConfiguration {
   readonly kind: 'missing-configuration';
   readonly reason: string;
   readonly fix: string;
+  /**
+   * What is known about a detected service. `limited`: it is up, and its metrics were never set up.
+   * `problem`: it cannot be monitored, so checks that read other values are unknown.
+   */
+  readonly facts?: { readonly limited: string } | { readonly problem: string };
 }
 
 /** A run's result. An exception gives the state `error`, with its message as the reason. */
@@ -51,6 +58,9 @@ export interface CollectContext {
    * request it, the collector is replaced or the agent stops.
    */
   readonly keep: AcquireResource;
+  /** State that survives a restart. All collectors share it, so prefix keys with a name. */
+  readonly memory: CollectorMemory;
+  readonly agent: AgentView;
   /** Aborts when the run times out. Pass it to asynchronous operations. */
   readonly signal: AbortSignal;
 }

@@ -4,6 +4,7 @@ import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import type { CollectorStatus } from '@/common/fleet/collector';
+import { type AgentView, NO_AGENT } from './agent-view';
 import { ClockWatch } from './clock-watch';
 import {
   type CollectedData,
@@ -11,6 +12,7 @@ import {
   CollectorLifecycle,
   type RunEnd,
 } from './collector-lifecycle';
+import { CollectorMemory } from './collector-memory';
 import { CollectorReporter } from './collector-reporter';
 import type { CollectorParameters } from './define-collector';
 import type { Host } from './host';
@@ -37,6 +39,9 @@ export interface CollectorRunnerDeps {
   readonly settings: Readonly<Record<string, CollectorSetting>>;
   /** This node's groups. Default: none. */
   readonly groups?: () => ReadonlySet<string>;
+  /** Default: not saved. */
+  readonly memory?: CollectorMemory;
+  readonly agent?: AgentView;
   /** CPU milliseconds used by this process. */
   readonly cpuMs: () => number;
   /** Called after each run, whatever its result. Must not throw. */
@@ -51,6 +56,7 @@ const RATES_AFTER_MS = 1_000;
 /** Runs each collector at its interval and reports the results to the sink. */
 export class CollectorRunner {
   readonly #deps: CollectorRunnerDeps;
+  readonly memory: CollectorMemory;
   readonly #lives = new Map<string, CollectorLifecycle>();
   readonly #active = new Set<string>();
   readonly #reporter: CollectorReporter;
@@ -62,6 +68,7 @@ export class CollectorRunner {
 
   constructor(deps: CollectorRunnerDeps) {
     this.#deps = deps;
+    this.memory = deps.memory ?? new CollectorMemory();
     this.#reporter = new CollectorReporter(deps.sink, deps.clock);
     this.#clockWatch = new ClockWatch(deps.clock);
     this.#scheduler = new Scheduler({
@@ -105,6 +112,7 @@ export class CollectorRunner {
     this.#stopped = true;
     this.#scheduler.stop();
     for (const life of this.#lives.values()) life.end();
+    this.memory.stop();
   }
 
   /**
@@ -173,7 +181,7 @@ export class CollectorRunner {
     const parameters = packed.kind === 'ready' ? packed.parameters : NO_PARAMETERS;
     const life = new CollectorLifecycle(
       { pack: packed.pack, collector: ready, parameters },
-      { clock, host, groups, cpuMs },
+      { clock, host, groups, cpuMs, memory: this.memory, agent: this.#deps.agent ?? NO_AGENT },
     );
     this.#lives.set(ready.name, life);
     if (packed.kind === 'broken') {

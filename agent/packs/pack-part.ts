@@ -115,6 +115,7 @@ const FOLDERS: Readonly<Record<string, PackFileKind>> = {
   detectors: 'detectors',
   checks: 'checks',
   monitoring: 'checks',
+  watches: 'checks',
   roles: 'roles',
   dashboards: 'dashboards',
   compliance: 'compliance',
@@ -149,7 +150,7 @@ export function roleOf(file: string): PackFileRole {
   const kind = Object.hasOwn(FOLDERS, folder) ? FOLDERS[folder] : undefined;
   if (kind !== undefined && name !== undefined) return { is: 'definition', kind, name };
   return {
-    is: /\.(?:py|ya?ml(?:\.txt)?)$|^(?:checks|detectors|roles|compliance|rules)\/.+\.(?:json|toml|rules)$/i.test(
+    is: /\.(?:py|ya?ml(?:\.txt)?)$|^(?:checks|watches|detectors|roles|compliance|rules)\/.+\.(?:json|toml|rules)$/i.test(
       file,
     )
       ? 'not-loaded'

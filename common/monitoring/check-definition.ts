@@ -42,6 +42,8 @@ export interface ExpressionCheck {
   readonly kind: 'evaluated';
   readonly criticalIf: string | null;
   readonly warningIf: string | null;
+  /** Makes the check unknown, unless it is warning or critical. */
+  readonly unknownIf?: string | undefined;
   /** Recovery condition; null recovers as soon as neither condition holds. */
   readonly recoverIf: string | null;
   /** Whether an undetermined condition makes the check unknown instead of being false. */
@@ -53,6 +55,7 @@ export interface CheckOutputs {
   readonly ok: string | null;
   readonly warning: string | null;
   readonly critical: string | null;
+  readonly unknown?: string | undefined;
   /** Original format: `'%s used' % {{…}}` instead of `{{…}} used`. */
   readonly areExpressions: boolean;
 }

@@ -46,6 +46,8 @@ export const nativeCheck = z.strictObject({
   remember_if: expression.optional(),
   forget_if: expression.optional(),
   missing_output: line.optional(),
+  unknown_if: expression.optional(),
+  unknown_output: line.optional(),
   recover_if: expression.optional(),
   attempts: z.int().min(1).max(100).default(1),
   for: duration(0).optional(),

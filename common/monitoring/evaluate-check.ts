@@ -16,8 +16,9 @@ export interface CheckPrograms {
   readonly variables: readonly (readonly [name: string, value: Program])[];
   readonly criticalIf: Program | null;
   readonly warningIf: Program | null;
+  readonly unknownIf: Program | null;
   readonly recoverIf: Program | null;
-  readonly outputs: Readonly<Record<'ok' | 'warning' | 'critical', CheckOutput | null>>;
+  readonly outputs: Readonly<Record<CheckResult['state'], CheckOutput | null>>;
 }
 
 /** A check's output template. */
@@ -115,8 +116,8 @@ function failedVariable(name: string, error: unknown): Missing {
   return new Missing(`variable ${name} failed: ${error.sentence}`);
 }
 
-function conditionsOf({ criticalIf, warningIf, recoverIf }: CheckPrograms) {
-  return [criticalIf, warningIf, recoverIf];
+function conditionsOf({ criticalIf, warningIf, unknownIf, recoverIf }: CheckPrograms) {
+  return [criticalIf, warningIf, unknownIf, recoverIf];
 }
 
 const VALUES_MAX = 3;
@@ -135,21 +136,19 @@ function trueText({ text, tree }: Program, { scope }: EvaluationContext): string
 
 function evaluateConditions(
   check: CheckPrograms,
-  [critical = null, warning = null, recover = null]: readonly (Value | null)[],
+  [critical = null, warning = null, unknown = null, recover = null]: readonly (Value | null)[],
   around: EvaluationContext,
 ): CheckEvaluation {
   const holds = recover !== null && !(recover instanceof Missing) && !isTrue(recover);
-  const conclude = (
-    state: 'ok' | 'warning' | 'critical',
-    program: Program | null,
-  ): CheckEvaluation => {
+  const conclude = (state: CheckResult['state'], program: Program | null): CheckEvaluation => {
     const otherwise = program === null ? check.definition.summary : trueText(program, around);
     return { state, holds, output: check.outputs[state]?.fill(around) ?? otherwise };
   };
   if (isMet(critical)) return conclude('critical', check.criticalIf);
   if (isMet(warning)) return conclude('warning', check.warningIf);
+  if (isMet(unknown)) return conclude('unknown', check.unknownIf);
   const { source } = check.definition;
-  const missing = [critical, warning, recover].find((value) => value instanceof Missing);
+  const missing = [critical, warning, unknown, recover].find((value) => value instanceof Missing);
   if (missing !== undefined && source.kind === 'evaluated' && source.unknownIfMissing) {
     return { state: 'unknown', output: missing.reason, holds: false };
   }

@@ -8,6 +8,8 @@ import {
   PLUGIN_TIMEOUT_MS,
 } from './check-schema';
 import { splitArguments } from './plugin-arguments';
+import { isWatch, watch } from './watch';
+import { watchCheck } from './watch-check';
 
 export type ReadCheck = CheckDefinition | { readonly problem: DefinitionProblem };
 
@@ -17,12 +19,19 @@ export interface CheckDocument {
   readonly document: unknown;
   /** `check` or `service` in the original's form. */
   readonly root: string | undefined;
+  readonly pack?: string;
   /** Default name. */
   readonly name: string;
 }
 
 /** Parses a check file in the current or original format. */
-export function readCheck({ document, root, name }: CheckDocument): ReadCheck {
+export function readCheck({ document, root, name, pack }: CheckDocument): ReadCheck {
+  if (root === undefined && isWatch(document)) {
+    const read = watch.safeParse(document);
+    return read.success
+      ? fromOwn(nativeCheck.parse(watchCheck(`${pack}.${name}`, read.data)))
+      : { problem: definitionProblem(read.error, 'a watch') };
+  }
   if (root === undefined) {
     const read = nativeCheck.safeParse(document);
     return read.success
@@ -73,10 +82,13 @@ function contradiction(read: NativeCheck): DefinitionProblem | undefined {
   if (read.expect_every !== undefined && !read.passive) {
     return { path: ['expect_every'], message: 'expect_every requires passive: true' };
   }
-  if (read.recover_if !== undefined && !isEvaluated) {
+  if (read.unknown_output !== undefined && read.unknown_if === undefined)
+    return { path: ['unknown_output'], message: 'unknown_output requires unknown_if' };
+  const extra = (['recover_if', 'unknown_if'] as const).find((key) => read[key] !== undefined);
+  if (extra !== undefined && !isEvaluated) {
     return {
-      path: ['recover_if'],
-      message: 'recover_if requires critical_if or warning_if',
+      path: [extra],
+      message: `${extra} requires critical_if or warning_if`,
     };
   }
   return wrongPatience(read) ?? wrongRetry(read) ?? wrongItems(read);
@@ -145,11 +157,16 @@ function sourceOf(read: NativeCheck): CheckType {
     const expectEveryMs = read.expect_every ?? null;
     return { kind: 'passive', expectEveryMs, graceMs: read.grace ?? (expectEveryMs ?? 0) / 10 };
   }
-  return evaluated(read, {
+  const source = evaluated(read, {
     recoverIf: read.recover_if ?? null,
     unknownIfMissing: read.unknown_if_missing,
     areExpressions: false,
   });
+  return {
+    ...source,
+    unknownIf: read.unknown_if,
+    outputs: { ...source.outputs, unknown: read.unknown_output },
+  };
 }
 
 function fromOriginal(read: OriginalCheck, name: string): ReadCheck {

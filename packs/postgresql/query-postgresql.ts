@@ -11,7 +11,7 @@ type Row = Readonly<Record<string, unknown>>;
 
 /** Runs one statement on this host's server. */
 export function queryPostgresql<Data>(
-  { host, parameters, signal }: Pick<CollectContext, 'host' | 'parameters' | 'signal'>,
+  { host, parameters, memory, signal }: CollectContext,
   statement: string,
   dataOf: (rows: readonly Row[], latencyMs: number) => Data,
 ): Promise<Outcome<Data | Unavailable>> {
@@ -19,7 +19,7 @@ export function queryPostgresql<Data>(
   const role = roleOf(host, parameters);
   const make = `sudo -u postgres createuser --role=pg_monitor ${role}`;
   return queryService(
-    { host, parameters, signal },
+    { host, parameters, memory, signal },
     {
       watch,
       address,

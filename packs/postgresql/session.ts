@@ -17,8 +17,16 @@ export class AccessDeniedError extends Error {}
 
 /** Shared, because both collectors monitor the same server. */
 export const watch = new ServiceWatch({
+  pack: 'postgresql',
   name: 'PostgreSQL',
   programs: ['postgres', 'postmaster'],
+  directories: (host) => [
+    ...host.list('/usr/lib/postgresql').map((version) => `/usr/lib/postgresql/${version}/bin`),
+    ...host
+      .list('/usr')
+      .filter((name) => name.startsWith('pgsql-'))
+      .map((name) => `/usr/${name}/bin`),
+  ],
   services: ['postgresql'],
 });
 

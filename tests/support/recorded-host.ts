@@ -1,6 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { NO_AGENT } from '@/agent/collectors/agent-view';
+import { CollectorMemory } from '@/agent/collectors/collector-memory';
 import type { Collector, CollectorParameters, Outcome } from '@/agent/collectors/define-collector';
 import {
   type FileSystemSpace,
@@ -11,6 +13,7 @@ import {
 } from '@/agent/collectors/host';
 import { OpenResources } from '@/agent/collectors/open-resources';
 import { createRates } from '@/agent/collectors/rate';
+import { perHost } from '@/packs/linux/per-host';
 import { fixturePath } from '@/scripts/record-host/fixture-path.mjs';
 import { parametersOf } from './collector-parameters';
 
@@ -102,6 +105,8 @@ export function collectFrom(collector: Collector, ...hosts: Host[]): Promise<Out
   return collectWith(parametersOf({}), collector, ...hosts);
 }
 
+export const memoryOf = perHost(() => new CollectorMemory());
+
 /** Like `collectFrom`, for a collector with parameters. */
 export async function collectWith(
   parameters: CollectorParameters,
@@ -120,6 +125,8 @@ export async function collectWith(
       groups: new Set(),
       rate: rates.rate,
       keep: kept.keep,
+      memory: memoryOf(hosts[0] ?? host),
+      agent: NO_AGENT,
       signal,
     });
   }

@@ -1,14 +1,15 @@
 import {
   type CollectContext,
+  type MissingConfiguration,
   missingConfiguration,
   notEligible,
   type Outcome,
 } from '../define-collector';
-import type { Host } from '../host';
 import { addressText, type ServiceAddress } from '../network/service-address';
 import { ServiceError } from '../network/service-error';
 import { timeLimit } from '../network/time-limit';
-import type { ServiceWatch } from './service-presence';
+import { fact, optional } from '../shape';
+import { isRemote, type ServiceContext, type ServiceWatch } from './service-presence';
 
 export interface ServiceQuery<Data> {
   readonly watch: ServiceWatch;
@@ -35,6 +36,11 @@ export interface Unavailable {
   readonly problem: string;
 }
 
+/** The shape of the fact `limited`. */
+export const LIMITED = optional(
+  fact('Reason that metrics are not set up, although the service is up.'),
+);
+
 const LIMIT_MS = 3_000;
 const TRUST_FIX =
   'Set the tls_ca parameter to the CA certificate file, and host to a name in the server certificate.';
@@ -44,36 +50,49 @@ const TRUST_FIX =
  * connection is attempted. An expected service that does not respond yields data for checks.
  */
 export async function queryService<Data>(
-  { host, parameters, signal }: Pick<CollectContext, 'host' | 'parameters' | 'signal'>,
+  context: ServiceContext & Pick<CollectContext, 'signal'>,
   query: ServiceQuery<Data>,
 ): Promise<Outcome<Data | Unavailable>> {
   const { watch, address, ask } = query;
-  const absence = query.isConfigured ? undefined : watch.absence(host, address);
-  const answer = absence ?? watch.refusal(host, parameters);
-  if (answer !== undefined) return answer;
+  const absence = query.isConfigured ? undefined : watch.absence(context, address);
+  if (absence !== undefined) return absence;
+  const refusal = watch.refusal(context);
+  if (refusal !== undefined) return watch.withoutMetrics(context, refusal);
   try {
-    const outcome = await ask(timeLimit(signal, LIMIT_MS));
-    watch.answered(host);
-    if (outcome.kind === 'missing-configuration') watch.refused(host, parameters, outcome);
-    return outcome;
+    const outcome = await ask(timeLimit(context.signal, LIMIT_MS));
+    if (outcome.kind === 'data') watch.answered(context);
+    if (outcome.kind !== 'missing-configuration' || outcome.facts !== undefined) return outcome;
+    watch.refused(context, outcome);
+    return watch.withoutMetrics(context, outcome);
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
-    return outcomeOfFailure(error, host, query);
+    return outcomeOfFailure(error, context, query);
   }
+}
+
+/** The agent cannot query the service as configured, so its availability is unknown. */
+export function notQueried(reason: string, fix: string): MissingConfiguration {
+  return { ...missingConfiguration(reason, fix), facts: { problem: reason } };
 }
 
 /** Maps a failed request to a collector outcome. */
 function outcomeOfFailure<Data>(
   { kind, message }: ServiceError,
-  host: Host,
+  context: ServiceContext,
   { watch, address, permissionFix, listenFix, isConfigured }: ServiceQuery<Data>,
 ): Outcome<Unavailable> {
-  if (kind === 'denied') return missingConfiguration(message, permissionFix);
-  if (kind === 'untrusted') return missingConfiguration(message, TRUST_FIX);
-  if (kind === 'absent' && listenFix !== undefined && watch.runs(host)) {
-    return missingConfiguration(`its process is running, but ${message}`, listenFix);
+  if (kind === 'denied') return notQueried(message, permissionFix);
+  if (kind === 'untrusted') return notQueried(message, TRUST_FIX);
+  if (
+    kind === 'absent' &&
+    listenFix !== undefined &&
+    !isRemote(address) &&
+    watch.runs(context.host)
+  ) {
+    const outcome = missingConfiguration(`its process is running, but ${message}`, listenFix);
+    return watch.runsOnHost(context.host) ? watch.withoutMetrics(context, outcome) : outcome;
   }
-  if (kind === 'absent' && !isConfigured && !watch.isExpected(host, address)) {
+  if (kind === 'absent' && !isConfigured && !watch.isExpected(context, address)) {
     return notEligible(
       `its process is running, but nothing listens on ${addressText(address)}: it may be in a container, or configured with another address`,
     );

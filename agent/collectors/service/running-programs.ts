@@ -67,3 +67,8 @@ export function processesOf(host: Host, names: readonly string[]): string[] {
   const byName = table.look(host);
   return names.flatMap((name) => byName.get(name) ?? []).sort();
 }
+
+/** Whether a process exists and is neither suspended nor a zombie. */
+export function isRunning(host: Host, pid: string): boolean {
+  return /\) [^TZX] [^)]*$/.test(host.tryText(`/proc/${pid}/stat`) ?? '');
+}

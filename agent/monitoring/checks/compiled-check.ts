@@ -68,6 +68,7 @@ export function checkExpressions(
     ['skip_if', check.items?.skipIf ?? null],
     ['critical_if', check.criticalIf],
     ['warning_if', check.warningIf],
+    ['unknown_if', check.unknownIf],
     ['recover_if', check.recoverIf],
     ['remember_if', check.items?.rememberIf ?? null],
   ];
@@ -92,11 +93,13 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
   );
   const criticalIf = optional('critical_if', isEvaluated ? source.criticalIf : null);
   const warningIf = optional('warning_if', isEvaluated ? source.warningIf : null);
+  const unknownIf = optional('unknown_if', (isEvaluated && source.unknownIf) || null);
   const recoverIf = optional('recover_if', isEvaluated ? source.recoverIf : null);
   const programs = [
     condition,
     criticalIf,
     warningIf,
+    unknownIf,
     recoverIf,
     ...variables.map(([, each]) => each),
   ];
@@ -114,6 +117,7 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
     variables,
     criticalIf,
     warningIf,
+    unknownIf,
     recoverIf,
     outputs: outputsOf(file, isEvaluated ? source.outputs : null, language),
     words:
@@ -180,7 +184,7 @@ function policyOf({ attempts, forMs, delay, intervalMs, source }: CheckDefinitio
 }
 
 function outputsOf(file: DefinitionFile, outputs: CheckOutputs | null, language: Language) {
-  const output = (state: 'ok' | 'warning' | 'critical') => {
+  const output = (state: keyof CheckPrograms['outputs']) => {
     const text = outputs?.[state] ?? null;
     if (outputs === null || text === null) return null;
     const { areExpressions } = outputs;
@@ -188,7 +192,12 @@ function outputsOf(file: DefinitionFile, outputs: CheckOutputs | null, language:
       createOutput(text, areExpressions, language),
     );
   };
-  return { ok: output('ok'), warning: output('warning'), critical: output('critical') };
+  return {
+    ok: output('ok'),
+    warning: output('warning'),
+    critical: output('critical'),
+    unknown: output('unknown'),
+  };
 }
 
 function wordsOf(file: DefinitionFile, words: readonly string[], language: Language): Template[] {

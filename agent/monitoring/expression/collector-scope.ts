@@ -58,7 +58,10 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
       if (data instanceof Missing) return data;
       const tree = trees.get(data) ?? new CollectedTree(name, data);
       trees.set(data, tree);
-      return tree.lookup(path);
+      const value = tree.lookup(path);
+      return value instanceof Missing
+        ? (unconfigured(name, collectors.report(name), data) ?? value)
+        : value;
     },
     origin(path) {
       const [name = ''] = path.segments;
@@ -75,6 +78,17 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
 
 function isAbsent({ state, reason }: CollectorCondition): boolean {
   return state === 'not-eligible' && !reason.startsWith('disabled');
+}
+
+/** Explains a missing value of a collector that reports only facts until it is configured. */
+function unconfigured(
+  name: string,
+  report: CollectorCondition | undefined,
+  { facts }: CollectedData,
+): Missing | undefined {
+  if (report?.state !== 'missing-configuration') return undefined;
+  const reason = `collector ${name}: ${report.state}, ${report.reason}`;
+  return 'problem' in Object(facts) ? new CollectorFailure(reason) : new Missing(reason);
 }
 
 function unknown(name: string, names: readonly string[]): Missing {

@@ -1,10 +1,13 @@
 summary: Apache availability
 if_group: apache
-if: "{{collector.apache.available}} >= 0"
+if: "not is_missing({{collector.apache.limited}}) or {{collector.apache.available}} >= 0"
 interval: 10s
 variables:
-  latency: "'%.1f' % {{collector.apache.latency_ms}}"
-critical_if: "{{collector.apache.available}} == 0"
-ok_output: "Apache responded in {{variables.latency}} ms"
+  status: >-
+    'Apache responded in %.1f ms' % {{collector.apache.latency_ms}}
+    if is_missing({{collector.apache.limited}}) else 'Apache is up; its metrics need set-up: see opsbro collectors state'
+critical_if: "is_missing({{collector.apache.limited}}) and {{collector.apache.available}} == 0"
+ok_output: "{{variables.status}}"
 critical_output: "Apache is not responding: {{collector.apache.problem}}"
-attempts: 2
+# A restart must not alert.
+attempts: 3

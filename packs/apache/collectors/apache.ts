@@ -5,14 +5,12 @@ import {
 } from '@/agent/collectors/define-collector';
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 import { readServiceUrl } from '@/agent/collectors/network/service-url';
-import { queryService } from '@/agent/collectors/service/query-service';
-import { ServiceWatch } from '@/agent/collectors/service/service-presence';
+import { LIMITED } from '@/agent/collectors/service/query-service';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { queryStatusPage } from '../../webserver/query-status-page';
+import { APACHE } from '../../webserver/servers';
 import { parseServerStatus, type ServerStatus } from '../server-status';
-
-const NAMES = ['apache2', 'httpd'];
-const watch = new ServiceWatch({ name: 'Apache', programs: NAMES, services: NAMES });
 
 /** Source: the mod_status page. Each poll counts as one request. */
 export default defineCollector({
@@ -25,6 +23,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     version: optional(fact('Server version.')),
     mpm: optional(fact('Multi-processing module: event, worker or prefork.')),
     latency_ms: optional(gauge('ms', 'Status page response time.')),
@@ -51,9 +50,8 @@ export default defineCollector({
   },
   async collect(context) {
     const { url, address } = readServiceUrl(context.parameters.text('url'), 'apache.url');
-    const permissionFix = 'Allow the agent to connect.';
-    return queryService(context, {
-      ...{ watch, address, permissionFix },
+    return queryStatusPage(context, APACHE, {
+      address,
       ask: async (signal) => {
         const beganMs = context.host.nowMs();
         const { status, text } = await fetchText({ url, signal, bytesMax: 262_144 });

@@ -7,7 +7,7 @@ import {
 import { mapConcurrently } from '@/agent/collectors/network/map-concurrently';
 import { ServiceError } from '@/agent/collectors/network/service-error';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
-import { queryService } from '@/agent/collectors/service/query-service';
+import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
 import { processesOf } from '@/agent/collectors/service/running-programs';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
@@ -30,7 +30,12 @@ import {
   type ListedContainer,
 } from '../engine-api';
 
-const watch = new ServiceWatch({ name: 'Docker', programs: ['dockerd'], services: ['docker'] });
+const watch = new ServiceWatch({
+  pack: 'docker',
+  name: 'Docker',
+  programs: ['dockerd'],
+  services: ['docker'],
+});
 
 /** Source: the Engine API, GET `/info` and paths under `/containers`. */
 export default defineCollector({
@@ -44,6 +49,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     version: optional(fact('Server version.')),
     images: optional(gauge('count', 'Images on this host.')),
     image_list: optional(
@@ -75,7 +81,7 @@ export default defineCollector({
     const isAsleep = path !== undefined && (host.readLink(path) ?? path).endsWith('docker.sock');
     if (isAsleep && processesOf(host, ['dockerd']).length === 0) {
       // systemd may hold the socket, in which case a request would start the engine.
-      const isMissed = watch.isExpected(host, api.address);
+      const isMissed = watch.isExpected(context, api.address);
       if (!isMissed) return notEligible('Docker not found: dockerd is neither running nor enabled');
     }
     return queryService(context, {

@@ -1,4 +1,4 @@
 summary: The host runs a Docker engine
-if: "not is_missing({{collector.docker.available}})"
+if: "not is_missing({{collector.docker}})"
 groups: [docker]
 interval: 30s

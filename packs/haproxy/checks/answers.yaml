@@ -1,8 +1,13 @@
 summary: HAProxy availability
 if_group: haproxy
-if: "{{collector.haproxy.available}} >= 0"
+if: "not is_missing({{collector.haproxy.limited}}) or {{collector.haproxy.available}} >= 0"
 interval: 10s
-critical_if: "{{collector.haproxy.available}} == 0"
-ok_output: "HAProxy is up, {{collector.haproxy.connections}} open connections"
+variables:
+  status: >-
+    'HAProxy is up, %s open connections' % {{collector.haproxy.connections}}
+    if is_missing({{collector.haproxy.limited}}) else 'HAProxy is up; its metrics need set-up: see opsbro collectors state'
+critical_if: "is_missing({{collector.haproxy.limited}}) and {{collector.haproxy.available}} == 0"
+ok_output: "{{variables.status}}"
 critical_output: "HAProxy is not responding: {{collector.haproxy.problem}}"
-attempts: 2
+# A restart must not alert.
+attempts: 3

@@ -6,11 +6,11 @@ import {
 import type { Host } from '@/agent/collectors/host';
 import { exchange } from '@/agent/collectors/network/exchange';
 import { ServiceError } from '@/agent/collectors/network/service-error';
-import { queryService } from '@/agent/collectors/service/query-service';
+import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
 import { processesOf } from '@/agent/collectors/service/running-programs';
-import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { each, fact, gauge, optional } from '@/agent/collectors/shape';
+import { HAPROXY } from '../../webserver/servers';
 import {
   BACKEND,
   backendMetrics,
@@ -23,7 +23,7 @@ import {
 import { parseShowInfo, type ShowInfo } from '../show-info';
 import { parseShowStat, type StatLine } from '../show-stat';
 
-const watch = new ServiceWatch({ name: 'HAProxy', programs: ['haproxy'], services: ['haproxy'] });
+const { watch } = HAPROXY;
 
 /** Source: `show info` and `show stat` on the stats socket. The lowest access level is enough. */
 export default defineCollector({
@@ -36,6 +36,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     version: optional(fact('Server version.')),
     uptime_seconds: optional(gauge('seconds', 'Uptime.')),
     connections: optional(gauge('count', 'Open connections.')),
@@ -56,7 +57,10 @@ export default defineCollector({
   async collect(context) {
     const { host, parameters, rate } = context;
     const path = parameters.text('socket');
-    if (isWithoutSocket(host, path)) return noSocket(path);
+    if (isWithoutSocket(host, path))
+      return watch.runsOnHost(host)
+        ? watch.withoutMetrics(context, noSocket(path))
+        : noSocket(path);
     return queryService(context, {
       watch,
       address: { path },

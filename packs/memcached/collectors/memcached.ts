@@ -6,7 +6,7 @@ import {
 import { exchange } from '@/agent/collectors/network/exchange';
 import type { ServiceAddress } from '@/agent/collectors/network/service-address';
 import { ServiceError } from '@/agent/collectors/network/service-error';
-import { queryService } from '@/agent/collectors/service/query-service';
+import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
@@ -23,6 +23,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     latency_ms: optional(gauge('ms', 'Time to connect and receive the response.')),
     version: optional(fact('Server version.')),
     uptime: optional(counter('seconds', 'Uptime.')),
@@ -52,11 +53,11 @@ export default defineCollector({
     'bytes_written/s': optional(gauge('bytes/s', 'Bytes sent.')),
     cpu_percent: optional(gauge('percent', 'CPU usage as a percentage of one core.')),
   },
-  collect({ host, parameters, rate, signal }) {
+  collect({ host, parameters, memory, rate, signal }) {
     const address = addressOf(parameters);
     const login = loginOf(parameters);
     return queryService(
-      { host, parameters, signal },
+      { host, parameters, memory, signal },
       {
         watch,
         address,
@@ -91,6 +92,7 @@ export default defineCollector({
 });
 
 const watch = new ServiceWatch({
+  pack: 'memcached',
   name: 'memcached',
   programs: ['memcached'],
   services: ['memcached'],

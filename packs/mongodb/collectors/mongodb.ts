@@ -1,5 +1,5 @@
 import { defineCollector } from '@/agent/collectors/define-collector';
-import { queryService } from '@/agent/collectors/service/query-service';
+import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
@@ -15,6 +15,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     version: optional(fact('Server version.')),
     uptime: optional(counter('seconds', 'Uptime.')),
     connections: optional(gauge('count', 'Open connections.')),
@@ -61,6 +62,7 @@ export default defineCollector({
 });
 
 const watch = new ServiceWatch({
+  pack: 'mongodb',
   name: 'MongoDB',
   programs: ['mongod', 'mongos'],
   services: ['mongod', 'mongodb'],

@@ -1,7 +1,13 @@
 summary: MariaDB or MySQL availability
 if_group: mysql
+if: "not is_missing({{collector.mysql.limited}}) or {{collector.mysql.available}} >= 0"
 interval: 10s
-critical_if: "{{collector.mysql.available}} == 0"
-ok_output: "{{collector.mysql.product}} {{collector.mysql.version}} responded in {{collector.mysql.latency_ms}} ms"
+variables:
+  status: >-
+    '%s %s responded in %s ms' % ({{collector.mysql.product}}, {{collector.mysql.version}}, {{collector.mysql.latency_ms}})
+    if is_missing({{collector.mysql.limited}}) else 'the server is up; its metrics need set-up: see opsbro collectors state'
+critical_if: "is_missing({{collector.mysql.limited}}) and {{collector.mysql.available}} == 0"
+ok_output: "{{variables.status}}"
 critical_output: "the server is not responding: {{collector.mysql.problem}}"
-attempts: 2
+# A restart must not alert.
+attempts: 3

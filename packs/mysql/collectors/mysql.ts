@@ -11,7 +11,7 @@ import {
   isThisMachine,
   type ServiceAddress,
 } from '@/agent/collectors/network/service-address';
-import { queryService } from '@/agent/collectors/service/query-service';
+import { LIMITED, notQueried, queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
@@ -31,6 +31,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     missing_permission: optional(
       fact('Data hidden from the monitoring account, and how to grant access.'),
     ),
@@ -88,10 +89,10 @@ export default defineCollector({
       gauge('seconds', 'Replication lag, maximum across all primaries.'),
     ),
   },
-  collect({ host, parameters, rate, signal }) {
+  collect({ host, parameters, memory, rate, signal }) {
     const address = addressOf(host, parameters);
     return queryService(
-      { host, parameters, signal },
+      { host, parameters, memory, signal },
       {
         watch,
         address,
@@ -123,6 +124,7 @@ const REPLICATION_HIDDEN =
   'replication is not monitored: GRANT REPLICATION CLIENT (MariaDB: REPLICA MONITOR) ON *.* to the user';
 
 const watch = new ServiceWatch({
+  pack: 'mysql',
   name: 'MariaDB or MySQL',
   programs: ['mariadbd', 'mysqld'],
   services: ['mariadb', 'mysql', 'mysqld'],
@@ -150,7 +152,7 @@ function sessionOptions(
 
 /** The library verifies only names, so a localhost certificate would match any address. */
 function unproven(where: string): MissingConfiguration {
-  return missingConfiguration(
+  return notQueried(
     `TLS requires a host name that matches the certificate, but ${where} is not a host name`,
     setParameterFix('mysql', 'host', 'db.example.org'),
   );

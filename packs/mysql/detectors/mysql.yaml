@@ -1,6 +1,6 @@
-summary: MariaDB or MySQL is running or enabled at boot
+summary: MariaDB or MySQL is running, remembered or enabled at boot
 if: >-
-  not is_missing({{collector.mysql.available}})
+  not is_missing({{collector.mysql}})
   or (file_exists('/run/systemd/system') and (file_exists('/etc/systemd/system/multi-user.target.wants/mariadb.service')
   or file_exists('/etc/systemd/system/multi-user.target.wants/mysql.service')
   or file_exists('/etc/systemd/system/multi-user.target.wants/mysqld.service')))

@@ -1,10 +1,13 @@
 summary: nginx availability
 if_group: nginx
-if: "{{collector.nginx.available}} >= 0"
+if: "not is_missing({{collector.nginx.limited}}) or {{collector.nginx.available}} >= 0"
 interval: 10s
 variables:
-  latency: "'%.1f' % {{collector.nginx.latency_ms}}"
-critical_if: "{{collector.nginx.available}} == 0"
-ok_output: "nginx responded in {{variables.latency}} ms"
+  status: >-
+    'nginx responded in %.1f ms' % {{collector.nginx.latency_ms}}
+    if is_missing({{collector.nginx.limited}}) else 'nginx is up; its metrics need set-up: see opsbro collectors state'
+critical_if: "is_missing({{collector.nginx.limited}}) and {{collector.nginx.available}} == 0"
+ok_output: "{{variables.status}}"
 critical_output: "nginx is not responding: {{collector.nginx.problem}}"
-attempts: 2
+# A restart must not alert.
+attempts: 3

@@ -5,13 +5,12 @@ import {
 } from '@/agent/collectors/define-collector';
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 import { readServiceUrl } from '@/agent/collectors/network/service-url';
-import { queryService } from '@/agent/collectors/service/query-service';
-import { ServiceWatch } from '@/agent/collectors/service/service-presence';
+import { LIMITED } from '@/agent/collectors/service/query-service';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { queryStatusPage } from '../../webserver/query-status-page';
+import { NGINX } from '../../webserver/servers';
 import { parseStubStatus, type StubStatus } from '../stub-status';
-
-const watch = new ServiceWatch({ name: 'nginx', programs: ['nginx'], services: ['nginx'] });
 
 /** Source: the ngx_http_stub_status_module page. Each poll counts as one request. */
 export default defineCollector({
@@ -24,6 +23,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     version: optional(fact('Server version, unless hidden by server_tokens off.')),
     latency_ms: optional(gauge('ms', 'Status page response time.')),
     connections: optional(
@@ -48,9 +48,8 @@ export default defineCollector({
   },
   async collect(context) {
     const { url, address } = readServiceUrl(context.parameters.text('url'), 'nginx.url');
-    const permissionFix = 'Allow the agent to connect.';
-    return queryService(context, {
-      ...{ watch, address, permissionFix },
+    return queryStatusPage(context, NGINX, {
+      address,
       ask: async (signal) => {
         const beganMs = context.host.nowMs();
         const { status, headers, text } = await fetchText({ url, signal, bytesMax: 65_536 });

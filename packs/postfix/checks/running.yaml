@@ -1,5 +1,6 @@
 summary: Postfix availability
 if_group: postfix
+if: "{{collector.postfix.available}} >= 0"
 interval: 30s
 critical_if: "{{collector.postfix.available}} == 0"
 ok_output: "the Postfix master process is running"

@@ -1,11 +1,8 @@
-import {
-  defineCollector,
-  missingConfiguration,
-  notEligible,
-} from '@/agent/collectors/define-collector';
+import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
+import { notQueried } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
-import { gauge } from '@/agent/collectors/shape';
+import { fact, gauge, optional } from '@/agent/collectors/shape';
 import { readQueues } from '../read-queues';
 
 /** Source: the queue directory, see qmgr(8). Messages are never opened. */
@@ -15,6 +12,7 @@ export default defineCollector({
   intervalMs: 30_000,
   timeoutMs: 20_000,
   shape: {
+    problem: optional(fact('Reason the queue cannot be read.')),
     available: gauge('count', 'Set to 1 if the master process is running, otherwise 0.'),
     queued: gauge('count', 'Messages in the maildrop, incoming, active and deferred queues.'),
     maildrop: gauge('count', 'Local submissions awaiting pickup.'),
@@ -28,7 +26,8 @@ export default defineCollector({
       'Longest wait in a sample of the maildrop and incoming queues.',
     ),
   },
-  async collect({ host, parameters }) {
+  async collect(context) {
+    const { host, parameters } = context;
     const path = parameters.text('queue_directory');
     if (!host.exists(`${path}/active`)) return notEligible(`no Postfix queue found in ${path}`);
     // An unreadable queue would look empty.
@@ -36,13 +35,10 @@ export default defineCollector({
       !host.exists(`${path}/active/.`) ||
       (host.exists(pidFile(path)) && host.tryText(pidFile(path)) === undefined)
     )
-      return missingConfiguration(
-        `cannot read ${path}: permission denied`,
-        'Run the agent as root.',
-      );
+      return notQueried(`cannot read ${path}: permission denied`, 'Run the agent as root.');
     const isRunning = masterRuns(host, path);
-    if (isRunning) watch.answered(host);
-    else if (!host.exists(pidFile(path)) || !watch.isExpected(host, { path }))
+    if (isRunning) watch.answered(context);
+    else if (!host.exists(pidFile(path)) || !watch.isExpected(context))
       return notEligible('Postfix is not running, and was never started or is not enabled at boot');
     return {
       kind: 'data',
@@ -51,7 +47,13 @@ export default defineCollector({
   },
 });
 
-const watch = new ServiceWatch({ name: 'Postfix', programs: ['master'], services: ['postfix'] });
+const watch = new ServiceWatch({
+  pack: 'postfix',
+  name: 'Postfix',
+  programs: ['master'],
+  executables: ['postfix'],
+  services: ['postfix'],
+});
 
 const pidFile = (directory: string) => `${directory}/pid/master.pid`;
 

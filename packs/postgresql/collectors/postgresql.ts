@@ -1,4 +1,5 @@
 import { defineCollector } from '@/agent/collectors/define-collector';
+import { LIMITED } from '@/agent/collectors/service/query-service';
 import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
 import { queryPostgresql } from '../query-postgresql';
 import { postgresqlData, STATISTICS } from '../statistics';
@@ -14,6 +15,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     missing_permission: optional(
       fact('Data hidden from the monitoring account, and how to grant access.'),
     ),

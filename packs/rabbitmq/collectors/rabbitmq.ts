@@ -5,7 +5,7 @@ import {
 } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { addressText } from '@/agent/collectors/network/service-address';
-import { queryService } from '@/agent/collectors/service/query-service';
+import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
@@ -24,6 +24,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     missing_permission: optional(
       fact('Data hidden from the monitoring account, and how to grant access.'),
     ),
@@ -73,10 +74,10 @@ export default defineCollector({
       ),
     ),
   },
-  collect({ host, parameters, rate, signal }) {
+  collect({ host, parameters, memory, rate, signal }) {
     const address = { host: parameters.text('host'), port: parameters.whole('port') };
     return queryService(
-      { host, parameters, signal },
+      { host, parameters, memory, signal },
       {
         watch,
         address,
@@ -104,8 +105,10 @@ export default defineCollector({
 });
 
 const watch = new ServiceWatch({
+  pack: 'rabbitmq',
   name: 'RabbitMQ',
   programs: ['beam.smp'],
+  executables: ['rabbitmq-server'],
   commandWord: 'rabbit',
   services: ['rabbitmq-server'],
 });

@@ -1,8 +1,13 @@
 summary: Redis availability
 if_group: redis
+if: "not is_missing({{collector.redis.limited}}) or {{collector.redis.available}} >= 0"
 interval: 10s
-critical_if: "{{collector.redis.available}} == 0"
-ok_output: "redis {{collector.redis.version}} responded in {{collector.redis.latency_ms}} ms"
+variables:
+  status: >-
+    'redis %s responded in %s ms' % ({{collector.redis.version}}, {{collector.redis.latency_ms}})
+    if is_missing({{collector.redis.limited}}) else 'redis is up; its metrics need set-up: see opsbro collectors state'
+critical_if: "is_missing({{collector.redis.limited}}) and {{collector.redis.available}} == 0"
+ok_output: "{{variables.status}}"
 critical_output: "redis is not responding: {{collector.redis.problem}}"
-# Redis can miss one request while saving to disk.
-attempts: 2
+# A restart must not alert.
+attempts: 3

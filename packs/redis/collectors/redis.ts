@@ -8,7 +8,7 @@ import type { Host } from '@/agent/collectors/host';
 import { exchange } from '@/agent/collectors/network/exchange';
 import type { ServiceAddress } from '@/agent/collectors/network/service-address';
 import { ServiceError } from '@/agent/collectors/network/service-error';
-import { queryService } from '@/agent/collectors/service/query-service';
+import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
@@ -31,6 +31,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    limited: LIMITED,
     latency_ms: optional(gauge('ms', 'Time to connect and receive the response.')),
     version: optional(fact('Server version.')),
     role: optional(fact('Role reported by Redis: master or slave.')),
@@ -81,11 +82,11 @@ export default defineCollector({
       gauge('seconds', 'Time since the replica last received data from its primary.'),
     ),
   },
-  collect({ host, parameters, rate, signal }) {
+  collect({ host, parameters, memory, rate, signal }) {
     const address = addressOf(host, parameters);
     const login = loginOf(parameters);
     return queryService(
-      { host, parameters, signal },
+      { host, parameters, memory, signal },
       {
         watch,
         address,
@@ -110,6 +111,7 @@ export default defineCollector({
 });
 
 const watch = new ServiceWatch({
+  pack: 'redis',
   name: 'Redis',
   programs: ['redis-server', 'valkey-server'],
   services: ['redis-server', 'redis', 'valkey-server', 'valkey'],

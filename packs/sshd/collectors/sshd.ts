@@ -1,6 +1,5 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
-import type { Host } from '@/agent/collectors/host';
-import { ServiceWatch } from '@/agent/collectors/service/service-presence';
+import { type ServiceContext, ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
 import { listeningPorts } from '../../linux/sockets/listening';
 import { accessOf } from '../access';
@@ -17,7 +16,7 @@ import { readServerConfig } from '../server-config';
 export default defineCollector({
   name: 'sshd',
   summary: 'SSH server availability, public host keys and authentication settings.',
-  intervalMs: 60_000,
+  intervalMs: 20_000,
   shape: {
     available: optional(
       gauge('count', 'Set to 1 if the SSH port is listening, 0 if it is expected to but is not.'),
@@ -44,7 +43,8 @@ export default defineCollector({
     ),
     failed_logins_per_minute: optional(gauge('count', 'Failed password logins per minute.')),
   },
-  async collect({ host, rate }) {
+  async collect(context) {
+    const { host, rate } = context;
     const keys = readHostKeys(host);
     const known = Object.values(keys).filter((key) => key !== undefined);
     if (known.length === 0 && !host.exists('/etc/ssh/sshd_config')) {
@@ -60,7 +60,7 @@ export default defineCollector({
         ...keys,
         // An unreadable include could override any authentication setting.
         ...(config?.isComplete ? access : access && { ports: access.ports }),
-        available: access === undefined ? undefined : await availability(host, access.ports),
+        available: access === undefined ? undefined : await availability(context, access.ports),
         version: await packageVersion(host),
         fingerprints: known.map(fingerprintOf),
         failed_logins: failed,
@@ -70,14 +70,22 @@ export default defineCollector({
   },
 });
 
-const watch = new ServiceWatch({ name: 'sshd', programs: ['sshd'], services: ['ssh', 'sshd'] });
+const watch = new ServiceWatch({
+  pack: 'sshd',
+  name: 'sshd',
+  programs: ['sshd'],
+  services: ['ssh', 'sshd'],
+});
 
 /** A server that is installed but intentionally stopped is neither up nor down. */
-async function availability(host: Host, ports: readonly number[]): Promise<number | undefined> {
-  const open = await listeningPorts(host);
+async function availability(
+  context: ServiceContext,
+  ports: readonly number[],
+): Promise<number | undefined> {
+  const open = await listeningPorts(context.host);
   if (ports.some((port) => open.has(port))) {
-    watch.answered(host);
+    watch.answered(context);
     return 1;
   }
-  return watch.isExpected(host, { host: 'localhost', port: ports[0] ?? 22 }) ? 0 : undefined;
+  return watch.isExpected(context) ? 0 : undefined;
 }

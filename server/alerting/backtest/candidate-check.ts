@@ -102,7 +102,15 @@ function compile({ expressions, summary }: CheckDescriptor): CheckPrograms {
     ...{ criticalIf: null, warningIf: null, recoverIf: null, unknownIfMissing: true },
     outputs: { ...outputs, areExpressions: false },
   };
-  return { definition: { summary, source }, variables, criticalIf, warningIf, recoverIf, outputs };
+  return {
+    definition: { summary, source },
+    variables,
+    criticalIf,
+    warningIf,
+    unknownIf: null,
+    recoverIf,
+    outputs: { ...outputs, unknown: null },
+  };
 }
 
 function variablesOf(program: Program | null): readonly string[] {

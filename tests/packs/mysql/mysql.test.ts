@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { OpenResources } from '@/agent/collectors/open-resources';
 import mysql from '@/packs/mysql/collectors/mysql';
 import { mysqlData } from '@/packs/mysql/mysql-data';
@@ -155,6 +156,7 @@ test('a hanging server times out and its connection is closed', async () => {
     controller.abort();
   });
   const outcome = await mysql.collect({
+    memory: new CollectorMemory(),
     host: hostWith({ '/proc/7/comm': 'mysqld\n' }),
     parameters: packParameters('mysql', { port: mute.port, socket: '', password: 'x' }),
     groups: new Set(),

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { OpenResources } from '@/agent/collectors/open-resources';
 import postgresql from '@/packs/postgresql/collectors/postgresql';
 import databases from '@/packs/postgresql/collectors/postgresql_databases';
@@ -110,6 +111,7 @@ test('a hanging server times out and its connection is closed', async () => {
     controller.abort();
   });
   const outcome = await postgresql.collect({
+    memory: new CollectorMemory(),
     host: hostWith({ '/proc/7/comm': 'postgres\n' }),
     parameters: packParameters('postgresql', {
       port: mute.port,

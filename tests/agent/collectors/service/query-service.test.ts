@@ -4,7 +4,7 @@ import { exchange } from '@/agent/collectors/network/exchange';
 import { queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { parametersOf } from '../../../support/collector-parameters';
-import { hostWith } from '../../../support/recorded-host';
+import { hostWith, memoryOf } from '../../../support/recorded-host';
 import { smallServer } from '../../../support/small-server';
 
 const signal = new AbortController().signal;
@@ -14,13 +14,18 @@ const ENABLED = { ...SYSTEMD, '/etc/systemd/system/multi-user.target.wants/greet
 const RUNNING = { '/proc/7/comm': 'greeterd\n' };
 
 function greeter() {
-  return new ServiceWatch({ name: 'greeter', programs: ['greeterd'], services: ['greeter'] });
+  return new ServiceWatch({
+    pack: 'greeter',
+    name: 'greeter',
+    programs: ['greeterd'],
+    services: ['greeter'],
+  });
 }
 
 function ask(watch: ServiceWatch, host: ReturnType<typeof hostWith>, port: number) {
   const address = { host: '127.0.0.1', port };
   return queryService(
-    { host, parameters, signal },
+    { host, parameters, signal, memory: memoryOf(host) },
     {
       watch,
       address,
@@ -65,11 +70,11 @@ test('no response is reported for an enabled service, and ignored if only a proc
   });
 });
 
-test('a service that disappears is reported as down for an hour', async () => {
+test('a service in a container that disappears is reported as down for an hour', async () => {
   const watch = greeter();
   let nowMs = 0;
-  const files = { ...SYSTEMD, ...RUNNING };
-  const host = { ...hostWith(files), nowMs: () => nowMs };
+  const files = { ...SYSTEMD, ...RUNNING, '/proc/7/status': 'NSpid:\t7\t1\n' };
+  const host = { ...hostWith(files), wallMs: () => nowMs };
   const server = await smallServer((socket) => socket.end('hello'));
   await ask(watch, host, server.port);
   await server[Symbol.asyncDispose]();
@@ -86,7 +91,7 @@ test('a refused query is retried after a minute, or immediately with new paramet
   const host = { ...hostWith(RUNNING), nowMs: () => nowMs };
   const askAs = (who: typeof parameters) =>
     queryService(
-      { host, parameters: who, signal },
+      { host, parameters: who, signal, memory: memoryOf(host) },
       {
         watch,
         address: { host: '127.0.0.1', port: 1 },
@@ -99,7 +104,7 @@ test('a refused query is retried after a minute, or immediately with new paramet
     );
   await askAs(parameters);
   nowMs += 50_000;
-  expect(await askAs(parameters)).toEqual(missingConfiguration('no', 'say please'));
+  expect(await askAs(parameters)).toMatchObject(missingConfiguration('no', 'say please'));
   expect(asked).toBe(1);
   await askAs(parametersOf({}));
   expect(asked).toBe(2);
@@ -122,7 +127,8 @@ test('a process name is reread after its startup period', async () => {
     },
   };
   const watch = greeter();
-  const absence = () => watch.absence(host, { host: '127.0.0.1', port: 1 });
+  const absence = () =>
+    watch.absence({ host, memory: memoryOf(host) }, { host: '127.0.0.1', port: 1 });
   expect(absence()).toBeDefined();
   name = 'greeterd\n';
   expect(absence()).toBeDefined();

@@ -1,0 +1,22 @@
+import type { Watch } from '@/common/monitoring/watch';
+import type { CollectorParameters } from './define-collector';
+
+/** The agent's configuration beyond a collector's own pack. */
+export interface AgentView {
+  /** The watches that apply to this node, by check ID. */
+  watches(): ReadonlyMap<string, Watch>;
+  /** `undefined` if the pack is not loaded. */
+  parametersOf(pack: string): CollectorParameters | undefined;
+  /** Whether the host's owner allows reading this file or journal unit. */
+  isLogAllowed(source: string): boolean;
+  /** Keeps lines as evidence. They must not be in collector data, which every viewer can read. */
+  keepMatchedLines(check: string, lines: readonly string[]): void;
+}
+
+/** For collectors that run outside an agent. */
+export const NO_AGENT: AgentView = {
+  watches: () => new Map(),
+  parametersOf: () => undefined,
+  isLogAllowed: () => false,
+  keepMatchedLines: () => undefined,
+};

@@ -1,0 +1,110 @@
+import { z } from 'zod';
+import { summary } from '@/common/base/definition-schema';
+import { DAY_MS, parseConfiguredDuration } from '@/common/base/duration';
+import { messageOf } from '@/common/base/errors';
+import { groupSetText } from './group-set-text';
+import { logMatcher } from './log-matcher';
+
+function duration(minSeconds: number) {
+  return z.union([z.string(), z.number()]).refine((value) => {
+    const ms = parseConfiguredDuration(value) ?? -1;
+    return ms >= minSeconds * 1_000 && ms <= DAY_MS;
+  }, `expected a duration from ${minSeconds}s to 1d, such as 5m`);
+}
+
+/** YAML parses `500` as a number. */
+function text(form: z.ZodString) {
+  return z.preprocess(
+    (value: string | number) => (typeof value === 'number' ? String(value) : value),
+    form,
+  );
+}
+
+function list<Item extends z.ZodType>(item: Item, max = 50) {
+  return z
+    .array(item, 'expected a list, such as [a, b]')
+    .max(max, `expected at most ${max} entries`)
+    .default([]);
+}
+
+const names = (form: RegExp, message: string) =>
+  list(text(z.string().max(200).regex(form, message)));
+
+const pattern = text(
+  z
+    .string()
+    .min(1, 'enter a pattern')
+    .superRefine((source, context) => {
+      try {
+        logMatcher(source, false);
+      } catch (error) {
+        context.addIssue({ code: 'custom', message: messageOf(error) });
+      }
+    }),
+);
+
+const logWatch = z.strictObject({
+  source: z
+    .string()
+    .max(500)
+    .regex(
+      /^(?:(?:\/(?!\.\.?(?:\/|$))[^/*\p{Cc}]+)+|\w[\w@.:-]*)$/u,
+      'expected a systemd unit or the absolute path of one file, without wildcards',
+    ),
+  pattern,
+  exclude: list(pattern, 20),
+  ignore_case: z.boolean().default(false),
+  /** Matching lines within the window that raise the alert. */
+  count: z.int('expected a whole number').min(1, 'expected at least 1').default(1),
+  window: duration(30).default('5m'),
+});
+
+const runningWatch = z
+  .strictObject({
+    units: names(
+      /^\w[\w.:\\-]*(?:@[\w:\\-][\w.:\\-]*)?$/,
+      'expected a unit name such as cron or getty@tty1.service',
+    ),
+    processes: names(/^[^/*\p{Cc}]+$/u, 'expected a program name without a directory or wildcard'),
+    /** Text within a command line. */
+    commands: names(/^\S\P{Cc}*$/u, 'expected part of a command line, such as shop.jar'),
+    containers: names(/^\w[\w.-]*$/, 'expected a container name'),
+    /** How long an item may be down, so that a restart does not alert. */
+    for: duration(0).default('15s'),
+  })
+  .refine(
+    ({ units, processes, commands, containers }) =>
+      [units, processes, commands, containers].flat().length > 0,
+    'enter at least one unit, process, command or container',
+  );
+
+/** A file in `watches/`: a log alert, or a list of what must be running. */
+export const watch = z
+  .strictObject({
+    summary,
+    severity: z.enum(['warning', 'critical']).default('critical'),
+    if_group: groupSetText.default(''),
+    /** Node IDs or names; empty for all nodes. */
+    nodes: list(text(z.string().min(1).max(255)), 500),
+    log: logWatch.optional(),
+    running: runningWatch.optional(),
+  })
+  .refine(
+    ({ log, running }) => (log === undefined) !== (running === undefined),
+    'expected either log or running',
+  );
+
+export type Watch = z.output<typeof watch>;
+export type WatchInput = z.input<typeof watch>;
+export type LogWatch = z.output<typeof logWatch>;
+export type RunningWatch = z.output<typeof runningWatch>;
+
+export interface WatchRow {
+  readonly name: string;
+  /** Null if the form cannot represent the file. */
+  readonly definition: Watch | null;
+}
+
+export function isWatch(document: unknown): boolean {
+  return 'log' in Object(document) || 'running' in Object(document);
+}

@@ -1,0 +1,57 @@
+import { z } from 'zod';
+import { defineOpenCollector, notEligible } from '@/agent/collectors/define-collector';
+import { counter, each, fact, gauge, group } from '@/agent/collectors/shape';
+import { watchKey } from '@/common/monitoring/watch-check';
+import { type LogSearch, logSearch, resumeSearch, searchLog } from '../log-search';
+
+const searches = z.record(z.string(), logSearch);
+
+/** The search time of one run, shared by all log alerts. */
+const BUDGET_MS = 1_000;
+
+/** Sources: the files and journal units of log alerts. The data never contains a log line. */
+export default defineOpenCollector({
+  name: 'log_alerts',
+  summary: 'Matching lines for each log alert.',
+  intervalMs: 10_000,
+  timeoutMs: 30_000,
+  shape: each(
+    'check',
+    group({
+      source: fact('File or journal unit.'),
+      pattern: fact('Search pattern.'),
+      window: fact('Period in which matches are counted.'),
+      threshold: fact<number>('Matches that raise the alert.'),
+      problem: fact('Reason that the log was not fully searched; otherwise empty.'),
+      matches: gauge('count', 'Matching lines in the window.'),
+      behind: gauge('count', 'Set to 1 if lines remain for the next run.'),
+      gaps: counter('count', 'Times that lines were skipped in a flood.'),
+      skipped_bytes: counter('bytes', 'Bytes of a file that were skipped in floods.'),
+      long_lines: counter('count', 'Lines that were too long to search in full.'),
+    }),
+  ),
+  async collect(context) {
+    const { agent, host, memory } = context;
+    const alerts = [...agent.watches()].flatMap(([check, { log }]) =>
+      log ? [{ check, watch: log }] : [],
+    );
+    const saved = memory.get('log_alerts', searches) ?? {};
+    const next: Record<string, LogSearch> = {};
+    const data = [];
+    for (const { check, watch } of alerts) {
+      const search = resumeSearch(saved[check], watch.source, host.wallMs());
+      const task = { check, watch, search, budgetMs: BUDGET_MS / alerts.length };
+      data.push([watchKey(check), await searchLog(context, task)] as const);
+      next[check] = search;
+    }
+    // After a crash, matches are read again from the saved cursor, so only a first one is urgent.
+    const isUrgent = alerts.some(({ check }) => hasCursor(next[check]) && !hasCursor(saved[check]));
+    memory.set('log_alerts', next, { isUrgent });
+    if (alerts.length === 0) return notEligible('no log alert applies to this node');
+    return { kind: 'data', data: Object.fromEntries(data) };
+  },
+});
+
+function hasCursor(search: LogSearch | undefined): boolean {
+  return (search?.file ?? search?.journal) !== undefined;
+}

@@ -1,0 +1,65 @@
+import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { each, fact, gauge, group } from '@/agent/collectors/shape';
+import { totalOf } from '../recent-responses';
+import {
+  type ResponseSources,
+  readAccessLogs,
+  readFrontends,
+  responseSources,
+} from '../response-sources';
+import { detectedServers, HAPROXY } from '../servers';
+
+const SOURCES_MAX = 200;
+
+/** Sources: the status field of the configured access logs, and HAProxy's frontend counters. */
+export default defineCollector({
+  name: 'webserver_errors',
+  summary: 'Share of 5xx responses of the local nginx, Apache and HAProxy.',
+  intervalMs: 10_000,
+  timeoutMs: 20_000,
+  shape: {
+    source_count: gauge(
+      'count',
+      'Access logs and frontends with traffic. The 200 with the most errors are listed.',
+    ),
+    sources: each(
+      'source',
+      group({
+        name: fact('Access log or HAProxy frontend.'),
+        server: fact('Web server.'),
+        problem: fact('Reason that the log cannot be read; otherwise empty.'),
+        requests: gauge('count', 'Recent requests: the last 100, or those since the previous run.'),
+        errors: gauge('count', 'Recent requests with a 5xx response.'),
+        error_percent: gauge('percent', 'Share of recent requests with a 5xx response.'),
+      }),
+    ),
+  },
+  async collect(context) {
+    const before = context.memory.get('webserver_errors', responseSources) ?? {};
+    const after: ResponseSources = {};
+    for (const server of detectedServers(context))
+      Object.assign(
+        after,
+        await (server === HAPROXY
+          ? readFrontends(context, before)
+          : readAccessLogs(context, server, before)),
+      );
+    context.memory.set('webserver_errors', after);
+    if (Object.keys(after).length === 0)
+      return notEligible('no local web server with an access log or stats socket found');
+    const rows = Object.entries(after)
+      .map(([name, { server, problem, recent }]) => ({ name, server, problem, ...totalOf(recent) }))
+      .filter(({ requests, problem }) => requests > 0 || problem !== '');
+    const listed =
+      rows.length > SOURCES_MAX
+        ? rows.toSorted((a, b) => b.errors - a.errors).slice(0, SOURCES_MAX)
+        : rows;
+    const sources = Object.fromEntries(
+      listed.map((row) => [
+        row.name,
+        { ...row, error_percent: (100 * row.errors) / Math.max(1, row.requests) },
+      ]),
+    );
+    return { kind: 'data', data: { source_count: rows.length, sources } };
+  },
+});

@@ -1,0 +1,61 @@
+import {
+  type CollectContext,
+  missingConfiguration,
+  type Outcome,
+} from '@/agent/collectors/define-collector';
+import { addressText } from '@/agent/collectors/network/service-address';
+import { ServiceError } from '@/agent/collectors/network/service-error';
+import {
+  queryService,
+  type ServiceQuery,
+  type Unavailable,
+} from '@/agent/collectors/service/query-service';
+import { isRemote } from '@/agent/collectors/service/service-presence';
+import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
+import { listeningPorts } from '../linux/sockets/listening';
+import { configOf, type WebServer } from './servers';
+
+/** Queries a status page, whose port the web server may not use or another program may hold. */
+export function queryStatusPage<Data>(
+  context: CollectContext,
+  server: WebServer,
+  { address, ask }: Pick<ServiceQuery<Data>, 'address' | 'ask'>,
+): Promise<Outcome<Data | Unavailable>> {
+  const { watch, name, pack } = server;
+  const isLocal = context.host.platform === 'linux' && !isRemote(address);
+  const where = addressText(address);
+  return queryService(context, {
+    watch,
+    address,
+    permissionFix: 'Allow the agent to connect.',
+    async ask(signal) {
+      const outcome = await ask(signal).catch(async (error: unknown) => {
+        const isAbsent = isLocal && error instanceof ServiceError && error.kind === 'absent';
+        if (!isAbsent || !(await listensElsewhere(context, server, where))) throw error;
+        return missingConfiguration(
+          `${name} does not listen on ${where}`,
+          `Metrics need the URL of its status page. ${setParameterFix(pack, 'url', 'http://…')}`,
+        );
+      });
+      if (outcome.kind === 'data' || !isLocal || watch.runs(context.host)) return outcome;
+      throw new ServiceError(
+        'absent',
+        `it is not running, and another program responds on ${where}`,
+      );
+    },
+  });
+}
+
+/** Whether the default address is unused by design, as on a server for HTTPS only. */
+async function listensElsewhere(
+  context: CollectContext,
+  server: WebServer,
+  where: string,
+): Promise<boolean> {
+  const parameters = context.agent.parametersOf('webserver');
+  if (parameters === undefined || !server.watch.runsOnHost(context.host)) return false;
+  const config = await configOf(server, { ...context, parameters }).catch(() => undefined);
+  if (config === undefined || config.listeners.map(addressText).includes(where)) return false;
+  const open = await listeningPorts(context.host);
+  return config.listeners.some(({ port }) => open.has(port));
+}
