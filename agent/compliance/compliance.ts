@@ -67,6 +67,9 @@ interface Entry extends LoadedRules {
 /** Rules that wait for collector data keep their previous state for this long. */
 const WARM_UP_MS = 60_000;
 
+/** New drift is inspected again before it alerts, because a package upgrade may be in progress. */
+const RECHECK_MS = 15_000;
+
 /** Runs this host's rule files, each at its interval. */
 export class Compliance {
   readonly #deps: ComplianceDeps;
@@ -87,7 +90,7 @@ export class Compliance {
     this.#rules = new RunRules(deps);
     this.#startedMs = clock.nowMs();
     this.#schedule = new RunSchedule({ clock, random, run: (id) => void this.#run(id) });
-    this.#watch = new FileWatch({ ...deps, onChange: (id) => this.#schedule.runWithin(id, 0) });
+    this.#watch = new FileWatch({ ...deps, onChange: (id) => this.#runAgain(id) });
   }
 
   /** Replaces all rules with those of these packs. Invalid files are logged and skipped. */
@@ -132,8 +135,7 @@ export class Compliance {
   retry(): void {
     for (const { id, mode, state } of this.reports()) {
       const isLeft = state === 'drifted' || state === 'error' || this.#running.has(id);
-      const again = () => this.#schedule.runWithin(id, 0);
-      if (mode === 'enforce' && isLeft) void Promise.resolve(this.#running.get(id)).then(again);
+      if (mode === 'enforce' && isLeft) this.#runAgain(id);
     }
   }
 
@@ -204,6 +206,14 @@ export class Compliance {
     return plans.flat();
   }
 
+  /** A run in progress may have read the host before the change. */
+  #runAgain(id: string): void {
+    const again = (): void => this.#schedule.runWithin(id, 0);
+    const running = this.#running.get(id);
+    if (running === undefined) again();
+    else void running.then(again);
+  }
+
   #find(name: string): Entry {
     return findDefinition(this.#entries, 'rule set', name);
   }
@@ -258,6 +268,9 @@ export class Compliance {
       const events = eventsOf(entry.report, before);
       memory.remember(entry.report, events);
       onRun(entry.report, events, before.state);
+      const isNewDrift = events.some(({ from, to }) => from === 'compliant' && to === 'drifted');
+      if (isNewDrift && entry.report.mode === 'audit')
+        this.#schedule.runWithin(compiled.id, RECHECK_MS);
       const isWaiting = results.some(({ reason }) => reason === WAITS_FOR_TURN);
       if (isWaiting) this.#schedule.runWithin(compiled.id, turn.waitMs());
     } catch (error) {

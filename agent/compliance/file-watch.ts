@@ -24,6 +24,11 @@ const AGAIN_MS = 5_000;
 /** Virtual file systems produce no change events. */
 const MADE_UP = /^\/(proc|sys|dev)\//;
 
+/** The path that stands for every file of a listed directory, including new ones. */
+export function anyFileIn(directory: string): string {
+  return posix.join(directory, '*');
+}
+
 /**
  * Watches rule files to detect drift immediately. Missed changes are found at the next interval. It
  * watches directories, because replacing a file changes its inode.
@@ -87,7 +92,8 @@ export class FileWatch {
     // A removed directory reports its own name, then no further events.
     if (name === posix.basename(folder)) this.#close(folder);
     const path = posix.join(folder, name ?? '');
-    for (const [rules, paths] of this.#paths) if (paths.has(path)) this.#report(rules);
+    for (const [rules, paths] of this.#paths)
+      if (paths.has(path) || paths.has(anyFileIn(folder))) this.#report(rules);
   }
 
   #report(rules: string): void {

@@ -1,6 +1,7 @@
 import type { InstalledPackages } from '@/agent/monitoring/expression/installed-packages';
 import type { Clock } from '@/common/base/clock';
 import type { Accounts } from './accounts';
+import { anyFileIn } from './file-watch';
 import { DirectoryHandles } from './files/directory-handles';
 import { createFileReader, type FileReader } from './files/file-reader';
 import type { MachineView } from './machine-view';
@@ -87,7 +88,10 @@ function noted({ facts, text, hash, names, link }: FileReader, looked: Set<strin
     facts: note(facts),
     text: note(text),
     hash: note(hash),
-    names: note(names),
+    names: note((path) => {
+      looked.add(anyFileIn(path));
+      return names(path);
+    }),
     link: note(link),
   };
 }

@@ -46,6 +46,8 @@ export interface ClusterFacts {
   /** @param mode rule file mode: `audit`, `enforce` or `all` */
   driftedRules(mode: string): Value;
   failedHandlers(): Value;
+  rules(mode: string, packs: readonly string[]): Value;
+  handlers(): Value;
   isHostingDriverActive(name: string): Value;
   /** A value from the zone's key-value store. */
   keyValue(key: string): Value;

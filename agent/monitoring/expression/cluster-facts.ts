@@ -1,6 +1,6 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { KvStore } from '@/agent/cluster/kv/kv-store';
-import type { ComplianceReport } from '@/common/compliance/compliance';
+import { type ComplianceReport, ruleNote } from '@/common/compliance/compliance';
 import type { ClusterFacts } from '@/common/expression/host-facts';
 import { fromJson } from '@/common/expression/json';
 import { Missing, type Value } from '@/common/expression/values';
@@ -35,6 +35,9 @@ interface KnownAgent {
     readonly compliance: {
       stateOf(rule: string): string | undefined;
       reports(): readonly ComplianceReport[];
+    };
+    readonly enforcement: {
+      readonly waivers: { compliance(rules: string, rule: string): string | undefined };
     };
   };
   readonly reactions?: {
@@ -88,15 +91,12 @@ export function clusterFacts(
     complianceState: (rule) =>
       agent.monitoring?.compliance.stateOf(rule) ?? new Missing(`rule ${rule} not found`),
     driftedRules: (mode) => driftedRules(agent.monitoring?.compliance.reports() ?? [], mode),
-    failedHandlers: () => {
-      const busy = (agent.reactions?.handlers.reports() ?? []).filter(
-        ({ state }) => state !== 'idle',
-      );
-      if (busy.length === 0) return new Missing('no handler has run yet');
-      return busy
-        .filter(({ state }) => state === 'error' || state === 'broken')
-        .map(({ id, text }) => `${id}: ${text}`);
-    },
+    rules: (mode, packs) => listRules(agent, mode, packs),
+    failedHandlers: () =>
+      withHandlers(agent, (all) =>
+        all.filter(({ failed }) => failed).map(({ name, detail }) => `${name}: ${detail}`),
+      ),
+    handlers: () => withHandlers(agent, fromJson),
     isHostingDriverActive,
     keyValue: (key) =>
       withStore((store) => store.get(key)?.value ?? new Missing(`key ${key} not found`)),
@@ -115,6 +115,46 @@ function driftedRules(reports: readonly ComplianceReport[], mode: string): Value
       .filter(({ state }) => state === 'drifted' || state === 'error')
       .map(({ name }) => `${id}: ${name}`),
   );
+}
+
+/** Details reach notification channels, and may quote a line of /etc/passwd. */
+const PASSWORD_HASH = /:!?\$\w+\$[^:"]+:?/g;
+
+function listRules({ monitoring }: KnownAgent, mode: string, packs: readonly string[]): Value {
+  const selected = (monitoring?.compliance.reports() ?? [])
+    .filter((report) => mode === 'all' || report.mode === mode)
+    .filter(({ pack }) => packs.includes('*') || packs.includes(pack));
+  if (selected.length === 0) return new Missing('this node has no matching rules');
+  return fromJson(
+    selected.flatMap(({ id, rules }) =>
+      rules
+        .filter(({ state }) => state !== 'not-eligible')
+        .filter(
+          ({ state, name }) =>
+            state === 'compliant' ||
+            monitoring?.enforcement.waivers.compliance(id, name) === undefined,
+        )
+        .map((rule) => ({
+          name: `${id}: ${rule.title ?? rule.name}`,
+          state: rule.state,
+          detail: ruleNote(rule).replace(PASSWORD_HASH, ':(hash):'),
+        })),
+    ),
+  );
+}
+
+function withHandlers(
+  { reactions }: KnownAgent,
+  select: (results: { name: string; failed: boolean; detail: string }[]) => Value,
+): Value {
+  const results = (reactions?.handlers.reports() ?? [])
+    .filter(({ state }) => state !== 'idle')
+    .map(({ id, state, text }) => ({
+      name: id,
+      failed: state === 'error' || state === 'broken',
+      detail: text,
+    }));
+  return results.length === 0 ? new Missing('no handler has run yet') : select(results);
 }
 
 /** The original's state name for a member that left. */

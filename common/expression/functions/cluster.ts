@@ -167,6 +167,44 @@ export const CLUSTER_FUNCTIONS = [
     ask: (given, { cluster }) => cluster.driftedRules(given.mode),
   }),
   defineFunction({
+    name: 'compliance_get_rules',
+    group: 'gossip',
+    summary:
+      'Lists the compliance rules that apply to this node, except failing rules with a waiver.',
+    parameters: [
+      {
+        name: 'mode',
+        kind: 'text',
+        default: 'all',
+        help: 'Filter by rule file mode: audit, enforce or all.',
+      },
+      {
+        name: 'packs',
+        kind: 'text',
+        default: '*',
+        help: 'Filter by pack names, separated by commas.',
+      },
+    ],
+    returns: 'a list of dicts with name, state and detail; missing if no rule file matches',
+    examples: [["compliance_get_rules('enforce')[0]['state']", "'drifted'"]],
+    needs: 'host',
+    ask: (given, { cluster }) =>
+      cluster.rules(
+        given.mode,
+        given.packs.split(',').map((pack) => pack.trim()),
+      ),
+  }),
+  defineFunction({
+    name: 'handlers_get_results',
+    group: 'gossip',
+    summary: 'Lists the pack handlers that have run or whose files are invalid.',
+    parameters: [],
+    returns: 'a list of dicts with name, failed and detail; missing until a handler has run',
+    examples: [["handlers_get_results()[0]['name']", "'mail.mail'"]],
+    needs: 'host',
+    ask: (_given, { cluster }) => cluster.handlers(),
+  }),
+  defineFunction({
     name: 'handlers_get_failed',
     group: 'gossip',
     summary: 'Lists the pack handlers whose last run failed or whose files are invalid.',

@@ -1,7 +1,8 @@
 summary: Kernel hardening.
 if: "{{parameters.look}} and system_get_os() == 'linux'"
 mode: audit
-interval: 10m
+# No file change announces this drift.
+interval: 1m
 rules:
   - name: Addresses of programs are random
     title: ASLR is enabled

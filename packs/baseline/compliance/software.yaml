@@ -1,7 +1,8 @@
 summary: No cleartext or unnecessary services.
 if: "{{parameters.look}} and system_get_os() == 'linux'"
 mode: audit
-interval: 10m
+# No file change announces this drift.
+interval: 2m
 rules:
   - name: No telnet server
     title: Telnet server is not installed

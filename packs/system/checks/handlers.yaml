@@ -1,11 +1,9 @@
 summary: Event handler failures
 # The list is missing until a handler has run, so the check does not apply before then.
-if: "len(handlers_get_failed()) >= 0"
+if: "len(handlers_get_results()) >= 0"
 interval: 1m
-variables:
-  failed: "handlers_get_failed()"
-  shown: "string_join({{variables.failed}}, '; ')"
-warning_if: "len({{variables.failed}}) > 0"
-ok_output: "all handlers succeeded"
-warning_output: "{{variables.shown}}"
+for_each: "handlers_get_results()"
+warning_if: "{{item.failed}}"
+ok_output: "{{item.name}} succeeded"
+warning_output: "{{item.name}}: {{item.detail}}"
 attempts: 1

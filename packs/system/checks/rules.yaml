@@ -1,12 +1,11 @@
 summary: Compliance rule drift
 # The list is missing on nodes without such rules, so the check does not apply there.
-if: "{{parameters.drift}} != 'none' and len(compliance_get_drifted_rules({{parameters.drift}})) >= 0"
+if: "{{parameters.drift}} != 'none' and len(compliance_get_rules({{parameters.drift}})) >= 0"
 interval: 1m
-variables:
-  drifted: "compliance_get_drifted_rules({{parameters.drift}})"
-  shown: "string_join({{variables.drifted}}, '; ')"
-warning_if: "len({{variables.drifted}}) > 0"
-ok_output: "all rules are compliant"
-warning_output: "{{variables.shown}}"
+for_each: "compliance_get_rules({{parameters.drift}})"
+warning_if: "{{item.state}} in ['drifted', 'error']"
+recover_if: "{{item.state}} in ['compliant', 'fixed']"
+ok_output: "{{item.name}}: {{item.state}}"
+warning_output: "{{item.name}}: {{item.detail}}"
 # Remediation is staggered across nodes and takes up to five minutes.
 for: 10m

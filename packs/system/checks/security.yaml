@@ -1,0 +1,16 @@
+summary: Security rules that passed before
+if: "{{parameters.drift}} != 'none' and len(compliance_get_rules('all', {{parameters.security_packs}})) > 0"
+interval: 15s
+for_each: "compliance_get_rules('all', {{parameters.security_packs}})"
+variables:
+  passes: "{{item.state}} in ['compliant', 'fixed']"
+  status: "'passes' if {{variables.passes}} else 'never passed or was accepted, so it does not alert'"
+remember_if: "{{variables.passes}}"
+warning_if: "{{item.remembered}} and {{item.state}} == 'drifted'"
+unknown_if: "{{item.remembered}} and not {{variables.passes}}"
+ok_output: '"{{item.name}}" {{variables.status}}'
+warning_output: '"{{item.name}}" no longer passes: {{item.detail}}'
+unknown_output: '"{{item.name}}" cannot be evaluated: {{item.detail}}'
+# New drift is inspected again after 15 seconds, so a temporary state of a package upgrade is ignored.
+attempts: 3
+retry_interval: 10s
