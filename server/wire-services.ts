@@ -37,6 +37,7 @@ import { createCollectorStore } from './monitoring/collectors/collector-store';
 import { createFormWriter } from './packs/form-writer';
 import { createCustomCheckService } from './packs/forms/custom-check-service';
 import { createThresholdService } from './packs/forms/threshold-service';
+import { createWatchService } from './packs/forms/watch-service';
 import { openPacksModule } from './packs/packs-module';
 import { type BackupConfig, openBackupModule } from './platform/backups/backup-module';
 import { RetentionJob } from './platform/jobs/retention-job';
@@ -162,6 +163,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     ...storage.services,
     ...createMonitoringServices(shared),
     thresholds: createThresholdService(forms),
+    watches: createWatchService(forms),
     customChecks: createCustomCheckService({ ...forms, previewRules: queryRules.preview }),
     collectors: createCollectorService(shared),
     demonstration: createDemonstrationService(),

@@ -18,6 +18,7 @@ import type { SampleReceiver } from '@/server/metrics/prometheus/sample-receiver
 import type { CollectorService } from '@/server/monitoring/collectors/collector-service';
 import type { CustomCheckService } from '@/server/packs/forms/custom-check-service';
 import type { ThresholdService } from '@/server/packs/forms/threshold-service';
+import type { WatchService } from '@/server/packs/forms/watch-service';
 import type { PackEditor } from '@/server/packs/pack-editor';
 import type { RevisionService } from '@/server/packs/revision-service';
 import type { RolloutService } from '@/server/packs/rollouts/rollout-service';
@@ -48,6 +49,7 @@ export interface Services
   readonly backups: BackupService;
   readonly collectors: CollectorService;
   readonly customChecks: CustomCheckService;
+  readonly watches: WatchService;
   readonly demonstration: DemonstrationService;
   readonly exec: ExecService;
   readonly explore: ExploreService;

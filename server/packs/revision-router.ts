@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { PACK_NAME_FORM } from '@/common/base/pack';
 import { customCheck, customCheckName } from '@/common/monitoring/custom-check';
 import { thresholdEdit } from '@/common/monitoring/threshold';
+import { watch } from '@/common/monitoring/watch';
 import { packEdit } from '@/common/packs/edits/pack-edit';
 import {
   packDraft,
@@ -94,6 +95,22 @@ export const revisionRouter = router({
   removeCheck: operatorProcedure
     .input(z.strictObject({ name: customCheckName, kind: z.enum(['node', 'query']) }))
     .mutation(({ ctx, input }) => ctx.services.customChecks.remove(input, ctx.actor)),
+
+  /** Create or replace a log alert or a "must be running" check. `isNew` prevents replacing one. */
+  saveWatch: operatorProcedure
+    .input(
+      z.strictObject({
+        name: customCheckName,
+        definition: watch,
+        isNew: z.boolean().default(false),
+      }),
+    )
+    .mutation(({ ctx, input }) => ctx.services.watches.save(input, ctx.actor)),
+
+  /** Delete a log alert or a "must be running" check. */
+  removeWatch: operatorProcedure
+    .input(z.strictObject({ name: customCheckName }))
+    .mutation(({ ctx, input }) => ctx.services.watches.remove(input.name, ctx.actor)),
 
   /** Deploy the files of an earlier revision. */
   restore: operatorProcedure.input(packRestore).mutation(async ({ ctx, input }) => ({

@@ -16,6 +16,13 @@ const FOR_OPERATORS: readonly FormAction[] = [
   ['Edit CPU thresholds', '/checks/linux.cpu?edit=true', SlidersHorizontal, 'limit'],
   ['Edit thresholds of another check', '/checks?view=check', SlidersHorizontal, 'disable override'],
   ['Create a check or alert', '/checks/new', BellPlus, 'new rule query promql'],
+  ['Add a log alert', '/checks/new?add=log', BellPlus, 'pattern journal file error'],
+  [
+    'Require a service to be running',
+    '/checks/new?add=running',
+    BellPlus,
+    'must unit process container',
+  ],
   ['Create a dashboard', '/dashboards?new=true', ChartLine, 'new panel chart'],
 ];
 

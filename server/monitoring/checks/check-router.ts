@@ -51,6 +51,9 @@ export const checkRouter = router({
   /** List the checks and query alerts created with `packs.createCheck`. */
   custom: viewerProcedure.query(({ ctx }) => ctx.services.customChecks.list()),
 
+  /** List the log alerts and "must be running" checks saved with `packs.saveWatch`. */
+  watches: viewerProcedure.query(({ ctx }) => ctx.services.watches.list()),
+
   /** List a node's checks with their states over the last day. */
   onNode: viewerProcedure
     .input(z.strictObject({ nodeId }))

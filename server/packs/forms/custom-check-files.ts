@@ -6,11 +6,17 @@ import type { PackFileChange } from '@/common/packs/pack-revision';
 import { overridesIn, withOverride } from './threshold-files';
 
 export const CUSTOM_PACK = 'custom';
+export const CUSTOM_PACK_SUMMARY = 'Checks created in the dashboard.';
 const PARAMETERS_PATH = `${CUSTOM_PACK}/parameters.yaml`;
 const SEVERITIES = ['critical', 'warning'] as const;
 
 export function customCheckPath({ kind, name }: Pick<CustomCheck, 'kind' | 'name'>): string {
   return `${CUSTOM_PACK}/${kind === 'node' ? 'checks' : 'rules'}/${name}.yaml`;
+}
+
+/** Older agents ignore this folder, but would reject the same file in `checks`. */
+export function watchPath(name: string): string {
+  return `${CUSTOM_PACK}/watches/${name}.yaml`;
 }
 
 function parameterOf(name: string, severity: string): string {

@@ -11,9 +11,11 @@ import { revisionOf } from '../commit-revision';
 import { manifestChange, type WriteForm } from '../form-writer';
 import {
   CUSTOM_PACK,
+  CUSTOM_PACK_SUMMARY,
   customCheckPath,
   nodeCheckFiles,
   queryRuleText,
+  watchPath,
   withoutCheckParameters,
 } from './custom-check-files';
 
@@ -48,13 +50,13 @@ export function createCustomCheckService(deps: CustomCheckServiceDeps): CustomCh
       if (check.kind === 'query') await validateQuery(deps, check);
       const path = customCheckPath(check);
       const changes = (files: PackTexts) => {
-        if (files.has(path))
+        if (files.has(path) || (check.kind === 'node' && files.has(watchPath(check.name))))
           throw new AppError(
             'CONFLICT',
             `Check ${check.name} already exists. Choose another name.`,
           );
         return [
-          ...manifestChange(files, CUSTOM_PACK, 'Checks created in the dashboard.'),
+          ...manifestChange(files, CUSTOM_PACK, CUSTOM_PACK_SUMMARY),
           ...(check.kind === 'node'
             ? nodeCheckFiles(check, files)
             : [{ path, text: queryRuleText(check) }]),

@@ -3,17 +3,18 @@ import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { CustomChecks } from './_components/custom-checks';
 import { NewCheckForm } from './_components/new-check-form';
+import { Watches } from './_components/watches';
 
 export const metadata = { title: 'New check' };
 
 export default async function NewCheckPage({
   searchParams,
 }: {
-  searchParams: Promise<{ metric?: string | string[]; cpu?: string }>;
+  searchParams: Promise<{ metric?: string | string[]; cpu?: string; add?: string }>;
 }) {
   await requireUser('/checks/new');
   const api = await serverApi();
-  const { metric = [], cpu } = await searchParams;
+  const { metric = [], cpu, add } = await searchParams;
   const fromChart = [metric].flat();
   const { metrics } = await api.metrics.catalogue({});
   return (
@@ -21,7 +22,12 @@ export default async function NewCheckPage({
       <PageHeader
         title="New check"
         trail={[{ href: '/checks', label: 'Checks' }]}
-        note="Alert when a metric crosses a threshold."
+        note="Alert when a metric crosses a threshold, a service stops or a log line appears."
+      />
+      <Watches
+        key={add}
+        first={await api.checks.watches()}
+        opened={add === 'log' || add === 'running' ? add : undefined}
       />
       <NewCheckForm
         metrics={metrics}

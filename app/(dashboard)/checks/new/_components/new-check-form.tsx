@@ -100,7 +100,7 @@ export function NewCheckForm({ metrics, fromChart, labels }: NewCheckFormProps) 
   if (!useMayEdit()) return <EmptyState title="Creating checks requires the operator role" />;
   return (
     <div className="grid items-start gap-5 xl:grid-cols-2">
-      <Card title="Condition">
+      <Card title="Metric threshold">
         <form
           onSubmit={submit}
           onChange={() => create.reset()}
