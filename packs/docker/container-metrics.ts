@@ -1,6 +1,6 @@
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
-import type { ContainerStats, ListedContainer } from './engine-api';
+import type { ContainerStats, HostConfig, ListedContainer } from './engine-api';
 
 const IMAGE_LENGTH_MAX = 100;
 
@@ -28,6 +28,7 @@ export interface KnownContainer {
   readonly listed: ListedContainer;
   readonly health: string;
   readonly restarts: number | undefined;
+  readonly config?: HostConfig;
   readonly stats: ContainerStats | undefined;
 }
 

@@ -21,6 +21,7 @@ export const containerList = z
       State: z.string().max(50),
       /** Human-readable, such as `Up 3 hours (unhealthy)`. */
       Status: z.string().max(300),
+      Labels: z.record(z.string(), z.unknown()).nullish(),
     }),
   )
   .max(5_000);
@@ -37,9 +38,15 @@ const health = z.object({ Status: z.string().max(50) }).nullish();
 
 export const containerInspect = z.object({
   RestartCount: count,
+  HostConfig: z
+    .object({ AutoRemove: z.boolean(), RestartPolicy: z.object({ Name: z.string() }).nullable() })
+    .partial()
+    .nullish(),
   // Podman before version 4 uses Healthcheck.
   State: z.object({ Health: health, Healthcheck: health }).optional(),
 });
+
+export type HostConfig = z.infer<typeof containerInspect>['HostConfig'];
 
 export const containerStats = z.object({
   cpu_stats: z.object({ cpu_usage: z.object({ total_usage: count }) }),

@@ -100,4 +100,26 @@ disk_forecast_hours:
 units_ignored:
   type: strings
   default: []
-  help: Full names of systemd units to exclude from the failed-units and crash-loops checks.
+  help: Full names of systemd units to exclude from the services, failed-units and crash-loops checks.
+service_learn_minutes:
+  type: float
+  default: 10
+  min: 0
+  help: Minutes after which a running service that is not enabled is expected to keep running.
+mount_learn_minutes:
+  type: float
+  default: 60
+  min: 0
+  help: Minutes after which a mount that is not in /etc/fstab is expected to stay mounted.
+temperature_critical:
+  type: float
+  default: 105
+  min: 0
+  unit: celsius
+  help: Critical threshold for sensors that report no limit of their own.
+temperature_margin:
+  type: float
+  default: 5
+  min: 0
+  unit: celsius
+  help: Warn this many degrees below a sensor's critical temperature.

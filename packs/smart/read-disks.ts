@@ -19,7 +19,7 @@ export async function readDisks(host: Host, ignored: readonly string[], signal: 
   const limits = { timeoutMs: 30_000, signal, isPrivileged: true };
   const scan = await programOutput(host, ['smartctl', '--json=c', '--scan'], limits);
   const devices = parseScan(scan).filter(({ name }) => !ignored.includes(name));
-  const unreadable: string[] = [];
+  const errors = new Map<string, string>();
   const readings = await mapConcurrently(4, devices, async ({ name, path, type }) => {
     const last = lastDisks.get(host)?.find((disk) => disk.name === name);
     const nocheck = `--nocheck=${last === undefined ? 'never' : 'standby'}`;
@@ -27,13 +27,13 @@ export async function readDisks(host: Host, ignored: readonly string[], signal: 
       const exit = await host.run([...QUERY, nocheck, `--device=${type}`, path], limits);
       return readingOf(name, exit, last);
     } catch (error) {
-      unreadable.push(`cannot read ${name}: ${error instanceof Error ? error.message : error}`);
+      errors.set(name, `cannot read ${name}: ${error instanceof Error ? error.message : error}`);
       return [];
     }
   });
   const disks = readings.flat();
   lastDisks.set(host, disks);
-  return { disks, unreadable: unreadable.sort() };
+  return { disks, errors };
 }
 
 function readingOf(name: string, exit: Awaited<ReturnType<Host['run']>>, last?: Disk): Disk[] {

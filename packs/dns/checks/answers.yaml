@@ -1,9 +1,8 @@
 summary: Target availability
 if: "len({{parameters.targets}}) > 0"
 interval: 30s
-variables:
-  down: "string_join({{collector.dns.down}}, '; ')"
-critical_if: "len({{collector.dns.down}}) > 0"
-ok_output: "all targets are up"
-critical_output: "down: {{variables.down}}"
+for_each: "{{collector.dns.availability}}"
+critical_if: "{{item.state}} == 'critical'"
+ok_output: "{{item.text}}"
+critical_output: "{{item.text}}"
 attempts: 2

@@ -1,10 +1,10 @@
 summary: Target response time
 if: "len({{parameters.targets}}) > 0"
 interval: 30s
-variables:
-  slow: "string_join({{collector.dns.slow}}, '; ')"
-warning_if: "len({{collector.dns.slow}}) > 0"
-ok_output: "no slow targets"
-warning_output: "slow: {{variables.slow}}"
+for_each: "{{collector.dns.speed}}"
+skip_if: "{{item.state}} == 'skipped'"
+warning_if: "{{item.state}} == 'warning'"
+ok_output: "{{item.text}}"
+warning_output: "{{item.text}}"
 # Alert only after several consecutive slow responses.
 attempts: 4

@@ -7,7 +7,12 @@ import {
   type ProbeFinding,
   runProbes,
 } from '@/agent/collectors/probe/run-probes';
-import { slowTargets } from '@/agent/collectors/probe/slow-targets';
+import {
+  AVAILABILITY,
+  availabilityOf,
+  SPEED,
+  speedOf,
+} from '@/agent/collectors/probe/target-findings';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { readDnsTargets } from '../dns-targets';
 
@@ -29,6 +34,8 @@ export default defineCollector({
         answers: optional(fact<readonly string[]>('First records returned, sorted.')),
       }),
     ),
+    availability: AVAILABILITY,
+    speed: SPEED,
     down: fact<string[]>('Targets that are down, with reasons.'),
     slow: fact<string[]>('Slow targets, with response times.'),
   },
@@ -47,8 +54,9 @@ export default defineCollector({
       kind: 'data',
       data: {
         targets: Object.fromEntries(entries),
+        availability: availabilityOf(findings, invalid),
         down: [...invalid, ...downTargets(findings)],
-        slow: slowTargets(findings, ({ latencyMs }: Partial<DnsFinding>) => latencyMs),
+        ...speedOf(findings, ({ latencyMs }: Partial<DnsFinding>) => latencyMs),
       },
     };
   },

@@ -1,10 +1,13 @@
 summary: Container memory usage
 if_group: docker
-if: "{{collector.docker.available}} == 1"
+if: "len({{collector.docker.containers}}) > 0"
 interval: 30s
+for_each: "{{collector.docker.containers}}"
 variables:
-  full: "string_join({{collector.docker.nearly_full}}, ', ')"
-warning_if: "len({{collector.docker.nearly_full}}) > 0"
-ok_output: "no container is near its memory limit"
-warning_output: "at or above {{parameters.memory_warning}} % of the memory limit: {{variables.full}}; containers that exceed it are OOM-killed"
+  used: "{{item.memory_used_percent||0}}"
+  shown: "'%.0f' % {{variables.used}}"
+skip_if: "is_missing({{item.memory_bytes}})"
+warning_if: "{{variables.used}} >= {{parameters.memory_warning}}"
+ok_output: "container {{item.name}} is not near a memory limit"
+warning_output: "container {{item.name}} uses {{variables.shown}} % of its memory limit; at 100 % it is OOM-killed"
 attempts: 4

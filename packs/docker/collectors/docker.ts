@@ -4,6 +4,7 @@ import {
   missingConfiguration,
   notEligible,
 } from '@/agent/collectors/define-collector';
+import { withinBytes } from '@/agent/collectors/findings';
 import { mapConcurrently } from '@/agent/collectors/network/map-concurrently';
 import { ServiceError } from '@/agent/collectors/network/service-error';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
@@ -12,6 +13,7 @@ import { processesOf } from '@/agent/collectors/service/running-programs';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { type ActiveContainer, activeContainers } from '../active-containers';
 import {
   CONTAINER,
   containerMetrics,
@@ -68,8 +70,12 @@ export default defineCollector({
       }),
     ),
     containers: optional(each('container', CONTAINER)),
+    active: optional(
+      fact<ActiveContainer[]>('Running and restarting containers: name, kind, health, family.'),
+    ),
     unhealthy: optional(fact<string[]>('Containers with a failing health check.')),
     restarting: optional(fact<string[]>('Containers in a restart loop.')),
+    restarted: optional(fact<string[]>('Containers that restarted automatically within a minute.')),
     nearly_full: optional(fact<string[]>('Containers at or above memory_warning.')),
     left_out: optional(fact<string[]>('Items not reported individually because of limits.')),
   },
@@ -117,6 +123,7 @@ async function queryEngine(api: EngineApi, context: CollectContext, signal: Abor
         ...{ available: 1, version: info.ServerVersion, images: info.Images },
         image_list: await queryImages(api, limit),
         states: statesOf(listed),
+        active: withinBytes(activeContainers(listed, known), 20_000),
         unhealthy: namesOf(
           listed.filter((each) => (health.get(each) ?? healthOf(each)) === 'unhealthy'),
         ),
@@ -166,7 +173,7 @@ async function queryContainer(
   // Podman reports health only here. A stopped container keeps its last result, which is stale.
   const state = listed.State === 'running' ? inspect?.State : undefined;
   const health = (state?.Health ?? state?.Healthcheck)?.Status || healthOf(listed);
-  return { listed, health, restarts: inspect?.RestartCount, stats };
+  return { listed, health, restarts: inspect?.RestartCount, config: inspect?.HostConfig, stats };
 }
 
 function detailsOf(
@@ -186,6 +193,11 @@ function detailsOf(
   return {
     containers: Object.fromEntries(containers),
     restarting: namesOf(restarting.map(({ listed }) => listed)),
+    restarted: namesOf(
+      known
+        .filter(({ listed, restarts = 0 }) => restarts > 0 && /^Up .*second/.test(listed.Status))
+        .map(({ listed }) => listed),
+    ),
     nearly_full: containers
       .filter(([, { memory_used_percent }]) => (memory_used_percent ?? 0) >= full)
       .map(([name]) => name)

@@ -3,6 +3,7 @@ import {
   defineCollector,
   missingConfiguration,
 } from '@/agent/collectors/define-collector';
+import { type Finding, problemsFirst } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { exchange } from '@/agent/collectors/network/exchange';
 import { ServiceError } from '@/agent/collectors/network/service-error';
@@ -52,6 +53,7 @@ export default defineCollector({
     servers: optional(each('server', SERVER)),
     backends_down: optional(fact<string[]>('Backends with no available server.')),
     servers_down: optional(fact<string[]>('Servers that are down, such as shop/web-1.')),
+    findings: optional(fact<Finding[]>('Each backend and server: name, state and text.')),
     left_out: optional(fact<string[]>('Items not reported individually because of limits.')),
   },
   async collect(context) {
@@ -129,12 +131,23 @@ function statMetrics(stat: readonly StatLine[], rate: CollectContext['rate']) {
     servers: byName(servers.slice(0, SERVERS_MAX), (line) => serverMetrics(line, rate)),
     backends_down: backends.filter(isDown).map(nameOf).slice(0, NAMES_MAX),
     servers_down: servers.filter(isDown).map(nameOf).slice(0, NAMES_MAX),
+    findings: problemsFirst([...backends, ...servers].map(assess)),
     left_out: [
       ...(frontends.length > PROXIES_MAX ? [`frontends: more than ${PROXIES_MAX}`] : []),
       ...(backends.length > PROXIES_MAX ? [`backends: more than ${PROXIES_MAX}`] : []),
       ...(servers.length > SERVERS_MAX ? [`servers: more than ${SERVERS_MAX}`] : []),
     ],
   };
+}
+
+function assess(line: StatLine): Finding {
+  const name = nameOf(line);
+  // After a reload, a server is "UP 1/3" until its first health check.
+  if (!isDown(line))
+    return { name, state: /^MAINT|^UP \d/.test(line.status) ? 'skipped' : 'ok', text: 'up' };
+  return line.kind === 'server'
+    ? { name, state: 'warning', text: `server ${name} is down` }
+    : { name, state: 'critical', text: `no server available for backend ${name}` };
 }
 
 function byName<Metrics>(lines: readonly StatLine[], metricsOf: (line: StatLine) => Metrics) {

@@ -7,7 +7,12 @@ import {
   type ProbeFinding,
   runProbes,
 } from '@/agent/collectors/probe/run-probes';
-import { slowTargets } from '@/agent/collectors/probe/slow-targets';
+import {
+  AVAILABILITY,
+  availabilityOf,
+  SPEED,
+  speedOf,
+} from '@/agent/collectors/probe/target-findings';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { readHttpTargets } from '../http-targets';
 
@@ -34,6 +39,8 @@ export default defineCollector({
         size_bytes: optional(gauge('bytes', 'Body bytes read.')),
       }),
     ),
+    availability: AVAILABILITY,
+    speed: SPEED,
     down: fact<string[]>('Targets that are down, with reasons.'),
     slow: fact<string[]>('Slow targets, with response times.'),
   },
@@ -50,8 +57,9 @@ export default defineCollector({
       kind: 'data',
       data: {
         targets: Object.fromEntries(entries),
+        availability: availabilityOf(findings, invalid),
         down: [...invalid, ...downTargets(findings)],
-        slow: slowTargets(findings, ({ totalMs }: HttpFinding) => totalMs),
+        ...speedOf(findings, ({ totalMs }: HttpFinding) => totalMs),
       },
     };
   },

@@ -1,10 +1,11 @@
 summary: IPMI hardware sensors
 if_group: ipmi
 interval: 60s
-variables:
-  problems: "string_join({{collector.ipmi.failures}} + {{collector.ipmi.warnings}}, '; ')"
-critical_if: "len({{collector.ipmi.failures}}) > 0"
-warning_if: "len({{collector.ipmi.warnings}}) > 0"
-ok_output: "no fault in {{collector.ipmi.count}} sensors"
-warning_output: "{{variables.problems}}"
-critical_output: "{{variables.problems}}"
+for_each: "{{collector.ipmi.findings}}"
+critical_if: "{{item.state}} == 'critical'"
+warning_if: "{{item.state}} == 'warning'"
+ok_output: "{{item.text}}"
+warning_output: "{{item.text}}"
+critical_output: "{{item.text}}"
+when_missing: keep
+forget_if: "{{item.name}} in {{parameters.sensors_ignored}}"

@@ -1,4 +1,5 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { type Finding, problemsFirst } from '@/agent/collectors/findings';
 import { programOutput } from '@/agent/collectors/service/program-output';
 import { each, fact, gauge } from '@/agent/collectors/shape';
 import { parseSensors, type Sensor } from '../parse-sensors';
@@ -14,6 +15,7 @@ export default defineCollector({
     count: gauge('count', 'Sensors with a reading.'),
     failures: fact<string[]>('Sensors that exceed a critical threshold or report a failure.'),
     warnings: fact<string[]>('Sensors that exceed a non-critical threshold or report degradation.'),
+    findings: fact<Finding[]>('Each sensor: name, state and text.'),
     temperature: each('sensor', gauge('celsius', 'Temperature.')),
     fan_rpm: each('sensor', gauge('count', 'Fan speed in revolutions per minute.')),
     power_watts: each('sensor', gauge('count', 'Power in watts.')),
@@ -46,6 +48,13 @@ export default defineCollector({
         count: sensors.length,
         failures: problems('critical'),
         warnings: problems('warning'),
+        findings: problemsFirst(
+          sensors.map(({ name, state, reading }) => ({
+            name: name || 'unnamed',
+            state,
+            text: state === 'ok' ? 'no fault' : reading,
+          })),
+        ),
         temperature: values('degrees C'),
         fan_rpm: values('RPM'),
         power_watts: values('Watts'),

@@ -1,8 +1,10 @@
 summary: Crash-looping systemd services
 if: "{{collector.hypervisor.container}} == 'none' and {{collector.systemd_units.running}} >= 0"
-interval: 60s
-variables:
-  names: "string_join({{collector.systemd_units.crash_looping}}, ', ')"
-critical_if: "len({{collector.systemd_units.crash_looping}}) > 0"
-ok_output: "no crash-looping services"
-critical_output: "restarting repeatedly: {{variables.names}}; see journalctl -u"
+interval: 30s
+for_each: "{{collector.systemd_units.loops}}"
+skip_if: "is_missing({{item.cause}})"
+critical_if: "{{item.cause}} != ''"
+critical_output: "{{item.name}} is restarting repeatedly: {{item.cause}}"
+when_missing: ok
+missing_output: "{{item.name}} is running and no longer restarting"
+forget_if: "{{item.name}} in {{parameters.units_ignored}} or {{item.name}} not in {{collector.systemd_units.running_services}}"

@@ -1,9 +1,10 @@
 summary: File systems predicted to fill up
-if: "len({{collector.disk_health.filling}}) >= 0"
+if: "len({{collector.disk_health.file_systems}}) >= 0"
 interval: 60s
-variables:
-  names: "string_join({{collector.disk_health.filling}}, ', ')"
-warning_if: "len({{collector.disk_health.filling}}) > 0"
-ok_output: "no file system is predicted to fill within {{parameters.disk_forecast_hours}} h"
-warning_output: "predicted to be full: {{variables.names}}"
+for_each: "{{collector.disk_health.file_systems}}"
+# A forecast needs an hour of readings.
+skip_if: "not {{item.has_forecast}}"
+warning_if: "{{item.full_in_hours}} != None"
+ok_output: "{{item.name}} is not predicted to fill within {{parameters.disk_forecast_hours}} h"
+warning_output: "{{item.name}} is predicted to be full in {{item.full_in_hours}} h"
 for: 10m

@@ -1,13 +1,15 @@
-summary: Disk usage of the fullest file system
+summary: Disk usage of each file system
 if: "system_get_os() == 'linux'"
-interval: 60s
+interval: 30s
+for_each: "{{collector.diskusage}}"
 variables:
-  fullest: "max({{collector.diskusage.*.pct_used}})"
-  shown: "'%.1f' % {{variables.fullest}}"
-critical_if: "{{variables.fullest}} >= {{parameters.disk_critical}}"
-warning_if: "{{variables.fullest}} >= {{parameters.disk_warning}}"
-recover_if: "{{variables.fullest}} < {{parameters.disk_warning}} - 1"
-ok_output: "the fullest file system is {{variables.shown}} % full"
-warning_output: "a file system is {{variables.shown}} % full (threshold {{parameters.disk_warning}} %)"
-critical_output: "a file system is {{variables.shown}} % full (threshold {{parameters.disk_critical}} %)"
+  used: "{{item.pct_used}}"
+  shown: "'%g' % {{variables.used}}"
+skip_if: "is_missing({{variables.used}})"
+critical_if: "{{variables.used}} >= {{parameters.disk_critical}}"
+warning_if: "{{variables.used}} >= {{parameters.disk_warning}}"
+recover_if: "{{variables.used}} < {{parameters.disk_warning}} - 1"
+ok_output: "{{item.name}} is {{variables.shown}} % full"
+warning_output: "{{item.name}} is {{variables.shown}} % full (threshold {{parameters.disk_warning}} %)"
+critical_output: "{{item.name}} is {{variables.shown}} % full (threshold {{parameters.disk_critical}} %)"
 attempts: 2

@@ -1,13 +1,15 @@
 summary: Inode usage
 if: "max({{collector.diskusage.*.files_pct_used}}) >= 0"
-interval: 60s
+interval: 30s
+for_each: "{{collector.diskusage}}"
 variables:
-  used: "max({{collector.diskusage.*.files_pct_used}})"
-  shown: "'%.1f' % {{variables.used}}"
+  used: "{{item.files_pct_used}}"
+  shown: "'%g' % {{variables.used}}"
+skip_if: "is_missing({{variables.used}})"
 critical_if: "{{variables.used}} >= {{parameters.inodes_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.inodes_warning}}"
 recover_if: "{{variables.used}} < {{parameters.inodes_warning}} - 1"
-ok_output: "{{variables.shown}} % of inodes are used on the fullest file system"
-warning_output: "{{variables.shown}} % of inodes are used on the fullest file system (threshold {{parameters.inodes_warning}} %); see df -i"
-critical_output: "{{variables.shown}} % of inodes are used on the fullest file system (threshold {{parameters.inodes_critical}} %); see df -i"
+ok_output: "{{item.name}} uses {{variables.shown}} % of its inodes"
+warning_output: "{{item.name}} uses {{variables.shown}} % of its inodes (threshold {{parameters.inodes_warning}} %)"
+critical_output: "{{item.name}} uses {{variables.shown}} % of its inodes (threshold {{parameters.inodes_critical}} %)"
 attempts: 2

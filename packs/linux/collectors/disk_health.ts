@@ -1,8 +1,11 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge, optional } from '@/agent/collectors/shape';
+import { declaredMode, readFstab } from '../mounts/fstab';
+import { lastingMounts } from '../mounts/lasting-mounts';
 import { type Mount, parseMountinfo } from '../mounts/mount-table';
-import { unexpectedlyReadOnly } from '../mounts/read-only';
+import { isReadOnly, unexpectedlyReadOnly } from '../mounts/read-only';
 import { realMounts } from '../mounts/real-mounts';
 import { SpaceForecast } from '../mounts/space-forecast';
 import { perHost } from '../per-host';
@@ -11,8 +14,8 @@ import { detectContainer } from '../virtualisation/container';
 /** Sources: `/proc/self/mountinfo`, `/etc/fstab` and statfs(2). */
 export default defineCollector({
   name: 'disk_health',
-  summary: 'File systems that became read-only or are filling up.',
-  intervalMs: 60_000,
+  summary: 'File systems that are mounted, became read-only or are filling up.',
+  intervalMs: 30_000,
   shape: {
     mounts: gauge('count', 'Monitored file systems.'),
     read_only: optional(
@@ -23,22 +26,56 @@ export default defineCollector({
         'File systems predicted to fill within disk_forecast_hours. Absent for the first hour.',
       ),
     ),
+    mounted: fact<{ name: string; configured: boolean; unreachable: boolean }[]>(
+      'Mounts other than removable, automounted and container ones: name, configured, unreachable.',
+    ),
+    file_systems: fact<
+      {
+        name: string;
+        read_only: boolean;
+        fstab: string;
+        has_forecast: boolean;
+        full_in_hours: number | null;
+      }[]
+    >(
+      'Each file system once: name, read_only, fstab (ro, rw or empty), has_forecast, full_in_hours.',
+    ),
   },
   async collect({ host, parameters }) {
-    const mounts = realMounts(parseMountinfo(host.tryText('/proc/self/mountinfo') ?? ''));
+    const table = parseMountinfo(host.tryText('/proc/self/mountinfo') ?? '');
+    const mounts = realMounts(table);
     if (mounts.length === 0) return notEligible('no file systems found in /proc/self/mountinfo');
-    const read_only =
-      detectContainer(host) === 'none' ? unexpectedlyReadOnly(host, mounts) : undefined;
-    const forecasts = await forecastAll(host, mounts);
-    const filling = forecasts
-      .filter(({ hours }) => hours < parameters.number('disk_forecast_hours'))
-      .map(({ point, hours }) => `${point} in ${Math.ceil(hours)} h`);
+    const fstab = readFstab(host);
+    const { hoursLeft, unreachable } = await measureAll(host, mounts);
+    const filling = new Map(
+      [...hoursLeft]
+        .filter(([, hours]) => hours < parameters.number('disk_forecast_hours'))
+        .map(([point, hours]) => [point, Math.ceil(hours)]),
+    );
+    const mounted = lastingMounts(host, table, fstab).map(({ point, isConfigured }) => ({
+      name: point,
+      configured: isConfigured,
+      unreachable: unreachable.has(point),
+    }));
+    const fileSystems = mounts.map((mount) => ({
+      name: mount.point,
+      read_only: isReadOnly(mount),
+      fstab: declaredMode(fstab, mount.point),
+      has_forecast: hoursLeft.has(mount.point),
+      full_in_hours: filling.get(mount.point) ?? null,
+    }));
     return {
       kind: 'data',
       data: {
         mounts: mounts.length,
-        read_only,
-        filling: forecasts.length > 0 ? filling : undefined,
+        read_only:
+          detectContainer(host) === 'none' ? unexpectedlyReadOnly(host, mounts, fstab) : undefined,
+        filling:
+          hoursLeft.size > 0
+            ? [...filling].map(([point, hours]) => `${point} in ${hours} h`)
+            : undefined,
+        mounted: withinBytes(mounted),
+        file_systems: withinBytes(fileSystems),
       },
     };
   },
@@ -46,21 +83,21 @@ export default defineCollector({
 
 const history = perHost(() => ({ forecasts: new Map<string, SpaceForecast>() }));
 
-async function forecastAll(
+async function measureAll(
   host: Host,
   mounts: readonly Mount[],
-): Promise<{ point: string; hours: number }[]> {
+): Promise<{ hoursLeft: ReadonlyMap<string, number>; unreachable: ReadonlySet<string> }> {
   const state = history(host);
   state.forecasts = new Map(
     mounts.map(({ point }) => [point, state.forecasts.get(point) ?? new SpaceForecast()]),
   );
+  const unreachable = new Set<string>();
   const results = [...state.forecasts].map(async ([point, forecast]) => {
-    // The diskusage collector reports unreachable mounts.
-    const space = await host.space(point).catch(() => undefined);
+    const space = await host.space(point).catch(() => void unreachable.add(point));
     if (space === undefined) return [];
     forecast.add({ atMs: host.nowMs(), availableBytes: space.availableBytes });
     const hours = forecast.hoursLeft();
-    return hours === undefined ? [] : [{ point, hours }];
+    return hours === undefined ? [] : [[point, hours] as const];
   });
-  return (await Promise.all(results)).flat();
+  return { hoursLeft: new Map((await Promise.all(results)).flat()), unreachable };
 }

@@ -5,6 +5,7 @@ import { type Mount, parseMountinfo } from '../mounts/mount-table';
 import { realMounts } from '../mounts/real-mounts';
 
 interface Usage {
+  readonly name?: string;
   readonly total?: number;
   readonly used?: number;
   readonly pct_used?: number;
@@ -35,6 +36,7 @@ export default defineOpenCollector({
       used_bytes: optional(gauge('bytes', 'Used space, excluding reserved blocks.')),
       available_bytes: optional(gauge('bytes', 'Space available to unprivileged users.')),
       files_pct_used: optional(gauge('percent', 'Inodes in use; absent where they have no limit.')),
+      name: optional(fact('The mount point, if it differs from the lower-case key.')),
       device: optional(fact('Mounted device, such as /dev/sda1 or server:/export.')),
       type: optional(fact('The type of file system, such as ext4.')),
       unreachable: optional(
@@ -68,7 +70,7 @@ export function usageOf(space: FileSystemSpace) {
 }
 
 async function askMount(host: Host, mount: Mount): Promise<[string, Usage][]> {
-  const facts = { device: mount.source, type: mount.type };
+  const facts = { ...nameOf(mount.point), device: mount.source, type: mount.type };
   try {
     const usage = usageOf(await host.space(mount.point));
     return usage === undefined ? [] : [[mount.point, { ...usage, ...facts, unreachable: false }]];
@@ -84,9 +86,16 @@ async function askPortable(machine: PortableMachine): Promise<Record<string, Usa
       const total_bytes = totalBytes;
       const used_bytes = usedBytes;
       const [total, used] = [megabytes(totalBytes), megabytes(usedBytes)];
-      return [mount, { total, used, pct_used: percent(used, total), total_bytes, used_bytes }];
+      return [
+        mount,
+        { ...nameOf(mount), total, used, pct_used: percent(used, total), total_bytes, used_bytes },
+      ];
     }),
   );
+}
+
+function nameOf(point: string): Pick<Usage, 'name'> {
+  return point === point.toLowerCase() ? {} : { name: point };
 }
 
 function megabytes(bytes: number): number {

@@ -3,16 +3,19 @@ import {
   defineCollector,
   notEligible,
 } from '@/agent/collectors/define-collector';
+import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { type Daemon, daemonsOf } from '../systemd/daemons';
 import { enabledServices, endedServices } from '../systemd/enabled-services';
+import { readUnits, type Unit } from '../systemd/read-units';
 import {
   runningServices,
   type ServiceTrees,
   serviceTrees,
   usageOfService,
 } from '../systemd/service-groups';
-import { unitFailures } from '../systemd/unit-failures';
+import { crashLoops, type UnitProblem, unitFailures } from '../systemd/unit-failures';
 
 /**
  * Sources: the control groups below `system.slice`, the links of enabled units in
@@ -39,6 +42,22 @@ export default defineCollector({
         'Services restarted automatically at least 3 times in 15 minutes, excluding units_ignored.',
       ),
     ),
+    failures: optional(
+      fact<(UnitProblem & { boot?: string })[]>(
+        'Failed units with their cause, and units that are starting.',
+      ),
+    ),
+    loops: optional(
+      fact<UnitProblem[]>(
+        'Crash-looping services with their cause, and services that just restarted.',
+      ),
+    ),
+    daemons: optional(
+      fact<Daemon[]>(
+        'Running services other than jobs and on-demand ones: name, path, kind, starting.',
+      ),
+    ),
+    boot: optional(fact('Identifies the current boot.')),
     running_services: fact<string[]>('Names of running services.'),
     services: each(
       'service',
@@ -57,9 +76,10 @@ export default defineCollector({
     if (trees === undefined) return notEligible('no control group file system is mounted');
     const running = runningServices(host, trees);
     const enabled = enabledServices(host);
-    const failures = await unitFailures(host, signal);
-    const isWatched = (name: string) => !parameters.texts('units_ignored').includes(name);
-    const ended_services = endedServices(host, enabled, running, failures?.failed ?? []);
+    const units = await readUnits(host, signal);
+    const failed = (units ?? []).filter(({ state }) => state === 'failed').map(({ name }) => name);
+    const isWatched = ({ name }: Unit) => !parameters.texts('units_ignored').includes(name);
+    const ended_services = endedServices(host, enabled, running, failed);
     const services = Object.fromEntries(
       [...running].map(([name, path]) => [name, metricsOf(host, trees, path, rate)]),
     );
@@ -70,14 +90,31 @@ export default defineCollector({
         enabled: enabled.length,
         ended: ended_services?.length,
         ended_services,
-        failed_units: failures?.failed.filter(isWatched).slice(0, 50),
-        crash_looping: failures?.crashLooping.filter(isWatched).slice(0, 50),
+        ...(units && factsOf(host, units.filter(isWatched), enabled)),
         running_services: [...running.keys()].toSorted(),
         services,
       },
     };
   },
 });
+
+function factsOf(host: Host, units: readonly Unit[], enabled: readonly string[]) {
+  const boot = (host.tryText('/proc/sys/kernel/random/boot_id') ?? '').slice(0, 8);
+  const [failures, loops] = [unitFailures(units), crashLoops(host, units)];
+  const namesOf = (problems: readonly UnitProblem[]) =>
+    problems.flatMap(({ name, cause }) => (cause === undefined ? [] : [name])).slice(0, 50);
+  return {
+    boot,
+    failed_units: namesOf(failures),
+    crash_looping: namesOf(loops),
+    failures: withinBytes(
+      failures.map((one) => (one.cause === undefined ? one : { ...one, boot })),
+      18_000,
+    ),
+    loops: withinBytes(loops, 6_000),
+    daemons: withinBytes(daemonsOf(units, enabled)),
+  };
+}
 
 function metricsOf(host: Host, trees: ServiceTrees, path: string, rate: CollectContext['rate']) {
   const { tasks, memoryBytes, cpuSeconds } = usageOfService(host, trees, path);

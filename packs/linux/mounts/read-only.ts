@@ -1,38 +1,29 @@
 import type { Host } from '@/agent/collectors/host';
 import { perHost } from '../per-host';
-import { type Mount, unescapeOctal } from './mount-table';
+import { declaredMode, type Fstab } from './fstab';
+import type { Mount } from './mount-table';
 
 const history = perHost(() => ({ writable: new Set<string>() }));
 
 /**
  * Read-only file systems that were writable earlier, or that fstab declares writable. Uses superblock
- * options, because the agent's systemd sandbox makes its own mounts read-only.
+ * options, which the kernel sets after an error; a read-only bind mount is deliberate.
  */
-export function unexpectedlyReadOnly(host: Host, mounts: readonly Mount[]): string[] {
-  const declared = writableInFstab(host.tryText('/etc/fstab') ?? '');
+export function unexpectedlyReadOnly(host: Host, mounts: readonly Mount[], fstab: Fstab): string[] {
   const state = history(host);
   const key = ({ deviceNumber, point }: Mount) => `${deviceNumber} ${point}`;
-  const expected = mounts.filter(
-    (mount) =>
-      declared.get(mount.point) ??
-      (mount.superOptions.includes('rw') || state.writable.has(key(mount))),
+  const expected = mounts.filter((mount) =>
+    fstab.has(mount.point)
+      ? declaredMode(fstab, mount.point) === 'rw'
+      : mount.superOptions.includes('rw') || state.writable.has(key(mount)),
   );
   state.writable = new Set(expected.map(key));
-  return expected
-    .filter(
-      ({ type, superOptions }) =>
-        type !== 'overlay' &&
-        superOptions.some((option) => option === 'ro' || option === 'emergency_ro'),
-    )
-    .map(({ point }) => point);
+  return expected.filter(isReadOnly).map(({ point }) => point);
 }
 
-function writableInFstab(text: string): Map<string, boolean> {
-  const entries = text.split('\n').flatMap((line): [string, boolean][] => {
-    const [source = '', point, , options = ''] = line.trim().split(/\s+/);
-    if (source.startsWith('#') || point === undefined) return [];
-    const mode = options.split(',').findLast((option) => option === 'ro' || option === 'rw');
-    return [[unescapeOctal(point).replace(/(.)\/$/, '$1'), mode !== 'ro']];
-  });
-  return new Map(entries);
+export function isReadOnly({ type, superOptions }: Mount): boolean {
+  return (
+    type !== 'overlay' &&
+    superOptions.some((option) => option === 'ro' || option === 'emergency_ro')
+  );
 }

@@ -42,7 +42,7 @@ const NETWORK =
 
 const FILES_OF_RUNTIMES = new Set(['/etc/hosts', '/etc/hostname', '/etc/resolv.conf']);
 
-function isReal({ point, type, source }: Mount): boolean {
+export function isReal({ point, type, source }: Mount): boolean {
   if (UNREAL.has(type) || FILES_OF_RUNTIMES.has(point) || point.startsWith('/dev/')) return false;
   // The root of CoreOS is a composefs image, which is always full.
   if (LAYERS.has(type)) return point === '/' && source !== 'composefs';

@@ -1,80 +1,78 @@
 import type { Host } from '@/agent/collectors/host';
 import { perHost } from '../per-host';
 import { RecentIncrease } from '../recent-increase';
+import type { Unit } from './read-units';
 
-interface UnitFailures {
-  readonly failed: string[];
-  readonly crashLooping: string[];
-}
+/** A unit with a problem. Without a `cause`, it is too early to say whether it has one. */
+export type UnitProblem = { readonly name: string; readonly cause?: string };
 
-const UNITS = '/run/systemd/units';
 const LOOP_WINDOW_MS = 15 * 60_000;
 const LOOP_RESTARTS = 3;
+/** A service that stays up this long cannot reach the restarts of a loop. */
+const STABLE_MS = LOOP_WINDOW_MS / LOOP_RESTARTS;
 
-const history = perHost(() => ({
-  invocations: new Map<string, string | undefined>(),
-  restarts: new Map<string, { readonly counter: RecentIncrease; readonly readMs: number }>(),
-}));
+const restarts = perHost(() => new Map<string, RecentIncrease>());
 
-/** @returns `undefined` if systemctl fails */
-export async function unitFailures(
-  host: Host,
-  signal: AbortSignal,
-): Promise<UnitFailures | undefined> {
-  const systemctl = async (...words: string[]) => {
-    const exit = await host.run(['systemctl', ...words], { timeoutMs: 5_000, signal });
-    return exit.is === 'ended' && exit.code === 0 ? exit.stdout : undefined;
-  };
-  const list = await systemctl(
-    'list-units',
-    '--state=failed,auto-restart',
-    '--plain',
-    '--no-legend',
-    '--full',
+/** Failed units, then those whose current attempt has no result yet. */
+export function unitFailures(units: readonly Unit[]): UnitProblem[] {
+  const undecided = units.filter(({ state, unchangedMs, properties }) =>
+    state === 'active'
+      ? unchangedMs === 0 || properties.TriggeredBy?.includes('.timer')
+      : state !== 'failed',
   );
-  if (list === undefined) return undefined;
-  const rows = [...list.matchAll(/^[* ]*(\S+) +\S+ +(\S+)/gm)];
-  const inState = (wanted: string) =>
-    rows.flatMap(([, name = '', state]) => (state === wanted ? [name] : []));
-  // Reading properties is expensive for systemd, so only services that started again are queried.
-  const suspects = [...new Set([...inState('activating'), ...newInvocations(host)])];
-  const properties =
-    suspects.length === 0
-      ? ''
-      : await systemctl('show', '--property=Id,NRestarts', '--', ...suspects);
-  if (properties === undefined) return undefined;
-  return { failed: inState('failed'), crashLooping: crashLoops(host, properties) };
+  return [
+    ...units
+      .filter(({ state }) => state === 'failed')
+      .map((unit) => ({ name: unit.name, cause: causeOf(unit) })),
+    ...undecided.map(({ name }) => ({ name })),
+  ];
 }
 
-function newInvocations(host: Host): string[] {
-  const state = history(host);
-  const before = state.invocations;
-  const links = host.list(UNITS).filter((name) => /^invocation:.*\.service$/.test(name));
-  state.invocations = new Map(
-    links.map((link) => [link.slice('invocation:'.length), host.readLink(`${UNITS}/${link}`)]),
-  );
-  return [...state.invocations]
-    .filter(([name, id]) => before.get(name) !== id)
-    .map(([name]) => name);
+/**
+ * Services in a restart loop, and those that have not stayed up since their last restart.
+ * NRestarts counts only automatic restarts, and a manual one resets it.
+ */
+export function crashLoops(host: Host, units: readonly Unit[]): UnitProblem[] {
+  const counters = restarts(host);
+  const before = new Map(counters);
+  counters.clear();
+  // A getty restarts after every logout.
+  return units
+    .filter(({ name }) => !name.includes('getty'))
+    .flatMap((unit): UnitProblem[] => {
+      const { name, properties } = unit;
+      const count = Number(properties.NRestarts) || 0;
+      const counter = (count > 0 && before.get(name)) || new RecentIncrease(LOOP_WINDOW_MS);
+      counter.record(host.nowMs(), count);
+      counters.set(name, counter);
+      return loopOf(unit, count, counter.total(host.nowMs()));
+    });
 }
 
-/** NRestarts counts only automatic restarts, not those by an operator or a timer. */
-function crashLoops(host: Host, properties: string): string[] {
-  const { restarts, invocations } = history(host);
-  const nowMs = host.nowMs();
-  for (const block of properties.split('\n\n')) {
-    const name = /^Id=(.+)/m.exec(block)?.[1];
-    const count = /^NRestarts=(\d+)/m.exec(block)?.[1];
-    // A getty restarts after every logout.
-    if (name === undefined || count === undefined || name.includes('getty')) continue;
-    const counter = restarts.get(name)?.counter ?? new RecentIncrease(LOOP_WINDOW_MS);
-    counter.record(nowMs, Number(count));
-    restarts.set(name, { counter, readMs: nowMs });
-  }
-  for (const [name, { readMs }] of restarts) {
-    if (!invocations.has(name) && nowMs - readMs > LOOP_WINDOW_MS) restarts.delete(name);
-  }
-  return [...restarts]
-    .filter(([, { counter }]) => counter.total(nowMs) >= LOOP_RESTARTS)
-    .map(([name]) => name);
+function loopOf(unit: Unit, total: number, recent: number): UnitProblem[] {
+  const { name, state, unchangedMs } = unit;
+  if (total === 0) return unchangedMs === 0 ? [{ name }] : [];
+  if (state === 'active' && unchangedMs >= STABLE_MS) return [];
+  return [
+    state !== 'failed' && recent >= LOOP_RESTARTS ? { name, cause: causeOf(unit) } : { name },
+  ];
+}
+
+const RESULTS: Readonly<Record<string, string>> = {
+  'oom-kill': 'out of memory',
+  timeout: 'timed out',
+  watchdog: 'watchdog timeout',
+};
+
+/** ExecMainCode is 1 for an exit, and 2 or 3 for a signal; see waitid(2). */
+function causeOf({ properties }: Unit): string {
+  const {
+    Result: result = 'unknown',
+    ExecMainCode: code,
+    ExecMainStatus: status = '0',
+  } = properties;
+  const named = RESULTS[result];
+  if (named !== undefined) return named;
+  if (status !== '0') return code === '1' ? `exit code ${status}` : `killed by signal ${status}`;
+  return result === 'success' ? 'its process keeps exiting' : `result ${result}`;
 }

@@ -1,11 +1,12 @@
 summary: Software RAID arrays
 if: "{{collector.mdraid.count}} > 0"
 interval: 60s
-variables:
-  degraded: "string_join({{collector.mdraid.degraded}}, ', ')"
-  failed: "string_join({{collector.mdraid.failed}}, ', ')"
-critical_if: "len({{collector.mdraid.degraded}}) > 0"
-warning_if: "len({{collector.mdraid.failed}}) > 0"
-ok_output: "no array is degraded"
-warning_output: "failed disks: {{variables.failed}}"
-critical_output: "{{variables.degraded}}; see mdadm --detail"
+for_each: "{{collector.mdraid.findings}}"
+critical_if: "{{item.state}} == 'critical'"
+warning_if: "{{item.state}} == 'warning'"
+ok_output: "{{item.text}}"
+warning_output: "{{item.text}}; see mdadm --detail"
+critical_output: "{{item.text}}; see mdadm --detail"
+when_missing: critical
+remember_if: "{{item.initial}} or {{item.seen_seconds}} >= 3600"
+missing_output: "array {{item.name}} is missing"

@@ -1,10 +1,13 @@
 summary: SMART disk health
 if: "{{collector.smart.count}} > 0"
 interval: 60s
-variables:
-  problems: "string_join({{collector.smart.failures}} + {{collector.smart.warnings}}, '; ')"
-critical_if: "len({{collector.smart.failures}}) > 0"
-warning_if: "len({{collector.smart.warnings}}) > 0"
-ok_output: "healthy disks: {{collector.smart.count}}"
-warning_output: "{{variables.problems}}"
-critical_output: "{{variables.problems}}"
+for_each: "{{collector.smart.findings}}"
+critical_if: "{{item.state}} == 'critical'"
+warning_if: "{{item.state}} == 'warning'"
+ok_output: "{{item.text}}"
+warning_output: "{{item.text}}"
+critical_output: "{{item.text}}"
+when_missing: critical
+remember_if: "{{item.fixed}}"
+missing_output: "disk {{item.name}} (last seen as {{item.device}}) is missing or unreadable"
+forget_if: "{{item.device}} in {{parameters.disks_ignored}} or not file_exists('/usr/sbin/smartctl')"

@@ -1,5 +1,7 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { type Finding, findingOf } from '@/agent/collectors/findings';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import type { Disk } from '../parse-smartctl';
 
 /** Source: the JSON output of smartctl(8). */
 export default defineCollector({
@@ -13,6 +15,9 @@ export default defineCollector({
     failures: fact<string[]>('Disks that predict their own failure.'),
     warnings: fact<string[]>(
       'Disks that are unreadable, failed a self-test or exceed a threshold.',
+    ),
+    findings: fact<(Finding & { device: string; fixed: boolean })[]>(
+      'Each disk by serial number: name, state, text, device, and fixed (not USB).',
     ),
     disks: each(
       'disk',
@@ -30,8 +35,10 @@ export default defineCollector({
   async collect({ host, parameters, signal }) {
     if (!host.exists('/usr/sbin/smartctl')) return notEligible('smartctl is not installed');
     const { readDisks } = await import('../read-disks');
-    const { disks, unreadable } = await readDisks(host, parameters.texts('disks_ignored'), signal);
+    const { disks, errors } = await readDisks(host, parameters.texts('disks_ignored'), signal);
+    const unreadable = [...errors.values()].sort();
     if (disks.length === 0 && unreadable.length > 0) throw new Error(unreadable.join('; '));
+    if (disks.length === 0) return notEligible('no disk supports SMART');
     const limits = [
       ['pending_sectors', 1, 'pending sectors'],
       ['reallocated_sectors', parameters.whole('reallocated_warning'), 'reallocated sectors'],
@@ -39,22 +46,36 @@ export default defineCollector({
       ['wear_percent', parameters.number('wear_warning'), '% worn'],
       ['temperature', parameters.number('temperature_warning'), 'degrees C'],
     ] as const;
-    const warnings = disks.flatMap(({ name, values, failedSelfTest }) => [
+    const warningsOf = ({ name, values, failedSelfTest }: Disk) => [
       ...(failedSelfTest ? [`${name} failed a self-test`] : []),
       ...limits
         .filter(([key, limit]) => (values[key] ?? -1) >= limit)
         .map(([key, , unit]) => `${name}: ${values[key]} ${unit}`),
-    ]);
+    ];
+    // Device names can change at a reboot.
+    const findings = disks.map((disk) => ({
+      ...findingOf(disk.values.serial || disk.name, `${disk.name} is healthy`, {
+        failures: failuresOf(disk),
+        warnings: warningsOf(disk),
+      }),
+      device: disk.name,
+      fixed: !host.readLink(`/sys/block/${disk.name}`)?.includes('/usb'),
+    }));
+    for (const [device, text] of errors)
+      findings.push({ name: device, state: 'warning', text, device, fixed: false });
     return {
       kind: 'data',
       data: {
         count: disks.length,
-        failures: disks
-          .filter(({ isFailing }) => isFailing)
-          .map(({ name }) => `${name} failed its SMART health assessment`),
-        warnings: [...warnings, ...unreadable],
+        failures: disks.flatMap(failuresOf),
+        warnings: [...disks.flatMap(warningsOf), ...unreadable],
+        findings,
         disks: Object.fromEntries(disks.map(({ name, values }) => [name, values])),
       },
     };
   },
 });
+
+function failuresOf({ name, isFailing }: Disk): string[] {
+  return isFailing ? [`${name} failed its SMART health assessment`] : [];
+}

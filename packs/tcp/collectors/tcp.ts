@@ -8,7 +8,12 @@ import {
   PROBES_TIMEOUT_MS,
   runProbes,
 } from '@/agent/collectors/probe/run-probes';
-import { slowTargets } from '@/agent/collectors/probe/slow-targets';
+import {
+  AVAILABILITY,
+  availabilityOf,
+  SPEED,
+  speedOf,
+} from '@/agent/collectors/probe/target-findings';
 import { probeTcp, type TcpFinding } from '@/agent/collectors/probe/tcp-probe';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 
@@ -33,6 +38,8 @@ export default defineCollector({
         connect_ms: optional(gauge('ms', 'Connect time, excluding DNS lookup.')),
       }),
     ),
+    availability: AVAILABILITY,
+    speed: SPEED,
     down: fact<string[]>('Targets that are down, with reasons.'),
     slow: fact<string[]>('Slow targets, with response times.'),
   },
@@ -53,8 +60,9 @@ export default defineCollector({
       kind: 'data',
       data: {
         targets: Object.fromEntries(entries),
+        availability: availabilityOf(findings, invalid),
         down: [...invalid, ...downTargets(findings)],
-        slow: slowTargets<TcpFinding>(findings, ({ times }) =>
+        ...speedOf<TcpFinding>(findings, ({ times }) =>
           times?.connectMs === undefined ? undefined : times.connectMs + (times.dnsMs ?? 0),
         ),
       },

@@ -1,4 +1,5 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { type Finding, findingOf } from '@/agent/collectors/findings';
 import { partitionTargets } from '@/agent/collectors/probe/partition-targets';
 import {
   downTargets,
@@ -6,6 +7,7 @@ import {
   type ProbeFinding,
   runProbes,
 } from '@/agent/collectors/probe/run-probes';
+import { AVAILABILITY, availabilityOf } from '@/agent/collectors/probe/target-findings';
 import { probeTls, type TlsFinding } from '@/agent/collectors/probe/tls-probe';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { DAY_MS } from '@/common/base/duration';
@@ -41,6 +43,8 @@ export default defineCollector({
         fingerprint: optional(fact('SHA-256 fingerprint.')),
       }),
     ),
+    availability: AVAILABILITY,
+    certificates: fact<Finding[]>('The certificate of each target: name, state and text.'),
     down: fact<string[]>('Targets whose handshake failed, with reasons.'),
     bad: fact<string[]>('Certificates that are invalid or expire within critical_days.'),
     expiring: fact<string[]>('Certificates that expire within warning_days.'),
@@ -57,16 +61,25 @@ export default defineCollector({
     const entries = [...findings].map(
       ([{ name }, finding]) => [name, metricsOf(finding, wallMs)] as const,
     );
+    const thresholds = {
+      wallMs,
+      warningDays: parameters.number('warning_days'),
+      criticalDays: parameters.number('critical_days'),
+    };
+    const certificates = [...findings].map(([target, finding]): Finding => {
+      if (finding.up === 0) return { name: target.name, state: 'skipped', text: '' };
+      const { bad, expiring } = certificateErrors(new Map([[target, finding]]), thresholds);
+      const healthy = `valid for at least ${thresholds.warningDays} days`;
+      return findingOf(target.name, healthy, { failures: bad, warnings: expiring });
+    });
     return {
       kind: 'data',
       data: {
         targets: Object.fromEntries(entries),
+        availability: availabilityOf(findings, invalid),
         down: [...invalid, ...downTargets(findings)],
-        ...certificateErrors(findings, {
-          wallMs,
-          warningDays: parameters.number('warning_days'),
-          criticalDays: parameters.number('critical_days'),
-        }),
+        ...certificateErrors(findings, thresholds),
+        certificates,
       },
     };
   },

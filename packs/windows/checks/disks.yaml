@@ -1,12 +1,16 @@
-summary: Disk usage of the fullest drive
+summary: Disk usage of each drive
 if: "system_get_os() == 'windows'"
 interval: 30s
+for_each: "{{collector.diskusage}}"
 variables:
-  used: "max({{collector.diskusage.*.pct_used}})"
-  shown: "'%.1f' % {{variables.used}}"
+  used: "{{item.pct_used}}"
+  shown: "'%g' % {{variables.used}}"
+skip_if: "is_missing({{variables.used}})"
 critical_if: "{{variables.used}} >= {{parameters.disk_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.disk_warning}}"
-ok_output: "usage of the fullest drive is {{variables.shown}} %"
-warning_output: "usage of the fullest drive is {{variables.shown}} % (threshold {{parameters.disk_warning}} %)"
-critical_output: "usage of the fullest drive is {{variables.shown}} % (threshold {{parameters.disk_critical}} %)"
+recover_if: "{{variables.used}} < {{parameters.disk_warning}} - 1"
+ok_output: "{{item.name}} is {{variables.shown}} % full"
+warning_output: "{{item.name}} is {{variables.shown}} % full (threshold {{parameters.disk_warning}} %)"
+critical_output: "{{item.name}} is {{variables.shown}} % full (threshold {{parameters.disk_critical}} %)"
 attempts: 2
+when_missing: keep

@@ -1,12 +1,12 @@
 summary: Required and failed Windows services
 if: "system_get_os() == 'windows'"
 interval: 30s
-variables:
-  missing: "string_join({{collector.windows_services.required_not_running}}, ', ')"
-  failed: "string_join({{collector.windows_services.failed}}, ', ')"
-critical_if: "len({{collector.windows_services.required_not_running}}) > 0"
-warning_if: "len({{collector.windows_services.failed}}) > 0"
-ok_output: "no automatic service has failed, and all required services are running"
-warning_output: "stopped with an error: {{variables.failed}}"
-critical_output: "required but not running: {{variables.missing}}"
+for_each: "{{collector.windows_services.required_not_running}} + {{collector.windows_services.failed}}"
+critical_if: "{{item.name}} in {{collector.windows_services.required_not_running}}"
+warning_if: "{{item.name}} in {{collector.windows_services.failed}}"
+warning_output: "{{item.name}} stopped with an error"
+critical_output: "{{item.name}} is required but not running"
+when_missing: ok
+missing_output: "{{item.name}} is running"
+forget_if: "{{item.name}} not in {{collector.windows_services.running_names}} + {{parameters.required_services}}"
 attempts: 2

@@ -2,10 +2,11 @@ summary: ZFS pool usage
 if_group: zfs
 if: "{{collector.zfs.fullest}} != ''"
 interval: 60s
+for_each: "{{collector.zfs.pools}}"
 variables:
-  used: "max({{collector.zfs.pools.*.used_percent}})"
+  used: "{{item.used_percent}}"
 critical_if: "{{variables.used}} >= {{parameters.capacity_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.capacity_warning}}"
-ok_output: "{{collector.zfs.fullest}} is {{variables.used}} % full"
-warning_output: "{{collector.zfs.fullest}} is {{variables.used}} % full (threshold {{parameters.capacity_warning}} %)"
-critical_output: "{{collector.zfs.fullest}} is {{variables.used}} % full (threshold {{parameters.capacity_critical}} %)"
+ok_output: "{{item.name}} is {{variables.used}} % full"
+warning_output: "{{item.name}} is {{variables.used}} % full (threshold {{parameters.capacity_warning}} %)"
+critical_output: "{{item.name}} is {{variables.used}} % full (threshold {{parameters.capacity_critical}} %)"

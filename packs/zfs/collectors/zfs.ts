@@ -1,4 +1,5 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { type Finding, findingOf, problemsFirst } from '@/agent/collectors/findings';
 import { programOutput } from '@/agent/collectors/service/program-output';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { parsePools, poolProblems } from '../parse-zpool';
@@ -14,6 +15,7 @@ export default defineCollector({
     count: gauge('count', 'Imported pools.'),
     failures: fact<string[]>('Pools that are missing, are not online or have data errors.'),
     warnings: fact<string[]>('Devices that are unavailable or have I/O or checksum errors.'),
+    findings: fact<Finding[]>('Each imported or required pool: name, state and text.'),
     fullest: optional(fact('Pool with the highest usage.')),
     pools: each('pool', group({ used_percent: gauge('percent', 'Allocated space.') })),
   },
@@ -24,13 +26,15 @@ export default defineCollector({
     const zpool = (...words: string[]) =>
       programOutput(host, ['zpool', ...words], { timeoutMs: 20_000, signal, isPrivileged: true });
     const pools = parsePools(await zpool('list', '-H', '-o', 'name,capacity'));
-    const failures = parameters
+    const findings = parameters
       .texts('required_pools')
       .filter((required) => !pools.some(({ name }) => name === required))
-      .map((name) => `${name} is not imported`);
+      .map((name): Finding => ({ name, state: 'critical', text: `${name} is not imported` }));
+    const failures = findings.map(({ text }) => text);
     const warnings: string[] = [];
     for (const { name } of pools) {
       const problems = poolProblems(name, await zpool('status', name));
+      findings.push(findingOf(name, `${name} is online`, problems));
       failures.push(...problems.failures);
       warnings.push(...problems.warnings);
     }
@@ -45,6 +49,7 @@ export default defineCollector({
         count: pools.length,
         failures,
         warnings,
+        findings: problemsFirst(findings),
         fullest: usage[0]?.[0],
         pools: Object.fromEntries(usage),
       },

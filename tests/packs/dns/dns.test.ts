@@ -8,7 +8,6 @@ import dns from '@/packs/dns/collectors/dns';
 import { readDnsTargets } from '@/packs/dns/dns-targets';
 import { packParameters } from '../../support/pack-parameters';
 import { collectWith, hostWith } from '../../support/recorded-host';
-import { judgeShipped } from '../shipped-check';
 
 const machine = createSystemHost(systemClock);
 
@@ -110,19 +109,6 @@ describe('dns', () => {
 
   test.each(['192.0.2.53', '127.0.0.1:5353', '::1', '[::1]:5353'])('a server may be %s', (at) => {
     expect(readDnsTargets([`shop server=${at}`], 0)).toMatchObject([{ question: { server: at } }]);
-  });
-});
-
-test('the dns checks name targets that are down or slow', async () => {
-  const parameters = { targets: ['shop'] };
-  const at = (data: object) => ({ data: { dns: { down: [], slow: [], ...data } }, parameters });
-  expect(await judgeShipped('dns.answers', at({}))).toMatchObject({ state: 'ok' });
-  expect(await judgeShipped('dns.answers', at({ down: ['shop (no such name)'] }))).toMatchObject({
-    state: 'critical',
-    output: 'down: shop (no such name)',
-  });
-  expect(await judgeShipped('dns.slow', at({ slow: ['shop (1 s)'] }))).toMatchObject({
-    state: 'warning',
   });
 });
 

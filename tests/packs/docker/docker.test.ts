@@ -7,7 +7,8 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { flatten } from '@/agent/collectors/flatten';
 import docker from '@/packs/docker/collectors/docker';
 import { containerName, healthOf } from '@/packs/docker/container-metrics';
-import { packParameters } from '../../support/pack-parameters';
+import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
+import { packParameters, shippedPack } from '../../support/pack-parameters';
 import { recordedAnswer } from '../../support/recorded-answer';
 import { collectWith, hostWith } from '../../support/recorded-host';
 import { judgeShipped } from '../shipped-check';
@@ -206,7 +207,9 @@ describe('the checks of docker', () => {
     data: {
       docker: {
         ...{ available: 1, states: { running: 4 } },
-        ...{ unhealthy: [], restarting: [], nearly_full: [], ...data },
+        active: [{ name: 'web', kind: 'manual' }],
+        containers: { web: { memory_bytes: 1 } },
+        ...{ restarting: [], restarted: [], ...data },
       },
     },
   });
@@ -218,14 +221,57 @@ describe('the checks of docker', () => {
   });
 
   test.each([
-    ['containers', { unhealthy: ['sick'] }, 'critical', /^unhealthy: sick;/],
-    ['containers', { restarting: ['a', 'b'] }, 'warning', /^restart loop: a, b;/],
-    ['memory', { nearly_full: ['web'] }, 'warning', /95 % of the memory limit: web;/],
+    [
+      'containers',
+      { active: [{ name: 'sick', health: 'unhealthy' }] },
+      'critical',
+      /^container sick is unhealthy/,
+    ],
+    ['containers', { restarting: ['web'] }, 'warning', /^container web is in a restart loop/],
+    [
+      'memory',
+      { containers: { web: { memory_bytes: 1, memory_used_percent: 96 } } },
+      'warning',
+      /web uses 96 % of its memory limit/,
+    ],
     ['answers', { available: 0, problem: 'connection refused' }, 'critical', /connection refused$/],
   ])('%s of %o is %s', async (id, data, state, output) => {
     expect(await judgeShipped(`docker.${id}`, at(data))).toMatchObject({
       state,
       output: expect.stringMatching(output),
     });
+  });
+});
+
+describe('a container that disappears', () => {
+  const always = { RestartPolicy: { Name: 'always' } };
+  const MISSING = ['containers critical: container web is not running'];
+
+  test.each([
+    ['removed', { name: 'web', config: always }, [], MISSING],
+    ['stopped', { name: 'web' }, [{ name: 'web', State: 'exited' }], MISSING],
+    ['paused', { name: 'web' }, [{ name: 'web', State: 'paused' }], MISSING],
+    ['recreated', { name: 'web', config: always }, [{ name: 'web', Id: 'b'.repeat(12) }], []],
+    ['redeployed', { name: 'web-1a2b3c4', config: always }, [{ name: 'web-5d6e7f8' }], []],
+    ['run with --rm', { name: 'web', config: { AutoRemove: true } }, [], []],
+    ['a Swarm task', { name: 'web', Labels: { 'com.docker.swarm.task.id': 'x' } }, [], []],
+    ['a Compose job', { name: 'web', Labels: { 'com.docker.compose.oneoff': 'True' } }, [], []],
+  ])('%s', async (...[, first, later, changes]) => {
+    let containers = [first];
+    const base = { Id: 'a'.repeat(12), Image: 'shop', State: 'running', Status: 'Up 1 hour' };
+    await using _engine = await engine((path) => {
+      if (path.includes('all=1'))
+        return containers.map((one) => ({ ...base, Names: [`/${one.name}`], ...one }));
+      if (/^\/containers\/\w+\/json/.test(path))
+        return { RestartCount: 0, HostConfig: first.config ?? {} };
+      return RECORD[path];
+    });
+    const agent = new RunningChecks(shippedPack('docker'));
+    agent.data = { docker: await dataOf(hostWith(RUNNING)) };
+    await agent.collect(2);
+    agent.restart();
+    containers = later;
+    agent.data = { docker: await dataOf(hostWith(RUNNING)) };
+    expect(await agent.collect(4)).toEqual(changes);
   });
 });

@@ -105,7 +105,7 @@ describe('haproxy', () => {
 
 describe('the checks of haproxy', () => {
   const at = (data: object) => ({
-    data: { haproxy: { available: 1, backends_down: [], servers_down: [], ...data } },
+    data: { haproxy: { available: 1, findings: [], ...data } },
   });
 
   test('are OK on a healthy proxy', async () => {
@@ -115,17 +115,14 @@ describe('the checks of haproxy', () => {
     }
   });
 
-  test('name a down server and a backend without live servers', async () => {
-    const servers_down = ['shop/web-2'];
-    expect(await judgeShipped('haproxy.servers', at({ servers_down }))).toMatchObject({
-      state: 'warning',
-      output: 'down: shop/web-2',
-    });
-    const both = at({ servers_down, backends_down: ['shop'] });
-    expect(await judgeShipped('haproxy.servers', both)).toMatchObject({
-      state: 'critical',
-      output: 'no server available for backend shop; down: shop/web-2',
-    });
+  test.each([
+    ['UP', 'warning', 'server shop/web-2 is down'],
+    ['DOWN', 'critical', 'no server available for backend shop; server shop/web-2 is down'],
+  ])('name a down server in a backend that is %s', async (backend, state, output) => {
+    const stat = `# pxname,svname,status,type,\nshop,web-1,MAINT,2,\nshop,web-2,DOWN,2,\nshop,BACKEND,${backend},1,\n`;
+    await using _server = await replay(ANSWER.split('# pxname')[0] + stat, socket);
+    const { data } = await collectWith(parameters, haproxy, hostWith(RUNNING));
+    expect(await judgeShipped('haproxy.servers', at(data))).toEqual({ state, output });
   });
 
   test.each([

@@ -12,7 +12,6 @@ import { readHttpTargets } from '@/packs/http/http-targets';
 import { packParameters } from '../../support/pack-parameters';
 import { collectWith, hostWith } from '../../support/recorded-host';
 import { makeCertificate } from '../../support/test-certificate';
-import { judgeShipped } from '../shipped-check';
 
 const machine = createSystemHost(systemClock);
 const context = { host: machine, parameters: packParameters('http') };
@@ -82,6 +81,8 @@ describe('http', () => {
         },
       },
       ...{ down: [], slow: [] },
+      availability: [{ name: `localhost:${server.port}/ok`, state: 'ok', text: 'up' }],
+      speed: [{ name: `localhost:${server.port}/ok`, state: 'ok', text: 'not slow' }],
     });
     expect(JSON.stringify(told)).not.toContain('hush');
   });
@@ -199,32 +200,5 @@ describe('a target of http', () => {
     ['200,204,301-302', 300, false],
   ])('that expects %s: %i is %s', (text, status, isExpected) => {
     expect(parseStatuses(text)?.(status)).toBe(isExpected);
-  });
-});
-
-describe('the checks of http', () => {
-  const parameters = { targets: ['https://shop/'] };
-  const at = (data: object) => ({ data: { http: { down: [], slow: [], ...data } }, parameters });
-
-  test('do not run while there is no target', async () => {
-    const none = { data: { http: { down: ['x'], slow: [] } } };
-    expect(await judgeShipped('http.answers', none)).toMatchObject({
-      state: 'not for this machine',
-    });
-  });
-
-  test('are OK for healthy targets and name failing ones', async () => {
-    expect(await judgeShipped('http.answers', at({}))).toMatchObject({ state: 'ok' });
-    expect(await judgeShipped('http.slow', at({}))).toMatchObject({ state: 'ok' });
-    const down = ['shop (returned HTTP 500)', 'mail (connection refused)'];
-    expect(await judgeShipped('http.answers', at({ down }))).toEqual({
-      state: 'critical',
-      output: 'down: shop (returned HTTP 500); mail (connection refused)',
-    });
-    const slow = ['shop (2 s, 1 s or more)'];
-    expect(await judgeShipped('http.slow', at({ slow }))).toEqual({
-      state: 'warning',
-      output: 'slow: shop (2 s, 1 s or more)',
-    });
   });
 });

@@ -1,11 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { compileCheck, validateCheck } from '@/agent/monitoring/checks/compiled-check';
+import { validateCheck } from '@/agent/monitoring/checks/compiled-check';
 import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
-import { parameterScope } from '@/agent/packs/parameter-scope';
 import { createLanguage } from '@/common/expression/function-table';
-import { resolveCheck } from '@/common/monitoring/evaluate-check';
-import { surroundings } from '@/tests/agent/monitoring/checks/check-file';
+import { RunningChecks } from '@/tests/agent/monitoring/checks/running-checks';
 
 const language = createLanguage();
 const tree = loadPackTree({
@@ -37,13 +35,12 @@ describe('the checks of the pack linux', () => {
     ) ?? [];
   if (pack === undefined || files.length !== 4)
     throw new Error('the pack linux has four usage checks');
-  const parameters = parameterScope(pack);
 
-  const judge = (file: (typeof files)[number], data: ReturnType<typeof machine> | object) => {
-    const around = surroundings(() => JSON.parse(JSON.stringify(data)));
-    return resolveCheck(compileCheck(file, language), (variables) =>
-      around({ parameters, variables }),
-    );
+  const judge = async ({ name }: (typeof files)[number], data: object) => {
+    const agent = new RunningChecks(pack);
+    agent.data = data;
+    await agent.collect(14);
+    return agent.runner.report(name);
   };
 
   test.each(files)('$name is OK on a healthy host', async (file) => {
@@ -60,4 +57,19 @@ describe('the checks of the pack linux', () => {
   test.each(files)('$name is unknown without data', async (file) => {
     expect((await judge(file, {})).state).toBe('unknown');
   });
+});
+
+test.each([
+  [{ celsius: 60, critical_celsius: 100 }, { cpu: 'ok' }],
+  [{ celsius: 96, critical_celsius: 100 }, { cpu: 'warning' }],
+  [{ celsius: 85, critical_celsius: 84.85 }, { cpu: 'critical' }],
+  [{ celsius: 40, critical_celsius: 0 }, { cpu: 'ok' }],
+  [{ celsius: 127 }, {}],
+])('a temperature of %j is %j', async (cpu, states) => {
+  const agent = new RunningChecks(tree.packs.find(({ name }) => name === 'linux'));
+  agent.data = { temperatures: { sensors: { cpu, board: { celsius: 40 } } } };
+  await agent.collect();
+  agent.data.temperatures.sensors.board.celsius = 106;
+  await agent.collect(6);
+  expect(agent.states('temperatures')).toEqual({ ...states, board: 'critical' });
 });

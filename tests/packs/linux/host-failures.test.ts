@@ -6,7 +6,6 @@ import diskHealth from '@/packs/linux/collectors/disk_health';
 import kernelLimits from '@/packs/linux/collectors/kernel_limits';
 import packageUpdates from '@/packs/linux/collectors/package_updates';
 import reboot from '@/packs/linux/collectors/reboot';
-import systemdUnits from '@/packs/linux/collectors/systemd_units';
 import { surroundings } from '../../agent/monitoring/checks/check-file';
 import { packParameters, shippedPack } from '../../support/pack-parameters';
 import { packVerdicts } from '../../support/pack-verdicts';
@@ -14,7 +13,7 @@ import { collectWith, hostWith } from '../../support/recorded-host';
 import { movingHost } from './moving-host';
 
 const pack = shippedPack('linux');
-const parameters = packParameters('linux', { units_ignored: ['ignored.service'] });
+const parameters = packParameters('linux');
 const NOT_APPLICABLE = 'not for this machine';
 const SYSTEMD = { '/run/systemd/system/.keep': '' };
 
@@ -54,14 +53,6 @@ const conntrack = (count: string) => ({
 });
 
 test.each<[string, Collector, Record<string, string>, Record<string, string>, RegExp]>([
-  [
-    'read-only',
-    diskHealth,
-    mounted('rw,errors=remount-ro'),
-    mounted('ro'),
-    /^critical: read-only: \/srv/,
-  ],
-  ['read-only', diskHealth, mounted('rw'), mounted('rw,emergency_ro'), /^critical/],
   [
     'read-only',
     diskHealth,
@@ -109,14 +100,14 @@ test('inodes ignores file systems without an inode limit', async () => {
   expect(await check('inodes', { diskusage: btrfs })).toBe(NOT_APPLICABLE);
   expect(
     await check('inodes', { diskusage: { ...btrfs, '/tmp': { files_pct_used: 100 } } }),
-  ).toMatch(/^critical: 100/);
+  ).toMatch(/^critical: \/tmp uses 100/);
 });
 
 test.each([
-  [[130, 120, 110, 100], /^warning: .*\/srv in 5 h/],
+  [[130, 120, 110, 100], /^warning: \/srv .* in 5 h/],
   [[103, 102, 101, 100], /^ok/],
   [[900, 900, 100, 100], /^ok/],
-  [[900, 100], /^not for/],
+  [[900, 100], /nothing to check/],
 ])('free space of %j every 30 minutes is forecast as %s', async (values, expected) => {
   const states = values.map((free, index) =>
     hostWith(mounted('rw'), {
@@ -161,37 +152,6 @@ test.each([
       ),
     ),
   ).toMatch(expected);
-});
-
-test('failed units have no invocation link, and crash loops are found between polls', async () => {
-  const files = {
-    ...SYSTEMD,
-    '/proc/self/mountinfo': '30 1 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n',
-    '/etc/systemd/system/multi-user.target.wants/db.service': '',
-    '/lib/systemd/system/db.service': '[Service]',
-  };
-  const at = (nowMs: number, restarts: number) =>
-    printing(
-      hostWith(files, {
-        nowMs,
-        links: { '/run/systemd/units/invocation:web.service': `id${restarts}` },
-      }),
-      (words) =>
-        words.includes('show')
-          ? `NRestarts=${restarts}\nId=web.service\n`
-          : 'db.service loaded failed failed DB\nignored.service loaded failed failed X\n',
-    );
-  const states = [at(0, 10), at(30_000, 13)];
-  const data = await collect(systemdUnits, ...states);
-  expect(data.systemd_units).toMatchObject({ ended_services: ['db.service'] });
-  expect(await check('failed-units', data)).toMatch(/^warning: failed: db.service;/);
-  expect(await check('crash-loops', data)).toMatch(/^critical: .*web.service/);
-  expect(
-    await check('crash-loops', await collect(systemdUnits, ...states, at(3_600_000, 13))),
-  ).toMatch(/^ok/);
-  expect(await check('failed-units', await collect(systemdUnits, hostWith(files)))).toMatch(
-    /^unknown/,
-  );
 });
 
 const APK = { '/sbin/apk': '', '/lib/apk/db/installed': 'P:a-b\n' };

@@ -8,8 +8,8 @@ const mdstat = (array: string) =>
   hostWith({ '/proc/mdstat': `Personalities : [raid1]\n${array}\n\nunused devices: <none>\n` });
 
 test.each([
-  ['md0 : active raid1 sdb1[1] sda1[0]\n 1024 blocks [2/2] [UU]', 'ok', 'no array is degraded'],
-  ['md0 : active raid0 sdb1[1] sda1[0]\n 1024 blocks 64k chunks', 'ok', 'no array is degraded'],
+  ['md0 : active raid1 sdb1[1] sda1[0]\n 1024 blocks [2/2] [UU]', 'ok', 'md0 has all its disks'],
+  ['md0 : active raid0 sdb1[1] sda1[0]\n 1024 blocks 64k chunks', 'ok', 'md0 has all its disks'],
   [
     'md0 : active raid1 sdc1[2] sdb1[1](F) sda1[0]\n 1024 blocks [2/2] [UU]',
     'warning',

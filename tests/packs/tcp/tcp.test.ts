@@ -6,7 +6,6 @@ import tcp, { readTcpTargets } from '@/packs/tcp/collectors/tcp';
 import { packParameters } from '../../support/pack-parameters';
 import { collectWith, hostWith } from '../../support/recorded-host';
 import { smallServer } from '../../support/small-server';
-import { judgeShipped } from '../shipped-check';
 
 const machine = createSystemHost(systemClock);
 
@@ -77,18 +76,5 @@ describe('tcp', () => {
     expect(() => readTcpTargets(['db.example'], 0)).toThrow(
       'The parameter tcp.targets, target 1 (db.example): expected a host and port, such as db.example:5432.',
     );
-  });
-});
-
-test('the tcp checks name targets that are down or slow', async () => {
-  const parameters = { targets: ['db:5432'] };
-  const at = (data: object) => ({ data: { tcp: { down: [], slow: [], ...data } }, parameters });
-  expect(await judgeShipped('tcp.answers', at({}))).toMatchObject({ state: 'ok' });
-  expect(await judgeShipped('tcp.answers', at({ down: ['db (gone)'] }))).toEqual({
-    state: 'critical',
-    output: 'down: db (gone)',
-  });
-  expect(await judgeShipped('tcp.slow', at({ slow: ['db (1 s)'] }))).toMatchObject({
-    state: 'warning',
   });
 });

@@ -148,20 +148,15 @@ describe('tls', () => {
   });
 });
 
-test('the tls checks name the certificate and its problem', async () => {
-  const parameters = { targets: ['shop'] };
-  const at = (data: object) => ({
-    ...{ data: { tls: { down: [], bad: [], expiring: [], ...data } }, parameters },
-  });
-  expect(await judgeShipped('tls.certificates', at({}))).toEqual({
-    state: 'ok',
-    output: 'all certificates are valid for at least 14 days',
-  });
-  expect(await judgeShipped('tls.answers', at({}))).toMatchObject({ state: 'ok' });
-  expect(
-    await judgeShipped('tls.certificates', at({ expiring: ['shop expires in 13 days'] })),
-  ).toEqual({ state: 'warning', output: 'expiring soon: shop expires in 13 days' });
-  expect(await judgeShipped('tls.certificates', at({ bad: ['shop expired 5 days ago'] }))).toEqual({
-    ...{ state: 'critical', output: 'shop expired 5 days ago' },
-  });
+test.each([
+  [90, 'ok', 'shop: valid for at least 14 days'],
+  [13, 'warning', 'shop expires in 13 days'],
+  [-6, 'critical', 'shop expired 5 days ago'],
+])('the tls checks name a certificate with %i days left', async (days, state, output) => {
+  await using server = await serverWith(days, ca);
+  const parameters = { targets: [`localhost:${server.port} name=shop ca=${caFile}`] };
+  const { data } = await collectWith(packParameters('tls', parameters), tls, machine);
+  const around = { data: { tls: data }, parameters };
+  expect(await judgeShipped('tls.certificates', around)).toEqual({ state, output });
+  expect(await judgeShipped('tls.answers', around)).toMatchObject({ state: 'ok' });
 });

@@ -1,0 +1,36 @@
+import { type Finding, findingOf } from '../findings';
+import { fact, type Spec } from '../shape';
+import type { ProbeFinding } from './run-probes';
+import { slowTargets } from './slow-targets';
+
+export const AVAILABILITY: Spec<Finding[]> = fact(
+  'Whether each target is up: name, state and text.',
+);
+export const SPEED: Spec<Finding[]> = fact('Whether each target is slow: name, state and text.');
+
+/** @param invalid such as `target 2 (invalid: it is empty)` */
+export function availabilityOf(
+  results: ReadonlyMap<{ readonly name: string }, ProbeFinding>,
+  invalid: readonly string[],
+): Finding[] {
+  return [
+    ...invalid.map(
+      (text): Finding => ({ name: text.replace(/ \(.*/s, ''), state: 'critical', text }),
+    ),
+    ...[...results].map(([{ name }, { up, problem = 'unknown error' }]) =>
+      findingOf(name, 'up', { failures: up === 0 ? [`down (${problem})`] : [] }),
+    ),
+  ];
+}
+
+/** The speed of a target that is down is not known. */
+export function speedOf<Result extends ProbeFinding>(
+  ...[results, timeMsOf]: Parameters<typeof slowTargets<Result>>
+): { slow: string[]; speed: Finding[] } {
+  const speed = [...results].map(([target, result]): Finding => {
+    if (result.up === 0) return { name: target.name, state: 'skipped', text: '' };
+    const slow = slowTargets(new Map([[target, result]]), timeMsOf);
+    return findingOf(target.name, 'not slow', { warnings: slow.map((text) => `slow: ${text}`) });
+  });
+  return { slow: slowTargets(results, timeMsOf), speed };
+}

@@ -1,0 +1,31 @@
+summary: Services that should be running
+if: "{{collector.systemd_units.running}} >= 0"
+interval: 30s
+for_each: "{{collector.systemd_units.daemons}}"
+skip_if: "not is_missing({{item.starting}})"
+# Only the absence of a service is a problem.
+critical_if: "False"
+ok_output: "{{item.name}} is running"
+when_missing: critical
+missing_output: "{{item.name}} is not running"
+# Some enabled services do their work at boot and exit.
+remember_if: >-
+  {{item.kind}} == 'supervised'
+  or ({{item.seen_seconds}} >= 20 and ({{item.kind}} == 'enabled' or {{item.initial}}))
+  or {{item.seen_seconds}} >= 60 * {{parameters.service_learn_minutes}}
+# It is ignored, it was uninstalled, or its own pack already reports the outage.
+forget_if: >-
+  {{item.name}} in {{parameters.units_ignored}}
+  or not file_exists({{item.path}})
+  or ({{collector.nginx.available}} == 0 and {{item.name}} in ['nginx.service'])
+  or ({{collector.apache.available}} == 0 and {{item.name}} in ['apache2.service', 'httpd.service'])
+  or ({{collector.redis.available}} == 0 and {{item.name}} in ['redis-server.service', 'redis.service', 'valkey-server.service'])
+  or ({{collector.mysql.available}} == 0 and {{item.name}} in ['mysql.service', 'mysqld.service', 'mariadb.service'])
+  or ({{collector.memcached.available}} == 0 and {{item.name}} in ['memcached.service'])
+  or ({{collector.mongodb.available}} == 0 and {{item.name}} in ['mongod.service'])
+  or ({{collector.rabbitmq.available}} == 0 and {{item.name}} in ['rabbitmq-server.service'])
+  or ({{collector.haproxy.available}} == 0 and {{item.name}} in ['haproxy.service'])
+  or ({{collector.sshd.available}} == 0 and {{item.name}} in ['ssh.service', 'sshd.service'])
+  or ({{collector.postfix.available}} == 0 and {{item.name}} in ['postfix.service', 'postfix@-.service'])
+  or ({{collector.postgresql.available}} == 0 and {{item.name}}[:10] == 'postgresql')
+attempts: 2

@@ -1,0 +1,85 @@
+import type { Host } from '@/agent/collectors/host';
+import { programOutput } from '@/agent/collectors/service/program-output';
+import { perHost } from '../per-host';
+
+const PROPERTIES = [
+  ...['Id', 'Type', 'Restart', 'NRestarts', 'Result', 'ExecMainCode', 'ExecMainStatus'],
+  ...['UnitFileState', 'FragmentPath', 'SourcePath', 'TriggeredBy', 'StopWhenUnneeded'],
+] as const;
+
+type Properties = Readonly<Partial<Record<(typeof PROPERTIES)[number], string>>>;
+
+/** A failed unit, or a service that is running, starting or stopping. */
+export interface Unit {
+  readonly name: string;
+  /** Such as `active`, `activating` or `failed`. */
+  readonly state: string;
+  /** How long the agent has seen this invocation in this state; 0 at first. */
+  readonly unchangedMs: number;
+  readonly properties: Properties;
+}
+
+interface Reading {
+  readonly mark: string;
+  readonly atMs: number;
+  readonly properties: Properties;
+}
+
+const STATES = '--state=failed,activating,deactivating,reloading,running';
+/** Scopes belong to sessions and containers. */
+const TYPES = '--type=service,mount,automount,swap,socket,timer,path';
+/** Keeps the output below the limit of `Host.run`. */
+const UNITS_AT_ONCE = 100;
+const history = perHost(() => new Map<string, Reading>());
+
+/** @returns `undefined` if systemctl fails */
+export async function readUnits(host: Host, signal: AbortSignal): Promise<Unit[] | undefined> {
+  const systemctl = (...words: string[]) =>
+    programOutput(host, ['systemctl', ...words], { timeoutMs: 7_000, signal }).catch(
+      () => undefined,
+    );
+  const list = await systemctl('list-units', STATES, TYPES, '--plain', '--no-legend', '--full');
+  if (list === undefined) return undefined;
+  const rows = [...list.matchAll(/^[* ]*(\S+) +\S+ +(\S+)/gm)]
+    .map(([, name = '', state = '']) => ({ name, state }))
+    .filter(({ name, state }) => state !== 'active' || name.endsWith('.service'))
+    .filter(({ name }) => !name.startsWith('opsbro-run-'))
+    .map((row) => ({
+      ...row,
+      mark: `${row.state} ${host.readLink(`/run/systemd/units/invocation:${row.name}`)}`,
+    }));
+  const known = history(host);
+  // Reading properties is expensive for systemd, so units are queried only when they change.
+  const changed = rows.filter(
+    ({ name, state, mark }) => state === 'activating' || known.get(name)?.mark !== mark,
+  );
+  const shown: (string | undefined)[] = [];
+  for (let from = 0; from < changed.length; from += UNITS_AT_ONCE) {
+    const names = changed.slice(from, from + UNITS_AT_ONCE).map(({ name }) => name);
+    shown.push(await systemctl('show', `--property=${PROPERTIES}`, '--', ...names));
+  }
+  if (shown.includes(undefined)) return undefined;
+  const fresh = parseProperties(shown.join('\n\n'));
+  const before = new Map(known);
+  const nowMs = host.nowMs();
+  known.clear();
+  return rows.map(({ name, state, mark }) => {
+    const last = before.get(name);
+    const atMs = last?.mark === mark ? last.atMs : nowMs;
+    const properties = fresh.get(name) ?? last?.properties ?? {};
+    known.set(name, { mark, atMs, properties });
+    return { name, state, unchangedMs: nowMs - atMs, properties };
+  });
+}
+
+function parseProperties(text: string): ReadonlyMap<string | undefined, Properties> {
+  const blocks = text
+    .split('\n\n')
+    .map(
+      (block): Properties =>
+        Object.fromEntries(
+          [...block.matchAll(/^(\w+)=(.*)$/gm)].map(([, key, value]) => [key, value]),
+        ),
+    );
+  return new Map(blocks.map((block) => [block.Id, block]));
+}
