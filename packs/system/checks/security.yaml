@@ -4,11 +4,12 @@ interval: 15s
 for_each: "compliance_get_rules('all', {{parameters.security_packs}})"
 variables:
   passes: "{{item.state}} in ['compliant', 'fixed']"
-  status: "'passes' if {{variables.passes}} else 'never passed or was accepted, so it does not alert'"
+# A rule that never passed, or whose change was accepted, is not listed.
+skip_if: "not {{variables.passes}} and not {{item.remembered}}"
 remember_if: "{{variables.passes}}"
 warning_if: "{{item.remembered}} and {{item.state}} == 'drifted'"
-unknown_if: "{{item.remembered}} and not {{variables.passes}}"
-ok_output: '"{{item.name}}" {{variables.status}}'
+unknown_if: "not {{variables.passes}}"
+ok_output: '"{{item.name}}" passes'
 warning_output: '"{{item.name}}" no longer passes: {{item.detail}}'
 unknown_output: '"{{item.name}}" cannot be evaluated: {{item.detail}}'
 # New drift is inspected again after 15 seconds, so a temporary state of a package upgrade is ignored.
