@@ -1,0 +1,99 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { forgetItem } from '@/agent/monitoring/forget-item';
+import { DAY_MS } from '@/common/base/duration';
+import nginx from '@/packs/nginx/collectors/nginx';
+import redis from '@/packs/redis/collectors/redis';
+import { hostWith } from '../support/recorded-host';
+import { smallServer } from '../support/small-server';
+import { PackRig } from './pack-rig';
+
+const INFO = 'redis_version:7.0.15\r\nrole:master\r\n';
+const REFUSAL = '-NOAUTH Authentication required.\r\n';
+const INSTALLED = { '/usr/bin/redis-server': '' };
+const ENABLED = {
+  '/run/systemd/system/x': '',
+  '/etc/systemd/system/multi-user.target.wants/redis-server.service': '',
+};
+const running = (name: string) => ({ '/proc/7/comm': name, '/proc/7/stat': `7 (${name}) S 1` });
+
+async function withRedis(reply = `$${INFO.length}\r\n${INFO}\r\n`) {
+  const rig = new PackRig('redis', redis);
+  const state = { reply };
+  const server = await smallServer((socket) => socket.once('data', () => socket.end(state.reply)));
+  onTestFinished(() => server[Symbol.asyncDispose]());
+  rig.parameters = { 'redis.port': server.port };
+  rig.useFiles(hostWith({ ...INSTALLED, ...running('redis-server') }));
+  expect(await rig.check('answers')).toMatch(/^ok/);
+  const stop = async (files: Record<string, string>) => {
+    await server[Symbol.asyncDispose]();
+    rig.useFiles(hostWith(files));
+  };
+  return { rig, state, stop };
+}
+
+test('a service that is not enabled stays critical across restarts', async () => {
+  const { rig, stop } = await withRedis();
+  await stop(INSTALLED);
+  rig.restart();
+  expect(await rig.check('answers', 30 * DAY_MS)).toMatch(/^critical: .*connection refused/);
+});
+
+test('an uninstalled service is not expected, even if its unit remains enabled', async () => {
+  const { rig, stop } = await withRedis();
+  await stop(ENABLED);
+  expect(await rig.check('answers')).toBe('not for this machine');
+});
+
+test.each(['redis', 'redis-server', 'redis-server.service'])(
+  'forgetting %s ends the service and its unit',
+  async (name) => {
+    const { rig, stop } = await withRedis();
+    await stop({ ...INSTALLED, ...ENABLED });
+    const checks = {
+      reports: () => [
+        { id: 'redis.answers', state: 'critical' },
+        {
+          id: 'linux.services',
+          items: [{ name: 'redis-server.service' }, { name: 'cron.service' }],
+        },
+      ],
+      forget: (unit: string) => [`check of ${unit}`],
+    };
+    expect(forgetItem({ checks, memory: rig.runner.memory }, name)).toEqual([
+      'redis.answers',
+      'check of redis-server.service',
+    ]);
+    rig.restart();
+    expect(await rig.check('answers')).toBe('not for this machine');
+  },
+);
+
+test('a service that starts to deny access is unknown, also after a restart', async () => {
+  const { rig, state } = await withRedis();
+  state.reply = REFUSAL;
+  expect(await rig.check('answers')).toMatch(/^unknown: .*password required/);
+  rig.restart();
+  expect(await rig.check('answers')).toMatch(/^unknown: .*password required/);
+  expect(await rig.check('memory')).toMatch(/^unknown/);
+});
+
+test('a service that always denied access is up, and its outage shows at the next run', async () => {
+  const { rig, stop } = await withRedis(REFUSAL);
+  expect(await rig.check('memory')).toBe('not for this machine');
+  await stop(INSTALLED);
+  expect(await rig.check('answers')).toMatch(/^critical/);
+});
+
+test('another program on its port does not make nginx OK', async () => {
+  const rig = new PackRig('nginx', nginx);
+  await using server = await smallServer((socket) =>
+    socket.once('data', () => socket.end('HTTP/1.0 404 Not Found\r\n\r\n')),
+  );
+  rig.parameters = { 'nginx.url': `http://127.0.0.1:${server.port}/nginx_status` };
+  rig.useFiles(hostWith(running('nginx')));
+  expect(await rig.check('answers')).toMatch(/^ok: nginx is up/);
+  rig.useFiles(hostWith({}));
+  expect(await rig.check('answers')).toMatch(/^critical: .*another program responds/);
+  rig.useFiles(hostWith(running('nginx')));
+  expect(await rig.check('answers')).toMatch(/^ok: nginx is up/);
+});
