@@ -30,16 +30,25 @@ function thresholdsOf(check: CustomCheck) {
   });
 }
 
-/** A check whose thresholds are parameters, so that they can be overridden and backtested. */
+function referenceOf(root: string, segments: readonly string[]): string {
+  return `{{${pathText(createPath(root, segments))}}}`;
+}
+
+/**
+ * A check whose thresholds are parameters, so that they can be overridden and backtested.
+ * @param hasItems whether all agents support `for_each`, which gives each match of `*` a state
+ */
 export function nodeCheckFiles(
   check: Extract<CustomCheck, { kind: 'node' }>,
   files: PackTexts,
+  hasItems = false,
 ): PackFileChange[] {
   const { name, summary, direction, path, group } = check;
-  const reference = `{{${pathText(createPath('collector', path))}}}`;
-  const value = path.includes('*')
-    ? `${direction === 'above' ? 'max' : 'min'}(${reference})`
-    : reference;
+  const reference = referenceOf('collector', path);
+  const itemAt = hasItems ? path.indexOf('*') : -1;
+  const own = path.slice(itemAt + 1);
+  const read = itemAt === -1 ? reference : referenceOf('item', own.length > 0 ? own : ['value']);
+  const value = own.includes('*') ? `${direction === 'above' ? 'max' : 'min'}(${read})` : read;
   const parameters = parseDocument(files.get(PARAMETERS_PATH) ?? '');
   const conditions = thresholdsOf(check).flatMap(({ severity, value: threshold }) => {
     const parameter = parameterOf(name, severity);
@@ -61,6 +70,10 @@ export function nodeCheckFiles(
     ...(group !== '' && { if_group: group }),
     // Unlike is_missing(), a comparison makes the check unknown if the collector fails.
     ...(check.skipsMissing && { if: `${reference} != None` }),
+    ...(itemAt !== -1 && {
+      for_each: referenceOf('collector', path.slice(0, itemAt)),
+      skip_if: `is_missing(${read}) and not is_missing(${reference})`,
+    }),
     variables: { value, shown: 'round({{variables.value}}, 2)' },
     ...Object.fromEntries(conditions),
     ok_output: 'value is {{variables.shown}}',

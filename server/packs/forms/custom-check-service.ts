@@ -4,11 +4,13 @@ import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
 import type { CustomCheck, CustomCheckRow } from '@/common/monitoring/custom-check';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
 import { GLOBAL_SCOPE, type SavedRevision, scopeOfZone } from '@/common/packs/pack-revision';
+import { lacks } from '@/common/protocol/capabilities';
 import type { Database } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
 import type { Actor } from '@/server/platform/actor';
 import { revisionOf } from '../commit-revision';
 import { manifestChange, type WriteForm } from '../form-writer';
+import { findOutdatedNodes } from '../status/unsupported-setting-queries';
 import {
   CUSTOM_PACK,
   CUSTOM_PACK_SUMMARY,
@@ -49,6 +51,8 @@ export function createCustomCheckService(deps: CustomCheckServiceDeps): CustomCh
     async create(check, by) {
       if (check.kind === 'query') await validateQuery(deps, check);
       const path = customCheckPath(check);
+      const outdated = await findOutdatedNodes(database, GLOBAL_SCOPE);
+      const hasItems = !outdated.some(({ capabilities }) => lacks(capabilities, 'check-items'));
       const changes = (files: PackTexts) => {
         if (files.has(path) || (check.kind === 'node' && files.has(watchPath(check.name))))
           throw new AppError(
@@ -58,7 +62,7 @@ export function createCustomCheckService(deps: CustomCheckServiceDeps): CustomCh
         return [
           ...manifestChange(files, CUSTOM_PACK, CUSTOM_PACK_SUMMARY),
           ...(check.kind === 'node'
-            ? nodeCheckFiles(check, files)
+            ? nodeCheckFiles(check, files, hasItems)
             : [{ path, text: queryRuleText(check) }]),
         ];
       };

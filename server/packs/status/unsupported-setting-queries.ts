@@ -30,7 +30,7 @@ interface Setting {
   isUnsupportedOn(node: OutdatedNode): boolean;
 }
 
-const NEEDED_BY_PACKS: readonly Capability[] = ['check-overrides', 'monitors'];
+const NEEDED_BY_PACKS: readonly Capability[] = ['check-overrides', 'check-items', 'monitors'];
 
 /** Nodes whose agent lacks a capability that packs can need. */
 export async function findOutdatedNodes(sql: Sql, scope: string): Promise<readonly OutdatedNode[]> {
@@ -69,7 +69,7 @@ export function ignoresOverride(
 ): boolean {
   const target = { id: node.id, groups: new Set(node.memberOf) };
   return (
-    lacks(node.capabilities, 'check-overrides') &&
+    lacks(node.capabilities, /^[^/]/.test(override.mount) ? 'check-items' : 'check-overrides') &&
     !node.inactiveChecks.includes(`${pack}.${override.check}`) &&
     matchingOverrides([override], target, override.mount).length > 0
   );

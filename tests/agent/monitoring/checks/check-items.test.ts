@@ -3,6 +3,7 @@ import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import { forgetItem } from '@/agent/monitoring/forget-item';
 import { checkSubjects } from '@/common/alerting/check-subjects';
 import { seededRandom } from '@/common/base/random';
+import { nodeCheckFiles } from '@/server/packs/forms/custom-check-files';
 import { checkFile, checkPack, language } from './check-file';
 import { RunningChecks } from './running-checks';
 
@@ -219,4 +220,30 @@ describe('an item that leaves the list', () => {
     }
     expect([...causes]).toEqual([inputs[0]]);
   });
+});
+
+test.each([
+  [['*'], { a: 20, b: 1 }],
+  [['*', 'size'], { a: { size: 20 }, b: { size: 1 }, c: {} }],
+  [['*', '*'], { a: { x: 1, y: 20 }, b: { x: 1 } }],
+])('a check from the form on %j has one state per match', async (path, queues) => {
+  const form = {
+    kind: 'node',
+    name: 'q',
+    summary: 'Q',
+    group: '',
+    direction: 'above',
+    warning: 10,
+    critical: null,
+    for: '0s',
+  };
+  const [{ text }] = nodeCheckFiles(
+    { ...form, path: ['shop', 'queues', ...path] },
+    new Map(),
+    true,
+  );
+  const agent = new RunningChecks(packOf(text.replaceAll('q_warning', 'limit')));
+  agent.data = { shop: { queues } };
+  expect(await agent.collect()).toEqual(['queues warning: a: value is 20 (threshold 10)']);
+  expect(agent.states('queues')).toEqual({ a: 'warning', b: 'ok' });
 });
