@@ -61,7 +61,9 @@ describe.runIf(hasEngine && isRoot)('docker', () => {
         await pack.run();
         return pack.verdicts.check('containers');
       };
-      await expect.poll(unhealthy, { timeout: 30_000 }).toMatch(/^critical: unhealthy: sick;/);
+      await expect
+        .poll(unhealthy, { timeout: 30_000 })
+        .toMatch(/^critical: container sick is unhealthy;/);
       expect(pack.facts).toMatchObject({ unhealthy: ['sick'], restarting: ['looping'] });
       expect(pack.value('states.running')).toBeGreaterThanOrEqual(3);
       expect(pack.value('images')).toBe(1);

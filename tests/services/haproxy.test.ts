@@ -49,7 +49,9 @@ describe.runIf(hasPrograms(SERVER))('haproxy', () => {
       await pack.run();
       return pack.verdicts.check('servers');
     };
-    await expect.poll(servers, { timeout: 10_000 }).toBe('warning: down: shop/web-2, shop/web-3');
+    await expect
+      .poll(servers, { timeout: 10_000 })
+      .toBe('warning: server shop/web-2 is down; server shop/web-3 is down');
     for (let count = 0; count < 20; count += 1) await answers(ports.front);
     expect(await pack.run()).toMatchObject({ state: 'ok', reason: '' });
     expect(pack.value('frontends.shop-in.requests_per_second')).toBeGreaterThan(1);
@@ -66,7 +68,7 @@ describe.runIf(hasPrograms(SERVER))('haproxy', () => {
     await expect
       .poll(servers, { timeout: 10_000 })
       .toBe(
-        'critical: no server available for backend shop; down: shop/web-1, shop/web-2, shop/web-3',
+        'critical: no server available for backend shop; server shop/web-1 is down; server shop/web-2 is down; server shop/web-3 is down',
       );
 
     await haproxy.kill();

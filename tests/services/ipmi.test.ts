@@ -42,7 +42,7 @@ user 2 true "test" "test" admin 10 md5
 
 describe.runIf(hasPrograms('/usr/bin/ipmi_sim', '/usr/bin/ipmitool'))('a simulated BMC', () => {
   test.each([
-    [40, 0, 'ok: no fault in 2 sensors'],
+    [40, 0, 'ok: CPU Temp: no fault; PS1 Status: no fault'],
     [75, 0, 'warning: CPU Temp: 75 degrees C'],
     [95, 0, 'critical: CPU Temp: 95 degrees C'],
     [40, 1, 'critical: PS1 Status: Presence detected, Failure detected'],

@@ -64,7 +64,7 @@ server:
       'moved (no 192.0.2.3 among the answers: 192.0.2.1, 192.0.2.2)',
     ]);
     expect(await pack.verdicts.groups()).toEqual(['dns-probe']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: down: none .*; moved /);
+    expect(await pack.verdicts.check('answers')).toMatch(/^critical: moved: down .*; none: down /);
     expect(await pack.verdicts.check('slow')).toMatch(/^ok/);
 
     await unbound.kill();
@@ -95,11 +95,11 @@ describe.runIf(hasPrograms(SSHD) && isRoot)('the TCP probe', () => {
     });
     await pack.run();
     expect(pack.value('targets.ssh.up')).toBe(1);
-    expect(await pack.verdicts.check('answers')).toBe('ok: all targets accept connections');
+    expect(await pack.verdicts.check('answers')).toBe('ok: ssh: up');
     await sshd.kill();
     await pack.run();
     expect(await pack.verdicts.check('answers')).toMatch(
-      /^critical: down: ssh .*connection refused/,
+      /^critical: ssh: down .*connection refused/,
     );
   });
 });

@@ -50,7 +50,7 @@ function trace(attributes: Record<number, number>, status: number): string {
 
 describe.runIf(hasPrograms(SMARTCTL))('smartctl', () => {
   test.each([
-    [{ 5: 0, 194: 35, 197: 0 }, 0, 'ok: healthy disks: 1'],
+    [{ 5: 0, 194: 35, 197: 0 }, 0, 'ok: sda is healthy'],
     [
       { 5: 40, 194: 75, 197: 2, 198: 3 },
       0,

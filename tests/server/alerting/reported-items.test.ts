@@ -1,0 +1,70 @@
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { pickCheckStatus } from '@/common/monitoring/check-status';
+import { saveStatuses } from '@/server/monitoring/checks/check-status-store';
+import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
+import { shippedPack } from '../../support/pack-parameters';
+import { AlertRig } from './alert-rig';
+
+let rig: AlertRig;
+beforeAll(async () => {
+  rig = await AlertRig.start();
+});
+afterAll(() => rig[Symbol.asyncDispose]());
+beforeEach(async () => {
+  await rig.reset();
+  await rig.addNodes('db-1');
+  await rig.addChannel('ops');
+  await rig.route('ops');
+});
+
+/** Runs the built-in disk check on this usage, and returns the changes in each notification. */
+function reporting() {
+  const agent = new RunningChecks(shippedPack('linux'));
+  let sequence = 1;
+  return async (usage: Record<string, number>) => {
+    agent.data = {
+      diskusage: Object.fromEntries(
+        Object.entries(usage).map(([name, pct_used]) => [name, { pct_used }]),
+      ),
+    };
+    await agent.collect(2);
+    const status = {
+      check: 'linux.disks',
+      ...pickCheckStatus(agent.runner.report('disks')),
+      explanationJson: '',
+    };
+    const origin = { nodeId: 'db-1', epoch: 'run', currentEpoch: 'run', sequence: ++sequence };
+    await saveStatuses(rig.database, [{ origin, statuses: [status] }]);
+    await rig.pass(60_000);
+    await rig.pass(60_000);
+    await rig.restart();
+    return rig.receiver.messages.splice(0).map(({ incidents }) =>
+      incidents
+        .flatMap(({ changes }) => changes)
+        .map(({ item, to, isGone }) => `${item ?? 'check'} ${isGone ? 'closed' : to}`)
+        .sort(),
+    );
+  };
+}
+
+test('each mount is notified once, and one that disappears does not recover', async () => {
+  const report = reporting();
+  expect(await report({ '/': 10, '/a:b': 100 })).toEqual([['/a:b critical']]);
+  expect(await report({ '/': 90, '/a:b': 100 })).toEqual([['/ warning']]);
+  expect(await report({ '/': 90 })).toEqual([['/a:b closed']]);
+  expect(await report({ '/': 10 })).toEqual([['/ ok']]);
+});
+
+test('200 failing items are one message', async () => {
+  const usage = Object.fromEntries(Array.from({ length: 200 }, (_, at) => [`/srv/${at}`, 100]));
+  expect(await reporting()(usage)).toHaveLength(1);
+});
+
+test('an alert from an agent without items does not recover when the agent is upgraded', async () => {
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.look();
+  expect(rig.receiver.messages.splice(0)).toHaveLength(1);
+  const report = reporting();
+  expect(await report({ '/': 10, '/data': 100 })).toEqual([['/data critical']]);
+  expect((await report({ '/': 10, '/data': 10 })).flat().sort()).toEqual(['/data ok', 'check ok']);
+});
