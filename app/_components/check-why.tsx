@@ -4,7 +4,10 @@ import { Play } from 'lucide-react';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import type { CheckWhy as Why } from '@/common/monitoring/check-view';
+import { serviceOfCheck } from '@/common/monitoring/service-checks';
 import { CheckExplanationView } from './explain/check-explanation';
+import { ForgetItemButton } from './forget-item-button';
+import { CheckItems } from './items/check-items';
 import { Button, ButtonLink } from './ui/button';
 import { CheckStatus } from './ui/check-status';
 import { ErrorCard } from './ui/error-card';
@@ -41,6 +44,7 @@ export function CheckDiagnosis({ nodeId, check, mayRun }: CheckWhyProps) {
     );
   }
   if (data === undefined) return <Skeleton className="h-24 max-sm:h-96" />;
+  const service = serviceOfCheck(check);
   return (
     <div className="flex min-w-0 flex-col gap-3">
       <div className="flex flex-wrap items-start gap-x-3 gap-y-2">
@@ -53,6 +57,9 @@ export function CheckDiagnosis({ nodeId, check, mayRun }: CheckWhyProps) {
             View logs
           </ButtonLink>
         )}
+        {mayRun && service !== undefined && data.state === 'critical' && (
+          <ForgetItemButton nodeId={nodeId} item={service} />
+        )}
         {mayRun && (
           <Button icon={Play} busy={run.isPending} onClick={() => run.mutate()}>
             Run now
@@ -60,6 +67,7 @@ export function CheckDiagnosis({ nodeId, check, mayRun }: CheckWhyProps) {
         )}
       </div>
       {run.error !== null && <p className="text-critical">{run.error.message}</p>}
+      <CheckItems nodeId={nodeId} check={check} />
       {data.parts.length > 0 ? (
         <CheckExplanationView state={data.state} parts={data.parts} />
       ) : (

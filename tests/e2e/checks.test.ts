@@ -98,3 +98,47 @@ critical_if: "{{collector.memory.phys_used}} >= 0.1"
   },
   LIVE_MS_MAX,
 );
+
+test(
+  'each item has its own threshold and history, and a missing one can be forgotten',
+  async () => {
+    let revision = 1;
+    const define = (names: string) =>
+      personApi(launched.url, session)('packs.push', {
+        scope: 'global',
+        base: revision++,
+        reason: 'to see its items',
+        changes: [
+          {
+            path: 'linux/checks/queues.yaml',
+            text: `summary: Queues\ninterval: 1s\nfor_each: [${names}]\nwhen_missing: critical\nwarning_if: "{{parameters.load_warning}} < 5"\nwarning_output: too long\n`,
+          },
+        ],
+      });
+    await define('mail, "<b>pdf</b>"');
+    const { page, faults } = await visit({ browser, launched, session }, '/checks');
+    await page.getByRole('link', { name: 'linux.queues' }).click();
+    const items = page.getByRole('list', { name: 'Items' }).getByRole('listitem');
+    await items.getByText('<b>pdf</b>: too long').waitFor();
+    await define('mail');
+    await items.getByText('<b>pdf</b> is missing').waitFor();
+
+    await page.getByRole('button', { name: 'Thresholds of mail' }).click();
+    await page.locator('input[name=load_warning]').fill('9');
+    await page.getByRole('button', { name: 'Save' }).click();
+    await items.filter({ hasText: 'mail' }).getByText('OK', { exact: true }).waitFor();
+    await page.getByRole('button', { name: 'History of mail' }).click();
+    await page.getByRole('dialog').getByText('mail: too long').waitFor();
+    expect(await page.getByRole('dialog').textContent()).not.toContain('pdf');
+    await page.keyboard.press('Escape');
+
+    await page.getByRole('button', { name: 'Forget <b>pdf</b>' }).click();
+    await until(
+      () => items.count(),
+      (count) => count === 1,
+    );
+    expect(faults).toEqual([]);
+    await page.context().close();
+  },
+  LIVE_MS_MAX,
+);

@@ -18,7 +18,7 @@ export async function explainCheck(
   const parts: CheckExplanationPart[] = [];
   for (const { key, program } of checkExpressions(check)) {
     parts.push({ key, explanation: await program.explain(around) });
-    if (key === 'for_each' && item === undefined) break;
+    if (key === 'for_each' && (item === undefined || item.isMissing)) break;
   }
   return { report, parts };
 }

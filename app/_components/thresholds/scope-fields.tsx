@@ -39,7 +39,7 @@ interface ScopeFieldsProps {
 
 export function ScopeFields({
   choice,
-  thresholds: { zones, hasMounts },
+  thresholds: { zones, hasMounts, hasItems },
   onChange,
 }: ScopeFieldsProps) {
   const trpc = useTRPC();
@@ -77,13 +77,13 @@ export function ScopeFields({
       {kind === 'nodeId' && (
         <NodePicker node={node.data} onPick={({ id }) => onChange({ ...choice, nodeId: id })} />
       )}
-      {hasMounts && (
+      {hasItems && (
         <TextField
-          label="Mount"
+          label={hasMounts ? 'Mount' : 'Item'}
           name="mount"
           autoComplete="off"
           spellCheck={false}
-          placeholder="All mounts"
+          placeholder={hasMounts ? 'All mounts' : 'All items'}
           value={choice.mount}
           onChange={({ target }) => onChange({ ...choice, mount: target.value })}
         />

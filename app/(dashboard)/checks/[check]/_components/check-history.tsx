@@ -45,7 +45,7 @@ export function CheckHistory({ check, nodeId, first, pageSize, onAllNodes }: Che
       ) : (
         <ol className="py-1.5">
           {rows.map((row) => (
-            <Entry key={row.id} row={row} isOfOne={nodeId !== undefined} />
+            <HistoryEntry key={row.id} row={row} isOfOne={nodeId !== undefined} />
           ))}
         </ol>
       )}
@@ -111,7 +111,13 @@ function merged(
   );
 }
 
-function Entry({ row, isOfOne }: { readonly row: CheckHistoryRow; readonly isOfOne: boolean }) {
+export function HistoryEntry({
+  row,
+  isOfOne,
+}: {
+  readonly row: CheckHistoryRow;
+  readonly isOfOne: boolean;
+}) {
   return (
     <li className="flex flex-wrap items-start gap-x-3 gap-y-0.5 px-4 py-1.5">
       <span className="inline-flex items-center gap-1.5">

@@ -140,7 +140,7 @@ function CheckParameters({ detail }: { readonly detail: CheckDetail }) {
   const { parameters, definitions } = detail;
   const pack = definitions[0]?.card.pack;
   return (
-    <Card flush title="Effective parameters" note="before group, node and mount overrides">
+    <Card flush title="Effective parameters" note="before group, node and item overrides">
       {parameters.length === 0 ? (
         <p className="p-4 text-ink-2">
           {definitions.length === 0
