@@ -1,3 +1,5 @@
+import { z } from 'zod';
+import type { ServerHealth } from '@/common/admin/server-health';
 import { formatVersion } from '@/common/base/commit';
 import { AppError } from '@/common/base/errors';
 import { formatBytes } from '@/common/base/format';
@@ -11,7 +13,13 @@ export const STATUS_COMMANDS = [
   defineCommand({
     path: 'status',
     summary: 'Show server status.',
-    options: SERVER_OPTIONS,
+    options: {
+      ...SERVER_OPTIONS,
+      check: z
+        .boolean()
+        .default(false)
+        .describe('Exit with an error if the server is degraded or a channel is failing.'),
+    },
     arguments: {},
     run: (given) => status(given, given.options),
   }),
@@ -31,7 +39,10 @@ export const STATUS_COMMANDS = [
   }),
 ];
 
-async function status(tools: CliTools, options: Options): Promise<void> {
+async function status(
+  tools: CliTools,
+  options: Options & { readonly check: boolean },
+): Promise<void> {
   const { out } = tools;
   const client = tools.client(options);
   const [pid, health, backups] = [
@@ -39,14 +50,33 @@ async function status(tools: CliTools, options: Options): Promise<void> {
     await client.api.health.server.query(),
     await client.api.backups.state.query(),
   ];
-  if (options.json) return out.json({ pid, health, backups });
+  const channels = health.state === 'failing' ? [] : await client.api.channels.list.query();
+  const problems = [
+    ...health.problems,
+    ...channels.flatMap(({ name, isOn, trouble }) =>
+      isOn && trouble !== null ? `Channel “${name}” is failing: ${trouble.reason}` : [],
+    ),
+  ];
+  if (options.json) out.json({ pid, health, backups, problems });
+  else printStatus(out, pid, { ...health, problems }, backups.lastOkMs);
+  if (options.check && problems.length > 0)
+    throw new AppError('CONFLICT', `The server needs attention: ${problems[0]}`);
+}
+
+function printStatus(
+  out: CliTools['out'],
+  pid: number,
+  health: ServerHealth,
+  last: number | null,
+): void {
+  const unhealthy = health.state === 'failing' ? 'FAILING' : 'DEGRADED';
+  const state = health.problems.length === 0 ? 'ok' : unhealthy;
   const { database, ingest } = health;
-  out.line(`OpsBro ${formatVersion(health.version, health.commit)}, pid ${pid}: ${health.state}`);
-  for (const problem of health.problems) out.line(`  ${problem}`);
+  out.line(`OpsBro ${formatVersion(health.version, health.commit)}, pid ${pid}: ${state}`);
+  for (const problem of health.problems) out.line(`  problem: ${problem}`);
   const size = database.sizeBytes === null ? '' : `, ${formatBytes(database.sizeBytes)}`;
   out.line(`  database: ${database.version}${size}`);
   out.line(`  agents connected: ${ingest.agentsConnected}, samples ingested: ${ingest.samples}`);
-  const last = backups.lastOkMs;
   out.line(`  last backup: ${last === null ? 'none yet' : new Date(last).toISOString()}`);
 }
 
