@@ -92,7 +92,10 @@ function previousAlerts(
   );
 }
 
-function queryAt(prometheus: EvaluateGroupDeps['prometheus'], atMs: number): RuleContext['query'] {
+export function queryAt(
+  prometheus: EvaluateGroupDeps['prometheus'],
+  atMs: number,
+): RuleContext['query'] {
   return async (text) => {
     const outcome = await prometheus.query(text, { startMs: atMs, stepMs: 0, count: 1 });
     const series = outcome.kind === 'vector' ? outcome.series : [{ ...outcome, labels: {} }];

@@ -12,8 +12,9 @@ import {
   saveExternalAlerts,
 } from '../external-alert-store';
 import type { DeployedGroup, DeployedRules } from './deployed-rules';
-import { type EvaluateGroupDeps, evaluateGroup, keyedRules } from './evaluate-group';
-import { firingAlerts, isEvaluated } from './rule-alerts';
+import { type EvaluateGroupDeps, evaluateGroup, keyedRules, queryAt } from './evaluate-group';
+import { findMeasured } from './measured-alerts';
+import { firingAlerts } from './rule-alerts';
 import {
   deleteGroupStatus,
   findGroupStatuses,
@@ -140,9 +141,11 @@ export class RuleJob {
     const before = firingAlerts(this.#statuses?.get(key));
     const firing = firingAlerts(status);
     const ended = [...before.values()].filter(({ fingerprint }) => !firing.has(fingerprint));
+    const atMs = (status?.evaluatedMs ?? 0) - (this.#schedules.get(key)?.group?.queryOffsetMs ?? 0);
+    const measured = await findMeasured(ended, status, queryAt(this.#deps.prometheus, atMs));
     const fingerprints = (isResolved: boolean): string[] =>
       ended
-        .filter(({ name }) => isEvaluated(name, status) === isResolved)
+        .filter((alert) => measured.has(alert) === isResolved)
         .map(({ fingerprint }) => fingerprint);
     await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
