@@ -1,24 +1,42 @@
 import type { AlertMessage } from '@/common/alerting/alert-message';
 import type { Incident } from '@/common/alerting/engine/incident';
-import type { TimelineEntry } from '@/common/fleet/timeline';
-import { CHANGE_KINDS } from '@/server/platform/timeline/change-kinds';
+import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 
 /** The window before and after the start of an incident. */
 const AROUND_MS = 30 * 60_000;
-const SHOWN_MAX = 50;
+const SHOWN_MAX = 10;
+/** A notification lists only changes within this time before the incident. */
+const BEFORE_MS = 10 * 60_000;
+/** Per message. */
 const NOTIFIED_MAX = 3;
 /** Related changes are not useful for more incidents than this in one message. */
 const INCIDENTS_MAX = 20;
 /** Maximum nodes queried. A widespread incident rarely has a node-specific cause. */
 const NODES_MAX = 100;
 
+/** Changes to a host or its configuration. Membership, enrolment and silences break nothing. */
+const NOTIFIED_KINDS: readonly TimelineKind[] = [
+  'clock-jumped',
+  'configuration-pushed',
+  'generator-wrote',
+  'node-edited',
+  'rule-fixed',
+];
+const SHOWN_KINDS: readonly TimelineKind[] = [
+  ...NOTIFIED_KINDS,
+  'agent-started',
+  'agent-stopped',
+  'desired-state-applied',
+  'member-died',
+];
+
 type Entries = Pick<TimelineStore, 'within'>;
 
 /** Events on an incident's nodes, or fleet-wide, around its start. */
 export function changesAround(entries: Entries, nodeIds: readonly string[], openedMs: number) {
   return entries.within({
-    kinds: CHANGE_KINDS,
+    kinds: SHOWN_KINDS,
     nodeIds: nodeIds.slice(0, NODES_MAX),
     fromMs: openedMs - AROUND_MS,
     untilMs: openedMs + AROUND_MS,
@@ -26,19 +44,27 @@ export function changesAround(entries: Entries, nodeIds: readonly string[], open
   });
 }
 
-/** Adds the changes made shortly before each incident to a message. */
+/** Adds the changes made shortly before each new incident to a message, newest first and once. */
 export async function withRelated(
   message: AlertMessage,
   entries: Entries,
   find: (incidentId: string) => Incident | undefined,
 ): Promise<AlertMessage> {
   const incidents: AlertMessage['incidents'][number][] = [];
+  const listed = new Set<string>();
   for (const [place, incident] of message.incidents.entries()) {
     const subjects = find(incident.id)?.subjects ?? [];
     const nodeIds = new Set(subjects.flatMap(({ condition: { nodeId } }) => nodeId ?? []));
-    const isNew = place < INCIDENTS_MAX && incident.closedMs === null && nodeIds.size > 0;
-    const found = isNew ? await changesAround(entries, [...nodeIds], incident.openedMs) : [];
-    incidents.push({ ...incident, related: found.slice(-NOTIFIED_MAX).map(inWords) });
+    const isNew = place < INCIDENTS_MAX && incident.changes.some(({ from }) => from === 'ok');
+    const found =
+      isNew && nodeIds.size > 0
+        ? await changesBefore(entries, [...nodeIds], incident.openedMs)
+        : [];
+    const related = [...new Set(found.toReversed().map(inWords))]
+      .filter((text) => !listed.has(text))
+      .slice(0, NOTIFIED_MAX - listed.size);
+    for (const text of related) listed.add(text);
+    incidents.push({ ...incident, related });
   }
   return { ...message, incidents };
 }
@@ -46,4 +72,18 @@ export async function withRelated(
 function inWords({ nodeName, text, actor }: TimelineEntry): string {
   const who = actor === 'agent' || actor === 'server' ? '' : ` (${actor})`;
   return `${nodeName === null ? '' : `${nodeName} `}${text}${who}`;
+}
+
+function changesBefore(
+  entries: Entries,
+  nodeIds: readonly string[],
+  openedMs: number,
+): Promise<readonly TimelineEntry[]> {
+  return entries.within({
+    kinds: NOTIFIED_KINDS,
+    nodeIds: nodeIds.slice(0, NODES_MAX),
+    fromMs: openedMs - BEFORE_MS,
+    untilMs: openedMs,
+    limit: SHOWN_MAX,
+  });
 }
