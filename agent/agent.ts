@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
+import { HOST_SHUTDOWN } from '@/common/fleet/agent-stop';
 import { type DesiredState, NO_DESIRED_STATE } from '@/common/fleet/desired-state';
 import { Reactions } from './alerting/reactions';
 import { type AgentInfo, agentInfo } from './api/agent-info';
@@ -13,6 +14,7 @@ import { describeHealth, HEALTH_TOPIC, healthRequest } from './cluster/health/no
 import { KeyValues } from './cluster/kv/key-values';
 import { ZonePeers } from './cluster/zone-peers';
 import { CollectorMemory } from './collectors/collector-memory';
+import { CollectorOutages } from './collectors/collector-outages';
 import { countStates } from './collectors/count-states';
 import { hostingDrivers } from './collectors/hosting-drivers';
 import { CollectorRunner } from './collectors/runner';
@@ -30,6 +32,7 @@ import { createMachineFacts } from './monitoring/expression/machine-facts';
 import { Watches } from './monitoring/watches';
 import type { Packs } from './packs/pack-store';
 import type { AgentEvents } from './platform/agent-events';
+import { isHostShuttingDown } from './platform/host-shutdown';
 import { createReporter } from './reporting/create-reporter';
 import { MembershipReporter } from './reporting/membership-reporter';
 import type { Reporter } from './reporting/reporter';
@@ -55,6 +58,7 @@ export class Agent {
   /** Log alerts and what must be running. */
   readonly watches: Watches;
   readonly #runner: CollectorRunner;
+  readonly collectorOutages: CollectorOutages;
   readonly #evaluators: AgentEvaluators;
   /** Checks, detectors and roles of this machine. */
   readonly monitoring: Monitoring;
@@ -78,7 +82,14 @@ export class Agent {
       groups: () => this.groups.names(),
       names: () => [uplink.nodeId, this.name, host.hostname],
     });
-    this.#runner = this.#createRunner();
+    const memory = new CollectorMemory({
+      clock,
+      log,
+      path: join(config.dataDirectory, 'collectors.json'),
+    });
+    this.#runner = this.#createRunner(memory);
+    this.collectorOutages = new CollectorOutages({ memory, runner: this.#runner });
+    this.#bus.on('collectorRan', (name) => this.collectorOutages.note(name));
     this.groups = openNodeGroups({ clock, log, dataDirectory: config.dataDirectory });
     this.cluster = this.#createCluster();
     this.keyValues = new KeyValues(deps, this.cluster);
@@ -154,10 +165,11 @@ export class Agent {
     this.#memberReporter.stop();
     this.#clusterUplink.stop();
     this.keyValues.stop();
+    const reason = (await isHostShuttingDown(this.#deps.host)) ? HOST_SHUTDOWN : why;
     uplink.sink.event({
       kind: 'agent-stopped',
       atMs: clock.wallMs(),
-      text: `agent stopped: ${why}`,
+      text: `agent stopped: ${reason}`,
     });
     await this.reactions.stop();
     await Promise.all([uplink.stop(), this.cluster.stop()]);
@@ -205,7 +217,7 @@ export class Agent {
     this.#evaluators.use(functions.map((each) => each.function));
   }
 
-  #createRunner(): CollectorRunner {
+  #createRunner(memory: CollectorMemory): CollectorRunner {
     const { clock, random, host, uplink, config, packs, store, process } = this.#deps;
     const log = this.#deps.log.part('collectors');
     return new CollectorRunner({
@@ -214,11 +226,7 @@ export class Agent {
       collectors: packs.collectors,
       settings: config.collectors,
       groups: () => this.groups.names(),
-      memory: new CollectorMemory({
-        clock,
-        log,
-        path: join(config.dataDirectory, 'collectors.json'),
-      }),
+      memory,
       agent: this.watches,
       cpuMs: process.cpuMs,
       onRun: (collector) => this.#bus.emit('collectorRan', collector),

@@ -48,6 +48,8 @@ export interface ClusterFacts {
   failedHandlers(): Value;
   rules(mode: string, packs: readonly string[]): Value;
   handlers(): Value;
+  /** Collectors that worked and then failed, each with `name` and `problem`. */
+  collectorOutages(): Value;
   isHostingDriverActive(name: string): Value;
   /** A value from the zone's key-value store. */
   keyValue(key: string): Value;

@@ -32,6 +32,7 @@ const noCluster = {
   isLeader: () => false,
   complianceState: () => '',
   driftedRules: () => [],
+  collectorOutages: () => [],
   failedHandlers: () => [],
   isHostingDriverActive: () => false,
   keyValue: () => '',

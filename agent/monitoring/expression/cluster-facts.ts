@@ -40,6 +40,7 @@ interface KnownAgent {
       readonly waivers: { compliance(rules: string, rule: string): string | undefined };
     };
   };
+  readonly collectorOutages?: { list(): { name: string; problem: string }[] };
   readonly reactions?: {
     readonly handlers: { reports(): readonly { id: string; state: string; text: string }[] };
   };
@@ -92,6 +93,7 @@ export function clusterFacts(
       agent.monitoring?.compliance.stateOf(rule) ?? new Missing(`rule ${rule} not found`),
     driftedRules: (mode) => driftedRules(agent.monitoring?.compliance.reports() ?? [], mode),
     rules: (mode, packs) => listRules(agent, mode, packs),
+    collectorOutages: () => fromJson(agent.collectorOutages?.list() ?? []),
     failedHandlers: () =>
       withHandlers(agent, (all) =>
         all.filter(({ failed }) => failed).map(({ name, detail }) => `${name}: ${detail}`),

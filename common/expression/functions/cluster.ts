@@ -205,6 +205,17 @@ export const CLUSTER_FUNCTIONS = [
     ask: (_given, { cluster }) => cluster.handlers(),
   }),
   defineFunction({
+    name: 'collectors_get_outages',
+    group: 'gossip',
+    summary: 'Lists the collectors that worked on this node and then failed.',
+    parameters: [],
+    returns:
+      'a list of mappings with name and problem; problem is empty once the collector works again',
+    examples: [['collectors_get_outages()', "[{'name': 'redis', 'problem': 'password required'}]"]],
+    needs: 'host',
+    ask: (_given, { cluster }) => cluster.collectorOutages(),
+  }),
+  defineFunction({
     name: 'handlers_get_failed',
     group: 'gossip',
     summary: 'Lists the pack handlers whose last run failed or whose files are invalid.',
