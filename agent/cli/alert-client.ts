@@ -22,6 +22,7 @@ export interface SilenceRequest {
   /** A group set such as `web & !db`; empty for every node. */
   readonly group: string;
   readonly checks: readonly string[];
+  readonly items?: readonly string[];
   /** Default: once, starting now. */
   readonly times?: SilenceTimes;
 }
@@ -83,9 +84,9 @@ function nodeClient({ agent }: Pick<CommandTools, 'agent'>): AlertClient {
     async maintenance(node) {
       return (await clientOf(node)).askAlerts({ ask: 'maintenance' });
     },
-    async silence({ node, roles, group, checks, times = NOW, ...request }) {
+    async silence({ node, roles, group, checks, items = [], times = NOW, ...request }) {
       const isLater = times.startsMs !== undefined || times.recurrence !== null;
-      const isPart = roles.length + checks.length > 0 || group !== '';
+      const isPart = roles.length + checks.length + items.length > 0 || group !== '';
       if (node === undefined || isLater || isPart) throw needsToken();
       return (await clientOf(node)).askAlerts({ ask: 'silence', ...request });
     },
@@ -153,12 +154,13 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
       const input = { nodeId: await idOf(node) };
       return (await call<NodeRow>('query', 'nodes.find', input)).maintenance;
     },
-    async silence({ node, roles, group, checks, times = NOW, ...request }) {
+    async silence({ node, roles, group, checks, items = [], times = NOW, ...request }) {
       const matcher: Partial<AlertMatcher> = {
         nodeIds: node === undefined ? [] : [await idOf(node)],
         roles: [...roles],
         group,
         checks: [...checks],
+        ...(items.length > 0 && { items: [...items] }),
       };
       const { startsMs = systemClock.wallMs(), recurrence } = times;
       return call('mutation', 'silences.create', { ...request, matcher, startsMs, recurrence });

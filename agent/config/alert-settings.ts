@@ -59,7 +59,7 @@ const channels = secretSetting((value, fail): Readonly<Record<string, OwnChannel
 });
 
 function channelOf(name: string, address: string, terms: object, fail: Fail): OwnChannel {
-  const read = channelTermsInput.safeParse({ severity: 'unknown', ...terms });
+  const read = channelTermsInput.safeParse(terms);
   if (!read.success) return fail(`${name}: ${issueOf(read.error)}`);
   try {
     return { ...parseChannelUrl(address), terms: read.data };
@@ -78,6 +78,7 @@ const ownRoute = z.strictObject({
   group: z.string().default(''),
   roles: alertMatcher.shape.roles,
   checks: alertMatcher.shape.checks,
+  items: alertMatcher.shape.items,
   severities: alertMatcher.shape.severities,
   hours: routeHours.nullable().default(null),
   to: channelNames,

@@ -7,7 +7,10 @@ import type { CheckReport } from '@/common/monitoring/check-report';
 const RECIPIENTS = 'people';
 const SOURCE = { name: 'replay', url: null };
 
-/** Simulates one node's notifications with the default routes. */
+/**
+ * Simulates one node's warning and critical notifications. Recordings store the titles, so these
+ * name only the check and its state, and the group wait is fixed.
+ */
 export class ReplayAlerts {
   readonly #node: string;
   readonly #engine = new AlertEngine({
@@ -16,6 +19,7 @@ export class ReplayAlerts {
         alertRoute.parse({
           name: 'all',
           matcher: alertMatcher.parse({}),
+          gatherMs: 30_000,
           steps: [{ afterMs: 0, channelIds: [RECIPIENTS] }],
         }),
       ],
@@ -34,7 +38,7 @@ export class ReplayAlerts {
   /** Evaluates the node's current check results. */
   look(reports: readonly CheckReport[], groups: readonly string[], wallMs: number): void {
     const node = { nodeId: this.#node, nodeName: this.#node, zone: '', groups };
-    const conditions = reports.map(({ id, state, applies, sinceMs, output: text, isFlapping }) => {
+    const conditions = reports.map(({ id, state, applies, sinceMs, isFlapping }) => {
       const severity = applies ? severityOfCheck(state) : 'ok';
       const key = `check:${this.#node}:${id}`;
       return {
@@ -44,7 +48,8 @@ export class ReplayAlerts {
         check: id,
         severity,
         sinceMs,
-        text,
+        text: '',
+        neverWorked: severity === 'unknown',
         isFlapping,
       } as const;
     });

@@ -25,6 +25,7 @@ const KINDS: Readonly<Record<DeliveryRow['kind'], string>> = {
   update: 'an update',
   reminder: 'a reminder',
   escalation: 'an escalation (unacknowledged)',
+  closed: 'the closing notification',
   recovery: 'the resolved notification',
   test: 'a test',
 };

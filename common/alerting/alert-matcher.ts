@@ -25,6 +25,8 @@ export const alertMatcher = z.strictObject({
   roles: packNames('role such as web.shop', 'web'),
   /** `linux.memory`, or all of a pack: `linux.*`. */
   checks: packNames('check such as linux.memory', 'linux'),
+  /** Exact names of items of checks, such as `/data` or `cron.service`. */
+  items: z.array(machineText(200, 1)).max(500).exactOptional(),
   kinds: z.array(z.enum(SUBJECT_KINDS)).max(SUBJECT_KINDS.length).default([]),
   severities: z.array(z.enum(SEVERITIES)).max(SEVERITIES.length).default([]),
 });

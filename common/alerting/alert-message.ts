@@ -2,7 +2,7 @@ import type { Severity, SubjectKind } from './alert';
 
 /**
  * Why a message is sent. `update`: subjects or severity changed; `reminder`: still firing;
- * `escalation`: unacknowledged; `recovery`: resolved.
+ * `escalation`: unacknowledged; `recovery`: measured OK; `closed`: no longer monitored.
  */
 export const MESSAGE_KINDS = [
   'problem',
@@ -10,6 +10,7 @@ export const MESSAGE_KINDS = [
   'reminder',
   'escalation',
   'recovery',
+  'closed',
   'test',
 ] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
@@ -19,7 +20,7 @@ export interface AlertMessage {
   /** Stable across delivery attempts, so that receivers can deduplicate. */
   readonly id: string;
   readonly kind: MessageKind;
-  /** Highest firing severity; `ok` if all are resolved. */
+  /** Highest firing severity; `ok` if all have recovered, `unknown` if closed without a recovery. */
   readonly severity: Severity | 'ok';
   readonly createdMs: number;
   /** Identifies the sender among multiple installations. */
@@ -43,7 +44,7 @@ export interface MessageSource {
 export interface MessageIncident {
   /** The incident number. */
   readonly id: string;
-  /** `linux.disks is critical on db-1`, `12 nodes of lan are down` */
+  /** `db-1: /data is 100 % full`, `12 nodes of lan are down` */
   readonly title: string;
   readonly severity: Severity | 'ok';
   readonly openedMs: number;
@@ -61,7 +62,7 @@ export interface MessageIncident {
   readonly ackedBy: string;
   /** An acknowledgement that this channel knew about was withdrawn. */
   readonly isReleased?: true;
-  /** Descriptions of changes shortly before the incident. */
+  /** Descriptions of changes shortly before the incident, newest first. */
   readonly related: readonly string[];
 }
 
@@ -75,6 +76,12 @@ export interface MessageChange {
   readonly groups: readonly string[];
   /** Check ID; null for an alert about the node itself. */
   readonly check: string | null;
+  /** The mount, unit or other item of the check. */
+  readonly item?: string;
+  /** No longer monitored: the problem is closed without a recovery, and `to` is `unknown`. */
+  readonly isGone?: true;
+  /** For a node: its agent stopped, as opposed to the host. */
+  readonly isAgentStopped?: true;
   readonly from: Severity | 'ok';
   readonly to: Severity | 'ok';
   readonly sinceMs: number;

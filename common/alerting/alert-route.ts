@@ -1,7 +1,11 @@
 import { z } from 'zod';
+import { chunked } from '@/common/base/chunked';
 import { DAY_MS, SECOND_MS } from '@/common/base/duration';
 import { alertMatcher } from './alert-matcher';
 import { routeHours } from './route-hours';
+
+const STEP_CHANNELS_MAX = 20;
+export const DEFAULT_GROUP_WAIT_MS = 10 * SECOND_MS;
 
 /** Routes alerts to channels. The first match wins unless it sets `goesOn`. */
 export const alertRoute = z.strictObject({
@@ -16,18 +20,13 @@ export const alertRoute = z.strictObject({
     .array(
       z.strictObject({
         afterMs: z.number().int().min(0).max(DAY_MS),
-        channelIds: z.array(z.string().min(1).max(64)).min(1).max(20),
+        channelIds: z.array(z.string().min(1).max(64)).min(1).max(STEP_CHANNELS_MAX),
       }),
     )
     .max(8),
   /** Group wait: alerts in this period share a notification. Also `groupWaitMs` in requests. */
-  gatherMs: z
-    .number()
-    .int()
-    .min(0)
-    .max(DAY_MS)
-    .default(30 * SECOND_MS),
-  /** Minimum time between notifications for an open incident. */
+  gatherMs: z.number().int().min(0).max(DAY_MS).default(DEFAULT_GROUP_WAIT_MS),
+  /** Minimum time between updates of an open incident. New failures wait at most 30 seconds. */
   intervalMs: z
     .number()
     .int()
@@ -45,9 +44,25 @@ export const alertRoute = z.strictObject({
 
 export type AlertRoute = z.infer<typeof alertRoute>;
 
+/** Without any route, every channel receives every alert. */
+export function routesOrDefault(
+  routes: readonly AlertRoute[],
+  channelIds: readonly string[],
+): AlertRoute[] {
+  if (routes.length > 0 || channelIds.length === 0) return [...routes];
+  return chunked(channelIds, STEP_CHANNELS_MAX).map((ids) =>
+    alertRoute.parse({
+      name: 'Default',
+      matcher: {},
+      goesOn: true,
+      steps: [{ afterMs: 0, channelIds: ids }],
+    }),
+  );
+}
+
 /** Channel filters and limits that apply regardless of routes. */
 export const channelTerms = z.strictObject({
-  /** Minimum severity. */
+  /** Minimum severity. `warning` includes checks that worked and have been unknown for 3 minutes. */
   severity: z.enum(['unknown', 'warning', 'critical']).default('warning'),
   tellsRecovery: z.boolean().default(true),
   /**

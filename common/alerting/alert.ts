@@ -38,6 +38,10 @@ export interface Condition extends AlertSubject {
   readonly isFlapping: boolean;
   /** Unknown without ever having had a measured result: a set-up task rather than a failure. */
   readonly neverWorked?: boolean;
+  /** The item was expected, but is no longer there. */
+  readonly isMissing?: boolean;
+  /** For a node: only its agent is known to have stopped, not the host. */
+  readonly isAgentStopped?: boolean;
   /** HTTP(S) link to the external monitor. */
   readonly link?: string;
   /**
@@ -47,6 +51,11 @@ export interface Condition extends AlertSubject {
   readonly causes?: readonly string[];
   /** Increases with each update, across restarts, so that out-of-order updates are dropped. */
   readonly order?: number;
+}
+
+/** `/data (linux.disks)` for an item, otherwise the check ID. Empty for a node. */
+export function subjectName({ check, item }: Pick<AlertSubject, 'check' | 'item'>): string {
+  return item === undefined ? (check ?? '') : `${item} (${check})`;
 }
 
 /** @returns `ok` for non-alerting states, such as OK or not yet run */

@@ -53,6 +53,8 @@ export interface ChannelRow {
   readonly deliveredMs: number | null;
   /** Routes that use the channel. */
   readonly routes: readonly string[];
+  /** No route exists, so the channel receives all alerts. */
+  readonly isDefault?: boolean;
 }
 
 /** Result of a test notification. */

@@ -4,7 +4,7 @@ import { byWorst, type Condition, isWorse, severityOfCheck } from './alert';
 /** What can alert within a check: the check itself or one item. */
 export type CheckSubject = Pick<
   Condition,
-  'item' | 'severity' | 'sinceMs' | 'text' | 'isFlapping' | 'neverWorked'
+  'item' | 'severity' | 'sinceMs' | 'text' | 'isFlapping' | 'neverWorked' | 'isMissing'
 >;
 
 type Status = Pick<
@@ -24,7 +24,11 @@ export function checkSubjects(status: Status): CheckSubject[] {
   const { items = [] } = status;
   const ofItems = items
     .filter(({ state }) => state !== 'pending')
-    .map((item) => ({ item: item.name, ...subjectOf(item) }));
+    .map((item) => ({
+      item: item.name,
+      ...subjectOf(item),
+      ...(item.isMissing && item.state !== 'ok' && { isMissing: true }),
+    }));
   if (status.state === 'pending') return ofItems;
   if (items.every(({ isOutdated }) => isOutdated)) return [subjectOf(status), ...ofItems];
   const { sinceMs, output: text } = status;

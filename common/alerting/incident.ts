@@ -8,7 +8,7 @@ import type { Acknowledgement } from './silence';
 export interface IncidentRow {
   /** The incident number. */
   readonly id: string;
-  /** `linux.disks is critical on db-1`, `12 nodes of lan are down` */
+  /** `db-1: /data is 100 % full`, `12 nodes of lan are down` */
   readonly title: string;
   /** Highest current severity; `ok` once resolved. */
   readonly severity: Severity | 'ok';
@@ -17,6 +17,8 @@ export interface IncidentRow {
   readonly openedMs: number;
   /** Null while it is open. */
   readonly closedMs: number | null;
+  /** Closed, but not every subject recovered: some are no longer monitored. */
+  readonly isGone?: boolean;
   /** Number of subjects that are firing. */
   readonly open: number;
   readonly subjects: number;
@@ -66,6 +68,14 @@ export interface IncidentMember {
   readonly nodeId: string | null;
   readonly nodeName: string;
   readonly check: string | null;
+  /** The mount, unit or other item of the check. */
+  readonly item?: string;
+  /** The item was expected, but is no longer there. */
+  readonly isMissing?: boolean;
+  /** It has never had a result, so it needs to be set up. */
+  readonly neverWorked?: boolean;
+  /** No longer monitored: the problem ended without a recovery. */
+  readonly isGone?: boolean;
   /** Current severity. */
   readonly severity: Severity | 'ok';
   readonly sinceMs: number;

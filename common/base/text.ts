@@ -12,3 +12,10 @@ export function storable(text: string): string {
 export function machineText(lengthMax: number, lengthMin = 0) {
   return z.string().min(lengthMin).max(lengthMax).transform(storable);
 }
+
+/** Truncates at a grapheme boundary. */
+export function clipped(text: string, lengthMax: number): string {
+  if (text.length <= lengthMax) return text;
+  const kept = text.slice(0, Math.max(0, lengthMax - 1)).replace(/[\ud800-\udbff]$/, '');
+  return lengthMax < 1 ? '' : `${kept.trimEnd()}…`;
+}

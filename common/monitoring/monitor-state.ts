@@ -6,6 +6,7 @@ import type { MonitorResult, MonitorStatus, NodeProbeResult } from './monitor-vi
 import type { RoleCounts } from './role-view';
 
 const LATENCIES_MAX = 60;
+const MEASURED: ReadonlySet<MonitorResult['state']> = new Set(['ok', 'warning', 'critical']);
 
 export function plainResult(state: MonitorResult['state'], output: string): MonitorResult {
   return { state, output, latencyMs: null, nodes: [] };
@@ -104,6 +105,11 @@ export function nextStatus(
     activeMs: isPaused ? null : (before?.activeMs ?? nowMs),
     failures: isSoft ? failures : 0,
     failingSinceMs: isSoft ? failingSinceMs : null,
+    hasWorked: hasWorked(before, state),
     latencies: [...(before?.latencies ?? []), result.latencyMs].slice(-LATENCIES_MAX),
   };
+}
+
+function hasWorked(before: MonitorStatus | undefined, state: MonitorResult['state']): boolean {
+  return before?.hasWorked === true || MEASURED.has(before?.state ?? state) || MEASURED.has(state);
 }

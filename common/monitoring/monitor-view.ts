@@ -27,6 +27,8 @@ export interface MonitorStatus extends MonitorResult {
   /** Consecutive failures that have not changed the state yet. */
   readonly failures: number;
   readonly failingSinceMs: number | null;
+  /** Whether it has ever had a measured result. */
+  readonly hasWorked?: boolean;
   /** Recent latencies, oldest first. */
   readonly latencies: readonly (number | null)[];
 }

@@ -53,6 +53,8 @@ export const fallbackConfig = z.object({
   channels: z.array(pushedChannel).max(FALLBACK_CONFIG_MAX.channels),
   /** Roles involved in dependencies: either all or none. */
   roles: z.array(fleetRole).max(FALLBACK_CONFIG_MAX.roles).default([]),
+  /** The fallback notifier that covers this node announces a server outage for the whole fleet. */
+  announcerId: machineText(64).exactOptional(),
   /** Notifications already sent for the agent's zone. */
   told: savedAlerts,
 });

@@ -25,6 +25,10 @@ const condition = z.object({
   groups: z.array(machineText(128)).max(1_024),
   roles: z.array(machineText(200)).max(1_024).exactOptional(),
   check: machineText(255).nullable(),
+  item: machineText(200).exactOptional(),
+  neverWorked: z.boolean().exactOptional(),
+  isMissing: z.boolean().exactOptional(),
+  isAgentStopped: z.boolean().exactOptional(),
   severity: severityOrOk,
   sinceMs: moment,
   text: machineText(16_384),
@@ -63,7 +67,14 @@ export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
         lastMs: moment,
         // Absent in earlier versions.
         takenBy: machineText(128).nullable().default(null),
-        subjects: z.record(key, z.object({ severity: severityOrOk, isFlapping: z.boolean() })),
+        subjects: z.record(
+          key,
+          z.object({
+            severity: severityOrOk,
+            isFlapping: z.boolean(),
+            isMissing: z.boolean().exactOptional(),
+          }),
+        ),
       }),
     )
     .max(NOTIFIED_MAX),

@@ -1,5 +1,5 @@
 import type { MessageSource } from '@/common/alerting/alert-message';
-import { type AlertRoute, alertRoute } from '@/common/alerting/alert-route';
+import { type AlertRoute, alertRoute, routesOrDefault } from '@/common/alerting/alert-route';
 import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
 import type { AlertFleet, AlertSettings, FleetRole } from '@/common/alerting/engine/alert-settings';
 import { ALL_KEYS } from '@/common/protocol/node-document';
@@ -27,7 +27,13 @@ export async function readAlertSettings(
   ];
   const channels = all.filter(({ isOn }) => isOn);
   return {
-    routes: [...failureRoutes(channels), ...routes.map(({ route }) => route)],
+    routes: [
+      ...failureRoutes(channels),
+      ...routesOrDefault(
+        routes.map(({ route }) => route),
+        channels.map(({ id }) => id),
+      ),
+    ],
     channels: Object.fromEntries(
       channels.map(({ id, kind, terms }) => [id, deliveryTerms(kind, terms)]),
     ),

@@ -1,8 +1,9 @@
 import type { Condition } from '@/common/alerting/alert';
 import type { Clock } from '@/common/base/clock';
-import { RETURN_MS_MAX } from '@/common/fleet/node';
+import { nodeState, RETURN_MS_MAX } from '@/common/fleet/node';
 import type { Database } from '@/server/db/database';
 import { findInactiveNodes } from '@/server/fleet/nodes/admission-store';
+import { withStopReasons } from './agent-stop-queries';
 import { findCheckConditions, findFailingNodes } from './check-condition-queries';
 import { findDeploymentConditions } from './deployment-conditions';
 import { findExternalConditions } from './external-condition-queries';
@@ -127,10 +128,10 @@ export class ConditionFeed {
     );
     const returned = back.length === 0 ? [] : await findNodes(database, back);
     const found = [...silent, ...returned]
-      .filter((node) => node.admission === 'active')
+      .filter((node) => node.admission === 'active' && nodeState(node, nowMs) !== 'left')
       .filter((node) => this.#isStalenessConfirmed(node))
       .map((node) => nodeCondition(node, nowMs));
-    return this.#compared(found, before);
+    return this.#compared(await withStopReasons(database, found), before);
   }
 
   /** Whether missing reports are due to the node, rather than a server outage or a full disk. */

@@ -126,7 +126,6 @@ function isNothing({ messages, incidents, told, history, endedSilenceIds }: Aler
   return [messages, incidents, told, history, endedSilenceIds].every(({ length }) => length === 0);
 }
 
-const WORDS = { opened: 'began', closed: 'resolved' } as const;
 const KINDS = { opened: 'incident-opened', closed: 'incident-closed' } as const;
 
 /** The incident events that belong in the timeline. */
@@ -142,7 +141,12 @@ function timelineOf(
       incident.subjects.map(({ condition, isGone }) => (isGone ? null : condition.nodeId)),
     );
     const [nodeId = null] = nodeIds.size === 1 ? nodeIds : [];
-    const text = `incident ${incidentId} ${WORDS[kind]}: ${incident.title}`;
+    const text = `incident ${incidentId} ${verbOf(kind, incident, atMs)}: ${incident.title}`;
     return [{ atMs, kind: KINDS[kind], nodeId, actor: 'server', text }];
   });
+}
+
+function verbOf(kind: keyof typeof KINDS, { openedMs, subjects }: Incident, atMs: number): string {
+  if (kind === 'opened') return atMs > openedMs ? 'reopened' : 'began';
+  return subjects.some(({ isGone }) => isGone) ? 'closed without a recovery' : 'resolved';
 }

@@ -1,4 +1,5 @@
 import type { Condition } from '@/common/alerting/alert';
+import { isServerOutage } from '@/common/alerting/server-outage';
 import type { Sql } from '@/server/db/database';
 import { hasBackupSucceeded } from '@/server/platform/backups/backup-watch';
 
@@ -29,7 +30,9 @@ export async function findRecoveries(
   const texts = new Map(rows.map(({ key, text }) => [key, text]));
   if (await hasBackupSucceeded(sql)) texts.set('external:backup', 'The last backup succeeded.');
   return ended.flatMap(({ order: _order, ...problem }): Condition[] => {
-    const text = texts.get(problem.key);
+    const text = isServerOutage(problem)
+      ? 'agents report to the server again'
+      : texts.get(problem.key);
     return text === undefined ? [] : [{ ...problem, severity: 'ok', sinceMs: nowMs, text }];
   });
 }

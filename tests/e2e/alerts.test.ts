@@ -41,7 +41,7 @@ afterAll(async () => {
 
 const open = (path: string) => visit({ browser, launched, session }, path);
 
-/** Received notifications in order: `alert.problem own.backup is critical on box`. */
+/** Received notifications in order: `alert.problem box: no backup (own.backup)`. */
 function told(): readonly string[] {
   return received().map(({ type, data }) => `${type} ${data.subject}`);
 }
@@ -139,7 +139,7 @@ test(
     await backup.tell('warning', 'the last backup is old');
     await route.getByText('1 problem currently matches').waitFor();
     await page.getByRole('combobox', { name: 'Alert to route' }).click();
-    await page.getByRole('option', { name: /own\.backup is warning/ }).click();
+    await page.getByRole('option', { name: /the last backup is old/ }).click();
     const byRoute = page.getByText('immediately, via “Backups”');
     await until(
       () => byRoute.count(),
@@ -155,7 +155,7 @@ test(
 test(
   'an alert opens live, notifies, is acknowledged and silenced, and moves to history when resolved',
   async () => {
-    const title = `${backup.id} is critical on ${hostname()}`;
+    const title = `${hostname()}: no backup since Tuesday (${backup.id})`;
     const { page, faults } = await open(`/alerts?check=${backup.id}`);
     await backup.tell('critical', 'no backup since Tuesday');
     const link = page.getByRole('link', { name: title });
@@ -242,9 +242,8 @@ test(
       async () => about(mailbox.subjects),
       (subjects) => subjects.some((one) => one.includes('OK again')),
     );
-    const [problem, recovery] = ['is critical', 'is OK again'].map(
-      (how) => `${queue.id} ${how} on ${hostname()}`,
-    );
+    const problem = `${hostname()}: 10,000 wait (${queue.id})`;
+    const recovery = `${queue.id} is OK again on ${hostname()}`;
     expect(about(mailbox.subjects)).toEqual([problem, recovery]);
     expect(about(told())).toEqual([`alert.problem ${problem}`, `alert.recovery ${recovery}`]);
   },

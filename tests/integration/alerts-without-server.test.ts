@@ -94,7 +94,7 @@ async function answersWithoutServer(): Promise<void> {
   const listed = await alerts('web-3', 'list');
   expect(listed).toMatchObject({
     code: 2,
-    stdout: expect.stringContaining('test.backup is critical on web-3'),
+    stdout: expect.stringContaining('web-3: the backup is critical (test.backup)'),
     stderr: expect.stringContaining('The server is unreachable'),
   });
   const [{ id }] = JSON.parse((await alerts('web-3', 'list', '--json')).stdout);
@@ -112,7 +112,7 @@ test('one of three agents notifies while the server is down, and the resolution 
   await backup('web-3', 'critical');
   await expect
     .poll(() => receiver.titles, PATIENCE)
-    .toEqual(['problem: test.backup is critical on web-3']);
+    .toEqual(['problem: web-3: the backup is critical (test.backup)']);
   expect(await tellers()).toEqual(['member', 'member', 'self']);
   expect(receiver.messages[0]?.notes.join()).toMatch(
     /^sent by web-\d because the server is unreachable/,
@@ -124,7 +124,7 @@ test('one of three agents notifies while the server is down, and the resolution 
   await expect.poll(tellers, PATIENCE).toEqual(['server', 'server', 'server']);
   // Longer than any interval between notifications.
   await sleep(12_000);
-  expect(receiver.titles).toEqual(['problem: test.backup is critical on web-3']);
+  expect(receiver.titles).toEqual(['problem: web-3: the backup is critical (test.backup)']);
   // Actions taken on the nodes have now been synced to the server.
   const maintenance = async () => (await alerts('web-2', 'maintenance')).stdout;
   await expect.poll(maintenance, PATIENCE).toMatch(/new kernel \(web-2\)/);

@@ -11,6 +11,8 @@ import { LOCAL_SILENCES_MAX, localSilence } from './local-silence';
 export const ALERTS = 'alerts';
 
 export const PROBLEMS_MAX = 500;
+export const SUBJECTS_MAX = 2_000;
+export const KEYS_MAX = 20_000;
 export const PROBLEM_TEXT_MAX = 512;
 
 /** A failing check, as reported by its agent. */
@@ -20,14 +22,36 @@ const problem = z.object({
   sinceMs: moment,
   text: machineText(PROBLEM_TEXT_MAX),
   isFlapping: z.boolean(),
+  item: machineText(200, 1).exactOptional(),
+  neverWorked: z.boolean().exactOptional(),
+  isMissing: z.boolean().exactOptional(),
 });
 
 export type Problem = z.infer<typeof problem>;
 
+const keys = z.array(machineText(512, 1)).max(KEYS_MAX);
+
+const problemReport = z.object({
+  /** Each failing check as the worst of its items, which is all that older agents send and read. */
+  problems: z.array(problem).max(PROBLEMS_MAX),
+  /** Every check and item. One that is in none of the lists is no longer monitored. */
+  subjects: z
+    .object({
+      failing: z.array(problem).max(SUBJECTS_MAX),
+      /** Keys of those that were measured as OK. */
+      passing: keys,
+      /** Checks that have not run yet or did not fit. Their alerts stay as they are. */
+      undecided: keys,
+    })
+    .exactOptional(),
+});
+
+export type ProblemReport = z.infer<typeof problemReport>;
+
 /** Alert requests between agents while their server is offline. */
 export const alertPeerRequest = z.discriminatedUnion('kind', [
   /** All problems of the sender, for the notifier. */
-  z.object({ kind: z.literal('problems'), problems: z.array(problem).max(PROBLEMS_MAX) }),
+  problemReport.extend({ kind: z.literal('problems') }),
   /** The current notification log, for members that may take over. */
   z.object({ kind: z.literal('told'), told: savedAlerts }),
   /** The sender's local silences that its server lacks, for the notifier and its standbys. */

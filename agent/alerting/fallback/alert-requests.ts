@@ -13,7 +13,7 @@ import {
   silenceRows,
 } from './known-alerts';
 import type { LocalSilenceStore } from './local-silence-store';
-import { conditionOf, problemsOf } from './problem-registry';
+import { conditionOf, problemReportOf } from './problem-registry';
 import type { SilenceForwarderDeps } from './silence-forwarder';
 
 export interface AlertRequestsDeps {
@@ -105,7 +105,9 @@ export class AlertRequests {
   #node(): RequestedNode {
     const { checks, clock, self } = this.#deps;
     const { metadata } = self();
-    const wrong = problemsOf(checks()).map((problem) => conditionOf(problem, { metadata }));
+    const wrong = problemReportOf(metadata.id, checks()).subjects.failing.map((problem) =>
+      conditionOf(problem, { metadata }),
+    );
     return { metadata, wrong, nowMs: clock.wallMs() };
   }
 }

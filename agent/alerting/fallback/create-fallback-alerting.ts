@@ -3,7 +3,7 @@ import type { ResolvedAlertSettings } from '@/agent/config/alert-settings';
 import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
 import type { AgentDeps } from '@/agent/runtime/agent-deps';
 import type { Monitoring } from '@/agent/runtime/monitoring';
-import { alertRoute } from '@/common/alerting/alert-route';
+import { alertRoute, routesOrDefault } from '@/common/alerting/alert-route';
 import { describeChannel } from '@/common/alerting/channels/channel-settings';
 import { NO_CHECKS } from '@/common/base/check-counts';
 import type { MemberView } from '@/common/fleet/member';
@@ -78,8 +78,6 @@ export function standalonePlan(
     const later = steps.map((step) => ({ afterMs: step.after, channelIds: step.to }));
     return { matcher, hours, repeatMs: repeat, steps: [{ afterMs: 0, channelIds: to }, ...later] };
   });
-  const everyone = [{ afterMs: 0, channelIds: all.map(([id]) => id) }];
-  const everything = all.length === 0 ? [] : [{ matcher: {}, steps: everyone }];
   return {
     sourceName,
     silences: [],
@@ -89,8 +87,9 @@ export function standalonePlan(
       name: describeChannel(settings).slice(0, 64),
       ...settings,
     })),
-    routes: (chosen.length > 0 ? chosen : everything).map((route, place) =>
-      alertRoute.parse({ name: `route ${place + 1}`, ...route }),
+    routes: routesOrDefault(
+      chosen.map((route, place) => alertRoute.parse({ name: `route ${place + 1}`, ...route })),
+      Object.keys(channels),
     ),
   };
 }

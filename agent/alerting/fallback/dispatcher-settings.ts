@@ -6,7 +6,7 @@ import type { DispatcherSettings } from './alert-dispatcher';
 /** Alert routing, from the server or the local configuration. */
 export type AlertPlan = Pick<
   FallbackConfig,
-  'sourceName' | 'routes' | 'silences' | 'channels' | 'roles'
+  'sourceName' | 'routes' | 'silences' | 'channels' | 'roles' | 'announcerId'
 >;
 
 export function dispatcherSettings(

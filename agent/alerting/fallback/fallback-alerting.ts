@@ -1,7 +1,9 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { PeerRpc, RpcSender } from '@/agent/cluster/peer-rpc';
+import type { Condition } from '@/common/alerting/alert';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import { mergeSaved } from '@/common/alerting/engine/merge-saved';
+import { serverOutage } from '@/common/alerting/server-outage';
 import type { Cancel } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
@@ -16,10 +18,11 @@ import { AlertRequests } from './alert-requests';
 import { type AlertRole, alertRole, standbysOf } from './alert-role';
 import { type AlertPlan, dispatcherSettings } from './dispatcher-settings';
 import { FallbackNotifier } from './fallback-notifier';
+import { HostProber } from './host-prober';
 import { LocalSilenceStore } from './local-silence-store';
 import { MemberAlerts } from './member-alerts';
 import { notifierRanking } from './notifier-ranking';
-import { ProblemRegistry, problemsOf } from './problem-registry';
+import { ProblemRegistry, problemReportOf } from './problem-registry';
 import { ServerWatch, type ServerWatchDeps } from './server-watch';
 import { SilenceForwarder, type SilenceForwarderDeps } from './silence-forwarder';
 
@@ -89,9 +92,11 @@ export class FallbackAlerting {
     this.#isOwing = this.configStore.unreported !== undefined;
     this.#post = new AlertPeerSender(deps.log);
     this.#silences = new LocalSilenceStore(deps);
+    const hosts = new HostProber(deps.clock, () => this.#wire);
     this.#notifier = new FallbackNotifier({
       ...deps,
       problems: this.#problems,
+      isAgentStopped: (member) => hosts.isAgentStopped(member),
       notificationLog: () => this.configStore.notificationLog,
       notes: () => this.#notes(),
       onNotified: (notified) => {
@@ -213,9 +218,24 @@ export class FallbackAlerting {
     if (role.is === 'say') this.#logTransition(role.to);
     if (role.is !== 'tell' || clock.nowMs() - this.#roleMs < SETTLE_MS) return;
     const watched = role.isWhole && members.length > 0 ? members : [self()];
-    this.#problems.note(self().metadata.id, problemsOf(checks()));
-    this.#notifier.look(dispatcherSettings(this.#planOf(watched), watched), watched);
+    const { id } = self().metadata;
+    this.#problems.note(id, problemReportOf(id, checks()));
+    this.#notifier.look(
+      dispatcherSettings(this.#planOf(watched), watched),
+      watched,
+      this.#outage(watched),
+    );
     this.#spread(members);
+  }
+
+  /** The server outage, if this agent is the one to announce it. */
+  #outage(watched: readonly MemberView[]): readonly Condition[] {
+    const { announcerId } = this.#plan();
+    const sinceMs = this.#server.outageSinceMs;
+    if (sinceMs === undefined || !watched.some(({ metadata }) => metadata.id === announcerId))
+      return [];
+    const { zone, name } = this.#deps.self().metadata;
+    return [serverOutage(zone, name, sinceMs)];
   }
 
   #logTransition(to: string): void {
@@ -224,9 +244,9 @@ export class FallbackAlerting {
     if (live === undefined) return;
     const isRepeated = clock.nowMs() - this.#loggedMs >= REPEAT_MS;
     if (isRepeated) this.#loggedMs = clock.nowMs();
-    const problems = [...problemsOf(checks())];
-    const mark = JSON.stringify(problems);
-    this.#post.send(live, to, { request: { kind: 'problems', problems }, mark, isRepeated });
+    const report = problemReportOf(live.membership.self.metadata.id, checks());
+    const mark = JSON.stringify(report);
+    this.#post.send(live, to, { request: { kind: 'problems', ...report }, mark, isRepeated });
     const unreported = this.#isOwing ? this.configStore.unreported : undefined;
     if (unreported === undefined) return;
     const onAccepted = () => {
@@ -261,7 +281,7 @@ export class FallbackAlerting {
     if (sender === undefined) return false;
     switch (request.kind) {
       case 'problems':
-        this.#problems.note(id, request.problems);
+        this.#problems.note(id, request);
         return true;
       case 'silences':
         this.#silences.replace(id, request.silences);

@@ -1,3 +1,4 @@
+import type { Condition } from '@/common/alerting/alert';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Acknowledgement } from '@/common/alerting/silence';
 import { AppError } from '@/common/base/errors';
@@ -13,6 +14,7 @@ import type { ProblemRegistry } from './problem-registry';
 
 export interface FallbackNotifierDeps extends AlertDispatcherDeps {
   readonly problems: ProblemRegistry;
+  readonly isAgentStopped: (member: MemberView) => boolean;
   /** Notifications already sent. */
   readonly notificationLog: () => SavedAlerts;
 }
@@ -30,10 +32,18 @@ export class FallbackNotifier {
     this.#startedMs = deps.clock.nowMs();
   }
 
-  look(settings: DispatcherSettings, members: readonly MemberView[]): void {
+  /** @param others conditions that concern no member */
+  look(
+    settings: DispatcherSettings,
+    members: readonly MemberView[],
+    others: readonly Condition[] = [],
+  ): void {
     if (this.#closing !== undefined) return;
     this.#dispatcher ??= new AlertDispatcher(this.#deps, settings, this.#deps.notificationLog());
-    this.#dispatcher.evaluate(settings, this.#see(this.#dispatcher, members));
+    const present = members.filter(({ state }) => state !== 'left');
+    for (const { metadata } of members) this.#seen.add(metadata.id);
+    const { conditions, gone } = this.#see(this.#dispatcher, present);
+    this.#dispatcher.evaluate(settings, { conditions: [...conditions, ...others], gone });
   }
 
   /** @throws {AppError} see `AlertDispatcher.take` */
@@ -70,9 +80,12 @@ export class FallbackNotifier {
     const ids = new Set(members.map(({ metadata }) => metadata.id));
     const isGone = (id: string) => this.#seen.has(id) && !ids.has(id);
     const gone = before.filter(({ nodeId }) => isGone(nodeId ?? '')).map(({ key }) => key);
-    for (const id of ids) this.#seen.add(id);
-    const nodes = nodeConditions(members, clock.nowMs() - this.#startedMs);
-    const checks = problems.conditions(members, before, clock.wallMs());
-    return { conditions: [...nodes, ...checks], gone };
+    const nodes = nodeConditions(
+      members,
+      clock.nowMs() - this.#startedMs,
+      this.#deps.isAgentStopped,
+    );
+    const checks = problems.observe(members, before, clock.wallMs());
+    return { conditions: [...nodes, ...checks.conditions], gone: [...gone, ...checks.gone] };
   }
 }

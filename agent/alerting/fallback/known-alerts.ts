@@ -5,6 +5,7 @@ import { maintenanceAt } from '@/common/alerting/engine/node-maintenance';
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { SilenceWatch } from '@/common/alerting/engine/silence-watch';
 import { suppressionText } from '@/common/alerting/engine/suppression';
+import { titleOf } from '@/common/alerting/engine/title';
 import type { IncidentRow } from '@/common/alerting/incident';
 import type { Silence } from '@/common/alerting/silence';
 import type { SilenceRow } from '@/common/alerting/silence-view';
@@ -110,6 +111,7 @@ function rowOf(
   return {
     ...{ id, title, severity, worst, openedMs, closedMs, ack, held },
     ...{ open: open.length, subjects: subjects.length },
+    ...(closedMs !== null && subjects.some(({ isGone }) => isGone) && { isGone: true }),
     node: { id: metadata.id, name: metadata.name },
     check: checks.size === 1 ? ([...checks][0] ?? null) : null,
     standing: statusOf(ack !== null, held),
@@ -119,13 +121,20 @@ function rowOf(
 
 /** A problem that has not lasted long enough for a notification. */
 function unnotified(condition: Condition, heldBy: HeldText): readonly IncidentRow[] {
-  const { severity, check, nodeId, nodeName, sinceMs } = condition;
+  const { severity, check, nodeId, nodeName, sinceMs, isFlapping } = condition;
   if (severity === 'ok') return [];
   const held = heldBy(condition);
   const worst: Severity = severity;
   return [
     {
-      ...{ id: '', title: `${check} is ${severity} on ${nodeName}`, severity, worst, check, held },
+      ...{
+        id: '',
+        title: titleOf([{ condition, severity, isFlapping }], 'now'),
+        severity,
+        worst,
+        check,
+        held,
+      },
       ...{ openedMs: sinceMs, closedMs: null, open: 1, subjects: 1, ack: null, toldMs: null },
       node: { id: nodeId ?? '', name: nodeName },
       standing: statusOf(false, held),

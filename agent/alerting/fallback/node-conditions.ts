@@ -1,4 +1,5 @@
 import type { Condition } from '@/common/alerting/alert';
+import { AGENT_REFUSED_TEXT } from '@/common/fleet/agent-stop';
 import type { MemberView } from '@/common/fleet/member';
 
 /** Soon after a start, remembered members may be dead only because they have not been contacted. */
@@ -11,6 +12,7 @@ const SURE_AFTER_MS = 120_000;
 export function nodeConditions(
   members: readonly MemberView[],
   uptimeMs: number,
+  isAgentStopped: (member: MemberView) => boolean,
 ): readonly Condition[] {
   return members.flatMap((member) => {
     const { state, accusations, sinceMs } = member;
@@ -27,6 +29,7 @@ export function nodeConditions(
         sinceMs,
         text: isDead ? deathText(member) : '',
         isFlapping: false,
+        ...(isAgentStopped(member) && { isAgentStopped: true, text: AGENT_REFUSED_TEXT }),
       },
     ];
   });

@@ -1,59 +1,115 @@
 import type { Condition } from '@/common/alerting/alert';
-import { severityOfCheck } from '@/common/alerting/alert';
+import { checkKey, checkSubjects, withOpenChecks } from '@/common/alerting/check-subjects';
+import { grouped } from '@/common/base/grouped';
 import type { MemberView } from '@/common/fleet/member';
 import type { CheckReport } from '@/common/monitoring/check-report';
-import { PROBLEM_TEXT_MAX, PROBLEMS_MAX, type Problem } from './alert-peer-protocol';
+import type { ObservedConditions } from './alert-dispatcher';
+import {
+  KEYS_MAX,
+  PROBLEM_TEXT_MAX,
+  PROBLEMS_MAX,
+  type Problem,
+  type ProblemReport,
+  SUBJECTS_MAX,
+} from './alert-peer-protocol';
 import { nodeFieldsOf } from './node-conditions';
 
 /** The problems that members have reported. */
 export class ProblemRegistry {
-  readonly #reported = new Map<string, readonly Problem[]>();
+  readonly #reported = new Map<string, ProblemReport>();
 
   /** Replaces all of the node's problems. */
-  note(nodeId: string, problems: readonly Problem[]): void {
-    this.#reported.set(nodeId, problems);
+  note(nodeId: string, report: ProblemReport): void {
+    this.#reported.set(nodeId, report);
   }
 
   /**
    * Check conditions, including checks that were failing before.
    * @param before the previously known problems
    */
-  conditions(
+  observe(
     members: readonly Pick<MemberView, 'metadata'>[],
     before: readonly Condition[],
     nowMs: number,
-  ): readonly Condition[] {
-    const wrong = members.flatMap((member) => {
-      const problems = this.#reported.get(member.metadata.id) ?? [];
-      return problems.map((problem) => conditionOf(problem, member));
-    });
-    const keys = new Set(wrong.map(({ key }) => key));
-    const over = before
-      .filter(({ kind, nodeId }) => kind === 'check' && this.#reported.has(nodeId ?? ''))
-      .filter(({ key }) => !keys.has(key))
-      .map((condition) => ({ ...condition, ...HEALTHY, sinceMs: nowMs }));
-    return [...wrong, ...over];
+  ): ObservedConditions {
+    const conditions: Condition[] = [];
+    const gone: string[] = [];
+    const known = grouped(
+      before.filter(({ kind }) => kind === 'check'),
+      ({ nodeId }) => nodeId ?? '',
+    );
+    for (const member of members) {
+      const report = this.#reported.get(member.metadata.id);
+      if (report === undefined) continue;
+      const { problems, subjects } = report;
+      const failing = (subjects?.failing ?? problems).map((one) => conditionOf(one, member));
+      const own = known.get(member.metadata.id) ?? [];
+      const current = withOpenChecks(failing, own);
+      const keys = new Set(current.map(({ key }) => key));
+      conditions.push(...current);
+      const ended = grouped(
+        own.filter(({ key }) => !keys.has(key)),
+        (one) => outcomeOf(one, report),
+      );
+      conditions.push(
+        ...(ended.get('ok') ?? []).map((one) => ({ ...one, ...HEALTHY, sinceMs: nowMs })),
+      );
+      gone.push(...(ended.get('gone') ?? []).map(({ key }) => key));
+    }
+    return { conditions, gone };
   }
 }
 
-const HEALTHY = { severity: 'ok', text: '', isFlapping: false } as const;
+const HEALTHY = { severity: 'ok', text: '', isFlapping: false, isMissing: false } as const;
 
-export function conditionOf(
-  { check, ...problem }: Problem,
-  member: Pick<MemberView, 'metadata'>,
-): Condition {
-  const key = `check:${member.metadata.id}:${check}`;
-  return { key, kind: 'check', ...nodeFieldsOf(member), check, ...problem };
+/** Why a problem is no longer reported. Older agents do not distinguish removal from recovery. */
+function outcomeOf(
+  { key, check }: Condition,
+  { subjects }: ProblemReport,
+): 'ok' | 'gone' | 'undecided' {
+  if (subjects === undefined || subjects.passing.includes(key)) return 'ok';
+  return subjects.undecided.includes(check ?? '') ? 'undecided' : 'gone';
 }
 
-/** This node's failing checks. */
-export function problemsOf(reports: readonly CheckReport[]): readonly Problem[] {
-  return reports
-    .filter(({ applies }) => applies)
-    .map(({ id, state, sinceMs, output, isFlapping }) => {
-      const text = output.slice(0, PROBLEM_TEXT_MAX);
-      return { check: id, severity: severityOfCheck(state), sinceMs, text, isFlapping };
-    })
-    .filter(({ severity, isFlapping }) => severity !== 'ok' || isFlapping)
-    .slice(0, PROBLEMS_MAX);
+export function conditionOf(problem: Problem, member: Pick<MemberView, 'metadata'>): Condition {
+  const key = checkKey(member.metadata.id, problem.check, problem.item);
+  return { key, kind: 'check', ...nodeFieldsOf(member), ...problem };
+}
+
+/** The status of this node's checks, for its notifier. */
+export function problemReportOf(
+  nodeId: string,
+  reports: readonly CheckReport[],
+): Required<ProblemReport> {
+  const checks = reports.filter(({ applies }) => applies);
+  const all = checks.flatMap(subjectsOf);
+  const failing = all.filter(isFailing);
+  const passing = all.filter((one) => !isFailing(one));
+  const undecided = new Set([
+    ...checks.filter(({ state }) => state === 'pending').map(({ id }) => id),
+    ...[...failing.slice(SUBJECTS_MAX), ...passing.slice(KEYS_MAX)].map(({ check }) => check),
+  ]);
+  const whole = checks
+    .filter(({ state, isFlapping }) => state !== 'ok' || isFlapping)
+    .flatMap((check) => subjectsOf({ ...check, items: [] }));
+  return {
+    problems: whole.slice(0, PROBLEMS_MAX),
+    subjects: {
+      failing: failing.slice(0, SUBJECTS_MAX),
+      passing: passing.slice(0, KEYS_MAX).map(({ check, item }) => checkKey(nodeId, check, item)),
+      undecided: [...undecided],
+    },
+  };
+}
+
+function subjectsOf(report: CheckReport): Problem[] {
+  return checkSubjects(report).map((subject) => ({
+    ...subject,
+    check: report.id,
+    text: subject.text.slice(0, PROBLEM_TEXT_MAX),
+  }));
+}
+
+function isFailing({ severity, isFlapping }: Problem): boolean {
+  return severity !== 'ok' || isFlapping;
 }

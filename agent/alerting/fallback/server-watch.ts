@@ -1,6 +1,7 @@
 import type { UplinkStatus } from '@/agent/uplink/uplink-status';
 import type { Clock } from '@/common/base/clock';
 import type { NotifierState } from '@/common/fleet/member';
+import { RECONNECT_MS_MAX } from '@/common/fleet/node';
 import { REVOKED } from '@/common/protocol/revocation';
 
 export interface ServerWatchDeps {
@@ -9,6 +10,9 @@ export interface ServerWatchDeps {
   /** Time without a response before the server is considered offline. */
   readonly afterMs: number;
 }
+
+/** A minute for a restart, plus the longest pause before the agent reconnects. */
+const OUTAGE_AFTER_MS = 60_000 + RECONNECT_MS_MAX;
 
 /** Tracks whether the server is reachable by any route. */
 export class ServerWatch {
@@ -44,6 +48,13 @@ export class ServerWatch {
   get isAlone(): boolean {
     const { clock, afterMs } = this.#deps;
     return !this.hasServer || clock.nowMs() - (this.#servedMs ?? this.#startedMs) >= afterMs;
+  }
+
+  /** When the outage began; undefined until a restarted server would have been reached again. */
+  get outageSinceMs(): number | undefined {
+    const { clock } = this.#deps;
+    const offlineMs = clock.nowMs() - (this.#servedMs ?? this.#startedMs);
+    return offlineMs < OUTAGE_AFTER_MS ? undefined : Math.round(clock.wallMs() - offlineMs);
   }
 
   /** The state to advertise. An agent that has just started advertises none. */

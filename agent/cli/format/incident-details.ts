@@ -1,3 +1,4 @@
+import { subjectName } from '@/common/alerting/alert';
 import type { DeliveryRow, IncidentDetail, IncidentMember } from '@/common/alerting/incident';
 import { formatAgo, formatDuration } from '@/common/base/duration';
 import type { Output } from '../output';
@@ -25,7 +26,7 @@ export function incidentLines(
     ...section('Notifications', deliveries.map(deliveryLine).toReversed()),
     ...section(
       'Related changes',
-      related.map(({ atMs, nodeName, text }) => {
+      related.toReversed().map(({ atMs, nodeName, text }) => {
         return `${timestampText(atMs)}  ${nodeName === null ? '' : `${nodeName} `}${text}`;
       }),
     ),
@@ -38,15 +39,21 @@ export function incidentLines(
   }
 }
 
-function status({ ack, closedMs, held, openedMs, severity }: IncidentDetail, nowMs: number) {
+function status(
+  { ack, closedMs, held, openedMs, severity, isGone }: IncidentDetail,
+  nowMs: number,
+) {
   const lasted = formatDuration((closedMs ?? nowMs) - openedMs);
-  if (closedMs !== null) return `resolved ${formatAgo(closedMs, nowMs)}, after ${lasted}`;
+  const ending = isGone ? 'closed without a recovery' : 'resolved';
+  if (closedMs !== null) return `${ending} ${formatAgo(closedMs, nowMs)}, after ${lasted}`;
   const handling = ack === null ? held : `acknowledged by ${ack.by}`;
   return [`${severity} for ${lasted}`, handling].filter(Boolean).join('; ');
 }
 
-function memberLine({ check, nodeName, severity, text, why }: IncidentMember): string {
-  const name = [check, nodeName].filter(Boolean).join(' on ');
+function memberLine(member: IncidentMember): string {
+  const { nodeName, severity, text, why, isGone } = member;
+  const name = [subjectName(member), nodeName].filter(Boolean).join(' on ');
+  if (isGone) return `${name}: ${why}`;
   return [`${name}: ${severity}`, text, why].filter(Boolean).join(', ');
 }
 

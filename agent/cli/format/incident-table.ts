@@ -30,9 +30,9 @@ export async function showIncidents(
       { title: 'summary', flexible: true },
       { title: 'handled by', flexible: true },
     ],
-    rows: rows.map(({ id, severity, worst, openedMs, closedMs, title, ack, held }) => [
+    rows: rows.map(({ id, severity, worst, openedMs, closedMs, title, ack, held, isGone }) => [
       id,
-      out.paint(PAINTS[severity], severity === 'ok' ? `was ${worst}` : severity),
+      out.paint(isGone ? 'dim' : PAINTS[severity], severity === 'ok' ? `was ${worst}` : severity),
       formatAgo(openedMs, nowMs),
       formatDuration((closedMs ?? nowMs) - openedMs),
       title,

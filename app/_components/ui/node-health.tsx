@@ -9,10 +9,15 @@ import { CheckStatus } from './check-status';
 import { Status } from './status';
 
 /** The worst state of a node's checks. It is not shown for a node that is not reporting. */
-export function NodeHealth({ node }: { node: NodeSigns & Pick<NodeRow, 'checks'> }) {
+export function NodeHealth({
+  node,
+}: {
+  node: NodeSigns & Pick<NodeRow, 'checks' | 'collectorsFailing'>;
+}) {
   const isLive = useNow((nowMs) => nodeStatus(node, nowMs) === 'live');
   const worst = worstOf(node.checks);
   if (!isLive || worst === undefined) return null;
   if (isProblem(worst) || node.checks.ok === 0) return <CheckStatus state={worst} />;
+  if (node.collectorsFailing > 0) return <Status kind="warning" word="Incomplete data" />;
   return <Status kind="ok" word="Healthy" />;
 }

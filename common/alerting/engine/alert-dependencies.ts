@@ -31,6 +31,8 @@ export class Dependencies {
   readonly #rolesOf = new Map<string, string[]>();
   /** Length of each role's longest dependency chain. */
   readonly #heights = new Map<string, number>();
+  /** Keys of the items that have failed, by the key of their check. */
+  readonly #items = new Map<string, Set<string>>();
   readonly #outages = new OutageRegistry();
 
   constructor(roles: readonly FleetRole[]) {
@@ -49,13 +51,16 @@ export class Dependencies {
    */
   note(condition: Condition, changedMs: number): boolean {
     if (!this.#isCause(condition)) return false;
+    this.#index(condition);
     this.#outages.note(condition.key, condition, changedMs);
     return true;
   }
 
   restore(subject: IncidentSubject): void {
     const { condition } = subject;
-    if (this.#isCause(condition)) this.#outages.restore(condition.key, subject);
+    if (!this.#isCause(condition)) return;
+    this.#index(condition);
+    this.#outages.restore(condition.key, subject);
   }
 
   forget(key: string): void {
@@ -76,7 +81,7 @@ export class Dependencies {
   }
 
   explaining(wrong: FailingSubject): Explained | null {
-    for (const id of this.#rolesOf.get(wrong.condition.key) ?? []) {
+    for (const id of this.#rolesOf.get(checkKeyOf(wrong.condition)) ?? []) {
       for (const need of this.#roles.get(id)?.needs ?? []) {
         const outage = this.#outageOf(need, wrong);
         if (outage === undefined) continue;
@@ -114,8 +119,18 @@ export class Dependencies {
     return Math.min(...roles.map((id) => this.#heights.get(id) ?? 0));
   }
 
-  #isCause({ kind, key }: Condition): boolean {
-    return this.#roles.size > 0 && (kind === 'node' || this.#rolesOf.has(key));
+  #index(condition: Condition): void {
+    if (condition.item === undefined) return;
+    const checkKey = checkKeyOf(condition);
+    const current = [...(this.#items.get(checkKey) ?? [])].filter((key) => this.#outages.find(key));
+    this.#items.set(checkKey, new Set([...current, condition.key]));
+  }
+
+  #isCause(condition: Condition): boolean {
+    return (
+      this.#roles.size > 0 &&
+      (condition.kind === 'node' || this.#rolesOf.has(checkKeyOf(condition)))
+    );
   }
 
   #outageOf(need: string, wrong: FailingSubject): Outage | undefined {
@@ -133,15 +148,21 @@ export class Dependencies {
   }
 
   #outageOn(nodeId: string, checks: readonly string[], wrong: FailingSubject): Outage | undefined {
-    const height = this.#heightOf(wrong.condition.key);
+    const height = this.#heightOf(checkKeyOf(wrong.condition));
     return [`node:${nodeId}`, ...checks]
       .filter((one) => this.#heightOf(one) < height)
+      .flatMap((one) => [one, ...(this.#items.get(one) ?? [])])
       .map((one) => this.#outages.find(one))
       .find((outage) => outage !== undefined && mayExplain(outage, wrong));
   }
 }
 
+function checkKeyOf({ key, nodeId, check, item }: Condition): string {
+  return item === undefined ? key : `check:${nodeId}:${check}`;
+}
+
 function mayExplain(cause: FailingSubject, { condition, changedMs }: FailingSubject): boolean {
+  if (cause.condition.neverWorked) return false;
   const isBadEnough = !isWorse(condition.severity, cause.condition.severity);
   return isBadEnough && changedMs - cause.changedMs < EXPLAINS_MS;
 }

@@ -1,4 +1,4 @@
-import { byWorst, type Condition, isWorse } from '../alert';
+import { byWorst, type Condition } from '../alert';
 import type { Acknowledgement } from '../silence';
 import { Dependencies } from './alert-dependencies';
 import type { AlertEffects, SavedAlerts } from './alert-effects';
@@ -73,7 +73,7 @@ export class AlertEngine {
   observe(conditions: readonly Condition[], wallMs: number): void {
     const nowMs = this.#read(wallMs);
     for (const condition of conditions) {
-      const severityBefore = this.#subjects.find(condition.key)?.condition.severity ?? 'ok';
+      const before = this.#subjects.find(condition.key)?.condition;
       const subject = this.#subjects.note(condition, nowMs);
       if (subject === undefined) continue;
       this.#nextMs = Math.min(this.#nextMs, nowMs + OBSERVE_MS);
@@ -84,7 +84,7 @@ export class AlertEngine {
       }
       if (this.#needs.note(subject.condition, nowMs)) this.#isAllDue = true;
       subject.incident?.change(subject);
-      if (isWorse(subject.condition.severity, severityBefore)) subject.incident?.worsen();
+      if (before !== undefined) subject.incident?.reviewAcknowledgement(subject.condition, before);
     }
   }
 
@@ -96,7 +96,7 @@ export class AlertEngine {
     for (const key of keys) {
       const subject = this.#subjects.find(key);
       if (subject === undefined || subject.condition.severity === 'ok') continue;
-      const { order: _, ...condition } = subject.condition;
+      const { order: _, isMissing: __, ...condition } = subject.condition;
       const ended = { severity: 'ok', isFlapping: false, text: 'no longer monitored' } as const;
       this.observe([{ ...condition, ...ended, sinceMs: nowMs }], nowMs);
       subject.isGone = true;
@@ -200,10 +200,8 @@ export class AlertEngine {
   /** A hidden check may be failing because of its node, so it does not open an incident yet. */
   #join(nowMs: number): void {
     const isHidden = (one: Condition) => one.kind === 'check' && this.#reach.hiding(one) !== null;
-    for (const subject of this.#subjects.takeUnassigned(isHidden)) {
-      const needed = this.#needs.explaining(subject)?.role ?? null;
-      this.#incidents.join(subject, needed, nowMs);
-    }
+    const neededBy = (subject: Subject) => this.#needs.explaining(subject)?.role ?? null;
+    this.#incidents.join(this.#subjects.takeUnassigned(isHidden), neededBy, nowMs);
   }
 
   #evaluate(incident: OpenIncident, nowMs: number): void {

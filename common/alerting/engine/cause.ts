@@ -1,15 +1,36 @@
+import { digestOf } from '@/common/base/digest';
 import type { Condition } from '../alert';
+import { failedCollectorOf } from './lost-results';
 
 /**
  * Grouping keys, most specific first: a failing dependency (`needs:db.main`), the condition's own
- * causes, then the check. Nodes group by zone and external alerts by name.
+ * causes, then the check. Nodes group by zone and external alerts by name. An item groups only with
+ * the same item on other nodes, so that it has its own acknowledgement.
  * @param needed the failing role that explains it, or null
  */
 export function causesOf(condition: Condition, needed: string | null): readonly string[] {
-  const { kind, zone, check, key, causes = [] } = condition;
+  const { kind, zone, check, key, item, nodeId, causes = [] } = condition;
   if (kind !== 'check') return [`${kind}:${kind === 'node' ? zone : (check ?? key)}`];
   // An inhibited problem must not page the responders for the same check elsewhere.
-  return needed === null ? [...causes, `check:${check}`] : [`needs:${needed}`];
+  if (needed !== null) return [`needs:${needed}`];
+  const collector = failedCollectorOf(condition);
+  if (collector !== undefined) return [`collector:${collector}@${nodeId}`];
+  // A set-up task can stay open for good, so it must not keep a failure's incident open.
+  if (condition.neverWorked) return [`setup:${check}`];
+  return item === undefined ? [...causes, `check:${check}`] : [`item:${check}@${digestOf(item)}`];
+}
+
+export function isCollectorCause(cause: string): boolean {
+  return cause.startsWith('collector:');
+}
+
+export function isItemCause(cause: string): boolean {
+  return cause.startsWith('item:');
+}
+
+/** The grouping key of many items of one check that fail together. */
+export function burstCause({ check }: Condition): string {
+  return `item:${check}`;
 }
 
 /** Serialises causes for an incident. External alert names may contain spaces. */
@@ -43,8 +64,9 @@ export function changeCauses(kind: string, atMs: number): readonly string[] {
 /** Describes what an incident's checks may have in common; empty if grouped by check. */
 export function sharedText(cause: string): readonly string[] {
   const shared = splitCauses(cause).flatMap((one) => {
-    const [, kind, name = ''] = /^(needs|role|change):([^@]+)/.exec(one) ?? [];
+    const [, kind, name = ''] = /^(needs|role|change|collector):([^@]+)/.exec(one) ?? [];
     if (kind === 'needs') return [`they depend on ${name}`];
+    if (kind === 'collector') return [`they read the collector ${name}`];
     if (kind === 'role') return [`they belong to ${name}`];
     const words = Object.entries(CHANGE_LABELS).find(([change]) => change === name)?.[1];
     return kind === 'change' && words !== undefined ? [words] : [];

@@ -48,7 +48,12 @@ export class ChannelQueue {
       for (const { incident } of due) this.#waited.add(incident.id);
       return [];
     }
-    return [...this.#pending.values()].filter(({ earliestMs }) => earliestMs <= nowMs);
+    const batch = [...this.#pending.values()].filter(({ earliestMs }) => earliestMs <= nowMs);
+    // A recovery message holds only recoveries. Closed incidents follow in their own message.
+    const isRecovery =
+      batch.some(({ kind }) => kind === 'recovery') &&
+      batch.every(({ kind }) => ['recovery', 'closed', 'reminder'].includes(kind));
+    return isRecovery ? batch.filter(({ kind }) => kind !== 'closed') : batch;
   }
 
   send(nowMs: number, notified: readonly PendingNotification[]): Waited {

@@ -1,7 +1,8 @@
 import type { Condition } from '../alert';
 import type { Subject } from './open-incident';
-import { dueMsOf as dueMsOfSeat, type Routing } from './routing';
+import type { Routing } from './routing';
 import type { Suppression } from './suppression';
+import { notifiableMs } from './waits';
 
 /** An open problem and its notification status. */
 export interface OpenProblem {
@@ -39,14 +40,17 @@ function unsentReason(subject: Subject, { routing, dueMsOf, nowMs }: Reasons): S
   const { condition, incident } = subject;
   const seats = routing.recipientsOf(condition, condition.severity);
   if (seats.length === 0) {
+    if (condition.neverWorked) return { by: 'setup' };
     if (routing.routesOf(condition, condition.severity).length > 0) return { by: 'no-channel' };
     return { by: routing.hasLater(condition, condition.severity) ? 'other-hours' : 'no-route' };
   }
   const dues = seats
     .filter(({ channelId }) => !incident?.ledgers.get(channelId)?.openOf(condition.key))
     .map((seat) => {
-      const stepMs = dueMsOfSeat(seat, incident?.waitingMs ?? nowMs);
+      const stepMs = notifiableMs(subject, seat, nowMs);
       return Math.max(stepMs, dueMsOf(seat.channelId, incident?.id ?? '') ?? 0);
     });
-  return dues.length === 0 ? null : { by: 'gathering', untilMs: Math.min(...dues) };
+  if (dues.length === 0) return null;
+  const untilMs = Math.min(...dues);
+  return Number.isFinite(untilMs) ? { by: 'gathering', untilMs } : { by: 'collector' };
 }

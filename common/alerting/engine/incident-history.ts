@@ -1,5 +1,5 @@
 import type { IncidentLine } from './alert-effects';
-import { currentView, type OpenIncident, worstView } from './open-incident';
+import { currentView, endedTitle, type OpenIncident } from './open-incident';
 import { titleOf } from './title';
 
 /** Summarises simultaneous changes in at most two entries: firing and resolved. */
@@ -17,15 +17,15 @@ export function takeHistory(incident: OpenIncident, nowMs: number): readonly Inc
   const ended = changed.filter(({ condition }) => condition.severity === 'ok');
   const lines: IncidentLine[] = [];
   if (wrong.length > 0) {
-    lines.push(
-      line(incident.isKnown ? 'changed' : 'opened', titleOf(wrong.map(currentView), 'now')),
-    );
+    const title = titleOf(wrong.map(currentView), 'now');
+    if (incident.isReopened) lines.push(line('opened', `reopened: ${title}`));
+    else lines.push(line(incident.isKnown ? 'changed' : 'opened', title));
+    incident.isReopened = false;
     incident.isKnown = true;
   }
   if (ended.length > 0) {
-    const tense = ended.every(({ isGone }) => isGone) ? 'gone' : 'over';
     const kind = incident.closedMs === null ? 'changed' : 'closed';
-    lines.push(line(kind, titleOf(ended.map(worstView), tense)));
+    lines.push(line(kind, endedTitle(ended)));
   }
   return [...lines, ...takeAcks(incident, nowMs)];
 }

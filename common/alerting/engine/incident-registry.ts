@@ -1,5 +1,12 @@
 import type { SavedAlerts } from './alert-effects';
-import { causesOf, joinCauses, splitCauses } from './cause';
+import {
+  burstCause,
+  causesOf,
+  isCollectorCause,
+  isItemCause,
+  joinCauses,
+  splitCauses,
+} from './cause';
 import { OpenIncident, type Subject } from './open-incident';
 
 /** A problem with the same cause joins an incident within this time of the last addition. */
@@ -7,6 +14,9 @@ const JOIN_MS = 300_000;
 
 /** A problem that recurs within this time of resolution reopens its incident. */
 const REOPEN_MS = 300_000;
+
+/** When more items of a check than this fail at once, they share an incident. */
+const SEPARATE_ITEMS_MAX = 5;
 
 /** Tracks incidents that are not final and assigns new problems to them. */
 export class IncidentRegistry {
@@ -33,18 +43,36 @@ export class IncidentRegistry {
   }
 
   /**
-   * Assigns a new problem to an incident.
-   * @param needed the failing dependency role, or null
+   * Assigns new problems to incidents.
+   * @param neededBy the failing dependency role, or null
    */
-  join(subject: Subject, needed: string | null, nowMs: number): void {
-    const causes = causesOf(subject.condition, needed);
+  join(
+    subjects: readonly Subject[],
+    neededBy: (subject: Subject) => string | null,
+    nowMs: number,
+  ): void {
+    const items = new Map<string | null, Set<string>>();
+    for (const { check, item } of subjects.map(({ condition }) => condition)) {
+      if (item !== undefined) items.set(check, (items.get(check) ?? new Set<string>()).add(item));
+    }
+    for (const subject of subjects) {
+      const { condition } = subject;
+      const causes = causesOf(condition, neededBy(subject));
+      const isBurst =
+        causes.some(isItemCause) && (items.get(condition.check)?.size ?? 0) > SEPARATE_ITEMS_MAX;
+      this.#assign(subject, isBurst ? [burstCause(condition)] : causes, nowMs);
+    }
+  }
+
+  #assign(subject: Subject, causes: readonly string[], nowMs: number): void {
     const incident =
       causes.map((cause) => this.#newest.get(cause)).find((one) => isJoinable(one, nowMs)) ??
       this.#add(new OpenIncident(this.#newId(), joinCauses(causes), nowMs));
     incident.joinedMs = nowMs;
     subject.incident = incident;
     incident.change(subject);
-    incident.worsen();
+    // Another check of the same collector is not a new failure.
+    if (!isCollectorCause(incident.cause)) incident.worsen();
   }
 
   /** @returns the incidents that became final, which are removed from the registry */
@@ -84,9 +112,10 @@ export class IncidentRegistry {
   }
 }
 
-/** A sticky acknowledgement must not hide new problems. */
+/** A sticky acknowledgement must not hide new problems, and an item keeps its acknowledgement. */
 function isJoinable(incident: OpenIncident | undefined, nowMs: number): incident is OpenIncident {
-  return (
-    incident !== undefined && nowMs - incident.joinedMs < JOIN_MS && incident.ack?.isSticky !== true
-  );
+  if (incident === undefined) return false;
+  const { cause, closedMs, joinedMs, ack } = incident;
+  if (isCollectorCause(cause) && closedMs === null) return true;
+  return nowMs - joinedMs < JOIN_MS && (ack === null || !(ack.isSticky || isItemCause(cause)));
 }

@@ -28,7 +28,7 @@ export function compileMatcher(matcher: AlertMatcher): Matches {
  */
 export function clausesOf(matcher: AlertMatcher): readonly Clause[] {
   const clauses: Clause[] = [];
-  const { nodeIds, roles, checks, kinds, severities, group } = matcher;
+  const { nodeIds, roles, checks, items = [], kinds, severities, group } = matcher;
   if (kinds.length > 0) {
     const text = kinds.map((kind) => KIND_WORDS[kind]).join(' or ');
     clauses.push({ text, matches: ({ kind }) => kinds.includes(kind) });
@@ -47,6 +47,11 @@ export function clausesOf(matcher: AlertMatcher): readonly Clause[] {
     const isWanted = namesIn(checks);
     const text = checks.join(', ');
     clauses.push({ text, matches: ({ check }) => check !== null && isWanted(check) });
+  }
+  if (items.length > 0) {
+    const wanted = new Set(items);
+    const text = `item ${items.join(' or ')}`;
+    clauses.push({ text, matches: ({ item }) => item !== undefined && wanted.has(item) });
   }
   if (roles.length > 0) {
     const isWanted = namesIn(roles);

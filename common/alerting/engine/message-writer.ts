@@ -10,7 +10,7 @@ import type {
 import type { AlertSettings } from './alert-settings';
 import { detailed } from './detailed';
 import type { NotificationLog } from './notification-log';
-import { type OpenIncident, worstView } from './open-incident';
+import { endedTitle, type OpenIncident } from './open-incident';
 import type { Change, PendingNotification } from './pending-notification';
 import { type Named, titleOf } from './title';
 
@@ -50,7 +50,7 @@ export function writeMessage(
 
 /** A batch takes the kind of its most urgent notification. */
 function kindOf(pending: readonly PendingNotification[]): MessageKind {
-  const order = ['problem', 'escalation', 'update', 'recovery', 'reminder'] as const;
+  const order = ['problem', 'escalation', 'update', 'closed', 'recovery', 'reminder'] as const;
   return order.find((kind) => pending.some((one) => one.kind === kind)) ?? 'update';
 }
 
@@ -92,7 +92,7 @@ function writeIncident(
     title: titleFor(pending, open, draft),
     severity: open.reduce<Severity | 'ok'>(
       (worst, { severity }) => (isWorse(severity, worst) ? severity : worst),
-      'ok',
+      kind === 'closed' ? 'unknown' : 'ok',
     ),
     openedMs: incident.openedMs,
     closedMs: open.length > 0 ? null : ended.reduce((last, atMs) => Math.max(last, atMs), 0),
@@ -125,8 +125,7 @@ function titleFor(
     return kind === 'reminder' ? still : `${still}; ${who}`;
   }
   const ended = changes.map(({ subject }) => subject);
-  const tense = ended.every(({ isGone }) => isGone) ? 'gone' : 'over';
-  return titleOf(ended.map(worstView), tense, relays);
+  return endedTitle(ended, relays);
 }
 
 /** Open subjects as last notified. During a silence, their current state may differ. */
@@ -145,21 +144,37 @@ interface Notified {
   readonly name: string;
   readonly from: Severity | 'ok';
   readonly to: Severity | 'ok';
+  readonly isGone?: boolean;
 }
 
-function changeOf({ subject: { condition }, from }: Change): Notified {
+function changeOf({ subject: { condition, isGone }, from }: Change): Notified {
   const name = condition.nodeName;
-  return { condition, name, from: from?.severity ?? 'ok', to: condition.severity };
+  return {
+    condition,
+    name,
+    from: from?.severity ?? 'ok',
+    to: isGone ? 'unknown' : condition.severity,
+    isGone,
+  };
 }
 
 function unchanged({ condition, severity }: Named): Notified {
   return { condition, name: condition.nodeName, from: severity, to: severity };
 }
 
-function writeChange({ condition, from, to }: Notified, url: MessageSource['url']): MessageChange {
+function writeChange(
+  { condition, from, to, isGone }: Notified,
+  url: MessageSource['url'],
+): MessageChange {
   const { kind, nodeId, nodeName, zone, groups, check, sinceMs, text, isFlapping } = condition;
   const path = `/nodes/${encodeURIComponent(nodeId ?? '')}${kind === 'check' ? '/checks' : ''}`;
   const link = url === null || nodeId === null ? null : `${url}${path}`;
   const place = { kind, nodeId, nodeName, zone, groups, check };
-  return { ...place, from, to, sinceMs, text, isFlapping, url: link };
+  const { item, isAgentStopped } = condition;
+  const optional = {
+    ...(item !== undefined && { item }),
+    ...(isGone && { isGone }),
+    ...(isAgentStopped && { isAgentStopped }),
+  };
+  return { ...place, ...optional, from, to, sinceMs, text, isFlapping, url: link };
 }

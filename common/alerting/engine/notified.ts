@@ -1,4 +1,4 @@
-import type { Severity } from '../alert';
+import type { Condition, Severity } from '../alert';
 
 /** What a channel knows about an incident. Only differences from this are sent. */
 export interface NotifiedIncident {
@@ -16,6 +16,11 @@ export interface NotifiedIncident {
 export interface NotifiedSubject {
   readonly severity: Severity | 'ok';
   readonly isFlapping: boolean;
+  readonly isMissing?: boolean;
+}
+
+export function notifiedAs({ severity, isFlapping, isMissing }: Condition): NotifiedSubject {
+  return { severity, isFlapping, ...(isMissing && { isMissing }) };
 }
 
 /** A channel's recent sends, for rate limiting. */

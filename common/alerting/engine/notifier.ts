@@ -5,6 +5,7 @@ import { ChannelQueue } from './channel-queue';
 import type { EffectsDraft } from './effects-draft';
 import { writeMessage } from './message-writer';
 import type { NotifiedChannel } from './notified';
+import { notifiedAs } from './notified';
 import type { OpenIncident, Subject } from './open-incident';
 import { compareWithNotified, type PendingNotification } from './pending-notification';
 import { Routing } from './routing';
@@ -134,8 +135,7 @@ function record(
 ): void {
   const ledger = incident.notificationLogOf(channelId);
   for (const { subject } of changes) {
-    const { key, severity, isFlapping } = subject.condition;
-    ledger.record(key, { severity, isFlapping });
+    ledger.record(subject.condition.key, notifiedAs(subject.condition));
   }
   ledger.messages += 1;
   ledger.lastMs = nowMs;

@@ -40,6 +40,8 @@ export class OpenIncident {
   isRestored = false;
   /** Whether the opening event has been recorded. */
   isKnown = false;
+  /** Whether it fired again after closing, and that has not been recorded yet. */
+  isReopened = false;
 
   constructor(id: string, cause: string, nowMs: number) {
     this.id = id;
@@ -85,6 +87,14 @@ export class OpenIncident {
     if (this.ack?.isSticky === false) this.setAcknowledgement(null);
   }
 
+  /** A subject that fails again after a recovery ends even a sticky acknowledgement. */
+  reviewAcknowledgement(condition: Condition, before: Condition): void {
+    if (this.ack === null || condition.severity === 'ok') return;
+    const isNewlyMissing = condition.isMissing === true && !before.isMissing;
+    if (before.severity === 'ok') this.setAcknowledgement(null);
+    else if (isNewlyMissing || isWorse(condition.severity, before.severity)) this.worsen();
+  }
+
   setAcknowledgement(ack: Acknowledgement | null): void {
     this.acks.push(ack);
     this.ack = ack;
@@ -99,6 +109,7 @@ export class OpenIncident {
     const isOpen = [...this.subjects.values()].some(({ condition }) => condition.severity !== 'ok');
     if (isOpen === (this.closedMs === null)) return;
     this.closedMs = isOpen ? null : nowMs;
+    this.isReopened = isOpen;
     this.isChanged = true;
     // An acknowledgement lasts only until recovery.
     if (isOpen && this.ack !== null) this.setAcknowledgement(null);
@@ -166,7 +177,17 @@ export function currentView({ condition, worst }: Subject): Named {
   return { condition, severity, isFlapping: condition.isFlapping };
 }
 
-export function worstView({ condition, worst }: Subject): Named {
+/** Names recovered subjects apart from those that are no longer monitored. */
+export function endedTitle(ended: readonly Subject[], relays?: readonly string[]): string {
+  return (['over', 'gone'] as const)
+    .flatMap((tense) => {
+      const own = ended.filter(({ isGone }) => isGone === (tense === 'gone'));
+      return own.length === 0 ? [] : titleOf(own.map(worstView), tense, relays);
+    })
+    .join('; ');
+}
+
+function worstView({ condition, worst }: Subject): Named {
   return { condition, severity: worst, isFlapping: false };
 }
 

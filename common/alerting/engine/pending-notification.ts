@@ -1,11 +1,15 @@
 import { isWorse } from '../alert';
 import type { MessageKind } from '../alert-message';
 import type { AlertRoute, ChannelTerms } from '../alert-route';
+import { DEFAULT_GROUP_WAIT_MS } from '../alert-route';
+import { hasLostResults, LOST_RESULTS_MS } from './lost-results';
 import type { NotificationLog } from './notification-log';
 import type { NotifiedSubject } from './notified';
+import { notifiedAs } from './notified';
 import type { OpenIncident, Subject } from './open-incident';
 import { dueMsOf, type Recipient, type Routing } from './routing';
 import type { Suppression } from './suppression';
+import { groupWaitMs, notifiableMs } from './waits';
 
 /**
  * Unsent incident changes for one channel. Without changes, it is a reminder or an acknowledgement
@@ -47,6 +51,9 @@ export interface ComparisonContext {
 /** The reminder interval for acknowledged incidents, so that none is silent forever. */
 const ACKNOWLEDGED_REPEAT_MS = 7 * 86_400_000;
 
+/** Further failures of an open incident are spaced by at most this, whatever the group interval. */
+const NEW_FAILURE_INTERVAL_MS = 30_000;
+
 /** Per-channel accumulator used while iterating over subjects. */
 interface Draft {
   readonly changes: Change[];
@@ -75,7 +82,7 @@ export function compareWithNotified(incident: OpenIncident, court: ComparisonCon
 
   const drafts = new Drafts(incident, court);
   for (const { subject, hold } of subjects) {
-    drafts.compare(subject, hold);
+    if (!drafts.awaitsResults(subject)) drafts.compare(subject, hold);
     if (subject.condition.severity === 'ok') continue;
     if (hold === null) drafts.addRecipients(subject);
     else if (hold.by === 'acknowledgement') drafts.remember(subject);
@@ -96,6 +103,14 @@ class Drafts {
     this.#court = court;
   }
 
+  /** A short gap in the results of a known problem is not worth an update. */
+  awaitsResults({ condition, changedMs }: Subject): boolean {
+    const lostMs = changedMs + LOST_RESULTS_MS;
+    if (!hasLostResults(condition) || lostMs <= this.#court.nowMs) return false;
+    this.nextMs = Math.min(this.nextMs, lostMs);
+    return true;
+  }
+
   /** Finds changes since the last notification. */
   compare(subject: Subject, hold: Suppression | null): void {
     const { condition } = subject;
@@ -109,10 +124,7 @@ class Drafts {
       const isWrong = condition.severity !== 'ok';
       if (isWrong && routing.isOff(ledger.channelId, condition, from.severity)) continue;
       if (isUnwanted(subject, from, terms)) {
-        ledger.record(condition.key, {
-          severity: condition.severity,
-          isFlapping: condition.isFlapping,
-        });
+        ledger.record(condition.key, notifiedAs(condition));
         continue;
       }
       const seats = this.#court.routing.recipientsOf(condition, from.severity);
@@ -128,9 +140,13 @@ class Drafts {
     const { condition } = subject;
     const waitingMs = this.#incident.waitingMs ?? this.#court.nowMs;
     for (const seat of this.#court.routing.recipientsOf(condition, condition.severity)) {
-      const dueMs = dueMsOf(seat, waitingMs);
+      const isNotified =
+        this.#incident.ledgers.get(seat.channelId)?.openOf(condition.key) !== undefined;
+      const dueMs = isNotified
+        ? dueMsOf(seat, waitingMs)
+        : notifiableMs(subject, seat, this.#court.nowMs);
       if (dueMs > this.#court.nowMs) this.nextMs = Math.min(this.nextMs, dueMs);
-      else this.#take(subject, seat);
+      else this.#take(subject, seat, isNotified);
     }
   }
 
@@ -146,16 +162,14 @@ class Drafts {
     }
   }
 
-  #take(subject: Subject, { channelId, afterMs, route }: Recipient): void {
+  #take(subject: Subject, { channelId, afterMs, route }: Recipient, isNotified: boolean): void {
     const draft = this.#draftOf(channelId);
     if (route.repeatMs > 0) draft.repeatMs = Math.min(draft.repeatMs, route.repeatMs);
-    const isNotified =
-      this.#incident.ledgers.get(channelId)?.openOf(subject.condition.key) !== undefined;
     if (isNotified) return;
     draft.changes.push({ subject, from: undefined });
     draft.added += 1;
     draft.isEscalated ||= afterMs > 0;
-    pace(draft, route);
+    pace(draft, { gatherMs: groupWaitMs(subject.condition, route), intervalMs: route.intervalMs });
   }
 
   #draftOf(channelId: string): Draft {
@@ -223,12 +237,16 @@ class Drafts {
       isWorse(subject.condition.severity, ledger?.worst ?? 'ok'),
     );
     // New, resolved and worsened problems are sent promptly. Other updates are spaced out.
+    const intervalMs = draft.changes.some(isNewFailure)
+      ? Math.min(draft.intervalMs, NEW_FAILURE_INTERVAL_MS)
+      : draft.intervalMs;
     const earliestMs =
-      ledger === undefined || isOver || isWorst ? 0 : ledger.lastMs + draft.intervalMs;
+      openBefore === 0 || isOver || isWorst ? 0 : (ledger?.lastMs ?? 0) + intervalMs;
+    const ending = draft.changes.some(({ subject }) => subject.isGone) ? 'closed' : 'recovery';
     const fresh = draft.isEscalated ? 'escalation' : 'problem';
     return {
       incident,
-      kind: isOver ? 'recovery' : openBefore === 0 ? fresh : 'update',
+      kind: isOver ? ending : openBefore === 0 ? fresh : 'update',
       changes: draft.changes,
       dueMs: Math.max(sinceMs + draft.gatherMs, earliestMs),
       earliestMs,
@@ -255,9 +273,14 @@ class Drafts {
 }
 
 /** Uses the shortest timings among the routes, or the defaults if no route remains. */
-function pace(draft: Draft, route: AlertRoute | undefined): void {
-  draft.gatherMs = Math.min(draft.gatherMs, route?.gatherMs ?? 30_000);
+function pace(draft: Draft, route: Pick<AlertRoute, 'gatherMs' | 'intervalMs'> | undefined): void {
+  draft.gatherMs = Math.min(draft.gatherMs, route?.gatherMs ?? DEFAULT_GROUP_WAIT_MS);
   draft.intervalMs = Math.min(draft.intervalMs, route?.intervalMs ?? 300_000);
+}
+
+function isNewFailure({ subject: { condition }, from }: Change): boolean {
+  if (from === undefined || isWorse(condition.severity, from.severity)) return true;
+  return condition.isMissing === true && !from.isMissing;
 }
 
 function isNewlyCritical({ subject: { condition }, from }: Change): boolean {
@@ -271,14 +294,17 @@ function needsNotification(
   hold: Suppression | null,
 ): boolean {
   if (hold !== null || (notified.isFlapping && condition.isFlapping)) return false;
+  if (Boolean(notified.isMissing) !== Boolean(condition.isMissing)) return true;
   return notified.severity !== condition.severity || notified.isFlapping !== condition.isFlapping;
 }
 
-/** Some routes do not send recoveries. */
+/** Some channels do not receive improvements. Losing the results is not one. */
 function isUnwanted(
   { condition }: Subject,
   notified: NotifiedSubject,
   { tellsRecovery }: ChannelTerms,
 ) {
-  return !tellsRecovery && isWorse(notified.severity, condition.severity);
+  return (
+    !tellsRecovery && !hasLostResults(condition) && isWorse(notified.severity, condition.severity)
+  );
 }

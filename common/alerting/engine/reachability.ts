@@ -37,7 +37,9 @@ export class Reachability {
 
   get nodesDown(): number {
     let count = 0;
-    for (const { severity } of this.nodes.wrong()) if (severity === 'critical') count += 1;
+    for (const { severity, isAgentStopped } of this.nodes.wrong()) {
+      if (severity === 'critical' && !isAgentStopped) count += 1;
+    }
     return count;
   }
 }

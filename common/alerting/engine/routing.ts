@@ -1,6 +1,7 @@
 import { type Condition, isWorse, type Severity } from '../alert';
 import type { AlertRoute } from '../alert-route';
 import type { AlertSettings, DeliveryTerms } from './alert-settings';
+import { hasLostResults } from './lost-results';
 import { compileMatcher, type Matches } from './matcher';
 import { type RouteShift, shiftOf } from './route-calendar';
 
@@ -11,6 +12,8 @@ export interface Recipient {
   readonly route: AlertRoute;
   /** When it became a recipient, by the hours of its route or an earlier one; 0 for always. */
   readonly sinceMs: number;
+  /** The channel accepts this unknown result only once it has lasted. */
+  readonly isForLostResults: boolean;
 }
 
 interface Watched {
@@ -92,10 +95,11 @@ export class Routing {
   recipientsOf(condition: Condition, severity: Severity | 'ok'): readonly Recipient[] {
     const routes = this.#matched(condition, severity);
     const places = routes.map(({ route, sinceMs }) => `${this.#placeOf(route)}/${sinceMs}`);
-    const key = `${severity} ${places.join(' ')}`;
+    const isLost = severity === 'unknown' && hasLostResults({ ...condition, severity });
+    const key = `${severity} ${isLost} ${places.join(' ')}`;
     const known = this.#seats.get(key);
     if (known !== undefined) return known;
-    const seats = this.#takeSeats(routes, severity);
+    const seats = this.#takeSeats(routes, severity, isLost);
     this.#seats.set(key, seats);
     return seats;
   }
@@ -118,14 +122,19 @@ export class Routing {
     return this.#routes.findIndex((one) => one.route === route);
   }
 
-  #takeSeats(routes: readonly MatchedRoute[], severity: Severity | 'ok'): readonly Recipient[] {
+  #takeSeats(
+    routes: readonly MatchedRoute[],
+    severity: Severity | 'ok',
+    isLost: boolean,
+  ): readonly Recipient[] {
     const seats = routes
       .flatMap(({ route, sinceMs }) =>
         route.steps.flatMap(({ afterMs, channelIds }) =>
           channelIds.map((channelId) => ({ channelId, afterMs, route, sinceMs })),
         ),
       )
-      .filter(({ channelId }) => this.#takes(channelId, severity))
+      .filter(({ channelId }) => this.#takes(channelId, isLost ? 'warning' : severity))
+      .map((seat) => ({ ...seat, isForLostResults: !this.#takes(seat.channelId, severity) }))
       .sort((one, other) => one.afterMs - other.afterMs);
     return seats.filter(
       ({ channelId }, at) => seats.findIndex((seat) => seat.channelId === channelId) === at,

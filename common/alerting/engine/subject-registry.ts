@@ -36,8 +36,8 @@ export class SubjectRegistry {
     if (subject === undefined) return this.#add(condition, nowMs);
     const before = subject.condition;
     subject.condition = steadied(condition, before);
-    const { severity, isFlapping } = subject.condition;
-    if (severity === before.severity && isFlapping === before.isFlapping) {
+    const { severity } = subject.condition;
+    if (isSameState(subject.condition, before)) {
       subject.incident?.rename(subject.condition, before);
       return undefined;
     }
@@ -92,8 +92,18 @@ export class SubjectRegistry {
   }
 }
 
+function isSameState(one: Condition, other: Condition): boolean {
+  const flags = ['isFlapping', 'isMissing', 'isAgentStopped', 'neverWorked'] as const;
+  if (one.severity !== other.severity) return false;
+  if (one.severity === 'ok') return one.isFlapping === other.isFlapping;
+  return flags.every((flag) => Boolean(one[flag]) === Boolean(other[flag]));
+}
+
 /** A flapping subject keeps its worst severity, so that transitions cause no notifications. */
 function steadied(condition: Condition, before: Condition): Condition {
+  // The recovery's title depends on what had failed.
+  if (condition.severity === 'ok' && before.isAgentStopped)
+    return { ...condition, isAgentStopped: true };
   if (!condition.isFlapping || !isWorse(before.severity, condition.severity)) return condition;
   return { ...condition, severity: before.severity };
 }

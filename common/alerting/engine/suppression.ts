@@ -28,6 +28,10 @@ export type Suppression =
       readonly cause: string;
       readonly untilMs: number | null;
     }
+  /** It has never had a result. */
+  | { readonly by: 'setup' }
+  /** Another alert has already reported the collector that it reads. */
+  | { readonly by: 'collector' }
   | { readonly by: 'no-route' }
   /** Its routes are outside their active hours. */
   | { readonly by: 'other-hours' }
@@ -38,7 +42,7 @@ export type Suppression =
 
 /** Whether the suppression is deliberate or caused by another problem. */
 export function isIntentional({ by }: Suppression): boolean {
-  return !['no-route', 'no-channel', 'other-hours', 'gathering'].includes(by);
+  return !['setup', 'no-route', 'no-channel', 'other-hours', 'gathering'].includes(by);
 }
 
 /**
@@ -65,6 +69,10 @@ export function suppressionText(hold: Suppression, timeOf: (atMs: number) => str
       return hold.untilMs === null
         ? `inhibited by dependency ${hold.role}: ${hold.cause}`
         : `dependency ${hold.role} recovered; alerting resumes at ${timeOf(hold.untilMs)}`;
+    case 'setup':
+      return 'needs set-up: it has never had a result, so nobody is notified';
+    case 'collector':
+      return 'covered by the notification about its collector';
     case 'no-route':
       return 'no route matches';
     case 'other-hours':

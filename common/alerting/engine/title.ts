@@ -1,4 +1,7 @@
-import { type Condition, SEVERITIES, type Severity } from '../alert';
+import { clipped } from '@/common/base/text';
+import { type Condition, SEVERITIES, type Severity, subjectName } from '../alert';
+import { isServerOutage } from '../server-outage';
+import { isMonitor } from './lost-results';
 
 /** A subject as named in a notification. */
 export interface Named {
@@ -13,6 +16,7 @@ export type Tense = 'now' | 'still' | 'over' | 'gone' | 'was';
 /** More are counted, not named. */
 const NAMES_MAX = 3;
 const CHECKS_MAX = 2;
+const OUTPUT_LENGTH_MAX = 240;
 
 /** Singular and plural verb forms for each tense. */
 type Verbs = Readonly<Record<Tense, readonly [one: string, several: string]>>;
@@ -30,6 +34,19 @@ const SILENT: Verbs = {
   over: ['is reporting again', 'are reporting again'],
   gone: DOWN.gone,
   was: ['stopped reporting', 'stopped reporting'],
+};
+const STOPPED: Verbs = {
+  ...SILENT,
+  now: [': agent stopped', ': agents stopped'],
+  still: [': agent still stopped', ': agents still stopped'],
+  was: [': agent was stopped', ': agents were stopped'],
+};
+const SERVER: Readonly<Record<Tense, string>> = {
+  now: 'is unreachable',
+  still: 'is still unreachable',
+  over: 'is reachable again',
+  gone: 'was unreachable',
+  was: 'was unreachable',
 };
 const BOUNCING: Verbs = {
   now: ['is flapping', 'are flapping'],
@@ -56,7 +73,7 @@ const ARE: Readonly<Record<Tense, string>> = {
 };
 
 /**
- * A one-line title, such as `linux.disks is critical on db-1`.
+ * A one-line title, such as `db-1: /data is 100 % full` or `linux.cpu is critical on 5 nodes`.
  * @param subjects at least one, with a common cause
  * @param relays of their zone, if its other nodes are reachable only through them
  */
@@ -70,6 +87,9 @@ export function titleOf(
   if (first.kind === 'node') {
     return listed(groupsOf(subjects, tense).map((group) => nodesTitle(group, tense, relays)));
   }
+  if (isServerOutage(first)) return `the OpsBro server ${SERVER[tense]}`;
+  const plain = tense === 'now' ? outputTitle(subjects) : undefined;
+  if (plain !== undefined) return plain;
   const names = [...new Set(subjects.map(checkOf))].sort();
   if (names.length > CHECKS_MAX) return checksTitle(subjects, tense, names.length);
   return listed(
@@ -80,8 +100,31 @@ export function titleOf(
   );
 }
 
-function checkOf({ condition: { check, text } }: Named): string {
-  return check ?? text;
+/** The output itself, if the subjects are the same check or item and agree on it. */
+function outputTitle(subjects: readonly Named[]): string | undefined {
+  const [first] = subjects;
+  if (first === undefined) return undefined;
+  const { kind, check, item, text, severity } = first.condition;
+  const isAlike = (one: Named) =>
+    !one.isFlapping &&
+    one.severity === severity &&
+    one.condition.text === text &&
+    checkOf(one) === checkOf(first);
+  const [line = ''] = text.trim().split(/[\r\n]/, 1);
+  const isInformative = line !== '' && line.toLowerCase() !== severity;
+  if (!isInformative || !subjects.every(isAlike)) return undefined;
+  const output = clipped(line.replace(/ \(threshold [^)]*\)/, ''), OUTPUT_LENGTH_MAX);
+  const unknown = `${checkOf(first)} ${first.condition.neverWorked ? 'needs set-up' : 'has no result'}: ${output}`;
+  if (isMonitor(first.condition))
+    return severity === 'unknown' ? unknown : `${check} is ${severity}: ${output}`;
+  if (kind !== 'check') return undefined;
+  const nodes = subjects.length <= NAMES_MAX ? namesOf(subjects) : `${subjects.length} nodes`;
+  if (severity === 'unknown') return `${nodes}: ${unknown}`;
+  return item === undefined ? `${nodes}: ${output} (${check})` : `${nodes}: ${output}`;
+}
+
+function checkOf({ condition }: Named): string {
+  return subjectName(condition) || condition.text;
 }
 
 function checkTitle(what: string, subjects: readonly Named[], tense: Tense): string {
@@ -99,7 +142,10 @@ function checksTitle(subjects: readonly Named[], tense: Tense, count: number): s
   const bad = SEVERITIES.filter((severity) => found.has(severity)).reverse();
   const state = { over: resolvedState(subjects), gone: 'no longer monitored' };
   const how = tense === 'over' || tense === 'gone' ? state[tense] : bad.join(' or ');
-  return `${count} checks ${ARE[tense]} ${how}${placeOf(subjects)}`;
+  const checks = new Set(subjects.map(({ condition }) => condition.check));
+  const what =
+    checks.size === 1 ? `${count} items of ${[...checks].join('')}` : `${checks.size} checks`;
+  return `${what} ${ARE[tense]} ${how}${placeOf(subjects)}`;
 }
 
 /** Groups by severity, worst first and flapping last. Recovered checks form one group. */
@@ -108,20 +154,30 @@ function groupsOf(subjects: readonly Named[], tense: Tense): readonly (readonly 
   if ((tense === 'over' && !isNode) || tense === 'gone') return [subjects];
   const steady = [...SEVERITIES]
     .reverse()
-    .map((severity) => subjects.filter((one) => !one.isFlapping && one.severity === severity));
+    .map((severity) => subjects.filter((one) => !one.isFlapping && one.severity === severity))
+    .flatMap((group) => [
+      group.filter((one) => !one.condition.isAgentStopped),
+      group.filter((one) => one.condition.isAgentStopped),
+    ]);
   return [...steady, subjects.filter((one) => one.isFlapping)].filter(({ length }) => length > 0);
 }
 
 function nodesTitle(group: readonly Named[], tense: Tense, relays: readonly string[]): string {
-  const verbs = group[0]?.isFlapping ? BOUNCING : group[0]?.severity === 'critical' ? DOWN : SILENT;
-  const verb = verbs[tense][group.length === 1 ? 0 : 1];
+  const words = nodeVerbs(group[0])[tense][group.length === 1 ? 0 : 1];
+  const verb = words.startsWith(':') ? words : ` ${words}`;
   const zone = zoneOf(group);
   const ids = new Set(group.map(({ condition }) => condition.nodeId));
   if (relays.length > 1 && relays.length === ids.size && relays.every((id) => ids.has(id))) {
-    return `all relays in ${zone} ${verb}: ${namesOf(group)}`;
+    return `all relays in ${zone}${verb}: ${namesOf(group)}`;
   }
-  if (group.length <= NAMES_MAX) return `${namesOf(group)} ${verb}`;
-  return `${group.length} nodes${zone === '' ? '' : ` in ${zone}`} ${verb}`;
+  if (group.length <= NAMES_MAX) return `${namesOf(group)}${verb}`;
+  return `${group.length} nodes${zone === '' ? '' : ` in ${zone}`}${verb}`;
+}
+
+function nodeVerbs(node: Named | undefined): Verbs {
+  if (node?.isFlapping) return BOUNCING;
+  if (node?.condition.isAgentStopped) return STOPPED;
+  return node?.severity === 'critical' ? DOWN : SILENT;
 }
 
 /** Empty if the subjects span several zones. */
@@ -141,7 +197,10 @@ function resolvedState(group: readonly Named[]): string {
   const hasRule = group.some(
     (one) => one.condition.kind === 'external' && /^(rules|alertmanager)\./.test(checkOf(one)),
   );
-  return hasRule ? 'no longer firing' : 'OK again';
+  if (hasRule) return 'no longer firing';
+  return group.every(({ severity }) => severity === 'unknown')
+    ? 'reporting results again'
+    : 'OK again';
 }
 
 function verbOf(state: string, tense: Tense): string {

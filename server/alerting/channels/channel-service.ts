@@ -58,6 +58,7 @@ export function createChannelService(deps: ChannelServiceDeps) {
         ...(mayChange ? {} : { values: {} }),
         waiting: waiting.get(channel.id) ?? 0,
         routes: routesTo(routes, channel.id),
+        isDefault: routes.length === 0,
       }));
     },
 

@@ -30,7 +30,8 @@ export function mergeMessages(
   return messages.slice(-parts.length).map((message, at) => {
     const incidents = detailed(parts[at] ?? []);
     const severity = incidents[0]?.severity ?? 'ok';
-    const kind = severity === 'ok' ? 'recovery' : 'problem';
+    const ending = severity === 'ok' ? 'recovery' : 'closed';
+    const kind = incidents.some(({ open }) => open > 0) ? 'problem' : ending;
     return { ...message, createdMs, kind, severity, incidents, leftOut, notes };
   });
 }
@@ -48,7 +49,7 @@ function joined(notified: readonly MessageIncident[]): readonly MessageIncident[
 function merged(before: MessageIncident, after: MessageIncident): MessageIncident {
   const changes = new Map<string, MessageChange>();
   for (const change of [...before.changes, ...after.changes]) {
-    const key = JSON.stringify([change.kind, change.nodeName, change.check]);
+    const key = JSON.stringify([change.kind, change.nodeName, change.check, change.item]);
     const earlier = changes.get(key);
     changes.set(key, earlier === undefined ? change : { ...change, from: worstOf(earlier) });
   }
@@ -75,6 +76,8 @@ export interface EndedIncident {
   /** Describes the original problem. */
   readonly title: string;
   readonly closedMs: number;
+  /** It ended without a recovery. */
+  readonly isGone: boolean;
 }
 
 /** Updates a message with the incidents resolved since it was created. */
@@ -86,10 +89,12 @@ export function withResolutions(
   const incidents = message.incidents.map((incident): MessageIncident => {
     const end = ended.get(incident.id);
     if (end === undefined) return incident;
+    const { title, closedMs, isGone } = end;
+    const severity = isGone ? 'unknown' : 'ok';
     const changes = incident.changes.map((change): MessageChange => {
-      return { ...change, from: worstOf(change), to: 'ok' };
+      return { ...change, from: worstOf(change), to: severity, ...(isGone && { isGone }) };
     });
-    return { ...incident, ...end, severity: 'ok', open: 0, changes };
+    return { ...incident, title, closedMs, severity, open: 0, changes };
   });
   return mergeMessages([{ ...message, incidents }])[0] ?? message;
 }

@@ -1,3 +1,5 @@
+import { hostname } from 'node:os';
+import { routesOrDefault } from '@/common/alerting/alert-route';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
@@ -19,7 +21,7 @@ import { readSavedAlerts } from '../incidents/incident-store';
 import { listRoutes } from '../route-store';
 import { findSilences } from '../silences/silence-store';
 import { bytesOf, notificationStateOf } from './notification-state';
-import { findNotifiers } from './notifier-store';
+import { findAnnouncer, findNotifiers, findOlderAgents } from './notifier-store';
 
 export interface FallbackConfigCacheDeps {
   readonly database: Database;
@@ -45,9 +47,11 @@ export type FallbackConfigOf = (nodeId: string) => SerialisedConfig;
 interface Edition {
   /** The zone of each notifier. */
   readonly notifiers: ReadonlyMap<string, string>;
+  /** Notifiers that do not know items, and would report their alerts as recovered. */
+  readonly olderIds: ReadonlySet<string>;
   readonly plan: Plan;
   readonly saved: SavedAlerts;
-  /** Filled on demand. The key `undefined` is for nodes that do not notify. */
+  /** Filled on demand, apart for older agents. The key `undefined` is for nodes that do not notify. */
   readonly byZone: Map<string | undefined, SerialisedConfig>;
   /** The minimum delay before the next read. */
   readonly restMs: number;
@@ -87,29 +91,38 @@ export class FallbackConfigCache {
     const edition = await this.#editions.since(sinceMs);
     return (nodeId) => {
       const zone = edition.notifiers.get(nodeId);
-      const known = edition.byZone.get(zone);
+      const hasItems = !edition.olderIds.has(nodeId);
+      const key = zone && `${zone} ${hasItems}`;
+      const known = edition.byZone.get(key);
       if (known !== undefined) return known;
-      const config = configIn(edition, zone);
+      const config = configIn(edition, zone, hasItems);
       const written = { config, text: JSON.stringify(config) };
-      edition.byZone.set(zone, written);
+      edition.byZone.set(key, written);
       return written;
     };
   }
 
   async #compose(): Promise<Edition> {
     const { database, clock, sourceName } = this.#deps;
-    const routes = (await listRoutes(database)).map(({ route }) => route);
+    const channels = fitting(await this.#channels(), 'channels');
+    const routes = routesOrDefault(
+      (await listRoutes(database)).map(({ route }) => route),
+      channels.map(({ id }) => id),
+    );
     const silences = await findSilences(database, clock.wallMs());
     const own = silences.map(({ createdById: _, formerly: __, ...silence }) => silence);
     const roles = await findFleetRoles(database);
     const fittingRoles = fitting(roles, 'roles');
+    const notifiers = await findNotifiers(database);
     return {
-      notifiers: await findNotifiers(database),
+      notifiers,
+      olderIds: await findOlderAgents(database, [...notifiers.keys()]),
       plan: {
+        announcerId: await findAnnouncer(database, [...notifiers.keys()], hostname()),
         sourceName,
         routes: fitting(routes, 'routes'),
         silences: fitting(own, 'silences'),
-        channels: fitting(await this.#channels(), 'channels'),
+        channels,
         // A role with missing nodes would inhibit too many alerts.
         roles: fittingRoles.length === roles.length ? fittingRoles : [],
       },
@@ -134,11 +147,19 @@ export class FallbackConfigCache {
   }
 }
 
-function configIn({ plan, saved }: Edition, zone: string | undefined): FallbackConfig {
+function configIn(
+  { plan, saved }: Edition,
+  zone: string | undefined,
+  hasItems: boolean,
+): FallbackConfig {
   if (zone !== undefined) {
     return {
       ...plan,
-      told: notificationStateOf(saved, (one) => one.zone === zone, PART_BYTES_MAX.told),
+      told: notificationStateOf(
+        saved,
+        (one) => one.zone === zone && (hasItems || one.item === undefined),
+        PART_BYTES_MAX.told,
+      ),
     };
   }
   const { sourceName } = plan;

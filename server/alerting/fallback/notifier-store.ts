@@ -7,6 +7,8 @@ import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 const NOTIFIERS_MAX = 5;
 /** Skips nodes whose last report is this much older than the latest in their zone. */
 const BEHIND_SECONDS = 600;
+/** An agent that knows neither items nor server outages. */
+const IS_OLDER_AGENT = `NOT coalesce(capabilities @> '"check-items"', false)`;
 
 /**
  * Selects each zone's fallback notifiers, which stay the same while they report. Gossiping members
@@ -71,4 +73,38 @@ export async function findNotSeenSince(sql: Sql, ids: readonly string[], since: 
     [ids, since],
   );
   return rows;
+}
+
+/**
+ * Selects the node whose notifier announces a server outage. It prefers a healthy, current agent
+ * that would survive the server's host, and one with peers to take over.
+ * @returns empty without candidates
+ */
+export async function findAnnouncer(
+  sql: Sql,
+  notifierIds: readonly string[],
+  serverHostname: string,
+): Promise<string> {
+  const { rows } = await sql.query<{ id: string }>(
+    `SELECT id FROM "Node" WHERE id = ANY($1::text[])
+     ORDER BY "peerState" = 'left' OR id IN (
+         SELECT member."nodeId" FROM "AlertMember" member
+         JOIN "AlertIncident" incident ON incident.id = member."incidentId"
+         WHERE incident."closedAt" IS NULL AND member."check" = '' AND member.severity <> 'ok'),
+       ${IS_OLDER_AGENT}, hostname = $2, "isLone", "enrolledAt", id
+     LIMIT 1`,
+    [notifierIds, serverHostname],
+  );
+  return rows[0]?.id ?? '';
+}
+
+export async function findOlderAgents(
+  sql: Sql,
+  ids: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const { rows } = await sql.query<{ id: string }>(
+    `SELECT id FROM "Node" WHERE id = ANY($1::text[]) AND ${IS_OLDER_AGENT}`,
+    [ids],
+  );
+  return new Set(rows.map(({ id }) => id));
 }

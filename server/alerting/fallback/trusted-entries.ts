@@ -1,13 +1,14 @@
 import type { Condition } from '@/common/alerting/alert';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Incident } from '@/common/alerting/engine/incident';
+import { isServerOutage } from '@/common/alerting/server-outage';
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import type { FallbackLog } from './fallback-log-store';
 import { notificationStateOf } from './notification-state';
 
 /**
  * Filters an agent's log. It accepts notifications about its own nodes through existing channels,
- * and node acknowledgements, but no other user decisions or future times.
+ * server outages and node acknowledgements, but no other user decisions or future times.
  * @param saved the server's state of the same incidents
  */
 export function trustedEntries(
@@ -19,7 +20,10 @@ export function trustedEntries(
   const pastOrNull = (ms: number | null) => (ms === null ? null : past(ms));
   const known = new Map(saved.incidents.map((incident) => [incident.id, incident]));
   const channelIds = new Set(saved.channels.map(({ channelId }) => channelId));
-  const own = notificationStateOf(told, (condition) => isOf(condition, nodeIds));
+  const own = notificationStateOf(
+    told,
+    (condition) => isServerOutage(condition) || isOf(condition, nodeIds),
+  );
   const numberMax = AGENT_NUMBERS.first + AGENT_NUMBERS.count;
   return {
     lastNumber: 0,

@@ -59,10 +59,11 @@ async function findOutputs(
   const checks = subjects.filter(({ condition }) => condition.kind === 'check');
   const { rows } = await sql.query<Output>(
     `SELECT wanted.key, event.at, event.output
-     FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::timestamptz[])
-       AS wanted(key, "nodeId", "check", states, "changedAt"),
+     FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::timestamptz[], $6::text[])
+       AS wanted(key, "nodeId", "check", states, "changedAt", item),
        LATERAL (SELECT at, output FROM "CheckEvent"
                 WHERE "nodeId" = wanted."nodeId" AND "check" = wanted."check" AND kind = 'state'
+                  AND coalesce(item, '') = wanted.item
                   AND "to" = ANY(string_to_array(wanted.states, ' ')) AND at <= wanted."changedAt"
                 ORDER BY at DESC, id DESC LIMIT 1) event`,
     [
@@ -71,6 +72,7 @@ async function findOutputs(
       checks.map(({ condition }) => condition.check ?? ''),
       checks.map(({ worst }) => statesOf(worst)),
       checks.map(({ changedMs }) => new Date(changedMs + LAG_MS)),
+      checks.map(({ condition }) => condition.item ?? ''),
     ],
   );
   return new Map(rows.map((row) => [row.key, row]));

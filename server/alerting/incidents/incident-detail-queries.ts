@@ -49,7 +49,10 @@ interface StoredMember {
 async function findMembers(database: Database, id: bigint): Promise<readonly IncidentMember[]> {
   const { rows } = await database.query<StoredMember>(
     `SELECT member.condition, member."isGone", member.hold,
-       (SELECT output FROM "NodeCheck" now
+       (SELECT CASE WHEN member.condition->>'item' IS NULL THEN output ELSE (
+          SELECT item->>'output' FROM jsonb_path_query(now.items, '$[*]') item
+          WHERE item->>'name' = member.condition->>'item' LIMIT 1) END
+        FROM "NodeCheck" now
         WHERE now."nodeId" = member."nodeId" AND now."check" = member."check"
           AND member.severity <> 'ok' AND now.state NOT IN ('ok', 'pending')) AS output,
        (SELECT array_agg(channel.name ORDER BY channel.name)
@@ -65,8 +68,13 @@ async function findMembers(database: Database, id: bigint): Promise<readonly Inc
 
 function memberOf({ condition, isGone, hold, output, toldTo }: StoredMember): IncidentMember {
   const { key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping } = condition;
+  const { item, isMissing, neverWorked } = condition;
   return {
     ...{ key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping },
+    ...(item !== undefined && { item }),
+    ...(isMissing && { isMissing }),
+    ...(neverWorked && { neverWorked }),
+    ...(isGone && { isGone }),
     text: output ?? condition.text,
     link: condition.link ?? '',
     toldTo: toldTo ?? [],

@@ -5,11 +5,15 @@ import type { IncidentRow } from '@/common/alerting/incident';
 import type { Acknowledgement } from '@/common/alerting/silence';
 import { utcText } from '@/server/platform/utc-text';
 
+/** Whether "AlertIncident" incident was closed with a subject that did not recover. */
+export const IS_GONE = `(incident."closedAt" IS NOT NULL AND EXISTS (
+  SELECT FROM "AlertMember" gone WHERE gone."incidentId" = incident.id AND gone."isGone"))`;
+
 /** A row of "AlertIncident" incident, for lists and for its page. */
 export const INCIDENT_COLUMNS = `incident.id, incident.title, incident.severity, incident.rank,
   incident.worst, incident."openedAt", incident."closedAt", incident.ack, incident.standing,
   incident.hold, incident.open, incident.members, incident."nodeId", incident."nodeName",
-  incident."check", incident."toldAt"`;
+  incident."check", incident."toldAt", ${IS_GONE} AS "isGone"`;
 
 export interface StoredRow {
   readonly id: bigint;
@@ -27,6 +31,7 @@ export interface StoredRow {
   readonly nodeId: string;
   readonly nodeName: string;
   readonly check: string;
+  readonly isGone: boolean;
   readonly toldAt: Date | null;
 }
 
@@ -37,6 +42,7 @@ export function incidentRow(stored: StoredRow): IncidentRow {
     ...{ id: String(id), title, severity, worst, ack, open },
     openedMs: openedAt.getTime(),
     closedMs: closedAt?.getTime() ?? null,
+    ...(stored.isGone && { isGone: true }),
     subjects: members,
     node: nodeId === '' ? null : { id: nodeId, name: nodeName },
     check: check === '' ? null : check,

@@ -8,6 +8,7 @@ import type { Sql } from '@/server/db/database';
 import { listChannels } from '../channels/channel-store';
 import type { EndedIncident } from '../channels/late-message';
 import type { IncidentColumns, MemberRow } from './incident-record';
+import { IS_GONE } from './incident-row';
 
 interface StoredIncident extends Pick<Incident, 'cause' | 'title' | 'severity' | 'isSettled'> {
   readonly id: bigint;
@@ -101,13 +102,13 @@ export async function findEnded(
   ids: readonly string[],
   isSettled: boolean,
 ): Promise<ReadonlyMap<string, EndedIncident>> {
-  const { rows } = await sql.query<{ id: bigint; title: string; closedAt: Date }>(
-    `SELECT id, title, "closedAt" FROM "AlertIncident"
+  const { rows } = await sql.query<{ id: bigint; title: string; closedAt: Date; isGone: boolean }>(
+    `SELECT id, title, "closedAt", ${IS_GONE} AS "isGone" FROM "AlertIncident" incident
      WHERE id = ANY($1::int8[]) AND "closedAt" IS NOT NULL AND ("isSettled" OR NOT $2::boolean)`,
     [ids.map(BigInt), isSettled],
   );
   return new Map(
-    rows.map(({ id, title, closedAt }) => [String(id), { title, closedMs: closedAt.getTime() }]),
+    rows.map(({ id, closedAt, ...end }) => [String(id), { ...end, closedMs: closedAt.getTime() }]),
   );
 }
 

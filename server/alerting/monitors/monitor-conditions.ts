@@ -15,5 +15,6 @@ export async function findMonitorConditions(sql: Sql): Promise<Condition[]> {
     severity: severityOfCheck(status.state),
     sinceMs: status.sinceMs,
     text: status.output,
+    ...(status.state === 'unknown' && !status.hasWorked && { neverWorked: true }),
   }));
 }

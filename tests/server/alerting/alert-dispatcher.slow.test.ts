@@ -72,12 +72,12 @@ test('nodes are not marked down because of a server outage or while reconnecting
   expect(rig.receiver.titles).toEqual(['problem: db-2 is down']);
 });
 
-test('removing a node resolves its notified alerts', async () => {
+test('removing a node closes its notified alerts', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
   await rig.database.prisma.node.delete({ where: { id: 'db-1' } });
   await rig.pass(60_000);
-  expect(rig.receiver.messages.map(({ kind }) => kind)).toEqual(['problem', 'recovery']);
+  expect(rig.receiver.messages.map(({ kind }) => kind)).toEqual(['problem', 'closed']);
 });
 
 test('a node removed while down causes no check notifications or reminders', async () => {
@@ -97,7 +97,7 @@ test('a node removed while down causes no check notifications or reminders', asy
   await rig.database.prisma.node.delete({ where: { id: 'db-1' } });
   for (let hours = 0; hours < 6; hours += 1) await look(3_600_000);
   const kinds = rig.receiver.messages.slice(2).map(({ kind }) => kind);
-  expect(new Set(kinds)).toEqual(new Set(['recovery']));
+  expect(new Set(kinds)).toEqual(new Set(['closed']));
 });
 
 test('a channel that was disabled receives resolutions for its earlier notifications', async () => {
@@ -143,8 +143,10 @@ test('a silence ended during fallback alerting is ended, unless it also covers o
   expect(left.map(({ id }) => id).sort()).toEqual(['of 0', 'of 2']);
 });
 
-test('without a route, alerts are visible but no notification is sent', async () => {
-  await rig.database.query('DELETE FROM "AlertRoute"');
+test('without a matching route, alerts are visible but no notification is sent', async () => {
+  await rig.database.query(
+    `UPDATE "AlertRoute" SET route = jsonb_set(route, '{matcher,checks}', '["redis.*"]')`,
+  );
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.pass(60_000);
   expect(rig.receiver.messages).toEqual([]);

@@ -26,7 +26,7 @@ test.each(['sendResolved', 'tellsRecovery'])('agent.yaml accepts %s', (key) => {
   const defaults = { dataDirectory: '.', packsDirectory: '.' };
   const { alerts } = resolveConfig([settings.parse({ alerts: { channels } })], defaults);
   expect(alerts.channels.ops?.terms).toEqual({
-    severity: 'unknown',
+    severity: 'warning',
     tellsRecovery: false,
     hourlyMax: 60,
   });

@@ -1,13 +1,23 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { AlertEngine } from '@/common/alerting/engine/alert-engine';
 import { titleOf } from '@/common/alerting/engine/title';
+import { serverOutage } from '@/common/alerting/server-outage';
+import { parseQuery } from '@/common/metrics/promql/parse-query';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
+import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
+import { readAlertSettings } from '@/server/alerting/alert-settings-store';
 import {
   deleteExternalAlerts,
   resolveExternalAlerts,
   saveExternalAlerts,
 } from '@/server/alerting/external-alert-store';
 import { aboutNoNode } from '@/server/alerting/external-condition-queries';
+import { saveFallbackLog } from '@/server/alerting/fallback/fallback-log-store';
+import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
+import { findMeasured, unfilteredQuery } from '@/server/alerting/rules/measured-alerts';
+import type { FiringAlert } from '@/server/alerting/rules/rule-alerts';
 import { isEvaluated } from '@/server/alerting/rules/rule-alerts';
+import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { AlertRig } from './alert-rig';
 
 let rig: AlertRig;
@@ -55,7 +65,8 @@ test.each([
     await rig.restart();
     for (let round = 0; round < 3; round++) await rig.pass(300_000);
   }
-  expect(rig.receiver.titles).toEqual([expect.stringMatching(/^problem/), `recovery: ${title}`]);
+  const kind = title.endsWith('monitored') ? 'closed' : 'recovery';
+  expect(rig.receiver.titles).toEqual([expect.stringMatching(/^problem/), `${kind}: ${title}`]);
 });
 
 test('an alert that fires again counts as new, and a repeat does not', async () => {
@@ -92,4 +103,117 @@ test.each([
       }) as const,
   );
   expect(titleOf(subjects, 'over')).toBe(title);
+});
+
+async function settle() {
+  for (let round = 0; round < 2; round++) await rig.pass(10_000);
+}
+
+test('a channel without a route follows an item through a relapse and its removal', async () => {
+  await rig.addChannel('ops');
+  await rig.addNodes('db-1');
+  const name = `/"a b":${'日'.repeat(193)}`;
+  for (const state of ['critical', 'ok', 'critical'] as const) {
+    await rig.check('db-1', 'linux.disks', state);
+    const items = [
+      { name, state, sinceMs: rig.clock.wallMs(), output: `${name} is full`, isFlapping: false },
+    ];
+    await rig.database.prisma.nodeCheck.updateMany({ data: { items } });
+    await rig.restart();
+    await settle();
+  }
+  const incident = () => findIncident(rig.database, createTimelineStore(rig.database), '1');
+  expect((await incident()).members).toMatchObject([{ item: name, text: `${name} is full` }]);
+  await rig.database.prisma.nodeCheck.deleteMany();
+  await settle();
+  expect(await incident()).toMatchObject({ isGone: true });
+  expect(
+    rig.receiver.messages.map(({ kind, incidents }) => [kind, incidents[0]?.changes[0]?.item]),
+  ).toEqual(['problem', 'recovery', 'problem', 'closed'].map((kind) => [kind, name]));
+  const entries = await rig.database.prisma.timelineEntry.findMany({ orderBy: { id: 'asc' } });
+  expect(entries.map(({ text }) => /^incident 1 (.*?):/.exec(text)?.[1])).toEqual([
+    'began',
+    'resolved',
+    'reopened',
+    'closed without a recovery',
+  ]);
+});
+
+test.each([
+  ['agent stopped: SIGTERM', 'no-answer', 'db-1: agent stopped'],
+  ['agent stopped: host shutdown', 'refused', 'db-1 is down'],
+  ['', 'refused', 'db-1: agent stopped'],
+  ['', 'no-answer', 'db-1 is down'],
+])(
+  'after the event "%s" and the probe result %s: %s; leaving is no recovery',
+  async (text, failure, title) => {
+    const { prisma } = rig.database;
+    await rig.addChannel('ops');
+    await rig.route('ops');
+    await rig.addNodes('db-1');
+    const at = new Date(rig.clock.wallMs() + 1);
+    if (text !== '')
+      await prisma.timelineEntry.create({
+        data: { at, kind: 'agent-stopped', nodeId: 'db-1', actor: 'agent', text },
+      });
+    const member = { subjectId: 'db-1', name: 'db-1', zone: '', incarnation: 1, detail: '' };
+    await prisma.memberEvent.create({
+      data: { ...member, at, change: 'died', accusations: [{ failure }] },
+    });
+    for (const peerState of ['dead', 'left']) {
+      await prisma.node.updateMany({ data: { peerState, peerConfirmedAt: at } });
+      rig.clock.freeze(60_000);
+      await rig.look();
+    }
+    expect(rig.receiver.titles).toEqual([
+      `problem: ${title}`,
+      'closed: db-1 is no longer monitored',
+    ]);
+  },
+);
+
+test('the server ends its outage once, however many agents report the announcement', async () => {
+  await rig.addChannel('ops');
+  await rig.route('ops');
+  await rig.addNodes('a', 'b');
+  const atMs = rig.clock.wallMs();
+  const settings = await readAlertSettings(rig.database, { name: 'test', url: null }, atMs);
+  const agent = new AlertEngine({ settings, newId: () => '1000001' });
+  agent.observe([serverOutage('default', 'a', atMs)], atMs);
+  const { incidents, told } = agent.advance(atMs);
+  for (const nodeId of ['a', 'b']) {
+    await saveFallbackLog(rig.database, {
+      nodeId,
+      atMs,
+      told: { ...NOTHING_SAVED, incidents, told },
+    });
+    await rig.restart();
+    await settle();
+  }
+  expect(rig.receiver.titles).toEqual(['recovery: the OpsBro server is reachable again']);
+});
+
+test.each([
+  ['count(up == 0) > 1', 'count(up == bool 0) > bool 1'],
+  ['a{x!="}>"}<=5 # b > 1', 'a{x!="}>"}<= bool 5 # b > 1'],
+  ['a > on(x) group_left b unless on(x) c', 'a > bool on(x) group_left b or on(x) c'],
+  ['(a:unless > BOOL 1) != bool_total', '(a:unless > bool 1) != bool bool_total'],
+  ['absent(up == 1)', undefined],
+])('the data behind %s is found without its filters', (query, expected) => {
+  const text = unfilteredQuery(query);
+  expect(text?.replaceAll(/ +/g, ' ')).toBe(expected);
+  expect(() => parseQuery(text ?? query)).not.toThrow();
+});
+
+test('a rule recovers only for the series that still exist', async () => {
+  const labels = { severity: 'warning' };
+  const group = { rules: [{ name: 'Slow', health: 'ok', query: 'lag > 1', labels }] };
+  const ended = ['a', 'b'].map(
+    (node) =>
+      ({ name: 'Slow', labels: { alertname: 'Slow', node, ...labels } }) as unknown as FiringAlert,
+  );
+  const measured = await findMeasured(ended, group as unknown as RuleGroupStatus, async () => [
+    { Labels: { node: 'b' }, Value: 0 },
+  ]);
+  expect([...measured]).toEqual([ended[1]]);
 });

@@ -23,6 +23,10 @@ export default defineCommand({
       .array(z.string())
       .default([])
       .describe('Checks, such as linux.memory or linux.*. Needs a token.'),
+    item: z
+      .array(z.string().min(1).max(200))
+      .default([])
+      .describe('Items of checks, such as /data or cron.service. Needs a token.'),
     for: durationOption.default(3_600_000).describe('Duration. Default: 1h.'),
     from: z.string().optional().describe('Start time, such as "2027-01-03 22:00". Needs a token.'),
     repeat: z
@@ -63,6 +67,7 @@ export default defineCommand({
       roles: role,
       group,
       checks: check,
+      items: options.item,
       durationMs,
       times,
       reason: reason.join(' '),
@@ -80,9 +85,10 @@ export default defineCommand({
   },
 });
 
-function whatOf({ node, roles, group, checks }: SilenceRequest): string {
+function whatOf({ node, roles, group, checks, items = [] }: SilenceRequest): string {
   const named = node === '.' ? 'this node' : (node ?? 'nodes');
   const played = roles.length > 0 && `with role ${roles.join(' or ')}`;
   const name = [named, group !== '' && `in ${group}`, played].filter(Boolean).join(' ');
-  return checks.length === 0 ? name : `${checks.join(', ')} on ${name}`;
+  const what = [items.join(', '), checks.join(', ')].filter(Boolean).join(' of ');
+  return what === '' ? name : `${what} on ${name}`;
 }

@@ -1,4 +1,5 @@
 import { GroupSetField } from '@/app/_components/group-set-field';
+import { TextArea } from '@/app/_components/ui/text-area';
 import { TextField } from '@/app/_components/ui/text-field';
 
 /** Matcher fields as typed. */
@@ -8,6 +9,8 @@ export interface TypedMatcher {
   readonly roles: string;
   /** `linux.memory linux.*` */
   readonly checks: string;
+  /** One name per line. */
+  readonly items: string;
 }
 
 interface MatcherFieldsProps {
@@ -18,7 +21,7 @@ interface MatcherFieldsProps {
   readonly onChange: (change: Partial<TypedMatcher>) => void;
 }
 
-/** Group, role and check matchers for a route or silence. */
+/** Group, role, check and item matchers for a route or silence. */
 export function MatcherFields({ groupLabel, fields, errors, onChange }: MatcherFieldsProps) {
   return (
     <div className="grid items-start gap-5 sm:grid-cols-2">
@@ -51,6 +54,19 @@ export function MatcherFields({ groupLabel, fields, errors, onChange }: MatcherF
         hint="A check such as linux.memory, or linux.* for all checks in a pack."
         onChange={({ target }) => onChange({ checks: target.value })}
       />
+      <div className="sm:col-span-2">
+        <TextArea
+          label="Items"
+          name="matcher-items"
+          {...NAMES}
+          rows={2}
+          placeholder="all items"
+          value={fields.items}
+          error={errors.items}
+          hint="One per line, such as /data or cron.service."
+          onChange={({ target }) => onChange({ items: target.value })}
+        />
+      </div>
     </div>
   );
 }

@@ -13,8 +13,15 @@ export const SEVERITY_STATUS: Readonly<Record<Severity | 'ok', SeverityShown>> =
   critical: { kind: 'critical', word: 'Critical' },
 };
 
+interface SeverityStatusProps {
+  readonly severity: Severity | 'ok';
+  /** It ended without a recovery. */
+  readonly isGone?: boolean | undefined;
+}
+
 /** Shows the severity, or that the alert is resolved. */
-export function SeverityStatus({ severity }: { readonly severity: Severity | 'ok' }) {
+export function SeverityStatus({ severity, isGone }: SeverityStatusProps) {
+  if (isGone) return <Status kind="unknown" word="Closed" />;
   const { kind, word } = SEVERITY_STATUS[severity];
   return <Status kind={kind} word={word} />;
 }

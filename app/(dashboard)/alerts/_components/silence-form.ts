@@ -4,7 +4,7 @@ import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets'
 import { isSkippedWallTime, momentOf } from '@/common/alerting/engine/zoned-time';
 import { type SilenceEdit, silenceEdit } from '@/common/alerting/silence';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
-import { namesOf, ROLES_EXPECTED } from './matcher-text';
+import { ITEMS_EXPECTED, itemsOf, namesOf, ROLES_EXPECTED } from './matcher-text';
 
 export const REPEATS = [
   { value: 'never', label: 'never', rule: '' },
@@ -25,6 +25,8 @@ export interface SilenceFields {
   readonly roles: string;
   /** `linux.memory linux.*` */
   readonly checks: string;
+  /** One name per line. */
+  readonly items: string;
   readonly severities: readonly Severity[];
   readonly isMaintenance: boolean;
   /** `2026-11-22T14:00` in the selected time zone; empty for now. */
@@ -53,6 +55,7 @@ export type SilenceErrors = {
 export interface SilenceStart {
   readonly nodes: readonly NamedNode[];
   readonly checks: readonly string[];
+  readonly items?: readonly string[];
 }
 
 export function fieldsFor(start: SilenceStart | undefined, timeZone: string): SilenceFields {
@@ -61,6 +64,7 @@ export function fieldsFor(start: SilenceStart | undefined, timeZone: string): Si
     nodes: start?.nodes ?? [],
     roles: '',
     checks: start?.checks.join(' ') ?? '',
+    items: start?.items?.join('\n') ?? '',
     severities: [],
     isMaintenance: false,
     starts: '',
@@ -103,9 +107,16 @@ export function silenceOf(
 }
 
 /** Copies a silence for another scope. The form's node and check fields apply only to the first. */
-export function relatedSilence(edit: SilenceEdit, { nodes, checks }: SilenceStart): SilenceEdit {
+export function relatedSilence(
+  edit: SilenceEdit,
+  { nodes, checks, items }: SilenceStart,
+): SilenceEdit {
   const nodeIds = nodes.map(({ id }) => id);
-  return { ...edit, matcher: { ...edit.matcher, nodeIds, checks: [...checks] } };
+  const { items: _, ...shared } = edit.matcher;
+  return {
+    ...edit,
+    matcher: { ...shared, nodeIds, checks: [...checks], ...(items && { items: [...items] }) },
+  };
 }
 
 interface FieldError {
@@ -117,6 +128,7 @@ interface FieldError {
 
 const FAULTS: readonly FieldError[] = [
   { path: 'matcher.roles', field: 'roles', words: ROLES_EXPECTED },
+  { path: 'matcher.items', field: 'items', words: ITEMS_EXPECTED },
   {
     path: 'matcher.checks',
     field: 'checks',
@@ -152,12 +164,20 @@ function recurrenceOf({ repeat, rule, timeZone }: SilenceFields): SilenceEdit['r
   return { rule: repeat === 'rule' ? rule.trim() : known, timeZone: timeZone.trim() };
 }
 
-function matcherOf({ group, nodes, roles, checks, severities }: SilenceFields): AlertMatcher {
+function matcherOf({
+  group,
+  nodes,
+  roles,
+  checks,
+  items,
+  severities,
+}: SilenceFields): AlertMatcher {
   return {
     group: group.trim(),
     nodeIds: nodes.map(({ id }) => id),
     roles: namesOf(roles),
     checks: namesOf(checks),
+    ...itemsOf(items),
     kinds: [],
     severities: [...severities],
   };

@@ -2,6 +2,7 @@ import type { IncidentDetail } from '@/common/alerting/incident';
 import type { SilenceStart } from './silence-form';
 
 const NODES_MAX = 500;
+const ITEMS_MAX = 500;
 const CHECKS_MAX = 100;
 
 /**
@@ -31,7 +32,10 @@ export function silenceStartsOf(
 function startOf(members: IncidentDetail['members']): SilenceStart {
   const names = new Map(members.map(({ nodeId, nodeName }) => [nodeId ?? '', nodeName]));
   const checks = [...new Set(members.flatMap(({ check }) => check ?? []))];
+  const items = members.flatMap(({ item }) => item ?? []);
   return {
+    // An item matcher would exclude the checks without items.
+    ...(items.length === members.length && { items: [...new Set(items)].slice(0, ITEMS_MAX) }),
     nodes: [...names].slice(0, NODES_MAX).map(([id, name]) => ({ id, name })),
     checks: checks.slice(0, CHECKS_MAX),
   };

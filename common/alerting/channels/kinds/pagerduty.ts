@@ -1,10 +1,10 @@
 import type { Json } from '@/common/base/json';
+import { clipped } from '@/common/base/text';
 import type { AlertMessage, MessageIncident } from '../../alert-message';
 import type { ChannelKind } from '../channel-kind';
 import { type Delivery, postJson } from '../channel-request';
 import { parameterOf } from '../channel-url';
 import { cleanText } from '../text/marked-text';
-import { clipped } from '../text/message-data';
 
 const HOST = 'events.pagerduty.com';
 
@@ -76,11 +76,11 @@ function requests({ message, values }: Delivery) {
 
 function actionsOf(
   { kind }: AlertMessage,
-  { severity, ackedBy, isReleased, changes, leftOut }: MessageIncident,
+  { severity, closedMs, ackedBy, isReleased, changes, leftOut }: MessageIncident,
 ): readonly string[] {
   // A test resolves itself.
   if (kind === 'test') return ['trigger', 'resolve'];
-  if (severity === 'ok') return ['resolve'];
+  if (severity === 'ok' || closedMs !== null) return ['resolve'];
   // PagerDuty has no unacknowledge event and does not page again for an acknowledged incident.
   if (ackedBy === '') return isReleased ? ['resolve', 'trigger'] : ['trigger'];
   return changes.length + leftOut === 0 ? ['acknowledge'] : ['trigger', 'acknowledge'];
@@ -93,9 +93,9 @@ function details(
   const { title, severity, openedMs, changes, leftOut, url, related } = incident;
   const server = cleanText(source.name);
   const nodes = [...new Set(changes.map(({ nodeName }) => cleanText(nodeName)))].filter(Boolean);
-  const outputs = changes.slice(0, 20).map(({ nodeName, check, from, to, text }) => {
-    const name = [nodeName, check ?? ''].filter(Boolean).join(' ');
-    return cleanText(`${name}: ${from} → ${to}, ${clipped(text, 500)}`);
+  const outputs = changes.slice(0, 20).map(({ nodeName, check, item, from, to, text, isGone }) => {
+    const name = [nodeName, check, item].filter(Boolean).join(' ');
+    return cleanText(`${name}: ${from} → ${isGone ? 'closed' : to}, ${clipped(text, 500)}`);
   });
   const left = leftOut + changes.length - outputs.length;
   return {

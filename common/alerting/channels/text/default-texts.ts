@@ -65,7 +65,7 @@ const LONG = `
 {{ incident.open }} of {{ incident.subjects }} firing, since {{ incident.opened | clock }}.
 {% endif %}
 {% if incident.closed %}
-Resolved after {{ (incident.closed - incident.opened) | duration }}.
+{{ 'Resolved' if incident.severity == 'ok' else 'Closed without a recovery' }} after {{ (incident.closed - incident.opened) | duration }}.
 {% elif incident.acked_by %}
 Acknowledged by {{ incident.acked_by }}.
 {% elif kind == 'escalation' %}

@@ -1,4 +1,5 @@
 import type { Json } from '@/common/base/json';
+import { clipped } from '@/common/base/text';
 import { fromJson } from '@/common/expression/json';
 import type { Value } from '@/common/expression/values';
 import type { AlertMessage, MessageChange, MessageIncident } from '../../alert-message';
@@ -46,17 +47,21 @@ function incidentData(incident: MessageIncident): Json {
 }
 
 function changeData(change: MessageChange): Json {
+  const nodeWords = change.isAgentStopped
+    ? { ...NODE_WORDS, critical: 'agent stopped' }
+    : NODE_WORDS;
   const words = (severity: MessageChange['to']) =>
-    change.kind === 'node' ? NODE_WORDS[severity] : severity;
+    change.kind === 'node' ? nodeWords[severity] : severity;
   return {
     kind: change.kind,
     node: cleanText(change.nodeName),
     zone: cleanText(change.zone),
     groups: change.groups.map(cleanText),
     check: change.check,
-    name: cleanText([change.nodeName, change.check ?? ''].filter(Boolean).join(' ')),
+    item: change.item === undefined ? null : cleanText(change.item),
+    name: cleanText([change.nodeName, change.check, change.item].filter(Boolean).join(' ')),
     from: words(change.from),
-    to: words(change.to),
+    to: change.isGone ? 'closed' : words(change.to),
     since: seconds(change.sinceMs),
     text: cleanText(change.text).trim(),
     flapping: change.isFlapping,
@@ -95,11 +100,4 @@ export function shortened(message: AlertMessage, size: (typeof SIZES)[number]): 
       })),
     })),
   };
-}
-
-/** Truncates at a grapheme boundary. */
-export function clipped(text: string, lengthMax: number): string {
-  if (text.length <= lengthMax) return text;
-  const kept = text.slice(0, Math.max(0, lengthMax - 1)).replace(/[\ud800-\udbff]$/, '');
-  return lengthMax < 1 ? '' : `${kept.trimEnd()}…`;
 }

@@ -1,5 +1,6 @@
 import { messageOf } from '@/common/base/errors';
 import { seededRandom } from '@/common/base/random';
+import { clipped } from '@/common/base/text';
 import {
   createTextTemplate,
   type Rendered,
@@ -9,7 +10,7 @@ import { variableScope } from '@/common/expression/jinja/variables';
 import type { AlertMessage } from '../../alert-message';
 import { DEFAULT_TEXTS, type TextTemplates } from './default-texts';
 import { cleanText, type Line, readMarked } from './marked-text';
-import { clipped, messageData, SIZES, shortened } from './message-data';
+import { messageData, SIZES, shortened } from './message-data';
 import { messageLanguage } from './message-language';
 
 export interface TextOptions {

@@ -171,3 +171,69 @@ test.each([
   await zone.pass(300);
   expect(zone.take()).toHaveLength(count);
 });
+
+test('an outage of the server is announced once, also after a takeover, and a restart is not', async () => {
+  zone = new AwayZone(3);
+  zone.announcerId = zone.agent(1).id;
+  for (const agent of zone.agents) agent.alerts.configStore.take(agent.orders());
+  for (const isUp of [true, false, true]) {
+    zone.isServerUp = isUp;
+    await zone.pass(100);
+  }
+  expect(zone.take()).toEqual([]);
+  zone.isServerUp = false;
+  await zone.pass(140);
+  expect(zone.take()).toEqual([
+    expect.stringMatching(/problem: the OpsBro server is unreachable$/),
+  ]);
+  zone.notifiers[0]?.kill();
+  await zone.pass(600);
+  expect(zone.take()).toEqual([expect.stringMatching(/problem: web-. is down$/)]);
+});
+
+test("a peer's item recovers only when it is measured as OK", async () => {
+  zone = new AwayZone(3);
+  await zone.pass(10);
+  zone.isServerUp = false;
+  const item = (name: string, state: 'ok' | 'critical') => ({
+    name,
+    state,
+    sinceMs: 1,
+    output: `${name} is full`,
+    soft: null,
+    isFlapping: false,
+  });
+  const after = async (status: object) => {
+    zone.agent(3).report('linux.disks', status);
+    await zone.pass(120);
+    return zone.take().map((line) => line.replace(/^web-. /, ''));
+  };
+  const long = `/${'é: '.repeat(66)}x`;
+  expect(await after({ items: [item('/a', 'critical'), item(long, 'critical')] })).toEqual([
+    `problem: web-3: /a is full; web-3: ${long} is full`,
+  ]);
+  expect(await after({ state: 'pending' })).toEqual([]);
+  expect(await after({ state: 'ok', items: [item(long, 'ok')] })).toEqual([
+    `recovery: ${long} (linux.disks) is OK again on web-3`,
+    'closed: /a (linux.disks) is no longer monitored on web-3',
+  ]);
+});
+
+test.each([
+  ['refused', 'web-3: agent stopped'],
+  ['timeout', 'web-3 is down'],
+] as const)(
+  'a host that refuses connections at first, then: %s, is notified as "%s"',
+  async (failure, title) => {
+    zone = new AwayZone(3);
+    await zone.pass(10);
+    zone.isServerUp = false;
+    await zone.pass(100);
+    zone.failure = 'refused';
+    zone.agent(3).kill();
+    await zone.pass(10);
+    zone.failure = failure;
+    await zone.pass(120);
+    expect(zone.take()).toEqual([`${zone.notifiers[0]?.name} problem: ${title}`]);
+  },
+);

@@ -29,13 +29,16 @@ test('every stop call waits until the notification log is written', async () => 
   });
   const problems = new ProblemRegistry();
   const telling = new FallbackNotifier({
+    isAgentStopped: () => false,
     ...{ clock: new FakeClock(), random: seededRandom(1), log: new QuietLog(), problems },
     ...{ courier: () => sending, notes: () => [], notificationLog: () => NOTHING_SAVED },
     onNotified: () => happened.push('written'),
   });
   const members = [viewOf(1)];
   const about = { sinceMs: 0, text: 'full', isFlapping: false } as const;
-  problems.note(memberIdOf(1), [{ check: 'linux.disks', severity: 'critical', ...about }]);
+  problems.note(memberIdOf(1), {
+    problems: [{ check: 'linux.disks', severity: 'critical', ...about }],
+  });
   telling.look(dispatcherSettings(PLAN, members), members);
 
   const ends = ['first', 'second'].map((who) => telling.close().then(() => happened.push(who)));

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FallbackAlerting } from '@/agent/alerting/fallback/fallback-alerting';
+import { STREAM_FAILURES } from '@/agent/cluster/gossip/stream-failure';
 import type { PeerRpc, RpcHandler } from '@/agent/cluster/peer-rpc';
 import type { AlertMessage, MessageChange } from '@/common/alerting/alert-message';
 import { alertRoute, channelTerms } from '@/common/alerting/alert-route';
@@ -38,6 +39,9 @@ export class AwayZone {
   readonly agents: ZoneAgent[] = [];
   readonly sent: Sent[] = [];
   isServerUp = true;
+  announcerId = '';
+  /** How connections to a dead agent fail. */
+  failure: 'refused' | 'timeout' = 'timeout';
   /** The message with which the server rejects every agent. */
   rejection = '';
   /** The server's notification log. */
@@ -103,7 +107,7 @@ export class ZoneAgent {
   readonly #number: number;
   readonly #hasChannels: boolean;
   readonly #answers = new Map<string, RpcHandler>();
-  /** Failing checks. */
+  /** Checks that have failed. */
   readonly #wrong = new Map<string, CheckReport>();
   /** Cached: read thousands of times an hour. */
   readonly #views = new Map<string, MemberView>();
@@ -147,12 +151,16 @@ export class ZoneAgent {
   }
 
   fail(check: string): void {
-    if (this.#wrong.has(check)) return;
+    if (this.#wrong.get(check)?.state === 'critical') return;
     this.#wrong.set(check, reportOf(check, this.#zone.clock.wallMs()));
   }
 
   heal(check: string): void {
-    this.#wrong.delete(check);
+    this.report(check, { state: 'ok' });
+  }
+
+  report(check: string, status: Partial<CheckReport>): void {
+    this.#wrong.set(check, { ...reportOf(check, this.#zone.clock.wallMs()), ...status });
   }
 
   hear(from: ZoneAgent, topic: string, body: unknown): unknown {
@@ -227,6 +235,7 @@ export class ZoneAgent {
     const values = { address: 'https://ops.example/hook' };
     return {
       sourceName: 'ops',
+      announcerId: this.#zone.announcerId,
       routes: [
         alertRoute.parse({
           name: 'all',
@@ -247,7 +256,7 @@ export class ZoneAgent {
       send: async (to, topic, body) => {
         const agent = this.#zone.agents.find((one) => one.id === to.id);
         const isHeard = agent?.isUp && this.isUp && this.#zone.connects(this, agent);
-        if (!isHeard) throw new AppError('UNREACHABLE', 'nobody answers');
+        if (!isHeard) throw new AppError('UNREACHABLE', STREAM_FAILURES[this.#zone.failure]);
         return agent.hear(this, topic, JSON.parse(JSON.stringify(body)));
       },
     };
@@ -273,7 +282,7 @@ export class ZoneAgent {
     const report: Omit<SuspicionReport, 'subject' | 'incarnation'> = {
       accuser: this.id,
       atMs: 0,
-      failure: 'no-answer',
+      failure: this.#zone.failure === 'refused' ? 'refused' : 'no-answer',
       helpers: [],
     };
     const suspicions = [{ ...report, subject: agent.id, incarnation: 1 }];
@@ -292,7 +301,7 @@ export class ZoneAgent {
 function reportOf(id: string, sinceMs: number): CheckReport {
   return {
     ...{ id, name: id, pack: 'linux', level: 'core', path: '', summary: '', way: 'evaluated' },
-    ...{ state: 'critical', sinceMs, applies: true, reason: '', output: `${id} is full` },
+    ...{ state: 'critical', sinceMs, applies: true, reason: '', output: '' },
     ...{ perfdata: [], isFlapping: false, changePercent: 0, soft: null, attempts: 1, forMs: 0 },
     ...{ intervalMs: 10_000, lastResultMs: sinceMs, durationMs: 1, runs: 1 },
   };
@@ -308,7 +317,10 @@ export class Reader {
     const told = sent.filter(({ message }) => message.kind !== 'reminder');
     for (const { by, message } of told) {
       const changes = message.incidents.flatMap(({ id, changes }) =>
-        changes.map((change) => ({ teller: `${by} #${id}`, change })),
+        changes.map((change) => ({
+          teller: `${by} #${id}`,
+          change: change.isGone ? { ...change, to: 'ok' as const } : change,
+        })),
       );
       // A message is one snapshot, so recoveries apply before new problems.
       const ends = changes.filter(({ change }) => change.to === 'ok');

@@ -56,10 +56,13 @@ describe('notifications', () => {
       'mail update: linux.disks is critical on db-1',
     ]);
     room.see(checkOf('db-2', DISKS, 'critical'));
+    room.pass(MINUTE);
+    expect(room.take()).toEqual(['mail update: linux.disks is critical on db-1 and db-2']);
+    room.see(checkOf('db-2', DISKS, 'ok'));
     room.pass(3 * MINUTE);
     expect(room.take()).toEqual([]);
     room.pass(2 * MINUTE);
-    expect(room.take()).toEqual(['mail update: linux.disks is critical on db-1 and db-2']);
+    expect(room.take()).toEqual(['mail update: linux.disks is critical on db-1']);
   });
 
   test('reminders are sent every four hours, or weekly once acknowledged', () => {
@@ -311,6 +314,6 @@ describe('suppression', () => {
     room.take();
     room.engine.forget([checkOf('db-1', DISKS, 'ok').key], room.nowMs);
     room.pass(MINUTE);
-    expect(room.take()).toEqual(['mail recovery: linux.disks is no longer monitored on db-1']);
+    expect(room.take()).toEqual(['mail closed: linux.disks is no longer monitored on db-1']);
   });
 });

@@ -29,6 +29,7 @@ export function routeOf(edit: Partial<z.input<typeof alertRoute>>) {
   return alertRoute.parse({
     name: 'all',
     matcher: {},
+    gatherMs: 30 * SECOND,
     steps: [{ afterMs: 0, channelIds: ['mail'] }],
     ...edit,
   });
@@ -65,7 +66,8 @@ function conditionOf(about: Pick<Condition, 'kind' | 'nodeName' | 'check' | 'sev
   const { kind, nodeName, check } = about;
   const key = check === null ? `${kind}:${nodeName}` : `${kind}:${nodeName}:${check}`;
   const place = { nodeId: nodeName, zone: 'lan', groups: ['linux'] };
-  return { key, ...place, sinceMs: START_MS, text: 'so it is', isFlapping: false, ...about };
+  const suffix = about.item === undefined ? '' : `:${about.item}`;
+  return { key: key + suffix, ...place, sinceMs: START_MS, text: '', isFlapping: false, ...about };
 }
 
 /** An engine on a manual clock, with all messages that it sent. */

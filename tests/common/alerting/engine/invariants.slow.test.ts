@@ -32,6 +32,8 @@ const RULES: readonly (readonly [Rule, string])[] = [
   ['hours', 'no problem is notified outside route hours'],
   ['id', 'message IDs are unique, since receivers deduplicate by ID'],
   ['cap', 'no channel exceeds its hourly rate limit'],
+  ['measured', 'a recovery follows only an OK result, never a removal or an unknown'],
+  ['setup', 'what never worked notifies only channels that ask for unknown results'],
   ['end', 'after full recovery, all incidents are final and nothing is pending'],
 ];
 

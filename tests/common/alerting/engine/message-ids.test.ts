@@ -14,7 +14,7 @@ test('reminders are not deduplicated against an earlier incident with the same c
     room.pass(15 * HOUR);
   }
   expect(room.sent.map(({ message }) => message.kind)).toEqual(
-    ['db-1', 'web-7'].flatMap(() => ['problem', 'reminder', 'reminder', 'recovery']),
+    ['db-1', 'web-7'].flatMap(() => ['problem', 'reminder', 'reminder', 'closed']),
   );
   expect(new Set(idsOf(room)).size).toBe(8);
 });
@@ -29,7 +29,7 @@ test('an ongoing problem is notified again after a gap in monitoring', () => {
     room.pass(10 * MINUTE);
   }
   expect(room.sent.map(({ message }) => message.kind)).toEqual(
-    [1, 2].flatMap(() => ['problem', 'recovery']),
+    [1, 2].flatMap(() => ['problem', 'closed']),
   );
   expect(new Set(idsOf(room)).size).toBe(4);
 });

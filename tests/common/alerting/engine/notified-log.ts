@@ -20,6 +20,8 @@ export type Rule =
   | 'id'
   | 'needs'
   | 'taken'
+  | 'measured'
+  | 'setup'
   | 'end';
 
 export interface Violation {
@@ -56,8 +58,7 @@ export class ToldLedger {
     for (const change of message.incidents.flatMap(({ changes }) => changes)) {
       const rule = isWorse(change.to, change.from) ? forbids(change) : null;
       if (rule !== null) this.#fault(rule, `told of ${nameOf(change)} that is ${change.to}`);
-      if (change.to === 'ok') this.#readEnd(change);
-      else this.#readProblem(change, change.to, message.createdMs);
+      this.#readChange(change, message.createdMs);
     }
   }
 
@@ -75,11 +76,18 @@ export class ToldLedger {
     const isWeekly = kind === 'reminder' && createdMs - Math.max(...toldMs) >= WEEK - SECOND;
     // An acknowledgement or its end may accompany the escalation of something else.
     const isHandedOver = changes.length === 0 && this.takenBy.get(id) !== ackedBy;
-    const isOver = changes.length > 0 && changes.every(({ to }) => to === 'ok');
+    const isOver = changes.length > 0 && changes.every(({ to, isGone }) => to === 'ok' || isGone);
     if (ackedBy === '' || isWeekly || isHandedOver || isOver) return;
-    const isWorsened = changes.some(({ from, to }) => to === from || isWorse(to, from));
+    const isWorsened = changes.some(
+      ({ from, to, isGone }) => !isGone && (to === from || isWorse(to, from)),
+    );
     const isPushed = kind === 'reminder' || kind === 'escalation';
     if (isPushed || isWorsened) this.#fault('ack', `${kind} of what is taken`);
+  }
+
+  #readChange(change: MessageChange, atMs: number): void {
+    if (change.to === 'ok' || change.isGone) this.#readEnd(change);
+    else this.#readProblem(change, change.to, atMs);
   }
 
   #readEnd(change: MessageChange): void {
@@ -111,6 +119,10 @@ export class ToldLedger {
   }
 }
 
-export function nameOf({ nodeName, check }: Pick<Condition, 'nodeName' | 'check'>): string {
-  return check === null ? nodeName : `${check} on ${nodeName}`;
+export function nameOf({
+  nodeName,
+  check,
+  item = '',
+}: Pick<Condition, 'nodeName' | 'check' | 'item'>): string {
+  return check === null ? nodeName : `${check}${item} on ${nodeName}`;
 }

@@ -174,6 +174,9 @@ export class PlayedStory {
     const titles = message.incidents.map(({ title }) => title).join('; ');
     this.log.push(`${new Date(atMs).toISOString()} ${channelId} ${message.kind}: ${titles}`);
     this.#ledgers.get(channelId)?.read(message, (change) => this.#forbids(change, channelId, atMs));
+    for (const change of message.incidents.flatMap(({ changes }) => changes)) {
+      this.#expectMeasured(change, message.kind);
+    }
     // Backward steps under a second are waited out, and included in the next larger step.
     const hourAgoMs = atMs - HOUR + 5 * SECOND;
     const sent = (this.#sentMs.get(channelId) ?? []).filter((sentMs) => sentMs > hourAgoMs);
@@ -182,10 +185,22 @@ export class PlayedStory {
     if (sent.length >= hourlyMax) this.#fault('cap', `${channelId} is sent too much`);
   }
 
+  #expectMeasured(change: MessageChange, kind: string): void {
+    const name = nameOf(change);
+    const isFailing = this.#fleet.heard.some(
+      (one) => nameOf(one) === name && one.severity !== 'ok',
+    );
+    const isRecovery = change.to === 'ok' || (kind === 'recovery' && change.from !== change.to);
+    if (isRecovery && (isFailing || this.#fleet.removed.has(name)))
+      this.#fault('measured', `${name} did not recover`);
+  }
+
   #forbids(change: MessageChange, channelId: string, atMs: number): Rule | null {
     if (PLANS[this.#plan]?.isOn?.(channelId, atMs) === false) return 'hours';
     const condition = this.#fleet.heard.find((one) => nameOf(one) === nameOf(change));
     if (condition === undefined) return 'end';
+    const { severity } = CHANNELS[channelId as keyof typeof CHANNELS];
+    if (condition.neverWorked && severity !== 'unknown') return 'setup';
     if (!this.#fleet.isVisible(condition, atMs)) return 'g';
     if (this.#fleet.isExplained({ ...condition, severity: change.to }, atMs)) return 'needs';
     return this.#silences.some(({ holds }) => holds(condition, atMs)) ? 'f' : null;
@@ -226,7 +241,7 @@ export class PlayedStory {
     this.#pass(3 * HOUR);
     for (const condition of this.#fleet.truth) {
       if (condition.severity === 'ok' || !this.#fleet.isItsOwn(condition, this.#nowMs)) continue;
-      for (const channelId of PLANS[this.#plan]?.knows(condition, this.#nowMs) ?? []) {
+      for (const channelId of PLANS[this.#plan]?.knows(asRouted(condition), this.#nowMs) ?? []) {
         if (this.#isKnownTo(channelId, condition)) continue;
         this.#fault(
           'c',
@@ -272,4 +287,12 @@ export class PlayedStory {
   #fault(rule: Rule, text: string): void {
     this.violations.push({ rule, text });
   }
+}
+
+/** A check that worked and stays unknown reaches the channels for warnings. */
+function asRouted(condition: Condition): Condition {
+  const { kind, severity, neverWorked } = condition;
+  return kind === 'check' && severity === 'unknown' && !neverWorked
+    ? { ...condition, severity: 'warning' }
+    : condition;
 }

@@ -1,5 +1,6 @@
 import { type Condition, isWorse, type Severity } from '@/common/alerting/alert';
 import { checkOf, HOUR, nodeOf, SECOND } from './fleet';
+import { nameOf } from './notified-log';
 import { RELAYS } from './plans';
 
 const GRACE = 90 * SECOND;
@@ -34,7 +35,10 @@ export class WatchedFleet {
     nodeOf(name, 'ok', { zone, groups }),
     checkOf(name, 'linux.disks', 'ok', { zone, groups, causes: ['role:linux.base'] }),
     checkOf(name, 'linux.memory', 'ok', { zone, groups, causes: CAUSES[name] }),
-  ]);
+  ]).concat(['/', '/my data'].map((item) => checkOf('n2', 'linux.inodes', 'ok', { item })));
+  /** Names of the subjects whose last problem ended by removal. */
+  readonly removed = new Set<string>();
+  readonly #worked = new Set<string>();
 
   get truth(): readonly Condition[] {
     return [...this.#truth.values()];
@@ -56,7 +60,9 @@ export class WatchedFleet {
     state: { readonly severity: Severity | 'ok'; readonly isFlapping: boolean },
     nowMs: number,
   ): Condition {
-    const condition = { ...subject, ...state, sinceMs: nowMs, order: ++this.#order };
+    if (state.severity !== 'unknown') this.#worked.add(subject.key);
+    const neverWorked = subject.item !== undefined && !this.#worked.has(subject.key);
+    const condition = { ...subject, ...state, neverWorked, sinceMs: nowMs, order: ++this.#order };
     this.#truth.set(subject.key, condition);
     return condition;
   }
@@ -74,6 +80,7 @@ export class WatchedFleet {
     const known = this.#heard.get(condition.key);
     if ((known?.order ?? 0) >= (condition.order ?? 0)) return;
     this.#heard.set(condition.key, condition);
+    if (condition.severity !== 'ok') this.removed.delete(nameOf(condition));
     if (known?.severity !== condition.severity) this.#changedMs.set(condition.key, nowMs);
     if (condition.severity !== 'ok') this.#endedMs.delete(condition.key);
     else if ((known?.severity ?? 'ok') !== 'ok') this.#endedMs.set(condition.key, nowMs);
@@ -91,6 +98,8 @@ export class WatchedFleet {
       )
       .map(({ key }) => key);
     for (const key of keys) {
+      const last = this.#heard.get(key);
+      if (last !== undefined && last.severity !== 'ok') this.removed.add(nameOf(last));
       this.#truth.delete(key);
       this.#heard.delete(key);
     }

@@ -108,7 +108,10 @@ test('zone notifiers receive the fallback configuration, and the server resumes 
   expect(plain.book.config).toMatchObject({ channels: [], routes: [], silences: [] });
 
   await routeTo(id);
-  await gate.agent.until('it hears of the route', () => gate.book.config?.routes.length === 1);
+  await gate.agent.until(
+    'it hears of the route',
+    () => gate.book.config?.routes[0]?.gatherMs === 0,
+  );
   expect(plain.book.config?.routes).toEqual([]);
 
   // The agent's dispatcher sends a notification, as it does when no server is reachable.
@@ -127,11 +130,11 @@ test('zone notifiers receive the fallback configuration, and the server resumes 
     gone: [],
   });
   await desk.stop();
-  expect(receiver.titles).toEqual(['problem: linux.disks is critical on gate']);
+  expect(receiver.titles).toEqual(['problem: gate: full (linux.disks)']);
 
-  // The server does not know this check, so it resolves the alert and notifies the same recipients.
+  // The server does not know this check, so it closes the alert and notifies the same recipients.
   await gate.agent.until('the server told the end', () => receiver.messages.length > 1);
-  expect(receiver.messages.map(({ kind }) => kind)).toEqual(['problem', 'recovery']);
+  expect(receiver.messages.map(({ kind }) => kind)).toEqual(['problem', 'closed']);
   const [problem, recovery] = receiver.messages;
   expect(recovery?.incidents[0]?.id).toBe(problem?.incidents[0]?.id);
   expect(gate.book.unreported).toBeUndefined();

@@ -72,17 +72,17 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
 }
 
 function IncidentState({ incident }: { readonly incident: IncidentDetail }) {
-  const { id, severity, worst, openedMs, closedMs, subjects, shared } = incident;
+  const { id, severity, worst, openedMs, closedMs, subjects, shared, isGone } = incident;
   return (
     <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
-      <SeverityStatus severity={severity} />
+      <SeverityStatus severity={severity} isGone={isGone} />
       {closedMs === null ? (
         <span>
           started <RelativeTime atMs={openedMs} />
         </span>
       ) : (
         <span>
-          resolved <RelativeTime atMs={closedMs} />, after{' '}
+          {isGone ? 'ended without a recovery' : 'resolved'} <RelativeTime atMs={closedMs} />, after{' '}
           {formatSeconds((closedMs - openedMs) / 1_000)}
           {`; highest severity: ${SEVERITY_STATUS[worst].word.toLowerCase()}`}
         </span>

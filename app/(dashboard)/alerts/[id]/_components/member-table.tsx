@@ -6,6 +6,7 @@ import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
+import { subjectName } from '@/common/alerting/alert';
 import type { IncidentMember } from '@/common/alerting/incident';
 import { formatPlural } from '@/common/base/format';
 import { SeverityStatus } from '../../_components/severity-status';
@@ -39,7 +40,7 @@ export function MemberTable({ members, total, explained, onExplain }: MemberTabl
               )}
             >
               <Td className="w-28 align-top">
-                <SeverityStatus severity={member.severity} />
+                <SeverityStatus severity={member.severity} isGone={member.isGone} />
               </Td>
               <RowTh className="align-top">
                 <Subject member={member} />
@@ -52,7 +53,7 @@ export function MemberTable({ members, total, explained, onExplain }: MemberTabl
                   <Button
                     variant="quiet"
                     onClick={() => onExplain(member.key)}
-                    aria-label={`Explain ${member.check} on ${member.nodeName}`}
+                    aria-label={`Explain ${subjectName(member)} on ${member.nodeName}`}
                   >
                     Explain
                   </Button>
@@ -78,6 +79,7 @@ function Subject({ member }: { readonly member: IncidentMember }) {
       <p className="[overflow-wrap:anywhere]">
         {check !== null && (
           <>
+            {member.item !== undefined && <span className="font-medium">{member.item} · </span>}
             <CheckName member={member} check={check} />
             {nodeName !== '' && ' on '}
           </>

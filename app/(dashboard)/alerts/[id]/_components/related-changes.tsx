@@ -14,10 +14,10 @@ export function RelatedChanges({ entries, openedMs }: RelatedChangesProps) {
   return (
     <Card flush title="Related changes" note="±30 min">
       {entries.length === 0 ? (
-        <p className="px-4 py-3 text-ink-2">No changes, restarts or new members were recorded.</p>
+        <p className="px-4 py-3 text-ink-2">No changes or restarts were recorded.</p>
       ) : (
         <ol className="py-1.5">
-          {entries.map((entry) => (
+          {entries.toReversed().map((entry) => (
             <li key={entry.id} className="flex items-start gap-2.5 px-4 py-1.5">
               <EventIcon kind={entry.kind} />
               <p className="min-w-0 flex-1 [overflow-wrap:anywhere]">

@@ -24,7 +24,7 @@ export function HistoryTable({ page }: { readonly page: IncidentPage }) {
         </tr>
       </thead>
       <tbody>
-        {page.rows.map(({ id, title, worst, subjects, openedMs, closedMs, toldMs }) => (
+        {page.rows.map(({ id, title, worst, subjects, openedMs, closedMs, toldMs, isGone }) => (
           <tr key={id} className="hover:bg-hover/60">
             <Td className="w-28">
               <SeverityStatus severity={worst} />
@@ -37,6 +37,7 @@ export function HistoryTable({ page }: { readonly page: IncidentPage }) {
               >
                 {title}
               </Link>
+              {isGone && <span className="text-small text-ink-3"> closed without a recovery</span>}
               {toldMs === null && (
                 <span className="text-small text-ink-3"> no notifications sent</span>
               )}

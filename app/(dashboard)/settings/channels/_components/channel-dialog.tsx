@@ -96,7 +96,7 @@ export function ChannelDialog(props: ChannelDialogProps) {
             label="Send all alerts to this channel"
             checked={receivesAll}
             onChange={setReceivesAll}
-            hint="Creates the first route. You can change it later in Routing."
+            hint="Creates the first route, which you can change in Routing. While no route exists, every channel receives all alerts."
           />
         )}
         <TestChannel edit={edit} onTried={showErrors} onProblems={setUnwritten} />

@@ -79,9 +79,7 @@ export function ChannelList({ first, mayChange }: ChannelListProps) {
             onAction={(of, action) => setOpen({ of, action })}
           />
         )}
-        {isAdding && (
-          <ChannelDialog isFirst={data.every(({ routes }) => routes.length === 0)} {...dialog} />
-        )}
+        {isAdding && <ChannelDialog isFirst={data.length === 0} {...dialog} />}
         {open?.action === 'edit' && <ChannelDialog channel={open.of} {...dialog} />}
         {open?.action === 'look' && <DeliveriesDialog channel={open.of} onClose={dialog.onClose} />}
         {open?.action === 'remove' && <RemoveChannelDialog channel={open.of} {...dialog} />}

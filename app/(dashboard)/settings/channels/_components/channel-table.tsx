@@ -43,7 +43,7 @@ export function ChannelTable({ channels, mayChange, onAction }: ChannelTableProp
               {!channel.terms.tellsRecovery && ', no resolved notifications'}
             </Td>
             <Td label="Routes" className="align-top text-ink-2">
-              {channel.routes.length === 0 ? (
+              {channel.routes.length === 0 && !channel.isDefault ? (
                 <>
                   none: add a{' '}
                   <Link href="/settings/routing" className="text-accent hover:underline">
@@ -52,7 +52,7 @@ export function ChannelTable({ channels, mayChange, onAction }: ChannelTableProp
                   to receive alerts
                 </>
               ) : (
-                channel.routes.join(', ')
+                channel.routes.join(', ') || 'all alerts, until a route exists'
               )}
             </Td>
             <Td className="align-top sm:text-right sm:[&_button]:-my-1.5">

@@ -1,9 +1,15 @@
 import type { Severity } from '@/common/alerting/alert';
+import { DEFAULT_GROUP_WAIT_MS } from '@/common/alerting/alert-route';
 import type { RouteHours } from '@/common/alerting/route-hours';
 import { type RouteEdit, type RouteRow, routeEdit } from '@/common/alerting/route-view';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 import { durationText } from '../../../alerts/_components/duration-text';
-import { namesOf, ROLES_EXPECTED } from '../../../alerts/_components/matcher-text';
+import {
+  ITEMS_EXPECTED,
+  itemsOf,
+  namesOf,
+  ROLES_EXPECTED,
+} from '../../../alerts/_components/matcher-text';
 import { isTimeZone } from '../../../alerts/_components/span-text';
 
 /** Form values as typed. */
@@ -14,6 +20,8 @@ export interface RouteFields {
   readonly roles: string;
   /** `linux.memory linux.*` */
   readonly checks: string;
+  /** One name per line. */
+  readonly items: string;
   readonly severities: readonly Severity[];
   /** Null if the route is always active. */
   readonly hours: RouteHours | null;
@@ -37,6 +45,7 @@ export interface RouteErrors {
   readonly name?: string;
   readonly roles?: string;
   readonly checks?: string;
+  readonly items?: string;
   readonly hours?: string;
   readonly gather?: string;
   readonly interval?: string;
@@ -52,13 +61,14 @@ export function routeFieldsOf(route: RouteRow | undefined): RouteFields {
     group: route?.matcher.group ?? '',
     roles: route?.matcher.roles.join(' ') ?? '',
     checks: route?.matcher.checks.join(' ') ?? '',
+    items: route?.matcher.items?.join('\n') ?? '',
     severities: route?.matcher.severities ?? [],
     hours: route?.hours ?? null,
     goesOn: route?.goesOn ?? false,
     steps: steps.map(({ afterMs, channelIds }, index) => {
       return { key: String(index), after: durationText(afterMs), channelIds };
     }),
-    gather: durationText(route?.gatherMs ?? 30_000),
+    gather: durationText(route?.gatherMs ?? DEFAULT_GROUP_WAIT_MS),
     interval: durationText(route?.intervalMs ?? 300_000),
     repeat: durationText(route?.repeatMs ?? 14_400_000),
   };
@@ -81,6 +91,7 @@ export function routeOf(
       group: fields.group.trim(),
       roles: namesOf(fields.roles),
       checks: namesOf(fields.checks),
+      ...itemsOf(fields.items),
       severities: [...fields.severities],
     },
     hours: fields.hours,
@@ -111,6 +122,7 @@ function errorsOf(steps: readonly StepFields[], wrong: readonly string[]): Route
     ...(has('matcher.checks') && {
       checks: 'Enter checks such as linux.memory, or linux.* for all checks in a pack.',
     }),
+    ...(has('matcher.items') && { items: ITEMS_EXPECTED }),
     ...(has('hours') && {
       hours: 'Enter a start time, an end time and a time zone such as Europe/Paris or UTC.',
     }),

@@ -69,9 +69,10 @@ export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
       >
         <FormError>{order.error?.message}</FormError>
         {routes.data.length === 0 ? (
-          <EmptyState icon={Split} title="No routes: notifications are not sent">
-            Routes send matching alerts to channels and escalate unacknowledged alerts. Start with a
-            route that matches all alerts.
+          <EmptyState icon={Split} title="No routes: every channel receives all alerts">
+            Routes send matching alerts to channels and escalate unacknowledged alerts. Once a route
+            exists, an alert that matches none notifies nobody, so start with one that matches all
+            alerts.
           </EmptyState>
         ) : (
           <ol>

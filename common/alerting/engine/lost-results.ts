@@ -1,0 +1,24 @@
+import type { Condition } from '../alert';
+
+/** Results must be absent for this long before a channel for warnings is notified. */
+export const LOST_RESULTS_MS = 180_000;
+
+export function isMonitor({ key }: Condition): boolean {
+  return key.startsWith('external:monitor-');
+}
+
+/**
+ * Whether a check or monitor that worked is now unknown. For Prometheus alerts, `unknown` is only
+ * the lowest severity.
+ */
+export function hasLostResults(condition: Condition): boolean {
+  const { kind, severity, neverWorked } = condition;
+  return severity === 'unknown' && !neverWorked && (kind === 'check' || isMonitor(condition));
+}
+
+/** The collector whose failure this problem reports. Agents of all versions name it in the output. */
+export function failedCollectorOf(condition: Condition): string | undefined {
+  if (condition.check === 'system.collectors') return condition.item;
+  if (condition.kind !== 'check' || !hasLostResults(condition)) return undefined;
+  return /\bcollector ([\w.-]{1,128})(?::| has had no data)/.exec(condition.text)?.[1];
+}
