@@ -65,12 +65,10 @@ function lineDifference(path: string, found: string, expected: string): Differen
     text === undefined ? 'the end of the file' : JSON.stringify(text.slice(0, LINE_LENGTH));
   // The final newline is followed by the end of the file, not by an empty line.
   const isEnd = has[line] === '' && line === has.length - 1 && line < wants.length - 1;
+  const isSurplus = line >= linesOf(expected).length || has[line + 1] === wants[line];
   return {
     what: `line ${line + 1} of ${path}`,
-    expected:
-      line >= linesOf(expected).length && wants.length < has.length
-        ? 'no such line'
-        : shown(wants[line]),
+    expected: isSurplus && wants.length < has.length ? 'no such line' : shown(wants[line]),
     found: shown(isEnd ? undefined : has[line]),
   };
 }

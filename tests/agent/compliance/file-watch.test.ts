@@ -1,36 +1,33 @@
-import { rmSync } from 'node:fs';
-import { beforeEach, expect, test, vi } from 'vitest';
-import { ComplianceRig } from './compliance-rig';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { FileWatch } from '@/agent/compliance/file-watch';
+import { RunView } from '@/agent/compliance/run-view';
+import { FakeClock } from '../../support/fake-clock';
+import { QuietLog } from '../../support/quiet-log';
 
-let rig: ComplianceRig;
-beforeEach(() => {
-  rig = new ComplianceRig();
-  return () => rig.stop();
-});
-
-const RULES = 'summary: x\ninterval: 1h\nrule:\n  file-line: {file: /etc/app/motd, line: five}\n';
-const state = () => rig.open.compliance.reports()[0]?.state;
-
-/** Advances time until the rule has this state, since kernel file events arrive at any time. */
-async function becomes(wanted: string): Promise<void> {
-  await vi.waitFor(
-    async () => {
-      await rig.clock.advance(1_000);
-      expect(state()).toBe(wanted);
-    },
-    { timeout: 10_000 },
-  );
-}
-
-test('drift is found when a file is edited, not at the next interval', async () => {
-  rig.machine.put('/etc/app/motd', 'five\n');
-  rig.load({ motd: RULES });
-  await becomes('compliant');
-  rig.machine.put('/etc/app/motd', 'six\n');
-  await becomes('drifted');
-  rig.machine.put('/etc/app/motd', 'five\n');
-  await becomes('compliant');
-  rmSync(rig.machine.at('/etc/app/motd'));
-  await becomes('drifted');
-  expect(rig.clock.nowMs()).toBeLessThan(3_600_000);
+test('a new file in a directory that a rule listed runs the rule again', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'opsbro-watch-'));
+  mkdirSync(join(root, 'sshd_config.d'));
+  const [clock, looked, changed] = [new FakeClock(), new Set<string>(), new Set<string>()];
+  const watch = new FileWatch({
+    clock,
+    root,
+    log: new QuietLog(),
+    onChange: (id) => changed.add(id),
+  });
+  onTestFinished(() => {
+    watch.stop();
+    rmSync(root, { recursive: true });
+  });
+  await using view = new RunView({ clock, root, looked, machine: {} });
+  await view.files.names('/sshd_config.d');
+  watch.follow('baseline.sshd', looked);
+  writeFileSync(join(root, 'sshd_config.d/root.conf'), 'PermitRootLogin yes\n');
+  const reported = async () => {
+    await clock.advance(1_000);
+    return [...changed];
+  };
+  await expect.poll(reported, { timeout: 10_000 }).toEqual(['baseline.sshd']);
 });
