@@ -138,7 +138,7 @@ export const moduleSettings = {
   websocket: websocket.optional().describe('WebSocket event stream.'),
   nagios: nagios.optional().describe('Nagios and Shinken export.'),
   exec: exec.optional().describe('Remote execution.'),
-  logs: logs.optional().describe('Logs that may be read on demand.'),
+  logs: logs.optional().describe('Logs that may be read on demand and by log alerts.'),
   plugins: plugins.optional().describe('Check plugins and metric programs.'),
   raft: raft.optional().describe('Leader election and locks.'),
   packSync: packSync.optional().describe('Pack distribution without a server.'),
