@@ -5,7 +5,11 @@ import type { PackError } from './pack-tree';
 // Custom packs may already use a name that became built in after release 1, so their definition
 // takes precedence. The upgrade tests fail for a new built-in name that is not listed here.
 
-export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set(['is_leader']);
+export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set([
+  'compliance_get_rules',
+  'handlers_get_results',
+  'is_leader',
+]);
 
 export const REPLACEABLE_COLLECTORS: ReadonlySet<string> = new Set([
   'azure',
@@ -13,11 +17,15 @@ export const REPLACEABLE_COLLECTORS: ReadonlySet<string> = new Set([
   'disk_health',
   'ipmi',
   'kernel_limits',
+  'log_alerts',
   'mdraid',
   'mongodb',
+  'must_run',
   'postfix',
   'reboot',
   'smart',
+  'webserver_certificates',
+  'webserver_errors',
   'windows_services',
   'zfs',
 ]);

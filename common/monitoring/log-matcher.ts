@@ -5,8 +5,8 @@ const regex = createRegex();
 
 /** Bounds the time for one line of the maximum length. */
 const STATES_MAX = 500;
-/** Alternatives of plain text cannot backtrack, so the much faster native engine is safe. */
-const PLAIN = /^[\w |:;,=/'"<>@#%&!-]+$/;
+/** Without repetitions or groups, a pattern cannot backtrack, so the faster native engine is safe. */
+const PLAIN = /^(?:[\w |:;,=/'"<>@#%&!.^$-]|\\[bdw.()[\]])+$/;
 
 /** @throws {Error} for an invalid or overly expensive RE2 pattern */
 export function logMatcher(source: string, ignoreCase: boolean): { test(line: string): boolean } {

@@ -12,6 +12,8 @@ import { UNIT_NOT_FOUND, unitStatuses } from './running-status';
 
 export const logSearch = z.object({
   source: z.string(),
+  /** The patterns that the matches were counted with. */
+  filter: z.string(),
   readMs: z.number(),
   file: fileCursor.optional(),
   journal: journalCursor.optional(),
@@ -40,12 +42,15 @@ const EVIDENCE_LINES = 5;
 /** Continues a saved search, unless its lines are from another source or over a day old. */
 export function resumeSearch(
   saved: LogSearch | undefined,
-  source: string,
+  { source, pattern, exclude, ignore_case }: LogWatch,
   wallMs: number,
 ): LogSearch {
-  if (saved?.source === source && wallMs - saved.readMs < DAY_MS) return saved;
+  const filter = JSON.stringify([pattern, exclude, ignore_case]);
+  if (saved?.source === source && wallMs - saved.readMs < DAY_MS)
+    return saved.filter === filter ? saved : { ...saved, filter, matches: [] };
   return {
     source,
+    filter,
     readMs: wallMs,
     matches: [],
     totals: { gaps: 0, skipped_bytes: 0, long_lines: 0 },

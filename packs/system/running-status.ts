@@ -66,7 +66,10 @@ function unitStatus(name: string, block: string): RunningStatus {
   if (['active', 'reloading', 'refreshing'].includes(ActiveState)) return up(name);
   if (LoadState === 'not-found') return down(name, UNIT_NOT_FOUND);
   const state = SubState === 'auto-restart' ? 'waiting to restart' : ActiveState;
-  return down(name, `: ${state}${ExecMainStatus === '0' ? '' : `, status ${ExecMainStatus}`}`);
+  return down(
+    name,
+    `: ${state}${ExecMainStatus === '0' || state === 'inactive' ? '' : `, status ${ExecMainStatus}`}`,
+  );
 }
 
 export function processStatus(host: Host, program: string): RunningStatus {

@@ -192,6 +192,43 @@ test('a chart creates a check on each node, and a query alerts for the fleet', a
   await page.getByText('custom.any-load').first().waitFor();
 });
 
+test('a required process and a log alert are created, edited and removed in forms', async () => {
+  await page.goto(`${launched.url}/checks/new`);
+  await open(button('Must be running'), dialog());
+  await open(button('Save'), dialog().getByText('Enter at least one unit'));
+  await dialog().getByLabel('Processes').fill('shop-worker');
+  await dialog().getByLabel('Alert when down for').fill('0s');
+  await dialog().getByLabel('Applies to').selectOption('node');
+  await dialog().getByRole('combobox', { name: 'Node', exact: true }).click();
+  await dialog().getByRole('option', { name: hostname() }).click();
+  await expectAccessible(page);
+  await button('Save').click();
+  await page.getByText('shop-worker must be running · critical · 1 node').waitFor();
+
+  await open(button('Log alert'), dialog());
+  await dialog().getByLabel('File or systemd unit').fill('/var/log/shop.log');
+  await dialog().getByLabel('Pattern').fill('(ERROR');
+  await dialog().getByLabel('Name').fill('Shop errors');
+  await open(button('Save'), dialog().getByText('Invalid pattern'));
+  await expectAccessible(page);
+  await dialog().getByLabel('Pattern').fill('ERROR');
+  await button('Save').click();
+  await open(button('Edit shop-errors'), dialog());
+  await dialog().getByLabel('Minimum matching lines').fill('3');
+  await button('Save').click();
+  await page.getByText('3 lines matching "ERROR" in /var/log/shop.log within 5m').waitFor();
+
+  await link('custom.shop-worker-running').click();
+  await page.getByText('process shop-worker is not running').first().waitFor();
+  await page.goBack();
+  await link('custom.shop-errors').click();
+  await page.getByText('opsbro agent allow logs --log-file /var/log/shop.log').first().waitFor();
+  await page.goBack();
+  await open(button('Remove shop-errors'), dialog());
+  await button('Remove').click();
+  await link('custom.shop-errors').waitFor({ state: 'detached' });
+});
+
 test('a dashboard is built from live panels, which keep their order and width', async () => {
   await open(link('Metrics'), button('New dashboard'));
   await open(button('New dashboard'), dialog());

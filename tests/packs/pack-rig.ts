@@ -51,7 +51,7 @@ export class PackRig {
   }
 
   /** Replaces what the host's small files say. */
-  useFiles({ exists, list, tryText, readLink }: Host): void {
+  setFiles({ exists, list, tryText, readLink }: Host): void {
     Object.assign(this.host, { exists, list, tryText, readLink });
   }
 

@@ -22,11 +22,11 @@ async function withRedis(reply = `$${INFO.length}\r\n${INFO}\r\n`) {
   const server = await smallServer((socket) => socket.once('data', () => socket.end(state.reply)));
   onTestFinished(() => server[Symbol.asyncDispose]());
   rig.parameters = { 'redis.port': server.port };
-  rig.useFiles(hostWith({ ...INSTALLED, ...running('redis-server') }));
+  rig.setFiles(hostWith({ ...INSTALLED, ...running('redis-server') }));
   expect(await rig.check('answers')).toMatch(/^ok/);
   const stop = async (files: Record<string, string>) => {
     await server[Symbol.asyncDispose]();
-    rig.useFiles(hostWith(files));
+    rig.setFiles(hostWith(files));
   };
   return { rig, state, stop };
 }
@@ -90,10 +90,10 @@ test('another program on its port does not make nginx OK', async () => {
     socket.once('data', () => socket.end('HTTP/1.0 404 Not Found\r\n\r\n')),
   );
   rig.parameters = { 'nginx.url': `http://127.0.0.1:${server.port}/nginx_status` };
-  rig.useFiles(hostWith(running('nginx')));
+  rig.setFiles(hostWith(running('nginx')));
   expect(await rig.check('answers')).toMatch(/^ok: nginx is up/);
-  rig.useFiles(hostWith({}));
+  rig.setFiles(hostWith({}));
   expect(await rig.check('answers')).toMatch(/^critical: .*another program responds/);
-  rig.useFiles(hostWith(running('nginx')));
+  rig.setFiles(hostWith(running('nginx')));
   expect(await rig.check('answers')).toMatch(/^ok: nginx is up/);
 });

@@ -78,6 +78,6 @@ describe.runIf(hasPrograms(SERVER))('nginx', () => {
       reason: expect.stringContaining('another page'),
       fix: expect.stringContaining(STATUS),
     });
-    expect(await pack.verdicts.check('answers')).toBe('not for this machine');
+    expect(await pack.verdicts.check('answers')).toMatch(/^ok: nginx is up/);
   });
 });

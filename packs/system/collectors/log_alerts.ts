@@ -39,7 +39,7 @@ export default defineOpenCollector({
     const next: Record<string, LogSearch> = {};
     const data = [];
     for (const { check, watch } of alerts) {
-      const search = resumeSearch(saved[check], watch.source, host.wallMs());
+      const search = resumeSearch(saved[check], watch, host.wallMs());
       const task = { check, watch, search, budgetMs: BUDGET_MS / alerts.length };
       data.push([watchKey(check), await searchLog(context, task)] as const);
       next[check] = search;

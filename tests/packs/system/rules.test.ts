@@ -7,25 +7,32 @@ import type {
   ComplianceState,
 } from '@/common/compliance/compliance';
 import { surroundings } from '../../agent/monitoring/checks/check-file';
+import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
 import { shippedPack } from '../../support/pack-parameters';
 import { packVerdicts } from '../../support/pack-verdicts';
 
 /** A file with one rule. */
 function file(id: string, mode: ComplianceMode, state: ComplianceState): ComplianceReport {
-  const rule = { name: 'no root', type: 'line', state, sinceMs: 0, reason: '', atMs: 0 };
+  const rule = { name: 'no root', type: 'line', state, sinceMs: 0, reason: 'cause', atMs: 0 };
   return {
-    ...{ id, mode, state, pack: 'ssh', level: 'core', path: '', summary: '', sinceMs: 0 },
+    ...{ id, mode, state, pack: 'baseline', level: 'core', path: '', summary: '', sinceMs: 0 },
     intervalMs: 60_000,
     rules: [{ ...rule, version: '1', differences: [], changes: [] }],
   };
 }
 
+function clusterWith(reports: readonly ComplianceReport[]) {
+  const groups = { static: () => [], all: () => [] };
+  const monitoring = {
+    compliance: { stateOf: () => undefined, reports: () => reports },
+    enforcement: { waivers: { compliance: (id) => (id === 'ssh.waived' ? 'waived' : undefined) } },
+  };
+  return clusterFacts({ groups, cluster: undefined, monitoring }, () => false);
+}
+
 /** The check's result on a node with these rules. */
 async function said(drift: string, ...reports: readonly ComplianceReport[]): Promise<string> {
-  const groups = { static: () => [], all: () => [] };
-  const monitoring = { compliance: { stateOf: () => undefined, reports: () => reports } };
-  const cluster = clusterFacts({ groups, cluster: undefined, monitoring }, () => false);
-  const host = createMachineFacts({ cluster, environment: {} });
+  const host = createMachineFacts({ cluster: clusterWith(reports), environment: {} });
   const around = surroundings(() => ({}));
   const pack = shippedPack('system');
   const parameters = pack.parameters.map((each) =>
@@ -39,11 +46,38 @@ async function said(drift: string, ...reports: readonly ComplianceReport[]): Pro
 test('drift alerts cover enforced rules, and other rules if configured', async () => {
   const kept = file('ssh.keys', 'enforce', 'drifted');
   const looked = file('ssh.baseline', 'audit', 'drifted');
-  expect(await said('enforce', kept, looked)).toBe('warning: ssh.keys: no root');
-  expect(await said('all', kept, looked)).toBe('warning: ssh.keys: no root; ssh.baseline: no root');
+  expect(await said('enforce', kept, looked)).toBe('warning: ssh.keys: no root: cause');
+  expect(await said('all', kept, looked)).toBe(
+    'warning: ssh.baseline: no root: cause; ssh.keys: no root: cause',
+  );
   expect(await said('enforce', file('ssh.keys', 'enforce', 'fixed'))).toBe(
-    'ok: all rules are compliant',
+    'ok: ssh.keys: no root: fixed',
   );
   expect(await said('enforce', looked)).toBe('not for this machine');
   expect(await said('none', kept, looked)).toBe('not for this machine');
+});
+
+test('a security rule alerts only after it has passed, until it passes or is accepted', async () => {
+  const reports: ComplianceReport[] = [];
+  const agent = new RunningChecks(shippedPack('system'));
+  agent.cluster = clusterWith(reports);
+  const checkAfter = async (state: ComplianceState) => {
+    reports[0] = file('ssh.keys', 'audit', state);
+    reports[1] = file('ssh.waived', 'audit', state);
+    reports[2] = file('ssh.never', 'audit', 'drifted');
+    await agent.collect(5);
+    return agent.states('security');
+  };
+  const rule = 'ssh.keys: no root';
+  expect(await checkAfter('compliant')).toEqual({ [rule]: 'ok', 'ssh.waived: no root': 'ok' });
+  agent.restart();
+  expect(await checkAfter('drifted')).toEqual({ [rule]: 'warning' });
+  expect(agent.runner.report('security').output).toBe(`"${rule}" no longer passes: cause`);
+  expect(await checkAfter('error')).toEqual({ [rule]: 'unknown' });
+  expect(await checkAfter('unknown')).toEqual({ [rule]: 'unknown' });
+  await checkAfter('drifted');
+  expect(agent.runner.forget(rule)).toEqual(['system.security']);
+  expect(await checkAfter('drifted')).toEqual({});
+  await checkAfter('compliant');
+  expect(await checkAfter('drifted')).toEqual({ [rule]: 'warning' });
 });

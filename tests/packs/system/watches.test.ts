@@ -89,6 +89,15 @@ describe('a log alert', () => {
     );
   });
 
+  test('does not attribute earlier matches to an edited pattern', async () => {
+    const { rig, path, check, append } = await logAlert();
+    append('ERROR\nERROR\n');
+    await check();
+    append('[fatal]\n');
+    rig.watch = { log: { source: path, pattern: '^\\[fatal\\]' } };
+    expect(await check()).toContain(': 1 line');
+  });
+
   test('follows a writer that keeps the rotated file open', async () => {
     const { path, check, append } = await logAlert();
     renameSync(path, `${path}.1`);
@@ -152,7 +161,7 @@ describe('a log alert', () => {
   test('resumes the journal at its cursor, and decodes binary messages', async () => {
     const rig = new PackRig('system', logAlerts);
     const messages: unknown[] = ['ERROR old'];
-    rig.useFiles(hostWith({ '/usr/bin/journalctl': '' }));
+    rig.setFiles(hostWith({ '/usr/bin/journalctl': '' }));
     rig.host.streamOutput = async function* (words) {
       const from = Number(/--cursor=(\d+)/.exec(words.join(' '))?.[1] ?? -1);
       const entries = messages.map(
@@ -198,7 +207,7 @@ describe('"must be running"', () => {
     ],
   ])('with a process in state %s, %j is %s', async (state, running, verdict) => {
     const rig = new PackRig('system', mustRun);
-    rig.useFiles(withProcess(state));
+    rig.setFiles(withProcess(state));
     rig.watch = { running };
     expect(await rig.check('watch')).toBe(verdict);
   });
@@ -232,7 +241,7 @@ describe('"must be running"', () => {
     [{ if_group: 'db' }, /^not for/],
   ])('selects nodes by %j', async (scope, verdict) => {
     const rig = new PackRig('system', mustRun);
-    rig.useFiles(withProcess('S'));
+    rig.setFiles(withProcess('S'));
     rig.watch = { ...scope, running: { commands: ['mail'] } };
     expect(await rig.check('watch')).toMatch(verdict);
   });

@@ -158,12 +158,12 @@ describe('5xx responses', () => {
   async function site() {
     const rig = nginxRig(errors, (directory) => `access_log ${directory}/Shop.log;`);
     const path = rig.write('Shop.log', lines(500, 50));
-    const after = (text: string, delayMs?: number) => {
+    const checkAfter = (text: string, delayMs?: number) => {
       appendFileSync(path, text);
       return rig.check('errors', delayMs);
     };
-    expect(await after('')).toBe('not for this machine');
-    return { rig, path, after };
+    expect(await checkAfter('')).toBe('not for this machine');
+    return { rig, path, checkAfter };
   }
 
   test.each([
@@ -180,20 +180,20 @@ describe('5xx responses', () => {
     ['one of five backends', new Array(8).fill(lines(502) + lines(200, 4)), /^warning/],
     ['another format', ['text\n'.repeat(20)], /^unknown: Shop.log does not match/],
   ])('%s', async (_, batches, expected) => {
-    const { after } = await site();
+    const { checkAfter } = await site();
     let verdict = '';
-    for (const batch of batches) verdict = await after(batch, 60_000);
+    for (const batch of batches) verdict = await checkAfter(batch, 60_000);
     expect(verdict).toMatch(expected);
   });
 
   test('only successful requests of clients end a problem', async () => {
-    const { rig, path, after } = await site();
+    const { rig, path, checkAfter } = await site();
     const problem = 'critical: nginx returned 5xx for 20 of the last 20 requests in Shop.log';
-    expect(await after(lines(502, 20))).toBe(problem);
+    expect(await checkAfter(lines(502, 20))).toBe(problem);
     rig.restart();
     renameSync(path, `${path}.1`);
-    expect(await after('', DAY_MS)).toBe(problem);
-    expect(await after(lines(404, 200, '/nginx_status') + lines(499, 200))).toBe(problem);
-    expect(await after(lines(200, 10))).toMatch(/^ok/);
+    expect(await checkAfter('', DAY_MS)).toBe(problem);
+    expect(await checkAfter(lines(404, 200, '/nginx_status') + lines(499, 200))).toBe(problem);
+    expect(await checkAfter(lines(200, 10))).toMatch(/^ok/);
   });
 });

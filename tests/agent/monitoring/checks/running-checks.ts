@@ -21,6 +21,8 @@ export class RunningChecks {
   data: Record<string, unknown> = {};
   /** Files that `file_exists` does not find. */
   readonly deleted = new Set<string>();
+  /** What cluster functions query. */
+  cluster: unknown;
   pack: CheckPack;
   runner: CheckRunner;
   #changes: string[] = [];
@@ -83,7 +85,12 @@ export class RunningChecks {
       log,
       evaluator: {
         language,
-        surroundings: (roots) => ({ clock, random, host, scope: scopeOf({ collector, ...roots }) }),
+        surroundings: (roots) => ({
+          clock,
+          random,
+          host: { ...host, cluster: this.cluster },
+          scope: scopeOf({ collector, ...roots }),
+        }),
       },
       groups: () => new Set(Object.keys(this.data)),
       sink: { samples: () => undefined },
