@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
+import { findingOf } from '@/agent/collectors/findings';
 import { percentOf } from '@/agent/collectors/percent-of';
 
 const serverSchema = z.object({
@@ -67,6 +68,16 @@ export function replicaData(response: unknown) {
   if (primary === undefined) failures.push('the replica set has no primary');
   return {
     replica_state: own?.stateStr,
+    replica_members: [
+      findingOf('replica set', `this member is ${own?.stateStr}`, { failures }),
+      ...members
+        .filter(({ self }) => !self)
+        .map((member) =>
+          findingOf(member.name, member.stateStr, {
+            warnings: unhealthy.includes(member) ? [member.stateStr] : [],
+          }),
+        ),
+    ],
     replica_failures: failures,
     replica_warnings: unhealthy
       .filter(({ self }) => !self)

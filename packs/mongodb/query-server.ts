@@ -1,5 +1,6 @@
 import { MongoClient, MongoError, MongoServerError } from 'mongodb';
 import { type CollectContext, missingConfiguration } from '@/agent/collectors/define-collector';
+import { findingOf } from '@/agent/collectors/findings';
 import {
   addressText,
   type ServiceAddress,
@@ -72,7 +73,13 @@ async function readStatus(client: MongoClient, rate: CollectContext['rate']) {
     return { ...data, ...replicaData(await admin.command({ replSetGetStatus: 1 })) };
   } catch (error) {
     if (!hasCode(error, 'NotYetInitialized', 'InvalidReplicaSetConfig')) throw error;
-    return { ...data, replica_failures: [error.message], replica_warnings: [] };
+    const failures = [error.message];
+    return {
+      ...data,
+      replica_members: [findingOf('replica set', '', { failures })],
+      replica_failures: failures,
+      replica_warnings: [],
+    };
   }
 }
 

@@ -42,7 +42,7 @@ function galeraData(status: Readings['status']) {
   return { wsrep_cluster_size: size, wsrep_ready: Number(status.get('wsrep_ready') === 'ON') };
 }
 
-/** Reports the worst values across replication sources. */
+/** Reports each replication source, and the worst values across them. */
 function replicaData(replicas: Readonly<Readings['replicas'] & object>) {
   if (replicas.length === 0) return {};
   const [first = {}] = replicas;
@@ -51,10 +51,16 @@ function replicaData(replicas: Readonly<Readings['replicas'] & object>) {
   const known = lags.filter((lag) => lag !== undefined);
   const isRunning = (row: object) =>
     field(row, 'replica_io_running') === 'Yes' && field(row, 'replica_sql_running') === 'Yes';
-  const problems = replicas.flatMap((row) =>
-    ['last_io_error', 'last_sql_error'].flatMap((name) => field(row, name) || []),
-  );
+  const errorsOf = (row: object) =>
+    ['last_io_error', 'last_sql_error'].flatMap((name) => field(row, name) || []);
+  const problems = replicas.flatMap(errorsOf);
+  const channels = replicas.map((row, at) => {
+    const problem = errorsOf(row).join('; ').slice(0, 300) || 'no error reported';
+    const name = field(row, 'channel_name') || field(row, 'connection_name') || 'default';
+    return [name, { running: Number(isRunning(row)), lag_seconds: lags[at], problem }] as const;
+  });
   return {
+    channels: Object.fromEntries(channels),
     source: `${field(first, 'source_host')}:${field(first, 'source_port')}`,
     replica_running: Number(replicas.every(isRunning)),
     replica_problem: problems.length === 0 ? undefined : problems.join('; ').slice(0, 500),

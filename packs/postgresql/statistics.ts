@@ -11,7 +11,8 @@ WITH activity AS (
     -- Without pg_monitor, the type of another role's backend is hidden.
     OR (backend_type IS NULL AND datid IS NOT NULL AND usesysid IS NOT NULL)
 ), slots AS (
-  SELECT active, pg_wal_lsn_diff(
+  -- Temporary slots share a name, because each backup would add a series.
+  SELECT CASE WHEN temporary THEN '(temporary)' ELSE slot_name::text END AS name, active, pg_wal_lsn_diff(
     CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
     restart_lsn) AS retained
   FROM pg_replication_slots
@@ -45,6 +46,9 @@ SELECT totals.*,
   (SELECT max(lag) FROM replicas) AS replica_lag_bytes,
   (SELECT count(*) FROM slots WHERE NOT active) AS slots_inactive,
   (SELECT max(retained) FROM slots) AS slot_retained_bytes,
+  (SELECT json_object_agg(name, retained) FROM
+    (SELECT name, max(retained) AS retained FROM slots WHERE retained IS NOT NULL GROUP BY name)
+    AS named) AS slots,
   (SELECT count(*) FROM pg_stat_wal_receiver) AS wal_receivers,
   CASE WHEN pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn() THEN 0
     ELSE extract(epoch FROM now() - pg_last_xact_replay_timestamp()) END AS standby_lag_seconds,
@@ -115,6 +119,12 @@ export function postgresqlData(
     ...speeds,
     connections_percent: percentOf(gauges.connections, gauges.max_connections),
     cache_hit_percent: percentOf(hits, blocks),
+    slots: Object.fromEntries(
+      Object.entries(row.slots ?? {}).map(([name, bytes]) => [
+        name,
+        { retained_bytes: Number(bytes) },
+      ]),
+    ),
     ...standbyData(row),
     ...(row.is_restricted === true && RESTRICTED),
   };

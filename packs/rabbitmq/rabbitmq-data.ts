@@ -1,4 +1,5 @@
 import type { CollectContext } from '@/agent/collectors/define-collector';
+import { findingOf } from '@/agent/collectors/findings';
 import { percentOf } from '@/agent/collectors/percent-of';
 import type { ManagementReadings } from './management-api';
 
@@ -42,6 +43,15 @@ export function rabbitmqData(
     ...speeds,
     ...nodeData(node),
     members_down: members.filter(({ running }) => running === false).map(({ name }) => name),
+    // Only Mnesia reports partitions. With Khepri, a partitioned member appears as not running.
+    members: members.map(({ name, running }) =>
+      findingOf(name, `${name} is running`, {
+        failures: [
+          ...(running === false ? [`${name} is stopped or unreachable`] : []),
+          ...(node.partitions.includes(name) ? [`partitioned from ${name}`] : []),
+        ],
+      }),
+    ),
     missing_permission:
       hidden > 0
         ? `${hidden} queues are not monitored. For each virtual host, run: rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'`
@@ -49,6 +59,9 @@ export function rabbitmqData(
     longest_queue: longest === undefined ? undefined : queueName(longest),
     longest_queue_messages: longest?.messages,
     queues: queueData(queues),
+    temporary_queues: queues
+      .filter((queue) => isTemporary(queue) && queue.messages > 0)
+      .map((queue) => ({ name: queueName(queue), messages: queue.messages })),
   };
 }
 
@@ -72,16 +85,24 @@ function flag(value: boolean | undefined): number | undefined {
   return value === undefined ? undefined : Number(value);
 }
 
+function isTemporary({
+  exclusive,
+  auto_delete,
+  name,
+}: ManagementReadings['queues'][number]): boolean {
+  return exclusive || auto_delete || name.startsWith('amq.gen-');
+}
+
 /** Omits transient per-client queues, which would create unbounded series. */
 function queueData(queues: ManagementReadings['queues']) {
-  const lasting = queues.filter(
-    ({ exclusive, auto_delete: isShort, name }) =>
-      !exclusive && !isShort && !name.startsWith('amq.gen-'),
-  );
+  const lasting = queues
+    .filter((queue) => !isTemporary(queue))
+    .sort((a, b) => (queueName(a) < queueName(b) ? -1 : 1));
   return Object.fromEntries(
     lasting.map((queue) => [
       queueName(queue),
       {
+        name: queueName(queue),
         messages: queue.messages,
         messages_ready: queue.messages_ready,
         messages_unacknowledged: queue.messages_unacknowledged,

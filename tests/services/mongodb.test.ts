@@ -52,13 +52,13 @@ describe.runIf(hasPrograms(SERVER))('MongoDB', () => {
       '--maxConns=100',
     );
     using pack = await packOnMachine('mongodb', { port });
-    await expectCheck(pack, 'replica-set').toMatch(/^critical: no replset config/);
+    await expectCheck(pack, 'replica-set').toMatch(/^critical: replica set: no replset config/);
     const own = { _id: 0, host: `127.0.0.1:${port}` };
     await command(port, 'admin', { replSetInitiate: { _id: 'test', members: [own] } });
     await eventually(() => command(port, 'admin', { hello: 1 })).toMatchObject({
       isWritablePrimary: true,
     });
-    await expectCheck(pack, 'replica-set').toMatch(/^ok: this member is PRIMARY/);
+    await expectCheck(pack, 'replica-set').toMatch(/^ok: .*replica set: this member is PRIMARY/);
     expect(await pack.verdicts.groups()).toEqual(['mongodb']);
     expect(await pack.verdicts.check('connections')).toMatch(/^ok: \d+ of 100 /);
 

@@ -171,7 +171,7 @@ describe.runIf(isReady)('mysql', () => {
       })
       .toBe(0);
     expect(pack.facts).toMatchObject({ source: `127.0.0.1:${port}` });
-    expect(await pack.verdicts.check('replication')).toBe('ok: 0 s behind');
+    expect(await pack.verdicts.check('replication')).toBe('ok: channel default is 0 s behind');
 
     source.sql('CREATE DATABASE shop; CREATE TABLE shop.goods (id INT PRIMARY KEY)');
     const hasTable = () => succeeds(CLIENT, '-S', replica.socket, '-e', 'SELECT 1 FROM shop.goods');
@@ -180,7 +180,7 @@ describe.runIf(isReady)('mysql', () => {
     source.sql('INSERT INTO shop.goods VALUES (1)');
     await expect.poll(running, { timeout: 20_000 }).toBe(0);
     expect(await pack.verdicts.check('replication')).toMatch(
-      /^critical: replication is stopped or lagging: .*Duplicate entry/,
+      /^critical: replication channel default is stopped or lagging: .*Duplicate entry/,
     );
   });
 

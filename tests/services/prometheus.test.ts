@@ -23,7 +23,7 @@ describe.runIf(hasPrograms(EXPORTER))('node_exporter', () => {
     }
     await pack.run();
     expect(await pack.verdicts.check('answers')).toMatch(
-      /^critical: down: node .*connection refused/,
+      /^critical: node: down .*connection refused/,
     );
   });
 });

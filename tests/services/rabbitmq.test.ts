@@ -118,11 +118,9 @@ describe.runIf(isReady)('rabbitmq', () => {
       return pack.verdicts.check('alarms');
     };
     await expect.poll(alarms, { timeout: 30_000 }).toMatch(/^ok: \d/);
-    expect(await pack.verdicts.check('cluster')).toBe('ok: no network partitions');
+    expect(await pack.verdicts.check('cluster')).toMatch(/^ok: \S+ is running$/);
     expect(await pack.verdicts.check('files')).toMatch(/^ok/);
-    expect(await pack.verdicts.check('queues')).toBe(
-      'ok: the longest queue, orders, has 7 messages',
-    );
+    expect(await pack.verdicts.check('queues')).toBe('ok: orders has 7 messages');
 
     ctl('set_vm_memory_high_watermark', 'absolute', '1MB');
     const alarm = async () => {
@@ -161,7 +159,7 @@ describe.runIf(isReady)('rabbitmq', () => {
     await api(port, 'permissions/%2f/plain', 'PUT', { configure: '^$', write: '^$', read: '^$' });
     await allowed.run();
     expect(await allowed.verdicts.check('permissions')).toMatch(/^ok/);
-    expect(await allowed.verdicts.check('queues')).toContain('orders, has 7 messages');
+    expect(await allowed.verdicts.check('queues')).toContain('orders has 7 messages');
     expect(await allowed.verdicts.check('alarms')).toMatch(/^critical/);
     expect(allowed.everything()).not.toContain('correct horse');
 

@@ -1,4 +1,5 @@
 import { defineCollector } from '@/agent/collectors/define-collector';
+import type { Finding } from '@/agent/collectors/findings';
 import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
@@ -27,6 +28,9 @@ export default defineCollector({
     queued_operations: optional(gauge('count', 'Operations waiting for a lock.')),
     cache_percent: optional(gauge('percent', 'WiredTiger cache usage.')),
     replica_state: optional(fact('State of this replica set member, such as PRIMARY.')),
+    replica_members: optional(
+      fact<Finding[]>('Status of the replica set and of each other member: name, state and text.'),
+    ),
     replica_failures: optional(
       fact<string[]>('Problems of this member, or the lack of a primary.'),
     ),

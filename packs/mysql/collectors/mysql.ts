@@ -15,7 +15,7 @@ import { LIMITED, notQueried, queryService } from '@/agent/collectors/service/qu
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
-import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
+import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { mysqlData } from '../mysql-data';
 import { takeReadings } from '../queries';
 import { AccessDeniedError, type SessionOptions, withSession } from '../session';
@@ -83,6 +83,16 @@ export default defineCollector({
     wsrep_cluster_size: optional(gauge('count', 'Galera cluster size.')),
     wsrep_ready: optional(gauge('count', 'Set to 1 if the Galera node accepts queries.')),
     source: optional(fact("Host and port of the replica's first primary.")),
+    channels: optional(
+      each(
+        'channel',
+        group({
+          running: gauge('count', 'Set to 1 if this replication channel is running.'),
+          lag_seconds: optional(gauge('seconds', 'Replication lag.')),
+          problem: fact('Latest replication errors.'),
+        }),
+      ),
+    ),
     replica_running: optional(gauge('count', 'Set to 1 if replication is running.')),
     replica_problem: optional(fact('Latest replication errors.')),
     seconds_behind_master: optional(

@@ -26,6 +26,9 @@ export default defineCollector({
       tcp: fact<OpenPort[]>('Listening TCP sockets.'),
       udp: fact<OpenPort[]>('Unconnected UDP sockets.'),
     }),
+    unexpected_ports: fact<UnexpectedPort[]>(
+      'Up to 200 unexpected ports, each with name and process.',
+    ),
     unexpected: fact<string[]>(
       'Open ports missing from the allowed parameter. Empty if it is not set.',
     ),
@@ -64,7 +67,7 @@ export default defineCollector({
       data: {
         ports: ports.slice(0, NUMBERS_MAX),
         details,
-        unexpected: unexpectedPorts(details, parameters),
+        ...unexpectedPorts(details, parameters),
         left_out: leftOut(tables, owners.complete),
         connections: tables.connections,
         sockets: totals === undefined ? undefined : socketMetrics(totals),
@@ -76,6 +79,9 @@ export default defineCollector({
 const PORTS_MAX = 256;
 const NUMBERS_MAX = 1_024;
 const UNEXPECTED_MAX = 20;
+const ITEMS_MAX = 200;
+
+type UnexpectedPort = { name: string; process: string };
 
 const memory = perHost(() => ({ owners: new SocketOwners(), remembered: new RememberedTables() }));
 
@@ -96,18 +102,28 @@ function portsOf(sockets: readonly SocketLine[], names: ReadonlyMap<string, stri
 function unexpectedPorts(
   details: Readonly<Record<'tcp' | 'udp', readonly OpenPort[]>>,
   parameters: CollectorParameters,
-): string[] {
+): { unexpected: string[]; unexpected_ports: UnexpectedPort[] } {
   const texts = parameters.texts('allowed');
-  if (texts.length === 0) return [];
+  if (texts.length === 0) return { unexpected: [], unexpected_ports: [] };
   const allowed = new AllowedPorts(texts);
   const withLoopback = parameters.flag('loopback');
   const unexpected = (['tcp', 'udp'] as const).flatMap((protocol) =>
     details[protocol]
       .filter(({ address }) => withLoopback || !isLoopback(address))
       .filter((open) => !allowed.has(protocol, open))
-      .map(({ port, process }) => `${protocol}/${port} of ${process ?? 'an unknown process'}`),
+      .map(({ port, process }) => ({
+        name: `${protocol}/${port}`,
+        process: process ?? 'an unknown process',
+      })),
   );
-  return [...new Set(unexpected)].slice(0, UNEXPECTED_MAX);
+  const descriptions = unexpected.map(({ name, process }) => `${name} of ${process}`);
+  return {
+    unexpected: [...new Set(descriptions)].slice(0, UNEXPECTED_MAX),
+    unexpected_ports: [...new Map(unexpected.map((each) => [each.name, each])).values()].slice(
+      0,
+      ITEMS_MAX,
+    ),
+  };
 }
 
 function leftOut({ tcp, udp, connections }: SocketTables, searchComplete: boolean): string[] {

@@ -1,6 +1,6 @@
 import { defineCollector } from '@/agent/collectors/define-collector';
 import { LIMITED } from '@/agent/collectors/service/query-service';
-import { counter, fact, gauge, optional } from '@/agent/collectors/shape';
+import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { queryPostgresql } from '../query-postgresql';
 import { postgresqlData, STATISTICS } from '../statistics';
 
@@ -33,6 +33,12 @@ export default defineCollector({
     xid_age: optional(gauge('count', 'Highest transaction ID age of any database.')),
     replicas: optional(gauge('count', 'Connected standbys.')),
     replica_lag_bytes: optional(gauge('bytes', 'Lag of the slowest replica.')),
+    slots: optional(
+      each(
+        'slot',
+        group({ retained_bytes: gauge('bytes', 'WAL retained by the replication slot.') }),
+      ),
+    ),
     slots_inactive: optional(gauge('count', 'Inactive replication slots.')),
     slot_retained_bytes: optional(gauge('bytes', 'Maximum WAL retained by a replication slot.')),
     standby_receiving: optional(

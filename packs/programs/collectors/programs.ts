@@ -3,6 +3,7 @@ import {
   defineCollector,
   notEligible,
 } from '@/agent/collectors/define-collector';
+import { type Finding, findingOf } from '@/agent/collectors/findings';
 import { describeReceived, readName } from '@/agent/collectors/listener/received-name';
 import { mapConcurrently } from '@/agent/collectors/network/map-concurrently';
 import type { Sample } from '@/agent/collectors/report-sink';
@@ -37,6 +38,7 @@ export default defineCollector({
         duration_ms: gauge('ms', 'Run time.'),
       }),
     ),
+    results: fact<Finding[]>('Result of each program: name, state and text.'),
     failed: fact<string[]>('Programs that returned no metrics or lost values, with reasons.'),
     values: received('Metrics by program and name.'),
   },
@@ -53,6 +55,11 @@ export default defineCollector({
       kind: 'data',
       data: {
         runs: Object.fromEntries(entries),
+        results: runs.map(({ name, problem }) =>
+          findingOf(name, `${name} returned metrics`, {
+            warnings: problem === undefined ? [] : [problem],
+          }),
+        ),
         failed: runs.flatMap(({ name, problem }) =>
           problem === undefined ? [] : [`${name}: ${problem}`],
         ),

@@ -1,9 +1,8 @@
 summary: Exporter availability
 if: "len({{parameters.targets}}) > 0"
 interval: 30s
-variables:
-  down: "string_join({{collector.prometheus.down}}, '; ')"
-critical_if: "len({{collector.prometheus.down}}) > 0"
-ok_output: "all exporters are up"
-critical_output: "down: {{variables.down}}"
+for_each: "{{collector.prometheus.availability}}"
+critical_if: "{{item.state}} == 'critical'"
+ok_output: "{{item.text}}"
+critical_output: "{{item.text}}"
 attempts: 2

@@ -1,6 +1,7 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { downTargets, PROBES_TIMEOUT_MS, runProbes } from '@/agent/collectors/probe/run-probes';
+import { AVAILABILITY, availabilityOf } from '@/agent/collectors/probe/target-findings';
 import type { Sample } from '@/agent/collectors/report-sink';
 import { counter, each, fact, gauge, group, optional, received } from '@/agent/collectors/shape';
 import { isMarker } from '@/common/metrics/series/stale-marker';
@@ -28,6 +29,7 @@ export default defineCollector({
         samples: gauge('count', 'Samples accepted.'),
       }),
     ),
+    availability: AVAILABILITY,
     down: fact<string[]>('Targets that are down, with reasons.'),
     refused: each('reason', counter('count', 'Lines rejected for this reason.')),
     metrics: received('Scraped metrics with their original names and labels.'),
@@ -66,6 +68,7 @@ export default defineCollector({
       kind: 'data',
       data: {
         targets: Object.fromEntries(entries.map(({ name, data }) => [name, data])),
+        availability: availabilityOf(findings, invalid),
         down: [...invalid, ...downTargets(findings)],
         refused: { ...registry.refused },
         metrics: {

@@ -3,6 +3,7 @@ import {
   defineCollector,
   missingConfiguration,
 } from '@/agent/collectors/define-collector';
+import type { Finding } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { addressText } from '@/agent/collectors/network/service-address';
 import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
@@ -59,6 +60,12 @@ export default defineCollector({
     files_percent: optional(gauge('percent', 'Percentage of file descriptors in use.')),
     erlang_processes: optional(gauge('count', 'Erlang processes.')),
     partitions: optional(gauge('count', 'Cluster members partitioned from this node.')),
+    members: optional(fact<Finding[]>('Status of each cluster member: name, state and text.')),
+    temporary_queues: optional(
+      fact<{ name: string; messages: number }[]>(
+        'Exclusive and auto-delete queues that hold messages.',
+      ),
+    ),
     members_down: optional(fact<string[]>('Cluster members that are stopped or unreachable.')),
     longest_queue: optional(fact('The queue with most messages.')),
     longest_queue_messages: optional(gauge('count', 'Messages in the longest queue.')),
@@ -66,6 +73,7 @@ export default defineCollector({
       each(
         'queue',
         group({
+          name: fact('Queue name, after its virtual host unless that is the default.'),
           messages: gauge('count', 'Messages in the queue.'),
           messages_ready: gauge('count', 'Messages ready for delivery.'),
           messages_unacknowledged: gauge('count', 'Unacknowledged messages.'),

@@ -60,7 +60,7 @@ test('reports connections, memory and replication of a MariaDB replica', async (
     seconds_behind_master: 0,
   });
   expect(told()).not.toHaveProperty('wsrep_ready');
-  expect(await check('replication', told())).toBe('ok: 0 s behind');
+  expect(await check('replication', told())).toBe('ok: channel default is 0 s behind');
   expect(await check('galera', told())).toBe('not for this machine');
 });
 
@@ -91,11 +91,16 @@ test.each([
 
 test('one stopped source among several is critical, with its error', async () => {
   const [row = {}] = recorded.replicas;
-  const broken = { ...row, Slave_SQL_Running: 'No', Last_SQL_Error: "Duplicate entry '1'" };
+  const broken = {
+    ...row,
+    Connection_name: 'eu',
+    Slave_SQL_Running: 'No',
+    Last_SQL_Error: "Duplicate entry '1'",
+  };
   const data = told({ replicas: [row, { ...broken, Seconds_Behind_Master: null }] });
   expect(data).toMatchObject({ replica_running: 0, seconds_behind_master: 0 });
   expect(await check('replication', data)).toBe(
-    "critical: replication is stopped or lagging: Duplicate entry '1'",
+    "critical: replication channel eu is stopped or lagging: Duplicate entry '1'",
   );
 });
 
@@ -104,8 +109,10 @@ test('a replica that is behind warns, and is critical when it is far behind', as
     told({
       replicas: recorded.replicas.map((row) => ({ ...row, Seconds_Behind_Master: seconds })),
     });
-  expect(await check('replication', behind(299))).toBe('ok: 299 s behind');
-  expect(await check('replication', behind(300))).toBe('warning: 300 s behind (threshold 300 s)');
+  expect(await check('replication', behind(299))).toBe('ok: channel default is 299 s behind');
+  expect(await check('replication', behind(300))).toBe(
+    'warning: replication channel default is 300 s behind (threshold 300 s)',
+  );
   expect(await check('replication', behind(4_000))).toMatch(/^critical: /);
 });
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { judgeShipped } from '../shipped-check';
 
-const found = (unexpected: string[], allowed: string[]) =>
+const found = (unexpected: object[], allowed: string[]) =>
   judgeShipped('openports.unexpected', {
-    data: { openports: { unexpected } },
+    data: { openports: { unexpected_ports: unexpected } },
     parameters: { allowed },
   });
 
@@ -13,8 +13,16 @@ test('the open ports check does not run without an allowlist', async () => {
 
 test('the check is OK if only allowed ports are open, and names any others', async () => {
   expect(await found([], ['22'])).toMatchObject({ state: 'ok' });
-  expect(await found(['tcp/80 of nginx', 'udp/53 of dnsmasq'], ['22'])).toMatchObject({
+  expect(
+    await found(
+      [
+        { name: 'tcp/80', process: 'nginx' },
+        { name: 'udp/53', process: 'dnsmasq' },
+      ],
+      ['22'],
+    ),
+  ).toMatchObject({
     state: 'warning',
-    output: 'unexpected open ports: tcp/80 of nginx, udp/53 of dnsmasq',
+    output: 'unexpected open port tcp/80 of nginx; unexpected open port udp/53 of dnsmasq',
   });
 });

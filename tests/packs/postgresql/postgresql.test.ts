@@ -59,7 +59,7 @@ test('a standby reports its replication status', async () => {
 
 test.each([
   ['connections', { connections: '96' }, /^critical: 96 of 100 connections are in use/],
-  ['slots', { slot_retained_bytes: '20000000000' }, /^warning: 20\.0 GB retained/],
+  ['slots', { slots: { a: 0, b: 20_000_000_000 } }, /^warning: 20\.0 GB retained by the slot b/],
   ['transactions', { oldest_transaction_seconds: '36000.2' }, /^warning: .* for 600 min/],
   ['wraparound', { xid_age: 1_200_000_000 }, /^warning: 55\.9 % of transaction IDs used/],
   ['wraparound', { xid_age: 2_000_000_000 }, /^critical: 93\.1 % of transaction IDs used/],

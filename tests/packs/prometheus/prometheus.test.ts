@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
+import { availabilityOf } from '@/agent/collectors/probe/target-findings';
 import { asLabelName, asMetricName } from '@/common/metrics/promql/metric-labels';
 import { STALE_MARKER, toStoredValue } from '@/common/metrics/series/stale-marker';
 import prometheus from '@/packs/prometheus/collectors/prometheus';
@@ -185,14 +186,16 @@ test('targets of the same job each keep their status', async () => {
 });
 
 test('the check names unresponsive targets', async () => {
-  const judge = (down: string[]) =>
+  const judge = (result: object) =>
     judgeShipped('prometheus.answers', {
-      data: { prometheus: { down } },
+      data: {
+        prometheus: { availability: availabilityOf(new Map([[{ name: '9100' }, result]]), []) },
+      },
       parameters: { targets: ['9100'] },
     });
-  expect(await judge([])).toMatchObject({ state: 'ok' });
-  expect(await judge(['9100 (connection refused)'])).toEqual({
+  expect(await judge({ up: 1 })).toMatchObject({ state: 'ok' });
+  expect(await judge({ up: 0, problem: 'connection refused' })).toEqual({
     state: 'critical',
-    output: 'down: 9100 (connection refused)',
+    output: '9100: down (connection refused)',
   });
 });

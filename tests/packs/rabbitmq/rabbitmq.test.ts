@@ -85,8 +85,18 @@ test('reports queues, messages, memory and cluster from three responses, and che
 
 test.each([
   ['alarms', '"disk_free_alarm": false', '"disk_free_alarm": true', /^critical: .*disk alarm 1/],
-  ['cluster', '"partitions": []', '"partitions": ["rabbit@mq2"]', /^critical: .* from 1 members/],
-  ['cluster', '"running": true', '"running": false', /^critical: .*unreachable: rabbit@mq2/],
+  [
+    'cluster',
+    '"partitions": []',
+    '"partitions": ["rabbit@mq2"]',
+    /^critical: partitioned from rabbit@mq2/,
+  ],
+  [
+    'cluster',
+    '"running": true',
+    '"running": false',
+    /^critical: rabbit@mq2 is stopped or unreachable/,
+  ],
   ['queues', '"messages": 3', '"messages": 25000', /^warning: work has 25000 messages/],
   ['queues', '"messages": 3', '"messages": 250000', /^critical: work has 250000 messages/],
   ['files', '"fd_used": 39', '"fd_used": 19000', /^warning: 95\.0 % of file descriptors in use/],
