@@ -23,8 +23,7 @@ export function readProgramOutput(
   onSkipped?: (problem: string) => void,
 ): PrintedValue[] {
   const trimmed = text.trim();
-  if (/^[{[]/.test(trimmed))
-    return [...numbersIn(JSON.parse(trimmed), [], onSkipped)].slice(0, limit);
+  if (isJson(trimmed)) return [...numbersIn(JSON.parse(trimmed), [], onSkipped)].slice(0, limit);
   const [first = '', ...rest] = trimmed.split('\n');
   const isPlugin = trimmed.includes('|');
   const data = isPlugin ? `${behindBar(first)} ${behindBar(rest.join('\n'))}` : trimmed;
@@ -33,6 +32,11 @@ export function readProgramOutput(
     const { unit, kind, factor } = measureOf(unitText);
     return { name: label, value: value * factor, unit, kind };
   });
+}
+
+/** A plugin's line can begin with `[OK]`. JSON has no `=` outside its strings. */
+function isJson(text: string): boolean {
+  return /^[{[]/.test(text) && !text.replace(/"(?:[^"\\\n]|\\.)*"/g, '').includes('=');
 }
 
 function behindBar(text: string): string {

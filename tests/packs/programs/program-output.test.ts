@@ -38,3 +38,22 @@ test('any output, at any JSON depth, yields at most 200 numbers', () => {
     ),
   );
 });
+
+test.each([
+  '[OK] queue is fine | waiting=4',
+  '[2026-01-02 10:00:00] OK | waiting=4;10;20',
+  '[1] job done | waiting=4',
+  '{prod} OK\nmore text | waiting=4',
+  '{"state": "ok"} | waiting=4',
+  '[queue]\nwaiting=4',
+  '{"note": "a | b=1", "waiting": 4}',
+])('%j has one value', (text) => {
+  expect(readProgramOutput(text)).toMatchObject([{ name: 'waiting', value: 4 }]);
+});
+
+test.each(['{"note": "a | b=1 c", "waiting"', '[1, 2', '[{"note": "x b=1 y"'])(
+  'truncated JSON %j is an error',
+  (text) => {
+    expect(() => readProgramOutput(text)).toThrow(SyntaxError);
+  },
+);
