@@ -18,7 +18,9 @@ const QUERY = [
 export async function readDisks(host: Host, ignored: readonly string[], signal: AbortSignal) {
   const limits = { timeoutMs: 30_000, signal, isPrivileged: true };
   const scan = await programOutput(host, ['smartctl', '--json=c', '--scan'], limits);
-  const devices = parseScan(scan).filter(({ name }) => !ignored.includes(name));
+  const devices = parseScan(scan).filter(
+    ({ name }) => !ignored.includes(name) && !ignored.includes(`/dev/${name}`),
+  );
   const errors = new Map<string, string>();
   const readings = await mapConcurrently(4, devices, async ({ name, path, type }) => {
     const last = lastDisks.get(host)?.find((disk) => disk.name === name);

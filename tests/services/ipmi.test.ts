@@ -25,6 +25,8 @@ sensor_set_value 0x20 0 1 ${celsius} 0
 ${sensor(2, 'PS1 Status', 8, 0x6f)}
 sensor_set_bit 0x20 0 2 0 1 0
 sensor_set_bit 0x20 0 2 1 ${supplyFailed} 0
+${sensor(3, 'Bay 1', 0x0d, 3)}
+sensor_set_bit 0x20 0 3 1 1 0
 mc_enable 0x20
 `;
 
@@ -42,7 +44,7 @@ user 2 true "test" "test" admin 10 md5
 
 describe.runIf(hasPrograms('/usr/bin/ipmi_sim', '/usr/bin/ipmitool'))('a simulated BMC', () => {
   test.each([
-    [40, 0, 'ok: CPU Temp: no fault; PS1 Status: no fault'],
+    [40, 0, 'ok: Bay 1: no fault; CPU Temp: no fault; PS1 Status: no fault'],
     [75, 0, 'warning: CPU Temp: 75 degrees C'],
     [95, 0, 'critical: CPU Temp: 95 degrees C'],
     [40, 1, 'critical: PS1 Status: Presence detected, Failure detected'],

@@ -2,14 +2,14 @@ import { defineCollector, notEligible } from '@/agent/collectors/define-collecto
 import { type Finding, problemsFirst } from '@/agent/collectors/findings';
 import { programOutput } from '@/agent/collectors/service/program-output';
 import { each, fact, gauge } from '@/agent/collectors/shape';
-import { parseSensors, type Sensor } from '../parse-sensors';
+import { parseSensors, parseTypes, type Sensor } from '../parse-sensors';
 
 /** Source: `sdr elist`, see ipmitool(1). The thresholds are the BMC's own. */
 export default defineCollector({
   name: 'ipmi',
   summary: 'Hardware sensors of the local BMC.',
   intervalMs: 120_000,
-  timeoutMs: 65_000,
+  timeoutMs: 115_000,
   fix: 'Run the agent as root. Under systemd, set ProtectClock=no with "systemctl edit opsbro-agent" to allow access to /dev/ipmi0.',
   shape: {
     count: gauge('count', 'Sensors with a reading.'),
@@ -24,12 +24,20 @@ export default defineCollector({
     if (!host.exists('/dev/ipmi0')) return notEligible('/dev/ipmi0 not found');
     if (!host.exists('/usr/bin/ipmitool') && !host.exists('/usr/sbin/ipmitool'))
       return notEligible('ipmitool is not installed');
-    const text = await programOutput(host, ['ipmitool', 'sdr', 'elist'], {
-      timeoutMs: 60_000,
-      signal,
-      isPrivileged: true,
-    });
-    const sensors = parseSensors(text, parameters.texts('sensors_ignored'));
+    const ipmitool = (...words: string[]) =>
+      programOutput(host, ['ipmitool', 'sdr', ...words], {
+        timeoutMs: 55_000,
+        signal,
+        isPrivileged: true,
+      });
+    const [text, ignored] = [await ipmitool('elist'), parameters.texts('sensors_ignored')];
+    const labels = parseSensors(text, ignored).flatMap(({ label, needsType }) =>
+      needsType ? [label] : [],
+    );
+    // Without its type, such a sensor is a warning.
+    const details =
+      labels.length === 0 ? '' : await ipmitool('get', '--', ...labels).catch(() => '');
+    const sensors = parseSensors(text, ignored, parseTypes(details));
     if (sensors.length === 0) throw new Error('ipmitool returned no sensor readings.');
     const problems = (wanted: Sensor['state']) =>
       sensors
@@ -49,10 +57,10 @@ export default defineCollector({
         failures: problems('critical'),
         warnings: problems('warning'),
         findings: problemsFirst(
-          sensors.map(({ name, state, reading }) => ({
+          sensors.map(({ name, state, reading, isAbsent }) => ({
             name: name || 'unnamed',
-            state,
-            text: state === 'ok' ? 'no fault' : reading,
+            state: isAbsent ? 'skipped' : state,
+            text: state === 'ok' && !isAbsent ? 'no fault' : reading,
           })),
         ),
         temperature: values('degrees C'),

@@ -10,4 +10,4 @@ critical_output: "{{item.text}}"
 when_missing: critical
 remember_if: "{{item.fixed}}"
 missing_output: "disk {{item.name}} (last seen as {{item.device}}) is missing or unreadable"
-forget_if: "{{item.device}} in {{parameters.disks_ignored}} or not file_exists('/usr/sbin/smartctl')"
+forget_if: "{{item.device}} in {{parameters.disks_ignored}} or '/dev/' + {{item.device}} in {{parameters.disks_ignored}} or not file_exists('/usr/sbin/smartctl')"
