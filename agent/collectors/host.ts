@@ -100,6 +100,7 @@ export interface PortableMachine {
       readonly name: string;
       readonly receivedBytes: number;
       readonly sentBytes: number;
+      readonly isHardware?: boolean;
     }[]
   >;
 }

@@ -64,10 +64,11 @@ function windowsMachine(host: Host): PortableMachine {
         usedBytes: Number(used),
       })),
     interfaces: async () =>
-      (await rows('interfaces')).map(([name = '', received, sent]) => ({
+      (await rows('interfaces')).map(([name = '', received, sent, hardware]) => ({
         name,
         receivedBytes: Number(received),
         sentBytes: Number(sent),
+        isHardware: hardware === '1',
       })),
   };
 }

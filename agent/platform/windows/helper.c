@@ -89,13 +89,40 @@ static void protect(wchar_t *path) {
 
 /* Metrics */
 
+/* Mount point, size and used bytes. A volume that cannot be queried has only its mount point. */
+static void print_disk(wchar_t *root) {
+  ULARGE_INTEGER total, unused;
+  BOOL is_read = GetDiskFreeSpaceExW(root, NULL, &total, &unused);
+  size_t last = wcslen(root) - 1;
+  root[last] = L'\0';
+  put(stdout, root);
+  root[last] = L'\\';
+  if (is_read) printf("\t%llu\t%llu", total.QuadPart, total.QuadPart - unused.QuadPart);
+  printf("\n");
+}
+
+/* Volumes without a letter, under their first folder. Recovery partitions have no path. */
+static void list_folder_mounts(void) {
+  static wchar_t volume[MAX_PATH], paths[32768];
+  HANDLE search = FindFirstVolumeW(volume, MAX_PATH);
+  if (search == INVALID_HANDLE_VALUE) return;
+  do {
+    DWORD length;
+    if (GetDriveTypeW(volume) != DRIVE_FIXED ||
+        !GetVolumePathNamesForVolumeNameW(volume, paths, ARRAYSIZE(paths), &length))
+      continue;
+    BOOL has_letter = FALSE;
+    for (wchar_t *path = paths; *path; path += wcslen(path) + 1) has_letter |= wcslen(path) == 3;
+    if (paths[0] && !has_letter) print_disk(paths);
+  } while (FindNextVolumeW(search, volume, MAX_PATH));
+  FindVolumeClose(search);
+}
+
 static void list_disks(void) {
   SetErrorMode(SEM_FAILCRITICALERRORS);
-  for (wchar_t root[] = L"A:\\"; root[0] <= L'Z'; root[0]++) {
-    ULARGE_INTEGER total, unused;
-    if (GetDriveTypeW(root) == DRIVE_FIXED && GetDiskFreeSpaceExW(root, NULL, &total, &unused))
-      printf("%c:\t%llu\t%llu\n", (char)root[0], total.QuadPart, total.QuadPart - unused.QuadPart);
-  }
+  for (wchar_t root[] = L"A:\\"; root[0] <= L'Z'; root[0]++)
+    if (GetDriveTypeW(root) == DRIVE_FIXED) print_disk(root);
+  list_folder_mounts();
 }
 
 static void list_interfaces(void) {
@@ -107,7 +134,8 @@ static void list_interfaces(void) {
     /* Filter drivers repeat the counters of their adapter. */
     if (row->InterfaceAndOperStatusFlags.FilterInterface || row->OperStatus != IfOperStatusUp) continue;
     put(stdout, row->Alias);
-    printf("\t%llu\t%llu\n", row->InOctets, row->OutOctets);
+    printf("\t%llu\t%llu\t%d\n", row->InOctets, row->OutOctets,
+           row->InterfaceAndOperStatusFlags.HardwareInterface != 0);
   }
 }
 

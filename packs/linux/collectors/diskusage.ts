@@ -82,7 +82,8 @@ async function askMount(host: Host, mount: Mount): Promise<[string, Usage][]> {
 async function askPortable(machine: PortableMachine): Promise<Record<string, Usage>> {
   const disks = await machine.disks();
   return Object.fromEntries(
-    disks.map(({ mount, totalBytes, usedBytes }) => {
+    disks.map(({ mount, totalBytes, usedBytes }): [string, Usage] => {
+      if (Number.isNaN(totalBytes)) return [mount, { ...nameOf(mount), unreachable: true }];
       const total_bytes = totalBytes;
       const used_bytes = usedBytes;
       const [total, used] = [megabytes(totalBytes), megabytes(usedBytes)];

@@ -23,6 +23,10 @@ export class RunningChecks {
   readonly deleted = new Set<string>();
   /** What cluster functions query. */
   cluster: unknown;
+  readonly host = {
+    platform: 'linux',
+    fileKind: async (path) => (this.deleted.has(path) ? undefined : 'file'),
+  };
   pack: CheckPack;
   runner: CheckRunner;
   #changes: string[] = [];
@@ -56,7 +60,7 @@ export class RunningChecks {
   }
 
   #start() {
-    const { clock } = this;
+    const { clock, host } = this;
     const [random, log] = [seededRandom(1), new QuietLog()];
     const stateOf = (name) =>
       typeof this.data[name] === 'object' ? 'ok' : (this.data[name] ?? 'not-eligible');
@@ -75,10 +79,6 @@ export class RunningChecks {
       },
       clock,
     );
-    const host = {
-      platform: 'linux',
-      fileKind: async (path) => (this.deleted.has(path) ? undefined : 'file'),
-    };
     const runner = new CheckRunner({
       clock,
       random,
