@@ -15,6 +15,7 @@ export const REPLACEABLE_COLLECTORS: ReadonlySet<string> = new Set([
   'azure',
   'clock_sync',
   'disk_health',
+  'host_throughput',
   'ipmi',
   'kernel_limits',
   'log_alerts',

@@ -50,16 +50,16 @@ const PANELS: readonly Panel[] = [
     title: 'Disks',
     unit: 'bytes/s',
     lines: {
-      read: 'sumSeries(*.iostats.*.read_bytes_s)',
-      written: 'sumSeries(*.iostats.*.write_bytes_s)',
+      read: '*.host_throughput.read_bytes_s',
+      written: '*.host_throughput.write_bytes_s',
     },
   },
   {
     title: 'Network',
     unit: 'bytes/s',
     lines: {
-      received: 'sumSeries(*.networktraffic.*.recv_bytes_s)',
-      sent: 'sumSeries(*.networktraffic.*.trans_bytes_s)',
+      received: '*.host_throughput.recv_bytes_s',
+      sent: '*.host_throughput.trans_bytes_s',
     },
   },
 ];

@@ -19,6 +19,8 @@ const MEMORY = 'memory.phys_used';
 const LOAD = 'loadaverage.load1';
 const RECEIVED = 'networktraffic.recv_bytes/s';
 const SENT = 'networktraffic.trans_bytes/s';
+const TOTAL_RECEIVED = 'host_throughput.recv_bytes/s';
+const TOTAL_SENT = 'host_throughput.trans_bytes/s';
 
 /** Source series for the vitals; see server/ingest/vitals.ts. */
 export const VITALS_SERIES: readonly SeriesSelector[] = [
@@ -27,18 +29,22 @@ export const VITALS_SERIES: readonly SeriesSelector[] = [
   { metric: LOAD, labels: {} },
   { metric: RECEIVED, labels: {} },
   { metric: SENT, labels: {} },
+  { metric: TOTAL_RECEIVED, labels: {} },
+  { metric: TOTAL_SENT, labels: {} },
 ];
 
 /** The window grows with the available history, so a new node's charts fill quickly. */
 const SPANS_MS = [3, 5, 10, 15].map((minutes) => minutes * MINUTE_MS);
 
 export function vitalsHistory(range: Range): VitalsHistory {
+  // Agents of version 0.1.0 report no totals.
+  const hasTotals = sumOf(range, TOTAL_SENT).some((value) => value !== null);
   const all = {
     cpu: sumOf(range, IDLE).map((idle) => (idle === null ? null : Math.max(0, 100 - idle))),
     memory: sumOf(range, MEMORY),
     load: sumOf(range, LOAD),
-    received: sumOf(range, RECEIVED),
-    sent: sumOf(range, SENT),
+    received: sumOf(range, hasTotals ? TOTAL_RECEIVED : RECEIVED),
+    sent: sumOf(range, hasTotals ? TOTAL_SENT : SENT),
   };
   const known = Math.max(...Object.values(all).map(bucketsSinceFirst));
   const spanMs =

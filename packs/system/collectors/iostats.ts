@@ -92,7 +92,7 @@ const COLUMNS = [
 const COLUMNS_MIN = 11;
 
 /** This file always uses 512-byte sectors, regardless of the device. */
-const SECTOR_BYTES = 512;
+export const SECTOR_BYTES = 512;
 
 interface DiskActivity {
   'reads/s': number;
