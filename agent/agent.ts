@@ -296,6 +296,7 @@ export class Agent {
       privileged: config.plugins.privileged,
       fleet: new FleetRestrictions(this.#deps, this),
       nodeId: uplink.nodeId,
+      nodeName: () => this.name,
       nodes: knownNodes(this.cluster, uplink.nodeId, clock),
       bus: this.#bus,
     });

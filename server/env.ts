@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { parseDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { OidcSettings } from './access/auth/oidc-settings';
+import { environmentWarnings } from './env-warnings';
 import type { ForwardConfig } from './metrics/forwarding/forwarding';
 import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
 import { parseRetention } from './metrics/storage/parse-retention';
@@ -12,6 +13,11 @@ import { type AddressRange, parseAddressRange } from './platform/address-range';
 import type { BackupConfig } from './platform/backups/backup-module';
 
 const HOST_AND_PORT = /^(\[[0-9a-f:.]+\]|[a-z0-9.-]+):\d{1,5}$/i;
+
+const hostAndPort = z
+  .string()
+  .regex(HOST_AND_PORT)
+  .refine((text) => Number(text.split(':').at(-1)) <= 65_535);
 
 function keeping(usual: string, ageMsMin = 0) {
   return z
@@ -38,7 +44,11 @@ const schema = z.object({
     .default(''),
   /** The public origin behind a proxy, such as `https://ops.example.org`. */
   OPSBRO_ORIGIN: z.url({ protocol: /^https?$/ }).optional(),
-  OPSBRO_LOG_LEVEL: z.enum(['debug', 'info', 'warn', 'error']).default('info'),
+  OPSBRO_LOG_LEVEL: z
+    .string()
+    .toLowerCase()
+    .pipe(z.enum(['debug', 'info', 'warn', 'error']))
+    .default('info'),
   /** Selects PostgreSQL instead of the embedded database, using the conventional name. */
   DATABASE_URL: z.string().min(1).optional(),
   /** Proxies whose X-Forwarded-For is trusted, as comma-separated addresses or ranges. */
@@ -80,9 +90,9 @@ const schema = z.object({
   OPSBRO_KEEP_SAMPLES: keeping('7d', RETENTION_MS_MIN),
   OPSBRO_KEEP_ROLL_UPS: keeping('400d'),
   /** The Graphite plaintext listener; off by default. */
-  OPSBRO_LISTEN_GRAPHITE: z.string().regex(HOST_AND_PORT).optional(),
+  OPSBRO_LISTEN_GRAPHITE: hostAndPort.optional(),
   /** Forwarding targets for node samples: Graphite plaintext and Prometheus remote write. */
-  OPSBRO_FORWARD_GRAPHITE: z.string().regex(HOST_AND_PORT).optional(),
+  OPSBRO_FORWARD_GRAPHITE: hostAndPort.optional(),
   OPSBRO_FORWARD_WRITE: z
     .url({ protocol: /^https?$/ })
     .refine((text) => !/^\w+:\/\/[^/]*@/.test(text))
@@ -121,6 +131,8 @@ export interface ServerConfig {
   /** Single sign-on; see `openOidc`. */
   readonly oidc: OidcSettings;
   readonly development: boolean;
+  /** Settings that have no effect. */
+  readonly warnings: readonly string[];
 }
 
 const FORMS: Readonly<Record<string, string>> = {
@@ -162,7 +174,7 @@ export function serverConfig(
   }
   const { data } = parsed;
   const origin = data.OPSBRO_ORIGIN === undefined ? undefined : new URL(data.OPSBRO_ORIGIN);
-  const names = data.OPSBRO_NAMES.split(',').map((name) => name.trim());
+  const names = data.OPSBRO_NAMES.toLowerCase().split(/[\s,]+/);
   return {
     host: data.OPSBRO_HOST,
     port: data.OPSBRO_PORT,
@@ -190,6 +202,7 @@ export function serverConfig(
       askAgain: data.OPSBRO_OIDC_ASK_AGAIN === 'yes',
     },
     development: data.NODE_ENV === 'development',
+    warnings: environmentWarnings(Object.fromEntries(given), Object.keys(schema.shape)),
   };
 }
 

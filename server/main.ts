@@ -7,6 +7,7 @@ import { projectDirectoryOf } from '@/common/node/project-directory';
 import { startFailure } from '@/common/node/start-failure';
 import { systemClock } from '@/common/node/system-clock';
 import { type ServerConfig, serverConfig } from './env';
+import { refuseOriginPath } from './env-warnings';
 import { createLauncherLink } from './launcher-link';
 import { type RunningServer, startServer } from './server';
 
@@ -16,8 +17,10 @@ const STOP_MS_MAX = 10_000;
 
 async function main(): Promise<void> {
   const config = serverConfig();
+  refuseOriginPath(config.warnings, config.dataDirectory);
   const output = openLog(config);
   const { log } = output;
+  for (const reason of config.warnings) log.warn('ignored setting', { reason });
   const launcher = createLauncherLink();
   let running: RunningServer | undefined;
   let stopping = false;

@@ -12,6 +12,8 @@ const FILES_MAX = 1_024;
 const description = z.object({
   name: zoneName,
   'sub-zones': z.array(zoneName).max(FILES_MAX).nullish(),
+  sub_zones: z.array(zoneName).max(FILES_MAX).nullish(),
+  subzones: z.array(zoneName).max(FILES_MAX).nullish(),
 });
 
 /** The original nests the same fields under `zone`. */
@@ -36,7 +38,7 @@ export function readZoneFiles(directory: string): ZoneFiles {
     try {
       const zone = readZoneFile(join(directory, name));
       if (!parents.has(zone.name)) parents.set(zone.name, null);
-      for (const sub of zone['sub-zones'] ?? []) {
+      for (const sub of zone['sub-zones'] ?? zone.sub_zones ?? zone.subzones ?? []) {
         if ((parents.get(sub) ?? null) === null) parents.set(sub, zone.name);
         else faults.push(`${join(directory, name)}: ${sub} is a sub zone of ${parents.get(sub)}.`);
       }
@@ -48,6 +50,7 @@ export function readZoneFiles(directory: string): ZoneFiles {
 }
 
 function readZoneFile(path: string): z.infer<typeof description> {
+  if (!/\.ya?ml$/.test(path)) throw new Error(`${path}: not loaded; rename it to end in .yaml.`);
   const { value } = readYaml(path, readFileSync(path, 'utf8'));
   const parsed = file.safeParse(value);
   if (parsed.success) return parsed.data;
@@ -57,7 +60,7 @@ function readZoneFile(path: string): z.infer<typeof description> {
 function namesIn(directory: string): readonly string[] {
   try {
     return readdirSync(directory)
-      .filter((name) => /\.ya?ml$/.test(name))
+      .filter((name) => /\.(?:ya?ml|json|toml)$/i.test(name))
       .sort()
       .slice(0, FILES_MAX);
   } catch (error) {

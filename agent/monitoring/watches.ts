@@ -51,7 +51,8 @@ export class Watches implements AgentView {
   watches(): ReadonlyMap<string, Watch> {
     const { groups, names } = this.#deps;
     const applies = ({ if_group, nodes }: Watch): boolean =>
-      (nodes.length === 0 || names().some((name) => nodes.includes(name))) &&
+      (nodes.length === 0 ||
+        names().some((name) => nodes.some((one) => one.toLowerCase() === name.toLowerCase()))) &&
       compileGroupSet(readGroupSet(if_group || '*'))(groups());
     return new Map([...this.#watches].filter(([, each]) => applies(each)));
   }

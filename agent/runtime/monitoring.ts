@@ -40,6 +40,7 @@ export interface MonitoringDeps {
   readonly nodes: KnownNodes;
   readonly bus: AgentEvents;
   readonly nodeId?: string;
+  readonly nodeName?: () => string;
 }
 
 /** Used if the agent has no `PATH`. */
@@ -77,6 +78,7 @@ export class Monitoring {
       evaluator,
       groups: () => groups.names(),
       nodeId: deps.nodeId,
+      nodeName: deps.nodeName,
       sink: deps.sink,
       store: new CheckStore(join(deps.dataDirectory, 'checks.json'), ofChecks),
       searchPath,

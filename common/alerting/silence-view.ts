@@ -19,6 +19,8 @@ export interface SilencePreview {
   /** Up to 50 firing alerts that would be suppressed, most severe first. */
   readonly conditions: readonly Condition[];
   readonly conditionsTotal: number;
+  /** Nodes, groups, checks, roles and items that it names, but the fleet does not have. */
+  readonly warnings: readonly string[];
   /** The next windows, at most five. */
   readonly windows: readonly SilenceSpan[];
 }

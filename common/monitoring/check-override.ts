@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { AppError, messageOf } from '@/common/base/errors';
 import { splitTarget } from '@/common/base/target-line';
+import { coerceBoolean } from '@/common/base/typed-values';
+import { isSameItem } from './item-name';
 
 /**
  * Pack parameters that list overrides, in ascending priority. Older agents accept and ignore an
@@ -42,20 +44,26 @@ export function parseOverride(line: string): CheckOverride {
     enabled,
     ...rest
   } = Object.fromEntries(pairs);
-  if (enabled !== undefined && !/^(?:true|false)$/.test(enabled))
+  if (enabled !== undefined && typeof coerceBoolean(enabled) !== 'boolean')
     throw new Error('enabled: expected true or false');
   const values = Object.entries(rest).map(([key, text]) => {
-    if (!Number.isFinite(Number(text))) throw new Error(`${key}: expected a number, found ${text}`);
-    return [key, Number(text)] as const;
+    const value = Number(text.replace(/(?<=\d)%$/, ''));
+    if (!Number.isFinite(value)) throw new Error(`${key}: expected a number, found ${text}`);
+    return [key, value] as const;
   });
   return {
     check,
     group,
     node,
     mount,
-    enabled: enabled === undefined ? null : enabled === 'true',
+    enabled: enabled === undefined ? null : coerceBoolean(enabled) === true,
     values: Object.fromEntries(values),
   };
+}
+
+/** An entry can name its check with or without the pack. */
+export function isOverrideOf({ check }: CheckOverride, pack: string, name: string): boolean {
+  return check === name || check === `${pack}.${name}`;
 }
 
 export function overrideLine({
@@ -111,21 +119,22 @@ export function validateOverrides(path: string, parameters: unknown): void {
 
 export interface OverriddenNode {
   readonly id: string;
+  readonly name?: string | undefined;
   readonly groups: ReadonlySet<string>;
 }
 
 /** The overrides that apply to a node and mount, in ascending priority: group, node, then mount. */
 export function matchingOverrides<Override extends CheckOverride>(
   overrides: readonly Override[],
-  { id, groups }: OverriddenNode,
+  { id, name = '', groups }: OverriddenNode,
   mount: string,
 ): Override[] {
   return overrides
     .filter((one) => one.group === '' || groups.has(one.group))
     .filter(
       (one) =>
-        (one.node === '' || one.node === id) &&
-        (one.mount === '' || one.mount.toLowerCase() === mount.toLowerCase()),
+        (one.node === '' || one.node === id || one.node.toLowerCase() === name.toLowerCase()) &&
+        (one.mount === '' || isSameItem(one.mount, mount)),
     )
     .sort(byPriority);
 }

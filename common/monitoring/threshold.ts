@@ -15,7 +15,7 @@ const thresholdScope = z.strictObject({
     .default(''),
   nodeId: z
     .string()
-    .regex(/^[\w-]{0,64}$/)
+    .regex(/^[\w.-]{0,255}$/)
     .default(''),
   /** A mount point, or any item of a check with `for_each`. */
   mount: z
@@ -64,5 +64,7 @@ export interface Thresholds {
   readonly hasItems: boolean;
   /** In ascending priority. */
   readonly levels: readonly ThresholdLevel[];
+  /** Nodes, groups and items that a level names, but the fleet does not have. */
+  readonly unmatched: readonly string[];
   readonly zones: readonly string[];
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { alertMatcher } from '@/common/alerting/alert-matcher';
 import { alertingId } from '@/common/alerting/channel';
 import { adminProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 import { routeInput, routePreviewInput } from './input-aliases';
@@ -26,4 +27,9 @@ export const routeRouter = router({
   preview: viewerProcedure
     .input(routePreviewInput)
     .query(({ ctx, input }) => ctx.services.routes.preview(input)),
+
+  /** List what a matcher names, but the fleet does not have. */
+  unmatched: viewerProcedure
+    .input(z.strictObject({ matcher: alertMatcher }))
+    .query(({ ctx, input }) => ctx.services.routes.unmatched(input.matcher)),
 });

@@ -7,6 +7,7 @@ import { alertRoute, channelTermsInput } from '@/common/alerting/alert-route';
 import { channelEdit, channelTest } from '@/common/alerting/channel';
 import { routeEdit, routeRequest } from '@/common/alerting/route-view';
 import { silenceEdit } from '@/common/alerting/silence';
+import { duration } from '@/common/base/definition-schema';
 
 export const routeInput = routeEdit
   .extend({
@@ -32,9 +33,20 @@ export const incidentQueryInput = incidentQuery
 
 export const silenceInput = silenceEdit
   .extend({
+    startsMs: silenceEdit.shape.startsMs.optional().describe('Default: now.'),
+    durationMs: silenceEdit.shape.durationMs.optional(),
+    duration: duration(60_000)
+      .pipe(silenceEdit.shape.durationMs)
+      .optional()
+      .describe('Such as 2h. Overrides durationMs.'),
     expiresOnRecovery: z.boolean().optional().describe('End the silence when its alerts resolve.'),
   })
-  .transform(({ expiresOnRecovery, ...silence }) => ({
+  .refine((silence) => (silence.duration ?? silence.durationMs) !== undefined, {
+    path: ['duration'],
+    message: 'expected a duration such as 2h, or durationMs',
+  })
+  .transform(({ expiresOnRecovery, duration: typedMs, ...silence }) => ({
     ...silence,
+    durationMs: typedMs ?? silence.durationMs ?? 0,
     endsWhenWell: expiresOnRecovery ?? silence.endsWhenWell,
   }));

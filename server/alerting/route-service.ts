@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { isEverything } from '@/common/alerting/alert-matcher';
+import { type AlertMatcher, isEverything } from '@/common/alerting/alert-matcher';
 import { compileMatcher } from '@/common/alerting/engine/matcher';
 import { audienceOf } from '@/common/alerting/engine/preview';
 import { shiftOf } from '@/common/alerting/engine/route-calendar';
@@ -7,6 +7,7 @@ import type { RouteAnswer, RouteEdit, RouteRequest, RouteRow } from '@/common/al
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Database, Sql } from '@/server/db/database';
+import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
@@ -72,6 +73,9 @@ export function createRouteService(deps: RouteServiceDeps) {
       };
     },
 
+    unmatched: (matcher: AlertMatcher): Promise<string[]> =>
+      new FleetNames(database).unmatched(matcher),
+
     ...routeChanges(deps),
   };
 }
@@ -87,7 +91,12 @@ function routeChanges({ database, audit, bus }: RouteServiceDeps) {
 
   return {
     /** @throws {AppError} NOT_FOUND for an unknown route or channel; INVALID as `checkRoute` */
-    async save({ id, ...route }: RouteEdit, by: Actor): Promise<{ readonly id: string }> {
+    async save(
+      { id, ...given }: RouteEdit,
+      by: Actor,
+    ): Promise<{ readonly id: string; readonly warnings: readonly string[] }> {
+      const fleet = new FleetNames(database);
+      const route = { ...given, matcher: await fleet.resolve(given.matcher) };
       checkRoute(route);
       const routeId = id ?? randomUUID();
       await changed(async (sql, routes) => {
@@ -101,7 +110,7 @@ function routeChanges({ database, audit, bus }: RouteServiceDeps) {
         const target = { target: `route:${routeId}`, targetName: route.name };
         await audit.record(sql, { by, action: 'route.save', ...target, before, after: route });
       });
-      return { id: routeId };
+      return { id: routeId, warnings: await fleet.unmatched(route.matcher) };
     },
 
     /** @throws {AppError} NOT_FOUND */

@@ -40,6 +40,11 @@ export const revisionRouter = router({
     .input(ofScope)
     .query(({ ctx, input }) => ctx.services.revisions.nodes(input.scope)),
 
+  /** List the overrides and watches of a scope that match no node, group, check or item. */
+  unmatched: viewerProcedure
+    .input(ofScope)
+    .query(({ ctx, input }) => ctx.services.revisions.unmatched(input.scope)),
+
   /** Preview a draft on each node without applying it. Unresponsive nodes are listed separately. */
   preview: operatorProcedure
     .input(packDraft)

@@ -47,6 +47,7 @@ import { admit } from './rollouts/admit-push';
 import { commitBesideRollout } from './rollouts/commit-beside-rollout';
 import { addRollout, lockOpenRollout } from './rollouts/rollout-store';
 import { listNodes } from './status/node-status-queries';
+import { findUnmatchedSettings } from './status/unmatched-settings';
 import { validateText } from './validate-text';
 
 export interface RevisionServiceDeps {
@@ -87,6 +88,9 @@ export function createRevisionService(deps: RevisionServiceDeps) {
         after: textIn(after, difference.path),
       }));
     },
+
+    unmatched: async (scope: string): Promise<string[]> =>
+      findUnmatchedSettings(database, scope, (await filesWithTexts(database, scope)).files),
 
     /** Each node's revision of a scope, failures first. */
     nodes: (scope: string) => listNodes(database, scope, deps.clock.wallMs()),

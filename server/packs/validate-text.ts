@@ -23,5 +23,5 @@ export function validateText({ path, text }: PackFileChange, scope: string): voi
     );
   }
   const value = parseYamlValue(path, text);
-  if (path.endsWith('/parameters.yaml')) validateOverrides(path, value);
+  if (/\/parameters\.ya?ml$/.test(path)) validateOverrides(path, value);
 }

@@ -20,6 +20,7 @@ describe('an unset environment', () => {
       backup: { directory: undefined, intervalMs: 6 * 3_600_000, keep: 8 },
       tls: undefined,
       trustedProxies: [],
+      warnings: [],
       alertPrograms: [],
       retention: DEFAULT_RETENTION,
       lines: undefined,

@@ -12,6 +12,7 @@ export interface CheckContextDeps {
   readonly groups: () => ReadonlySet<string>;
   /** Selects the check overrides for this node. */
   readonly nodeId?: string | undefined;
+  readonly nodeName?: (() => string) | undefined;
 }
 
 /** The evaluation contexts of checks and their items, with this node's overrides. */
@@ -64,6 +65,10 @@ export class CheckContexts {
   }
 
   #node(): OverriddenNode {
-    return { id: this.#deps.nodeId ?? '', groups: this.#deps.groups() };
+    return {
+      id: this.#deps.nodeId ?? '',
+      name: this.#deps.nodeName?.(),
+      groups: this.#deps.groups(),
+    };
   }
 }

@@ -8,6 +8,7 @@ import {
   type Instant,
   newCheckLifecycle,
 } from '@/common/monitoring/check-lifecycle';
+import { isOverrideOf } from '@/common/monitoring/check-override';
 import { CheckEntry, type CheckEntryHistory } from './check-entry';
 import { readOverrides } from './check-variants';
 import { compileCheck } from './compiled-check';
@@ -44,7 +45,9 @@ export function loadChecks(
       try {
         const check = compileCheck(file, language);
         const entry = new CheckEntry(check, parameters, historyOf(check.id, loading), at.nowMs);
-        entry.overrides = overrides.filter((override) => override.check === file.name);
+        entry.overrides = overrides.filter((override) =>
+          isOverrideOf(override, pack.name, file.name),
+        );
         entries.set(check.id, entry);
       } catch (error) {
         if (!AppError.is(error)) throw error;

@@ -1,32 +1,91 @@
 import type { Pack } from '@/agent/packs/pack-tree';
 import { didYouMean } from '@/agent/packs/schema-error';
 import { messageOf } from '@/common/base/errors';
+import { splitTarget } from '@/common/base/target-line';
 import {
+  type CheckOverride,
+  isOverrideOf,
   OVERRIDE_PARAMETERS,
   overrideLines,
   parseOverride,
 } from '@/common/monitoring/check-override';
+import { isSameItem } from '@/common/monitoring/item-name';
 
-type OverriddenPack = Pick<Pack, 'parameters' | 'files'>;
+type OverriddenPack = Pick<Pack, 'name' | 'parameters' | 'files'>;
 
 const LISTS: readonly string[] = Object.values(OVERRIDE_PARAMETERS);
 
 /** Errors for override entries that are malformed or name an unknown check or parameter. */
 export function overrideErrors(pack: OverriddenPack): string[] {
+  return ofEntries(pack, (line) => entryErrors(line, pack));
+}
+
+/**
+ * Warnings for valid entries that cannot have their intended effect.
+ * @param mounts this host's mount points; omitted if the packs are not this host's
+ */
+export function overrideWarnings(pack: OverriddenPack, mounts?: readonly string[]): string[] {
+  return ofEntries(pack, (line) => {
+    if (entryErrors(line, pack).length > 0) return [];
+    const override = parseOverride(line);
+    const file = pack.files.checks.find(({ name }) => isOverrideOf(override, pack.name, name));
+    const definition = JSON.stringify(file?.document) ?? '';
+    const { check, group, node, mount, enabled, values } = override;
+    const keys = splitTarget(line)
+      .slice(1)
+      .map((word) => word.split('=', 1)[0]);
+    const names = Object.keys(values);
+    return [
+      ...keys
+        .filter((key, at) => keys.indexOf(key) < at)
+        .map((key) => `${key} is given twice, and only the last counts; write two entries`),
+      ...[group, node, mount]
+        .filter((name) => /[*,]/.test(name))
+        .map((name) => `${name} is read as one exact name; write an entry for each`),
+      ...(enabled === null && names.length === 0
+        ? ['it sets nothing; add a threshold or enabled=false']
+        : []),
+      ...names
+        .filter((name) => !definition.includes(name))
+        .map((name) => `${check} does not read ${name}; set it for the whole pack`),
+      ...itemWarnings(override, definition, mounts),
+    ];
+  });
+}
+
+function itemWarnings(
+  { check, group, node, mount }: CheckOverride,
+  definition: string,
+  mounts?: readonly string[],
+): string[] {
+  if (mount === '') return [];
+  if (!/collector\.disk(?:usage|_health)/.test(definition))
+    return definition.includes('"for_each"')
+      ? []
+      : [`${check} has no items, so ${mount} matches nothing`];
+  if (!/^(?:\/|[a-z]:)/i.test(mount))
+    return [`expected a mount point such as /var, found ${mount}`];
+  const isAbsent = group + node === '' && mounts?.some((one) => isSameItem(mount, one)) === false;
+  return isAbsent ? [`${mount} is not a mount point on this host`] : [];
+}
+
+function ofEntries(pack: OverriddenPack, problemsOf: (line: string) => string[]): string[] {
   return pack.parameters
     .filter(({ name }) => LISTS.includes(name))
     .flatMap(({ name, place, value }) =>
       overrideLines(value).flatMap((line, index) =>
-        entryErrors(line, pack).map((error) => `${place}: ${name}, entry ${index + 1}: ${error}.`),
+        problemsOf(line).map((error) => `${place}: ${name}, entry ${index + 1}: ${error}.`),
       ),
     );
 }
 
-function entryErrors(line: string, { files, parameters }: OverriddenPack): string[] {
+function entryErrors(line: string, { name: pack, files, parameters }: OverriddenPack): string[] {
   try {
-    const { check, values } = parseOverride(line);
+    const override = parseOverride(line);
+    const { check, values } = override;
+    const exists = files.checks.some(({ name }) => isOverrideOf(override, pack, name));
     return [
-      ...notFound('check', check, files.checks),
+      ...(exists ? [] : notFound('check', check, files.checks)),
       ...Object.keys(values).flatMap((name) => notFound('parameter', name, parameters)),
     ];
   } catch (error) {

@@ -1,5 +1,6 @@
 import { Check, Pencil } from 'lucide-react';
 import { IconButton } from '@/app/_components/ui/button';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { cx } from '@/app/_lib/cx';
 import type { ThresholdScope, Thresholds } from '@/common/monitoring/threshold';
 
@@ -13,7 +14,7 @@ interface ThresholdLevelsProps {
 
 /** A check's settings at each level, with the winning values marked. */
 export function ThresholdLevels({
-  thresholds: { fields, levels },
+  thresholds: { fields, levels, unmatched },
   subject,
   mount = '',
   onEdit,
@@ -24,7 +25,7 @@ export function ThresholdLevels({
     ({ applies, enabled, ignoredBy }) => applies && enabled !== null && ignoredBy.length === 0,
   );
   const exception = levels.some(({ scope }) => scope?.mount)
-    ? ', except on mounts with their own level'
+    ? ', except on items with their own level'
     : '';
   if (levels.length === 0)
     return <p className="text-ink-2">This check has no thresholds or overrides.</p>;
@@ -63,9 +64,10 @@ export function ThresholdLevels({
           </li>
         ))}
       </ul>
+      <WarningList warnings={unmatched} />
       <p className="text-small text-ink-3">
         Marked values are in effect for {subject}
-        {mount === '' ? exception : `, mount ${mount}`}. Later levels override earlier ones.
+        {mount === '' ? exception : ` and ${mount}`}. Later levels override earlier ones.
       </p>
     </div>
   );

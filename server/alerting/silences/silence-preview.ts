@@ -4,6 +4,7 @@ import type { SilenceEdit } from '@/common/alerting/silence';
 import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view';
 import type { Sql } from '@/server/db/database';
 import { nodeNames } from '@/server/fleet/nodes/node-store';
+import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import { findOpenConditions } from '../open-condition-queries';
 import { countNodes, countSuppressed, type StoredSilence } from './silence-store';
 
@@ -40,14 +41,17 @@ export async function silenceRows(
  */
 export async function previewOf(
   sql: Sql,
-  edit: SilenceEdit,
+  given: SilenceEdit,
   nowMs: number,
+  fleet: FleetNames = new FleetNames(sql),
 ): Promise<SilencePreview> {
+  const edit = { ...given, matcher: await fleet.resolve(given.matcher) };
   const { held, spans } = previewSilence(edit, await findOpenConditions(sql), nowMs);
   return {
     nodes: await countNodes(sql, edit.matcher),
     conditions: held.slice(0, CONDITIONS_SHOWN),
     conditionsTotal: held.length,
     windows: spans,
+    warnings: await fleet.unmatched(edit.matcher),
   };
 }

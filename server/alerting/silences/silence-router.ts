@@ -13,14 +13,22 @@ export const silenceRouter = router({
     .query(({ ctx, input }) => ctx.services.silences.list(input.all)),
 
   /** Show what a silence would suppress. */
-  preview: viewerProcedure
-    .input(silenceInput)
-    .query(({ ctx, input }) => ctx.services.silences.preview(input)),
+  preview: viewerProcedure.input(silenceInput).query(({ ctx, input }) =>
+    ctx.services.silences.preview({
+      ...input,
+      startsMs: input.startsMs ?? ctx.services.clock.wallMs(),
+    }),
+  ),
 
-  /** Create a silence. */
+  /** Create a silence. `nodeIds` also accepts names, and `warnings` lists what matches nothing. */
   create: operatorProcedure
     .input(silenceInput)
-    .mutation(({ ctx, input }) => ctx.services.silences.create(input, ctx.actor)),
+    .mutation(({ ctx, input }) =>
+      ctx.services.silences.create(
+        { ...input, startsMs: input.startsMs ?? ctx.services.clock.wallMs() },
+        ctx.actor,
+      ),
+    ),
 
   /** Change the end of a silence, or of each window of a recurring one. */
   extend: operatorProcedure

@@ -5,6 +5,7 @@ import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view'
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Database, Sql } from '@/server/db/database';
+import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditAuthor } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
@@ -112,12 +113,18 @@ function silenceChanges(deps: SilenceServiceDeps) {
      * @throws {AppError} INVALID if it could never suppress anything; CONFLICT for a duplicate ID
      */
     async create(
-      edit: SilenceEdit,
+      given: SilenceEdit,
       by: Actor | SilentNode,
       newId: string = randomUUID(),
-    ): Promise<{ readonly id: string }> {
+    ): Promise<{ readonly id: string; readonly warnings: readonly string[] }> {
       const nowMs = clock.wallMs();
-      const { windows } = await previewOf(database, edit, nowMs);
+      const fleet = new FleetNames(database);
+      const edit = { ...given, matcher: await fleet.resolve(given.matcher) };
+      const { windows, warnings } = await previewOf(database, edit, nowMs, fleet);
+      const { nodeIds } = edit.matcher;
+      const unknown = await fleet.unmatched({ nodeIds });
+      if (unknown.length > 0 && unknown.length === nodeIds.length)
+        throw new AppError('INVALID', unknown.slice(0, 5).join(' '));
       if (windows.length === 0) throw new AppError('INVALID', 'The silence ends in the past.');
       const { name, nodeId } = authorOf(by);
       const silence: StoredSilence = {
@@ -134,7 +141,7 @@ function silenceChanges(deps: SilenceServiceDeps) {
         if (await addSilence(sql, silence, overMs(silence))) return silence;
         throw new AppError('CONFLICT', `Silence ${newId} already exists.`);
       });
-      return { id };
+      return { id, warnings };
     },
 
     /** @throws {AppError} NOT_FOUND; INVALID for an end time in the past */

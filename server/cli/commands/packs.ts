@@ -81,6 +81,10 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
   const source = sourceOf(folder);
   const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout });
   printRevision(tools, options, pushed, `${draft.changes.length} changed`);
+  if (!options.json) {
+    for (const problem of await api.packs.unmatched.query({ scope }))
+      tools.out.line(`Warning: ${problem}`);
+  }
   await awaitDeployment(tools, options);
 }
 

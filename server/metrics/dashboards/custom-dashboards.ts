@@ -29,7 +29,7 @@ export class CustomDashboards {
     const read = this.#files.names().flatMap((name) => this.#files.read(name)?.dashboard ?? []);
     return {
       dashboards: read.filter((one) => typeof one !== 'string'),
-      faults: read.filter((one) => typeof one === 'string'),
+      faults: [...read.filter((one) => typeof one === 'string'), ...this.#files.ignored()],
     };
   }
 

@@ -1,5 +1,5 @@
-import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { messageOf } from '@/common/base/errors';
 import {
   DASHBOARD_TEXT_MAX,
@@ -9,7 +9,9 @@ import {
 import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 import { readDashboardText } from './dashboard-text';
 
-const ENDING = '.yaml';
+const ENDING = /\.ya?ml$/;
+/** Hidden files, notes, and the backups of editors. */
+const UNRELATED = /^\.|\.(?:md|bak|orig|tmp)$|~$|^README/i;
 
 export interface DashboardFile {
   readonly text: string;
@@ -27,12 +29,36 @@ export class DashboardFiles {
   }
 
   names(): readonly string[] {
+    return this.#files()
+      .filter((file) => this.#problemOf(file) === undefined)
+      .map((file) => file.replace(ENDING, ''))
+      .sort();
+  }
+
+  /** An error message for each file that is not loaded. */
+  ignored(): readonly string[] {
+    return this.#files().flatMap((file) => {
+      const problem = this.#problemOf(file);
+      return problem === undefined
+        ? []
+        : [`${join(this.#directory, file)}: not loaded. ${problem}`];
+    });
+  }
+
+  #problemOf(file: string): string | undefined {
+    if (!ENDING.test(file)) return 'Expected NAME.yaml or NAME.yml directly in this folder.';
+    const name = dashboardName.safeParse(file.replace(ENDING, ''));
+    if (!name.success) return name.error.issues[0]?.message;
+    const loaded = basename(this.#pathOf(name.data));
+    if (!existsSync(join(this.#directory, file))) return 'It is a broken link.';
+    return loaded === file ? undefined : `${loaded} has the same name.`;
+  }
+
+  #files(): string[] {
     try {
-      return readdirSync(this.#directory)
-        .filter((file) => file.endsWith(ENDING))
-        .map((file) => file.slice(0, -ENDING.length))
-        .filter((name) => dashboardName.safeParse(name).success)
-        .sort();
+      return readdirSync(this.#directory).filter((file) =>
+        ENDING.test(file) ? !file.startsWith('.') : !UNRELATED.test(file),
+      );
     } catch (error) {
       if (hasErrno(error, 'ENOENT')) return [];
       throw error;
@@ -49,7 +75,7 @@ export class DashboardFiles {
       return { text, dashboard: readOrError(name, text, path) };
     } catch (error) {
       if (hasErrno(error, 'ENOENT')) return undefined;
-      throw error;
+      return { text: '', dashboard: `${path}: ${messageOf(error)}` };
     }
   }
 
@@ -63,7 +89,10 @@ export class DashboardFiles {
   }
 
   #pathOf(name: string): string {
-    return join(this.#directory, `${dashboardName.parse(name)}${ENDING}`);
+    const stem = join(this.#directory, dashboardName.parse(name));
+    return !existsSync(`${stem}.yaml`) && existsSync(`${stem}.yml`)
+      ? `${stem}.yml`
+      : `${stem}.yaml`;
   }
 }
 

@@ -41,9 +41,19 @@ export function withThresholds(
 }
 
 /** Replaces the entry with the same check and selectors. An empty override removes it. */
-export function withOverride(text: string, level: PushedLevel, override: CheckOverride): string {
+export function withOverride(
+  text: string,
+  level: PushedLevel,
+  override: CheckOverride,
+  pack = '',
+): string {
   const keyOf = ({ check, group, node, mount }: CheckOverride) =>
-    JSON.stringify([check, group, node, mount]);
+    JSON.stringify([
+      check.startsWith(`${pack}.`) ? check.slice(pack.length + 1) : check,
+      group,
+      node,
+      mount,
+    ]);
   const before = overridesIn(text, level);
   const others = before.filter((one) => keyOf(one) !== keyOf(override));
   const isEmpty = override.enabled === null && Object.keys(override.values).length === 0;

@@ -3,6 +3,7 @@ import { parameterMismatch } from '@/common/base/parameter';
 import {
   byPriority,
   type CheckOverride,
+  isOverrideOf,
   matchingOverrides,
   overrideLabel,
 } from '@/common/monitoring/check-override';
@@ -24,6 +25,7 @@ import type { WriteForm } from '../form-writer';
 import type { PackEditor } from '../pack-editor';
 import type { RevisionService } from '../revision-service';
 import { shippedPacks } from '../shipped-packs';
+import { findUnmatchedOverrides } from '../status/unmatched-settings';
 import {
   findOutdatedNodes,
   ignoresOverride,
@@ -114,16 +116,14 @@ async function readThresholds(
     const scope = zone === '' ? GLOBAL_SCOPE : scopeOfZone(zone);
     const text =
       (await revisions.files(scope)).files.find(({ path }) => path === info.path)?.text ?? '';
-    overrides.push(
-      ...overridesOfLevel(text, scope, info.name, names).map((one) => ({ ...one, zone })),
-    );
+    overrides.push(...overridesOfLevel(text, scope, info, names).map((one) => ({ ...one, zone })));
   }
   const nodes = await database.prisma.node.findMany({
     where: { id: { in: [nodeId ?? '', ...overrides.map(({ node }) => node)] } },
     select: { id: true, name: true, zone: true, memberOf: true },
   });
   const node = nodes.find(({ id }) => id === nodeId);
-  const target = { id: node?.id ?? '', groups: new Set(node?.memberOf) };
+  const target = { id: node?.id ?? '', name: node?.name, groups: new Set(node?.memberOf) };
   const outdated = (await findOutdatedNodes(database, GLOBAL_SCOPE)).filter(
     ({ id }) => id === (nodeId ?? id),
   );
@@ -165,6 +165,7 @@ async function readThresholds(
     hasMounts: info.hasMounts,
     hasItems: info.hasItems,
     zones,
+    unmatched: await findUnmatchedOverrides(database, overrides),
     levels: [
       ...fixed('Default', valuesIn(shippedPacks().get(info.path) ?? '', names)),
       ...overrides.sort(byPriority).map(levelOf),
@@ -189,10 +190,12 @@ function namesIgnoring(
 function overridesOfLevel(
   text: string,
   scope: string,
-  check: string,
+  { name: check, pack }: CheckInfo,
   names: readonly string[],
 ): CheckOverride[] {
-  const own = overridesIn(text, levelOfScope(scope)).filter((one) => one.check === check);
+  const own = overridesIn(text, levelOfScope(scope)).filter((one) =>
+    isOverrideOf(one, pack, check),
+  );
   const plain = own.find((one) => overrideLabel(one) === '');
   const whole = {
     check,
@@ -239,7 +242,10 @@ async function setThresholds(
       values: isPlain ? {} : edit.values,
     };
     return [
-      { path: info.path, text: withOverride(withValues, levelOfScope(scope), override) || null },
+      {
+        path: info.path,
+        text: withOverride(withValues, levelOfScope(scope), override, info.pack) || null,
+      },
     ];
   };
   const reason = `Edit ${edit.check} for ${label || 'all nodes'}`.slice(0, 500);
@@ -268,7 +274,12 @@ async function validateScope(
     throw new AppError('INVALID', `${check} does not check mounts or other items.`);
   if (hasMounts && !/^(?:$|\/|[a-z]:)/i.test(mount))
     throw new AppError('INVALID', `Invalid mount ${mount}: expected a mount point such as /var.`);
-  if (nodeId !== '' && (await database.prisma.node.count({ where: { id: nodeId } })) === 0) {
+  if (
+    nodeId !== '' &&
+    (await database.prisma.node.count({
+      where: { OR: [{ id: nodeId }, { name: { equals: nodeId, mode: 'insensitive' } }] },
+    })) === 0
+  ) {
     throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
   }
 }

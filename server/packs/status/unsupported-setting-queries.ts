@@ -67,16 +67,21 @@ export function ignoresOverride(
   pack: string,
   override: CheckOverride,
 ): boolean {
-  const target = { id: node.id, groups: new Set(node.memberOf) };
+  const target = { id: node.id, name: node.name, groups: new Set(node.memberOf) };
+  // Release 2 matches only node IDs and exact mount points.
+  const isNewer = /^[^/]|.\/$/.test(override.mount) || !['', node.id].includes(override.node);
   return (
-    lacks(node.capabilities, /^[^/]/.test(override.mount) ? 'check-items' : 'check-overrides') &&
+    lacks(node.capabilities, isNewer ? 'check-items' : 'check-overrides') &&
     !node.inactiveChecks.includes(`${pack}.${override.check}`) &&
     matchingOverrides([override], target, override.mount).length > 0
   );
 }
 
+export function isParameters(path: string): boolean {
+  return /^[^/]+\/(?:parameters\/)?parameters\.ya?ml$/.test(path);
+}
+
 async function findSettings(sql: Sql, scope: string, revision: number): Promise<Setting[]> {
-  const isParameters = (path: string) => /^[^/]+\/(?:parameters\/)?parameters\.ya?ml$/.test(path);
   const all = (await findRevision(sql, scope, revision))?.files ?? [];
   const files = all.filter(({ path }) => isParameters(path) || monitorNameOf(path) !== undefined);
   const texts = await findTexts(
@@ -145,7 +150,7 @@ async function findNeededNodes(
 }
 
 /** An old revision can hold any YAML in these files. Their readers report the errors. */
-function ifValid<Value>(parse: () => Value): Value | undefined {
+export function ifValid<Value>(parse: () => Value): Value | undefined {
   try {
     return parse();
   } catch {

@@ -1,3 +1,5 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { overrideWarnings } from '@/agent/monitoring/checks/override-errors';
 import { loadCollectors } from '@/agent/packs/collector-loader';
 import { pathErrors } from '@/agent/runtime/path-errors';
 import { defineCommand } from '../../define-command';
@@ -20,7 +22,11 @@ export default defineCommand({
       ...new Set([...tree.faults.map(({ message }) => message), ...reasons, ...paths]),
     ];
     const notLoaded = tree.packs.flatMap((pack) => pack.notLoaded);
-    const warnings = tree.warnings.map(({ message }) => message);
+    const mounts = options.folder === undefined ? mountPoints() : undefined;
+    const warnings = [
+      ...tree.warnings.map(({ message }) => message),
+      ...tree.packs.flatMap((pack) => overrideWarnings(pack, mounts)),
+    ];
     if (options.json) out.json({ faults, warnings, notLoaded });
     else {
       for (const fault of faults) out.line(fault);
@@ -32,3 +38,11 @@ export default defineCommand({
     return faults.length === 0 ? 0 : 1;
   },
 });
+
+function mountPoints(): string[] | undefined {
+  const path = '/proc/self/mounts';
+  if (!existsSync(path)) return undefined;
+  return readFileSync(path, 'utf8')
+    .split('\n')
+    .map((line) => line.split(' ')[1]?.replaceAll('\\040', ' ') ?? '');
+}

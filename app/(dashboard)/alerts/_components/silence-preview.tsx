@@ -1,6 +1,7 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { StatusIcon } from '@/app/_components/ui/status';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import { isEverything } from '@/common/alerting/alert-matcher';
@@ -63,11 +64,11 @@ function Previewed({ preview, edit: { matcher, recurrence } }: PreviewedProps) {
   return (
     <>
       {isEverything(matcher) && (
-        <p className="flex items-start gap-2 text-warning">
-          <StatusIcon kind="warning" className="mt-0.5" />
-          This would suppress all notifications. Narrow the scope above.
-        </p>
+        <WarningList
+          warnings={['This would suppress all notifications. Narrow the scope above.']}
+        />
       )}
+      <WarningList warnings={preview.warnings} />
       <p>{effectText(preview, shownNowMs())}</p>
       {conditions.length > 0 && (
         <ul className="flex flex-col gap-1">

@@ -92,6 +92,8 @@ export class RunningChecks {
           scope: scopeOf({ collector, ...roots }),
         }),
       },
+      nodeId: 'abc',
+      nodeName: () => 'db-1',
       groups: () => new Set(Object.keys(this.data)),
       sink: { samples: () => undefined },
       store: new CheckStore(join(this.directory, 'checks.json'), log),

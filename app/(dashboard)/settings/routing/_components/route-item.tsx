@@ -1,5 +1,8 @@
+import { useQuery } from '@tanstack/react-query';
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import { Button, IconButton } from '@/app/_components/ui/button';
+import { WarningList } from '@/app/_components/ui/warning-list';
+import { useTRPC } from '@/app/_lib/trpc';
 import type { ChannelRow } from '@/common/alerting/channel';
 import { hoursText } from '@/common/alerting/route-hours';
 import type { RouteRow } from '@/common/alerting/route-view';
@@ -21,6 +24,7 @@ interface RouteItemProps {
 export function RouteItem({ route, channels, index, count, onAction, onMove }: RouteItemProps) {
   const { name, matcher, hours, goesOn, matching } = route;
   const steps = stepText(route, channels);
+  const unmatched = useQuery(useTRPC().routes.unmatched.queryOptions({ matcher }));
   const words = matcherText(matcher);
   return (
     <li className="flex flex-wrap items-start gap-x-4 gap-y-2 border-line px-4 py-3 not-first:border-t">
@@ -32,6 +36,7 @@ export function RouteItem({ route, channels, index, count, onAction, onMove }: R
         {words !== name.toLowerCase() && (
           <p className="text-ink-2 [overflow-wrap:anywhere] first-letter:uppercase">{words}</p>
         )}
+        <WarningList warnings={unmatched.data ?? []} />
         {hours !== null && <p className="text-ink-2">{hoursText(hours)}</p>}
         <p className="text-small text-ink-3 first-letter:uppercase">
           {matchingText(matching)}

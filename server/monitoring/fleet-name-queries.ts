@@ -1,0 +1,150 @@
+import { AppError } from '@/common/base/errors';
+import { nearest } from '@/common/base/nearest';
+import { compileGroupSet } from '@/common/expression/group-set/group-set';
+import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import { isSameItem } from '@/common/monitoring/item-name';
+import { ALL_KEYS } from '@/common/protocol/node-document';
+import type { Sql } from '@/server/db/database';
+
+/** What a silence, route or override selects. */
+export interface Selectors {
+  readonly nodeIds?: readonly string[];
+  readonly group?: string;
+  readonly checks?: readonly string[];
+  readonly roles?: readonly string[];
+  readonly items?: readonly string[];
+}
+
+interface NamedNode {
+  readonly id: string;
+  readonly name: string;
+  readonly hostname: string;
+  readonly memberOf: readonly string[];
+}
+
+const NAMES = {
+  Check: `SELECT DISTINCT "check" AS name FROM "NodeCheck" UNION SELECT 'monitors.' || name FROM "Monitor"`,
+  Role: `SELECT DISTINCT key AS name FROM "NodeDocument" WHERE kind = 'role' AND key <> '${ALL_KEYS}'`,
+  Item: `SELECT DISTINCT item ->> 'name' AS name FROM "NodeCheck", jsonb_array_elements(items) item WHERE items IS NOT NULL`,
+} as const;
+
+/** Alerts that exist only while they fire. */
+const RAISED_ON_DEMAND = /^(?:rules|alertmanager|server|packs|channels)\./;
+const CANDIDATES_MAX = 500;
+
+/** Matches typed names against the fleet. It reads each list at most once, so use one per request. */
+export class FleetNames {
+  readonly #sql: Sql;
+  readonly #lists = new Map<string, Promise<unknown>>();
+
+  constructor(sql: Sql) {
+    this.#sql = sql;
+  }
+
+  /**
+   * Replaces node names with IDs, and items with their exact names. Unknown ones stay as typed.
+   * @throws {AppError} INVALID for a name that several nodes have
+   */
+  async resolve<Given extends Selectors>(given: Given): Promise<Given> {
+    const nodeIds = given.nodeIds?.map(async (typed) => {
+      const ids = (await this.nodesNamed(typed)).map(({ id }) => id);
+      if (ids.length < 2) return ids[0] ?? typed;
+      throw new AppError(
+        'INVALID',
+        `Several nodes are named ${typed}. Use an ID: ${ids.slice(0, 10).join(', ')}.`,
+      );
+    });
+    const items = given.items?.map(async (typed) => {
+      const known = await this.#names('Item');
+      return known.includes(typed)
+        ? typed
+        : (known.find((name) => isSameItem(typed, name)) ?? typed);
+    });
+    const [ids, names] = await Promise.all([
+      nodeIds && Promise.all(nodeIds),
+      items && Promise.all(items),
+    ]);
+    return { ...given, ...(ids && { nodeIds: ids }), ...(names && { items: names }) };
+  }
+
+  /** By ID, else by name, else by host name. */
+  async nodesNamed(typed: string): Promise<NamedNode[]> {
+    const [nodes, lower] = [await this.#nodes(), typed.toLowerCase()];
+    for (const field of ['id', 'name', 'hostname'] as const) {
+      const found = nodes.filter((node) => node[field].toLowerCase() === lower);
+      if (found.length > 0) return found;
+    }
+    return [];
+  }
+
+  /** A sentence for each selector that currently matches nothing. */
+  async unmatched({
+    nodeIds = [],
+    group = '',
+    checks = [],
+    roles = [],
+    items = [],
+  }: Selectors): Promise<string[]> {
+    const problems = await Promise.all([
+      ...nodeIds.map((typed) => this.#nodeProblem(typed)),
+      group.trim() === '' ? [] : this.#groupProblem(group),
+      ...checks
+        .filter((name) => !RAISED_ON_DEMAND.test(name))
+        .map((name) => this.#nameProblem('Check', name)),
+      ...roles.map((name) => this.#nameProblem('Role', name)),
+      ...items.map((name) => this.#nameProblem('Item', name)),
+    ]);
+    return problems.flat();
+  }
+
+  async #nodeProblem(typed: string): Promise<string[]> {
+    const nodes = await this.#nodes();
+    const isKnown = nodes.some(
+      ({ id, name }) => id === typed || name.toLowerCase() === typed.toLowerCase(),
+    );
+    return isKnown
+      ? []
+      : [
+          notFound(
+            'Node',
+            typed,
+            nodes.map(({ name }) => name),
+          ),
+        ];
+  }
+
+  async #groupProblem(group: string): Promise<string[]> {
+    const isSelected = compileGroupSet(readGroupSet(group));
+    const hasNode = (await this.#nodes()).some(({ memberOf }) => isSelected(new Set(memberOf)));
+    return hasNode ? [] : [`No node is in ${group}.`];
+  }
+
+  async #nameProblem(kind: keyof typeof NAMES, typed: string): Promise<string[]> {
+    const known = await this.#names(kind);
+    const matches = (name: string) =>
+      kind === 'Item'
+        ? isSameItem(typed, name)
+        : typed === name || typed === `${name.split('.', 1)[0]}.*`;
+    return known.some(matches) ? [] : [notFound(kind, typed, known)];
+  }
+
+  #nodes(): Promise<readonly NamedNode[]> {
+    return this.#list('SELECT id, name, hostname, "memberOf" FROM "Node" ORDER BY id');
+  }
+
+  async #names(kind: keyof typeof NAMES): Promise<string[]> {
+    return (await this.#list<{ name: string }>(NAMES[kind])).map(({ name }) => name);
+  }
+
+  #list<Row extends object>(query: string): Promise<readonly Row[]> {
+    const list = this.#lists.get(query) ?? this.#sql.query<Row>(query).then(({ rows }) => rows);
+    this.#lists.set(query, list);
+    return list as Promise<readonly Row[]>;
+  }
+}
+
+function notFound(kind: string, typed: string, known: readonly string[]): string {
+  const similar = known.filter(({ length }) => length < 64 && Math.abs(length - typed.length) < 3);
+  const near = nearest(typed, similar.slice(0, CANDIDATES_MAX));
+  return `${kind} ${typed} not found${near === undefined ? '.' : `; did you mean ${near}?`}`;
+}
