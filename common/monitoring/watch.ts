@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { summary } from '@/common/base/definition-schema';
 import { DAY_MS, parseConfiguredDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
+import { coerceBoolean, coerceNumber } from '@/common/base/typed-values';
 import { groupSetText } from './group-set-text';
 import { logMatcher } from './log-matcher';
 
@@ -53,9 +54,11 @@ const logWatch = z.strictObject({
     ),
   pattern,
   exclude: list(pattern, 20),
-  ignore_case: z.boolean().default(false),
+  ignore_case: z.preprocess(coerceBoolean, z.boolean()).default(false),
   /** Matching lines within the window that raise the alert. */
-  count: z.int('expected a whole number').min(1, 'expected at least 1').default(1),
+  count: z
+    .preprocess(coerceNumber, z.int('expected a whole number').min(1, 'expected at least 1'))
+    .default(1),
   window: duration(30).default('5m'),
 });
 

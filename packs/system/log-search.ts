@@ -19,6 +19,7 @@ export const logSearch = z.object({
   journal: journalCursor.optional(),
   /** Oldest first. */
   matches: z.array(z.object({ atMs: z.number(), count: z.number() })),
+  isBehind: z.boolean().optional(),
   lastGapMs: z.number().optional(),
   totals: z.object({ gaps: z.number(), skipped_bytes: z.number(), long_lines: z.number() }),
 });
@@ -82,6 +83,7 @@ export async function searchLog(
   // A failed read keeps its cursor, so its lines are counted by a later run.
   countMatches(search, { count: failure === '' ? count : 0, wallMs: host.wallMs(), windowMs });
   if (count > 0) agent.keepMatchedLines(check, lines);
+  search.isBehind = reading.isBehind;
   search.totals.gaps += reading.gaps;
   search.totals.skipped_bytes += reading.skippedBytes;
   search.totals.long_lines += reading.longLines;

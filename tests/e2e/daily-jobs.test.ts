@@ -213,15 +213,14 @@ test('a required process and a log alert are created, edited and removed in form
   await expectAccessible(page);
   await dialog().getByLabel('Pattern').fill('ERROR');
   await button('Save').click();
+  await dialog().waitFor({ state: 'detached' });
   await open(button('Edit shop-errors'), dialog());
   await dialog().getByLabel('Minimum matching lines').fill('3');
   await button('Save').click();
   await page.getByText('3 lines matching "ERROR" in /var/log/shop.log within 5m').waitFor();
 
-  await link('custom.shop-worker-running').click();
+  await link('Checks').click();
   await page.getByText('process shop-worker is not running').first().waitFor();
-  await page.goBack();
-  await link('custom.shop-errors').click();
   await page.getByText('opsbro agent allow logs --log-file /var/log/shop.log').first().waitFor();
   await page.goBack();
   await open(button('Remove shop-errors'), dialog());

@@ -6,7 +6,7 @@ import { type LogSearch, logSearch, resumeSearch, searchLog } from '../log-searc
 
 const searches = z.record(z.string(), logSearch);
 
-/** The search time of one run, shared by all log alerts. */
+/** The search time of one run, shared by all log alerts. Those that are behind share a second one. */
 const BUDGET_MS = 1_000;
 
 /** Sources: the files and journal units of log alerts. The data never contains a log line. */
@@ -38,9 +38,11 @@ export default defineOpenCollector({
     const saved = memory.get('log_alerts', searches) ?? {};
     const next: Record<string, LogSearch> = {};
     const data = [];
+    const behindCount = Object.values(saved).filter(({ isBehind }) => isBehind).length;
     for (const { check, watch } of alerts) {
       const search = resumeSearch(saved[check], watch, host.wallMs());
-      const task = { check, watch, search, budgetMs: BUDGET_MS / alerts.length };
+      const budgetMs = BUDGET_MS / (search.isBehind ? behindCount : alerts.length);
+      const task = { check, watch, search, budgetMs };
       data.push([watchKey(check), await searchLog(context, task)] as const);
       next[check] = search;
     }
