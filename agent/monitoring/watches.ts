@@ -4,9 +4,7 @@ import type { CollectorParameters } from '@/agent/collectors/define-collector';
 import type { ModuleConfig } from '@/agent/config/module-settings';
 import { collectorParameters } from '@/agent/packs/collector-parameters';
 import type { Pack } from '@/agent/packs/pack-tree';
-import { compileGroupSet } from '@/common/expression/group-set/group-set';
-import { readGroupSet } from '@/common/expression/group-set/read-group-set';
-import { isWatch, type Watch, watch } from '@/common/monitoring/watch';
+import { isWatch, type Watch, watch, watchAppliesTo } from '@/common/monitoring/watch';
 
 export interface WatchesDeps {
   readonly allowedLogs: ModuleConfig['logs'];
@@ -50,11 +48,9 @@ export class Watches implements AgentView {
 
   watches(): ReadonlyMap<string, Watch> {
     const { groups, names } = this.#deps;
-    const applies = ({ if_group, nodes }: Watch): boolean =>
-      (nodes.length === 0 ||
-        names().some((name) => nodes.some((one) => one.toLowerCase() === name.toLowerCase()))) &&
-      compileGroupSet(readGroupSet(if_group || '*'))(groups());
-    return new Map([...this.#watches].filter(([, each]) => applies(each)));
+    return new Map(
+      [...this.#watches].filter(([, each]) => watchAppliesTo(each, names(), groups())),
+    );
   }
 
   parametersOf(name: string): CollectorParameters | undefined {

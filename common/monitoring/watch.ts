@@ -3,6 +3,8 @@ import { summary } from '@/common/base/definition-schema';
 import { DAY_MS, parseConfiguredDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import { coerceBoolean, coerceNumber } from '@/common/base/typed-values';
+import { compileGroupSet } from '@/common/expression/group-set/group-set';
+import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import { groupSetText } from './group-set-text';
 import { logMatcher } from './log-matcher';
 
@@ -110,4 +112,14 @@ export interface WatchRow {
 
 export function isWatch(document: unknown): boolean {
   return 'log' in Object(document) || 'running' in Object(document);
+}
+
+/** @param names the node's ID and names */
+export function watchAppliesTo(
+  { if_group, nodes }: Watch,
+  names: readonly string[],
+  groups: ReadonlySet<string>,
+): boolean {
+  const isNamed = nodes.length === 0 || names.some((name) => nodes.includes(name));
+  return isNamed && compileGroupSet(readGroupSet(if_group || '*'))(groups);
 }

@@ -9,6 +9,7 @@ export const CAPABILITIES = {
   exec: 'remote commands and logs',
   modules: 'modules',
   'check-items': 'check items',
+  watches: 'log alerts and "must be running" checks',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;

@@ -72,6 +72,7 @@ test('settings that do not need the old agent are applied', async () => {
   await override({}, { limit: 80 });
   const result = await push({
     'monitors/pack.yaml': { name: 'monitors', version: '1.0.0', summary: 'Monitors' },
+    'stock/watches/db.yaml': { summary: 'Cron', if_group: 'db', running: { units: ['cron'] } },
     'monitors/targets/any.yaml': { type: 'http', target: `${server.url}/healthz` },
   });
   expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining('Applied on 2 of 2') });
@@ -113,11 +114,16 @@ test('an override and monitors that the agent cannot apply are shown, and alert'
   await override({ nodeId }, { limit: 7 });
   const monitor = { type: 'http', target: `${server.url}/healthz`, interval: '5s', attempts: 1 };
   const result = await push({
+    'stock/watches/log.yaml': {
+      summary: 'Log',
+      nodes: ['first'],
+      log: { source: 'cron', pattern: 'x' },
+    },
     'monitors/targets/both.yaml': { ...monitor, probes: 2 },
     'monitors/targets/pinned.yaml': { ...monitor, nodes: ['first'] },
   });
   const problem = expect.stringMatching(
-    /monitor both, monitor pinned, override .*limit=7.*Upgrade/,
+    /monitor both, monitor pinned, override .*limit=7.*(?:stock\.log|1 more).*Upgrade/,
   );
   expect(result).toMatchObject({ code: 1, stderr: problem });
   expect(await nodes()).toMatchObject({

@@ -1,6 +1,7 @@
-import { parseDocument, stringify } from 'yaml';
+import { parse, parseDocument, stringify } from 'yaml';
 import { createPath, pathText } from '@/common/expression/path';
 import type { CustomCheck } from '@/common/monitoring/custom-check';
+import { type Watch, watch } from '@/common/monitoring/watch';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
 import type { PackFileChange } from '@/common/packs/pack-revision';
 import { overridesIn, withOverride } from './threshold-files';
@@ -17,6 +18,16 @@ export function customCheckPath({ kind, name }: Pick<CustomCheck, 'kind' | 'name
 /** Older agents ignore this folder, but would reject the same file in `checks`. */
 export function watchPath(name: string): string {
   return `${CUSTOM_PACK}/watches/${name}.yaml`;
+}
+
+/** @returns null if the file is invalid or disabled */
+export function watchIn(text: string): Watch | null {
+  try {
+    const { enabled = true, ...document } = parse(text);
+    return enabled === true ? watch.parse(document) : null;
+  } catch {
+    return null;
+  }
 }
 
 function parameterOf(name: string, severity: string): string {

@@ -1,6 +1,6 @@
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { AppError } from '@/common/base/errors';
-import { type Watch, type WatchRow, watch } from '@/common/monitoring/watch';
+import type { Watch, WatchRow } from '@/common/monitoring/watch';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
 import { GLOBAL_SCOPE, type SavedRevision } from '@/common/packs/pack-revision';
 import type { Actor } from '@/server/platform/actor';
@@ -10,6 +10,7 @@ import {
   CUSTOM_PACK,
   CUSTOM_PACK_SUMMARY,
   customCheckPath,
+  watchIn,
   watchPath,
   withoutCheckParameters,
 } from './custom-check-files';
@@ -38,7 +39,7 @@ export function createWatchService({ revisions, writeForm }: WatchServiceDeps): 
     async list() {
       return (await revisions.files(GLOBAL_SCOPE)).files.flatMap(({ path, text }) => {
         const name = WATCH_FILE.exec(path)?.[1];
-        return name === undefined ? [] : [{ name, definition: definitionIn(text) }];
+        return name === undefined ? [] : [{ name, definition: watchIn(text) }];
       });
     },
 
@@ -66,12 +67,4 @@ export function createWatchService({ revisions, writeForm }: WatchServiceDeps): 
       return writeForm({ ...edit, reason: `Remove check ${name}`, changes }, by);
     },
   };
-}
-
-function definitionIn(text: string): Watch | null {
-  try {
-    return watch.parse(parse(text));
-  } catch {
-    return null;
-  }
 }

@@ -5,10 +5,12 @@ import {
   overrideLine,
 } from '@/common/monitoring/check-override';
 import { monitorNameOf, parseMonitorFile } from '@/common/monitoring/monitor-file';
+import { watchAppliesTo } from '@/common/monitoring/watch';
 import { levelOfScope, type PackFileText } from '@/common/packs/pack-revision';
 import { type Capability, lacks } from '@/common/protocol/capabilities';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql, ZONE_OF_NODE } from '@/server/db/node-sql';
+import { watchIn } from '../forms/custom-check-files';
 import { overridesIn } from '../forms/threshold-files';
 import { findRevision, findTexts } from '../revision-store';
 
@@ -30,7 +32,13 @@ interface Setting {
   isUnsupportedOn(node: OutdatedNode): boolean;
 }
 
-const NEEDED_BY_PACKS: readonly Capability[] = ['check-overrides', 'check-items', 'monitors'];
+const NEEDED_BY_PACKS: readonly Capability[] = [
+  'check-overrides',
+  'check-items',
+  'monitors',
+  'watches',
+];
+const WATCH_FILE = /^([^/]+)\/watches\/(.+)\.ya?ml$/;
 
 /** Nodes whose agent lacks a capability that packs can need. */
 export async function findOutdatedNodes(sql: Sql, scope: string): Promise<readonly OutdatedNode[]> {
@@ -83,7 +91,9 @@ export function isParameters(path: string): boolean {
 
 async function findSettings(sql: Sql, scope: string, revision: number): Promise<Setting[]> {
   const all = (await findRevision(sql, scope, revision))?.files ?? [];
-  const files = all.filter(({ path }) => isParameters(path) || monitorNameOf(path) !== undefined);
+  const files = all.filter(
+    ({ path }) => isParameters(path) || WATCH_FILE.test(path) || monitorNameOf(path) !== undefined,
+  );
   const texts = await findTexts(
     sql,
     files.map(({ sha256 }) => sha256),
@@ -92,11 +102,9 @@ async function findSettings(sql: Sql, scope: string, revision: number): Promise<
   const shortages = new Map<string, ReadonlySet<string>>();
   for (const { path, sha256 } of files) {
     const file = { path, text: texts.get(sha256) ?? '' };
-    settings.push(
-      ...(isParameters(path)
-        ? overrideSettings(file, scope)
-        : await monitorSettings(sql, file, shortages)),
-    );
+    if (isParameters(path)) settings.push(...overrideSettings(file, scope));
+    else if (WATCH_FILE.test(path)) settings.push(...watchSettings(file));
+    else settings.push(...(await monitorSettings(sql, file, shortages)));
   }
   return settings;
 }
@@ -156,4 +164,12 @@ export function ifValid<Value>(parse: () => Value): Value | undefined {
   } catch {
     return undefined;
   }
+}
+
+function watchSettings({ path, text }: { path: string; text: string }): Setting[] {
+  const watch = watchIn(text);
+  if (watch === null) return [];
+  const isUnsupportedOn = ({ id, name, memberOf, capabilities }: OutdatedNode): boolean =>
+    lacks(capabilities, 'watches') && watchAppliesTo(watch, [id, name], new Set(memberOf));
+  return [{ text: path.replace(WATCH_FILE, 'check $1.$2'), isUnsupportedOn }];
 }

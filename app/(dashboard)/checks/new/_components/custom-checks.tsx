@@ -19,7 +19,11 @@ export function CustomChecks({ first }: { first: readonly CustomCheckRow[] }) {
   const mayEdit = useMayEdit();
   const [removed, setRemoved] = useState<CustomCheckRow>();
   const { data, refetch } = useQuery(
-    trpc.checks.custom.queryOptions(undefined, { initialData: [...first], gcTime: 0 }),
+    trpc.checks.custom.queryOptions(undefined, {
+      initialData: [...first],
+      gcTime: 0,
+      refetchOnMount: 'always',
+    }),
   );
   const hasQueries = data.some(({ kind }) => kind === 'query');
   const groups = useQuery(

@@ -29,7 +29,11 @@ export function Watches({
   const [removed, setRemoved] = useState<string>();
   const [pending, setPending] = useState<string>();
   const { data, refetch } = useQuery(
-    trpc.checks.watches.queryOptions(undefined, { initialData: [...first], gcTime: 0 }),
+    trpc.checks.watches.queryOptions(undefined, {
+      initialData: [...first],
+      gcTime: 0,
+      refetchOnMount: 'always',
+    }),
   );
   const remove = useMutation(
     trpc.packs.removeWatch.mutationOptions({ onSuccess: (saved) => finish(saved.pending) }),
