@@ -1,8 +1,8 @@
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer, isIP, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import type { Clock } from '@/common/base/clock';
 import type { DnsResponder } from './dns-responder';
+import { listenOnUdp } from './udp-sockets';
 
 const CONNECTIONS_MAX = 128;
 const IDLE_MS_MAX = 10_000;
@@ -19,16 +19,12 @@ export async function listenForDns(
   port: number,
   clock: Clock,
 ): Promise<() => void> {
-  const family = isIP(address);
-  const udp = createSocket({
-    type: family === 6 ? 'udp6' : 'udp4',
-    // Destinations are always addresses, and the default lookup defers every send.
-    lookup: (host, _options, done) => done(null, host, family),
-  });
-  udp.on('message', (message, from) => {
-    const response = responder.respond(message, 'udp');
-    if (response !== undefined && from.port !== 0) udp.send(response, from.port, from.address);
-  });
+  const closeUdp = await listenOnUdp(
+    (message) => responder.respond(message, 'udp'),
+    address,
+    port,
+    clock,
+  );
   const connections = new Set<Socket>();
   const tcp = createServer((socket) => {
     connections.add(socket.once('close', () => connections.delete(socket)));
@@ -36,21 +32,17 @@ export async function listenForDns(
   });
   tcp.maxConnections = CONNECTIONS_MAX;
   const close = () => {
-    udp.close();
+    closeUdp();
     tcp.close();
     for (const socket of connections) socket.destroy();
   };
   try {
-    const bound = once(udp, 'listening');
-    udp.bind(port, address);
-    await bound;
     await once(tcp.listen(port, address), 'listening');
   } catch (error) {
     close();
     throw error;
   }
-  // A failed send or accept affects one client, which retries.
-  udp.on('error', () => undefined);
+  // A failed accept affects one client, which retries.
   tcp.on('error', () => undefined);
   return close;
 }

@@ -59,7 +59,10 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
     const source = `${health.version} ${versions}`;
     if (source === builtFrom) return;
     builtFrom = source;
-    responder.use(members && new NameTable(catalog(), domain, ports));
+    responder.use(
+      members && new NameTable(catalog(), domain, ports),
+      cluster.membership?.self.metadata.id,
+    );
   }
 
   const close = await listenForDns(responder, address, port, clock);

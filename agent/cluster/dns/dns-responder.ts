@@ -31,6 +31,7 @@ export class DnsResponder {
   readonly #random: Random;
   readonly #cache = new Map<string, Buffer>();
   #table: NameTable | undefined;
+  #selfId = '';
 
   constructor(ttlSeconds: number, random: Random) {
     this.#ttl = ttlSeconds;
@@ -38,7 +39,8 @@ export class DnsResponder {
   }
 
   /** @param table undefined while membership is unknown, which causes SERVFAIL */
-  use(table: NameTable | undefined): void {
+  use(table: NameTable | undefined, selfId = ''): void {
+    this.#selfId = selfId;
     this.#table = table;
     this.#cache.clear();
   }
@@ -117,7 +119,8 @@ export class DnsResponder {
     }
     if (name !== domain && !name.endsWith(`.${domain}`)) return { rcode: RCODE.refused };
     const authorities = [this.#soa(domain)];
-    if (name === domain && type === 'SOA') return { rcode: RCODE.ok, answers: authorities };
+    const apex = this.#apex(domain).filter((one) => one.name === name && one.type === type);
+    if (apex.length > 0) return { rcode: RCODE.ok, answers: apex };
     // RFC 2782 names put a service and a protocol before the name.
     const entry =
       table.names.get(name) ?? table.names.get(name.replace(/^(_[\w-]+\.)?_(tcp|udp)\./, ''));
@@ -150,6 +153,13 @@ export class DnsResponder {
       );
       return [...new Set(found)].map((data) => ({ name, ttl: this.#ttl, type, data }));
     });
+  }
+
+  #apex(name: string): Answer[] {
+    return [
+      this.#soa(name),
+      { name, type: 'NS', ttl: this.#ttl, data: `${this.#selfId}.node.${name}` },
+    ];
   }
 
   #soa(name: string): Answer {
