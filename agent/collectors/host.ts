@@ -37,6 +37,8 @@ export interface Host {
   modifiedMs(path: string): number | undefined;
   /** The file size; zero for files in `/proc`. */
   sizeBytes(path: string): number | undefined;
+  /** Type and permission bits; `undefined` if the file is missing. */
+  mode?(path: string): number | undefined;
 
   /**
    * Space of the file system mounted at `path`, see statvfs(3).

@@ -4,6 +4,7 @@ import type { Host } from '@/agent/collectors/host';
 /** No further directory of a queue is read after this many messages. */
 const COUNT_MAX = 100_000;
 const SAMPLE_MAX = 100;
+const READY = 0o100;
 
 export async function readQueues(host: Host, directory: string) {
   const read = (name: string) => readQueue(host, `${directory}/${name}`);
@@ -16,9 +17,10 @@ export async function readQueues(host: Host, directory: string) {
     read('corrupt'),
   ]);
   const nowMs = host.wallMs();
-  const waitsMs = [...maildrop.sample, ...incoming.sample].map(
-    (path) => nowMs - (host.modifiedMs(path) ?? nowMs),
-  );
+  // Postfix makes a queue file executable once it is complete. Until then, the sender is writing.
+  const waitsMs = [...maildrop.sample, ...incoming.sample]
+    .filter((path) => ((host.mode?.(path) ?? READY) & READY) !== 0)
+    .map((path) => nowMs - (host.modifiedMs(path) ?? nowMs));
   return {
     queued: maildrop.count + incoming.count + active.count + deferred.count,
     maildrop: maildrop.count,

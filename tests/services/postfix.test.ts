@@ -1,4 +1,5 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -83,7 +84,17 @@ test.runIf(process.getuid?.() === 0 && hasPrograms(MASTER))(
     await server.kill();
     expect(await check('running')).toMatch(/^critical/);
 
-    send();
+    const slow = spawn('/usr/sbin/sendmail', ['nobody@example.invalid'], {
+      env: { MAIL_CONFIG: server.directory },
+    });
+    slow.stdin.write('a job has started\n');
+    const dropped = () =>
+      readdirSync(join(queue, 'maildrop')).filter((name) => !name.includes('.'));
+    await expect.poll(dropped, POLL).toHaveLength(1);
+    utimesSync(join(queue, 'maildrop', dropped()[0]), 1, 1);
+    expect(await check('stalled')).toMatch(/^ok/);
+    slow.stdin.end();
+    await once(slow, 'exit');
     expect(await check('queue')).toMatch(/^critical: 3 queued, 2 deferred/);
     for (const name of readdirSync(join(queue, 'maildrop')))
       utimesSync(join(queue, 'maildrop', name), 1, 1);
