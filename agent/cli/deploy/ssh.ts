@@ -34,6 +34,8 @@ export async function runOverSsh(
     `StrictHostKeyChecking=${options.acceptNewHostKeys ? 'accept-new' : 'yes'}`,
     ...['BatchMode=yes', 'ConnectTimeout=20', 'ServerAliveInterval=15', 'LogLevel=ERROR'],
     ...['ForwardAgent=no', 'ClearAllForwardings=yes', 'RequestTTY=no'],
+    // Settings for interactive logins would conflict with the command.
+    ...['RemoteCommand=none', 'PermitLocalCommand=no', 'ForwardX11=no'],
   ];
   const words = [
     ...(options.configFile === undefined ? [] : ['-F', options.configFile]),
