@@ -43,7 +43,7 @@ export async function readLog(
   else {
     const count = task.search === '' ? task.lines : SEARCH_ENTRIES;
     // --quiet would also hide that the journal is missing or unreadable.
-    const words = ['journalctl', '--no-pager', '--output=short-iso'];
+    const words = ['journalctl', '--no-pager', '--all', '--output=short-iso'];
     const write: ExecJob['write'] = (stream, text) =>
       stream === 'stdout' ? tail.push(text) : job.write(stream, text);
     words.push(`--unit=${task.source}`, `--lines=${count}`);
