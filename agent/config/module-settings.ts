@@ -72,6 +72,9 @@ const nagios = z.strictObject({
   commandFile: absolutePath
     .default('/var/lib/nagios4/rw/nagios.cmd')
     .describe('External command file. Default: /var/lib/nagios4/rw/nagios.cmd.'),
+  contactGroups: text('group names separated by commas')
+    .default('')
+    .describe('Contact groups for host outages. Default: admins, if Nagios defines it.'),
   reloadCommand: text('a command')
     .default('')
     .describe('Shell command to run after objects change. Default: submit RESTART_PROGRAM.'),

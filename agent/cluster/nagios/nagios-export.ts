@@ -39,6 +39,7 @@ export class NagiosExport implements AgentModule {
   readonly #deps: NagiosExportDeps;
   readonly #stopped = new AbortController();
   readonly #counters = { hosts: 0, results: 0, reloads: 0, errors: 0 };
+  readonly #contactGroups: string;
   #error = '';
   /** Stays set until a reload succeeds. A previous run may have stopped before its reload. */
   #needsReload = true;
@@ -46,6 +47,7 @@ export class NagiosExport implements AgentModule {
 
   constructor(deps: NagiosExportDeps) {
     this.#deps = deps;
+    this.#contactGroups = deps.config.nagios.contactGroups || defaultContacts(deps);
     this.#cancel = deps.clock.after(FIRST_EXPORT_MS, () => void this.#run());
   }
 
@@ -105,7 +107,11 @@ export class NagiosExport implements AgentModule {
 
   #writeObjects(hosts: readonly Host[]): void {
     const { directory, tool, interval } = this.#deps.config.nagios;
-    const options = { tool, freshnessSeconds: Math.ceil(Math.max(60, (4 * interval) / 1_000)) };
+    const options = {
+      tool,
+      contactGroups: this.#contactGroups,
+      freshnessSeconds: Math.ceil(Math.max(60, (4 * interval) / 1_000)),
+    };
     // The daemon runs as another user, and the agent's umask is 077.
     if (mkdirSync(directory, { recursive: true }) !== undefined) chmodSync(directory, 0o755);
     const obsolete = new Set(readdirSync(directory).filter((name) => name.endsWith('.cfg')));
@@ -143,4 +149,19 @@ export class NagiosExport implements AgentModule {
     this.#needsReload = false;
     this.#counters.reloads += 1;
   }
+}
+
+/** Nagios refuses to start if a group is undefined, so the stock one is used only if it exists. */
+function defaultContacts({ config, log }: NagiosExportDeps): string {
+  const { tool, commandFile } = config.nagios;
+  if (tool !== 'nagios') return '';
+  const sources = [join(commandFile, '../../objects.cache'), '/etc/nagios4/objects/contacts.cfg'];
+  try {
+    const text = readFileSync(sources.find((path) => existsSync(path)) ?? '', 'utf8');
+    if (/^[ \t]*contactgroup_name\s+admins\s/m.test(text)) return 'admins';
+  } catch {
+    // The warning below also covers an unreadable file.
+  }
+  log.warn('contact group admins not found; set nagios.contactGroups to notify about host outages');
+  return '';
 }

@@ -10,6 +10,8 @@ const UNKNOWN = 3;
 
 export interface ObjectOptions {
   readonly tool: 'nagios' | 'shinken';
+  /** Comma-separated; empty to leave host contacts to the template. */
+  readonly contactGroups: string;
   /** A result older than this becomes unknown. */
   readonly freshnessSeconds: number;
 }
@@ -24,7 +26,7 @@ export const STALE_COMMAND = `${FILE_HEADER}${definition('command', {
 export function hostObjects(
   member: MemberView,
   checks: readonly string[],
-  { tool, freshnessSeconds }: ObjectOptions,
+  { tool, contactGroups, freshnessSeconds }: ObjectOptions,
 ): string {
   const { id, name, groups, zone } = member.metadata;
   const passive = {
@@ -44,6 +46,10 @@ export function hostObjects(
     address: objectName(originalNode(member).addr),
     use: templates.map(objectName).join(','),
     check_period: '24x7',
+    // The stock generic-host has no contacts, and the services of a down host are muted.
+    ...(contactGroups !== '' && {
+      contact_groups: `+${contactGroups.split(',').map((one) => objectName(one.trim()))}`,
+    }),
     ...passive,
   });
   const services = [...new Set(checks.map(serviceName))].sort().map((service) =>

@@ -92,6 +92,7 @@ describe('DNS', () => {
   test('distinguishes a missing name from missing data, and never recurses', async () => {
     expect(await dig('nobody.node.opsbro')).toMatch(/status: NXDOMAIN.*\sSOA\s/s);
     expect(await dig('AAAA web.group.opsbro')).toMatch(/status: NOERROR.*ANSWER: 0.*\sSOA\s/s);
+    expect(await short((await short('NS opsbro'))[0])).toEqual([hub]);
     expect(await dig('example.org')).toMatch(/status: REFUSED.*flags: qr rd;/s);
     expect(await dig('+edns=1 +noednsnegotiation web.group.opsbro')).toContain('status: BADVERS');
   });
@@ -233,6 +234,9 @@ test('Nagios loads the hosts, and receives check results and a node failure', as
   await expect
     .poll(() => block('service', id))
     .toMatch(/=Agent-test\.shop\n.*current_state=2\n.*plugin_output=down[;:] a\/b\n/s);
+  expect(readFileSync(files.object_cache_file, 'utf8')).toMatch(
+    /define host \{[^}]*contact_groups\tadmins[^}]*notification_options\t(?:a|r,d)/,
+  );
   await zone.add('late');
   const late = await zone.client('late').cluster();
   await expect.poll(() => block('host', late.id)).toContain('plugin_output=Node is alive');

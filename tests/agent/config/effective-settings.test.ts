@@ -94,6 +94,7 @@ test('unset settings show their defaults in configuration syntax', () => {
     'nagios.tool': ['nagios', 'default', ''],
     'nagios.directory': ['/etc/nagios4/conf.d/opsbro', 'default', ''],
     'nagios.commandFile': ['/var/lib/nagios4/rw/nagios.cmd', 'default', ''],
+    'nagios.contactGroups': [null, 'default', ''],
     'nagios.reloadCommand': [null, 'default', ''],
     'nagios.interval': ['30s', 'default', ''],
   });
