@@ -258,7 +258,8 @@ export class Compliance {
     try {
       entry.looked.clear();
       const found = await this.#rules.run(entry, () => this.#stopped);
-      if (this.#entries.get(compiled.id) !== entry) return;
+      // A reload replaced the entry. An unchanged file would otherwise wait for its whole interval.
+      if (this.#entries.get(compiled.id) !== entry) return this.#schedule.runWithin(compiled.id, 0);
       if (!this.#stopped && !auditOnly) this.#watch.follow(compiled.id, new Set(entry.looked));
       const before = entry.report;
       const known = new Map(before.rules.map((rule) => [rule.name, rule]));

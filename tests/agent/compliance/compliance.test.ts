@@ -32,6 +32,23 @@ test('an audit of every rule type detects drift and changes nothing, regardless 
   expect(snapshot(rig.machine.root)).toEqual(before);
 });
 
+test('a run that a reload interrupts is repeated before its interval ends', async () => {
+  rig = new ComplianceRig();
+  const { compliance } = rig.open;
+  const files = { motd: motd('audit', 'interval: 1h') };
+  rig.load(files);
+  await rig.clock.advance(2_000);
+  await compliance.settled();
+  rig.machine.put('/etc/motd', 'Welcome.\n');
+  const interrupted = compliance.run('motd');
+  rig.load(files);
+  await interrupted;
+  expect(compliance.stateOf('test.motd')).toBe('DRIFTED');
+  await rig.clock.advance(1);
+  await compliance.settled();
+  expect(compliance.stateOf('test.motd')).toBe('COMPLIANT');
+});
+
 test('drift is remediated once, and commands run only after the change', async () => {
   rig = new ComplianceRig();
   const log = rig.machine.at('/ran');
