@@ -11,7 +11,7 @@ const FLAGS = ['/run/reboot-required', '/run/reboot-needed', '/run/ostree/staged
 export default defineCollector({
   name: 'reboot',
   summary: 'Updates that require a reboot.',
-  intervalMs: 600_000,
+  intervalMs: 60_000,
   shape: { reasons: fact<string[]>('Reasons to reboot. Empty if there are none.') },
   async collect({ host }) {
     if (detectContainer(host) !== 'none')
