@@ -27,7 +27,7 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
   init: ['sysvinit-core'],
   openrc: ['openrc'],
 };
-/** Roots that extend another. OpenRC replaces sysv-rc, which debootstrap cannot do. */
+/** Roots that extend another. */
 const BASE: Partial<Record<RootKind, RootKind>> = {
   ssh: 'systemd',
   postgres: 'systemd',
@@ -36,36 +36,63 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
   openrc: 'init',
 };
 
+// On a loaded machine, these steps take longer than `must` allows.
+const patiently = promisify(execFile);
+
 /**
- * A minimal Debian 12 without Node, built once by debootstrap and cached. It is the read-only lower
- * layer of every test host.
+ * A minimal Debian 12 without Node, built once and cached. It is the read-only lower layer of every
+ * test host.
  * @returns its directory
  */
-export async function debianRoot(kind: RootKind): Promise<string> {
-  const directory = join(CACHE, `bookworm-${kind}`);
+export function debianRoot(kind: RootKind): Promise<string> {
+  return cachedRoot(kind, (draft) => extendRoot(draft, PACKAGES[kind], BASE[kind]));
+}
+
+export async function cachedRoot(
+  name: string,
+  build: (draft: string) => Promise<unknown>,
+): Promise<string> {
+  const directory = join(CACHE, `bookworm-${name}`);
   if (existsSync(directory)) return directory;
   mkdirSync(CACHE, { recursive: true });
   const draft = `${directory}.draft`;
   rmSync(draft, { recursive: true, force: true });
-  // On a loaded machine, these steps take longer than `must` allows.
-  const patiently = promisify(execFile);
-  const base = BASE[kind];
-  if (base === undefined) {
-    const include = `--include=${[...PACKAGES[kind], ...ALWAYS].join(',')}`;
-    await patiently('debootstrap', ['--variant=minbase', include, 'bookworm', draft]);
-  } else {
-    await patiently('cp', ['-a', await debianRoot(base), draft]);
-    const install = ['apt-get', 'install', '-y', '--no-install-recommends', ...PACKAGES[kind]];
-    await patiently('chroot', [
+  await build(draft);
+  renameSync(draft, directory);
+  return directory;
+}
+
+/** Copies a root, by default the one without an init system, and installs packages in the copy. */
+export async function extendRoot(
+  draft: string,
+  packages: readonly string[],
+  base?: RootKind,
+): Promise<void> {
+  await patiently('cp', [
+    '-a',
+    await (base ? debianRoot(base) : cachedRoot('minimal', bootstrap)),
+    draft,
+  ]);
+  await patiently('chroot', [
+    ...[
       draft,
       'env',
       'DEBIAN_FRONTEND=noninteractive',
       'LC_ALL=C.UTF-8',
-      ...install,
-      '--option=Dpkg::Options::=--force-unsafe-io',
-    ]);
-  }
+      'apt-get',
+      'install',
+      '-y',
+    ],
+    ...['--no-install-recommends', '--option=Dpkg::Options::=--force-unsafe-io', ...packages],
+  ]);
   await must('chroot', draft, 'apt-get', 'clean');
-  renameSync(draft, directory);
-  return directory;
+}
+
+function bootstrap(draft: string): Promise<unknown> {
+  return patiently('debootstrap', [
+    '--variant=minbase',
+    `--include=${ALWAYS.join(',')}`,
+    'bookworm',
+    draft,
+  ]);
 }

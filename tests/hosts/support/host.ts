@@ -67,6 +67,8 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
       `--machine=${name}`,
       `--network-namespace-path=/run/netns/${namespace}`,
     ],
+    // For nftables. Other init systems would use it to take the interface down at a reboot.
+    ...(kind === 'services' ? ['--capability=CAP_NET_ADMIN'] : []),
     ...devices.map((device) => `--bind=${device}`),
   ];
   let container = boot(cgroup.enter, flags);
@@ -129,7 +131,7 @@ function poseAsVirtualMachine(root: string): void {
 function boot(prelude: string, flags: readonly string[]): ChildProcess {
   const words = [
     ...['--quiet', '--boot', '--register=no', '--keep-unit', ...flags],
-    ...['--resolv-conf=off', '--timezone=off', '--console=pipe', '--capability=CAP_NET_ADMIN'],
+    ...['--resolv-conf=off', '--timezone=off', '--console=pipe'],
   ];
   // Keep stdin open, since EOF would halt the container.
   return spawn('sh', ['-ec', `${prelude}\nexec systemd-nspawn "$@"`, 'sh', ...words], {
