@@ -4,7 +4,8 @@ import { suiteConfig } from './tests/support/suite-config.ts';
 /** Changes process state that a library reads when it is loaded. */
 const ISOLATED = 'tests/agent/collectors/portable-machine-failure.test.ts';
 /** Each of these has its own configuration. */
-const OTHER_SUITES = 'tests/{e2e,bench,fixtures,lab,hosts,package,services,upgrade,windows}/**';
+const OTHER_SUITES =
+  'tests/{e2e,bench,fixtures,game-day,lab,hosts,package,services,upgrade,windows}/**';
 /** Tests that wait for real processes or real time, and long simulations. */
 const SLOW = [
   'tests/scripts/launcher*.test.ts',

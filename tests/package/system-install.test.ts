@@ -1,13 +1,12 @@
-import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
 import { sh, startHost, type TestHost } from '../hosts/support/host';
 import { type Network, openNetwork } from '../hosts/support/network';
-import { exec, temporaryDirectory } from './support/commands';
+import { copyAgentPackages, copyServer, hasRpm } from './support/built-packages';
+import { exec } from './support/commands';
 
-const hasRpm = spawnSync('rpmbuild', ['--version']).status === 0;
 const AGENT_UNIT = 'etc/systemd/system/opsbro-agent.service';
 const AGENT_KEY = 'var/lib/opsbro/identity/agent.key';
 
@@ -41,7 +40,6 @@ describe.skipIf(!canRunHosts)('system installation', () => {
   let agent: TestHost;
   /** Every server host gets the same address, which is all that it shares with its predecessor. */
   let serverSlot: Awaited<ReturnType<Network['addHost']>>;
-  let prefix: string;
   let installCommand: string;
   let nodeId: string;
 
@@ -51,12 +49,7 @@ describe.skipIf(!canRunHosts)('system installation', () => {
       name: 'package-server',
       kind: 'postgres',
     });
-    await exec('cp', [
-      '-a',
-      join(prefix, 'bin'),
-      join(prefix, 'lib'),
-      join(server.root, 'usr/local'),
-    ]);
+    await copyServer(inject('packages'), inject('tarball'), server.root);
   }
 
   const call = async (procedure: string, input: object) =>
@@ -90,24 +83,11 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     network = await openNetwork(245);
     serverSlot = await network.addHost();
     agent = await startHost({ network, name: 'package-agent', kind: 'stock', hasNode: false });
-    prefix = temporaryDirectory();
-    const target = ['--prefix', prefix, '--cache', join(prefix, 'cache')];
-    const formats = hasRpm ? [] : ['--format', 'deb'];
-    await Promise.all([
-      exec('npm', ['install', '--global', '--offline', ...target, inject('tarball')]),
-      exec(process.execPath, [
-        'scripts/build-linux-packages.mjs',
-        '--out',
-        join(agent.root, 'srv'),
-        ...formats,
-      ]),
-    ]);
-    await startServerHost();
+    await Promise.all([copyAgentPackages(inject('packages'), agent.root), startServerHost()]);
   });
 
   afterAll(async () => {
     for (const resource of [agent, server, network]) await resource?.[Symbol.asyncDispose]();
-    if (prefix) rmSync(prefix, { recursive: true });
   });
 
   test('service-install rejects an unknown user and data of another owner', async () => {

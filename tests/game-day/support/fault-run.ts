@@ -1,0 +1,63 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Fault, isAbout, isEnd } from './fault';
+import type { Fleet } from './fleet';
+import type { Notified } from './webhook';
+
+/** Detects a missing notification; it is not a speed limit. */
+const WAIT_MS_MAX = 330_000;
+
+/** One fault's way from cause to recovery. Errors are recorded, so that other faults continue. */
+export class FaultRun {
+  readonly fault: Fault;
+  readonly errors: unknown[] = [];
+  /** From the first cause to its notification. */
+  delayMs: number | undefined;
+  readonly #fleet: Fleet;
+  readonly #steps: { readonly atMs: number; readonly name: string }[] = [];
+
+  constructor(fault: Fault, fleet: Fleet) {
+    this.fault = fault;
+    this.#fleet = fleet;
+  }
+
+  get changes(): Notified[] {
+    return this.#fleet.changes.filter((change) => isAbout(this.fault, change));
+  }
+
+  /** Actions and notifications in order, without changes of severity. */
+  timeline(): string[] {
+    const notified = this.changes
+      .filter((change) => change.from === 'ok' || isEnd(change))
+      .map(({ receivedMs, to, isGone }) => {
+        if (isGone) return { atMs: receivedMs, name: 'no longer monitored' };
+        return { atMs: receivedMs, name: to === 'ok' ? 'recovery' : 'problem' };
+      });
+    return [...this.#steps, ...notified].sort((a, b) => a.atMs - b.atMs).map(({ name }) => name);
+  }
+
+  async act(name: 'cause' | 'repair'): Promise<void> {
+    this.#steps.push({ atMs: Date.now(), name });
+    await this.#fleet
+      .act(this.fault.host, this.fault[name])
+      .catch((error) => this.errors.push(error));
+  }
+
+  /** Waits for the notification that the last action calls for. */
+  async wait(): Promise<void> {
+    const { atMs, name } = this.#steps[this.#steps.length - 1];
+    const find = () =>
+      this.changes.find(
+        (change) => change.receivedMs >= atMs && isEnd(change) === (name === 'repair'),
+      );
+    while (this.errors.length === 0 && find() === undefined) {
+      if (Date.now() > atMs + WAIT_MS_MAX) this.errors.push(`No notification after the ${name}.`);
+      await sleep(500);
+    }
+    const found = find();
+    if (found !== undefined && name === 'cause') this.delayMs ??= found.receivedMs - atMs;
+    const outcome = found
+      ? `${Math.round((found.receivedMs - atMs) / 1_000)} s: ${found.text}`
+      : this.errors[0];
+    process.stdout.write(`${this.fault.id}, ${name}: ${outcome}\n`);
+  }
+}

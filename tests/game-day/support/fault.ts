@@ -1,0 +1,47 @@
+import type { Fleet, HostName } from './fleet';
+import type { Notified } from './webhook';
+
+/** A root shell script on the fault's host, or a function for what a script cannot do. */
+export type Action = string | ((fleet: Fleet) => Promise<unknown>);
+
+export interface Fault {
+  readonly id: string;
+  /** The faults of a round exist at the same time. */
+  readonly round: number;
+  readonly host: HostName;
+  /** Caused once this fault of the same round has been notified, and repaired before it. */
+  readonly after?: string;
+  /** The mount point of an ext4 disk to attach, and whether fstab lists it. */
+  readonly disk?: { readonly path: string; readonly inFstab: boolean };
+  /** Runs before the agent is installed. */
+  readonly prepare?: string;
+  /** OpsBro settings, for a fault that is not detected by default. */
+  readonly configure?: Action;
+  readonly cause: Action;
+  readonly repair: Action;
+  /** The check that must notify, or `node` for the node itself. */
+  readonly check: string;
+  readonly item?: string;
+  /** The alert does not belong to a node. */
+  readonly isFleetWide?: true;
+  /** What the message must say about the item and the cause. */
+  readonly text: RegExp;
+  /** Other checks on the host that the fault rightly affects. */
+  readonly also?: readonly string[];
+  /** The alert ends as no longer monitored instead of OK. */
+  readonly isForgotten?: true;
+  /** Caused and repaired again right after its recovery. */
+  readonly relapses?: true;
+}
+
+export function isAbout(fault: Fault, { kind, nodeName, check, item = '' }: Notified): boolean {
+  return (
+    (fault.isFleetWide || nodeName === fault.host) &&
+    (kind === 'node' ? kind : check) === fault.check &&
+    (fault.item === undefined || item.includes(fault.item))
+  );
+}
+
+export function isEnd({ to, isGone }: Notified): boolean {
+  return to === 'ok' || isGone === true;
+}

@@ -1,0 +1,135 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { inject, vi } from 'vitest';
+import { shellQuote } from '@/agent/platform/shell-quote';
+import { sh, startHost, type TestHost } from '../../hosts/support/host';
+import { openNetwork } from '../../hosts/support/network';
+import { must } from '../../hosts/support/run';
+import { copyAgentPackages, copyServer } from '../../package/support/built-packages';
+import { temporaryDirectory } from '../../package/support/commands';
+import type { Action, Fault } from './fault';
+import { type Notified, startWebhook } from './webhook';
+
+/** How each host gets its agent. */
+const INSTALLATIONS = {
+  h1: 'server',
+  h2: 'deb',
+  h3: 'command',
+  h4: 'deb',
+  h5: 'command',
+  routine: 'deb',
+} as const;
+
+export type HostName = keyof typeof INSTALLATIONS;
+export type HostSetUp = Pick<Fault, 'host' | 'disk' | 'prepare' | 'configure'>;
+
+const NETWORK_ID = Number(process.env.OPSBRO_GAME_DAY_NETWORK ?? 247);
+
+/** Debian hosts with nginx, Redis, PostgreSQL, cron and sshd, installed as the manual describes. */
+export class Fleet {
+  /** Everything that the webhook has received. */
+  changes: readonly Notified[] = [];
+  readonly #hosts = new Map<HostName, TestHost>();
+  readonly #cleanUps: (() => PromiseLike<unknown>)[] = [];
+
+  /** Starts the server's host and those that the set-ups name. */
+  async start(setUps: readonly HostSetUp[], logPath: string): Promise<void> {
+    const network = this.#own(await openNetwork(NETWORK_ID));
+    const webhook = this.#own(await startWebhook(network.address, logPath));
+    this.changes = webhook.changes;
+    for (const name of new Set<HostName>(['h1', ...setUps.map(({ host }) => host)])) {
+      const own = setUps.filter(({ host }) => host === name);
+      const disks = own.flatMap(({ disk }) => disk ?? []);
+      const devices = await Promise.all(disks.map(() => this.#createDisk()));
+      const hasNode = name === 'h1';
+      this.#hosts.set(
+        name,
+        this.#own(await startHost({ network, name, kind: 'services', hasNode, devices })),
+      );
+      await this.act(name, `echo '127.0.1.1 ${name}' >>/etc/hosts; : >/etc/resolv.conf`);
+      for (const [at, { path, inFstab }] of disks.entries()) {
+        await this.act(name, `mkdir ${path}; mount ${devices[at]} ${path}`);
+        if (inFstab)
+          await this.act(name, `echo '${devices[at]} ${path} ext4 defaults' >>/etc/fstab`);
+      }
+      for (const { prepare } of own) await this.act(name, prepare);
+      if (name === 'h1') await this.#installServer(webhook.url);
+      await this.#installAgent(name);
+    }
+    for (const { host, configure } of setUps) await this.act(host, configure);
+    for (const name of this.#hosts.keys()) await this.act(name, 'opsbro agent wait-initialized');
+  }
+
+  async stop(): Promise<void> {
+    for (const cleanUp of this.#cleanUps.toReversed()) await cleanUp();
+  }
+
+  host(name: HostName): TestHost {
+    const host = this.#hosts.get(name);
+    if (host === undefined) throw new Error(`Host ${name} was not started.`);
+    return host;
+  }
+
+  async act(name: HostName, action: Action | undefined): Promise<void> {
+    if (typeof action === 'string') await sh(this.host(name), `set -e\n${action}`);
+    else await action?.(this);
+  }
+
+  async call(procedure: string, input: object) {
+    const line = `opsbro server call ${procedure} ${shellQuote(JSON.stringify(input))}`;
+    return JSON.parse((await sh(this.host('h1'), line)) || 'null');
+  }
+
+  async #installServer(address: string): Promise<void> {
+    await copyServer(inject('packages'), inject('tarball'), this.host('h1').root);
+    await this.act(
+      'h1',
+      `opsbro server service-install --host 0.0.0.0
+      echo correct horse battery | opsbro server users create-admin admin@example.org`,
+    );
+    await this.call('zones.switchGossip', { name: 'default', isOn: true });
+    // A full run sends more than the default limit of 60 messages an hour.
+    const terms = { hourlyMax: 1_000 };
+    await this.call('channels.save', { name: 'ops', kind: 'webhook', values: { address }, terms });
+  }
+
+  async #installAgent(name: HostName): Promise<void> {
+    const { oneLiner, joinString } = await this.call('enrolment.create', {});
+    if (INSTALLATIONS[name] === 'command') return this.act(name, oneLiner);
+    if (INSTALLATIONS[name] === 'deb') {
+      await copyAgentPackages(inject('packages'), this.host(name).root);
+      await this.act(name, 'dpkg -i /srv/opsbro-agent*.deb');
+    }
+    await this.act(
+      name,
+      `echo '${joinString}' | opsbro agent join; opsbro agent service-install --wait 2m`,
+    );
+    if (name === 'h1') await this.#disableLoadChecks();
+  }
+
+  /** All hosts share this machine's CPUs. The server knows a check once an agent has reported it. */
+  async #disableLoadChecks(): Promise<void> {
+    for (const check of ['linux.cpu', 'linux.load-average']) {
+      const edit = { check, scope: {}, enabled: false };
+      await vi.waitFor(() => this.call('packs.setThresholds', edit), {
+        timeout: 60_000,
+        interval: 2_000,
+      });
+    }
+  }
+
+  async #createDisk(): Promise<string> {
+    const directory = temporaryDirectory();
+    const image = join(directory, 'disk');
+    await must('mkfs.ext4', '-q', '-N', '512', image, '32M');
+    const device = (await must('losetup', '--find', '--show', image)).trim();
+    rmSync(directory, { recursive: true });
+    this.#cleanUps.push(() => must('losetup', '--detach', device));
+    return device;
+  }
+
+  #own<Resource extends AsyncDisposable>(resource: Resource): Resource {
+    this.#cleanUps.push(() => resource[Symbol.asyncDispose]());
+    return resource;
+  }
+}
