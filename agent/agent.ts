@@ -18,6 +18,7 @@ import { CollectorOutages } from './collectors/collector-outages';
 import { countStates } from './collectors/count-states';
 import { hostingDrivers } from './collectors/hosting-drivers';
 import { CollectorRunner } from './collectors/runner';
+import { recallService } from './collectors/service/service-memory';
 import { FleetRestrictions } from './compliance/fleet/fleet-restrictions';
 import { knownNodes } from './compliance/generators/cluster-values';
 import { configurationFacts } from './config/configuration-facts';
@@ -34,6 +35,7 @@ import type { Packs } from './packs/pack-store';
 import type { AgentEvents } from './platform/agent-events';
 import { isHostShuttingDown } from './platform/host-shutdown';
 import { createReporter } from './reporting/create-reporter';
+import { EvidenceReporter } from './reporting/evidence-reporter';
 import { MembershipReporter } from './reporting/membership-reporter';
 import type { Reporter } from './reporting/reporter';
 import type { AgentDeps } from './runtime/agent-deps';
@@ -67,6 +69,7 @@ export class Agent {
   /** Handlers and fallback notifications. */
   readonly reactions: Reactions;
   readonly #reporter: Reporter;
+  readonly #evidence: EvidenceReporter;
   readonly #requests: RequestDispatcher;
   readonly #memberReporter: MembershipReporter;
   #packs: Packs;
@@ -105,6 +108,7 @@ export class Agent {
     this.#takeFunctions(packs);
     this.monitoring = this.#createMonitoring();
     this.#reporter = this.#createReporter();
+    this.#evidence = this.#createEvidenceReporter(memory);
     this.reactions = new Reactions(deps, {
       name: () => this.name,
       monitoring: this.monitoring,
@@ -162,6 +166,7 @@ export class Agent {
     this.#runner.stop();
     this.monitoring.stop();
     this.#reporter.stop();
+    this.#evidence.stop();
     this.#memberReporter.stop();
     this.#clusterUplink.stop();
     this.keyValues.stop();
@@ -300,6 +305,22 @@ export class Agent {
       nodes: knownNodes(this.cluster, uplink.nodeId, clock),
       bus: this.#bus,
     });
+  }
+
+  #createEvidenceReporter(memory: CollectorMemory): EvidenceReporter {
+    const evidence = new EvidenceReporter({
+      ...this.#deps,
+      sink: this.#deps.uplink.sink,
+      collectorsOf: (id) =>
+        this.monitoring.checks.definitions().find((check) => check.id === id)?.collectors,
+      processFacts: () => this.#evaluators.collectors.data('processes')?.facts,
+      matchedLines: (id) => this.watches.matchedLines(id),
+      unitsOf: (service) => recallService(memory, service)?.units ?? [],
+    });
+    for (const name of ['checkChanged', 'itemsChanged'] as const) {
+      this.#bus.on(name, (report, events) => void evidence.changed(report, events));
+    }
+    return evidence;
   }
 
   #createReporter(): Reporter {

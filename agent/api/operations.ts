@@ -53,7 +53,7 @@ export function createOperations({
     checkHistory: () => checks.history(),
     itemHistory: (item: string) => checks.history(item),
     forgetItem: (item: string) => forgetItem({ checks, memory: runner.memory }, item),
-    explainCheck: (name: string) => checks.explain(name),
+    explainCheck: (name: string, item?: string) => checks.explain(name, item),
     /** @throws {AppError} CONFLICT unless the check is passive */
     submitResult: (name: string, result: SubmittedResult) => checks.submitResult(name, result),
     /** @throws {AppError} CONFLICT for a passive check */

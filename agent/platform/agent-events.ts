@@ -10,6 +10,8 @@ export type AgentEvents = EventEmitter<{
   collectorRan: [name: string];
   /** A check ran, became stale or no longer applies. `changes` omits soft attempts. */
   checkChanged: [report: CheckReport, changes: readonly CheckHistoryEntry[]];
+  /** Items of a check changed their state. `checkChanged` follows, for the whole check. */
+  itemsChanged: [report: CheckReport, changes: readonly CheckHistoryEntry[]];
   groupChanged: [change: GroupChange];
   /** A rule file ran. `changes` lists the rules whose state changed. */
   rulesRan: [changes: readonly RuleEvent[]];

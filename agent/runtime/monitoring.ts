@@ -84,7 +84,9 @@ export class Monitoring {
       searchPath,
       privileged: deps.privileged,
       onChange: (report, events) => {
-        deps.sink.add('checkEvents', ...events.filter(({ item }) => item !== undefined));
+        const ofItems = events.filter(({ item }) => item !== undefined);
+        deps.sink.add('checkEvents', ...ofItems);
+        if (ofItems.length > 0) bus.emit('itemsChanged', report, ofItems);
         bus.emit(
           'checkChanged',
           report,

@@ -17,16 +17,18 @@ import { Skeleton } from './ui/skeleton';
 interface CheckWhyProps {
   readonly nodeId: string;
   readonly check: string;
+  /** The item to explain. Default: the worst. */
+  readonly item?: string | undefined;
   /** Whether the user may run the check. */
   readonly mayRun: boolean;
 }
 
 /** Explains a check's state, from a live evaluation on the node or a stored one. */
-export function CheckDiagnosis({ nodeId, check, mayRun }: CheckWhyProps) {
+export function CheckDiagnosis({ nodeId, check, item, mayRun }: CheckWhyProps) {
   const trpc = useTRPC();
   const client = useTRPCClient();
   const { data, error, refetch, isFetching } = useQuery(
-    trpc.checks.explain.queryOptions({ nodeId, check }, { gcTime: 0, retry: false }),
+    trpc.checks.explain.queryOptions({ nodeId, check, item }, { gcTime: 0, retry: false }),
   );
   useCheckUpdates([nodeId], () => void refetch());
   const run = useMutation({

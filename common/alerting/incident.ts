@@ -1,4 +1,5 @@
 import type { TimelineEntry } from '@/common/fleet/timeline';
+import type { EvidenceSummary } from '@/common/monitoring/check-evidence';
 import type { Severity, SubjectKind } from './alert';
 import type { MessageKind } from './alert-message';
 import type { IncidentStatus } from './alert-query';
@@ -76,6 +77,8 @@ export interface IncidentMember {
   readonly neverWorked?: boolean;
   /** No longer monitored: the problem ended without a recovery. */
   readonly isGone?: boolean;
+  /** Captured by the agent at the latest failure within this incident. */
+  readonly evidence?: EvidenceSummary;
   /** Current severity. */
   readonly severity: Severity | 'ok';
   readonly sinceMs: number;

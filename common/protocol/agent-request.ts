@@ -5,7 +5,7 @@ import { machineText } from '@/common/base/text';
 import { execCall } from '@/common/fleet/exec';
 import { KV_LIMITS, kvDeletion, kvKey, kvWrite } from '@/common/fleet/kv';
 import { storedQuery } from '@/common/metrics/stored-samples';
-import { CHECK_OUTPUT_LENGTH } from '@/common/monitoring/check';
+import { CHECK_OUTPUT_LENGTH, itemName } from '@/common/monitoring/check';
 import { PROBES_PER_REQUEST, probe } from '@/common/monitoring/probe';
 import { packDraft } from '@/common/packs/pack-revision';
 
@@ -23,7 +23,7 @@ export const agentRequest = z.discriminatedUnion('ask', [
     pack: machineText(64),
   }),
   /** Returns a `CheckExplanation`. */
-  z.strictObject({ ask: z.literal('explain-check'), check: name }),
+  z.strictObject({ ask: z.literal('explain-check'), check: name, item: itemName.optional() }),
   /** Runs a check and returns its `CheckReport`. */
   z.strictObject({ ask: z.literal('run-check'), check: name }),
   /** Submits a passive check's result and returns its `CheckReport`. */

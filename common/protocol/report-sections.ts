@@ -3,6 +3,7 @@ import { reportedRuleEvent } from '@/common/compliance/reported-rules';
 import { collectorStatus } from '@/common/fleet/collector';
 import { memberChange } from '@/common/fleet/member';
 import { agentEvent } from '@/common/fleet/timeline';
+import { checkEvidence } from '@/common/monitoring/check-evidence';
 import { checkHistoryEntry } from '@/common/monitoring/check-report';
 import { reportedCheckStatus } from '@/common/monitoring/check-status';
 import { groupChange } from '@/common/monitoring/detection';
@@ -71,6 +72,12 @@ const sections = {
     limit: 512,
     sinceProtocol: 3,
     textLength: ({ output }) => output.length,
+    isPrompt: true,
+  }),
+  checkEvidence: section(checkEvidence, {
+    limit: 64,
+    sinceProtocol: 11,
+    textLength: (one) => JSON.stringify(one).length,
     isPrompt: true,
   }),
   groupChanges: section(groupChange, { limit: 256, sinceProtocol: 3 }),

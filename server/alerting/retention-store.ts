@@ -30,6 +30,11 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
     });
   }
   await inBatches(database, {
+    text: `DELETE FROM "CheckEvidence" WHERE id IN (
+      SELECT id FROM "CheckEvidence" WHERE at < $1 LIMIT $2)`,
+    before: old,
+  });
+  await inBatches(database, {
     text: `DELETE FROM "AlertSilence" WHERE ctid IN (
       SELECT ctid FROM "AlertSilence" WHERE least("endedAt", "overAt") < $1 LIMIT $2)`,
     before: old,

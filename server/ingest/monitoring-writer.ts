@@ -9,6 +9,7 @@ import { saveMemberOf } from '@/server/fleet/nodes/node-group-store';
 import { readReported } from '@/server/fleet/nodes/reported-document';
 import { addCheckEvents } from '@/server/monitoring/checks/check-event-store';
 import { refreshCheckCounts, saveStatuses } from '@/server/monitoring/checks/check-status-store';
+import { addEvidence } from '@/server/monitoring/checks/evidence-store';
 import type { Origin } from '@/server/platform/report-origin';
 
 export interface MonitoringWriterDeps {
@@ -60,5 +61,6 @@ async function writeSetUp(
   if (valid.some(({ kind }) => kind === 'groups')) await saveMemberOf(sql, nodeId);
   if (valid.some(({ kind }) => kind === 'rules')) await saveRules(sql, nodeId);
   await addRuleEvents(sql, nodeId, report.ruleEvents);
+  await addEvidence(sql, nodeId, report.checkEvidence);
   return valid.some(({ kind, key }) => kind === 'check' && key === ALL_KEYS);
 }

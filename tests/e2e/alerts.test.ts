@@ -1,4 +1,6 @@
+import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { join } from 'node:path';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startReceiver } from '../common/node/delivery/receiver';
@@ -193,6 +195,41 @@ test(
       .getByRole('link', { name: /own\.backup/ })
       .first()
       .waitFor();
+    expect(faults).toEqual([]);
+    await page.context().close();
+  },
+  WAY_MS_MAX,
+);
+
+test(
+  "an item's incident opens on its chart and evidence, and silences only that item",
+  async () => {
+    writeFileSync(
+      join(launched.data, 'agent/packs/local/own/checks/root.yaml'),
+      `summary: The root file system
+for_each: "{{collector.diskusage}}"
+skip_if: "{{item.name}} != '/'"
+critical_if: "{{item.pct_used}} >= 0 and {{collector.processes.count}} > 0"
+critical_output: "{{item.name}} is in use"
+interval: 5s
+attempts: 1
+`,
+    );
+    const { page, faults } = await open('/alerts?check=own.root');
+    await page.getByRole('link', { name: `${hostname()}: / is in use` }).click();
+    await page.getByRole('heading', { name: 'diskusage./.pct_used' }).waitFor();
+    await page
+      .getByRole('table', { name: 'Processes by memory' })
+      .getByRole('row')
+      .nth(1)
+      .waitFor();
+    const dialog = await openWindow(
+      page,
+      page.getByRole('button', { name: 'Silence', exact: true }),
+    );
+    expect(await dialog.getByLabel('Items').inputValue()).toBe('/');
+    await dialog.getByLabel('Reason').fill('expected');
+    await dialog.getByText(/Suppresses 1 problem currently firing/).waitFor();
     expect(faults).toEqual([]);
     await page.context().close();
   },

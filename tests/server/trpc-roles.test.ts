@@ -124,6 +124,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'exec.cancel': 'operator',
   'exec.get': 'operator',
   'exec.list': 'operator',
+  'exec.capturedLog': 'operator',
   'exec.logs': 'operator',
   'exec.modules': 'viewer',
   'exec.start': 'proven operator',

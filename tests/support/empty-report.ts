@@ -15,5 +15,6 @@ export const EMPTY_REPORT: Report = {
   groupChanges: [],
   memberChanges: [],
   ruleEvents: [],
+  checkEvidence: [],
   appliedRevision: 0,
 };

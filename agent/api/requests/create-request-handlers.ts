@@ -84,8 +84,8 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
     },
     members: () => membersSeenBy(gossiping(deps.membership?.())),
     functions: () => addedFunctions(operations.functions()),
-    'explain-check': async ({ check }) => {
-      const { report, parts } = await operations.explainCheck(check);
+    'explain-check': async ({ check, item }) => {
+      const { report, parts } = await operations.explainCheck(check, item);
       return { report: withoutItems(report), parts };
     },
     'run-check': async ({ check }) => withoutItems(await operations.runCheck(check)),

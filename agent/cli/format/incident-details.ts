@@ -1,6 +1,7 @@
 import { subjectName } from '@/common/alerting/alert';
 import type { DeliveryRow, IncidentDetail, IncidentMember } from '@/common/alerting/incident';
 import { formatAgo, formatDuration } from '@/common/base/duration';
+import { formatBytes } from '@/common/base/format';
 import type { Output } from '../output';
 import { timestampText } from './timestamp-text';
 
@@ -19,6 +20,10 @@ export function incidentLines(
     status(incident, nowMs),
     ...section('Alerts', members.slice(0, MEMBERS_SHOWN).map(memberLine)),
     ...(more > 0 ? [`  and ${more} more`] : []),
+    ...section(
+      'Top processes at the failure',
+      members.slice(0, MEMBERS_SHOWN).flatMap(processLines),
+    ),
     ...section(
       'Events',
       events.map(({ atMs, actor, text }) => `${timestampText(atMs)}  ${actor}: ${text}`),
@@ -60,4 +65,13 @@ function memberLine(member: IncidentMember): string {
 function deliveryLine({ channelName, createdMs, kind, response, state }: DeliveryRow): string {
   const answer = response === '' ? '' : `: ${response}`;
   return `${timestampText(createdMs)}  ${channelName}, ${kind}: ${state}${answer}`;
+}
+
+function processLines({ nodeName, evidence }: IncidentMember): readonly string[] {
+  if (!evidence?.processes) return [];
+  const cpu = evidence.processes.by_cpu.map((one) => `${one.name} ${one.cpu_percent ?? 0} %`);
+  const memory = evidence.processes.by_memory.map(
+    (one) => `${one.name} ${formatBytes(one.rss_bytes)}`,
+  );
+  return [`${nodeName} by CPU: ${cpu.join(', ')}`, `${nodeName} by memory: ${memory.join(', ')}`];
 }

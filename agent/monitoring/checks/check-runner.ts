@@ -171,8 +171,8 @@ export class CheckRunner {
   }
 
   /** @throws {AppError} NOT_FOUND */
-  explain(name: string): Promise<CheckExplanation> {
-    return explainCheck(this.#find(name), this.#contexts);
+  explain(name: string, item?: string): Promise<CheckExplanation> {
+    return explainCheck(this.#find(name), this.#contexts, item);
   }
 
   /**

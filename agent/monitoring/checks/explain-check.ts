@@ -4,13 +4,15 @@ import type { CheckContexts } from './check-contexts';
 import type { CheckEntry } from './check-entry';
 import { checkExpressions } from './compiled-check';
 
-/** Evaluates each expression of a check now, with the value of every subexpression, for its worst item. */
+/** Evaluates each expression of a check now, with the value of every subexpression, for one item or else the worst. */
 export async function explainCheck(
   entry: CheckEntry,
   contexts: CheckContexts,
+  itemName?: string,
 ): Promise<CheckExplanation> {
   const { check, report, variant } = entry;
-  const [item] = entry.items.all();
+  const items = entry.items.all();
+  const item = items.find(({ name }) => name === itemName) ?? items[0];
   const around = await contextOfCheck(
     check,
     item === undefined ? contexts.ofCheck(entry, variant) : contexts.ofItem(entry, item),

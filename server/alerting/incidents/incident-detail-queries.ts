@@ -3,6 +3,7 @@ import { sharedText } from '@/common/alerting/engine/cause';
 import { type Suppression, suppressionText } from '@/common/alerting/engine/suppression';
 import type { IncidentDetail, IncidentEvent, IncidentMember } from '@/common/alerting/incident';
 import { AppError } from '@/common/base/errors';
+import type { EvidenceSummary } from '@/common/monitoring/check-evidence';
 import type { Database } from '@/server/db/database';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { utcText } from '@/server/platform/utc-text';
@@ -43,30 +44,44 @@ interface StoredMember {
   readonly hold: Suppression | null;
   /** The node's current output, if it concerns the same problem. */
   readonly output: string | null;
+  readonly evidence: EvidenceSummary | null;
   readonly toldTo: readonly string[] | null;
 }
+
+/** An incident opens after its failure, by minutes if the node has just returned. */
+const EVIDENCE = `SELECT jsonb_build_object('id', found.id::text, 'processes', found.processes,
+    'atMs', round(extract(epoch FROM found.at) * 1000), 'hasLog', found.log IS NOT NULL)
+  FROM "CheckEvidence" found
+  WHERE found."nodeId" = member."nodeId" AND found."check" = member."check"
+    AND found.item = coalesce(member.condition->>'item', '')
+    AND found.at >= least(incident."openedAt",
+      to_timestamp((member.condition->>'sinceMs')::float8 / 1000)) - interval '5 minutes'
+    AND found.at <= coalesce(incident."closedAt", 'infinity')
+  ORDER BY found.at DESC LIMIT 1`;
 
 async function findMembers(database: Database, id: bigint): Promise<readonly IncidentMember[]> {
   const { rows } = await database.query<StoredMember>(
     `SELECT member.condition, member."isGone", member.hold,
-       (SELECT CASE WHEN member.condition->>'item' IS NULL THEN output ELSE (
-          SELECT item->>'output' FROM jsonb_path_query(now.items, '$[*]') item
-          WHERE item->>'name' = member.condition->>'item' LIMIT 1) END
-        FROM "NodeCheck" now
-        WHERE now."nodeId" = member."nodeId" AND now."check" = member."check"
-          AND member.severity <> 'ok' AND now.state NOT IN ('ok', 'pending')) AS output,
+       CASE WHEN member.condition->>'item' IS NULL THEN now.output ELSE item->>'output' END AS output,
+       (${EVIDENCE}) AS evidence,
        (SELECT array_agg(channel.name ORDER BY channel.name)
         FROM "AlertTold" told JOIN "AlertChannel" channel ON channel.id = told."channelId"
         WHERE told."incidentId" = member."incidentId"
           AND coalesce(told.members->member.key->>'severity', 'ok') <> 'ok') AS "toldTo"
-     FROM "AlertMember" member WHERE member."incidentId" = $1
+     FROM "AlertMember" member JOIN "AlertIncident" incident ON incident.id = member."incidentId"
+     LEFT JOIN "NodeCheck" now ON now."nodeId" = member."nodeId" AND now."check" = member."check"
+       AND member.severity <> 'ok' AND now.state NOT IN ('ok', 'pending')
+     LEFT JOIN LATERAL (SELECT item FROM jsonb_path_query(now.items, '$[*]') item
+       WHERE item->>'name' = member.condition->>'item' LIMIT 1) listed ON true
+     WHERE member."incidentId" = $1
      ORDER BY member.rank, member."nodeName", member.key LIMIT ${MEMBERS_MAX}`,
     [id],
   );
   return rows.map(memberOf);
 }
 
-function memberOf({ condition, isGone, hold, output, toldTo }: StoredMember): IncidentMember {
+function memberOf(stored: StoredMember): IncidentMember {
+  const { condition, isGone, hold, output, toldTo, evidence } = stored;
   const { key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping } = condition;
   const { item, isMissing, neverWorked } = condition;
   return {
@@ -75,6 +90,7 @@ function memberOf({ condition, isGone, hold, output, toldTo }: StoredMember): In
     ...(isMissing && { isMissing }),
     ...(neverWorked && { neverWorked }),
     ...(isGone && { isGone }),
+    ...(evidence && { evidence }),
     text: output ?? condition.text,
     link: condition.link ?? '',
     toldTo: toldTo ?? [],

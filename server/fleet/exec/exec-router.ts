@@ -50,6 +50,13 @@ export const execRouter = router({
       ctx.services.exec.logs(nodeId, query, ctx.actor),
     ),
 
+  /** Read the log lines in an alert's evidence. Requires the `exec` permission. */
+  capturedLog: operatorProcedure
+    .input(
+      z.strictObject({ evidenceId: z.string().regex(/^\d{1,15}$/, 'expected an evidence ID') }),
+    )
+    .query(({ ctx, input }) => ctx.services.exec.capturedLog(input.evidenceId, ctx.actor)),
+
   /** Get the status of a node's optional modules and of its zone's Raft cluster. */
   modules: viewerProcedure
     .input(z.strictObject({ nodeId: id }))

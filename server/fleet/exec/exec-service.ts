@@ -4,9 +4,11 @@ import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { commandText, type ExecPlan, type LogTask, resultText } from '@/common/fleet/exec';
 import { type ExecRunView, type ExecStart, nodeModules } from '@/common/fleet/exec-view';
+import type { EvidenceLog } from '@/common/monitoring/check-evidence';
 import { ExecRun } from '@/common/node/exec-run';
 import type { ServerIdentity } from '@/server/access/identity/server-identity';
 import type { Database } from '@/server/db/database';
+import { findCapturedLog } from '@/server/monitoring/checks/evidence-store';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import { authorise, type Call } from '@/server/platform/policy';
@@ -152,6 +154,22 @@ export function createExecService({ database, ask, audit, identity, clock, log }
         'CONFLICT',
         result?.reason || result?.stderr || 'Reading the log timed out.',
       );
+    },
+
+    async capturedLog(evidenceId: string, by: Actor): Promise<EvidenceLog> {
+      permit(by, 'query');
+      limit.take(by.user.id);
+      const found = await findCapturedLog(database, evidenceId);
+      if (found === undefined)
+        throw new AppError('NOT_FOUND', `Captured log ${evidenceId} not found.`);
+      const target = { target: `node:${found.nodeId}`, targetName: found.nodeName };
+      await audit.recordAlone({
+        by,
+        action: 'logs.read',
+        ...target,
+        after: { source: found.log.source, evidenceId },
+      });
+      return found.log;
     },
 
     modules: async (nodeId: string) =>

@@ -39,10 +39,12 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
      * problem began.
      * @throws {AppError} NOT_FOUND
      */
-    async explain(nodeId: string, check: string): Promise<CheckWhy> {
+    async explain(nodeId: string, check: string, item?: string): Promise<CheckWhy> {
       const found = await stored(nodeId, check);
       try {
-        const answer = explained.safeParse(await ask(nodeId, { ask: 'explain-check', check }));
+        const answer = explained.safeParse(
+          await ask(nodeId, { ask: 'explain-check', check, ...(item !== undefined && { item }) }),
+        );
         const parts = readExplanationParts(answer.data?.parts);
         if (answer.success && parts !== undefined) {
           const { state, output } = answer.data.report;

@@ -90,8 +90,8 @@ export const checkRouter = router({
 
   /** Explain a check's state, live or from the stored evaluation. */
   explain: viewerProcedure
-    .input(ofNode)
-    .query(({ ctx, input }) => ctx.services.checks.explain(input.nodeId, input.check)),
+    .input(ofNode.extend({ item: itemName.optional() }))
+    .query(({ ctx, input }) => ctx.services.checks.explain(input.nodeId, input.check, input.item)),
 
   /** Run a check now. */
   run: operatorProcedure

@@ -61,7 +61,7 @@ export class SimulatedLink {
     return {
       ...{ epoch: this.epoch, sequence: this.#sequence, atMs, frames, appliedRevision: 0 },
       ...{ statuses: [], facts: [], events: [], documents: [], checks: [], checkEvents: [] },
-      ...{ groupChanges: [], memberChanges: [], ruleEvents: [] },
+      ...{ groupChanges: [], memberChanges: [], ruleEvents: [], checkEvidence: [] },
     };
   }
 

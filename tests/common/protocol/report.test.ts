@@ -10,5 +10,6 @@ test('a protocol 2 report without checks is accepted', () => {
     ...old,
     ...{ documents: [], checks: [], checkEvents: [], groupChanges: [], memberChanges: [] },
     ruleEvents: [],
+    checkEvidence: [],
   });
 });

@@ -17,6 +17,7 @@ import { findIncident } from '@/server/alerting/incidents/incident-detail-querie
 import { findMeasured, unfilteredQuery } from '@/server/alerting/rules/measured-alerts';
 import type { FiringAlert } from '@/server/alerting/rules/rule-alerts';
 import { isEvaluated } from '@/server/alerting/rules/rule-alerts';
+import { addEvidence } from '@/server/monitoring/checks/evidence-store';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { AlertRig } from './alert-rig';
 
@@ -126,7 +127,21 @@ test('a channel without a route follows an item through a relapse and its remova
   expect((await incident()).members).toMatchObject([{ item: name, text: `${name} is full` }]);
   await rig.database.prisma.nodeCheck.deleteMany();
   await settle();
-  expect(await incident()).toMatchObject({ isGone: true });
+  const log = { source: 'shop', lines: ['private'] };
+  const { openedMs } = await incident();
+  const evidence = [openedMs, openedMs + 3_600_000].map((atMs) => ({
+    atMs,
+    check: 'linux.disks',
+    item: name,
+    processes: null,
+    log,
+  }));
+  await addEvidence(rig.database, 'db-1', evidence);
+  expect(await incident()).toMatchObject({
+    isGone: true,
+    members: [{ evidence: { atMs: openedMs, hasLog: true } }],
+  });
+  expect(JSON.stringify(await incident())).not.toContain('private');
   expect(
     rig.receiver.messages.map(({ kind, incidents }) => [kind, incidents[0]?.changes[0]?.item]),
   ).toEqual(['problem', 'recovery', 'problem', 'closed'].map((kind) => [kind, name]));

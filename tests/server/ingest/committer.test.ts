@@ -15,7 +15,7 @@ const plain: Report = {
     facts: [],
   },
   ...{ events: [], documents: [], checks: [], checkEvents: [], groupChanges: [] },
-  ...{ memberChanges: [], ruleEvents: [] },
+  ...{ memberChanges: [], ruleEvents: [], checkEvidence: [] },
 };
 const withEvent: Report = {
   ...plain,

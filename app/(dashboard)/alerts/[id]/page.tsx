@@ -16,5 +16,12 @@ export default async function IncidentPage({ params }: PageProps<'/alerts/[id]'>
     if (isMissing(error)) notFound();
     throw error;
   });
-  return <IncidentView first={incident} mayAct={user.role !== 'viewer'} />;
+  const mayAct = user.role !== 'viewer';
+  return (
+    <IncidentView
+      first={incident}
+      mayAct={mayAct}
+      mayReadLogs={mayAct && user.grants.includes('exec')}
+    />
+  );
 }

@@ -7,6 +7,7 @@ import { Executor } from '@/agent/cluster/exec/executor';
 import type { User } from '@/common/admin/user';
 import { fingerprintOf } from '@/common/node/ed25519';
 import { systemClock } from '@/common/node/system-clock';
+import { addEvidence } from '@/server/monitoring/checks/evidence-store';
 import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
 import { startTestAgent, type TestAgent } from '../../ingest/test-agent';
 
@@ -78,11 +79,21 @@ test('logs are limited to the sources that the node allows', async () => {
   );
 });
 
+test('captured log lines are stored once and can be read', async () => {
+  const log = { source: 'shop', lines: ['out of memory'] };
+  const evidence = { atMs: 1, check: 'linux.services', item: null, processes: null, log };
+  await addEvidence(server.database, agent.nodeId, [evidence, evidence]);
+  const { exec } = server.as(operator);
+  expect(await exec.capturedLog({ evidenceId: '1' })).toEqual(log);
+  await expect(exec.capturedLog({ evidenceId: '2' })).rejects.toThrow('not found');
+});
+
 test('even an admin needs the exec permission', async () => {
   const { exec } = server.as({ ...operator, role: 'admin', grants: ['enforce'] });
   for (const call of [
     () => exec.start({ nodeIds: [agent.nodeId], words: ['echo', 'x'] }),
     () => exec.list(),
+    () => exec.capturedLog({ evidenceId: '1' }),
     () => exec.get({ id: 'x' }),
     () => exec.cancel({ id: 'x' }),
     () => exec.logs({ nodeId: agent.nodeId }),

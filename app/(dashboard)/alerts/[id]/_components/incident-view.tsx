@@ -7,7 +7,9 @@ import { ErrorCard } from '@/app/_components/ui/error-card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
+import { subjectName } from '@/common/alerting/alert';
 import type { IncidentDetail } from '@/common/alerting/incident';
+import { Evidence } from './evidence';
 import { IncidentHeader } from './incident-header';
 import { IncidentTimeline } from './incident-timeline';
 import { MemberTable } from './member-table';
@@ -18,10 +20,11 @@ import { ValueChart } from './value-chart';
 interface IncidentViewProps {
   readonly first: IncidentDetail;
   readonly mayAct: boolean;
+  readonly mayReadLogs: boolean;
 }
 
 /** An incident with its cause, notifications and related changes. */
-export function IncidentView({ first, mayAct }: IncidentViewProps) {
+export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps) {
   const trpc = useTRPC();
   const {
     data: incident,
@@ -47,22 +50,20 @@ export function IncidentView({ first, mayAct }: IncidentViewProps) {
       )}
       <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,3fr)_minmax(0,2fr)]">
         <div className="flex min-w-0 flex-col gap-5">
+          {explained !== undefined && (
+            <ValueChart key={`chart ${explained.key}`} member={explained} incident={incident} />
+          )}
+          {explained?.evidence !== undefined && (
+            <Evidence evidence={explained.evidence} mayReadLogs={mayReadLogs} />
+          )}
           <MemberTable
             members={incident.members}
             total={incident.subjects}
             explained={explained?.key}
             onExplain={(key) => void setOf(key)}
           />
-          {explained !== undefined && (
-            <>
-              <ExplainedCheck key={explained.key} member={explained} mayRun={mayAct} />
-              <ValueChart
-                key={`chart ${explained.key}`}
-                nodeId={explained.nodeId}
-                check={explained.check}
-                incident={incident}
-              />
-            </>
+          {explained !== undefined && !explained.isGone && (
+            <ExplainedCheck key={explained.key} member={explained} mayRun={mayAct} />
           )}
         </div>
         <div className="flex min-w-0 flex-col gap-5">
@@ -88,8 +89,8 @@ function ExplainedCheck({ member, mayRun }: ExplainedCheckProps) {
   // Passive checks cannot be run.
   const canRun = data?.definitions.every(({ card }) => card.way !== 'passive') ?? false;
   return (
-    <Card title={`Explanation of ${check} on ${nodeName}`}>
-      <CheckDiagnosis nodeId={nodeId} check={check} mayRun={mayRun && canRun} />
+    <Card title={`Explanation of ${subjectName(member)} on ${nodeName}`}>
+      <CheckDiagnosis nodeId={nodeId} check={check} item={member.item} mayRun={mayRun && canRun} />
     </Card>
   );
 }

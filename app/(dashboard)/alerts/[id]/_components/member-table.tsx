@@ -108,7 +108,7 @@ function Subject({ member }: { readonly member: IncidentMember }) {
           </span>
         )}
         {toldTo.length > 0 && <span>notified: {toldTo.join(', ')}</span>}
-        {why !== '' && <span>{why}</span>}
+        {why !== '' && why !== text && <span>{why}</span>}
       </p>
     </>
   );

@@ -8,30 +8,30 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentDetail } from '@/common/alerting/incident';
 import { useCollectors } from '../../../nodes/[nodeId]/_components/use-collectors';
 import { useSeriesRows } from '../../../nodes/[nodeId]/_components/use-series-rows';
+import type { CheckMember } from './prepare-incident';
 import { timeAround } from './time-around';
 import { valueLineOf } from './value-line';
 import { valueSpecOf } from './value-spec';
 
 interface ValueChartProps {
-  readonly nodeId: string;
-  readonly check: string;
+  readonly member: CheckMember;
   readonly incident: Pick<IncidentDetail, 'openedMs' | 'closedMs'>;
 }
 
 /** Charts the failing value with its thresholds. Renders nothing if it has no series. */
-export function ValueChart({ nodeId, check, incident }: ValueChartProps) {
+export function ValueChart({ member: { nodeId, check, item }, incident }: ValueChartProps) {
   const trpc = useTRPC();
   const { data: why } = useQuery(
-    trpc.checks.explain.queryOptions({ nodeId, check }, { gcTime: 0, retry: false }),
+    trpc.checks.explain.queryOptions({ nodeId, check, item }, { gcTime: 0, retry: false }),
   );
   const rows = useSeriesRows(nodeId);
   const collectors = useCollectors(nodeId, NONE);
   const [time, setTime] = useState<TimeRange>(() => timeAround(incident, shownNowMs()));
   const parts = why?.parts;
   const spec = useMemo(() => {
-    const line = parts === undefined ? undefined : valueLineOf(parts);
+    const line = parts === undefined ? undefined : valueLineOf(parts, item);
     return line === undefined ? undefined : valueSpecOf(check, line, rows);
-  }, [parts, rows, check]);
+  }, [parts, rows, check, item]);
   if (spec === undefined) return null;
   return (
     <ChartCard

@@ -18,6 +18,9 @@ export interface Threshold {
 
 const COLLECTOR = /^\{\{\s*collector\.([^}]+?)\s*\}\}$/;
 const VARIABLE = /^\{\{\s*(variables\.[^}]+?)\s*\}\}$/;
+const ITEM_FIELD = /^\{\{\s*item\.([^}|]+?)\s*\}\}$/;
+/** Stands for the item's name in a path. */
+const ITEM = '<item>';
 const CONDITIONS = { critical_if: 'critical', warning_if: 'warning' } as const;
 
 /**
@@ -25,7 +28,10 @@ const CONDITIONS = { critical_if: 'critical', warning_if: 'warning' } as const;
  * the maximum of several series, and arithmetic with a constant.
  * @returns undefined if no condition compares a series with a number
  */
-export function valueLineOf(parts: readonly CheckExplanationPart[]): ValueLine | undefined {
+export function valueLineOf(
+  parts: readonly CheckExplanationPart[],
+  item = '*',
+): ValueLine | undefined {
   const found = Object.entries(CONDITIONS).flatMap(([key, name]) => {
     const root = parts.find((part) => part.key === key)?.explanation.root;
     const compared = root === undefined ? undefined : comparisonIn(root);
@@ -37,7 +43,8 @@ export function valueLineOf(parts: readonly CheckExplanationPart[]): ValueLine |
   const [first] = found;
   if (first === undefined) return undefined;
   const same = found.filter(({ line }) => line.path === first.line.path);
-  return { ...first.line, thresholds: same.map(({ threshold }) => threshold) };
+  const path = first.line.path.replace(ITEM, () => item.toLowerCase());
+  return { ...first.line, path, thresholds: same.map(({ threshold }) => threshold) };
 }
 
 /** All series that match a path with `*` wildcards. */
@@ -65,7 +72,7 @@ type Line = Omit<ValueLine, 'thresholds'>;
 
 function lineOf(node: ExplainedNode, parts: readonly CheckExplanationPart[]): Line | undefined {
   const text = node.text.trim();
-  const path = COLLECTOR.exec(text)?.[1];
+  const path = COLLECTOR.exec(text)?.[1] ?? itemPath(text, parts);
   if (path !== undefined) return { path, of: (sample) => sample };
   const variable = VARIABLE.exec(text)?.[1];
   if (variable !== undefined) {
@@ -76,6 +83,15 @@ function lineOf(node: ExplainedNode, parts: readonly CheckExplanationPart[]): Li
     return lineOf(node.children[0], parts);
   }
   return node.kind === 'binary' ? lineOfSum(node, parts) : undefined;
+}
+
+/** The series behind `{{item.FIELD}}`, if `for_each` lists a branch of a collector. */
+function itemPath(text: string, parts: readonly CheckExplanationPart[]): string | undefined {
+  const field = ITEM_FIELD.exec(text)?.[1];
+  const list = parts.find(({ key }) => key === 'for_each')?.explanation.root.text ?? '';
+  const branch = COLLECTOR.exec(list.trim())?.[1];
+  if (field === undefined || branch === undefined) return undefined;
+  return field === 'value' ? `${branch}.${ITEM}` : `${branch}.${ITEM}.${field}`;
 }
 
 /** Handles `100 - x` and `x / 4`, using the other operand's current value. */

@@ -17,7 +17,7 @@ const TIMES = [
   {
     name: 'interval',
     label: 'Group interval',
-    hint: 'Minimum time between updates for an alert.',
+    hint: 'Minimum time between updates for an alert. Further failures are sent sooner.',
   },
   {
     name: 'repeat',
