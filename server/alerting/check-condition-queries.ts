@@ -14,6 +14,14 @@ interface StoredState
   readonly check: string;
 }
 
+/** Older agents do not report whether a check has ever worked, so its history decides. */
+const NEVER_WORKED = `("neverWorked" OR state IN ('unknown', 'stale')
+  AND NOT EXISTS (SELECT FROM "Node" node
+    WHERE node.id = "NodeCheck"."nodeId" AND node.capabilities @> '"check-items"')
+  AND NOT EXISTS (SELECT FROM "CheckEvent" event
+    WHERE event."nodeId" = "NodeCheck"."nodeId" AND event."check" = "NodeCheck"."check"
+      AND event."from" IN ('ok', 'warning', 'critical')))`;
+
 /** Nodes with a failing check. */
 export async function findFailingNodes(sql: Sql): Promise<readonly string[]> {
   const { rows } = await sql.query<{ nodeId: string }>(
@@ -33,7 +41,8 @@ export async function findCheckConditions(
   before: readonly Condition[],
 ): Promise<readonly Condition[]> {
   const { rows } = await sql.query<StoredState>(
-    `SELECT "nodeId", "check", state, since, output, "isFlapping", "neverWorked", items
+    `SELECT "nodeId", "check", state, since, output, "isFlapping", items,
+       ${NEVER_WORKED} AS "neverWorked"
      FROM "NodeCheck"
      WHERE "nodeId" = ANY($1::text[]) AND applies AND (rank <= ${LAST_PROBLEM} OR "isFlapping"
        OR state <> 'pending' AND ("nodeId", "check") IN (SELECT * FROM unnest($2::text[], $3::text[])))`,

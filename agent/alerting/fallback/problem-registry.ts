@@ -42,8 +42,9 @@ export class ProblemRegistry {
       const report = this.#reported.get(member.metadata.id);
       if (report === undefined) continue;
       const { problems, subjects } = report;
-      const failing = (subjects?.failing ?? problems).map((one) => conditionOf(one, member));
       const own = known.get(member.metadata.id) ?? [];
+      const reported = subjects?.failing ?? problems.map((one) => ofOlderAgent(one, own));
+      const failing = reported.map((one) => conditionOf(one, member));
       const current = withOpenChecks(failing, own);
       const keys = new Set(current.map(({ key }) => key));
       conditions.push(...current);
@@ -61,6 +62,14 @@ export class ProblemRegistry {
 }
 
 const HEALTHY = { severity: 'ok', text: '', isFlapping: false, isMissing: false } as const;
+
+/** Older agents do not report whether a check has ever worked, so only an open problem shows it. */
+function ofOlderAgent(problem: Problem, before: readonly Condition[]): Problem {
+  const hasWorked = before.some(
+    ({ check, neverWorked }) => check === problem.check && !neverWorked,
+  );
+  return problem.severity === 'unknown' && !hasWorked ? { ...problem, neverWorked: true } : problem;
+}
 
 /** Why a problem is no longer reported. Older agents do not distinguish removal from recovery. */
 function outcomeOf(

@@ -17,6 +17,7 @@ import { findIncident } from '@/server/alerting/incidents/incident-detail-querie
 import { findMeasured, unfilteredQuery } from '@/server/alerting/rules/measured-alerts';
 import type { FiringAlert } from '@/server/alerting/rules/rule-alerts';
 import { isEvaluated } from '@/server/alerting/rules/rule-alerts';
+import { addCheckEvents } from '@/server/monitoring/checks/check-event-store';
 import { addEvidence } from '@/server/monitoring/checks/evidence-store';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { AlertRig } from './alert-rig';
@@ -231,4 +232,23 @@ test('a rule recovers only for the series that still exist', async () => {
     { Labels: { node: 'b' }, Value: 0 },
   ]);
   expect([...measured]).toEqual([ended[1]]);
+});
+
+test("an older agent's unknown check notifies only if its history shows that it worked", async () => {
+  await rig.addChannel('ops');
+  await rig.addNodes('ok', 'pending');
+  for (const from of ['ok', 'pending'] as const) {
+    await rig.check(from, 'redis.answers', 'unknown');
+    const event = {
+      kind: 'state',
+      from,
+      to: 'unknown',
+      check: 'redis.answers',
+      atMs: rig.clock.wallMs(),
+      output: '',
+    } as const;
+    await addCheckEvents(rig.database, [{ nodeId: from, events: [event] }]);
+  }
+  for (let round = 0; round < 3; round++) await rig.pass(180_000);
+  expect(rig.receiver.titles).toEqual(['problem: redis.answers is unknown on ok']);
 });
