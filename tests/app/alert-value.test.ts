@@ -30,10 +30,15 @@ const parameters = plain({ critical: 95, warning: 90 });
 async function lineOf(text: string): Promise<ValueLine | undefined> {
   const check = compileCheck(checkFile('memory', text), language);
   const report = { state: 'warning' } as CheckReport;
-  const { parts } = await explainCheck({ check, report }, (variables) => ({
-    ...surroundings(),
-    scope: scopeOf({ collector, parameters, variables }),
-  }));
+  const { parts } = await explainCheck(
+    { check, report, items: { all: () => [] } },
+    {
+      ofCheck: () => (variables) => ({
+        ...surroundings(),
+        scope: scopeOf({ collector, parameters, variables }),
+      }),
+    },
+  );
   return valueLineOf(parts);
 }
 

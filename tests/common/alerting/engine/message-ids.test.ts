@@ -14,7 +14,7 @@ test('reminders are not deduplicated against an earlier incident with the same c
     room.pass(15 * HOUR);
   }
   expect(room.sent.map(({ message }) => message.kind)).toEqual(
-    ['db-1', 'web-7'].flatMap(() => ['problem', 'reminder', 'reminder', 'closed']),
+    ['db-1', 'web-7'].flatMap(() => ['problem', 'reminder', 'reminder', 'recovery']),
   );
   expect(new Set(idsOf(room)).size).toBe(8);
 });
