@@ -123,7 +123,7 @@ test('an override and monitors that the agent cannot apply are shown, and alert'
     'monitors/targets/pinned.yaml': { ...monitor, nodes: ['first'] },
   });
   const problem = expect.stringMatching(
-    /monitor both, monitor pinned, override .*limit=7.*(?:stock\.log|1 more).*Upgrade/,
+    /monitor both, monitor pinned, override .*limit=7.*and 1 more.*Upgrade/,
   );
   expect(result).toMatchObject({ code: 1, stderr: problem });
   expect(await nodes()).toMatchObject({
