@@ -1,6 +1,7 @@
 import type { PackFile } from './pack-tree';
 import { didYouMean } from './schema-error';
 
+const KEYS_NAMED = 20;
 const NOTES = ['name', 'display_name', 'note', 'notes'];
 const CHECK = [
   ...NOTES,
@@ -50,9 +51,13 @@ export function unknownOriginalKeys({
   const unknownIn = (value: unknown, path: readonly string[]): string[] =>
     Object.keys(typeof value === 'object' ? (value ?? {}) : {})
       .filter((key) => !known.includes(key) && !macros.includes(`$${key}`))
-      .map(
-        (key) => `${at([...path, key])}: unknown key ${key} is ignored; ${didYouMean(key, known)}.`,
-      );
+      .flatMap((key, index, all) => {
+        if (index > KEYS_NAMED) return [];
+        const place = at([...path, key]);
+        return index < KEYS_NAMED
+          ? `${place}: unknown key ${key} is ignored; ${didYouMean(key, known)}.`
+          : `${place}: ${all.length - index} more unknown keys are ignored.`;
+      });
   const nested = root === 'service' ? unknownIn(check, ['check']) : [];
   return [...unknownIn(document, []), ...nested];
 }

@@ -1,4 +1,5 @@
 import {
+  CST,
   Document,
   isScalar,
   Lexer,
@@ -13,20 +14,23 @@ import { AppError, messageOf } from './errors';
 const DEPTH_MAX = 200;
 /** The library scans all anchors and aliases to resolve each alias. */
 const ALIASES_MAX = 1_000;
+/** Keys, values, separators and lines: about 50,000 lines of `key: value`. */
+const TOKENS_MAX = 200_000;
 /** Shorter texts parse quickly however they are nested. */
 const PRESCAN_LENGTH = 16_384;
 
-/** Parses YAML with limits on nesting and aliases. Problems are returned in `errors`. */
+/** Parses YAML with limits on size, nesting and aliases. Problems are returned in `errors`. */
 export function parseYaml(
   text: string,
   lineCounter: LineCounter,
   version: '1.1' | '1.2' = '1.2',
   options: SchemaOptions = {},
 ): Document {
-  if (text.length > PRESCAN_LENGTH && isTooDeep(text)) {
+  const excess = text.length > PRESCAN_LENGTH ? exceededLimit(text) : undefined;
+  if (excess !== undefined) {
     const empty = new Document();
     lineCounter.addNewLine(0);
-    addError(empty, `Brackets are nested more than ${DEPTH_MAX} levels deep`);
+    addError(empty, excess);
     return empty;
   }
   const source = text.includes('\n') ? text : text.replaceAll('\r', '\n');
@@ -100,12 +104,25 @@ function addError(document: Document, message: string, offset = 0): void {
   document.errors.push(new YAMLParseError([offset, offset + 1], 'UNEXPECTED_TOKEN', message));
 }
 
-function isTooDeep(text: string): boolean {
-  let depth = 0;
+const DEPTH_STEPS: ReadonlyMap<string, number> = new Map([
+  ['[', 1],
+  ['{', 1],
+  [']', -1],
+  ['}', -1],
+]);
+
+/** Scanning is much cheaper than parsing. */
+function exceededLimit(text: string): string | undefined {
+  let [depth, dashes, tokens] = [0, 0, 0];
   for (const token of new Lexer().lex(text)) {
-    if (token === '[' || token === '{') depth += 1;
-    if (token === ']' || token === '}') depth -= 1;
-    if (depth > DEPTH_MAX) return true;
+    if ([CST.SCALAR, ' '].includes(token.charAt(0))) continue;
+    depth += DEPTH_STEPS.get(token) ?? 0;
+    dashes = token === '-' ? dashes + 1 : 0;
+    if (Math.abs(depth) > DEPTH_MAX)
+      return `Brackets are nested more than ${DEPTH_MAX} levels deep`;
+    if (dashes > DEPTH_MAX) return `Lists are nested more than ${DEPTH_MAX} levels deep`;
+    if (++tokens > TOKENS_MAX)
+      return `The file exceeds the limit of ${TOKENS_MAX} YAML tokens (about 50,000 keys); split it`;
   }
-  return false;
+  return undefined;
 }

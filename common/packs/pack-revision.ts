@@ -80,6 +80,21 @@ function filesProblem(files: readonly RevisionFile[]): string | undefined {
   return conflicting && `a parent directory of ${conflicting.path} is also a file`;
 }
 
+/** Names the first deployment limit that these files exceed. */
+export function sizeProblem(
+  files: readonly Pick<RevisionFile, 'path' | 'bytes'>[],
+): string | undefined {
+  const large = files.find(({ bytes }) => bytes > PACK_FILE_BYTES_MAX);
+  if (large !== undefined)
+    return `${large.path} has ${large.bytes} bytes; a deployed file can have ${PACK_FILE_BYTES_MAX / 1_024} KiB. Split it.`;
+  if (files.length > REVISION_FILES_MAX)
+    return `Found ${files.length} files; a revision can have ${REVISION_FILES_MAX}.`;
+  const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
+  return bytes > REVISION_BYTES_MAX
+    ? `The files have ${bytes} bytes; a revision can have ${REVISION_BYTES_MAX / 1_048_576} MiB.`
+    : undefined;
+}
+
 function foldersOf(path: string): string[] {
   const parts = path.split('/');
   return parts.slice(1).map((_, index) => parts.slice(0, index + 1).join('/'));
@@ -92,7 +107,10 @@ const packFileChange = z.strictObject({
   path: packFilePath,
   text: z
     .string()
-    .max(PACK_FILE_BYTES_MAX)
+    .max(
+      PACK_FILE_BYTES_MAX,
+      `a deployed file can have ${PACK_FILE_BYTES_MAX / 1_024} KiB; split it`,
+    )
     .regex(/^[^\0]*$/, 'text must not contain NUL characters')
     .nullable(),
 });

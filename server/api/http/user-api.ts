@@ -12,6 +12,7 @@ import { CLIENT_ADDRESS_HEADER } from '@/server/platform/client-address';
 import { retryAfter } from '@/server/platform/retry-after';
 import type { Context } from '@/server/platform/trpc/context';
 import { asTrpcError } from '@/server/platform/trpc/error-codes';
+import { BODY_BYTES_MAX } from '@/server/platform/trpc/request-limits';
 import { appRouter } from '../app-router';
 import type { Services } from '../services';
 import { type Handler, pathOf } from './http-server';
@@ -36,8 +37,6 @@ export const userWire = {
   },
 };
 
-/** Far above what pages send. Bodies are parsed before authentication. */
-const BODY_BYTES_MAX = 64 * 1024;
 const BASE_PATH = '/api/trpc/';
 /** Calls that carry whole packs or values. Unauthorised callers are rejected before unpacking. */
 const LARGE_CALLS = new Set([

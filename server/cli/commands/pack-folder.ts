@@ -3,7 +3,12 @@ import { join, relative, sep } from 'node:path';
 import { AppError } from '@/common/base/errors';
 import { decodeTextFile } from '@/common/node/decode-text-file';
 import { RECORDINGS } from '@/common/packs/pack-recording';
-import { type PackDraft, type PackFileText, packFilePath } from '@/common/packs/pack-revision';
+import {
+  type PackDraft,
+  type PackFileText,
+  packFilePath,
+  sizeProblem,
+} from '@/common/packs/pack-revision';
 import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { CliOutput } from '../cli-output';
 
@@ -22,6 +27,10 @@ export async function draftOf(
   const wanted = paths
     .filter((path) => isPushed(folder, path))
     .map((path): PackFileText => ({ path, text: decodeTextFile(join(folder, path)) }));
+  const problem = sizeProblem(
+    wanted.map(({ path, text }) => ({ path, bytes: Buffer.byteLength(text) })),
+  );
+  if (problem !== undefined) throw new AppError('INVALID', `${folder}: ${problem}`);
   const left = paths
     .filter((path) => !wanted.some((file) => file.path === path))
     .map((path) => (isLink(folder, path) ? `${path} (symbolic link)` : path));

@@ -8,6 +8,7 @@ import { counted, isIterable } from './counted-subscription';
 import deprecatedFields from './deprecated-fields.json' with { type: 'json' };
 import { asTrpcError } from './error-codes';
 import { inputErrors } from './input-errors';
+import { TOO_LARGE } from './request-limits';
 import { transformer } from './transformer';
 
 /** Procedure metadata. The builder that declares a policy also enforces it. */
@@ -31,6 +32,7 @@ const trpc = initTRPC
 
 /** tRPC formats zod issues as JSON, which is unreadable in a terminal or the UI. */
 function messageFor(cause: unknown, message: string): string {
+  if (message === 'PAYLOAD_TOO_LARGE') return TOO_LARGE;
   return cause instanceof z.ZodError ? inputErrors(cause) : message;
 }
 
