@@ -22,10 +22,10 @@ export function findingOf(
   return { name, state: failures.length > 0 ? 'critical' : 'warning', text };
 }
 
-/** Two such lists and the other facts of a collector fit within its 64 KiB. */
-const LIST_BYTES_MAX = 28_000;
+/** Three such lists and the other facts of a collector fit within its 512 KiB. */
+const LIST_BYTES_MAX = 150_000;
 
-/** The leading entries that fit into a fact: about 300. */
+/** The leading entries that fit into a fact: normally more than a check has items. */
 export function withinBytes<Entry>(
   entries: readonly Entry[],
   bytesMax: number = LIST_BYTES_MAX,

@@ -26,7 +26,7 @@ export type Flatten = (data: unknown) => Flattened;
 const SERIES_MAX = 2_000;
 /** Most exporters have a few hundred series; some have thousands. */
 const RECEIVED_MAX = 5_000;
-const FACTS_BYTES_MAX = 65_536;
+const FACTS_BYTES_MAX = 524_288;
 const FACT_DEPTH_MAX = 16;
 /** A series that was absent for this many runs is forgotten. */
 const FORGET_AFTER_RUNS = 64;
@@ -253,7 +253,7 @@ function checkFactsSize(collector: string, json: string): void {
   if (json.length * 3 <= FACTS_BYTES_MAX) return;
   const sizeBytes = Buffer.byteLength(json);
   if (sizeBytes <= FACTS_BYTES_MAX) return;
-  throw new Error(`${collector}: expected at most 64 KiB of facts, found ${sizeBytes} bytes`);
+  throw new Error(`${collector}: expected at most 512 KiB of facts, found ${sizeBytes} bytes`);
 }
 
 function quote(text: string): string {

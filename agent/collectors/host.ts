@@ -63,7 +63,7 @@ export interface Host {
   readonly portable?: PortableMachine;
 }
 
-export interface RunLimits extends Pick<PluginCall, 'timeoutMs' | 'signal'> {
+export interface RunLimits extends Pick<PluginCall, 'timeoutMs' | 'signal' | 'outputBytesMax'> {
   /** Runs outside the service's sandbox. Only for read-only commands that no parameter can alter. */
   readonly isPrivileged?: boolean;
 }

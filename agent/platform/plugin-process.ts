@@ -13,6 +13,8 @@ export interface PluginCall {
   readonly signal: AbortSignal;
   /** `PATH`, the only variable inherited from the agent. */
   readonly searchPath: string;
+  /** The limit of standard output. Default: 64 KiB. */
+  readonly outputBytesMax?: number;
 }
 
 /** How a program ended. */
@@ -59,7 +61,7 @@ async function spawnPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> 
   });
   // Rejects with the cause. Without free file descriptors, the child has no streams.
   if (child.pid === undefined) await once(child, 'spawn');
-  const stdout = new BoundedText(child.stdout, 'start');
+  const stdout = new BoundedText(child.stdout, 'start', call.outputBytesMax);
   // The cause of a failure is usually at the end of the output.
   const stderr = new BoundedText(child.stderr, 'end');
   let isLate = false;
@@ -89,15 +91,14 @@ class BoundedText {
   readonly ended: Promise<void>;
   #retained = Buffer.alloc(0);
 
-  constructor(stream: Readable, keeps: 'start' | 'end') {
+  constructor(stream: Readable, keeps: 'start' | 'end', bytesMax: number = OUTPUT_BYTES_MAX) {
     this.#stream = stream;
     this.ended = new Promise((resolve) => stream.once('close', () => resolve()));
     stream.on('error', () => undefined);
     stream.on('data', (piece: Buffer) => {
-      if (keeps === 'start' && this.#retained.length === OUTPUT_BYTES_MAX) return;
+      if (keeps === 'start' && this.#retained.length === bytesMax) return;
       const all = Buffer.concat([this.#retained, piece]);
-      this.#retained =
-        keeps === 'start' ? all.subarray(0, OUTPUT_BYTES_MAX) : all.subarray(-OUTPUT_BYTES_MAX);
+      this.#retained = keeps === 'start' ? all.subarray(0, bytesMax) : all.subarray(-bytesMax);
     });
   }
 

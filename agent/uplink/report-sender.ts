@@ -1,7 +1,11 @@
 import type { Log } from '@/common/base/log';
 import { documentForProtocol } from '@/common/protocol/node-document';
 import { REPORT_LIMITS, type Report, type SampleFrame } from '@/common/protocol/report';
-import { SECTION_NAMES, SECTIONS } from '@/common/protocol/report-sections';
+import {
+  FORMER_FACTS_LENGTH_MAX,
+  SECTION_NAMES,
+  SECTIONS,
+} from '@/common/protocol/report-sections';
 import { eachSample, frameLength, packFrame } from '@/common/protocol/sample-frame';
 import { ITEMS_PROTOCOL } from '@/common/protocol/version';
 import type { EpochState } from './epoch-state';
@@ -107,11 +111,15 @@ export class ReportSender {
 /** A server rejects a report with a section that it does not know. */
 function understoodBy(protocol: number, report: Report): Report {
   const newer: string[] = SECTION_NAMES.filter((name) => SECTIONS[name].sinceProtocol > protocol);
+  const facts = report.facts.filter(
+    ({ json }) => protocol >= ITEMS_PROTOCOL || json.length <= FORMER_FACTS_LENGTH_MAX,
+  );
   const documents = report.documents.map((each) => documentForProtocol(protocol, each));
   return Object.fromEntries(
     Object.entries({
       ...report,
       ...(protocol < ITEMS_PROTOCOL && withoutItems(report)),
+      facts,
       documents,
     }).filter(([key]) => !newer.includes(key)),
   ) as Report;

@@ -31,7 +31,9 @@ function section<Item>(item: z.ZodType<Item>, rules: Omit<Section<Item>, 'item'>
   return { item, ...rules };
 }
 
-export const FACTS_LENGTH_MAX = 65_536;
+export const FACTS_LENGTH_MAX = 524_288;
+/** The limit below protocol 11. */
+export const FORMER_FACTS_LENGTH_MAX = 65_536;
 /** Estimated length of one suspicion with its indirect probes. */
 const SUSPICION_LENGTH = 300;
 

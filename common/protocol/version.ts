@@ -10,7 +10,7 @@
  * - 8: one subscription for all pushed configuration.
  * - 9: rule titles.
  * - 10: the agent's commit and capabilities; pack warnings.
- * - 11: check items.
+ * - 11: larger facts; check items.
  */
 export const PROTOCOL = 11;
 export const PROTOCOL_MIN = 2;

@@ -8,7 +8,7 @@ export type SnapshotSource = (typeof SNAPSHOT_SOURCES)[number];
 
 /** Character limits for a key or value, and for a whole part. */
 const TEXT_LENGTH = 300;
-const PART_LENGTH = 100_000;
+const PART_LENGTH = 500_000;
 
 type Parts = ReadonlyMap<SnapshotPart, SnapshotEntries>;
 type PartsOfNodes = ReadonlyMap<string, Parts>;

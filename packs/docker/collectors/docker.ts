@@ -102,7 +102,7 @@ export default defineCollector({
 
 const AT_ONCE = 6;
 const DETAILS_LIMIT_MS = 10_000;
-const NAMES_MAX = 50;
+const NAMES_MAX = 250;
 const IMAGES_MAX = 200;
 
 async function queryEngine(api: EngineApi, context: CollectContext, signal: AbortSignal) {
@@ -123,7 +123,7 @@ async function queryEngine(api: EngineApi, context: CollectContext, signal: Abor
         ...{ available: 1, version: info.ServerVersion, images: info.Images },
         image_list: await queryImages(api, limit),
         states: statesOf(listed),
-        active: withinBytes(activeContainers(listed, known), 20_000),
+        active: withinBytes(activeContainers(listed, known)),
         unhealthy: namesOf(
           listed.filter((each) => (health.get(each) ?? healthOf(each)) === 'unhealthy'),
         ),

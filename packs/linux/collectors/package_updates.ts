@@ -4,6 +4,7 @@ import {
   notEligible,
   type Outcome,
 } from '@/agent/collectors/define-collector';
+import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge, optional, type ValuesOf } from '@/agent/collectors/shape';
 import { STATUS_FILE } from '../debian/installed-packages';
@@ -21,6 +22,8 @@ import {
 
 const APK_DATABASE = '/lib/apk/db/installed';
 const NAMES_MAX = 50;
+/** About 4,000 updates. */
+const LIST_BYTES_MAX = 450_000;
 
 const SHAPE = {
   installed: gauge('count', 'Packages installed.'),
@@ -30,7 +33,8 @@ const SHAPE = {
   list_age_seconds: optional(gauge('seconds', 'Time since the package lists were updated.')),
   reboot_required: optional(fact<boolean>('True if a reboot is required.')),
   reboot_packages: optional(fact<string[]>('Packages that require a reboot.')),
-  updates: optional(fact<Update[]>('First 50 pending updates, security updates first.')),
+  updates: optional(fact<Update[]>('Pending updates, security updates first.')),
+  truncated: optional(fact<boolean>('True if the list of updates exceeds the size limit.')),
   incomplete: optional(fact<boolean>('True if the counts exclude unreadable package lists.')),
   left_out: optional(fact<string[]>('Package lists that were skipped.')),
 };
@@ -80,7 +84,7 @@ async function queryManager(host: Host, signal: AbortSignal): Promise<Outcome<Da
 async function summarize(result: Promise<QueriedUpdates>): Promise<Omit<Data, 'installed'>> {
   try {
     const { updates, security } = await result;
-    return { pending: updates.length, security, updates: mostUrgent(updates) };
+    return { pending: updates.length, security, ...listed(updates) };
   } catch (error) {
     return { incomplete: true, left_out: [error instanceof Error ? error.message : String(error)] };
   }
@@ -112,7 +116,7 @@ function debian(host: Host, found: PendingUpdates) {
     ...(found.readableLists < found.lists && { incomplete: true }),
     list_age_seconds: listAgeSeconds(host),
     ...reboot,
-    updates: mostUrgent(found.updates),
+    ...listed(found.updates),
     left_out: [...found.leftOut],
   };
 }
@@ -156,8 +160,10 @@ function listAgeSeconds(host: Host): number | undefined {
   return Math.max(0, (host.wallMs() - Math.max(...times)) / 1_000);
 }
 
-function mostUrgent(updates: readonly Update[]): Update[] {
-  return updates
-    .toSorted((a, b) => Number(b.security) - Number(a.security) || (a.name < b.name ? -1 : 1))
-    .slice(0, NAMES_MAX);
+function listed(all: readonly Update[]): Pick<Data, 'updates' | 'truncated'> {
+  const sorted = all.toSorted(
+    (a, b) => Number(b.security) - Number(a.security) || (a.name < b.name ? -1 : 1),
+  );
+  const updates = withinBytes(sorted, LIST_BYTES_MAX);
+  return { updates, truncated: updates.length < all.length };
 }

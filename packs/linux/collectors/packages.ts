@@ -1,47 +1,82 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge } from '@/agent/collectors/shape';
 import { readInstalledPackages, STATUS_FILE } from '../debian/installed-packages';
 import { perHost } from '../per-host';
+import { queryOn } from '../updates/query-updates';
 
 const APK_DATABASE = '/lib/apk/db/installed';
+const PACMAN_DATABASE = '/var/lib/pacman/local';
+const RPM_DATABASES = ['/usr/lib/sysimage/rpm', '/var/lib/rpm'].flatMap((folder) =>
+  ['rpmdb.sqlite', 'Packages.db', 'Packages'].map((file) => `${folder}/${file}`),
+);
 
-/** A collector's facts are limited to 64 KiB. A package needs about 25 characters. */
-const LENGTH_MAX = 48_000;
+/** About 12,000 packages. */
+const LIST_BYTES_MAX = 500_000;
 
 /**
- * Lists packages for comparison across hosts and time. Sources: `/var/lib/dpkg/status` or the apk
- * database, reread when the mtime changes.
+ * Lists packages for comparison across hosts and time. Sources: the database of dpkg, rpm, apk
+ * or pacman, reread when the mtime changes.
  */
 export default defineCollector({
   name: 'packages',
   summary: 'Installed packages and their versions.',
   intervalMs: 300_000,
+  timeoutMs: 60_000,
   shape: {
     count: gauge('count', 'Packages installed.'),
     installed: fact<string[]>('Package names and versions, sorted by name, up to the size limit.'),
+    truncated: fact<boolean>('True if the list exceeds the size limit.'),
   },
-  async collect({ host }) {
-    const file = [STATUS_FILE, APK_DATABASE].find((path) => host.exists(path));
-    if (file === undefined) {
-      return notEligible(`no package database: neither ${STATUS_FILE} nor ${APK_DATABASE} exists`);
-    }
+  async collect({ host, signal }) {
+    const databases = [STATUS_FILE, APK_DATABASE, PACMAN_DATABASE, ...RPM_DATABASES];
+    // dpkg installed as a tool on another distribution has an empty database.
+    const file = databases.find(
+      (path) => host.exists(path) && (path !== STATUS_FILE || host.sizeBytes(path) !== 0),
+    );
+    if (file === undefined) return notEligible('no dpkg, rpm, apk or pacman database found');
     const known = memory(host);
-    const modifiedMs = host.modifiedMs(file);
-    if (known.packages === undefined || known.modifiedMs !== modifiedMs) {
-      known.packages = file === STATUS_FILE ? await fromDpkg(host) : fromApk(host.readText(file));
-      known.modifiedMs = modifiedMs;
+    const mark = `${host.modifiedMs(file)} ${host.sizeBytes(`${file}-wal`)}`;
+    if (known.packages === undefined || known.mark !== mark) {
+      known.packages = await readPackages(host, file, signal);
+      known.mark = mark;
     }
-    return {
-      kind: 'data',
-      data: { count: known.packages.length, installed: withinLength(known.packages) },
-    };
+    const count = known.packages.length;
+    const installed = withinBytes(known.packages, LIST_BYTES_MAX);
+    return { kind: 'data', data: { count, installed, truncated: installed.length < count } };
   },
 });
 
-const memory = perHost<{ packages?: readonly string[]; modifiedMs?: number | undefined }>(
-  () => ({}),
-);
+const memory = perHost<{ packages?: readonly string[]; mark?: string }>(() => ({}));
+
+async function readPackages(
+  host: Host,
+  file: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  if (file === STATUS_FILE) return fromDpkg(host);
+  if (file === APK_DATABASE) return fromApk(host.readText(file));
+  if (file === PACMAN_DATABASE)
+    return host
+      .list(file)
+      .flatMap((name) => /^(.+)-([^-]+-[^-]+)$/.exec(name)?.slice(1).join(' ') ?? [])
+      .sort();
+  return fromRpm(
+    await queryOn(host, signal)('rpm', '-qa', '--queryformat', '%{name} %{arch} %{evr}\n'),
+  );
+}
+
+function fromRpm(text: string): readonly string[] {
+  const rows = [...text.matchAll(/^(\S+) (\S+) (\S+)$/gm)];
+  // rpm exits with 0 even if it cannot open its database.
+  if (rows.length === 0) throw new Error('rpm listed no packages; run rpm -qa to see why');
+  const own = ['noarch', rows.find(([, name]) => name === 'rpm')?.[2]];
+  return rows
+    .filter(([, name]) => name !== 'gpg-pubkey')
+    .map(([, name, arch, version]) => `${name}${own.includes(arch) ? '' : `:${arch}`} ${version}`)
+    .sort();
+}
 
 async function fromDpkg(host: Host): Promise<readonly string[]> {
   const { packages, architecture } = await readInstalledPackages(host);
@@ -62,12 +97,4 @@ export function fromApk(text: string): readonly string[] {
       return name === undefined ? [] : [`${name} ${/^V:(.+)$/m.exec(stanza)?.[1] ?? ''}`.trim()];
     })
     .sort();
-}
-
-function withinLength(packages: readonly string[]): string[] {
-  let length = 0;
-  return packages.filter((one) => {
-    length += one.length + 3;
-    return length <= LENGTH_MAX;
-  });
 }

@@ -109,9 +109,8 @@ function factsOf(host: Host, units: readonly Unit[], enabled: readonly string[])
     crash_looping: namesOf(loops),
     failures: withinBytes(
       failures.map((one) => (one.cause === undefined ? one : { ...one, boot })),
-      18_000,
     ),
-    loops: withinBytes(loops, 6_000),
+    loops: withinBytes(loops),
     daemons: withinBytes(daemonsOf(units, enabled)),
   };
 }

@@ -1,7 +1,7 @@
 import type { Mount } from './mount-table';
 
 /** Maximum mounts to query. The shortest mount points take priority. */
-export const MOUNTS_MAX = 128;
+export const MOUNTS_MAX = 256;
 
 /**
  * The mounts to monitor: each file system once, under its shortest mount point.

@@ -28,8 +28,6 @@ interface Reading {
 const STATES = '--state=failed,activating,deactivating,reloading,running';
 /** Scopes belong to sessions and containers. */
 const TYPES = '--type=service,mount,automount,swap,socket,timer,path';
-/** Keeps the output below the limit of `Host.run`. */
-const UNITS_AT_ONCE = 100;
 const history = perHost(() => new Map<string, Reading>());
 
 /** @returns `undefined` if systemctl fails */
@@ -53,13 +51,11 @@ export async function readUnits(host: Host, signal: AbortSignal): Promise<Unit[]
   const changed = rows.filter(
     ({ name, state, mark }) => state === 'activating' || known.get(name)?.mark !== mark,
   );
-  const shown: (string | undefined)[] = [];
-  for (let from = 0; from < changed.length; from += UNITS_AT_ONCE) {
-    const names = changed.slice(from, from + UNITS_AT_ONCE).map(({ name }) => name);
-    shown.push(await systemctl('show', `--property=${PROPERTIES}`, '--', ...names));
-  }
-  if (shown.includes(undefined)) return undefined;
-  const fresh = parseProperties(shown.join('\n\n'));
+  const names = changed.map(({ name }) => name);
+  const shown =
+    names.length === 0 ? '' : await systemctl('show', `--property=${PROPERTIES}`, '--', ...names);
+  if (shown === undefined) return undefined;
+  const fresh = parseProperties(shown);
   const before = new Map(known);
   const nowMs = host.nowMs();
   known.clear();

@@ -1,5 +1,6 @@
 import type { Host } from '@/agent/collectors/host';
 import { withDnfCache } from '@/agent/collectors/service/dnf-cache';
+import { LISTING_BYTES_MAX, truncationOf } from '@/agent/collectors/service/program-output';
 
 export type Update = {
   readonly name: string;
@@ -20,8 +21,15 @@ export type Query = (...words: string[]) => Promise<string>;
 export function queryOn(host: Host, signal: AbortSignal): Query {
   return async (...words) => {
     // dnf and zypper can need more memory than the agent's service may use.
-    const exit = await host.run(words, { timeoutMs: 50_000, signal, isPrivileged: true });
+    const exit = await host.run(words, {
+      timeoutMs: 50_000,
+      signal,
+      isPrivileged: true,
+      outputBytesMax: LISTING_BYTES_MAX,
+    });
     if (exit.is === 'failed') throw new Error(`${words[0]} failed: ${exit.reason}`);
+    const truncation = truncationOf(exit.stdout, LISTING_BYTES_MAX);
+    if (truncation !== undefined) throw new Error(`${words[0]} failed: ${truncation}`);
     // apk only warns about a missing index.
     if (exit.code === 0 && !/^WARNING: (?:opening|Ignoring)/m.test(exit.stderr)) return exit.stdout;
     throw new Error(`${words[0]} failed: ${(exit.stderr || exit.stdout).trim().slice(-300)}`);

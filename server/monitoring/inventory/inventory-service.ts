@@ -19,19 +19,22 @@ const NODES_MAX = 2_000;
 /** Other queries get their turn between batches. */
 const NODES_PER_BATCH = 50;
 
-/** The agent cuts the package list at 48,000 characters, and the other lists at a count. */
+/** Agents of version 0.1.0 cut packages and updates at these sizes without reporting it. */
 const PACKAGES_LENGTH_NEAR_LIMIT = 47_800;
 const UPDATES_MAX = 50;
 const PORTS_MAX = 256;
 
-const packages = z.object({ installed: z.array(z.string()) }).transform(({ installed }) => ({
-  items: installed.map((line) => {
-    const [name = '', detail = ''] = line.split(' ');
-    return { name, detail, note: '' };
-  }),
-  isTruncated:
-    installed.reduce((length, line) => length + line.length + 3, 0) > PACKAGES_LENGTH_NEAR_LIMIT,
-}));
+const packages = z
+  .object({ installed: z.array(z.string()), truncated: z.boolean().optional() })
+  .transform(({ installed, truncated }) => ({
+    items: installed.map((line) => {
+      const [name = '', detail = ''] = line.split(' ');
+      return { name, detail, note: '' };
+    }),
+    isTruncated:
+      truncated ??
+      installed.reduce((length, line) => length + line.length + 3, 0) > PACKAGES_LENGTH_NEAR_LIMIT,
+  }));
 
 const update = z.object({
   name: z.string(),
@@ -40,14 +43,16 @@ const update = z.object({
   security: z.boolean().nullish(),
 });
 
-const updates = z.object({ updates: z.array(update) }).transform((facts) => ({
-  items: facts.updates.map(({ name, installed, candidate, security }) => ({
-    name,
-    detail: [installed, candidate].filter(Boolean).join(' → '),
-    note: security ? 'security' : '',
-  })),
-  isTruncated: facts.updates.length >= UPDATES_MAX,
-}));
+const updates = z
+  .object({ updates: z.array(update), truncated: z.boolean().optional() })
+  .transform((facts) => ({
+    items: facts.updates.map(({ name, installed, candidate, security }) => ({
+      name,
+      detail: [installed, candidate].filter(Boolean).join(' → '),
+      note: security ? 'security' : '',
+    })),
+    isTruncated: facts.truncated ?? facts.updates.length >= UPDATES_MAX,
+  }));
 
 const sockets = z.array(
   z.object({ address: z.string(), port: z.number(), process: z.string().nullable() }),

@@ -211,8 +211,8 @@ const NONSENSE: readonly [string, Spec, unknown, string][] = [
   [
     'facts too large',
     anyFact,
-    { ports: 'é'.repeat(40_000) },
-    'load: expected at most 64 KiB of facts, found 80012 bytes',
+    { ports: 'é'.repeat(300_000) },
+    'load: expected at most 512 KiB of facts, found 600012 bytes',
   ],
   [
     'too many series',

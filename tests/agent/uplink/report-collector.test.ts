@@ -72,7 +72,7 @@ test('every report stays within the server limits for any input', () => {
       detector: '',
     });
   }
-  collector.facts('monster', { text: 'x'.repeat(70_000) });
+  collector.facts('monster', { text: 'x'.repeat(600_000) });
   collector.stop();
   for (const report of reports) expect(reportSchema.safeParse(report).success).toBe(true);
   const frames = reports.flatMap((report) => report.frames);

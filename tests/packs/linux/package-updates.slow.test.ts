@@ -213,7 +213,7 @@ describe('package_updates', () => {
     expect(await dataFrom(packageUpdates, host)).toMatchObject({ pending: 1 });
   });
 
-  test('reports at most fifty names', async () => {
+  test('lists every pending update', async () => {
     const names = Array.from({ length: 80 }, (_, n) => `lib${n}`);
     const host = hostWith({
       [STATUS]: [DPKG, ...names.map((name) => installed(name, '1'))].join('\n'),
@@ -221,7 +221,7 @@ describe('package_updates', () => {
     });
     const data = await dataFrom<{ pending: number; updates: unknown[] }>(packageUpdates, host);
     expect(data.pending).toBe(80);
-    expect(data.updates).toHaveLength(50);
+    expect(data.updates).toHaveLength(80);
   });
 
   test('counts the packages of apk, and is not eligible where it cannot read a database', async () => {

@@ -20,16 +20,49 @@ describe('the installed packages', () => {
     ].join('\n');
     expect(await dataFrom(packages, hostWith({ [STATUS]: status }))).toEqual({
       count: 4,
+      truncated: false,
       installed: ['dpkg 1.21.22', 'libc6 2.36-9', 'libc6:i386 2.36-9', 'zsh 5.9-4'],
     });
   });
 
-  test('fit into a report, however many there are', async () => {
-    const many = Array.from({ length: 5_000 }, (_, at) => installed(`package-${at}`, '1.0.0-1'));
-    const host = hostWith({ [STATUS]: [installed('dpkg', '1'), ...many].join('\n') });
-    const data = (await dataFrom(packages, host)) as { count: number; installed: string[] };
-    expect(data.count).toBe(5_001);
-    expect(JSON.stringify(data.installed).length).toBeLessThan(60_000);
+  test.each([
+    [8_000, false],
+    [30_000, true],
+  ])('fit into a report if there are %i', async (length, truncated) => {
+    const many = Array.from({ length }, (_, at) => installed(`package-${at}`, '1.0.0-1'));
+    const data = await dataFrom(
+      packages,
+      hostWith({ [STATUS]: [installed('dpkg', '1'), ...many].join('\n') }),
+    );
+    expect(data).toMatchObject({ count: length + 1, truncated });
+    expect(data.installed.length === length + 1).toBe(!truncated);
+    expect(JSON.stringify(data).length).toBeLessThan(524_288);
+  });
+
+  test.each(['/var/lib/rpm/Packages', '/usr/lib/sysimage/rpm/rpmdb.sqlite'])(
+    'are listed by rpm if %s exists',
+    async (path) => {
+      const printing = (stdout: string) => ({
+        ...hostWith({ [path]: 'x', [STATUS]: '' }),
+        run: async () => ({ is: 'ended', code: 0, stdout, stderr: '' }),
+      });
+      const list =
+        'rpm x86_64 4.16-1\nglibc i686 2.34-6\ngpg-pubkey (none) a-b\ntzdata noarch 1:2026-1\n';
+      expect((await dataFrom(packages, printing(list))).installed).toEqual([
+        'glibc:i686 2.34-6',
+        'rpm 4.16-1',
+        'tzdata 1:2026-1',
+      ]);
+      await expect(dataFrom(packages, printing(''))).rejects.toThrow('rpm listed no packages');
+    },
+  );
+
+  test('of Arch are read from the database of pacman', async () => {
+    const host = hostWith({
+      '/var/lib/pacman/local/gcc-libs-14.1-2/desc': '',
+      '/var/lib/pacman/local/ALPM_DB_VERSION': '9',
+    });
+    expect((await dataFrom(packages, host)).installed).toEqual(['gcc-libs 14.1-2']);
   });
 
   test('of Alpine are read from the database of apk', () => {
