@@ -28,8 +28,8 @@ const CAPITALIZE_FIRST = defineFunction({
   examples: [],
   run({ text }, { meter }) {
     const given = textOf(text, meter);
-    // A first word with a dot, dash or digit is an identifier, so preserve its case.
-    return /^[a-z]+(\s|$)/.test(given) ? given.charAt(0).toUpperCase() + given.slice(1) : given;
+    // A first word with a dot, dash or digit is an identifier, as is an item before its check.
+    return /^[a-z]+(\s(?!\()|$)/.test(given) ? given.charAt(0).toUpperCase() + given.slice(1) : given;
   },
 });
 
