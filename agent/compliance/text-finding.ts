@@ -96,5 +96,8 @@ export function requireOneLine(text: string, what: string): string {
 async function textDifference(write: FileChange, { files }: MachineView): Promise<Difference> {
   const difference = lineDifference(write.path, write.was ?? '', write.content);
   if (!(await isPrivate(write, files))) return difference;
-  return { ...difference, expected: 'different content', found: 'private content' };
+  // Account names are public in /etc/passwd.
+  const account = write.path === '/etc/shadow' && /^"([\w.-]{1,32}):/.exec(difference.found)?.[1];
+  const what = account ? `${difference.what} (account ${account})` : difference.what;
+  return { what, expected: 'different content', found: 'private content' };
 }

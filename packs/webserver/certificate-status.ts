@@ -104,8 +104,8 @@ export function certificateStatus(
   const stepMs = Math.abs(leftMs) < 2 * DAY_MS || file.thresholdScale < 0.25 ? HOUR_MS : DAY_MS;
   const steps = Math.floor(leftMs / stepMs);
   const hours = Math.round(Math.abs(leftMs) / HOUR_MS);
-  const span =
-    hours < 24 ? formatPlural(hours, 'hour') : formatPlural(Math.round(hours / 24), 'day');
+  const shortSpan = hours === 0 ? 'less than an hour' : formatPlural(hours, 'hour');
+  const span = hours < 24 ? shortSpan : formatPlural(Math.round(hours / 24), 'day');
   const expiry = leftMs < 0 ? `expired ${span} ago` : `expires in ${span}`;
   return {
     readable: true,

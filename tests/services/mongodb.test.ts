@@ -107,15 +107,16 @@ describe.runIf(hasPrograms(SERVER))('MongoDB', () => {
       tls: true,
       tls_ca: tls.ca,
     };
-    for (const [change, expected] of [
+    for (const [change, expected, reason = ''] of [
       [{}, /^ok/],
-      [{ user: '' }, /^unknown.*Unauthorized/],
-      [{ password: 'wr0ng-horse' }, /^unknown.*AuthenticationFailed/],
+      [{ user: '' }, /^ok: .*need set-up/, 'Unauthorized'],
+      [{ password: 'wr0ng-horse' }, /^ok: .*need set-up/, 'AuthenticationFailed'],
       [{ tls_ca: tls.otherCa }, /^unknown.*not trusted/],
       [{ host: `localhost:${port}/?tlsInsecure=true&appName=` }, /^unknown.*not a URL/],
     ] as const) {
       using pack = await packOnMachine('mongodb', { ...right, ...change });
       await expectCheck(pack, 'availability').toMatch(expected);
+      expect((await pack.run()).reason).toContain(reason);
       expect(pack.everything()).not.toContain('horse');
     }
     await eventually(() => builtAgentPrints('mongodb', right)).toContain('dbstats.admin.datasize');

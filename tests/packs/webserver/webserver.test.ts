@@ -112,6 +112,7 @@ describe('certificates', () => {
     [90, 30, true, /^ok/],
     [90, 10, true, /^warning: nginx certificate Shop.pem \(shop.test\) expires in 10 days$/],
     [90, -1, true, /^critical: .* expired 1 day ago/],
+    [90, 0, true, /^critical: .* expired less than an hour ago/],
     [6, 2, true, /^ok/],
     [6, 1, true, /^warning/],
     [1, 0.5, true, /^ok/],
