@@ -20,6 +20,15 @@ export function asLabelName(label: string): string {
 }
 
 export function labelsOf(metric: string, node: string, own: Labels): Labels {
-  const renamed = Object.entries(own).map(([label, value]) => [asLabelName(label), value]);
-  return { __name__: asMetricName(metric), node, ...Object.fromEntries(renamed) };
+  const labels = new Map([
+    ['__name__', asMetricName(metric)],
+    ['node', node],
+  ]);
+  for (const [label, value] of Object.entries(own)) {
+    let name = asLabelName(label);
+    while (name !== label && (labels.has(name) || Object.hasOwn(own, name)))
+      name = `exported_${name}`;
+    labels.set(name, value);
+  }
+  return Object.fromEntries(labels);
 }

@@ -17,6 +17,7 @@ import type { Handler } from './http-server';
 import { authoriseMetricRequest } from './metric-request';
 import { readBytes } from './read-body';
 import { sendJson } from './responses';
+import { writeOptions } from './write-options';
 
 /** Before and after decompression. */
 const BODY_MIB_MAX = 8;
@@ -40,8 +41,9 @@ export function createOtlpHandler(services: Services): Handler {
       const actor = await authoriseMetricRequest('metrics.write', services, request);
       const refusal = formRefusal(request);
       if (refusal !== undefined) return refuse(...refusal);
-      const converted = new OtlpSeries(readExportRequest(await bodyOf(request), isJson));
-      const partialSuccess = await store(services, converted, actor);
+      const { honorsLabels, promoted } = writeOptions(request);
+      const converted = new OtlpSeries(readExportRequest(await bodyOf(request), isJson), promoted);
+      const partialSuccess = await store(services, converted, actor, honorsLabels);
       if (isJson) sendJson(response, 200, { partialSuccess });
       else sendProtobuf(response, 200, encodeExportResponse(partialSuccess));
     } catch (thrown) {
@@ -59,14 +61,12 @@ async function store(
   { received }: Services,
   { series, problems, rejectedPoints }: OtlpSeries,
   actor: Actor,
+  honorsLabels: boolean,
 ): Promise<PartialSuccess | undefined> {
-  const { samples, problem } = await received.take(batchOf(series), actor);
+  const { samples, problem } = await received.receive(batchOf(series), actor, honorsLabels);
   const messages = [...problems].map(([reason, metric]) => `${metric}: ${reason}.`);
   const dropped = series.length - samples;
-  if (dropped > 0)
-    messages.push(
-      `${dropped} samples were rejected: ${problem || 'they are older than the retention'}.`,
-    );
+  if (problem !== '') messages.push(`${dropped} samples were rejected: ${problem}.`);
   if (messages.length === 0) return undefined;
   return { rejectedDataPoints: rejectedPoints + dropped, errorMessage: messages.join(' ') };
 }

@@ -8,6 +8,7 @@ import type { Handler } from './http-server';
 import { authoriseMetricRequest } from './metric-request';
 import { readBytes } from './read-body';
 import { sendText } from './responses';
+import { writeOptions } from './write-options';
 
 const BODY_MIB_MAX = 8;
 
@@ -24,7 +25,11 @@ export function createRemoteWriteHandler(services: Services): Handler {
         return sendText(response, refusal.status, `${refusal.sentence}\n`);
       }
       const batch = readWriteRequest(await readBytes(request, BODY_MIB_MAX));
-      const { samples, problem } = await services.received.take(batch, actor);
+      const { samples, problem } = await services.received.receive(
+        batch,
+        actor,
+        writeOptions(request).honorsLabels,
+      );
       if (problem === '') response.writeHead(204).end();
       else
         sendText(

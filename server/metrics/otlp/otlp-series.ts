@@ -14,6 +14,20 @@ const INFO_LENGTH_MAX = 128;
 const DELTA =
   'delta temporality is not supported; set OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE=cumulative';
 
+const MERGED =
+  'several resources have the same labels; set service.instance.id, or add ?promote=ATTRIBUTE to the URL';
+
+/** They identify a resource that has no `service.instance.id`. */
+const IDENTIFYING = [
+  'host_name',
+  'container_name',
+  'k8s_cluster_name',
+  'k8s_node_name',
+  'k8s_namespace_name',
+  'k8s_pod_name',
+  'k8s_container_name',
+];
+
 /** A name suffix, a value and an optional label. */
 type Value = readonly [suffix: string, value: number, label?: SentLabels[number]];
 
@@ -26,9 +40,16 @@ export class OtlpSeries {
   /** `job` and `instance` of the current resource. */
   #target: SentLabels = [];
   #latestMs = 0;
+  readonly #promoted: readonly string[];
+  /** Labels from the attributes of the current resource. Those of a data point take priority. */
+  #identity: SentLabels = [];
+  #resource = '';
+  /** The resource that first wrote each series. */
+  readonly #owners = new Map<string, string>();
 
   /** @throws {AppError} INVALID for too many series */
-  constructor(resources: readonly ResourceMetrics[]) {
+  constructor(resources: readonly ResourceMetrics[], promoted: readonly string[] = []) {
+    this.#promoted = promoted.map((key) => key.trim().replaceAll(/\W/g, '_'));
     for (const resource of resources) this.#addResource(resource);
   }
 
@@ -41,6 +62,9 @@ export class OtlpSeries {
     } = Object.fromEntries(labelsOfAttributes(resource?.attributes ?? []));
     const job = [namespace, name].filter(Boolean).join('/');
     this.#target = Object.entries({ job, instance }).filter(([, value]) => value !== '');
+    const promoted = instance === '' ? [...IDENTIFYING, ...this.#promoted] : this.#promoted;
+    this.#identity = Object.entries(others).filter(([label]) => promoted.includes(label));
+    this.#resource = JSON.stringify(others);
     this.#latestMs = 0;
     for (const metric of scopeMetrics.flatMap(({ metrics }) => metrics)) this.#addMetric(metric);
     const info = Object.entries(others).map(([label, value]) => [label, shortened(value)] as const);
@@ -91,8 +115,14 @@ export class OtlpSeries {
       this.#reject(base, `a data point needs a time and at most ${LABELS_MAX} attributes`, 1);
       return;
     }
+    const labels = [...this.#identity, ...labelsOfAttributes(attributes)];
+    const key = JSON.stringify([base, this.#target, labels]);
+    if ((this.#owners.get(key) ?? this.#resource) !== this.#resource) {
+      this.#reject(base, MERGED, 1);
+      return;
+    }
+    this.#owners.set(key, this.#resource);
     this.#latestMs = Math.max(this.#latestMs, atMs);
-    const labels = [...labelsOfAttributes(attributes)];
     for (const [suffix, value, label] of values) {
       const all = label === undefined ? labels : [...labels, label];
       this.#add(base + suffix, all, atMs, flags & NO_RECORDED_VALUE ? STALE_MARKER : value);

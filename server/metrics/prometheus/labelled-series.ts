@@ -17,6 +17,7 @@ import {
   findMetricDescriptions,
   findMetricNames,
 } from '../storage/series-queries';
+import { HONOR_SUFFIX, keepsNodeLabel } from './own-labels';
 import { RULE_SOURCE } from './rule-source';
 import { SeriesCache, type SeriesCacheDeps } from './series-cache';
 
@@ -78,7 +79,7 @@ export class SeriesByLabels implements SeriesIndex {
     const all = await this.#nodeNames();
     const nodes = isOfAll
       ? all
-      : all.filter(({ id, name }) => id === RULE_SOURCE.id || isNode({ node: name }));
+      : all.filter(({ id, name }) => keepsNodeLabel(id) || isNode({ node: name }));
     const found = (await this.#held.find(metrics, nodes, liveDay)).filter(({ labels }) =>
       tests.every((matches) => matches(labels)),
     );
@@ -104,7 +105,10 @@ export class SeriesByLabels implements SeriesIndex {
       return (await this.#names(liveDay)).map(({ labels }) => labels.__name__);
     if (label === 'node') {
       const sources = await this.#nodeNames();
-      return sources.filter(({ id }) => id !== RULE_SOURCE.id).map(({ name }) => name);
+      const names = sources.filter(({ id }) => !keepsNodeLabel(id)).map(({ name }) => name);
+      if (!sources.some(({ id }) => id.endsWith(HONOR_SUFFIX))) return names;
+      const sent = await findLabelValues(this.#deps.database, liveDay, ['node']);
+      return [...new Set([...names, ...sent.map(({ value }) => value)])];
     }
     const own = (await this.#ownLabels(liveDay)).filter((name) => asLabelName(name) === label);
     const rows = await findLabelValues(this.#deps.database, liveDay, own);

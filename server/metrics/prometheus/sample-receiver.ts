@@ -5,10 +5,12 @@ import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import { noReceivedCounts } from '../storage/received-counts';
 import { addRejectionCounts } from '../storage/sample-intake';
-import type { SampleStore, SeriesFrame } from '../storage/sample-store';
+import type { PreparedAppend, SampleStore, SeriesFrame } from '../storage/sample-store';
 import { NOT_STORED } from '../storage/series-index';
 import { saveSource } from '../storage/source-store';
 import { droppedOf, type IdentifyDeps, identifySeries } from './identify-series';
+import { LatestSamples } from './latest-samples';
+import { HONOR_SUFFIX } from './own-labels';
 import type { SeriesBatch } from './series-batch';
 
 /** Maximum requests queued for the database. Further senders must retry. */
@@ -31,10 +33,16 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
   const names = new Map<string, string>();
   const counts = noReceivedCounts();
   let waiting = 0;
+  let latest: LatestSamples | undefined;
 
-  async function write(batch: SeriesBatch, source: string): Promise<TakenSamples> {
+  async function write(
+    batch: SeriesBatch,
+    source: string,
+    guard?: LatestSamples,
+  ): Promise<TakenSamples> {
     const { ids, misnamed, problems } = await identifySeries(batch, source, { database, store });
-    const append = store.prepare(framesOf(batch, ids));
+    const { frames, conflicts } = framesOf(batch, ids, guard);
+    const append = store.prepare(frames);
     await database.transaction((sql) => store.journal(sql, append));
     store.apply(append);
     counts.samples += append.samples;
@@ -43,15 +51,21 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
       'bad-name': countOf(batch, misnamed),
       'too-many-series': countOf(batch, droppedOf(ids)) - countOf(batch, misnamed),
     });
-    return { samples: append.samples, problem: [...problems].join(', and ') };
+    return {
+      samples: append.samples,
+      problem: [...problems, ...lossesOf(batch, frames, append, conflicts)].join(', and '),
+    };
   }
 
   /**
-   * Stores samples durably. For equal timestamps the later sample wins. Samples older than the
-   * retention are dropped.
+   * Stores samples durably. For equal timestamps the later sample wins, unless `guard` rejects it.
    * @throws {AppError} INVALID for a series without a name; BUSY while nothing can be written
    */
-  async function takeFrom(source: SampleSource, batch: SeriesBatch): Promise<TakenSamples> {
+  async function takeFrom(
+    source: SampleSource,
+    batch: SeriesBatch,
+    guard?: LatestSamples,
+  ): Promise<TakenSamples> {
     if (database.health().full) {
       throw new AppError('BUSY', 'The server’s disk is full; try again later.');
     }
@@ -61,7 +75,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
     waiting += 1;
     try {
       await remember(source);
-      return await write(batch, source.id);
+      return await write(batch, source.id, guard);
     } finally {
       waiting -= 1;
     }
@@ -71,8 +85,15 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
     takeFrom,
 
     /** Stores samples under the name of the caller's token or account. */
-    take: (batch: SeriesBatch, { source, user }: Actor): Promise<TakenSamples> =>
-      takeFrom(source.kind === 'token' ? { id: source.tokenId, name: source.name } : user, batch),
+    take: (batch: SeriesBatch, actor: Actor): Promise<TakenSamples> =>
+      takeFrom(sourceOf(actor), batch),
+
+    /** As `take`, with the rules of Prometheus: a second value for the same time is rejected. */
+    receive(batch: SeriesBatch, actor: Actor, honorsLabels: boolean): Promise<TakenSamples> {
+      const { id, name } = sourceOf(actor);
+      latest ??= new LatestSamples();
+      return takeFrom({ id: honorsLabels ? id + HONOR_SUFFIX : id, name }, batch, latest);
+    },
 
     /** Also updated by the Graphite listener. */
     counts,
@@ -86,7 +107,12 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
 }
 
 /** Groups samples by timestamp for storage. */
-function framesOf({ times, values, ends }: SeriesBatch, ids: readonly number[]): SeriesFrame[] {
+function framesOf(
+  { times, values, ends }: SeriesBatch,
+  ids: readonly number[],
+  guard?: LatestSamples,
+): { frames: SeriesFrame[]; conflicts: number } {
+  let conflicts = 0;
   const moments = new Map<number, Moment>();
   let moment: Moment | undefined;
   let place = 0;
@@ -95,15 +121,49 @@ function framesOf({ times, values, ends }: SeriesBatch, ids: readonly number[]):
     const id = ids[place] as number;
     const atMs = times[index] as number;
     if (id === NOT_STORED) continue;
+    const value = toStoredValue(values[index] as number);
+    if (guard?.admit(id, atMs, value) === false) {
+      conflicts += 1;
+      continue;
+    }
     if (moment?.atMs !== atMs) moment = momentOf(moments, atMs);
     moment.ids.push(id);
-    moment.values.push(toStoredValue(values[index] as number));
+    moment.values.push(value);
   }
-  return [...moments.values()].map(({ atMs, ...moment }) => ({
+  const frames = [...moments.values()].map(({ atMs, ...moment }) => ({
     atMs,
     seriesIds: new Uint32Array(moment.ids),
     values: new Float64Array(moment.values),
   }));
+  return { frames, conflicts };
+}
+
+/** What was not stored as it was sent. */
+function lossesOf(
+  { histograms = 0 }: SeriesBatch,
+  sent: readonly SeriesFrame[],
+  { frames, refused }: PreparedAppend,
+  conflicts: number,
+): string[] {
+  const newestMs = frames.reduce((most, { atMs }) => Math.max(most, atMs), 0);
+  const ahead = frames.length === 0 ? [] : sent.filter(({ atMs }) => atMs > newestMs + 1);
+  const counts = [
+    [refused['too-old'], 'samples are older than the retention'],
+    [
+      conflicts,
+      'samples have the same labels and time as another value; give each sender an instance label',
+    ],
+    [histograms, 'native histograms are not supported; send classic histograms'],
+    [
+      ahead.reduce((sum, { values }) => sum + values.length, 0),
+      'samples are in the future and were moved to the present; check the clock',
+    ],
+  ] as const;
+  return counts.flatMap(([count, text]) => (count > 0 ? [`${count} ${text}`] : []));
+}
+
+function sourceOf({ source, user }: Actor): SampleSource {
+  return source.kind === 'token' ? { id: source.tokenId, name: source.name } : user;
 }
 
 interface Moment {

@@ -20,6 +20,8 @@ export interface SeriesBatch {
   readonly values: readonly number[];
   /** The end offset of each series in the sample columns. */
   readonly ends: readonly number[];
+  /** Native histogram samples, which cannot be stored. */
+  readonly histograms?: number;
   /** @throws {AppError} INVALID */
   labelsAt(place: number): SentLabels;
   /** The raw label bytes, a cache key that avoids parsing them again. */

@@ -1,12 +1,11 @@
 import type { Clock } from '@/common/base/clock';
-import { asMetricName, labelsOf } from '@/common/metrics/promql/metric-labels';
 import type { LabelledSeries } from '@/common/metrics/promql/query-source';
 import type { Database } from '@/server/db/database';
 import type { NodeName } from '../graphite/source-name-queries';
 import { LIVE_RETENTION_MS } from '../storage/live-day';
 import type { SampleStore } from '../storage/sample-store';
 import { findSeriesOfMetrics } from '../storage/series-queries';
-import { RULE_SOURCE } from './rule-source';
+import { queryLabels } from './own-labels';
 
 /** The cache limit, at about 500 bytes per series. Least recently used nodes are evicted. */
 const HELD_MAX = 50_000;
@@ -108,10 +107,7 @@ export class SeriesCache {
         id,
         isCounter: kind === 'counter',
         unit,
-        labels:
-          nodeId === RULE_SOURCE.id
-            ? { __name__: asMetricName(metric), ...labels }
-            : labelsOf(metric, node.name, labels),
+        labels: queryLabels(metric, node, labels),
       });
     }
   }

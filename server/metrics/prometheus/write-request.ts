@@ -13,8 +13,8 @@ const SAMPLES_MAX = 500_000;
 const LABELS_MAX = 64;
 
 /**
- * Reads a `WriteRequest` of Prometheus' remote write 1.0, packed with snappy. Exemplars, native
- * histograms and metadata are left out.
+ * Reads a `WriteRequest` of Prometheus' remote write 1.0, packed with snappy. Exemplars and metadata
+ * are left out, and native histograms are counted.
  * Source: https://prometheus.io/docs/specs/prw/remote_write_spec/
  * @throws {AppError} INVALID
  */
@@ -28,6 +28,7 @@ class WriteRequest implements SeriesBatch {
   readonly times: number[] = [];
   readonly values: number[] = [];
   readonly ends: number[] = [];
+  histograms = 0;
   /** Each series' byte range from its first label to the end of its last. */
   readonly #labelStarts: number[] = [];
   readonly #labelEnds: number[] = [];
@@ -71,6 +72,7 @@ class WriteRequest implements SeriesBatch {
       if (field === 0) throw notOne('a field has the number 0');
       if (field === 2) this.#readSample();
       else reader.skip(reader.type);
+      this.histograms += Number(field === 4);
       if (field !== 1) continue;
       if (labelEnd === 0) labelStart = start;
       else if (labelEnd !== start) this.#scattered.add(this.ends.length);

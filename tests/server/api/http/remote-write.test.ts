@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { labelsOf } from '@/common/metrics/promql/metric-labels';
 import { STALE_MARKER } from '@/common/metrics/series/stale-marker';
 import { packWriteRequest } from '@/server/metrics/prometheus/pack-write-request';
 import { apiToken } from '../../../support/api-token';
@@ -17,8 +18,13 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 const FORM = { 'content-encoding': 'snappy', 'content-type': 'application/x-protobuf' };
 
-async function send(body: Uint8Array, given = token, headers: Record<string, string> = FORM) {
-  const response = await fetch(`${server.url}/api/prometheus/api/v1/write`, {
+async function send(
+  body: Uint8Array,
+  given = token,
+  headers: Record<string, string> = FORM,
+  search = '',
+) {
+  const response = await fetch(`${server.url}/api/prometheus/api/v1/write${search}`, {
     method: 'POST',
     headers: { ...headers, authorization: `Bearer ${given}` },
     body: Buffer.from(body),
@@ -97,4 +103,103 @@ test.each<[string, Parameters<typeof send>, number, RegExp]>([
 
 test('read-only access cannot write', async () => {
   expect(await send(packWriteRequest([fine]), reader)).toMatchObject({ status: 403 });
+});
+
+const series = (name: string, times: number[], values: number[], own = {}) => ({
+  labels: Object.entries({ __name__: name, ...own }),
+  times,
+  values,
+});
+const at = nowMs();
+
+test.each([
+  ['an expired sample', [[series('old', [1_000], [1])]], 'older than the retention'],
+  ['a time in microseconds', [[series('ahead', [at * 1_000], [1])]], 'in the future'],
+  ['two values at one time', [[series('twice', [at, at], [1, 2])]], 'same labels and time'],
+  [
+    'an empty label',
+    [[series('empty', [at], [1]), series('empty', [at], [2], { a: '' })]],
+    'same labels and time',
+  ],
+  [
+    'two senders with the same labels',
+    [[series('both', [at], [1])], [series('both', [at], [2])]],
+    'same labels and time',
+  ],
+])('%s is not acknowledged', async (_, requests, text) => {
+  const responses = [];
+  for (const request of requests) responses.push(await send(packWriteRequest(request)));
+  expect(responses.at(-1)).toEqual({ status: 400, text: expect.stringContaining(text) });
+});
+
+test('a native histogram is not acknowledged', async () => {
+  const field = (number: number, bytes: number[]) => [number * 8 + 2, bytes.length, ...bytes];
+  const label = [...field(1, [...Buffer.from('__name__')]), ...field(2, [104])];
+  const message = field(1, [...field(1, label), ...field(4, [8, 1])]);
+  const snappy = Uint8Array.of(message.length, (message.length - 1) * 4, ...message);
+  expect(await send(snappy)).toEqual({
+    status: 400,
+    text: expect.stringContaining('1 native histograms'),
+  });
+});
+
+test('honor_labels keeps the node label, and leaves the earlier series as they are', async () => {
+  const body = packWriteRequest(
+    ['a', 'b'].map((node, value) => series('up', [at], [value], { node })),
+  );
+  expect((await send(body)).status).toBe(204);
+  expect((await send(body, token, FORM, '?honor_labels=true')).status).toBe(204);
+  expect((await send(body, token, FORM, '?honor_labels=maybe')).status).toBe(400);
+  await expect
+    .poll(() => query('sum by (node) (up{node="b"})', at / 1_000), { timeout: 15_000 })
+    .toEqual([{ metric: { node: 'b' }, value: [at / 1_000, '1'] }]);
+  expect(await query('up{node="script",exported_node!=""}', at / 1_000)).toHaveLength(2);
+});
+
+test('labels whose converted names collide stay distinct', () => {
+  const own = { node: '1', exported_node: '2', 'a.b': '3', a_b: '4' };
+  expect(Object.values(labelsOf('m', 'token', own)).sort()).toEqual([
+    '1',
+    '2',
+    '3',
+    '4',
+    'm',
+    'token',
+  ]);
+});
+
+test.each([
+  ['container.name', '', undefined],
+  ['host.name', '', undefined],
+  ['k8s.pod.name', '', undefined],
+  ['shop.tenant', '', 'promote'],
+  ['shop.region', '?promote=shop.region', undefined],
+])('OTLP resources that differ in %s%s are not merged', async (key, search, error) => {
+  const resourceMetrics = ['a', 'b'].map((stringValue, index) => ({
+    resource: {
+      attributes: [
+        { key, value: { stringValue } },
+        { key: 'service.name', value: { stringValue: key } },
+      ],
+    },
+    scopeMetrics: [
+      {
+        metrics: [
+          {
+            name: 'up',
+            gauge: { dataPoints: [{ timeUnixNano: `${at - 10 * index}000000`, asDouble: index }] },
+          },
+        ],
+      },
+    ],
+  }));
+  const response = await fetch(`${server.url}/api/prometheus/api/v1/otlp/v1/metrics${search}`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', authorization: `Bearer ${token}` },
+    body: JSON.stringify({ resourceMetrics }),
+  });
+  expect((await response.json()).partialSuccess).toEqual(
+    error && { rejectedDataPoints: 1, errorMessage: expect.stringContaining(error) },
+  );
+  expect(await query(`up{job="${key}"}`, at / 1_000)).toHaveLength(error ? 1 : 2);
 });
