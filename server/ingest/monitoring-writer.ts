@@ -1,6 +1,7 @@
 import type { Log } from '@/common/base/log';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Report } from '@/common/protocol/report';
+import { addEvidence } from '@/server/alerting/incidents/evidence-store';
 import { saveRules } from '@/server/compliance/node-rule-store';
 import { addRuleEvents } from '@/server/compliance/rule-event-store';
 import type { Sql } from '@/server/db/database';
@@ -9,7 +10,6 @@ import { saveMemberOf } from '@/server/fleet/nodes/node-group-store';
 import { readReported } from '@/server/fleet/nodes/reported-document';
 import { addCheckEvents } from '@/server/monitoring/checks/check-event-store';
 import { refreshCheckCounts, saveStatuses } from '@/server/monitoring/checks/check-status-store';
-import { addEvidence } from '@/server/monitoring/checks/evidence-store';
 import type { Origin } from '@/server/platform/report-origin';
 
 export interface MonitoringWriterDeps {

@@ -8,13 +8,13 @@ import type { EvidenceLog } from '@/common/monitoring/check-evidence';
 import { ExecRun } from '@/common/node/exec-run';
 import type { ServerIdentity } from '@/server/access/identity/server-identity';
 import type { Database } from '@/server/db/database';
-import { findCapturedLog } from '@/server/monitoring/checks/evidence-store';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import { authorise, type Call } from '@/server/platform/policy';
 import { createRateLimit } from '@/server/platform/rate-limit';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestNode } from '@/server/platform/requests/request-service';
+import { findCapturedLog } from './captured-log-queries';
 import { findTargets } from './target-queries';
 
 export interface ExecServiceDeps {

@@ -13,12 +13,12 @@ import {
 } from '@/server/alerting/external-alert-store';
 import { aboutNoNode } from '@/server/alerting/external-condition-queries';
 import { saveFallbackLog } from '@/server/alerting/fallback/fallback-log-store';
+import { addEvidence } from '@/server/alerting/incidents/evidence-store';
 import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
 import { findMeasured, unfilteredQuery } from '@/server/alerting/rules/measured-alerts';
 import type { FiringAlert } from '@/server/alerting/rules/rule-alerts';
 import { isEvaluated } from '@/server/alerting/rules/rule-alerts';
 import { addCheckEvents } from '@/server/monitoring/checks/check-event-store';
-import { addEvidence } from '@/server/monitoring/checks/evidence-store';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { AlertRig } from './alert-rig';
 

@@ -7,7 +7,7 @@ import { Executor } from '@/agent/cluster/exec/executor';
 import type { User } from '@/common/admin/user';
 import { fingerprintOf } from '@/common/node/ed25519';
 import { systemClock } from '@/common/node/system-clock';
-import { addEvidence } from '@/server/monitoring/checks/evidence-store';
+import { addEvidence } from '@/server/alerting/incidents/evidence-store';
 import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
 import { startTestAgent, type TestAgent } from '../../ingest/test-agent';
 

@@ -1,4 +1,4 @@
-import type { CheckEvidence, EvidenceLog } from '@/common/monitoring/check-evidence';
+import type { CheckEvidence } from '@/common/monitoring/check-evidence';
 import type { Sql } from '@/server/db/database';
 
 export async function addEvidence(
@@ -15,20 +15,4 @@ export async function addEvidence(
      ON CONFLICT DO NOTHING`,
     [nodeId, JSON.stringify(evidence)],
   );
-}
-
-interface CapturedLog {
-  readonly nodeId: string;
-  readonly nodeName: string;
-  readonly log: EvidenceLog;
-}
-
-export async function findCapturedLog(sql: Sql, id: string): Promise<CapturedLog | undefined> {
-  const { rows } = await sql.query<CapturedLog>(
-    `SELECT "nodeId", node.name AS "nodeName", log
-     FROM "CheckEvidence" evidence JOIN "Node" node ON node.id = evidence."nodeId"
-     WHERE evidence.id = $1 AND log IS NOT NULL`,
-    [BigInt(id)],
-  );
-  return rows[0];
 }
