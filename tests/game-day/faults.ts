@@ -361,7 +361,8 @@ export const FAULTS: readonly Fault[] = [
     repair: 'systemctl start billing',
     check: 'linux.failed-units',
     item: 'billing.service',
-    text: /billing\.service.*(?:KILL|signal)/,
+    text: /billing\.service.*signal 9/,
+    also: ['linux.services'],
   },
   {
     id: 'second-unit-failed',

@@ -11,12 +11,14 @@ import { runRound } from './support/run-round';
 import { selectFaults } from './support/select-faults';
 import { describeChange } from './support/webhook';
 
-const RESULTS = 'var/test-results/game-day';
+const RESULTS = `var/test-results/game-day${process.env.OPSBRO_GAME_DAY_NETWORK ?? ''}`;
 const SELECTION = process.env.OPSBRO_GAME_DAY ?? '';
 /** Agents learn some services only after 90 seconds. The quick subset uses none of those. */
 const WARM_UP_MS = SELECTION === 'quick' ? 20_000 : 130_000;
 /** For a duplicate of the last recovery to arrive. */
 const SETTLE_MS = SELECTION === 'quick' ? 15_000 : 90_000;
+/** Delivery is at least once: agents repeat what a server sent just before it stopped. */
+const BETWEEN_ROUNDS_MS = 30_000;
 
 const { faults, hasRoutine } = selectFaults(SELECTION);
 
@@ -53,6 +55,7 @@ describe.skipIf(!canRunHosts)('game day', () => {
     await sleep(WARM_UP_MS);
     const routine = hasRoutine ? doRoutineWork(fleet).catch((error) => error) : undefined;
     for (const round of new Set(faults.map((fault) => fault.round))) {
+      if (round !== faults[0].round) await sleep(BETWEEN_ROUNDS_MS);
       await runRound(
         runs.filter(({ fault }) => fault.round === round),
         fleet,

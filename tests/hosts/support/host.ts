@@ -29,7 +29,7 @@ export interface TestHost extends AsyncDisposable {
   sh(script: string): Promise<Ran>;
   /** Reboots through init and waits until the host is up. */
   reboot(): Promise<void>;
-  /** Kills every process at once. */
+  /** Disconnects the host, whose kernel would still respond, and kills every process. */
   powerOff(): Promise<void>;
   powerOn(): Promise<void>;
   /** Every path below the root with its kind and mode, without what the system itself writes. */
@@ -74,6 +74,7 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
   let container = boot(cgroup.enter, flags);
   const sh = (script: string) => inside(container, script);
   const powerOn = async () => {
+    await must('ip', 'link', 'set', namespace, 'up');
     await cgroup.remove();
     container = boot(cgroup.enter, flags);
     await booted(kind, sh);
@@ -85,7 +86,10 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
     root,
     sh,
     powerOn,
-    powerOff: () => end(container),
+    async powerOff() {
+      await must('ip', 'link', 'set', namespace, 'down');
+      await end(container);
+    },
     leader: () => leaderOf(container),
     files: () => listFiles(root),
     async reboot() {
