@@ -136,10 +136,10 @@ function stepsOf(given: URLSearchParams): Steps {
   if (stepMs < 1) throw new AppError('INVALID', 'Expected a step such as 15 or 1m.');
   if (endMs < startMs) throw new AppError('INVALID', 'Expected the end after the start.');
   const count = Math.floor((endMs - startMs) / stepMs) + 1;
-  if (count <= STEPS_MAX) return { startMs, stepMs, count };
+  if (count - 1 <= STEPS_MAX) return { startMs, stepMs, count };
   throw new AppError(
     'INVALID',
-    `The query has ${count} steps, exceeding the limit of ${STEPS_MAX}: increase the step.`,
+    `The query has ${count - 1} steps, exceeding the limit of ${STEPS_MAX}: increase the step.`,
   );
 }
 

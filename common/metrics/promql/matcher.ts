@@ -2,10 +2,12 @@ import { RE2JS } from 're2js';
 import { BoundedCache } from '@/common/base/bounded-cache';
 import { messageOf } from '@/common/base/errors';
 import { QueryError } from '../graphite/query-error';
+import { labelSpellings } from './metric-labels';
 import type { Matcher } from './syntax';
 import { type Labels, labelValue } from './vector';
 
-const PATTERN_LENGTH_MAX = 1_024;
+/** Counted repetitions multiply the size of a pattern, so a longer one may have only small ones. */
+const REPEATING_LENGTH_MAX = 1_024;
 
 /**
  * Dashboards repeat the same label matches every few seconds, which costs more than reading the
@@ -21,7 +23,8 @@ const TEXTS_MAX = 10_000;
 export function matcherOf({ label, operator, value }: Matcher): (labels: Labels) => boolean {
   const isWanted = !operator.startsWith('!');
   const test = operator.endsWith('~') ? patternOf(value) : (text: string) => text === value;
-  return (labels) => test(labelValue(labels, label)) === isWanted;
+  const [, converted = label] = labelSpellings(label);
+  return (labels) => test(labelValue(labels, label) || labelValue(labels, converted)) === isWanted;
 }
 
 function patternOf(value: string): (text: string) => boolean {
@@ -42,8 +45,10 @@ function compiled(value: string): (text: string) => boolean {
 
 /** @throws {QueryError} */
 export function compilePattern(value: string): RE2JS {
-  if (value.length > PATTERN_LENGTH_MAX) {
-    throw new QueryError(`A pattern can have at most ${PATTERN_LENGTH_MAX} characters`);
+  if (value.length > REPEATING_LENGTH_MAX && /\)\{\d|\{(?:\d*,)?\d\d/.test(value)) {
+    throw new QueryError(
+      `A pattern with a large {n} repetition can have at most ${REPEATING_LENGTH_MAX} characters`,
+    );
   }
   try {
     return RE2JS.compile(value, RE2JS.DOTALL);

@@ -32,3 +32,8 @@ export function labelsOf(metric: string, node: string, own: Labels): Labels {
   }
   return Object.fromEntries(labels);
 }
+
+/** A label as a query names it, followed by its converted name if that differs. */
+export function labelSpellings(label: string): string[] {
+  return /^[a-zA-Z_]\w*$/.test(label) ? [label] : [label, asLabelName(label)];
+}

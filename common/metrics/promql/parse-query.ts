@@ -4,6 +4,7 @@ import { BoundedCache } from '@/common/base/bounded-cache';
 import { QueryError } from '../graphite/query-error';
 import { typeOf } from './check-types';
 import { childrenOf, readDuration, readNumber } from './literals';
+import { labelSpellings } from './metric-labels';
 import { Modifiers } from './modifiers';
 import type {
   Aggregation,
@@ -19,6 +20,8 @@ import { unquote } from './unquote';
 
 const QUERY_LENGTH_MAX = 16_384;
 const DEPTH_MAX = 64;
+/** Terms side by side, as in `a or b or c`, which the grammar nests to the left. */
+const CHAIN_MAX = 1_024;
 
 const ALL: Grouping = { isOnly: false, labels: [] };
 const NONE: Grouping = { isOnly: true, labels: [] };
@@ -79,7 +82,11 @@ class QueryReader {
   }
 
   read(node: SyntaxNode, depth: number): Expression {
-    if (depth > DEPTH_MAX) throw new QueryError('The query is nested too deeply', node.from);
+    if (depth > DEPTH_MAX)
+      throw new QueryError(
+        `The query is nested too deeply: the limit is ${DEPTH_MAX} levels, or about 1,000 terms in a row`,
+        node.from,
+      );
     const at = node.from;
     switch (node.name) {
       case 'ParenExpr':
@@ -201,7 +208,7 @@ class QueryReader {
       isBool: node.getChild('BoolModifier') !== null,
       matching: clause ? this.#grouping(clause, clause.getChild('On') !== null) : ALL,
       ...(clause && this.#group(clause)),
-      left: this.read(first, depth + 1),
+      left: this.read(first, depth + DEPTH_MAX / CHAIN_MAX),
       right: this.read(last, depth + 1),
       at: node.from,
     };
@@ -240,7 +247,7 @@ class QueryReader {
   }
 
   #labels(list: SyntaxNode | null | undefined): string[] {
-    return list ? childrenOf(list).map((one) => this.#label(one)) : [];
+    return list ? childrenOf(list).flatMap((one) => labelSpellings(this.#label(one))) : [];
   }
 }
 

@@ -47,6 +47,8 @@ export async function expandTemplate(
 class Expansion {
   readonly #context: TemplateContext;
   #steps = 0;
+  /** Skips the rest of a loop's body. */
+  #jump: 'break' | 'continue' | undefined;
 
   constructor(context: TemplateContext) {
     this.#context = context;
@@ -55,15 +57,24 @@ class Expansion {
   async list(template: Template, scope: Scope): Promise<string> {
     let output = '';
     for (const part of template) {
-      if (typeof part === 'string') output += part;
-      else if (part.kind !== 'action') output += await this.#block(part, new Map(scope));
-      else {
-        const value = await this.#pipeline(part.pipeline, scope);
-        if (part.pipeline.variables.length === 0) output += formatValue(value);
-      }
-      bounded(output);
+      if (this.#jump !== undefined) break;
+      output = bounded(output + (typeof part === 'string' ? part : await this.#part(part, scope)));
     }
     return output;
+  }
+
+  async #part(part: Exclude<Template[number], string>, scope: Scope): Promise<string> {
+    if ('body' in part) return this.#block(part, new Map(scope));
+    if (!('pipeline' in part)) {
+      this.#jump = part.kind;
+      return '';
+    }
+    const value = await this.#pipeline(part.pipeline, scope);
+    if (part.kind === 'action')
+      return part.pipeline.variables.length === 0 ? formatValue(value) : '';
+    const body = part.defined.get(part.name);
+    if (body === undefined) throw new Error(`the template ${part.name} is not defined`);
+    return this.list(body, new Map(scope).set('.', { value }).set('$', { value }));
   }
 
   async #block({ kind, pipeline, body, otherwise }: Block, scope: Scope): Promise<string> {
@@ -80,6 +91,9 @@ class Expansion {
       scope.set('.', { value: item }).set(itemName, { value: item });
       if (keyName !== undefined) scope.set(keyName, { value: key });
       output = bounded(output + (await this.list(body, scope)));
+      const jump = this.#jump;
+      this.#jump = undefined;
+      if (jump === 'break') break;
     }
     return output;
   }

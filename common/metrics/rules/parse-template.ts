@@ -22,9 +22,20 @@ export interface Block {
   readonly otherwise: Template;
 }
 
+/** `{{ template "name" . }}` */
+export interface Call {
+  readonly kind: 'call';
+  readonly name: string;
+  readonly pipeline: Pipeline;
+  /** Shared by the whole text, because a definition can follow its use. */
+  readonly defined: ReadonlyMap<string, Template>;
+}
+
 export type Template = readonly (
   | string
   | Block
+  | Call
+  | { readonly kind: 'break' | 'continue' }
   | { readonly kind: 'action'; readonly pipeline: Pipeline }
 )[];
 
@@ -35,7 +46,7 @@ const TOKEN =
   /\s*(?:(-?\}\})|\/\*.*?\*\/|("(?:[^"\\]|\\.)*"|`[^`]*`|:=|[|(,=]|\)(?:\.\w+)*|[-+]?\d[\w.]*(?:[-+]\d+)?|[\w$.]+))/sy;
 
 /**
- * Parses the Go template syntax of alert labels and annotations, except `define` and `template`.
+ * Parses the Go template syntax of alert labels and annotations.
  * Source: https://pkg.go.dev/text/template
  * @throws {Error} for invalid syntax and unknown functions or variables
  */
@@ -77,6 +88,7 @@ function readAction(text: string): { tokens: string[]; after: string } {
 
 class TemplateParser {
   readonly #parts: (string | string[])[];
+  readonly #defined = new Map<string, Template>();
   readonly #variables = new Set(VARIABLES);
 
   constructor(parts: (string | string[])[]) {
@@ -89,10 +101,27 @@ class TemplateParser {
     for (let part = this.#parts.shift(); part !== undefined; part = this.#parts.shift()) {
       if (typeof part === 'string') body.push(part);
       else if (part[0] === 'end' || part[0] === 'else') return { body, end: part };
-      else if (/^(?:if|with|range)$/.test(part[0] ?? '')) body.push(this.#block(part, depth + 1));
-      else body.push({ kind: 'action', pipeline: this.#action(part, depth) });
+      else body.push(this.#statement(part, depth));
     }
     return { body };
+  }
+
+  #statement(tokens: string[], depth: number): Template[number] {
+    const [keyword = '', quoted = '', ...rest] = tokens;
+    if (/^(?:if|with|range)$/.test(keyword)) return this.#block(tokens, depth + 1);
+    if (keyword === 'break' || keyword === 'continue') return { kind: keyword };
+    if (!/^(?:define|block|template)$/.test(keyword))
+      return { kind: 'action', pipeline: this.#action(tokens, depth) };
+    const name = /^["`]/.test(quoted) ? unquote(quoted) : fail(`{{${keyword}}} needs a name`);
+    const pipeline = this.#action(rest.length === 0 ? ['""'] : rest, depth);
+    if (keyword !== 'template') this.#define(name, depth + 1);
+    return keyword === 'define' ? '' : { kind: 'call', name, pipeline, defined: this.#defined };
+  }
+
+  #define(name: string, depth: number): void {
+    const { body, end } = this.list(depth);
+    if (end?.[0] !== 'end') fail(`the template ${name} has no {{end}}`);
+    this.#defined.set(name, body);
   }
 
   #block([keyword, ...tokens]: string[], depth: number): Block {

@@ -18,6 +18,7 @@ export interface TemplateContext {
 
 type TemplateFunction = (values: readonly unknown[], context: TemplateContext) => unknown;
 
+const ENTITIES: Readonly<Record<string, string>> = { '<': '&lt;', '>': '&gt;', '&': '&amp;' };
 const LARGE_PREFIXES = ['', 'k', 'M', 'G', 'T', 'P', 'E', 'Z', 'Y'];
 const SMALL_PREFIXES = ['', 'm', 'u', 'n', 'p', 'f', 'a', 'z', 'y'];
 const BINARY_PREFIXES = ['', 'ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei', 'Zi', 'Yi'];
@@ -64,6 +65,17 @@ export const TEMPLATE_FUNCTIONS: ReadonlyMap<string, TemplateFunction> = new Map
     print: (values) => values.map(formatValue).join(''),
     println: (values) => `${values.map(formatValue).join(' ')}\n`,
     printf: ([format, ...values]) => sprintf(formatValue(format), values),
+    html: ofText((text) =>
+      text.replaceAll(/[<>&"']/g, (one) => ENTITIES[one] ?? `&#${one.charCodeAt(0)};`),
+    ),
+    js: ofText((text) =>
+      text
+        .replaceAll(/["'\\]/g, '\\$&')
+        .replaceAll(
+          /[<>&=\p{Cc}]/gu,
+          (one) => `\\u${one.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`,
+        ),
+    ),
     urlquery: ofText(escapeQuery),
     urlQueryEscape: ofText(escapeQuery),
 
@@ -84,6 +96,8 @@ export const TEMPLATE_FUNCTIONS: ReadonlyMap<string, TemplateFunction> = new Map
     humanizeDuration: ofNumber(humanizeDuration),
     humanizePercentage: ofNumber((value) => `${formatGeneral(value * 100, 4)}%`),
     humanizeTimestamp: ofNumber((seconds) => formatValue(new Date(seconds * 1_000))),
+    toTime: ofNumber((seconds) => new Date(seconds * 1_000)),
+    toDuration: ofNumber((seconds) => humanizeDuration(seconds).replaceAll(' ', '')),
     now: (_, { nowMs }) => nowMs / 1_000,
     parseDuration: ofText((text) => toNumber(parsePromDuration(text) ?? text) / 1_000),
 
@@ -96,6 +110,9 @@ export const TEMPLATE_FUNCTIONS: ReadonlyMap<string, TemplateFunction> = new Map
     ),
     match: ofText((pattern, text) => RE2JS.compile(pattern).matcher(text).find()),
     reReplaceAll: ofText(replaceAll),
+    args: (values) => Object.fromEntries(values.map((value, at) => [`arg${at}`, value])),
+    graphLink: ofText((query) => `/graph?g0.expr=${escapeQuery(query)}&g0.tab=0`),
+    tableLink: ofText((query) => `/graph?g0.expr=${escapeQuery(query)}&g0.tab=1`),
     safeHtml: ([value]) => value,
     externalURL: (_, { externalUrl }) => externalUrl,
     pathPrefix: () => '',

@@ -203,3 +203,46 @@ test.each([
   );
   expect(await query(`up{job="${key}"}`, at / 1_000)).toHaveLength(error ? 1 : 2);
 });
+
+const many = (length: number, of: (n: number) => string) => Array.from({ length }, (_, n) => of(n));
+
+test.each([
+  ['80 terms with or', `count(${many(80, (n) => `absent(up{job="j${n}"})`).join(' or ')})`, '80'],
+  ['a sum of 900 terms', `vector(${many(900, () => '1').join('+')})`, '900'],
+  [
+    '60 hosts',
+    `absent(up{instance=~"(${many(60, (n) => `web-${n}.shop.test:9100`).join('|')})"})`,
+    '1',
+  ],
+  [
+    '400 hosts',
+    `absent(up{job="x",instance!~"${many(400, (n) => `web-${n}.shop.test`).join('|')}"})`,
+    '1',
+  ],
+  [
+    'a long label_replace',
+    `label_replace(vector(1), "a", "b", "c", "${many(400, (n) => `h${n}`).join('|')}")`,
+    '1',
+  ],
+  ['a selector with a dotted label', 'up{"service.name"="cart"}', '7'],
+  ['grouping by a dotted label', 'count(sum by ("service.name") (up{job="dots"}))', '2'],
+])('a query with %s is answered', async (_, text, value) => {
+  await send(
+    packWriteRequest(
+      ['cart', 'shop'].map((name) =>
+        series('up', [at], [7], { job: 'dots', 'service.name': name }),
+      ),
+    ),
+  );
+  expect(await query(text, at / 1_000)).toMatchObject([{ value: [at / 1_000, value] }]);
+});
+
+test.each([
+  [11_000, 200],
+  [11_001, 400],
+])('a range of %i intervals gives %i', async (end, status) => {
+  const url = `${server.url}/api/prometheus/api/v1/query_range?query=1&start=0&end=${end}&step=1`;
+  expect((await fetch(url, { headers: { authorization: `Bearer ${reader}` } })).status).toBe(
+    status,
+  );
+});
