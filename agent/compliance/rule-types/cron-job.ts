@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { canonicalCrontab, portableSchedule, scheduleError } from '@/common/base/crontab';
 import { defineRuleType, manualFinding } from '../define-rule-type';
-import { canonicalCrontab, portableSchedule, scheduleError } from '../formats/crontab';
 import { accountName, entryName, oneLine, present } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
 

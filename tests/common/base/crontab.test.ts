@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { portableSchedule, scheduleError } from '@/agent/compliance/formats/crontab';
 import { cronJob } from '@/agent/compliance/rule-types/cron-job';
+import { portableSchedule, scheduleError } from '@/common/base/crontab';
 import { canCompareWith, filesOf, testMachine } from './differential';
 
 const isValid = (schedule: string) => scheduleError(portableSchedule(schedule)) === undefined;
