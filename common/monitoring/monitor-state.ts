@@ -42,6 +42,10 @@ export interface Heartbeat {
   readonly isFailure: boolean;
 }
 
+export function failureResult(atMs: number): MonitorResult {
+  return plainResult('critical', `the job reported a failure at ${formatExact(atMs, 'UTC')}`);
+}
+
 /** @param activeMs when the monitor was created or resumed */
 export function heartbeatResult(
   monitor: HeartbeatMonitor,
@@ -51,7 +55,7 @@ export function heartbeatResult(
 ): MonitorResult {
   const last = received !== undefined && received.atMs >= activeMs ? received : undefined;
   const lastText = last && formatExact(last.atMs, 'UTC');
-  if (last?.isFailure) return plainResult('critical', `the job reported a failure at ${lastText}`);
+  if (last?.isFailure) return failureResult(last.atMs);
   const dueMs = nextHeartbeatMs(monitor, last?.atMs ?? activeMs);
   const graceMs = durationMs(monitor.grace);
   if (nowMs > dueMs + graceMs) {

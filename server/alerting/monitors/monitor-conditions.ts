@@ -1,5 +1,6 @@
 import { type Condition, severityOfCheck } from '@/common/alerting/alert';
 import { MONITOR_PACK } from '@/common/monitoring/monitor-file';
+import { failureResult } from '@/common/monitoring/monitor-state';
 import type { Sql } from '@/server/db/database';
 import { aboutNoNode } from '../external-condition-queries';
 import { findFailingMonitors } from './monitor-store';
@@ -10,11 +11,17 @@ export function monitorSubject(name: string): ReturnType<typeof aboutNoNode> {
 }
 
 export async function findMonitorConditions(sql: Sql): Promise<Condition[]> {
-  return (await findFailingMonitors(sql)).map(({ name, status }) => ({
+  return (await findFailingMonitors(sql)).map(({ name, status, failedAt }) => ({
     ...monitorSubject(name),
     severity: severityOfCheck(status.state),
     sinceMs: status.sinceMs,
     text: status.output,
     ...(status.state === 'unknown' && !status.hasWorked && { neverWorked: true }),
+    ...(status.state === 'ok' &&
+      failedAt !== null && {
+        severity: 'critical' as const,
+        sinceMs: failedAt.getTime(),
+        text: failureResult(failedAt.getTime()).output,
+      }),
   }));
 }

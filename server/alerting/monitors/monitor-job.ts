@@ -2,6 +2,7 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import { durationMs, type ProbedMonitor } from '@/common/monitoring/monitor';
 import {
+  failureResult,
   type Heartbeat,
   heartbeatResult,
   plainResult,
@@ -10,8 +11,16 @@ import {
 import type { MonitorResult } from '@/common/monitoring/monitor-view';
 import { createRoleStore } from '@/server/monitoring/roles/role-store';
 import type { DeployedMonitor, DeployedMonitors } from './deployed-monitors';
+import { failureHoldMs } from './failure-holds';
 import { MonitorRecorder, type MonitorRecorderDeps } from './monitor-recorder';
-import { findHeartbeats, ROLE_PREFIX } from './monitor-store';
+import {
+  findHeartbeats,
+  findReportedFailures,
+  markFailureRecorded,
+  type ReportedFailure,
+  ROLE_PREFIX,
+  releaseFailure,
+} from './monitor-store';
 import type { Prober } from './prober';
 import { readStatusPage } from './status-page-store';
 
@@ -41,6 +50,8 @@ export class MonitorJob {
   readonly #deps: MonitorJobDeps;
   readonly #stop = new AbortController();
   readonly #schedules = new Map<string, Schedule>();
+  /** When reported failures stop firing. In memory, so that server downtime does not count. */
+  readonly #heldUntilMs = new Map<string, number>();
   #recorder: MonitorRecorder | undefined;
   #rolesDueMs = 0;
   #running: Promise<void> = Promise.resolve();
@@ -94,6 +105,7 @@ export class MonitorJob {
   #reset(): void {
     this.#recorder = undefined;
     this.#schedules.clear();
+    this.#heldUntilMs.clear();
   }
 
   /** @returns the time until the next round */
@@ -111,11 +123,39 @@ export class MonitorJob {
     await recorder.retain(names);
     for (const name of this.#schedules.keys()) if (!names.has(name)) this.#schedules.delete(name);
     if (names.size === 0) return IDLE_MS;
+    const failures = await findReportedFailures(database);
+    for (const name of this.#heldUntilMs.keys())
+      if (!failures.has(name)) this.#heldUntilMs.delete(name);
     const heartbeats = await findHeartbeats(database);
-    for (const monitor of monitors)
+    for (const monitor of monitors) {
+      const failure = failures.get(monitor.name);
+      if (failure !== undefined) await this.#holdFailure(recorder, monitor, failure);
       await this.#evaluate(recorder, monitor, heartbeats.get(monitor.name));
+    }
     await this.#evaluateRoles(recorder, roles);
     return ROUND_MS;
+  }
+
+  /** Records a reported failure and keeps its alert firing, even if a success has followed. */
+  async #holdFailure(
+    recorder: MonitorRecorder,
+    { name, definition }: DeployedMonitor,
+    failure: ReportedFailure,
+  ): Promise<void> {
+    const { database, clock, bus } = this.#deps;
+    if (definition?.type === 'heartbeat' && !definition.paused) {
+      if (!failure.failureRecorded) {
+        await this.#recordPassive(recorder, name, failureResult(failure.failedAt.getTime()));
+        await markFailureRecorded(database, failure);
+        this.#heldUntilMs.delete(name);
+      }
+      const untilMs =
+        this.#heldUntilMs.get(name) ?? clock.nowMs() + (await failureHoldMs(database, name));
+      this.#heldUntilMs.set(name, untilMs);
+      if (clock.nowMs() < untilMs) return;
+    }
+    await releaseFailure(database, failure);
+    bus.publish({ kind: 'alerts', what: 'outside', id: '' });
   }
 
   async #evaluate(
@@ -204,6 +244,7 @@ export class MonitorJob {
     const isSame = before?.state === result.state && before.output === result.output;
     if (isSame && Math.abs(nowMs - before.checkedMs) < REFRESH_MS) return;
     const policy = { attempts: 1, intervalMs: REFRESH_MS, isPaused, awaitsNodes: false };
-    await recorder.record(name, result, policy, nowMs);
+    // The history holds one state per millisecond.
+    await recorder.record(name, result, policy, nowMs === before?.checkedMs ? nowMs + 1 : nowMs);
   }
 }

@@ -108,8 +108,16 @@ export function createMonitorService(deps: MonitorServiceDeps): MonitorService {
       return prober.run(definition);
     },
 
-    receiveHeartbeat: (token, isFailure) =>
-      saveHeartbeat(database, token, { atMs: Math.round(clock.wallMs()), isFailure }),
+    async receiveHeartbeat(token, isFailure) {
+      const wasFailure = await saveHeartbeat(database, token, {
+        atMs: Math.round(clock.wallMs()),
+        isFailure,
+      });
+      if (wasFailure === undefined) return false;
+      // Records the change before the job can send its next report.
+      if (wasFailure !== isFailure) await wake();
+      return true;
+    },
   };
 }
 

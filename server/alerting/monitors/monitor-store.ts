@@ -19,12 +19,16 @@ export async function findMonitors(sql: Sql): Promise<Map<string, StoredMonitor>
   return new Map(rows.map((row) => [row.name, row]));
 }
 
-export async function findFailingMonitors(
-  sql: Sql,
-): Promise<readonly Omit<StoredMonitor, 'token'>[]> {
-  const { rows } = await sql.query<StoredMonitor>(
-    `SELECT name, status FROM "Monitor"
-     WHERE status ->> 'state' IN ('critical', 'warning', 'unknown') AND NOT starts_with(name, $1)
+interface FailingMonitor extends Omit<StoredMonitor, 'token'> {
+  readonly failedAt: Date | null;
+}
+
+/** Includes recovered monitors whose reported failure is still held. */
+export async function findFailingMonitors(sql: Sql): Promise<readonly FailingMonitor[]> {
+  const { rows } = await sql.query<FailingMonitor>(
+    `SELECT name, status, "failedAt" FROM "Monitor"
+     WHERE (status ->> 'state' IN ('critical', 'warning', 'unknown')
+       OR (status ->> 'state' = 'ok' AND "failedAt" IS NOT NULL)) AND NOT starts_with(name, $1)
      ORDER BY name`,
     [ROLE_PREFIX],
   );
@@ -75,17 +79,52 @@ export async function findMonitorSpans(
   return new Map(rows.map(({ name, spans }) => [name, spans]));
 }
 
-/** @returns whether the token is known */
+/** @returns whether the previous heartbeat was a failure; undefined for an unknown token */
 export async function saveHeartbeat(
   sql: Sql,
   token: string,
   { atMs, isFailure }: Heartbeat,
-): Promise<boolean> {
-  const { affected } = await sql.query(
-    'UPDATE "Monitor" SET "pingAt" = $2, "pingFailed" = $3 WHERE token = $1',
+): Promise<boolean | undefined> {
+  const { rows } = await sql.query<{ pingFailed: boolean }>(
+    `UPDATE "Monitor" monitor SET "pingAt" = $2, "pingFailed" = $3,
+       "failedAt" = CASE WHEN $3 THEN $2::timestamptz ELSE monitor."failedAt" END,
+       "failureRecorded" = monitor."failureRecorded" AND NOT $3
+     FROM "Monitor" previous WHERE monitor.token = $1 AND previous.name = monitor.name
+     RETURNING previous."pingFailed"`,
     [token, new Date(atMs), isFailure],
   );
-  return affected > 0;
+  return rows[0]?.pingFailed;
+}
+
+/** Stored apart from the latest heartbeat, so that a success cannot overwrite it. */
+export interface ReportedFailure {
+  readonly name: string;
+  readonly failedAt: Date;
+  readonly failureRecorded: boolean;
+}
+
+export async function findReportedFailures(sql: Sql): Promise<Map<string, ReportedFailure>> {
+  const { rows } = await sql.query<ReportedFailure>(
+    'SELECT name, "failedAt", "failureRecorded" FROM "Monitor" WHERE "failedAt" IS NOT NULL',
+  );
+  return new Map(rows.map((row) => [row.name, row]));
+}
+
+export async function markFailureRecorded(
+  sql: Sql,
+  { name, failedAt }: ReportedFailure,
+): Promise<void> {
+  await sql.query(
+    'UPDATE "Monitor" SET "failureRecorded" = true WHERE name = $1 AND "failedAt" = $2',
+    [name, failedAt],
+  );
+}
+
+export async function releaseFailure(sql: Sql, { name, failedAt }: ReportedFailure): Promise<void> {
+  await sql.query('UPDATE "Monitor" SET "failedAt" = NULL WHERE name = $1 AND "failedAt" = $2', [
+    name,
+    failedAt,
+  ]);
 }
 
 export async function findHeartbeats(sql: Sql): Promise<Map<string, Heartbeat>> {

@@ -1,0 +1,3 @@
+ALTER TABLE "Monitor"
+  ADD COLUMN "failedAt" TIMESTAMPTZ(3),
+  ADD COLUMN "failureRecorded" BOOLEAN NOT NULL DEFAULT false;
