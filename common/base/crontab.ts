@@ -42,10 +42,10 @@ export function portableSchedule(schedule: string): string {
 /** Explains why cron would reject a schedule or never run it. */
 export function scheduleError(schedule: string): string | undefined {
   if (schedule === '@reboot') return undefined;
-  const fields = fieldsOf(schedule);
+  const fields = scheduleFields(schedule);
   if (fields.length !== FIELDS.length)
     return 'expected five fields such as "30 2 * * *", or @daily';
-  const values = expand(fields);
+  const values = expandFields(fields);
   const index = values.findIndex(({ length }) => length === 0);
   const invalid = FIELDS[index];
   if (invalid !== undefined) {
@@ -71,19 +71,19 @@ function canonicalJob(line: string): string {
   const [, schedule = '', user, command = ''] =
     /^[ \t]*(@\w+|\S+(?:[ \t]+\S+){4})[ \t]+(\S+)[ \t]+(.*)$/s.exec(line) ?? [];
   if (scheduleError(schedule) !== undefined) return line;
-  const fields = fieldsOf(schedule);
+  const fields = scheduleFields(schedule);
   // If both day fields are restricted, either one triggers the job.
   const isEitherDay = !fields[2]?.startsWith('*') && !fields[4]?.startsWith('*');
-  const times = schedule === '@reboot' ? schedule : expand(fields);
+  const times = schedule === '@reboot' ? schedule : expandFields(fields);
   return JSON.stringify([times, isEitherDay, user, command.replace(/(?<!\\)[ \t]+$/, '')]);
 }
 
-function fieldsOf(schedule: string): string[] {
+export function scheduleFields(schedule: string): string[] {
   return (MACROS.get(schedule) ?? schedule).toLowerCase().split(/[ \t]+/);
 }
 
 /** The sorted values of each field; empty for an invalid one. */
-function expand(fields: readonly string[]): number[][] {
+export function expandFields(fields: readonly string[]): number[][] {
   return FIELDS.map((field, index) => {
     const ranges = (fields[index] ?? '').split(',').map((range) => expandRange(range, field));
     if (ranges.some(({ length }) => length === 0)) return [];

@@ -3,21 +3,28 @@ export const MINUTE_MS = 60_000;
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 86_400_000;
 
-const UNITS_MS = { ms: 1, s: SECOND_MS, m: MINUTE_MS, h: HOUR_MS, d: DAY_MS } as const;
+const UNITS_MS = {
+  ms: 1,
+  s: SECOND_MS,
+  m: MINUTE_MS,
+  h: HOUR_MS,
+  d: DAY_MS,
+  w: 7 * DAY_MS,
+} as const;
 
 /** Describes the accepted format in error messages. */
 export const DURATION_FORM = 'a duration such as 10s, 5m, 1h30m or 7d';
 
 /**
- * @param text one or more numbers with `ms`, `s`, `m`, `h` or `d`, the largest first: `1h30m`
+ * @param text one or more numbers with `ms`, `s`, `m`, `h`, `d` or `w`, the largest first: `1h30m`
  * @returns milliseconds, or `undefined` when `text` is something else
  */
 export function parseDuration(text: string): number | undefined {
   const trimmed = text.trim();
-  if (!/^(?:\d{1,9}(?:\.\d{1,3})?(?:ms|s|m|h|d))+$/.test(trimmed)) return undefined;
+  if (!/^(?:\d{1,9}(?:\.\d{1,3})?(?:ms|s|m|h|d|w))+$/.test(trimmed)) return undefined;
   let totalMs = 0;
   let smallestMs = Number.POSITIVE_INFINITY;
-  for (const [, amount, unit] of trimmed.matchAll(/([\d.]+)(ms|s|m|h|d)/g)) {
+  for (const [, amount, unit] of trimmed.matchAll(/([\d.]+)(ms|s|m|h|d|w)/g)) {
     const unitMs = UNITS_MS[unit as keyof typeof UNITS_MS];
     if (unitMs >= smallestMs) return undefined;
     smallestMs = unitMs;
@@ -26,7 +33,7 @@ export function parseDuration(text: string): number | undefined {
   return totalMs;
 }
 
-const UNIT_WORD = /^(?:sec(?:ond)?|min(?:ute)?|h(?:ou)?r|day)s?$/;
+const UNIT_WORD = /^(?:sec(?:ond)?|min(?:ute)?|h(?:ou)?r|day|week)s?$/;
 
 /** A duration in a configuration file: also `5 min`, `1 hour 30 minutes` and bare seconds. */
 export function parseConfiguredDuration(value: unknown): number | undefined {

@@ -1,10 +1,18 @@
-import { Cron } from 'croner';
 import { z } from 'zod';
 import { DAY_MS, formatDuration, parseConfiguredDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import { coerceBoolean } from '@/common/base/typed-values';
+import { nextCronRunMs } from './cron-schedule';
 import { groupSetText } from './group-set-text';
-import { DNS_RECORDS, HOST_FORM, PROBE_TIMEOUT_MS_LIMIT, type Probe } from './probe';
+import { normalizeMonitor } from './monitor-spelling';
+import {
+  DNS_EXPECT_LENGTH_MAX,
+  DNS_RECORDS,
+  HOST_FORM,
+  PROBE_TIMEOUT_MS_LIMIT,
+  type Probe,
+} from './probe';
+import { parseStatuses, splitRecords } from './probe-expectations';
 
 export const MONITORS_MAX = 200;
 const PROBING_NODES_MAX = 5;
@@ -26,12 +34,11 @@ export function durationMs(text: string): number {
 }
 
 const flag = z.union([z.boolean(), z.string()]).transform(coerceBoolean).pipe(z.boolean());
-const text = z
-  .union(
-    [z.string(), z.number().transform(String)],
-    'expected text; enter a value or remove the key',
-  )
-  .pipe(z.string().max(200));
+const scalar = z.union(
+  [z.string(), z.number().transform(String)],
+  'expected text; enter a value or remove the key',
+);
+const text = scalar.pipe(z.string().max(200));
 const count = z.int().min(1).max(PROBING_NODES_MAX).default(1);
 const host = z.string().regex(HOST_FORM, 'expected a host name or IP address');
 
@@ -60,12 +67,19 @@ const http = z.strictObject({
   target: z
     .string()
     .max(2_048)
-    .regex(/^https?:\/\/\S+$/i, 'expected a URL such as https://shop.example/health')
+    .regex(/^https?:\/\/[\S ]+$/i, 'expected a URL such as https://shop.example/health')
     .refine(URL.canParse, 'expected a valid URL')
-    .refine((url) => !/^\w+:\/\/[^/]*@/.test(url), 'the URL must not contain credentials'),
+    .refine(
+      (url) => !/ (?:https?:\/\/|\w+=)/i.test(url),
+      'expected one URL without options; write a space as %20',
+    )
+    .refine((url) => !/^\w+:[/\\]+[^/?#]*@/.test(url), 'the URL must not contain credentials'),
   ...probed,
   expect: text
-    .refine(isStatusList, 'expected status codes such as 200, 200-299 or 200,301')
+    .refine(
+      (list) => parseStatuses(list) !== undefined,
+      'expected status codes such as 200, 200-299 or 200,301',
+    )
     .default('200-399'),
   contains: text.default(''),
   follow: flag.default(true),
@@ -102,7 +116,7 @@ const dns = z.strictObject({
     )
     .default(''),
   /** Comma-separated records that the response must contain. */
-  expect: text.default(''),
+  expect: scalar.pipe(z.string().max(DNS_EXPECT_LENGTH_MAX)).default(''),
 });
 
 const ping = z.strictObject({ type: z.literal('ping'), target: host, ...probed });
@@ -129,8 +143,7 @@ const heartbeat = z
     if (message !== undefined) context.addIssue({ code: 'custom', path: ['schedule'], message });
   });
 
-/** The content of `monitors/targets/<name>.yaml`. */
-export const monitorDefinition = z
+const normalized = z
   .discriminatedUnion(
     'type',
     [http, tcp, dns, ping, heartbeat],
@@ -143,6 +156,12 @@ export const monitorDefinition = z
     const message = `expected at most ${nodes}, the number of probing nodes`;
     context.addIssue({ code: 'custom', path: ['quorum'], message });
   });
+
+/** The content of `monitors/targets/<name>.yaml`. */
+export const monitorDefinition = z.preprocess(
+  (input: z.input<typeof normalized>) => normalizeMonitor(input),
+  normalized,
+);
 
 export type MonitorDefinition = z.output<typeof monitorDefinition>;
 export type HeartbeatMonitor = Extract<MonitorDefinition, { type: 'heartbeat' }>;
@@ -165,10 +184,7 @@ export function probeOf(monitor: ProbedMonitor): Probe {
     case 'tcp':
       return { type, timeoutMs, host: '', port: 0, ...splitAddress(target) };
     case 'dns': {
-      const expected = monitor.expect
-        .split(',')
-        .map((one) => one.trim())
-        .filter(Boolean);
+      const expected = splitRecords(monitor.expect);
       return {
         type,
         timeoutMs,
@@ -192,8 +208,8 @@ export function nextHeartbeatMs(
   lastMs: number,
 ): number {
   if (period !== undefined) return lastMs + durationMs(period);
-  const next = new Cron(schedule, { timezone }).nextRun(new Date(lastMs + CLOCK_TOLERANCE_MS));
-  return next?.getTime() ?? lastMs;
+  const nextMs = nextCronRunMs(schedule, timezone, lastMs + CLOCK_TOLERANCE_MS);
+  return Number.isFinite(nextMs) ? nextMs : lastMs;
 }
 
 function scheduleProblem(schedule: string | undefined): string | undefined {
@@ -201,9 +217,7 @@ function scheduleProblem(schedule: string | undefined): string | undefined {
   const expected = 'expected a cron schedule with five fields, such as 30 3 * * *';
   if (!/^(?:@\w+|[^\s:]+(?:\s+[^\s:]+){4})$/.test(schedule.trim())) return expected;
   try {
-    return new Cron(schedule).nextRun(new Date(0)) === null
-      ? 'this schedule never runs'
-      : undefined;
+    return nextCronRunMs(schedule, 'UTC', 0) === Infinity ? 'this schedule never runs' : undefined;
   } catch (error) {
     return `${expected} (${messageOf(error)})`;
   }
@@ -215,13 +229,6 @@ function isTimeZone(timeZone: string): boolean {
   } catch {
     return false;
   }
-}
-
-function isStatusList(list: string): boolean {
-  return list.split(',').every((part) => {
-    const [, from, to = from] = /^([1-5]\d\d)(?:-([1-5]\d\d))?$/.exec(part) ?? [];
-    return Number(from) <= Number(to);
-  });
 }
 
 function splitAddress(address: string): { host: string; port: number } | undefined {

@@ -2,7 +2,10 @@ import { z } from 'zod';
 import { RESULT_STATES } from '@/common/base/check-state';
 import { machineText } from '@/common/base/text';
 
-export const DNS_RECORDS = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT'] as const;
+export const DNS_RECORDS = ['A', 'AAAA', 'CAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT'] as const;
+export type DnsRecordType = (typeof DNS_RECORDS)[number];
+/** Enough for several DKIM keys. */
+export const DNS_EXPECT_LENGTH_MAX = 4_096;
 export const PROBE_TIMEOUT_MS_LIMIT = 10_000;
 export const PROBES_PER_REQUEST = 20;
 
@@ -31,12 +34,22 @@ export const probe = z.discriminatedUnion('type', [
     name: host,
     record: z.enum(DNS_RECORDS),
     server: z.string().max(64),
-    expected: z.array(z.string().max(300)).max(300),
+    expected: z.array(z.string().max(DNS_EXPECT_LENGTH_MAX)).max(DNS_EXPECT_LENGTH_MAX),
   }),
   z.strictObject({ type: z.literal('ping'), timeoutMs, host }),
 ]);
 
 export type Probe = z.infer<typeof probe>;
+
+const RELEASE_2_EXPECT_MAX = 300;
+
+/** Agents of version 0.1.0 may reject a whole request that contains such a probe. */
+export function needsCurrentAgent(one: Probe): boolean {
+  return (
+    one.type === 'dns' &&
+    (one.record === 'CAA' || one.expected.join('').length > RELEASE_2_EXPECT_MAX)
+  );
+}
 
 export const probeResult = z.object({
   /** `unknown` if the node could not run the probe. */

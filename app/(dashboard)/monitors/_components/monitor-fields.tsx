@@ -49,7 +49,7 @@ const TARGETS = {
   ping: { label: 'Host', placeholder: 'gateway.example' },
 } as const;
 
-const RECORDS = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT'].map((value) => ({
+const RECORDS = ['A', 'AAAA', 'CAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT'].map((value) => ({
   value,
   label: value,
 }));

@@ -1,0 +1,6 @@
+/** Converts an international name to Punycode and removes IPv6 brackets. Other text is unchanged. */
+export function asciiHost(host: string): string {
+  const isInternational = /\P{ASCII}/u.test(host) && !/[\s/\\?#@:]/.test(host);
+  if (isInternational && URL.canParse(`http://${host}`)) return new URL(`http://${host}`).hostname;
+  return host.replace(/^\[([\da-f]*:[\da-f:.]+)\]$/i, '$1');
+}
