@@ -1,7 +1,10 @@
 import { isIP } from 'node:net';
-import { type DnsProbe, RECORD_TYPES, type RecordType } from '@/agent/collectors/probe/dns-probe';
+import type { DnsProbe } from '@/agent/collectors/probe/dns-probe';
 import { type ProbeTarget, readTargets } from '@/agent/collectors/probe/probe-target';
 import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from '@/agent/collectors/probe/run-probes';
+import { asciiHost } from '@/common/base/ascii-host';
+import { DNS_RECORDS, type DnsRecordType } from '@/common/monitoring/probe';
+import { splitRecords } from '@/common/monitoring/probe-expectations';
 
 /** `name` is the display name; `question` is the DNS query. */
 export interface DnsTarget {
@@ -25,7 +28,7 @@ export function readDnsTargets(texts: readonly string[], slowMs: number): DnsTar
       name: nameIn(target),
       type: typeOf(target),
       server: serverOf(target),
-      expected: target.option('expect')?.split(',') ?? [],
+      expected: splitRecords(target.option('expect') ?? ''),
       timeoutMs,
     };
     const slow = target.durationMs('slow', { defaultMs: slowMs, maxMs });
@@ -34,21 +37,23 @@ export function readDnsTargets(texts: readonly string[], slowMs: number): DnsTar
 }
 
 function nameIn({ target, fault }: ProbeTarget): string {
-  if (/^[\w*][\w.:*-]{0,252}$/.test(target) || isIP(target) !== 0) return target;
+  const name = asciiHost(target);
+  if (/^[\w*][\w.:*-]{0,252}$/.test(name) || isIP(name) !== 0) return name;
   throw fault('expected a name such as shop.example');
 }
 
-function typeOf({ option, fault }: ProbeTarget): RecordType {
+function typeOf({ option, fault }: ProbeTarget): DnsRecordType {
   const text = (option('type') ?? 'A').toUpperCase();
-  const type = RECORD_TYPES.find((each) => each === text);
+  const type = DNS_RECORDS.find((each) => each === text);
   if (type !== undefined) return type;
-  throw fault(`type=${text}: expected one of ${RECORD_TYPES.join(', ')}`);
+  throw fault(`type=${text}: expected one of ${DNS_RECORDS.join(', ')}`);
 }
 
 /** Requires an IP address, because resolving a hostname would depend on another DNS server. */
 function serverOf({ option, fault }: ProbeTarget): string | undefined {
   const text = option('server');
-  if (text === undefined || isIP(text) !== 0) return text;
+  if (text === undefined) return undefined;
+  if (isIP(asciiHost(text)) !== 0) return asciiHost(text);
   const [, six, four, port] = /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(text) ?? [];
   const isAddress = isIP(six ?? '') === 6 || isIP(four ?? '') === 4;
   if (isAddress && Number(port) >= 1 && Number(port) <= 65_535) return text;

@@ -1,5 +1,5 @@
 import type { CollectContext } from '@/agent/collectors/define-collector';
-import { type HttpProbe, parseStatuses } from '@/agent/collectors/probe/http-probe';
+import type { HttpProbe } from '@/agent/collectors/probe/http-probe';
 import { parseJsonAssertion } from '@/agent/collectors/probe/json-assertion';
 import {
   certificatesOf,
@@ -7,6 +7,8 @@ import {
   readTargets,
 } from '@/agent/collectors/probe/probe-target';
 import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from '@/agent/collectors/probe/run-probes';
+import { coerceBoolean } from '@/common/base/typed-values';
+import { parseStatuses } from '@/common/monitoring/probe-expectations';
 import { requestOptions } from './request-options';
 
 export interface HttpTarget extends HttpProbe {
@@ -99,6 +101,7 @@ function followOf({ option, fault }: ProbeTarget): number {
 
 function verifyOf({ option, fault }: ProbeTarget): boolean {
   const text = option('verify') ?? 'yes';
-  if (text === 'yes' || text === 'no') return text === 'yes';
+  const verify = coerceBoolean(text);
+  if (typeof verify === 'boolean') return verify;
   throw fault(`verify=${text}: expected yes or no`);
 }

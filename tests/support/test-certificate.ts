@@ -25,6 +25,8 @@ interface CertificateOrder {
   /** Self-signed if omitted. */
   readonly issuer?: TestCertificate;
   readonly isAuthority?: boolean;
+  /** Reuses a key, as a cross-signed certificate does. */
+  readonly keys?: KeyPair;
 }
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
@@ -32,7 +34,7 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as con
 /** Creates a real certificate, valid or not, for a DNS name. */
 export async function makeCertificate(order: CertificateOrder): Promise<TestCertificate> {
   cryptoProvider.set(webcrypto as unknown as Crypto);
-  const keys = await makeKeys();
+  const keys = order.keys ?? (await makeKeys());
   const { name, issuer, isAuthority = false } = order;
   const certificate = await X509CertificateGenerator.create({
     serialNumber: `01${randomBytes(15).toString('hex')}`,

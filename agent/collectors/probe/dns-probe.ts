@@ -1,15 +1,14 @@
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import ipaddr from 'ipaddr.js';
+import type { DnsRecordType } from '@/common/monitoring/probe';
 import { ServiceError } from '../network/service-error';
+import { missingRecords, recordText } from './dns-records';
 import { downFor, type ProbeFinding, type ProbeRun } from './run-probes';
-
-export const RECORD_TYPES = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT'] as const;
-
-export type RecordType = (typeof RECORD_TYPES)[number];
 
 export interface DnsProbe {
   readonly name: string;
-  readonly type: RecordType;
+  readonly type: DnsRecordType;
   /** Such as `127.0.0.1:53`. Default: the system's name servers. */
   readonly server?: string | undefined;
   /** Records that must all be in the answer. */
@@ -38,9 +37,7 @@ export async function probeDns(probe: DnsProbe, { nowMs, signal }: ProbeRun): Pr
   signal.addEventListener('abort', giveUp);
   const beganMs = nowMs();
   try {
-    const records: unknown = await (probe.type === 'PTR' && isIP(probe.name) !== 0
-      ? resolver.reverse(probe.name)
-      : resolver.resolve(probe.name, probe.type));
+    const records: unknown = await resolver.resolve(queryName(probe), probe.type);
     const answers = [records].flat().map(recordText).toSorted();
     return evaluate(probe, answers, nowMs() - beganMs);
   } catch (cause) {
@@ -51,28 +48,28 @@ export async function probeDns(probe: DnsProbe, { nowMs, signal }: ProbeRun): Pr
 }
 
 function evaluate(
-  { expected }: DnsProbe,
+  { type, expected }: DnsProbe,
   answers: readonly string[],
   latencyMs: number,
 ): DnsFinding {
-  const actual = answers.map((each) => each.toLowerCase());
-  const missing = expected.filter((each) => !actual.includes(each.toLowerCase()));
+  const missing = missingRecords(type, expected, answers);
   const reported = answers
     .slice(0, REPORTED_ANSWERS_MAX)
     .map((each) => each.slice(0, ANSWER_LENGTH_MAX));
   const finding = { latencyMs, answerCount: answers.length, answers: reported };
+  // An alias whose target has no such record gives an empty answer.
+  if (answers.length === 0) return { ...finding, ...downFor(`no ${type} record`) };
   if (missing.length === 0) return { up: 1, ...finding };
-  const problem = `no ${missing.join(', ')} among the answers: ${reported.join(', ') || 'none'}`;
+  const problem = `no ${missing.map((each) => each.slice(0, ANSWER_LENGTH_MAX)).join(', ')} among the answers: ${reported.join(', ')}`;
   return { ...finding, ...downFor(problem) };
 }
 
-/** `10 mail.example` for MX, `0 5 443 shop.example` for SRV. */
-function recordText(record: unknown): string {
-  if (Array.isArray(record)) return record.join('');
-  if (typeof record !== 'object' || record === null) return String(record).toLowerCase();
-  const { exchange, priority, weight, port, name } = record as Record<string, unknown>;
-  const words = exchange === undefined ? [priority, weight, port, name] : [priority, exchange];
-  return words.join(' ').toLowerCase();
+/** `Resolver.reverse` is not used, because it also reads the hosts file. */
+function queryName({ name, type }: DnsProbe): string {
+  if (type !== 'PTR' || isIP(name) === 0) return name;
+  const bytes = ipaddr.parse(name).toByteArray();
+  if (bytes.length === 4) return `${bytes.reverse().join('.')}.in-addr.arpa`;
+  return `${[...Buffer.from(bytes).toString('hex')].reverse().join('.')}.ip6.arpa`;
 }
 
 const REASONS: Readonly<Record<string, string>> = {

@@ -1,12 +1,17 @@
+import { isUtf8 } from 'node:buffer';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { serviceError } from '../network/service-error';
-import { describeRequest, type HttpRequest, sendRequest, type TimedResponse } from './http-request';
+import { decodeText } from './charset';
+import { BODY_BYTES_MAX, readBody } from './http-body';
+import { describeRequest, type HttpRequest, sendRequest } from './http-request';
 import { type JsonAssertion, jsonProblem } from './json-assertion';
+import { RedirectCookies } from './redirect-cookies';
 import { downFor, type ProbeFinding, type ProbeRun } from './run-probes';
 import type { SocketTimes } from './socket-times';
 
 export interface HttpProbe extends HttpRequest {
   readonly isExpected: (status: number) => boolean;
-  /** Text required in the first megabyte of the body. */
+  /** Text required in the first megabyte of the decoded body. */
   readonly contains?: string | undefined;
   /** Maximum redirects to follow, to any destination. */
   readonly follow: number;
@@ -21,25 +26,23 @@ export interface HttpFinding extends ProbeFinding {
   readonly times?: SocketTimes;
 }
 
-const BODY_BYTES_MAX = 1_048_576;
-
 const REDIRECTS = [301, 302, 303, 307, 308];
 
-/** Requests a URL as curl does, without cookies, and times each phase. */
+/** Requests a URL and times each phase. */
 export async function probeHttp(probe: HttpProbe, run: ProbeRun): Promise<HttpFinding> {
   const beganMs = run.nowMs();
   let request: HttpRequest = probe;
+  const cookies = new RedirectCookies();
   for (let hops = 0; ; hops += 1) {
-    const answer = await sendRequest(request, run);
-    const {
-      statusCode: status = 0,
-      headers: { location },
-    } = answer.response;
+    const { response, times, firstByteMs } = await sendRequest(cookies.addTo(request), run);
+    const { statusCode: status = 0, headers } = response;
+    const { location } = headers;
     if (probe.follow === 0 || !REDIRECTS.includes(status) || !location) {
-      const body = await bodyOf(answer, request, run);
-      return evaluate(probe, answer, { ...body, totalMs: run.nowMs() - beganMs });
+      const finding = await evaluate(probe, request, response, run);
+      return { ...finding, status, firstByteMs, totalMs: run.nowMs() - beganMs, times };
     }
-    answer.response.destroy();
+    response.destroy();
+    cookies.store(new URL(request.url), headers);
     if (hops === probe.follow) return { status, ...downFor(`too many redirects (follow=${hops})`) };
     const next = redirected(request, status, Buffer.from(location, 'latin1').toString());
     if (next === undefined)
@@ -68,49 +71,39 @@ function redirected(
   };
 }
 
-/** Reads at most the first megabyte. */
-async function bodyOf({ response }: TimedResponse, request: HttpRequest, { signal }: ProbeRun) {
-  const pieces: Buffer[] = [];
-  let sizeBytes = 0;
-  try {
-    for await (const piece of response as AsyncIterable<Buffer>) {
-      pieces.push(piece);
-      sizeBytes += piece.length;
-      if (sizeBytes >= BODY_BYTES_MAX) break;
-    }
-    // A timeout also ends a body that has no declared length.
-    signal.throwIfAborted();
-  } catch (cause) {
-    throw serviceError(describeRequest(request), cause, signal);
-  }
-  return { sizeBytes, text: Buffer.concat(pieces).toString('utf8') };
+async function evaluate(
+  probe: HttpProbe,
+  request: HttpRequest,
+  response: IncomingMessage,
+  run: ProbeRun,
+): Promise<HttpFinding> {
+  const { statusCode: status = 0, headers } = response;
+  const isExpected = probe.isExpected(status);
+  const body = await readBody(response, isExpected ? probe : { json: [] }, run)
+    .catch((cause: unknown) => {
+      if (isExpected) throw serviceError(describeRequest(request), cause, run.signal);
+      return Buffer.alloc(0);
+    })
+    .finally(() => response.destroy());
+  const problem = isExpected
+    ? contentProblem(probe, body, headers)
+    : `returned HTTP ${status}${request === probe ? '' : ' after a redirect'}`;
+  return { sizeBytes: body.length, ...(problem === undefined ? { up: 1 } : downFor(problem)) };
 }
 
-function evaluate(
-  { isExpected, contains, json }: HttpProbe,
-  { response, times, firstByteMs }: TimedResponse,
-  { sizeBytes, text, totalMs }: { sizeBytes: number; text: string; totalMs: number },
-): HttpFinding {
-  const { statusCode: status = 0 } = response;
-  const finding = { status, sizeBytes, firstByteMs, totalMs, times };
-  if (!isExpected(status)) return { ...finding, ...downFor(`returned HTTP ${status}`) };
-  if (contains !== undefined && !text.includes(contains)) {
-    const problem = `the response (${sizeBytes} bytes) does not contain ${JSON.stringify(contains)}`;
-    return { ...finding, ...downFor(problem) };
+function contentProblem(
+  { contains, json }: HttpProbe,
+  body: Buffer,
+  headers: IncomingHttpHeaders,
+): string | undefined {
+  if (contains === undefined && json.length === 0) return undefined;
+  if (/zstd/i.test(headers['content-encoding'] ?? ''))
+    return 'cannot decode the response: zstd is not supported';
+  const text = decodeText(body, headers['content-type'] ?? '');
+  // Servers often label UTF-8 with their default character set, so UTF-8 always counts too.
+  if (contains !== undefined && !text.includes(contains) && !body.includes(contains)) {
+    const size = body.length < BODY_BYTES_MAX ? `${body.length} bytes` : 'first 1 MiB';
+    return `the response (${size}) does not contain ${JSON.stringify(contains)}`;
   }
-  const problem = jsonProblem(text, json);
-  return { ...finding, ...(problem === undefined ? { up: 1 } : downFor(problem)) };
-}
-
-/**
- * @param text such as `200`, `200-299` or `200,204,301`
- * @returns `undefined` when it is none of these
- */
-export function parseStatuses(text: string): ((status: number) => boolean) | undefined {
-  const ranges = text.split(',').map((part) => {
-    const [, from, to = from] = /^([1-5]\d\d)(?:-([1-5]\d\d))?$/.exec(part) ?? [];
-    return { from: Number(from), to: Number(to) };
-  });
-  if (ranges.some(({ from, to }) => !(from <= to))) return undefined;
-  return (status) => ranges.some(({ from, to }) => status >= from && status <= to);
+  return jsonProblem(isUtf8(body) && !body.includes(0) ? body.toString() : text, json);
 }

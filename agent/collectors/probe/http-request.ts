@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { isIP, type Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import { ServiceError, serviceError } from '../network/service-error';
+import { type PeerChain, peerChain } from './certificate-expiry';
 import type { ProbeRun } from './run-probes';
 import { type SocketTimes, watchSocket } from './socket-times';
 
@@ -22,6 +24,8 @@ export interface HttpRequest {
   /** Whether the certificate must be trusted and match the host name. */
   readonly verify: boolean;
   readonly ca: string | undefined;
+  /** Receives the certificates of each HTTPS response, including redirects. */
+  readonly onChain?: (host: string, chain: PeerChain) => void;
 }
 
 export interface TimedResponse {
@@ -50,7 +54,12 @@ export async function sendRequest(
         .on('finish', () => {
           sentMs = nowMs();
         })
-        .on('response', resolve)
+        .on('response', (received) => {
+          const { protocol, host } = new URL(request.url);
+          if (protocol === 'https:')
+            request.onChain?.(host, peerChain(received.socket as TLSSocket));
+          resolve(received);
+        })
         .on('error', reject)
         .on('close', () => reject(new Error('connection closed without a response')))
         .end(request.body && Buffer.from(request.body));

@@ -1,7 +1,9 @@
 import { isIP } from 'node:net';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
+import { asciiHost } from '@/common/base/ascii-host';
 import { addressText } from '../network/service-address';
 import { serviceError } from '../network/service-error';
+import { type PeerChain, peerChain } from './certificate-expiry';
 import type { ProbeFinding, ProbeRun } from './run-probes';
 
 export interface TlsProbe {
@@ -21,6 +23,7 @@ export interface TlsFinding extends ProbeFinding {
   readonly misnamed: string | undefined;
   /** Milliseconds since the epoch. */
   readonly validToMs: number;
+  readonly chain: PeerChain;
   readonly protocol: string;
   readonly subject: string;
   readonly issuer: string;
@@ -32,7 +35,8 @@ export interface TlsFinding extends ProbeFinding {
  * @throws {ServiceError} if the handshake fails
  */
 export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFinding> {
-  const { host, port, servername, ca } = probe;
+  const { host, port, ca } = probe;
+  const servername = asciiHost(probe.servername).replace(/\.$/, '');
   const { nowMs, signal } = run;
   const { connect, checkServerIdentity } = await import('node:tls');
   const beganMs = nowMs();
@@ -51,12 +55,14 @@ export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFindi
       socket.once('secureConnect', resolve).on('error', reject);
       socket.once('close', () => reject(new Error('connection closed during the handshake')));
     });
-    const certificate = socket.getPeerCertificate();
-    if (!Number.isFinite(Date.parse(certificate.valid_to))) {
+    const chain = peerChain(socket);
+    const [certificate] = chain.certificates;
+    if (certificate === undefined || !Number.isFinite(Date.parse(certificate.valid_to))) {
       throw new Error('no certificate presented');
     }
     return {
       ...{ up: 1, handshakeMs: nowMs() - beganMs },
+      chain,
       distrust: distrustOf(socket),
       misnamed: checkServerIdentity(servername, certificate)?.message,
       ...describeCertificate(certificate),

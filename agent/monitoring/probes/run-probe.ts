@@ -1,20 +1,22 @@
 import type { Host } from '@/agent/collectors/host';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
+import { chainExpiry, type PeerChain } from '@/agent/collectors/probe/certificate-expiry';
 import { probeDns } from '@/agent/collectors/probe/dns-probe';
-import { parseStatuses, probeHttp } from '@/agent/collectors/probe/http-probe';
+import { probeHttp } from '@/agent/collectors/probe/http-probe';
 import type { ProbeRun } from '@/agent/collectors/probe/run-probes';
 import { probeTcp } from '@/agent/collectors/probe/tcp-probe';
-import { probeTls } from '@/agent/collectors/probe/tls-probe';
 import { DAY_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import type { Probe, ProbeResult } from '@/common/monitoring/probe';
+import { parseStatuses } from '@/common/monitoring/probe-expectations';
 import { ping } from './ping';
 
 export type ProbeHost = Pick<Host, 'nowMs' | 'wallMs' | 'run' | 'platform'>;
 type HttpProbe = Extract<Probe, { type: 'http' }>;
 
-const REDIRECTS_MAX = 5;
+/** As in browsers. */
+const REDIRECTS_MAX = 20;
 const OUTPUT_LENGTH_MAX = 300;
 
 /** Probes a monitor's target from this host. Never rejects. */
@@ -50,6 +52,7 @@ async function dispatch(probe: Probe, host: ProbeHost, run: ProbeRun): Promise<P
 async function checkHttp(probe: HttpProbe, host: ProbeHost, run: ProbeRun): Promise<ProbeResult> {
   const isExpected = parseStatuses(probe.statuses);
   if (isExpected === undefined) return unknown(`invalid status codes ${probe.statuses}`);
+  const chains: [string, PeerChain][] = [];
   const {
     problem,
     status,
@@ -67,21 +70,27 @@ async function checkHttp(probe: HttpProbe, host: ProbeHost, run: ProbeRun): Prom
       contains: probe.contains || undefined,
       follow: probe.follow ? REDIRECTS_MAX : 0,
       json: [],
+      ...(probe.certificateDays > 0 && {
+        onChain: (...hop: [string, PeerChain]) => chains.push(hop),
+      }),
     },
     run,
   );
   if (problem !== undefined) return down(problem);
   const result = { state: 'ok', output: `HTTP ${status}`, latencyMs: totalMs } as const;
-  const url = new URL(probe.url);
-  if (url.protocol !== 'https:' || probe.certificateDays === 0) return result;
-  const name = url.hostname.replace(/^\[|\]$/g, '');
-  const target = { host: name, servername: name, port: Number(url.port || 443) };
-  const daysLeft = ((await probeTls(target, run)).validToMs - host.wallMs()) / DAY_MS;
-  if (daysLeft < 0) return down('the certificate has expired');
+  const expiries = await Promise.all(
+    chains.map(async ([site, chain]) => ({ site, ...(await chainExpiry(chain, host.wallMs())) })),
+  );
+  const [first] = expiries.sort((a, b) => a.atMs - b.atMs);
+  if (first === undefined) return result;
+  const kind = first.issuer === undefined ? 'certificate' : `issuer certificate "${first.issuer}"`;
+  const certificate = first.site === new URL(probe.url).host ? kind : `${kind} of ${first.site}`;
+  const daysLeft = (first.atMs - host.wallMs()) / DAY_MS;
+  if (daysLeft < 0) return down(`the ${certificate} has expired`);
   return {
     ...result,
     state: daysLeft < probe.certificateDays ? 'warning' : 'ok',
-    output: `${result.output}, certificate expires in ${formatPlural(Math.floor(daysLeft), 'day')}`,
+    output: `${result.output}, ${certificate} expires in ${formatPlural(Math.floor(daysLeft), 'day')}`,
   };
 }
 

@@ -1,5 +1,6 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { type Finding, findingOf } from '@/agent/collectors/findings';
+import { chainExpiry } from '@/agent/collectors/probe/certificate-expiry';
 import { partitionTargets } from '@/agent/collectors/probe/partition-targets';
 import {
   downTargets,
@@ -8,10 +9,10 @@ import {
   runProbes,
 } from '@/agent/collectors/probe/run-probes';
 import { AVAILABILITY, availabilityOf } from '@/agent/collectors/probe/target-findings';
-import { probeTls, type TlsFinding } from '@/agent/collectors/probe/tls-probe';
+import { probeTls } from '@/agent/collectors/probe/tls-probe';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { DAY_MS } from '@/common/base/duration';
-import { certificateErrors } from '../certificate-errors';
+import { type CertificateFinding, certificateErrors } from '../certificate-errors';
 import { readTlsTargets } from '../tls-targets';
 
 /** Performs only the TLS handshake. */
@@ -31,7 +32,9 @@ export default defineCollector({
         ),
         problem: optional(fact('Reason the target is down.')),
         handshake_ms: optional(gauge('ms', 'Time for DNS lookup, connect and handshake.')),
-        days_left: optional(gauge('count', 'Days until expiry. Negative if expired.')),
+        days_left: optional(
+          gauge('count', 'Days until the certificate or an issuer expires. Negative if expired.'),
+        ),
         trusted: optional(gauge('count', 'Set to 1 if the certificate is signed by a trusted CA.')),
         name_matches: optional(
           gauge('count', 'Set to 1 if the certificate matches the host name.'),
@@ -39,7 +42,7 @@ export default defineCollector({
         protocol: optional(fact('Negotiated TLS version.')),
         subject: optional(fact('Certificate subject.')),
         issuer: optional(fact('Certificate issuer.')),
-        valid_to: optional(fact('Expiry time in UTC.')),
+        valid_to: optional(fact('Earliest expiry in the chain, in UTC.')),
         fingerprint: optional(fact('SHA-256 fingerprint.')),
       }),
     ),
@@ -56,7 +59,14 @@ export default defineCollector({
     );
     if (targets.length + invalid.length === 0)
       return notEligible('parameter tls.targets is not set');
-    const findings = await runProbes(targets, context, probeTls);
+    const findings = await runProbes(
+      targets,
+      context,
+      async (target, run): Promise<CertificateFinding> => {
+        const finding = await probeTls(target, run);
+        return { ...finding, expiry: await chainExpiry(finding.chain, host.wallMs(), target.ca) };
+      },
+    );
     const wallMs = host.wallMs();
     const entries = [...findings].map(
       ([{ name }, finding]) => [name, metricsOf(finding, wallMs)] as const,
@@ -85,16 +95,16 @@ export default defineCollector({
   },
 });
 
-function metricsOf(finding: ProbeFinding | TlsFinding, wallMs: number) {
+function metricsOf(finding: ProbeFinding | CertificateFinding, wallMs: number) {
   const { up, problem } = finding;
   if (!('validToMs' in finding)) return { up, problem };
-  const { protocol, subject, issuer, fingerprint, validToMs } = finding;
+  const { protocol, subject, issuer, fingerprint, expiry } = finding;
   return {
     ...{ up, problem, protocol, subject, issuer, fingerprint },
     handshake_ms: finding.handshakeMs,
-    days_left: (validToMs - wallMs) / DAY_MS,
+    days_left: (expiry.atMs - wallMs) / DAY_MS,
     trusted: finding.distrust === undefined ? 1 : 0,
     name_matches: finding.misnamed === undefined ? 1 : 0,
-    valid_to: new Date(validToMs).toISOString(),
+    valid_to: new Date(expiry.atMs).toISOString(),
   };
 }

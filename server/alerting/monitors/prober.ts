@@ -5,6 +5,7 @@ import { type ProbedMonitor, probeOf } from '@/common/monitoring/monitor';
 import { plainResult, quorumResult } from '@/common/monitoring/monitor-state';
 import type { MonitorResult, NodeProbeResult } from '@/common/monitoring/monitor-view';
 import {
+  needsCurrentAgent,
   PROBES_PER_REQUEST,
   type Probe,
   type ProbeResult,
@@ -104,7 +105,7 @@ export class Prober {
   async #drain(nodeId: string, queue: NodeQueue): Promise<void> {
     queue.requests += 1;
     while (queue.waiting.length > 0) {
-      const batch = queue.waiting.splice(0, PROBES_PER_REQUEST);
+      const batch = nextBatch(queue.waiting);
       try {
         const probes = batch.map(({ probe }) => probe);
         const response = await this.#deps.ask(nodeId, { ask: 'probe', probes });
@@ -121,4 +122,11 @@ export class Prober {
     queue.requests -= 1;
     if (queue.requests === 0) this.#queues.delete(nodeId);
   }
+}
+
+/** Keeps probes that an older agent rejects apart from those that it can run. */
+function nextBatch(waiting: Waiting[]): Waiting[] {
+  const needs = waiting.slice(0, PROBES_PER_REQUEST).map(({ probe }) => needsCurrentAgent(probe));
+  const end = needs.indexOf(!needs[0]);
+  return waiting.splice(0, end === -1 ? needs.length : end);
 }

@@ -31,8 +31,9 @@ export async function findProbingNodes(
     const { rows } = await sql.query<ProbingNode>(
       `SELECT DISTINCT COALESCE(node.id, wanted) AS id, COALESCE(node.name, wanted) AS name
        FROM unnest($1::text[]) AS wanted LEFT JOIN LATERAL (
-         SELECT id, name FROM "Node" WHERE admission = 'active' AND wanted IN (id, name)
-         ORDER BY id LIMIT 1) node ON true
+         SELECT id, name FROM "Node" WHERE admission = 'active'
+           AND (wanted = id OR lower(wanted) = lower(name))
+         ORDER BY wanted NOT IN (id, name), id LIMIT 1) node ON true
        ORDER BY name`,
       [nodes],
     );

@@ -4,8 +4,8 @@ import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { flatten } from '@/agent/collectors/flatten';
-import { parseStatuses } from '@/agent/collectors/probe/http-probe';
 import { createSystemHost } from '@/agent/collectors/system-host';
+import { parseStatuses } from '@/common/monitoring/probe-expectations';
 import { systemClock } from '@/common/node/system-clock';
 import http from '@/packs/http/collectors/http';
 import { readHttpTargets } from '@/packs/http/http-targets';
@@ -171,7 +171,7 @@ describe('a target of http', () => {
     ['shop.example', /expected a URL such as https:/],
     ['ftp://shop.example/', /expected a URL/],
     ['https://me:hush@shop.example/', /must not contain a password/],
-    ['https://shop/ expect=2xx', /expect=2xx: expected statuses such as/],
+    ['https://shop/ expect=6xx', /expect=6xx: expected statuses such as/],
     ['https://shop/ expect=300-200', /expected statuses/],
     ['https://shop/ follow=many', /at most 10/],
     ['https://shop/ verify=maybe', /expected yes or no/],
