@@ -1,6 +1,6 @@
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
-import { isSkippedWallTime, momentOf } from '@/common/alerting/engine/zoned-time';
 import type { SilenceEdit } from '@/common/alerting/silence';
+import { isSkippedWallTime, momentOf } from '@/common/base/zoned-time';
 import { UsageError } from './usage-error';
 
 export interface SilenceTimes {

@@ -1,7 +1,7 @@
 import { Cron } from 'croner';
-import { isSkippedWallTime, momentOf, wallTimeOf } from '@/common/alerting/engine/zoned-time';
 import { expandFields, portableSchedule, scheduleFields } from '@/common/base/crontab';
 import { DAY_MS, MINUTE_MS } from '@/common/base/duration';
+import { isSkippedWallTime, momentOf, wallTimeOf } from '@/common/base/zoned-time';
 
 const LONG_NAME =
   /\b(?:(?:sun|mon|tues|wednes|thurs|fri|satur)day|january|february|march|april|june|july|august|(?:septem|octo|novem|decem)ber)\b/g;

@@ -1,8 +1,8 @@
 import { DAY_MS } from '@/common/base/duration';
+import { momentOf, wallTimeOf } from '@/common/base/zoned-time';
 import type { RouteHours } from '../route-hours';
 import { WEEKDAYS, weekdayOf } from './recurrence';
 import type { SilenceSpan } from './silence-calendar';
-import { momentOf, wallTimeOf } from './zoned-time';
 
 /** Search range for adjacent hours. No route step has a longer delay. */
 const DAYS_AROUND = 8;

@@ -1,8 +1,8 @@
 import { DAY_MS } from '@/common/base/duration';
+import { momentOf, wallTimeOf } from '@/common/base/zoned-time';
 import type { SilenceEdit } from '../silence';
 import { readRecurrence } from './read-recurrence';
 import { lastDay, nextDay, type Recurrence } from './recurrence';
-import { momentOf, wallTimeOf } from './zoned-time';
 
 export interface SilenceSpan {
   readonly startMs: number;

@@ -1,9 +1,9 @@
 import type { Severity } from '@/common/alerting/alert';
 import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
-import { isSkippedWallTime, momentOf } from '@/common/alerting/engine/zoned-time';
 import { type SilenceEdit, silenceEdit } from '@/common/alerting/silence';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
+import { isSkippedWallTime, momentOf } from '@/common/base/zoned-time';
 import { ITEMS_EXPECTED, itemsOf, namesOf, ROLES_EXPECTED } from './matcher-text';
 
 export const REPEATS = [

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
-import { momentOf } from '@/common/alerting/engine/zoned-time';
+import { momentOf } from '@/common/base/zoned-time';
 import { HOUR, MINUTE } from './fleet';
 
 const PARIS = 'Europe/Paris';
