@@ -220,7 +220,9 @@ export class Compliance {
 
   #add(file: PackFile, pack: CompliancePack, before: ReadonlyMap<string, Entry>): void {
     try {
-      const compiled = this.#deps.source.compile(file, pack);
+      // The pack store returns the same file only while its pack and all functions are unchanged.
+      const previous = before.get(`${pack.name}.${file.name}`)?.compiled;
+      const compiled = previous?.file === file ? previous : this.#deps.source.compile(file, pack);
       const known = before.get(compiled.id);
       const kept = known?.report ?? this.#deps.memory.of(compiled.id);
       const isThere = ({ name, version }: RuleResult) =>

@@ -5,6 +5,7 @@ import type { PackLocation } from './pack-locations';
 import { type PackPart, readPart, roleOf } from './pack-part';
 import { type PackDirectory, packDirectories } from './pack-source';
 import type { LostPack, Pack, PackError, PackFileValidators, PackTree } from './pack-tree';
+import { fileInputs, ParseCache } from './parse-cache';
 import { withoutReplacedCollectors } from './replaceable-built-ins';
 import { dependencyErrors } from './role-dependency-errors';
 import { didYouMean } from './schema-error';
@@ -14,22 +15,34 @@ export interface PackLoaderDeps {
   readonly places: readonly PackLocation[];
   readonly memory: LastGoodCache;
   readonly validators: PackFileValidators;
+  /** Results of an earlier load with the same validators. */
+  readonly cache?: ParseCache;
 }
 
 /**
  * Reads all packs and merges their levels. Broken files are reported and do not affect others.
  * @throws {AppError} INVALID if the core pack directory is unreadable
  */
-export function loadPackTree({ places, memory, validators }: PackLoaderDeps): PackTree {
+export function loadPackTree({
+  places,
+  memory,
+  validators,
+  cache = new ParseCache(),
+}: PackLoaderDeps): PackTree {
   const faults: PackError[] = [];
   const warnings: PackError[] = [];
-  const found = places.flatMap((place) => partsAt(place, memory, faults, warnings));
+  const found = places.flatMap((place) => partsAt(place, { memory, cache }, faults, warnings));
   const parts = withoutReplacedCollectors(found, warnings);
   const packs: Pack[] = [];
   const lost: LostPack[] = [];
   for (const [name, own] of partsByPack(parts)) {
     for (const part of own) faults.push(...faultsOf(name, part));
-    const pack = overlayPack(name, own, { memory, validators, faults, warnings });
+    const { pack, ...problems } = cache.reuse(own.map(inputsOf), () => {
+      const errors = { faults: [] as PackError[], warnings: [] as PackError[] };
+      return { pack: overlayPack(name, own, { memory, validators, ...errors }), ...errors };
+    });
+    faults.push(...problems.faults);
+    warnings.push(...problems.warnings);
     if (pack !== undefined) packs.push(pack);
     else lost.push(lostPack(name, own, packNames(parts), faults));
   }
@@ -38,9 +51,13 @@ export function loadPackTree({ places, memory, validators }: PackLoaderDeps): Pa
   return { packs: packs.sort(byName), lost, faults, warnings };
 }
 
+function inputsOf({ directory, ...part }: PackPart): unknown {
+  return [part, directory.path, directory.files.map((file) => fileInputs(file, part.level))];
+}
+
 function partsAt(
   place: PackLocation,
-  memory: LastGoodCache,
+  { memory, cache }: { readonly memory: LastGoodCache; readonly cache: ParseCache },
   faults: PackError[],
   warnings: PackError[],
 ): PackPart[] {
@@ -58,7 +75,7 @@ function partsAt(
   }
   return directories
     .filter(({ skipped, files }) => !skipped || files.length > 0)
-    .map((directory) => readPart(place, directory, memory));
+    .map((directory) => readPart(place, directory, memory, cache));
 }
 
 /** An overload without a manifest may be named after the pack or the pack's directory. */

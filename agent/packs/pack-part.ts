@@ -10,6 +10,7 @@ import { RECORDINGS } from '@/common/packs/pack-recording';
 import type { LastGoodCache } from './last-good-cache';
 import type { PackLocation } from './pack-locations';
 import type { PackDirectory, PackEntry } from './pack-source';
+import { fileInputs, ParseCache } from './parse-cache';
 import { type GoodRead, readLastGood } from './read-last-good';
 import { schemaError, shown } from './schema-error';
 import { readYaml } from './yaml-text';
@@ -48,6 +49,7 @@ export function readPart(
   { level, isPushed, isHostOnly }: Omit<PackLocation, 'path'>,
   directory: PackDirectory,
   memory: LastGoodCache,
+  cache = new ParseCache(),
 ): PackPart {
   const { name, files } = directory;
   const today = files.find((file) => TODAYS_MANIFESTS.includes(file.name));
@@ -67,7 +69,9 @@ export function readPart(
     const hasManifest = level === 'core';
     return { ...part, name, manifest: undefined, hasManifest, faults: [...problems, ...missing] };
   }
-  const { read, faults } = readManifest(entry, directory, memory, part.isOriginal);
+  const { read, faults } = cache.reuse(fileInputs(entry, level), () =>
+    readManifest(entry, directory, memory, part.isOriginal),
+  );
   return {
     ...part,
     name: read?.name ?? name,

@@ -1,5 +1,5 @@
 import { type Dirent, existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { isSea } from 'node:sea';
 import { pathToFileURL } from 'node:url';
 import { constants, Script } from 'node:vm';
@@ -114,9 +114,11 @@ function isPackDirectory(parent: string, entry: Dirent): boolean {
 
 function fileEntries(directory: string, names: readonly string[]): PackEntry[] {
   return names.flatMap((name) => {
-    const stat = statSync(join(directory, name), { throwIfNoEntry: false });
+    // `join` normalises character by character, which dominates a scan without a JIT compiler.
+    const path = `${directory}${sep}${name.replaceAll('/', sep)}`;
+    const stat = statSync(path, { throwIfNoEntry: false });
     if (stat === undefined) return [];
-    return [fileEntry(directory, name, `${stat.mtimeMs}-${stat.size}-${stat.ino}`)];
+    return [fileEntry(path, name, `${stat.mtimeMs}-${stat.size}-${stat.ino}`)];
   });
 }
 
@@ -133,7 +135,7 @@ function listFiles(
   prefix = '',
 ): void {
   const { names, problems } = listing;
-  const real = realpathSync(path);
+  const real = realpathSync.native(path);
   if (ancestors.includes(real) || ancestors.length > DEPTH_MAX) {
     problems.push(`${prefix} is not loaded: link loop or more than ${DEPTH_MAX} folder levels`);
     return;
@@ -141,13 +143,15 @@ function listFiles(
   const entries = readdirSync(path, { withFileTypes: true }).filter(
     ({ name }) => !name.startsWith('.'),
   );
-  for (const { name } of entries.sort(byName)) {
-    const child = join(path, name);
+  for (const entry of entries.sort(byName)) {
+    const { name } = entry;
+    const child = `${path}${sep}${name}`;
     if (names.length === FILES_MAX) {
       problems.push(`files from ${prefix}${name} on are not loaded: the limit is ${FILES_MAX}`);
       return;
     }
-    if (!existsSync(child)) problems.push(`${prefix}${name} is a broken link or inaccessible`);
+    if (entry.isFile()) names.push(prefix + name);
+    else if (!existsSync(child)) problems.push(`${prefix}${name} is a broken link or inaccessible`);
     else if (!statSync(child).isDirectory()) names.push(prefix + name);
     else listFiles(child, [...ancestors, real], listing, `${prefix}${name}/`);
   }
@@ -157,8 +161,7 @@ function byName(left: { readonly name: string }, right: { readonly name: string 
   return left.name < right.name ? -1 : 1;
 }
 
-function fileEntry(directory: string, name: string, fingerprint: string): PackEntry {
-  const path = join(directory, name);
+function fileEntry(path: string, name: string, fingerprint: string): PackEntry {
   return {
     name,
     path,

@@ -14,6 +14,7 @@ import { loadPackTree } from './pack-loader';
 import { type PackLocation, REVISION_PACKS } from './pack-locations';
 import { packDirectories } from './pack-source';
 import type { PackFileValidators, PackTree } from './pack-tree';
+import { ParseCache } from './parse-cache';
 
 /** @param language includes the functions that packs define */
 export type MakeValidators = (language: Language) => PackFileValidators & {
@@ -56,6 +57,7 @@ export class PackStore {
   readonly #deps: PackStoreDeps;
   readonly #memory = new LastGoodCache();
   readonly #reportedErrors = new Set<string>();
+  #cache = new ParseCache();
   #packs: Packs | undefined;
   /** Per location, as of the last load. */
   #fingerprints: readonly string[] = [];
@@ -117,7 +119,12 @@ export class PackStore {
     const at = present.findLastIndex(({ level }) => level === added.level) + 1;
     const places = present.toSpliced(at, 0, added);
     const language = createLanguage((this.#packs?.functions ?? []).map((each) => each.function));
-    return loadPackTree({ places, memory: new LastGoodCache(), validators: validators(language) })
+    return loadPackTree({
+      places,
+      memory: new LastGoodCache(),
+      cache: new ParseCache(this.#cache),
+      validators: validators(language),
+    })
       .faults.filter(({ path }) => path.startsWith(added.path))
       .map(({ message }) => message.replaceAll(`${added.path}/`, ''));
   }
@@ -132,7 +139,12 @@ export class PackStore {
     const functions = this.#packs?.functions ?? [];
     const language = createLanguage(functions.map((each) => each.function));
     const { templates = () => [], ...validators } = makeValidators(language);
-    const tree = loadPackTree({ places, memory: new LastGoodCache(), validators });
+    const tree = loadPackTree({
+      places,
+      memory: new LastGoodCache(),
+      cache: new ParseCache(this.#cache),
+      validators,
+    });
     const present = new Set(templates(this.#packs?.tree ?? { packs: [] }));
     const faults = [
       ...tree.faults.filter((fault) => fault.path.startsWith(path)).map(({ message }) => message),
@@ -165,11 +177,21 @@ export class PackStore {
     this.#fingerprints = places.map(fingerprintOf);
     const { functions, faults } = await loadFunctions(places, this.#packs?.functions);
     const language = createLanguage(functions.map((each) => each.function));
-    const read = loadPackTree({ places, memory: this.#memory, validators: validators(language) });
+    const before = this.#packs?.functions ?? [];
+    const isSameLanguage =
+      functions.length === before.length && functions.every((each, at) => each === before[at]);
+    const cache = new ParseCache(isSameLanguage ? this.#cache : undefined);
+    const read = loadPackTree({
+      places,
+      memory: this.#memory,
+      cache,
+      validators: validators(language),
+    });
     const tree = { ...read, faults: [...faults, ...read.faults] };
     const collectors = await loadCollectors(tree, this.#packs?.collectors);
     const handlers = await loadHandlers(tree, this.#packs?.handlers);
     this.#packs = { tree, collectors, functions, handlers };
+    this.#cache = cache.settled();
     this.#logErrors(this.#packs);
     return this.#packs;
   }

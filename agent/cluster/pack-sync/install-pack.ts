@@ -1,5 +1,6 @@
 import { chmodSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type { PackLocation } from '@/agent/packs/pack-locations';
 import type { PackStore } from '@/agent/packs/pack-store';
 import { AppError } from '@/common/base/errors';
@@ -30,6 +31,8 @@ export async function installPack(
     );
   }
   const staging = join(place.path, '.staging');
+  // Gossip and API requests are served between consecutive packs.
+  await setImmediate();
   await store.change(() => {
     rmSync(staging, { recursive: true, force: true });
     for (const [name, text] of Object.entries(files)) {

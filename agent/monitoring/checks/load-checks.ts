@@ -43,7 +43,9 @@ export function loadChecks(
     const overrides = readOverrides(pack);
     for (const file of pack.files.checks.filter(({ enabled }) => enabled)) {
       try {
-        const check = compileCheck(file, language);
+        // The pack store returns the same file only while its pack and all functions are unchanged.
+        const previous = loading.before.get(`${pack.name}.${file.name}`)?.check;
+        const check = previous?.file === file ? previous : compileCheck(file, language);
         const entry = new CheckEntry(check, parameters, historyOf(check.id, loading), at.nowMs);
         entry.overrides = overrides.filter((override) =>
           isOverrideOf(override, pack.name, file.name),

@@ -125,3 +125,23 @@ test('a wrong parameter type or name is reported as a collector error', async ()
   expect(() => parameters.text('port')).toThrow(/port of the pack redis has type int, not string/);
   expect(() => parameters.whole('prot')).toThrow(/has no parameter prot\. Did you mean port\?/);
 });
+
+test('reloads and drafts reuse unchanged packs until a function changes', async () => {
+  const { packs } = store();
+  const [redis] = (await packs.open()).tree.packs;
+  bench.pack('local/shop');
+  expect((await packs.open()).tree.packs[0]).toBe(redis);
+  expect(packs.draft('global', 'absent').tree.packs[0]).toBe(redis);
+  bench.write(
+    'local/shop/functions/one.mjs',
+    "export default { name: 'one', summary: 'One.', returns: '1', parameters: [], run: () => 1 };",
+  );
+  expect((await packs.open()).tree.packs[0]).not.toBe(redis);
+});
+
+test('every reload reports an unchanged broken file', async () => {
+  const { packs } = store();
+  bench.write('local/redis/parameters.yaml', 'port: many\n');
+  await packs.open();
+  expect((await packs.open()).tree.faults).toHaveLength(1);
+});
