@@ -85,7 +85,10 @@ const ASKED_LENGTH = 60;
 const HEARTBEAT_FORM = 'nothing, or {"output": "…"}';
 
 function originalState(api: LocalApi) {
-  return { checks: originalChecks(api.checks()), services: originalServices(api) };
+  return {
+    checks: originalChecks(api.checks().filter(({ applies }) => applies)),
+    services: originalServices(api),
+  };
 }
 
 /** The original reads other nodes' checks from the shared store; here the server holds them. */
@@ -125,9 +128,9 @@ function originalCheck(report: CheckReport) {
     display_name: report.summary,
     pack_name: report.pack,
     pack_level: report.level,
-    state: report.state,
-    state_id: STATE_IDS[report.state],
-    output: report.output,
+    state: report.applies ? report.state : 'not-eligible',
+    state_id: STATE_IDS[report.applies ? report.state : 'unknown'],
+    output: report.applies ? report.output : report.reason,
     last_check: report.lastResultMs === null ? 0 : Math.floor(report.lastResultMs / 1_000),
     interval: `${report.intervalMs / 1_000}s`,
   };

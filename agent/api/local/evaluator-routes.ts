@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { Json } from '@/common/base/json';
@@ -23,12 +24,7 @@ export function evaluateRequest(api: LocalApi, body: string): Promise<Explanatio
 
 /** The original's format: a form with a base64 `expr`. The response is the bare value. */
 export async function evaluateForm(api: LocalApi, body: string): Promise<Json> {
-  const encoded = new URLSearchParams(body).get('expr');
-  if (encoded === null || !/^[A-Za-z0-9+/_ -]*={0,2}$/.test(encoded)) {
-    throw new AppError('INVALID', 'Expected a form with expr, the expression in base64.');
-  }
-  // An unescaped + is decoded as a space.
-  const text = Buffer.from(encoded.replaceAll(' ', '+'), 'base64').toString('utf8');
+  const text = decodeExpression(new URLSearchParams(body).get('expr') ?? '');
   const { outcome } = await api.evaluate(text);
   if (outcome.is === 'value') return outcome.value;
   const reason = outcome.is === 'failed' ? outcome.sentence : 'the value is missing';
@@ -46,4 +42,15 @@ export function originalList(api: LocalApi) {
       parameter.isOptional ? parameter.default : '__NO_DEFAULT__',
     ]),
   }));
+}
+
+/** Plain text such as `1+1` can be valid base64, but it decodes to binary data. */
+function decodeExpression(encoded: string): string {
+  // An unescaped + is decoded as a space.
+  const bytes = Buffer.from(encoded.replaceAll(' ', '+'), 'base64');
+  if (/^[\w+/\s-]{2,}={0,2}$/.test(encoded) && isUtf8(bytes)) return bytes.toString();
+  throw new AppError(
+    'INVALID',
+    'Expected a form with expr, the expression in base64: expr=MSsx for 1+1. For plain text, POST {"expression": "1+1"} to /v1/evaluator.',
+  );
 }

@@ -17,7 +17,6 @@ import { ORIGINAL_AGENT_ROUTES } from './original-agent-routes';
 import { ORIGINAL_CLUSTER_ROUTES } from './original-cluster-routes';
 import { ROLE_ROUTES } from './role-routes';
 import { type Handlers, type Route, routesOf } from './route';
-import { routeIndex } from './route-index';
 
 export const AGENT_HANDLERS = {
   info: (api) => api.info(),
@@ -52,7 +51,11 @@ export const ROUTES: readonly Route[] = [
   ...DIAGNOSTIC_ROUTES,
   ...DOCKER_ROUTES,
   ...ORIGINAL_AGENT_ROUTES,
-  { method: 'GET', path: /^\/api$/, answer: () => routeIndex(ROUTES) },
+  {
+    method: 'GET',
+    path: /^\/api$/,
+    answer: async () => (await import('./route-index')).routeIndex(ROUTES),
+  },
   ...MODULE_ROUTES,
   { method: 'GET', path: /^\/agent\/evaluator\/list$/, answer: (api) => originalList(api) },
   {

@@ -342,3 +342,41 @@ describe('the socket', () => {
     );
   });
 });
+
+test.each(['/agent/state/n1', '/monitoring/state', '/agent/checks', '/monitoring/checks/a.b'])(
+  '%s does not report a check that does not apply as pending',
+  async (target) => {
+    const check = { id: 'a.b', state: 'pending', applies: false, reason: 'no Redis' };
+    await serve({
+      info: () => ({ nodeId: 'n1' }),
+      roles: () => [],
+      checks: () => [check],
+      check: () => check,
+    });
+    const { status, text } = await raw('GET', target);
+    expect(status).toBe(200);
+    expect(text).not.toContain('pending');
+    expect(text.includes('no Redis')).toBe(target.includes('checks'));
+  },
+);
+
+test.each(['1+1', '1%2B1', 'True', '42', '6/2', 'len([1])'])(
+  'expr=%s is refused with a hint about base64',
+  async (text) => {
+    await serve({});
+    expect((await raw('POST', '/agent/evaluator/eval', `expr=${text}`)).text).toContain('base64');
+  },
+);
+
+test('/api describes each route and its path parameter', async () => {
+  await serve({});
+  const routes = JSON.parse((await raw('GET', '/api')).text);
+  const undocumented = routes.filter(
+    ({ uri, doc, parameters }) =>
+      !doc || uri.includes(':name') !== parameters?.some((each) => each.in === 'path'),
+  );
+  expect(undocumented).toEqual([]);
+  expect(routes.find(({ uri }) => uri === '/agent/evaluator/eval').parameters).toEqual([
+    { name: 'expr', in: 'form', doc: expect.stringContaining('base64') },
+  ]);
+});
