@@ -9,6 +9,7 @@ import { storedQuery } from '@/common/metrics/stored-samples';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 import { requestNodeSamples } from './node-samples';
 import { batchOf } from './prometheus/series-batch';
+import { promqlInstant, promqlRange, queryInstant, queryRange } from './prometheus/typed-queries';
 
 const RULE_FILE_LENGTH_MAX = 262_144;
 const nodeId = machineText(64, 1);
@@ -18,6 +19,18 @@ export const metricRouter = router({
   range: viewerProcedure
     .input(rangeQuery)
     .query(({ ctx, input }) => ctx.services.metrics.range(input)),
+
+  /** Evaluate a PromQL expression at one time. */
+  instantQuery: viewerProcedure
+    .input(promqlInstant)
+    .query(({ ctx: { services }, input }) =>
+      queryInstant(services.prometheus, input.query, input.atMs ?? services.clock.wallMs()),
+    ),
+
+  /** Evaluate a PromQL expression at each step of a time range. */
+  rangeQuery: viewerProcedure
+    .input(promqlRange)
+    .query(({ ctx, input }) => queryRange(ctx.services.prometheus, input)),
 
   /** List a node's series with their latest samples. */
   rows: viewerProcedure

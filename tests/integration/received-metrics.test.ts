@@ -46,4 +46,31 @@ test('metrics pushed to the agent are queryable on the server with their timesta
   });
   const values = series.map(({ max }) => max.filter((value) => value !== null));
   expect(values).toEqual([[1, 2], [7]]);
+
+  const { metrics } = server.as(viewer);
+  const query = 'graphite_metrics_web_cpu';
+  const span = { fromMs: (seconds - 600) * 1_000, toMs: (seconds - 299) * 1_000 };
+  const spelled = await metrics.range({
+    nodeId: agent.nodeId,
+    select: [{ metric: query }],
+    ...span,
+  });
+  expect(spelled.series).toMatchObject([{ metric: 'graphite.metrics.web.cpu' }]);
+  expect(await metrics.instantQuery({ query: `sum(${query})`, atMs: span.toMs })).toEqual([
+    { labels: {}, value: 2 },
+  ]);
+  expect(await metrics.rangeQuery({ query: `sum(${query})`, ...span, step: '5m' })).toEqual([
+    {
+      labels: {},
+      samples: [
+        [span.fromMs, 1],
+        [span.fromMs + 300_000, 2],
+      ],
+    },
+  ]);
+  expect(await metrics.instantQuery({ query: '1 / 0' })).toEqual([{ labels: {}, value: null }]);
+  await expect(metrics.instantQuery({ query: 'sum(' })).rejects.toThrow('Character');
+  await expect(metrics.rangeQuery({ query, ...span, step: '1ms' })).rejects.toThrow(
+    'increase the step',
+  );
 });

@@ -71,7 +71,11 @@ const HANDLERS: ReadonlyMap<string, Handler> = new Map<string, Handler>([
   [
     'query_range',
     async (source, given) => {
-      const steps = stepsOf(given);
+      const steps = stepsBetween(
+        timeOf(given, 'start'),
+        timeOf(given, 'end'),
+        given.get('step') ?? '',
+      );
       return rangeOf(await source.query(given.get('query') ?? '', steps), steps, given);
     },
   ],
@@ -130,9 +134,9 @@ function timeOf(given: URLSearchParams, name: string, fallbackMs?: number): numb
   throw new AppError('INVALID', `Expected ${name} in Unix seconds, or as 2026-12-24T18:30:00Z.`);
 }
 
-function stepsOf(given: URLSearchParams): Steps {
-  const [startMs, endMs] = [timeOf(given, 'start'), timeOf(given, 'end')];
-  const stepMs = parsePromDuration(given.get('step') ?? '') ?? 0;
+/** @throws {AppError} INVALID for a bad step, or too many */
+export function stepsBetween(startMs: number, endMs: number, step: string): Steps {
+  const stepMs = parsePromDuration(step) ?? 0;
   if (stepMs < 1) throw new AppError('INVALID', 'Expected a step such as 15 or 1m.');
   if (endMs < startMs) throw new AppError('INVALID', 'Expected the end after the start.');
   const count = Math.floor((endMs - startMs) / stepMs) + 1;
@@ -171,7 +175,7 @@ function rangeOf(outcome: Outcome, steps: Steps, given: URLSearchParams): Data {
   return { json: matrixText(kept, steps), isTruncated };
 }
 
-function assertValueCount(count: number): void {
+export function assertValueCount(count: number): void {
   if (count > VALUES_MAX)
     throw new AppError('INVALID', 'Too many values: increase the step or aggregate.');
 }

@@ -5,6 +5,8 @@ import { createLiveSocket } from './live-socket';
 import { OpsbroError } from './opsbro-error';
 import { connectionsTo } from './server-trust';
 
+// In the built client, this module also declares every named type of the API, such as `MonitorRow`.
+export type * from './client-api';
 export { type ClientOptions, OpsbroError };
 
 export type Client = ClientApi & {

@@ -8,6 +8,7 @@ import {
   seriesKey,
   type Unit,
 } from '@/common/base/metric';
+import { asMetricName } from '@/common/metrics/promql/metric-labels';
 import type { SeriesSelector } from '@/common/metrics/range';
 import type { Database, Sql } from '@/server/db/database';
 import { ByteMap } from './byte-map';
@@ -143,7 +144,9 @@ export class SeriesIndex {
 
   /** Series of a node; `selectors` undefined means all of them. */
   async find(nodeId: string, selectors?: readonly SeriesSelector[]): Promise<SeriesRecord[]> {
-    const metrics = selectors?.map(({ metric }) => metric) ?? null;
+    const names = selectors?.map(({ metric }) => metric);
+    // A PromQL name has no dots and cannot be converted back to the stored name.
+    const metrics = names?.every((name) => name.includes('.')) ? names : null;
     const { rows } = await this.#database.query<SeriesRecord>(
       `SELECT id, metric, labels, path, unit, kind, help FROM "Series"
        WHERE "nodeId" = $1 AND ($2::text[] IS NULL OR metric = ANY($2::text[]))
@@ -287,9 +290,11 @@ function hashOf({ path, unit, kind, help }: SeriesDescription): number {
   return hash >>> 0;
 }
 
+/** A metric is selected by its stored name or its PromQL name. */
 function matches({ metric, labels }: SeriesSelector, series: SeriesRecord): boolean {
   return (
-    series.metric === metric &&
+    (series.metric === metric ||
+      (!metric.includes('.') && asMetricName(series.metric) === metric)) &&
     Object.entries(labels).every(([name, value]) => series.labels[name] === value)
   );
 }

@@ -42,11 +42,13 @@ function compile(name: string, text: string, options: object = {}) {
 describe('an external project', () => {
   test('compiles against self-contained types that reject invalid calls', async () => {
     const text = `
-      import { createClient, OpsbroError, type ClientOptions } from 'opsbro/client';
+      import { createClient, OpsbroError, type ClientOptions, type MonitorRow, type PromqlSample } from 'opsbro/client';
       const options: ClientOptions = { url: 'http://localhost:1', token: '' };
       const client = createClient(options);
       const name: string = (await client.nodes.find.query({ nodeId: 'a' })).name;
       for await (const { data } of client.nodes.watch.subscribe({})) console.log(data.name, name);
+      const samples: readonly PromqlSample[] = await client.metrics.instantQuery.query({ query: 'up' });
+      console.log(samples, (row: MonitorRow) => row);
       // @ts-expect-error a node is named by text
       await client.nodes.find.query({ nodeId: 1 });
       // @ts-expect-error there is no such field
