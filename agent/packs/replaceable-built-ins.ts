@@ -8,8 +8,15 @@ import type { PackError } from './pack-tree';
 export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set([
   'collectors_get_outages',
   'compliance_get_rules',
+  'compliance_get_violations',
+  'filesize',
+  'filestat',
   'handlers_get_results',
+  'is_in_detected_group',
   'is_leader',
+  'isexecutable',
+  'isnewerthan',
+  'lsdir',
 ]);
 
 export const REPLACEABLE_COLLECTORS: ReadonlySet<string> = new Set([

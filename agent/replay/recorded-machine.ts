@@ -15,6 +15,9 @@ export function recordedMachine(
     Object.keys(files).some((file) => file.startsWith(`${path.replace(/\/$/, '')}/`));
   const digest = (text: string, algorithm: string) =>
     createHash(algorithm).update(text, 'utf8').digest('hex');
+  const noMetadata = async (): Promise<never> => {
+    throw new Error('recordings contain no file metadata');
+  };
   const nobody = async (): Promise<never> => {
     throw new Error('recordings contain no network data');
   };
@@ -27,6 +30,8 @@ export function recordedMachine(
       if (textOf(path) !== undefined) return 'file';
       return isDirectory(path) ? 'directory' : undefined;
     },
+    fileStatus: noMetadata,
+    listDirectory: noMetadata,
     isLink: async () => false,
     readText: async (path, bytesMax) => textOf(path)?.slice(0, bytesMax),
     async fileDigest(path, algorithm) {

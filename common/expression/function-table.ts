@@ -8,6 +8,7 @@ import {
 import { BASIC_FUNCTIONS } from './functions/basic';
 import { CLUSTER_FUNCTIONS } from './functions/cluster';
 import { DISPLAY_FUNCTIONS } from './functions/display';
+import { FILE_STATUS_FUNCTIONS } from './functions/file-status';
 import { FILESYSTEM_FUNCTIONS } from './functions/filesystem';
 import { HASH_FUNCTIONS } from './functions/hash';
 import { LOGIC_FUNCTIONS } from './functions/logic';
@@ -29,6 +30,7 @@ export const FUNCTIONS: readonly ExpressionFunction[] = [
   ...DISPLAY_FUNCTIONS,
   ...LOGIC_FUNCTIONS,
   ...FILESYSTEM_FUNCTIONS,
+  ...FILE_STATUS_FUNCTIONS,
   ...SYSTEM_FUNCTIONS,
   ...NETWORK_FUNCTIONS,
   ...CLUSTER_FUNCTIONS,
@@ -88,11 +90,12 @@ export function describeFunctions(functions: Iterable<ExpressionFunction>): Func
 
 function describe(each: ExpressionFunction): FunctionDoc {
   const { name, group, summary, returns, parameters, examples, needs } = each;
+  const alias = FORMER_NAMES.find(([, current]) => current === name)?.[0];
   return {
     name,
     group,
     signature: signatureOf(each),
-    summary,
+    summary: alias === undefined ? summary : `${summary} Alias: ${alias}.`,
     returns,
     needsHost: needs === 'host',
     parameters: parameters.map((parameter) => ({

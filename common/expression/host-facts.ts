@@ -12,6 +12,10 @@ export interface HostFacts {
   /** A path's file type. Follows symlinks; use `isLink` to detect them. */
   fileKind(path: string, signal: AbortSignal): Promise<FileKind | undefined>;
   isLink(path: string, signal: AbortSignal): Promise<boolean>;
+  /** Follows symlinks; `undefined` if the path is inaccessible. */
+  fileStatus(path: string, signal: AbortSignal): Promise<FileStatus | undefined>;
+  /** At most `countMax` names, in any order; `undefined` if unreadable. */
+  listDirectory(path: string, countMax: number, signal: AbortSignal): Promise<string[] | undefined>;
   /** The first `bytesMax` of a file; `undefined` when it cannot be read. */
   readText(path: string, bytesMax: number, signal: AbortSignal): Promise<string | undefined>;
   /** Hex digest of a whole file; `undefined` if unreadable. */
@@ -30,10 +34,22 @@ export interface HostFacts {
 
 export type FileKind = 'file' | 'directory' | 'other';
 
+export interface FileStatus {
+  readonly type: FileKind;
+  readonly size: number;
+  readonly uid: number;
+  readonly gid: number;
+  /** Permission bits. */
+  readonly mode: number;
+  /** Unix seconds. */
+  readonly mtime: number;
+}
+
 /** The agent's view of the cluster. Unknown values are missing, with a reason. */
 export interface ClusterFacts {
   /** Manually assigned groups. */
   staticGroups(): readonly string[];
+  detectedGroups(): readonly string[];
   /** Assigned, detected and hosting provider groups. */
   groups(): readonly string[];
   /** @param node node ID; empty for the local node */
@@ -47,6 +63,7 @@ export interface ClusterFacts {
   driftedRules(mode: string): Value;
   failedHandlers(): Value;
   rules(mode: string, packs: readonly string[]): Value;
+  violations(packs: readonly string[]): Value;
   handlers(): Value;
   /** Collectors that worked and then failed, each with `name` and `problem`. */
   collectorOutages(): Value;

@@ -70,6 +70,13 @@ export class NodeGroups {
     return this.#ledger.staticGroups;
   }
 
+  /** Groups from detectors and the hosting provider, whether or not they are also assigned. */
+  detected(): readonly string[] {
+    return this.memberships()
+      .filter(({ source }) => source !== 'given' && source !== 'configured')
+      .map(({ group }) => group);
+  }
+
   configured(): readonly string[] {
     return this.#ledger.of(CONFIGURED);
   }

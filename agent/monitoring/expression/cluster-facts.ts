@@ -1,15 +1,17 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { KvStore } from '@/agent/cluster/kv/kv-store';
-import { type ComplianceReport, ruleNote } from '@/common/compliance/compliance';
+import type { ComplianceReport } from '@/common/compliance/compliance';
 import type { ClusterFacts } from '@/common/expression/host-facts';
 import { fromJson } from '@/common/expression/json';
 import { Missing, type Value } from '@/common/expression/values';
 import { MEMBER_STATES, type MemberView } from '@/common/fleet/member';
+import { ruleItems, violationItems } from './rule-items';
 
 /** The groups of a node, by name. */
 interface OwnGroups {
   /** Manually assigned groups. */
   static(): readonly string[];
+  detected(): readonly string[];
   all(): readonly string[];
 }
 
@@ -75,6 +77,7 @@ export function clusterFacts(
       : ask(agent.keyValues.store);
   return {
     staticGroups: () => groups.static(),
+    detectedGroups: () => groups.detected(),
     groups: () => groups.all(),
     zone(node) {
       if (node === '' && cluster !== undefined) return cluster.zone;
@@ -92,7 +95,8 @@ export function clusterFacts(
     complianceState: (rule) =>
       agent.monitoring?.compliance.stateOf(rule) ?? new Missing(`rule ${rule} not found`),
     driftedRules: (mode) => driftedRules(agent.monitoring?.compliance.reports() ?? [], mode),
-    rules: (mode, packs) => listRules(agent, mode, packs),
+    rules: (mode, packs) => listRules(agent, mode, packs, ruleItems),
+    violations: (packs) => listRules(agent, 'all', packs, violationItems),
     collectorOutages: () => fromJson(agent.collectorOutages?.list() ?? []),
     failedHandlers: () =>
       withHandlers(agent, (all) =>
@@ -119,10 +123,12 @@ function driftedRules(reports: readonly ComplianceReport[], mode: string): Value
   );
 }
 
-/** Details reach notification channels, and may quote a line of /etc/passwd. */
-const PASSWORD_HASH = /:!?\$\w+\$[^:"]+:?/g;
-
-function listRules({ monitoring }: KnownAgent, mode: string, packs: readonly string[]): Value {
+function listRules(
+  { monitoring }: KnownAgent,
+  mode: string,
+  packs: readonly string[],
+  itemsOf: typeof ruleItems,
+): Value {
   const selected = (monitoring?.compliance.reports() ?? [])
     .filter((report) => mode === 'all' || report.mode === mode)
     .filter(({ pack }) => packs.includes('*') || packs.includes(pack));
@@ -136,11 +142,7 @@ function listRules({ monitoring }: KnownAgent, mode: string, packs: readonly str
             state === 'compliant' ||
             monitoring?.enforcement.waivers.compliance(id, name) === undefined,
         )
-        .map((rule) => ({
-          name: `${id}: ${rule.title ?? rule.name}`,
-          state: rule.state,
-          detail: ruleNote(rule).replace(PASSWORD_HASH, ':(hash):'),
-        })),
+        .flatMap((rule) => itemsOf(`${id}: ${rule.title ?? rule.name}`, rule)),
     ),
   );
 }

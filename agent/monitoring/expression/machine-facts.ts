@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
-import { type FileHandle, lstat, open, stat } from 'node:fs/promises';
+import { type FileHandle, lstat, open, opendir, stat } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { join } from 'node:path';
-import type { ClusterFacts, FileKind, HostFacts } from '@/common/expression/host-facts';
+import type { ClusterFacts, FileStatus, HostFacts } from '@/common/expression/host-facts';
 import { createPackageReader } from './installed-packages';
 import { addressOf, connects, nameOf } from './network-queries';
 
@@ -29,7 +29,10 @@ export function createMachineFacts({ cluster, environment, root }: MachineFactsO
   return {
     platform: PLATFORMS[platform()] ?? platform(),
     variable: (name) => (SECRET_NAME.test(name) ? undefined : environment[name]),
-    fileKind: (path, signal) => queries.ask(signal, () => kindOf(at(path))),
+    fileKind: (path, signal) => queries.ask(signal, async () => (await statusOf(at(path)))?.type),
+    fileStatus: (path, signal) => queries.ask(signal, () => statusOf(at(path))),
+    listDirectory: (path, countMax, signal) =>
+      queries.ask(signal, () => namesIn(at(path), countMax).catch(() => undefined)),
     isLink: (path, signal) => queries.ask(signal, () => isLink(at(path))),
     readText: (path, bytesMax, signal) => queries.ask(signal, () => readStart(at(path), bytesMax)),
     fileDigest: (path, algorithm, signal) =>
@@ -43,11 +46,19 @@ export function createMachineFacts({ cluster, environment, root }: MachineFactsO
   };
 }
 
-async function kindOf(path: string): Promise<FileKind | undefined> {
+async function statusOf(path: string): Promise<FileStatus | undefined> {
   const found = await stat(path).catch(() => undefined);
   if (found === undefined) return undefined;
-  if (found.isFile()) return 'file';
-  return found.isDirectory() ? 'directory' : 'other';
+  const { size, uid, gid, mode, mtimeMs } = found;
+  const status = { size, uid, gid, mode: mode & 0o7777, mtime: mtimeMs / 1_000 };
+  if (found.isFile()) return { type: 'file', ...status };
+  return { type: found.isDirectory() ? 'directory' : 'other', ...status };
+}
+
+async function namesIn(path: string, countMax: number): Promise<string[]> {
+  const names: string[] = [];
+  for await (const { name } of await opendir(path)) if (names.push(name) === countMax) break;
+  return names;
 }
 
 async function isLink(path: string): Promise<boolean> {

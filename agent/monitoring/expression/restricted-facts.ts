@@ -24,6 +24,8 @@ export function restrictedFacts(
       throw new Error(ONLY_THERE);
     },
     fileKind: refuse,
+    fileStatus: refuse,
+    listDirectory: refuse,
     isLink: refuse,
     readText: refuse,
     fileDigest: refuse,

@@ -46,6 +46,16 @@ export const CLUSTER_FUNCTIONS = [
     ask: (given, { cluster }) => cluster.staticGroups().includes(given.group),
   }),
   defineFunction({
+    name: 'is_in_detected_group',
+    group: 'gossip',
+    summary: 'Whether a detector or the hosting provider put this node in a group.',
+    parameters: [group],
+    returns: 'True or False',
+    examples: [["is_in_detected_group('linux')", 'True']],
+    needs: 'host',
+    ask: (given, { cluster }) => cluster.detectedGroups().includes(given.group),
+  }),
+  defineFunction({
     name: 'is_leader',
     group: 'gossip',
     summary: "Whether this node is its zone's Raft leader and has a quorum.",
@@ -193,6 +203,26 @@ export const CLUSTER_FUNCTIONS = [
         given.mode,
         given.packs.split(',').map((pack) => pack.trim()),
       ),
+  }),
+  defineFunction({
+    name: 'compliance_get_violations',
+    group: 'gossip',
+    summary:
+      'Lists rules like compliance_get_rules, but a drifted rule has the state itemized and is followed by one entry per violation.',
+    parameters: [
+      {
+        name: 'packs',
+        kind: 'text',
+        default: '*',
+        help: 'Filter by pack names, separated by commas.',
+      },
+    ],
+    returns:
+      'a list of dicts with name, state, detail and, for a violation, parent_item; missing if no rule file matches',
+    examples: [["compliance_get_violations('ssh')[-1]['state']", "'drifted'"]],
+    needs: 'host',
+    ask: (given, { cluster }) =>
+      cluster.violations(given.packs.split(',').map((pack) => pack.trim())),
   }),
   defineFunction({
     name: 'handlers_get_results',

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { standaloneClusterFacts } from '@/agent/monitoring/expression/cluster-facts';
 import { createMachineFacts, FileQueries } from '@/agent/monitoring/expression/machine-facts';
+import { restrictedFacts } from '@/agent/monitoring/expression/restricted-facts';
 import { FUNCTIONS } from '@/common/expression/function-table';
 import type { ClusterFacts } from '@/common/expression/host-facts';
 import { fromJson } from '@/common/expression/json';
@@ -19,6 +20,8 @@ import { FakeClock } from '../../../support/fake-clock';
 
 const cluster: ClusterFacts = {
   staticGroups: () => ['web'],
+  detectedGroups: () => ['linux'],
+  violations: () => fromJson([{ name: 'ssh.hardened: no root over SSH', state: 'drifted' }]),
   groups: () => ['web', 'linux'],
   zone: () => 'paris',
   countNodes: ({ state }) => (state === '' ? 3 : 0),
@@ -77,6 +80,13 @@ describe('the machine', () => {
     ["grep_file('x', '/etc/absent')", 'False'],
     ["grep_file('x', '/etc')", 'False'],
     ["is_link('/etc/link')", 'True'],
+    ["is_in_detected_group('web')", 'False'],
+    ["filesize('/etc/absent')", 'missing (/etc/absent cannot be read)'],
+    ["filestat('/etc')['type']", "'directory'"],
+    ["isexecutable('/etc') or isexecutable('/absent')", 'False'],
+    ["isnewerthan('/etc', '/absent')", 'missing (/absent cannot be read)'],
+    ["lsdir('/etc/hostname')", 'missing (/etc/hostname cannot be read)'],
+    ["lsdir('/etc')[:2]", "['broken.json', 'group']"],
     ["system_user_exists('web') and system_user_exists(1001)", 'True'],
     ["system_user_exists('nobody-here')", 'False'],
     ["system_userid_from_username('gone')", 'missing (user gone not found)'],
@@ -184,3 +194,16 @@ describe('a hanging query', () => {
     expect(await alone).toMatchObject({ reason: 'file_exists timed out after 5 s' });
   });
 });
+
+test.each(["filesize('/etc')", "lsdir('/etc')", "isexecutable('/etc')"])(
+  'a server cannot evaluate %s',
+  async (expression) => {
+    const host = restrictedFacts(createMachineFacts({ cluster, environment, root }));
+    const value = await createProgram(expression, LANGUAGE).resolve({
+      ...surroundings(),
+      clock: systemClock,
+      host,
+    });
+    expect(reprOf(value, new Meter())).toContain('only on the node itself');
+  },
+);

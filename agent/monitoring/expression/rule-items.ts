@@ -1,0 +1,40 @@
+import type { Json } from '@/common/base/json';
+import {
+  type Difference,
+  differenceText,
+  type RuleResult,
+  ruleNote,
+} from '@/common/compliance/compliance';
+
+/** Details reach notification channels, and may quote a line of /etc/passwd. */
+const PASSWORD_HASH = /:!?\$\w+\$[^:"]+:?/g;
+
+function redacted(text: string): string {
+  return text.replace(PASSWORD_HASH, ':(hash):');
+}
+
+/** A rule as an entry for `for_each`. */
+export function ruleItems(name: string, rule: RuleResult): Json[] {
+  return [{ name, state: rule.state, detail: redacted(ruleNote(rule)) }];
+}
+
+/** A rule, followed by a child item for each of its violations. */
+export function violationItems(name: string, rule: RuleResult): Json[] {
+  if (rule.state !== 'drifted' || rule.differences.length === 0) return ruleItems(name, rule);
+  return [
+    { name, state: 'itemized', detail: '' },
+    ...rule.differences.map((difference) => ({
+      name: `${name} (${redacted(subjectOf(difference))})`,
+      parent_item: name,
+      state: rule.state,
+      detail: redacted(differenceText(difference)),
+    })),
+  ];
+}
+
+/** Identifies a violation without its line number, which unrelated edits change. */
+function subjectOf({ what, found }: Difference): string {
+  const account = /\((account .+)\)$/.exec(what)?.[1];
+  if (account !== undefined) return account;
+  return found === 'private content' ? what : `${what.replace(/^line \d+ of /, '')}: ${found}`;
+}
