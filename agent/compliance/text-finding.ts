@@ -8,6 +8,7 @@ import type { DesiredPermissions } from './parameter-schemas';
 import { rightsDifferences, rightsOf } from './rights';
 
 const LINE_LENGTH = 200;
+const FORBIDDEN_LINES_MAX = 100;
 
 export interface DesiredFile extends DesiredPermissions {
   readonly file: string;
@@ -19,11 +20,13 @@ export interface DesiredFile extends DesiredPermissions {
 /**
  * How a file differs from its desired content and permissions.
  * @param edit derives the desired text from the current one, which is empty for a missing file
+ * @param isForbidden selects lines that are each reported as a difference
  */
 export async function textFinding(
   { file: path, check, isFree = false, ...wanted }: DesiredFile,
   machine: MachineView,
   edit: (text: string) => string,
+  isForbidden?: (line: string) => boolean,
 ): Promise<Finding> {
   const accounts = await machine.accounts();
   const rights = rightsOf(wanted, accounts);
@@ -38,7 +41,7 @@ export async function textFinding(
       changes: [write],
     };
   }
-  const ofText = content === text ? [] : [await textDifference(write, machine)];
+  const ofText = content === text ? [] : await textDifferences(write, machine, isForbidden);
   const ofRights = rightsDifferences(path, rights, facts, accounts);
   const differences = [...ofText, ...ofRights];
   if (differences.length === 0) return COMPLIANT;
@@ -93,11 +96,40 @@ export function requireOneLine(text: string, what: string): string {
 }
 
 /** Omits private content, because more users can read evidence on the server than on the host. */
-async function textDifference(write: FileChange, { files }: MachineView): Promise<Difference> {
-  const difference = lineDifference(write.path, write.was ?? '', write.content);
-  if (!(await isPrivate(write, files))) return difference;
-  // Account names are public in /etc/passwd.
-  const account = write.path === '/etc/shadow' && /^"([\w.-]{1,32}):/.exec(difference.found)?.[1];
-  const what = account ? `${difference.what} (account ${account})` : difference.what;
-  return { what, expected: 'different content', found: 'private content' };
+async function textDifferences(
+  write: FileChange,
+  { files }: MachineView,
+  isForbidden?: (line: string) => boolean,
+): Promise<Difference[]> {
+  const { path, was, content } = write;
+  const differences = isForbidden
+    ? forbiddenLines(path, was ?? '', isForbidden)
+    : [lineDifference(path, was ?? '', content)];
+  const hidden = (await isPrivate(write, files)) && {
+    expected: 'different content',
+    found: 'private content',
+  };
+  return differences.map((difference) => {
+    // Account names are public in /etc/passwd.
+    const account =
+      ['/etc/passwd', '/etc/shadow'].includes(path) &&
+      /^" *([\w.@-]{1,32}\$?):/.exec(difference.found)?.[1];
+    const what = account ? `${difference.what} (account ${account})` : difference.what;
+    return { ...difference, what, ...hidden };
+  });
+}
+
+function forbiddenLines(
+  path: string,
+  text: string,
+  isForbidden: (line: string) => boolean,
+): Difference[] {
+  return [...linesOf(text).entries()]
+    .filter(([, line]) => isForbidden(line))
+    .slice(0, FORBIDDEN_LINES_MAX)
+    .map(([at, line]) => ({
+      what: `line ${at + 1} of ${path}`,
+      expected: 'no such line',
+      found: JSON.stringify(line.slice(0, LINE_LENGTH)),
+    }));
 }

@@ -11,7 +11,7 @@ import type { RootScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
 import { ITEM_LIMITS } from '@/common/monitoring/check';
 import { resolveCheck } from '@/common/monitoring/evaluate-check';
-import { itemScope, type ListedItem } from '@/common/monitoring/listed-items';
+import { itemScope, type ListedItem, parentOf } from '@/common/monitoring/listed-items';
 import type { PackPreview, PreviewedCheck } from '@/common/packs/pack-preview';
 
 export interface CheckPreviewDeps {
@@ -112,7 +112,9 @@ async function worstResult(
   if (items instanceof Missing) return { state: 'unknown', output: items.reason };
   const contextOf = (item: ListedItem) => (variables?: RootScope) =>
     around(variables, itemScope(item));
-  const measurable = await withoutSkipped(check, items.slice(0, ITEM_LIMITS.count), contextOf);
+  // A preview remembers no items, so none has monitored children.
+  const parents = items.filter((item) => parentOf(item) === undefined);
+  const measurable = await withoutSkipped(check, parents.slice(0, ITEM_LIMITS.count), contextOf);
   const results = await Promise.all(measurable.map((item) => resolveCheck(check, contextOf(item))));
   const [worst] = results.sort((a, b) => rankOf(a.state) - rankOf(b.state));
   return worst ?? { state: 'ok', output: 'nothing to check' };

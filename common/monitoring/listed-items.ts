@@ -46,6 +46,12 @@ export function listedItems(list: Value): readonly ListedItem[] | Missing {
   return items;
 }
 
+/** The item that this one is a finding of, from its field `parent_item`. */
+export function parentOf({ value }: ListedItem): string | undefined {
+  const name = value instanceof Dict ? value.entries.get('sparent_item')?.[1] : undefined;
+  return typeof name === 'string' ? boundedName(name) : undefined;
+}
+
 /** A checksum distinguishes long names with the same beginning. */
 function boundedName(name: string): string {
   const line = name.replace(/\p{Cc}/gu, ' ');

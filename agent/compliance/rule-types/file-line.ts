@@ -25,7 +25,12 @@ export const fileLine = defineRuleType({
   inspect: ({ line, match, present, ...file }, machine) => {
     const isSelected = meaning(line, match);
     const wanted = line === undefined || !present ? undefined : requireOneLine(line, 'line');
-    return textFinding(file, machine, (text) => withLine(text, wanted, isSelected));
+    return textFinding(
+      file,
+      machine,
+      (text) => withLine(text, wanted, isSelected),
+      present ? undefined : isSelected,
+    );
   },
 });
 

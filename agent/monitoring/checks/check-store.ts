@@ -45,6 +45,7 @@ const storedItem = z.object({
   seenMs: z.number().min(0),
   isRemembered: z.boolean(),
   isMissing: z.boolean(),
+  accepted: z.array(itemName).readonly().optional(),
   hasFailed: z.boolean().optional(),
   life: storedLife,
 });

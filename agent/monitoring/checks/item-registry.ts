@@ -11,7 +11,12 @@ import {
   newCheckLifecycle,
 } from '@/common/monitoring/check-lifecycle';
 import type { ItemStatus } from '@/common/monitoring/check-status';
-import { type ItemMemory, type ListedItem, NEW_ITEM } from '@/common/monitoring/listed-items';
+import {
+  type ItemMemory,
+  type ListedItem,
+  NEW_ITEM,
+  parentOf,
+} from '@/common/monitoring/listed-items';
 import type { CompiledCheck } from './compiled-check';
 
 /** An item with its last data and its state. */
@@ -20,9 +25,11 @@ export interface TrackedItem extends ListedItem, ItemMemory {
   readonly isMissing: boolean;
   /** It has had a confirmed problem. */
   readonly hasFailed?: boolean | undefined;
+  /** Its child items that an operator has accepted. */
+  readonly accepted?: readonly string[] | undefined;
 }
 
-export interface PresentItem extends ListedItem {
+export interface PresentItem extends ListedItem, Pick<TrackedItem, 'accepted'> {
   readonly is: 'present';
   readonly result: CheckResult;
   readonly isRemembered: boolean;
@@ -106,6 +113,10 @@ export class ItemRegistry {
   }
 
   forget(name: string, at: Instant): CheckEvent[] {
+    const item = this.find(name);
+    const parent = item && this.find(parentOf(item) ?? '');
+    if (parent)
+      this.#items.set(parent.name, { ...parent, accepted: [...(parent.accepted ?? []), name] });
     this.#forgottenUntilMs.set(name, at.nowMs + FORGOTTEN_MS);
     return this.#end(name, 'forgotten by an operator', at);
   }
@@ -118,7 +129,7 @@ export class ItemRegistry {
 
   statuses({ items }: CompiledCheck, whole: CheckLifecycle): ItemStatus[] {
     const isOutdated = whole.state === 'stale' || (whole.state === 'unknown' && this.isOutdated);
-    return this.all().map(({ name, life, isMissing, isRemembered }) => ({
+    return this.all().map(({ name, value, life, isMissing, isRemembered }) => ({
       name,
       state: life.state,
       sinceMs: life.sinceMs,
@@ -130,13 +141,14 @@ export class ItemRegistry {
       canForget:
         isMissing ||
         isOutdated ||
+        (parentOf({ name, value }) !== undefined && isProblem(life.state)) ||
         (items?.usesMemory === true && isRemembered && isProblem(life.state)),
       isOutdated,
     }));
   }
 
   #seen(
-    { name, value, result, isRemembered }: PresentItem,
+    { name, value, result, isRemembered, accepted }: PresentItem,
     passedMs: number,
     whole: CheckLifecycle,
     at: Instant,
@@ -145,8 +157,19 @@ export class ItemRegistry {
     const { isInitial } = this.memoryOf(name);
     const seenMs = known === undefined ? 0 : known.seenMs + passedMs;
     const life = known?.life ?? this.#firstLife(result, whole, at);
-    this.hasLearned ||= isRemembered !== known?.isRemembered;
-    return { ...known, name, value, isInitial, seenMs, isRemembered, life, isMissing: false };
+    this.hasLearned ||=
+      isRemembered !== known?.isRemembered || accepted?.length !== known?.accepted?.length;
+    return {
+      ...known,
+      name,
+      value,
+      isInitial,
+      seenMs,
+      isRemembered,
+      accepted,
+      life,
+      isMissing: false,
+    };
   }
 
   /** A problem from before the check had items continues in the items that cause it. */

@@ -7,10 +7,11 @@ import type { Program } from '@/common/expression/program';
 import { isTrue, Missing, type Value } from '@/common/expression/values';
 import { type CheckResult, ITEM_LIMITS } from '@/common/monitoring/check';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
-import { type ListedItem, listedItems } from '@/common/monitoring/listed-items';
+import { type ListedItem, listedItems, parentOf } from '@/common/monitoring/listed-items';
 import { CollectorAbsence } from '../expression/collector-scope';
 import type { CheckContexts } from './check-contexts';
 import type { CheckEntry } from './check-entry';
+import { isMonitored, whenChildMissing, withAccepted } from './child-items';
 import type { CompiledCheck, CompiledItems } from './compiled-check';
 import type { ItemOutcome, PresentItem, TrackedItem } from './item-registry';
 import { type CheckContext, PARALLEL_MAX, plainResult, type RunCheck } from './run-check';
@@ -53,7 +54,9 @@ export async function runItems(
   const listed = found instanceof CollectorAbsence && entry.expectsItems ? [] : found;
   if (listed instanceof Missing) return plainResult('unknown', listed.reason);
   const known = entry.items.all();
-  const enabled = listed.filter(({ name }) => deps.contexts.isItemEnabled(entry, name));
+  const enabled = listed.filter(
+    (item) => deps.contexts.isItemEnabled(entry, item.name) && isMonitored(item, entry.items),
+  );
   const measurable = await withoutSkipped(entry.check, enabled, (item) =>
     deps.contexts.ofItem(entry, item),
   );
@@ -61,11 +64,16 @@ export async function runItems(
   const present = await measureAll(entry, rules, admitted, deps);
   const excess = measurable.length - admitted.length;
   if (excess > 0) present.set(LIMIT_ITEM, limitOutcome(excess));
-  const outcomes: ItemOutcome[] = [...present.values()];
+  const outcomes: ItemOutcome[] = [...present.values()].map((item) =>
+    withAccepted(item, listed, entry.items),
+  );
   const names = new Set(enabled.map(({ name }) => name));
   for (const item of known.filter(({ name }) => !present.has(name))) {
     if (names.has(item.name)) outcomes.push(...whileSkipped(item, rules));
-    else outcomes.push(await absence(entry, rules, item, deps));
+    else {
+      const whenMissing = whenChildMissing(item, present) ?? rules.whenMissing;
+      outcomes.push(await absence(entry, { ...rules, whenMissing }, item, deps));
+    }
   }
   const perfdata = [...present.values()].flatMap(({ name, result }) =>
     result.perfdata.map((value) => ({
@@ -152,7 +160,11 @@ async function measure(
   const context = contexts.ofItem(entry, item);
   const result = await run(entry.check, context);
   const outcome = { is: 'present', ...item, result } as const;
-  if (rememberIf === null || entry.items.memoryOf(item.name).isRemembered)
+  if (
+    rememberIf === null ||
+    parentOf(item) !== undefined ||
+    entry.items.memoryOf(item.name).isRemembered
+  )
     return { ...outcome, isRemembered: true };
   const value = await resolved(
     'remember_if',

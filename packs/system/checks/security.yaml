@@ -1,15 +1,18 @@
 summary: Security rules that passed before
 if: "{{parameters.drift}} != 'none' and len(compliance_get_rules('all', {{parameters.security_packs}})) > 0"
 interval: 15s
-for_each: "compliance_get_rules('all', {{parameters.security_packs}})"
+for_each: "compliance_get_violations({{parameters.security_packs}})"
 variables:
   passes: "{{item.state}} in ['compliant', 'fixed']"
-# A rule that never passed, or whose change was accepted, is not listed.
-skip_if: "not {{variables.passes}} and not {{item.remembered}}"
+  is_violation: "'parent_item' in {{item.value}}"
+  status: "'passes' if {{variables.passes}} else 'is monitored for further violations'"
+# A rule that never passed is not listed.
+skip_if: "not {{variables.passes}} and not {{item.remembered}} and not {{variables.is_violation}}"
 remember_if: "{{variables.passes}}"
-warning_if: "{{item.remembered}} and {{item.state}} == 'drifted'"
-unknown_if: "not {{variables.passes}}"
-ok_output: '"{{item.name}}" passes'
+warning_if: "({{item.remembered}} or {{variables.is_violation}}) and {{item.state}} == 'drifted'"
+unknown_if: "not {{variables.passes}} and {{item.state}} != 'itemized'"
+ok_output: '"{{item.name}}" {{variables.status}}'
+missing_output: '"{{item.name}}" is no longer found'
 warning_output: '"{{item.name}}" no longer passes: {{item.detail}}'
 unknown_output: '"{{item.name}}" cannot be evaluated: {{item.detail}}'
 # New drift is inspected again after 15 seconds, so a temporary state of a package upgrade is ignored.

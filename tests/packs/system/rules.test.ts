@@ -1,4 +1,9 @@
-import { expect, test } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { createMachineView } from '@/agent/compliance/machine-view';
+import { fileLine } from '@/agent/compliance/rule-types/file-line';
 import { clusterFacts } from '@/agent/monitoring/expression/cluster-facts';
 import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
 import type {
@@ -80,4 +85,64 @@ test('a security rule alerts only after it has passed, until it passes or is acc
   expect(await checkAfter('drifted')).toEqual({});
   await checkAfter('compliant');
   expect(await checkAfter('drifted')).toEqual({ [rule]: 'warning' });
+});
+
+describe.each([
+  ['/etc/passwd', ':x:0:', 0o644],
+  ['/etc/shadow', '::', 0o600],
+])('violations in %s', (path, match, mode) => {
+  async function withOneViolation() {
+    const root = mkdtempSync(join(tmpdir(), 'opsbro-security-'));
+    onTestFinished(() => rmSync(root, { recursive: true }));
+    mkdirSync(join(root, 'etc'));
+    const reports: ComplianceReport[] = [];
+    const agent = new RunningChecks(shippedPack('system'));
+    agent.cluster = clusterWith(reports);
+    const warningsAfter = async (report: ComplianceReport) => {
+      reports[0] = report;
+      await agent.collect(10);
+      return Object.entries(agent.states('security')).flatMap(([name, state]) =>
+        state === 'warning' ? [name] : [],
+      );
+    };
+    const warningsWith = async (...accounts: string[]) => {
+      writeFileSync(join(root, path), accounts.map((name) => `${name}${match}0\n`).join(''), {
+        mode,
+      });
+      const { differences } = await fileLine.inspect(
+        { file: path, match, present: false },
+        createMachineView({ root }),
+      );
+      const report = file('a.b', 'audit', differences.length > 0 ? 'drifted' : 'compliant');
+      return warningsAfter({ ...report, rules: [{ ...report.rules[0], differences }] });
+    };
+    await warningsWith();
+    const [first] = await warningsWith('one');
+    return { agent, first, warningsWith, warningsAfter };
+  }
+  const second = 'a.b: no root (account two)';
+
+  test('alert and recover separately, wherever their lines move', async () => {
+    const { agent, first, warningsWith } = await withOneViolation();
+    expect(await warningsWith('two', 'one')).toEqual([first, second]);
+    expect(await warningsWith('two')).toEqual([second]);
+    expect(agent.states('security')[first]).toBe('ok');
+  });
+
+  test('are accepted one at a time, across errors and restarts, until removed', async () => {
+    const { agent, first, warningsWith, warningsAfter } = await withOneViolation();
+    agent.runner.forget(first);
+    await warningsAfter(file('a.b', 'audit', 'error'));
+    agent.restart();
+    expect(await warningsWith('one', 'two')).toEqual([second]);
+    await warningsWith('two');
+    expect(await warningsWith('one', 'two')).toEqual([first, second]);
+  });
+
+  test('do not recover when the rule cannot be evaluated or stops applying', async () => {
+    const { agent, first, warningsAfter } = await withOneViolation();
+    expect(await warningsAfter(file('a.b', 'audit', 'error'))).toEqual([first]);
+    await warningsAfter(file('a.other', 'audit', 'compliant'));
+    expect(agent.states('security')).toEqual({ 'a.other: no root': 'ok' });
+  });
 });
