@@ -37,9 +37,9 @@ export class ParseCache {
   }
 }
 
-/** Editable YAML is compared by content, since a quick edit can preserve size and timestamp. */
+/** Editable text is compared by content, since a quick edit can preserve size and timestamp. */
 export function fileInputs(file: PackEntry, level: PackLevel): unknown {
-  const isCompared = level !== 'core' && /\.ya?ml$/.test(file.name);
+  const isCompared = level !== 'core' && /\.ya?ml$|templates\//.test(file.name);
   try {
     return [file.path, file.fingerprint, isCompared && file.text()];
   } catch {
