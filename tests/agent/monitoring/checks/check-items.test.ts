@@ -186,7 +186,7 @@ describe('an item that leaves the list', () => {
 
   test('can be forgotten for good, without a recovery', async () => {
     const { agent, see, report } = start('when_missing: critical');
-    const forget = (name: string) => forgetItem({ checks: agent.runner }, name);
+    const forget = (name: string) => forgetItem({ checks: agent.runner, memory: new Map() }, name);
     await see({ 'mail.service': 1, pdf: 1 });
     await see({ pdf: 1 });
     expect(() => forget('pdf')).toThrow('pdf was present');
