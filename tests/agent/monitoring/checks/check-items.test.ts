@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import { forgetItem } from '@/agent/monitoring/forget-item';
 import { checkSubjects } from '@/common/alerting/check-subjects';
@@ -186,7 +187,8 @@ describe('an item that leaves the list', () => {
 
   test('can be forgotten for good, without a recovery', async () => {
     const { agent, see, report } = start('when_missing: critical');
-    const forget = (name: string) => forgetItem({ checks: agent.runner, memory: new Map() }, name);
+    const forget = (name: string) =>
+      forgetItem({ checks: agent.runner, memory: new CollectorMemory() }, name);
     await see({ 'mail.service': 1, pdf: 1 });
     await see({ pdf: 1 });
     expect(() => forget('pdf')).toThrow('pdf was present');
