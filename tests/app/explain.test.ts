@@ -3,6 +3,7 @@ import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, test } from 'vitest';
 import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import { explainCheck } from '@/agent/monitoring/checks/explain-check';
+import { ItemRegistry } from '@/agent/monitoring/checks/item-registry';
 import { CheckExplanationView } from '@/app/_components/explain/check-explanation';
 import { ExplanationView } from '@/app/_components/explain/explanation-view';
 import type { CheckState } from '@/common/base/check-state';
@@ -53,7 +54,10 @@ async function explained(text: string): Promise<string> {
 async function explainedCheck(text: string, state: CheckState): Promise<string> {
   const check = compileCheck(checkFile('memory', text), language);
   const report: CheckReport = { state } as CheckReport;
-  const { parts } = await explainCheck({ check, report }, (variables) => around({ variables }));
+  const { parts } = await explainCheck(
+    { check, report, items: new ItemRegistry() },
+    { ofCheck: () => (variables) => around({ variables }) },
+  );
   return wordsOf(renderToStaticMarkup(createElement(CheckExplanationView, { state, parts })));
 }
 

@@ -69,6 +69,7 @@ test('environment variables are applied', () => {
     NODE_ENV: 'development',
   });
   expect(config).toEqual({
+    warnings: [expect.stringContaining('OPSBRO_ORIGIN')],
     host: '::1',
     port: 0,
     dataDirectory: '/srv/ops',

@@ -46,7 +46,7 @@ export function createNodeAlerts({ database, silences, clock }: NodeAlertsDeps):
     const matcher = alertMatcher.parse({ nodeIds: [node.nodeId] });
     const startsMs = clock.wallMs();
     const edit = silenceEdit.parse({ kind, matcher, reason, startsMs, durationMs });
-    return silences.create(edit, node, id);
+    return { id: (await silences.create(edit, node, id)).id };
   }
 
   /** Accepted from the node, or from its zone's notifier while it is stale. */

@@ -76,7 +76,7 @@ routes:
     },
   ]);
   expect(channels.map(({ terms }) => terms)).toEqual([
-    { severity: 'unknown', tellsRecovery: true, hourlyMax: 60 },
+    { severity: 'warning', tellsRecovery: true, hourlyMax: 60 },
     { severity: 'critical', tellsRecovery: false, hourlyMax: 4 },
   ]);
   expect(() => read(text.replace('to: [boss]', 'to: [chief]'))).toThrow('unknown channel chief');
