@@ -39,7 +39,7 @@ test('configured routes can match member roles', () => {
     viewOf(at, { metadata: { roles: [role] } }),
   );
   const takes = routes.map(({ matcher }) => compileMatcher(matcher));
-  const taken = nodeConditions(members, Number.POSITIVE_INFINITY).map((condition) =>
+  const taken = nodeConditions(members, Number.POSITIVE_INFINITY, () => false).map((condition) =>
     takes.map((matches) => matches(condition, 'critical')),
   );
   expect(taken).toEqual([
