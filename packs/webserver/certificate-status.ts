@@ -4,6 +4,7 @@ import type { CollectContext } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { isThisMachine } from '@/agent/collectors/network/service-address';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
+import { chainExpiry } from '@/agent/collectors/probe/certificate-expiry';
 import { probeTls } from '@/agent/collectors/probe/tls-probe';
 import { BoundedCache } from '@/common/base/bounded-cache';
 import { DAY_MS, HOUR_MS } from '@/common/base/duration';
@@ -17,7 +18,12 @@ interface Certificate {
   readonly thresholdScale: number;
 }
 
-export const servedCertificate = z.object({ fingerprint: z.string(), validToMs: z.number() });
+export const servedCertificate = z.object({
+  fingerprint: z.string(),
+  validToMs: z.number(),
+  /** Set if this issuer expires before the certificate. */
+  issuer: z.string().optional(),
+});
 export type ServedCertificate = z.output<typeof servedCertificate>;
 
 export type CertificateStatus = {
@@ -82,7 +88,10 @@ export async function fetchServed(
     .find((name) => /^[a-z0-9][\w.-]*$/i.test(name));
   const run = { nowMs: () => host.nowMs(), signal: timeLimit(signal, HANDSHAKE_MS) };
   return await probeTls({ ...listener, servername: servername ?? listener.host }, run).then(
-    ({ fingerprint, validToMs }) => ({ fingerprint, validToMs }),
+    async ({ fingerprint, chain }) => {
+      const { atMs, issuer } = await chainExpiry(chain, host.wallMs());
+      return { fingerprint, validToMs: atMs, issuer };
+    },
     () => undefined,
   );
 }
@@ -99,7 +108,6 @@ export function certificateStatus(
       status: 'is missing, unreadable or not in PEM format. Restore it before the next reload.',
     };
   const leftMs = Math.min(file.validToMs, served?.validToMs ?? file.validToMs) - wallMs;
-  const isOutdated = served !== undefined && served.validToMs < file.validToMs;
   // Coarse steps, because every change of a fact is reported.
   const stepMs = Math.abs(leftMs) < 2 * DAY_MS || file.thresholdScale < 0.25 ? HOUR_MS : DAY_MS;
   const steps = Math.floor(leftMs / stepMs);
@@ -109,8 +117,15 @@ export function certificateStatus(
   const expiry = leftMs < 0 ? `expired ${span} ago` : `expires in ${span}`;
   return {
     readable: true,
-    status: `(${file.subject}) ${expiry}${isOutdated ? ': the file was renewed, but the server needs a reload' : ''}`,
+    status: `(${file.subject}) ${expiry}${causeOf(file, served)}`,
     days_left: Number(((steps * stepMs) / DAY_MS).toFixed(3)),
     threshold_scale: file.thresholdScale,
   };
+}
+
+function causeOf(file: Certificate, served: ServedCertificate | undefined): string {
+  if (served === undefined || served.validToMs >= file.validToMs) return '';
+  return served.issuer === undefined
+    ? ': the file was renewed, but the server needs a reload'
+    : `, with its issuer ${served.issuer}`;
 }

@@ -48,16 +48,16 @@ export default defineCollector({
     const signal = timeLimit(context.signal, HANDSHAKES_MS);
     const found = await mapConcurrently(4, uses, async ({ key, file, ...use }) => {
       let served = use.listeners.length > 0 ? before[key] : undefined;
-      if (file !== undefined && served?.fingerprint !== file.fingerprint) {
+      if (file !== undefined && mayDiffer(served, file.fingerprint)) {
         const fetched = await fetchServed({ host, signal }, use, file.subject);
         // Another configured certificate, such as the RSA one beside an ECDSA one, has its own item.
         const isConfigured =
           fetched !== undefined &&
-          uses.some((other) => other.file?.fingerprint === fetched.fingerprint);
+          uses.some((other) => other.file?.fingerprint === fetched.fingerprint) &&
+          fetched.fingerprint !== file.fingerprint;
         served = isConfigured ? file : (fetched ?? served);
       }
-      if (served !== undefined)
-        after[key] = { fingerprint: served.fingerprint, validToMs: served.validToMs };
+      if (served !== undefined) after[key] = servedCertificate.parse(served);
       return {
         name: use.path,
         server: use.server,
@@ -87,4 +87,9 @@ async function certificateUses(
     }
   }
   return uses;
+}
+
+/** An issuer can be replaced without a change of the certificate. */
+function mayDiffer(served: ServedCertificate | undefined, fingerprint: string): boolean {
+  return served?.fingerprint !== fingerprint || served.issuer !== undefined;
 }

@@ -3,6 +3,11 @@ import { createServer } from 'node:https';
 import { expect, test } from 'vitest';
 import { DAY_MS } from '@/common/base/duration';
 import tls from '@/packs/tls/collectors/tls';
+import {
+  certificateStatus,
+  fetchServed,
+  readCertificate,
+} from '@/packs/webserver/certificate-status';
 import { packParameters } from '../../../support/pack-parameters';
 import { collectWith, hostWith } from '../../../support/recorded-host';
 import { smallServer } from '../../../support/small-server';
@@ -78,4 +83,19 @@ test.each([
   await using from = await serve(first, `https://localhost:${to.port}`);
   const target = `${first.length > 0 ? 'https' : 'http'}://localhost:${from.port}`;
   expect(await runMonitor({ type: 'http', target, verify: false })).toMatch(result);
+});
+
+test("a local web server's certificate expires with its intermediate", async () => {
+  await using server = await serve([dependent, middle]);
+  const host = { ...hostWith({ '/site.pem': dependent.cert }), wallMs: () => nowMs };
+  const use = { listeners: [{ host: '127.0.0.1', port: server.port }], names: [] };
+  const served = await fetchServed(
+    { host, signal: new AbortController().signal },
+    use,
+    'localhost',
+  );
+  expect(certificateStatus(readCertificate(host, '/site.pem'), served, nowMs)).toMatchObject({
+    days_left: 3,
+    status: expect.stringContaining('its issuer Middle'),
+  });
 });
