@@ -57,7 +57,7 @@ export class EffectsWriter {
       effects.incidents.find((one) => one.id === id) ?? this.#record.find(id);
     const messages: OutgoingMessage[] = [];
     for (const { channelId, message } of effects.messages) {
-      messages.push({ channelId, message: await withRelated(message, entries, find) });
+      messages.push({ channelId, message: await withRelated(message, this.#deps, find) });
     }
     const timeline = timelineOf(effects.history, find);
     const { members, incidents } = this.#record.changes(effects.incidents, holds);

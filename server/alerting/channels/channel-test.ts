@@ -82,5 +82,8 @@ async function triedMessage(
     await readAlertSettings(database, source, nowMs),
     nowMs,
   );
-  return asTest(await withRelated(notification, entries, () => incident), by.user.name);
+  return asTest(
+    await withRelated(notification, { database, entries }, () => incident),
+    by.user.name,
+  );
 }

@@ -1,6 +1,8 @@
 import type { AlertMessage } from '@/common/alerting/alert-message';
 import type { Incident } from '@/common/alerting/engine/incident';
 import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
+import type { Sql } from '@/server/db/database';
+import { findChanged } from '@/server/packs/revision-store';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 
 /** The window before and after the start of an incident. */
@@ -47,7 +49,7 @@ export function changesAround(entries: Entries, nodeIds: readonly string[], open
 /** Adds the changes made shortly before each new incident to a message, newest first and once. */
 export async function withRelated(
   message: AlertMessage,
-  entries: Entries,
+  { database, entries }: { readonly database: Sql; readonly entries: Entries },
   find: (incidentId: string) => Incident | undefined,
 ): Promise<AlertMessage> {
   const incidents: AlertMessage['incidents'][number][] = [];
@@ -60,13 +62,42 @@ export async function withRelated(
       isNew && nodeIds.size > 0
         ? await changesBefore(entries, [...nodeIds], incident.openedMs)
         : [];
-    const related = [...new Set(found.toReversed().map(inWords))]
+    const checks = subjects.flatMap(({ condition: { check } }) => check ?? []);
+    const related = [
+      ...new Set((await affecting(database, found, checks)).toReversed().map(inWords)),
+    ]
       .filter((text) => !listed.has(text))
       .slice(0, NOTIFIED_MAX - listed.size);
     for (const text of related) listed.add(text);
     incidents.push({ ...incident, related });
   }
   return { ...message, incidents };
+}
+
+/** Omits revisions that only defined other checks or monitors. */
+async function affecting(
+  sql: Sql,
+  found: readonly TimelineEntry[],
+  checks: readonly string[],
+): Promise<TimelineEntry[]> {
+  const kept: TimelineEntry[] = [];
+  for (const entry of found) {
+    const [, number, scope] =
+      /revision (\d+) of the packs for (\S+?):?(?: |$)/.exec(entry.text) ?? [];
+    const isRevision = entry.kind === 'configuration-pushed' && scope !== undefined;
+    const changed = isRevision ? await findChanged(sql, scope, Number(number)) : undefined;
+    if (changed?.some(({ path }) => canAffect(path, checks)) ?? true) kept.push(entry);
+  }
+  return kept;
+}
+
+function canAffect(path: string, checks: readonly string[]): boolean {
+  const [pack, folder = '', ...rest] = path.replace(/\.ya?ml$/, '').split('/');
+  if (folder === 'parameters') return checks.some((check) => check.startsWith(`${pack}.`));
+  if (/^(?:checks|monitoring|watches|targets|rules|dashboards|pack)$/.test(folder))
+    return checks.includes(`${pack}.${rest.join('/')}`);
+  // Rules and generators can change anything on a host.
+  return true;
 }
 
 function inWords({ nodeName, text, actor }: TimelineEntry): string {

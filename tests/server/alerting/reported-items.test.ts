@@ -68,3 +68,37 @@ test('an alert from an agent without items does not recover when the agent is up
   expect(await report({ '/': 10, '/data': 100 })).toEqual([['/data critical']]);
   expect((await report({ '/': 10, '/data': 10 })).flat().sort()).toEqual(['/data ok', 'check ok']);
 });
+
+test('a notification lists only the revisions that can affect its check, newest first', async () => {
+  const paths = [
+    'linux/parameters',
+    'monitors/targets/shop',
+    'shop/compliance/logs',
+    'redis/parameters',
+    'linux/checks/cpu',
+  ];
+  for (const [index, path] of paths.entries()) {
+    const [number, at] = [index + 1, new Date(rig.clock.wallMs() - 9_000 + index)];
+    const revision = {
+      scope: 'global',
+      number,
+      createdAt: at,
+      author: 'a',
+      reason: path,
+      files: [],
+    };
+    await rig.database.prisma.packRevision.create({
+      data: { ...revision, changed: [{ path: `${path}.yaml` }] },
+    });
+    const text = `pushed revision ${number} of the packs for global: ${path}`;
+    await rig.database.prisma.timelineEntry.create({
+      data: { at, kind: 'configuration-pushed', actor: 'server', text },
+    });
+  }
+  await rig.check('db-1', 'linux.disks', 'critical');
+  await rig.pass(60_000);
+  expect(rig.receiver.messages[0].incidents[0].related.map((text) => text.split(': ')[1])).toEqual([
+    paths[2],
+    paths[0],
+  ]);
+});
