@@ -1,18 +1,22 @@
 'use client';
 import { useMutation } from '@tanstack/react-query';
+import { useState } from 'react';
 import { useTRPCClient } from '@/app/_lib/trpc';
 import { Button } from './ui/button';
+import { ConfirmDialog } from './ui/confirm-dialog';
 
 interface ForgetItemButtonProps {
   readonly nodeId: string;
   readonly item: string;
 }
 
-/** Stops expecting an item. It needs no confirmation, because an item that returns is learned again. */
+/** Stops expecting an item, after confirmation. */
 export function ForgetItemButton({ nodeId, item }: ForgetItemButtonProps) {
   const client = useTRPCClient();
+  const [isOpen, setOpen] = useState(false);
   const forget = useMutation({
     mutationFn: () => client.checks.forgetItem.mutate({ nodeId, item }),
+    onSuccess: () => setOpen(false),
   });
   return (
     <>
@@ -21,14 +25,24 @@ export function ForgetItemButton({ nodeId, item }: ForgetItemButtonProps) {
         title="This change is intended. Close its alert."
         busy={forget.isPending}
         disabled={forget.isSuccess}
-        onClick={() => forget.mutate()}
+        onClick={() => {
+          forget.reset();
+          setOpen(true);
+        }}
       >
         Forget
       </Button>
-      {forget.error !== null && (
-        <span role="alert" className="basis-full text-critical">
-          {forget.error.message}
-        </span>
+      {isOpen && (
+        <ConfirmDialog
+          title={`Forget ${item}`}
+          does="Forget"
+          busy={forget.isPending}
+          error={forget.error?.message}
+          onConfirm={() => forget.mutate()}
+          onClose={() => setOpen(false)}
+        >
+          <p>{item} will no longer be monitored on this node until it is seen again.</p>
+        </ConfirmDialog>
       )}
     </>
   );

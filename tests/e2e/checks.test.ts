@@ -133,6 +133,10 @@ test(
     await page.keyboard.press('Escape');
 
     await page.getByRole('button', { name: 'Forget <b>pdf</b>' }).click();
+    const confirmation = page.getByRole('dialog', { name: 'Forget <b>pdf</b>' });
+    await confirmation.getByText('<b>pdf</b> will no longer be monitored').waitFor();
+    expect(await items.count()).toBe(2);
+    await confirmation.getByRole('button', { name: 'Forget' }).click();
     await until(
       () => items.count(),
       (count) => count === 1,
