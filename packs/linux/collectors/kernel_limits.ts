@@ -1,9 +1,10 @@
+import { z } from 'zod';
+import type { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { percentOf } from '@/agent/collectors/percent-of';
 import { gauge, optional } from '@/agent/collectors/shape';
-import { perHost } from '../per-host';
-import { RecentIncrease } from '../recent-increase';
+import { increaseState, RecentIncrease } from '../recent-increase';
 import { detectContainer } from '../virtualisation/container';
 
 /** Sources: `/proc/sys/fs/file-nr`, `/proc/sys/net/netfilter` and `/proc/vmstat`. */
@@ -18,7 +19,7 @@ export default defineCollector({
     ),
     recent_oom_kills: optional(gauge('count', 'OOM kills observed in the last 30 minutes.')),
   },
-  async collect({ host }) {
+  async collect({ host, memory }) {
     if (detectContainer(host) !== 'none')
       return notEligible("kernel limits belong to the container's host");
     const read = (name: string) =>
@@ -29,7 +30,7 @@ export default defineCollector({
     const data = {
       files_percent: percentOf(files, filesMax),
       conntrack_percent: percentOf(tracked, trackedMax),
-      recent_oom_kills: recentOomKills(host),
+      recent_oom_kills: recentOomKills(host, memory),
     };
     if (Object.values(data).every((value) => value === undefined))
       return notEligible('no kernel limits found in /proc');
@@ -37,11 +38,26 @@ export default defineCollector({
   },
 });
 
-const oomKills = perHost(() => new RecentIncrease(30 * 60_000));
+const OOM_WINDOW_MS = 30 * 60_000;
+const SAVE_INTERVAL_MS = 10 * 60_000;
+const savedKills = increaseState.extend({ readMs: z.number() });
 
-function recentOomKills(host: Host): number | undefined {
+function recentOomKills(
+  host: Host,
+  memory: Pick<CollectorMemory, 'get' | 'set'>,
+): number | undefined {
   const total = /^oom_kill (\d+)/m.exec(host.tryText('/proc/vmstat') ?? '')?.[1];
   if (total === undefined) return undefined;
-  oomKills(host).record(host.nowMs(), Number(total));
-  return oomKills(host).total(host.nowMs());
+  const readMs = host.wallMs();
+  const saved = memory.get('kernel_limits', savedKills);
+  // After a long stop or a clock step, the kills since the last reading may not be recent.
+  const isRecent = saved !== undefined && Math.abs(readMs - saved.readMs) < OOM_WINDOW_MS;
+  const kills = new RecentIncrease(OOM_WINDOW_MS, isRecent ? saved : undefined);
+  kills.record(readMs, Number(total));
+  const count = kills.total(readMs);
+  const isUrgent = saved?.last !== Number(total);
+  // Avoids a disk write on every run of an idle host.
+  if (isUrgent || !isRecent || readMs - saved.readMs >= SAVE_INTERVAL_MS)
+    memory.set('kernel_limits', { ...kills.state, readMs }, { isUrgent });
+  return count;
 }

@@ -9,7 +9,7 @@ import reboot from '@/packs/linux/collectors/reboot';
 import { surroundings } from '../../agent/monitoring/checks/check-file';
 import { packParameters, shippedPack } from '../../support/pack-parameters';
 import { packVerdicts } from '../../support/pack-verdicts';
-import { collectWith, hostWith } from '../../support/recorded-host';
+import { collectWith, dataFrom, hostWith } from '../../support/recorded-host';
 import { movingHost } from './moving-host';
 
 const pack = shippedPack('linux');
@@ -94,6 +94,18 @@ test.each<[string, Collector, Record<string, string>, Record<string, string>, Re
     }
   },
 );
+
+test.each([
+  ['an agent restart', 5, 7, 2],
+  ['a kill while the agent was stopped', 5, 8, 3],
+  ['a reboot', 5, 0, 2],
+  ['a stop longer than the window', 31, 9, 0],
+])('counts recent OOM kills after %s', async (...[, minutes, total, expected]) => {
+  const start = (minute: number, kills: number) =>
+    hostWith({ '/proc/vmstat': `oom_kill ${kills}` }, { nowMs: 0, wallMs: minute * 60_000 });
+  const data = await dataFrom(kernelLimits, start(0, 5), start(1, 7), start(1 + minutes, total));
+  expect(data).toMatchObject({ recent_oom_kills: expected });
+});
 
 test('inodes ignores file systems without an inode limit', async () => {
   const btrfs = { '/': { pct_used: 1 } };
