@@ -11,7 +11,8 @@ import { TextField } from '@/app/_components/ui/text-field';
 import { cx } from '@/app/_lib/cx';
 import { formErrors } from '@/app/_lib/field-errors';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ThresholdLevel, ThresholdScope, Thresholds } from '@/common/monitoring/threshold';
+import type { ThresholdScope, Thresholds } from '@/common/monitoring/threshold';
+import { findLevel, isBroader } from './match-level';
 import { choiceOf, ScopeFields, scopeOf } from './scope-fields';
 import { ThresholdBacktest } from './threshold-backtest';
 import { ThresholdLevels, thresholdLabel } from './threshold-levels';
@@ -71,9 +72,12 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
     }),
   );
   const { scope, isComplete } = scopeOf(choice);
-  const level = isComplete
-    ? levels.find((one) => one.scope !== null && isSameScope(one.scope, scope))
-    : undefined;
+  const { nodeId } = scope;
+  const node = useQuery(
+    trpc.nodes.find.queryOptions({ nodeId }, { enabled: nodeId !== '', retry: false }),
+  );
+  const nodeName = node.data?.name;
+  const level = isComplete ? findLevel(levels, scope, nodeName) : undefined;
   const textOf = (name: string) => typed[name] ?? String(level?.values[name] ?? '');
   const filled = fields.filter(({ name }) => textOf(name).trim() !== '');
   const values = Object.fromEntries(
@@ -87,7 +91,8 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
   );
   const inherited = (name: string) =>
     levels.findLast(
-      (one) => one !== level && one.applies && name in one.values && isBroader(one, scope),
+      (one) =>
+        one !== level && one.applies && name in one.values && isBroader(one, scope, nodeName),
     )?.values[name];
 
   function edit(next: ThresholdScope): void {
@@ -100,7 +105,8 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
     event.preventDefault();
     save.mutate({
       check,
-      scope,
+      // The server replaces only an entry with the same spelling.
+      scope: level?.scope ?? scope,
       values,
       enabled: shownState === 'null' ? null : shownState === 'true',
     });
@@ -112,7 +118,7 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
       noValidate
       does="Save"
       saving={{ isPending: save.isPending, error: errors.rest }}
-      disabled={!isComplete || !isValid}
+      disabled={!isComplete || !isValid || node.isLoading}
       note="Applies at once, as a new pack revision."
       onCancel={onClose}
     >
@@ -165,17 +171,4 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
       <PendingNotice pending={save.data?.pending} />
     </DialogForm>
   );
-}
-
-function isSameScope(a: ThresholdScope, b: ThresholdScope): boolean {
-  return a.zone === b.zone && a.group === b.group && a.nodeId === b.nodeId && a.mount === b.mount;
-}
-
-/** Whether a scope can inherit from a level. Only a single node inherits from zones and groups. */
-function isBroader({ scope: level }: ThresholdLevel, { nodeId, mount }: ThresholdScope): boolean {
-  if (level === null) return true;
-  if (level.mount !== '' && level.mount !== mount) return false;
-  return nodeId === ''
-    ? level.zone + level.group + level.nodeId === ''
-    : level.nodeId === '' || level.nodeId === nodeId;
 }
