@@ -34,7 +34,8 @@ export function Evidence({
             <CapturedLog evidenceId={id} />
           ) : (
             <p className="text-ink-2">
-              Reading logs needs the operator role and the Run commands permission.
+              Reading logs needs the operator role and the Run commands permission. An admin can
+              grant both in Settings → Users.
             </p>
           )}
         </Card>
