@@ -188,6 +188,7 @@ async function absence(
     return { is: 'ended', name, reason: 'disabled by an override' };
   const ended = { is: 'ended', name, reason: `${name} is no longer present` } as const;
   const around = await contextOfCheck(entry.check, contexts.ofItem(entry, item));
+  if (whenMissing === 'ok' && staysOpen(item, 'ok', isMissing)) return { is: 'unmeasured', name };
   if (await isMet(forgetIf, around)) return ended;
   const mode = item.isRemembered ? whenMissing : 'forget';
   const output = missingOutput?.fill(around);

@@ -7,8 +7,9 @@ warning_if: "{{item.cause}} != ''"
 warning_output: "{{item.name}} failed: {{item.cause}}"
 when_missing: ok
 missing_output: "{{item.name}} is no longer in the failed state"
-# A reboot clears the failed state without running the unit.
+# A reboot or reset-failed clears the failed state without running the unit.
 forget_if: >-
   {{item.name}} in {{parameters.units_ignored}}
-  or ({{item.boot}} != {{collector.systemd_units.boot}} and {{item.name}} not in {{collector.systemd_units.running_services}})
+  or (({{item.boot}} != {{collector.systemd_units.boot}} or not is_missing({{item.daemon}}))
+  and {{item.name}} not in {{collector.systemd_units.running_services}})
 attempts: 2

@@ -33,7 +33,7 @@ function isUp({ name, state, unchangedMs }: Unit): boolean {
   return state === 'active' || unchangedMs < START_MS_MAX;
 }
 
-function isOnDemand({ properties }: Unit): boolean {
+export function isOnDemand({ properties }: Unit): boolean {
   const { Type, TriggeredBy = '', StopWhenUnneeded } = properties;
   return Type === 'oneshot' || TriggeredBy !== '' || StopWhenUnneeded === 'yes';
 }

@@ -3,7 +3,7 @@ import { programOutput } from '@/agent/collectors/service/program-output';
 import { perHost } from '../per-host';
 
 const PROPERTIES = [
-  ...['Id', 'Type', 'Restart', 'NRestarts', 'Result', 'ExecMainCode', 'ExecMainStatus'],
+  ...['Id', 'SubState', 'Type', 'Restart', 'NRestarts', 'Result', 'ExecMainCode', 'ExecMainStatus'],
   ...['UnitFileState', 'FragmentPath', 'SourcePath', 'TriggeredBy', 'StopWhenUnneeded'],
 ] as const;
 
@@ -12,7 +12,7 @@ type Properties = Readonly<Partial<Record<(typeof PROPERTIES)[number], string>>>
 /** A failed unit, or a service that is running, starting or stopping. */
 export interface Unit {
   readonly name: string;
-  /** Such as `active`, `activating` or `failed`. */
+  /** Such as `active`, `activating` or `failed`, which includes a long wait for a restart. */
   readonly state: string;
   /** How long the agent has seen this invocation in this state; 0 at first. */
   readonly unchangedMs: number;
@@ -64,8 +64,16 @@ export async function readUnits(host: Host, signal: AbortSignal): Promise<Unit[]
     const atMs = last?.mark === mark ? last.atMs : nowMs;
     const properties = fresh.get(name) ?? last?.properties ?? {};
     known.set(name, { mark, atMs, properties });
-    return { name, state, unchangedMs: nowMs - atMs, properties };
+    const isDown = last !== undefined && stillAwaitsRestart(last.properties, properties);
+    return { name, state: isDown ? 'failed' : state, unchangedMs: nowMs - atMs, properties };
   });
+}
+
+/** systemd reports a crashed service as activating for the whole of its RestartSec. */
+function stillAwaitsRestart(before: Properties, now: Properties): boolean {
+  const awaits = ({ SubState, Result }: Properties): boolean =>
+    SubState === 'auto-restart' && Result !== 'success';
+  return awaits(before) && awaits(now) && before.NRestarts === now.NRestarts;
 }
 
 function parseProperties(text: string): ReadonlyMap<string | undefined, Properties> {

@@ -1,10 +1,16 @@
 import type { Host } from '@/agent/collectors/host';
 import { perHost } from '../per-host';
 import { RecentIncrease } from '../recent-increase';
+import { isOnDemand } from './daemons';
 import type { Unit } from './read-units';
 
 /** A unit with a problem. Without a `cause`, it is too early to say whether it has one. */
-export type UnitProblem = { readonly name: string; readonly cause?: string };
+export type UnitProblem = {
+  readonly name: string;
+  readonly cause?: string;
+  /** It has recovered only when it runs. */
+  readonly daemon?: true;
+};
 
 const LOOP_WINDOW_MS = 15 * 60_000;
 const LOOP_RESTARTS = 3;
@@ -23,7 +29,11 @@ export function unitFailures(units: readonly Unit[]): UnitProblem[] {
   return [
     ...units
       .filter(({ state }) => state === 'failed')
-      .map((unit) => ({ name: unit.name, cause: causeOf(unit) })),
+      .map((unit) => ({
+        name: unit.name,
+        cause: causeOf(unit),
+        ...(unit.name.endsWith('.service') && !isOnDemand(unit) && { daemon: true as const }),
+      })),
     ...undecided.map(({ name }) => ({ name })),
   ];
 }

@@ -138,3 +138,37 @@ test('a failure of systemctl is unknown, not a missing service or a recovery', a
   for (const check of ['services', 'failed-units'])
     expect(agent.runner.report(check).state).toBe('unknown');
 });
+
+const WAITING = { ...FAILED, state: 'activating', SubState: 'auto-restart' };
+
+test.each([
+  [{}, 'exit code 3'],
+  [{ Result: 'signal', ExecMainCode: 2, ExecMainStatus: 9 }, 'killed by signal 9'],
+  [{ Result: 'oom-kill' }, 'out of memory'],
+  [{ Result: 'timeout' }, 'timed out'],
+  [{ Result: 'watchdog' }, 'watchdog timeout'],
+])('a long wait for a restart after %j is a failure', async (how, cause) => {
+  const { see, restart } = start();
+  const waiting = systemd({ web: { ...WAITING, ...how } });
+  expect(await see(waiting, 3)).toEqual([`failed-units warning: web.service failed: ${cause}`]);
+  restart();
+  expect(await see(waiting, 3)).toEqual([]);
+  expect(await see(systemd({ web: { NRestarts: 1 } }), 4)).toEqual([
+    expect.stringContaining('failed-units ok'),
+  ]);
+});
+
+test('a short wait for a restart, or one after a clean exit, is no failure', async () => {
+  const { see } = start();
+  const job = { ...WAITING, Result: 'success', ExecMainStatus: 0 };
+  for (const NRestarts of [0, 1, 2])
+    expect(await see(systemd({ job, web: { ...WAITING, NRestarts } }), 1)).toEqual([]);
+});
+
+test('resetting a failed service that was never seen running is no recovery', async () => {
+  const { see } = start();
+  await see(systemd({ shop: FAILED }));
+  expect(await see(systemd({}))).toEqual([
+    expect.stringContaining('no longer checked: shop.service'),
+  ]);
+});
