@@ -93,13 +93,13 @@ const checkStatus = z.strictObject({
   lastResultMs: moment.nullable(),
   durationMs: checkResult.shape.durationMs.nullable(),
   /** True if it is unknown or stale and has never had a measured result. */
-  neverWorked: z.boolean().optional(),
+  neverWorked: z.boolean().exactOptional(),
   /** Worst first; only for a check with `for_each`. One extra item reports an exceeded limit. */
   items: z
     .array(itemStatus)
     .max(ITEM_LIMITS.count + 1)
     .readonly()
-    .optional(),
+    .exactOptional(),
 });
 
 export type CheckStatus = Readonly<z.infer<typeof checkStatus>>;

@@ -91,9 +91,7 @@ class HistoricalEvaluation {
       )
       .sort((a, b) => rankOf(a.state) - rankOf(b.state));
     return {
-      state: 'unknown',
-      output: '',
-      ...results[0],
+      ...(results.at(0) ?? { state: 'unknown', output: '' }),
       holds: results.some(({ holds }) => holds),
     };
   }
