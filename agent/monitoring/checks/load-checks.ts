@@ -34,7 +34,7 @@ export function loadChecks(
   packs: readonly CheckPack[],
   loading: CheckLoading,
 ): ReadonlyMap<string, CheckEntry> {
-  const { language, log, at } = loading;
+  const { log, at } = loading;
   const entries = new Map<string, CheckEntry>();
   for (const reason of packs.flatMap(overrideErrors))
     log.error('invalid check override', { reason });
@@ -43,9 +43,7 @@ export function loadChecks(
     const overrides = readOverrides(pack);
     for (const file of pack.files.checks.filter(({ enabled }) => enabled)) {
       try {
-        // The pack store returns the same file only while its pack and all functions are unchanged.
-        const previous = loading.before.get(`${pack.name}.${file.name}`)?.check;
-        const check = previous?.file === file ? previous : compileCheck(file, language);
+        const check = compiled(pack, file, loading);
         const entry = new CheckEntry(check, parameters, historyOf(check.id, loading), at.nowMs);
         entry.overrides = overrides.filter((override) =>
           isOverrideOf(override, pack.name, file.name),
@@ -58,6 +56,16 @@ export function loadChecks(
     }
   }
   return entries;
+}
+
+/** The pack store returns the same file only while its pack and all functions are unchanged. */
+function compiled(
+  pack: CheckPack,
+  file: CheckEntry['check']['file'],
+  { before, language }: CheckLoading,
+): CheckEntry['check'] {
+  const previous = before.get(`${pack.name}.${file.name}`)?.check;
+  return previous?.file === file ? previous : compileCheck(file, language);
 }
 
 function historyOf(

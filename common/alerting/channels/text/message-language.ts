@@ -29,7 +29,9 @@ const CAPITALIZE_FIRST = defineFunction({
   run({ text }, { meter }) {
     const given = textOf(text, meter);
     // A first word with a dot, dash or digit is an identifier, as is an item before its check.
-    return /^[a-z]+(\s(?!\()|$)/.test(given) ? given.charAt(0).toUpperCase() + given.slice(1) : given;
+    return /^[a-z]+(\s(?!\()|$)/.test(given)
+      ? given.charAt(0).toUpperCase() + given.slice(1)
+      : given;
   },
 });
 
