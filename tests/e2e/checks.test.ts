@@ -89,7 +89,7 @@ critical_if: "{{collector.memory.phys_used}} >= 0.1"
       { browser, launched, session },
       '/alerts?check=linux.shown',
     );
-    await page.getByRole('link', { name: /^linux\.shown is critical/ }).click();
+    await page.getByRole('link', { name: /is true: .*\(linux\.shown\)/ }).click();
     const chart = page.getByRole('figure').filter({ hasText: 'memory.phys_used' });
     await chart.getByRole('rowheader', { name: 'critical threshold' }).waitFor();
     await chart.locator('canvas').first().waitFor();

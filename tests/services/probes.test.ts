@@ -64,7 +64,9 @@ server:
       'moved (no 192.0.2.3 among the answers: 192.0.2.1, 192.0.2.2)',
     ]);
     expect(await pack.verdicts.groups()).toEqual(['dns-probe']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^critical: moved: down .*; none: down /);
+    expect(await pack.verdicts.check('answers')).toMatch(
+      /^critical: moved: down .*; down \(A of none\.example .*name not found\)$/,
+    );
     expect(await pack.verdicts.check('slow')).toMatch(/^ok/);
 
     await unbound.kill();
