@@ -250,6 +250,9 @@ export class CheckRunner {
   #wait(entry: CheckEntry): void {
     entry.wait(this.#at());
     this.#schedule.tryAgain(entry.check.id);
+    // A collector without rates may not run again for hours.
+    if (this.#warmUp.awaitsRates(entry))
+      this.#schedule.runWithin(entry.check.id, this.#warmUp.remainingMs);
   }
 
   #isInForce(entry: CheckEntry): boolean {

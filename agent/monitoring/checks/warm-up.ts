@@ -13,7 +13,7 @@ const WARM_UP_MS = 60_000;
 export class WarmUp {
   readonly #clock: Clock;
   readonly #endMs: number;
-  readonly #ran = new Set<string>();
+  readonly #runs = new Map<string, number>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -21,12 +21,28 @@ export class WarmUp {
   }
 
   collectorRan(name: string): void {
-    if (this.#clock.nowMs() < this.#endMs) this.#ran.add(name);
+    if (this.#clock.nowMs() < this.#endMs) this.#runs.set(name, (this.#runs.get(name) ?? 0) + 1);
   }
 
   /** Whether any data that the check reads is still pending. */
   lacksData(entry: CheckEntry): boolean {
-    return this.#holds(entry) && [...entry.check.collectors].some((name) => !this.#ran.has(name));
+    return (this.#holds(entry) && this.#fewestRuns(entry) === 0) || this.awaitsRates(entry);
+  }
+
+  /** Whether a restored problem could be resolved only because a first collector run has no rates. */
+  awaitsRates(entry: CheckEntry): boolean {
+    const {
+      items,
+      condition,
+      definition: { source },
+    } = entry.check;
+    if (!this.#holds(entry) || items !== null || entry.life.problem === null) return false;
+    const ignoresMissing = source.kind === 'evaluated' && !source.unknownIfMissing;
+    return (ignoresMissing || condition !== null) && this.#fewestRuns(entry) === 1;
+  }
+
+  get remainingMs(): number {
+    return Math.max(0, this.#endMs - this.#clock.nowMs());
   }
 
   /** Whether a result only reflects pending data. */
@@ -44,6 +60,10 @@ export class WarmUp {
           entry.items.find(one.name)?.life.state !== 'unknown',
       )
     );
+  }
+
+  #fewestRuns({ check }: CheckEntry): number {
+    return Math.min(...[...check.collectors].map((name) => this.#runs.get(name) ?? 0));
   }
 
   #holds(entry: CheckEntry): boolean {

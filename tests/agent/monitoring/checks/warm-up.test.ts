@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { checkPack } from './check-file';
+import { RunningChecks } from './running-checks';
+
+async function restartedWithProblem(settings: string) {
+  const rate = `summary: A rate\nwarning_if: "{{collector.a.rate}} > 0"\nattempts: 1\n${settings}`;
+  const agent = new RunningChecks(checkPack({ rate }));
+  agent.data = { a: { rate: 1 } };
+  await agent.collect();
+  expect(agent.runner.report('rate').state).toBe('warning');
+  agent.restart();
+  return agent;
+}
+
+test.each(['unknown_if_missing: false', 'if: "{{collector.a.rate}} >= 0"'])(
+  'a restored problem with %s waits for the second collector run',
+  async (settings) => {
+    const agent = await restartedWithProblem(settings);
+    agent.data = { a: {} };
+    await agent.collect();
+    expect(agent.runner.report('rate')).toMatchObject({ state: 'warning', applies: true });
+    agent.data = { a: { rate: 0 } };
+    agent.runner.collectorRan('a');
+    expect((await agent.runner.run('rate')).state).toBe('ok');
+  },
+);
+
+test('a restored problem with an infrequent collector is evaluated when the warm-up ends', async () => {
+  const agent = await restartedWithProblem('unknown_if_missing: false\ninterval: 1h');
+  agent.data = { a: { rate: 0 } };
+  await agent.collect();
+  await agent.clock.advance(31_000);
+  await new Promise(setImmediate);
+  expect(agent.runner.report('rate').state).toBe('ok');
+});
