@@ -1,5 +1,5 @@
 import { AppError } from '@/common/base/errors';
-import type { Difference } from '@/common/compliance/compliance';
+import { CONTENT_HIDDEN, type Difference } from '@/common/compliance/compliance';
 import type { FileChange } from './change';
 import { COMPLIANT, type Finding } from './define-rule-type';
 import { isPrivate } from './is-private';
@@ -106,8 +106,8 @@ async function textDifferences(
     ? forbiddenLines(path, was ?? '', isForbidden)
     : [lineDifference(path, was ?? '', content)];
   const hidden = (await isPrivate(write, files)) && {
-    expected: 'different content',
-    found: 'private content',
+    expected: isForbidden ? 'no such line' : 'the content defined by the rule',
+    found: `${isForbidden ? 'a line that the rule forbids' : 'a mismatch'} ${CONTENT_HIDDEN}`,
   };
   return differences.map((difference) => {
     // Account names are public in /etc/passwd.

@@ -128,6 +128,9 @@ export function differenceText({ what, expected, found }: Difference): string {
   return `${what}: expected ${expected}, found ${found}`;
 }
 
+/** The suffix of `found` in a difference that omits the content of a private file. */
+export const CONTENT_HIDDEN = '(private content hidden)';
+
 /** Explains a rule's status: its differences and why they remain. */
 export function ruleNote({
   differences,

@@ -1,5 +1,6 @@
 import type { Json } from '@/common/base/json';
 import {
+  CONTENT_HIDDEN,
   type Difference,
   differenceText,
   type RuleResult,
@@ -36,5 +37,5 @@ export function violationItems(name: string, rule: RuleResult): Json[] {
 function subjectOf({ what, found }: Difference): string {
   const account = /\((account .+)\)$/.exec(what)?.[1];
   if (account !== undefined) return account;
-  return found === 'private content' ? what : `${what.replace(/^line \d+ of /, '')}: ${found}`;
+  return found.endsWith(CONTENT_HIDDEN) ? what : `${what.replace(/^line \d+ of /, '')}: ${found}`;
 }

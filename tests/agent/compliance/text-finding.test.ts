@@ -14,5 +14,24 @@ test.each([
   mkdirSync(join(root, 'etc'));
   writeFileSync(join(root, file), 'bob:secret:1\n', { mode: 0o600 });
   const { differences } = await textFinding({ file }, createMachineView({ root }), () => '');
-  expect(differences).toEqual([{ what, expected: 'different content', found: 'private content' }]);
+  expect(differences).toEqual([
+    {
+      what,
+      expected: 'the content defined by the rule',
+      found: 'a mismatch (private content hidden)',
+    },
+  ]);
+  const forbidden = await textFinding(
+    { file },
+    createMachineView({ root }),
+    () => '',
+    () => true,
+  );
+  expect(forbidden.differences).toEqual([
+    {
+      what,
+      expected: 'no such line',
+      found: 'a line that the rule forbids (private content hidden)',
+    },
+  ]);
 });
