@@ -91,8 +91,8 @@ export const watch = z
     if_group: groupSetText.default(''),
     /** Node IDs or names; empty for all nodes. */
     nodes: list(text(z.string().min(1).max(255)), 500),
-    log: logWatch.optional(),
-    running: runningWatch.optional(),
+    log: logWatch.exactOptional(),
+    running: runningWatch.exactOptional(),
   })
   .refine(
     ({ log, running }) => (log === undefined) !== (running === undefined),
