@@ -44,7 +44,9 @@ export interface AlertClient {
   silences(): Promise<readonly SilenceRow[]>;
   /** @param node its name, or `.` for this one */
   maintenance(node: string): Promise<NodeMaintenance | null>;
-  silence(request: SilenceRequest): Promise<{ readonly id: string }>;
+  silence(
+    request: SilenceRequest,
+  ): Promise<{ readonly id: string; readonly warnings?: readonly string[] }>;
   /** @returns the number of silences ended */
   unsilence(id: string | undefined): Promise<number>;
   /** A sentence naming who responds while the server is offline; empty if it is online. */

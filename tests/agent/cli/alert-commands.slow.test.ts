@@ -61,7 +61,8 @@ test('an alert is listed, acknowledged, unacknowledged and moved to history once
 test('a node is silenced by name and unsilenced', async () => {
   const made = await alerts('silence', '--node', 'web-1', '--check', 'own.*', '--json', 'new disk');
   expect(made).toMatchObject({ code: 0, stderr: '' });
-  const { id } = JSON.parse(made.stdout);
+  const { id, warnings } = JSON.parse(made.stdout);
+  expect(warnings).toEqual(['Check own.* not found.']);
   const [silence] = JSON.parse((await alerts('silences', '--json')).stdout);
   expect(silence).toMatchObject({ id, reason: 'new disk', nodeNames: ['web-1'] });
   expect(await alerts('unsilence', id)).toMatchObject({ code: 0 });
@@ -71,6 +72,7 @@ test('a node is silenced by name and unsilenced', async () => {
 test('a whole group is silenced', async () => {
   const made = await alerts('silence', '--group', 'web & !db', '--for', '30m', 'new switch');
   expect(made.stdout).toMatch(/^Silenced nodes in web & !db for 30 min/);
+  expect(made.stderr).toContain('Warning: No node is in web & !db.');
   const [silence] = await server.as(admin).silences.list({});
   expect(silence?.matcher).toMatchObject({ group: 'web & !db', nodeIds: [] });
   await server.as(admin).silences.end({ id: silence?.id ?? '' });

@@ -72,9 +72,10 @@ export default defineCommand({
       times,
       reason: reason.join(' '),
     } as const;
-    const { id } = await openAlertClient(tools).silence(request);
-    if (json) out.json({ id });
+    const { id, warnings = [] } = await openAlertClient(tools).silence(request);
+    if (json) out.json({ id, ...(warnings.length > 0 && { warnings }) });
     else {
+      for (const warning of warnings) out.error(`Warning: ${warning}`);
       const when = [from && ` from ${from}`, repeat && `, repeating ${repeat}`].filter(Boolean);
       const span = `for ${formatDuration(durationMs)}${when.join('')}`;
       const counting = unplanned ? '' : ', excluded from availability';
