@@ -73,15 +73,16 @@ export default defineCommand({
       reason: reason.join(' '),
     } as const;
     const { id, warnings = [] } = await openAlertClient(tools).silence(request);
-    if (json) out.json({ id, ...(warnings.length > 0 && { warnings }) });
-    else {
-      for (const warning of warnings) out.error(`Warning: ${warning}`);
-      const when = [from && ` from ${from}`, repeat && `, repeating ${repeat}`].filter(Boolean);
-      const span = `for ${formatDuration(durationMs)}${when.join('')}`;
-      const counting = unplanned ? '' : ', excluded from availability';
-      const end = `Expire it with "opsbro alerts unsilence ${id}".`;
-      out.line(`Silenced ${whatOf(request)} ${span}${counting}. ${end}`);
+    if (json) {
+      out.json({ id, ...(warnings.length > 0 && { warnings }) });
+      return 0;
     }
+    for (const warning of warnings) out.error(`Warning: ${warning}`);
+    const when = [from && ` from ${from}`, repeat && `, repeating ${repeat}`].filter(Boolean);
+    const span = `for ${formatDuration(durationMs)}${when.join('')}`;
+    const counting = unplanned ? '' : ', excluded from availability';
+    const end = `Expire it with "opsbro alerts unsilence ${id}".`;
+    out.line(`Silenced ${whatOf(request)} ${span}${counting}. ${end}`);
     return 0;
   },
 });
