@@ -141,6 +141,18 @@ export const FAULTS: readonly Fault[] = [
     item: 'queue',
     text: /queue.*restart/,
   },
+  {
+    id: 'restart-delayed',
+    round: 1,
+    host: 'h2',
+    prepare: service('indexer', 'sleep infinity', 'Restart=always', 'RestartSec=900'),
+    cause: 'systemctl kill -s KILL indexer',
+    repair: 'systemctl restart indexer',
+    check: 'linux.failed-units',
+    item: 'indexer.service',
+    text: /indexer\.service.*signal 9/,
+    also: ['linux.services'],
+  },
   { id: 'disk-full', round: 1, host: 'h2', ...fullDisk('/data') },
   { id: 'second-disk-full', round: 1, host: 'h2', after: 'disk-full', ...fullDisk('/archive') },
   {

@@ -4,7 +4,8 @@ import type { Fleet } from './fleet';
 import type { Notified } from './webhook';
 
 /** Detects a missing notification; it is not a speed limit. */
-const WAIT_MS_MAX = 330_000;
+/** A crash loop ends last: after five stable minutes, two polls, a check and grouping. */
+const WAIT_MS_MAX = 420_000;
 
 /** One fault's way from cause to recovery. Errors are recorded, so that other faults continue. */
 export class FaultRun {
