@@ -5,8 +5,7 @@ import { MonitorList } from './_components/monitor-list';
 export const metadata = { title: 'Monitors' };
 
 export default async function MonitorsPage() {
-  const user = await requireUser('/monitors');
+  await requireUser('/monitors');
   const api = await serverApi();
-  const [first, statusPage] = await Promise.all([api.monitors.list(), api.statusPage.settings()]);
-  return <MonitorList first={first} statusPage={statusPage} mayPublish={user.role === 'admin'} />;
+  return <MonitorList first={await api.monitors.list()} />;
 }

@@ -10,6 +10,7 @@ import {
 } from '@/common/monitoring/monitor-state';
 import type { MonitorResult } from '@/common/monitoring/monitor-view';
 import { createRoleStore } from '@/server/monitoring/roles/role-store';
+import { readStatusPage } from '../status-page/status-page-store';
 import type { DeployedMonitor, DeployedMonitors } from './deployed-monitors';
 import { failureHoldMs } from './failure-holds';
 import { MonitorRecorder, type MonitorRecorderDeps } from './monitor-recorder';
@@ -22,7 +23,6 @@ import {
   releaseFailure,
 } from './monitor-store';
 import type { Prober } from './prober';
-import { readStatusPage } from './status-page-store';
 
 const ROUND_MS = 2_000;
 const IDLE_MS = 60_000;

@@ -1,12 +1,6 @@
 import { z } from 'zod';
 import { monitorDefinition, monitorName } from '@/common/monitoring/monitor';
-import { statusPageSettings } from '@/common/monitoring/status-page';
-import {
-  adminProcedure,
-  operatorProcedure,
-  router,
-  viewerProcedure,
-} from '@/server/platform/trpc/init';
+import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
 export const monitorRouter = router({
   /** List monitors with their status and uptime. */
@@ -32,14 +26,4 @@ export const monitorRouter = router({
   test: operatorProcedure
     .input(z.strictObject({ definition: monitorDefinition }))
     .mutation(({ ctx, input }) => ctx.services.monitors.test(input.definition, ctx.actor)),
-});
-
-export const statusPageRouter = router({
-  /** Get the settings of the public status page. */
-  settings: viewerProcedure.query(({ ctx }) => ctx.services.statusPage.settings()),
-
-  /** Enable or disable the public status page, and choose what it shows. */
-  save: adminProcedure
-    .input(statusPageSettings)
-    .mutation(({ ctx, input }) => ctx.services.statusPage.save(input, ctx.actor)),
 });

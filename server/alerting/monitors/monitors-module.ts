@@ -1,5 +1,10 @@
 import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
+import {
+  createStatusPageService,
+  type StatusPageService,
+  type StatusPageServiceDeps,
+} from '../status-page/status-page-service';
 import { DeployedMonitors } from './deployed-monitors';
 import { MonitorJob, type MonitorJobDeps } from './monitor-job';
 import {
@@ -8,11 +13,6 @@ import {
   type MonitorServiceDeps,
 } from './monitor-service';
 import { Prober, type ProberDeps } from './prober';
-import {
-  createStatusPageService,
-  type StatusPageService,
-  type StatusPageServiceDeps,
-} from './status-page-service';
 
 type MonitorsModuleDeps = Omit<
   MonitorJobDeps & MonitorServiceDeps & ProberDeps & StatusPageServiceDeps,

@@ -1,8 +1,8 @@
 'use client';
 
-import { Activity, Globe, Plus } from 'lucide-react';
+import { Activity, Plus } from 'lucide-react';
 import Link from 'next/link';
-import { parseAsBoolean, parseAsStringLiteral, useQueryStates } from 'nuqs';
+import { parseAsStringLiteral, useQueryStates } from 'nuqs';
 import { Button } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
@@ -14,28 +14,24 @@ import { rankOf } from '@/common/base/check-counts';
 import { formatMs, NOT_KNOWN } from '@/common/base/format';
 import { availablePercent, percentText } from '@/common/monitoring/availability';
 import type { MonitorRow } from '@/common/monitoring/monitor-view';
-import type { StatusPageSettings } from '@/common/monitoring/status-page';
+import { ReportLinks } from '../../status-page/_components/report-links';
 import { MonitorDialog } from './monitor-dialog';
 import { MONITOR_TYPES, targetText } from './monitor-form';
 import { MonitorState } from './monitor-status';
-import { StatusPageDialog } from './status-page-dialog';
 import { useMonitors } from './use-monitors';
 
 interface MonitorListProps {
   readonly first: readonly MonitorRow[];
-  readonly statusPage: StatusPageSettings;
-  readonly mayPublish: boolean;
 }
 
 const PARAMS = {
   add: parseAsStringLiteral(MONITOR_TYPES.map(({ value }) => value)),
-  publish: parseAsBoolean,
 };
 
-export function MonitorList({ first, statusPage, mayPublish }: MonitorListProps) {
+export function MonitorList({ first }: MonitorListProps) {
   const monitors = useMonitors(first);
   const mayEdit = useMayEdit();
-  const [{ add, publish }, setParams] = useQueryStates(PARAMS);
+  const [{ add }, setParams] = useQueryStates(PARAMS);
   const close = () => void setParams(null);
   const rank = ({ status }: MonitorRow) => rankOf(status?.state ?? 'pending');
   useCopyCall({ title: 'Monitors', path: 'monitors.list', type: 'query' });
@@ -43,26 +39,10 @@ export function MonitorList({ first, statusPage, mayPublish }: MonitorListProps)
     <>
       <PageHeader
         title="Monitors"
-        note={
-          statusPage.isEnabled ? (
-            <>
-              The{' '}
-              <Link href="/status" prefetch={false} className="text-accent underline">
-                status page
-              </Link>{' '}
-              is public.
-            </>
-          ) : (
-            'Websites, ports, DNS, ping and cron jobs.'
-          )
-        }
+        note="Websites, ports, DNS, ping and cron jobs."
         actions={
           <>
-            {mayPublish && (
-              <Button icon={Globe} onClick={() => void setParams({ publish: true })}>
-                Status page
-              </Button>
-            )}
+            <ReportLinks />
             {mayEdit && (
               <Button variant="primary" icon={Plus} onClick={() => void setParams({ add: 'http' })}>
                 Add monitor
@@ -102,9 +82,6 @@ export function MonitorList({ first, statusPage, mayPublish }: MonitorListProps)
         )}
       </div>
       {mayEdit && add !== null && <MonitorDialog type={add} onClose={close} />}
-      {mayPublish && publish === true && (
-        <StatusPageDialog first={statusPage} monitors={monitors} onClose={close} />
-      )}
     </>
   );
 }

@@ -15,9 +15,9 @@ import {
   type MonitorHistory,
   NOTICE_MS,
   readMonitorHistory,
-} from './monitor-history';
-import { ROLE_PREFIX } from './monitor-store';
-import { outagesOf } from './outages';
+} from '../monitors/monitor-history';
+import { ROLE_PREFIX } from '../monitors/monitor-store';
+import { outagesOf } from '../monitors/outages';
 import { readStatusPage, saveStatusPage } from './status-page-store';
 
 export interface StatusPageServiceDeps {
