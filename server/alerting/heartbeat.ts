@@ -3,13 +3,13 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { requestUrl } from '@/common/node/http-client';
+import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Database, Sql } from '@/server/db/database';
-import type { AlertCipher } from './alert-cipher';
 import { deleteSetting, saveSetting } from './alert-settings-store';
 
 export interface HeartbeatSenderDeps {
   readonly database: Database;
-  readonly seal: AlertCipher;
+  readonly seal: SecretCipher;
   readonly clock: Clock;
   readonly log: Log;
   /** Whether this server evaluates alerts and can deliver them. */

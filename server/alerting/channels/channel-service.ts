@@ -7,12 +7,12 @@ import { describeChannel, withoutSecrets } from '@/common/alerting/channels/chan
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
+import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
-import type { AlertCipher } from '../alert-cipher';
 import type { HeartbeatSender } from '../heartbeat';
 import { listRoutes, lockRoutes, type StoredRoute } from '../route-store';
 import {
@@ -33,7 +33,7 @@ export interface ChannelServiceDeps {
   readonly audit: AuditService;
   readonly bus: Bus;
   readonly clock: Clock;
-  readonly seal: AlertCipher;
+  readonly seal: SecretCipher;
   readonly courier: ChannelSender;
   readonly source: MessageSource;
   readonly heartbeat: HeartbeatSender;
@@ -143,7 +143,7 @@ function channelChanges(deps: ChannelServiceDeps) {
   };
 }
 
-function channelRow(seal: AlertCipher, channel: StoredChannel) {
+function channelRow(seal: SecretCipher, channel: StoredChannel) {
   const { id, name, terms, isOn, trouble, deliveredMs } = channel;
   const settings = tryDecryptChannel(seal, channel);
   const kind = CHANNEL_KIND_NAMES.find((one) => one === channel.kind) ?? 'webhook';
@@ -155,7 +155,7 @@ function channelRow(seal: AlertCipher, channel: StoredChannel) {
 }
 
 /** For the audit log. */
-function shown(seal: AlertCipher, channel: StoredChannel) {
+function shown(seal: SecretCipher, channel: StoredChannel) {
   const { name, terms, isOn, kind, values, secrets } = channelRow(seal, channel);
   return { name, terms, isOn, kind, values, secrets };
 }

@@ -6,12 +6,12 @@ import { fullNotification } from '@/common/alerting/engine/full-notification';
 import type { Clock } from '@/common/base/clock';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import { ownTimeZone } from '@/common/node/delivery/deliver';
+import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
-import type { AlertCipher } from '../alert-cipher';
 import { readAlertSettings } from '../alert-settings-store';
 import { findHistoricalIncident } from '../incidents/historical-incident-queries';
 import { withRelated } from '../incidents/related-changes';
@@ -26,7 +26,7 @@ export interface ChannelTestDeps {
   readonly audit: AuditService;
   readonly bus: Bus;
   readonly clock: Clock;
-  readonly seal: AlertCipher;
+  readonly seal: SecretCipher;
   readonly courier: ChannelSender;
   readonly source: MessageSource;
 }

@@ -6,8 +6,8 @@ import {
   withoutSecrets,
 } from '@/common/alerting/channels/channel-settings';
 import { AppError } from '@/common/base/errors';
+import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Sql } from '@/server/db/database';
-import type { AlertCipher } from '../alert-cipher';
 import { findChannel, type StoredChannel } from './channel-store';
 
 /** Fields that determine where a secret is sent. */
@@ -15,7 +15,7 @@ const PLACES = ['address', 'host', 'port', 'security', 'server'];
 
 /** @throws {AppError} CONFLICT if this server lacks the key */
 export function decryptChannel(
-  seal: AlertCipher,
+  seal: SecretCipher,
   { id, sealed }: Pick<StoredChannel, 'id' | 'sealed'>,
 ): ChannelSettings {
   const read = channelSettings.safeParse(seal.open(placeOf(id), sealed));
@@ -26,7 +26,7 @@ export function decryptChannel(
   );
 }
 
-export function encryptChannel(seal: AlertCipher, id: string, settings: ChannelSettings) {
+export function encryptChannel(seal: SecretCipher, id: string, settings: ChannelSettings) {
   return seal.seal(placeOf(id), settings);
 }
 
@@ -66,7 +66,7 @@ function keptSecrets(values: ChannelValues, before: ChannelSettings): ChannelVal
  * The channel with an edit applied.
  * @throws {AppError} the errors of `settingsOf`; NOT_FOUND for an unknown channel
  */
-export async function editedChannel(sql: Sql, seal: AlertCipher, edit: ChannelEdit) {
+export async function editedChannel(sql: Sql, seal: SecretCipher, edit: ChannelEdit) {
   const before = edit.id === undefined ? undefined : await findChannel(sql, edit.id);
   if (edit.id !== undefined && before === undefined) throw missingChannel(edit.id);
   // Settings that cannot be decrypted can still be replaced.
@@ -76,7 +76,7 @@ export async function editedChannel(sql: Sql, seal: AlertCipher, edit: ChannelEd
 
 /** @returns undefined if this server lacks the key */
 export function tryDecryptChannel(
-  seal: AlertCipher,
+  seal: SecretCipher,
   channel: StoredChannel,
 ): ChannelSettings | undefined {
   try {

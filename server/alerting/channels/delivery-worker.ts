@@ -6,10 +6,10 @@ import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
+import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
-import type { AlertCipher } from '../alert-cipher';
 import { findEnded } from '../incidents/incident-store';
 import {
   findChannel,
@@ -32,7 +32,7 @@ import { findThreads, saveThreads } from './thread-store';
 
 export interface DeliveryWorkerDeps {
   readonly database: Database;
-  readonly seal: AlertCipher;
+  readonly seal: SecretCipher;
   readonly courier: ChannelSender;
   readonly bus: Bus;
   readonly clock: Clock;

@@ -10,10 +10,10 @@ import {
   type PushedChannel,
 } from '@/common/protocol/fallback-config';
 import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
+import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Database } from '@/server/db/database';
 import { SharedRead } from '@/server/db/shared-read';
 import type { Bus } from '@/server/platform/live/bus';
-import type { AlertCipher } from '../alert-cipher';
 import { findFleetRoles } from '../alert-settings-store';
 import { listChannels } from '../channels/channel-store';
 import { decryptChannel } from '../channels/channel-values';
@@ -28,7 +28,7 @@ export interface FallbackConfigCacheDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
-  readonly seal: AlertCipher;
+  readonly seal: SecretCipher;
   /** The server's name in notifications. */
   readonly sourceName: string;
 }

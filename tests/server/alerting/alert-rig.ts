@@ -6,7 +6,7 @@ import { parseChannelUrl } from '@/common/alerting/channels/channel-settings';
 import { rankOf } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
 import { type ChannelSender, createChannelSender } from '@/common/node/delivery/channel-sender';
-import { openAlertCipher } from '@/server/alerting/alert-cipher';
+import { openSecretCipher } from '@/server/access/secrets/secret-cipher';
 import { AlertDispatcher, type DispatchInput } from '@/server/alerting/alert-dispatcher';
 import { saveChannel } from '@/server/alerting/channels/channel-store';
 import { encryptChannel } from '@/server/alerting/channels/channel-values';
@@ -29,7 +29,7 @@ export class AlertRig implements AsyncDisposable {
   readonly receiver: AlertReceiver;
   readonly bus = createBus();
   readonly #directory = mkdtempSync(join(tmpdir(), 'opsbro-alerts-'));
-  readonly seal = openAlertCipher(this.#directory);
+  readonly seal = openSecretCipher(this.#directory);
   readonly worker: DeliveryWorker;
   #desk: AlertDispatcher | undefined;
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { openAlertCipher } from '@/server/alerting/alert-cipher';
+import { openSecretCipher } from '@/server/access/secrets/secret-cipher';
 import { HeartbeatSender } from '@/server/alerting/heartbeat';
 import { FakeClock } from '../../support/fake-clock';
 import { smallServer } from '../../support/small-server';
@@ -16,7 +16,7 @@ test('the external heartbeat is sent every minute while alert delivery works', a
   await using database = await openTestDatabase();
   await using outside = await smallServer((socket) => socket.on('data', () => socket.end(TAKEN)));
   const clock = new FakeClock();
-  const seal = openAlertCipher(directory);
+  const seal = openSecretCipher(directory);
   seal.makeKey();
   let works = true;
   let looks = 0;

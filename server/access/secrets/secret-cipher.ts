@@ -8,10 +8,10 @@ const TAG_BYTES = 16;
 const NO_SALT = new Uint8Array();
 
 /**
- * Encrypts channel passwords and tokens in the database and its backups, using a key file. Each
+ * Encrypts passwords and tokens in the database and its backups, using a key file. Each
  * ciphertext is bound to its location, so that it cannot be moved to another.
  */
-export interface AlertCipher {
+export interface SecretCipher {
   /** Creates the key before first use, so that copies of the key directory include it. */
   makeKey(): void;
   seal(place: string, value: unknown): Uint8Array<ArrayBuffer>;
@@ -20,8 +20,8 @@ export interface AlertCipher {
 }
 
 /** @param directory the server's data directory */
-export function openAlertCipher(directory: string): AlertCipher {
-  const purpose = 'which encrypts channel settings';
+export function openSecretCipher(directory: string): SecretCipher {
+  const purpose = 'which encrypts channel settings and secrets';
   const file = openSecretFile({ directory, name: 'alerts.secret', purpose });
   const key = () => Buffer.from(hkdfSync('sha256', file.read(), NO_SALT, 'opsbro alerts v1', 32));
   return {
