@@ -4,6 +4,7 @@ import type { TlsView } from '@/common/fleet/enrolment';
 import { openAccessModule } from './access/access-module';
 import type { OidcConfig } from './access/auth/oidc';
 import type { PasswordCost } from './access/auth/password-hash';
+import { openSecretsModule } from './access/secrets/secrets-module';
 import { scopesOf } from './access/tokens/token-scopes';
 import { openAlertingModule } from './alerting/alerting-module';
 import { openMonitorsModule } from './alerting/monitors/monitors-module';
@@ -107,7 +108,14 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const enrolment = await openEnrolmentModule({ ...stored, log: log.part('enrolment') });
   const requestModule = openRequestModule({ ...base, log: log.part('requests') });
   const { requests } = requestModule;
-  const shared = { ...stored, identity: enrolment.identity, requests, ask: requests.ask };
+  const encryption = await openSecretsModule(deps);
+  const shared = {
+    ...stored,
+    ...encryption,
+    identity: enrolment.identity,
+    requests,
+    ask: requests.ask,
+  };
   const topic = (name: string) => ({ ...shared, log: log.part(name) });
 
   const zones = await openZoneModule(topic('zones'));
@@ -119,7 +127,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     maintenanceAt: (nowMs) => findMaintenance(database, nowMs),
   });
   const history = openHistoryModule(topic('history'));
-  const alerting = await openAlertingModule(topic('alerts'));
+  const alerting = openAlertingModule(topic('alerts'));
   const { revisions, packEditor: editor } = packs.services;
   const writeForm = createFormWriter({ database, clock, revisions });
   const forms = { database, revisions, editor, writeForm };

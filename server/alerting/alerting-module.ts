@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { createChannelSender } from '@/common/node/delivery/channel-sender';
-import { openSecretCipher } from '@/server/access/secrets/secret-cipher';
+import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Database } from '@/server/db/database';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import type { AuditService } from '@/server/platform/audit/audit-service';
@@ -32,26 +32,23 @@ export interface AlertingModuleDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly claims: Claims;
-  /** The server's data directory. */
-  readonly directory: string;
+  readonly cipher: SecretCipher;
   /** The server's public URL. */
   readonly origin: string;
   /** Programs that channels may run here; none by default. */
   readonly alertPrograms?: readonly string[] | undefined;
 }
 
-export type AlertingServices = Awaited<ReturnType<typeof openAlertingModule>>['services'];
+export type AlertingServices = ReturnType<typeof openAlertingModule>['services'];
 
 /** Alerting is considered down after this long without an evaluation. */
 const WORKING_MS = 60_000;
 
 /** Creates the alerting pipeline and its user-facing services. */
-export async function openAlertingModule(deps: AlertingModuleDeps) {
-  const { database, clock, claims, directory, origin, alertPrograms = [] } = deps;
+export function openAlertingModule(deps: AlertingModuleDeps) {
+  const { database, clock, claims, cipher: seal, origin, alertPrograms = [] } = deps;
   const courier = createChannelSender({ clock, programs: alertPrograms });
   const claim = claims.claim('alerts');
-  const seal = openSecretCipher(directory);
-  if ((await listChannels(database)).length === 0) seal.makeKey();
   const source = { name: hostname(), url: origin };
   const worker = new DeliveryWorker({ ...deps, courier, claim, seal });
   const leaderJob = new AlertLeaderJob({ ...deps, claim, source, onMessages: () => worker.wake() });

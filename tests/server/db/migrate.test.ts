@@ -48,8 +48,8 @@ function write(name: string, sql: string): void {
 
 describe('migrations', { timeout: 60_000 }, () => {
   test('are applied once, in order, with the checksums of Prisma', async () => {
-    write('0101_b', 'ALTER TABLE more ADD COLUMN b int; INSERT INTO more VALUES (1, 2);');
-    write('0100_a', 'CREATE TABLE more (a int);');
+    write('9001_b', 'ALTER TABLE more ADD COLUMN b int; INSERT INTO more VALUES (1, 2);');
+    write('9000_a', 'CREATE TABLE more (a int);');
     await within(async (database) => {
       expect((await database.query('SELECT * FROM more')).rows).toEqual([{ a: 1, b: 2 }]);
       const { rows } = await database.query<{ name: string; checksum: string }>(
@@ -59,42 +59,42 @@ describe('migrations', { timeout: 60_000 }, () => {
       const file = readFileSync(join(migrations, '0001_init', 'migration.sql'));
       const checksum = createHash('sha256').update(file).digest('hex');
       expect(rows[0]).toEqual({ name: '0001_init', checksum, steps: 1, finished: true });
-      expect(rows.at(-1)).toMatchObject({ name: '0101_b' });
+      expect(rows.at(-1)).toMatchObject({ name: '9001_b' });
     });
     await within(async () => undefined);
     expect(steps.filter((step) => step.startsWith('applying'))).toEqual([
-      'applying migration 0100_a',
-      'applying migration 0101_b',
+      'applying migration 9000_a',
+      'applying migration 9001_b',
     ]);
   });
 
   test('roll back on failure and apply once fixed', async () => {
-    write('0100_a', 'CREATE TABLE more (a int); SELECT 1/0;');
+    write('9000_a', 'CREATE TABLE more (a int); SELECT 1/0;');
     await expect(open()).rejects.toMatchObject({
       code: 'INVALID',
-      message: 'migration 0100_a failed and was rolled back: division by zero',
+      message: 'migration 9000_a failed and was rolled back: division by zero',
     });
-    write('0100_a', 'CREATE TABLE more (a int);');
+    write('9000_a', 'CREATE TABLE more (a int);');
     await within((database) => database.query('SELECT * FROM more'));
   });
 
   test('are rejected if modified, unknown or unfinished', async () => {
-    write('0100_a', 'CREATE TABLE more (a int);');
+    write('9000_a', 'CREATE TABLE more (a int);');
     await within(async () => undefined);
 
-    write('0100_a', 'CREATE TABLE more (a bigint);');
+    write('9000_a', 'CREATE TABLE more (a bigint);');
     await expect(open()).rejects.toMatchObject({
       code: 'CONFLICT',
-      message: expect.stringContaining('migration 0100_a was changed after it was applied'),
+      message: expect.stringContaining('migration 9000_a was changed after it was applied'),
     });
 
-    rmSync(join(migrations, '0100_a'), { recursive: true });
+    rmSync(join(migrations, '9000_a'), { recursive: true });
     await expect(open()).rejects.toMatchObject({
       code: 'CONFLICT',
-      message: expect.stringContaining('0100_a, which is unknown to this version of OpsBro'),
+      message: expect.stringContaining('9000_a, which is unknown to this version of OpsBro'),
     });
 
-    write('0100_a', 'CREATE TABLE more (a int);');
+    write('9000_a', 'CREATE TABLE more (a int);');
     await within((database) =>
       database.query(`UPDATE _prisma_migrations SET finished_at = NULL WHERE checksum <> ''`),
     );
