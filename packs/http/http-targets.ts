@@ -1,6 +1,5 @@
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import type { HttpProbe } from '@/agent/collectors/probe/http-probe';
-import { parseJsonAssertion } from '@/agent/collectors/probe/json-assertion';
 import {
   certificatesOf,
   type ProbeTarget,
@@ -8,6 +7,7 @@ import {
 } from '@/agent/collectors/probe/probe-target';
 import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from '@/agent/collectors/probe/run-probes';
 import { coerceBoolean } from '@/common/base/typed-values';
+import { parseJsonAssertion } from '@/common/monitoring/json-assertion';
 import { parseStatuses } from '@/common/monitoring/probe-expectations';
 import { requestOptions } from './request-options';
 

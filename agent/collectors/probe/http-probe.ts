@@ -1,10 +1,10 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { type JsonAssertion, jsonProblem } from '@/common/monitoring/json-assertion';
 import { serviceError } from '../network/service-error';
 import { decodeText } from './charset';
 import { BODY_BYTES_MAX, readBody } from './http-body';
 import { describeRequest, type HttpRequest, sendRequest } from './http-request';
-import { type JsonAssertion, jsonProblem } from './json-assertion';
 import { RedirectCookies } from './redirect-cookies';
 import { downFor, type ProbeFinding, type ProbeRun } from './run-probes';
 import type { SocketTimes } from './socket-times';

@@ -10,8 +10,8 @@ import { Button } from '@/app/_components/ui/button';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
-import { slugOf } from '@/app/_lib/slug';
 import { useTRPC } from '@/app/_lib/trpc';
+import { slugOf } from '@/common/base/slug';
 import { dashboardNameError } from '@/common/metrics/dashboard-name';
 
 /** Creates an empty dashboard and opens it in the editor. */

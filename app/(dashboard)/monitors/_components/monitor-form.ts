@@ -1,5 +1,5 @@
 import type { inferRouterInputs } from '@trpc/server';
-import { slugOf } from '@/app/_lib/slug';
+import { slugOf } from '@/common/base/slug';
 import type { MonitorDefinition } from '@/common/monitoring/monitor';
 import type { AppRouter } from '@/server/api/app-router';
 

@@ -10,8 +10,8 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextArea } from '@/app/_components/ui/text-area';
 import { TextField } from '@/app/_components/ui/text-field';
 import { formErrors } from '@/app/_lib/field-errors';
-import { slugOf } from '@/app/_lib/slug';
 import { useTRPC } from '@/app/_lib/trpc';
+import { slugOf } from '@/common/base/slug';
 import type { Watch } from '@/common/monitoring/watch';
 import { conditionOf, textsOf, WATCH_TITLES, type WatchKind, type WatchTexts } from './watch-form';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { jsonProblem, parseJsonAssertion } from '@/agent/collectors/probe/json-assertion';
+import { jsonProblem, parseJsonAssertion } from '@/common/monitoring/json-assertion';
 
 const BODY = JSON.stringify({ status: 'DOWN', healthy: false, errors: 0, token: 'YQ==' });
 
