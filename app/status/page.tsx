@@ -1,4 +1,5 @@
 import { notFound } from 'next/navigation';
+import { FEED_PATH } from '@/common/monitoring/public-status';
 import { runtime } from '@/server/api/services';
 import { StatusView } from './status-view';
 
@@ -6,7 +7,11 @@ export const dynamic = 'force-dynamic';
 
 export async function generateMetadata() {
   const status = await runtime().services.statusPage.show();
-  return status === null ? {} : { title: { absolute: status.title } };
+  if (status === null) return {};
+  return {
+    title: { absolute: status.title },
+    alternates: { types: { 'application/atom+xml': FEED_PATH } },
+  };
 }
 
 /** The only page that needs no account. */

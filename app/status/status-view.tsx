@@ -10,43 +10,56 @@ import { Status, StatusIcon } from '@/app/_components/ui/status';
 import { useRefetch } from '@/app/_lib/use-refetch';
 import type { CheckState } from '@/common/base/check-state';
 import { DAY_MS } from '@/common/base/duration';
-import { formatExact, formatPlural, formatSeconds } from '@/common/base/format';
+import { formatPlural } from '@/common/base/format';
 import { percentText } from '@/common/monitoring/availability';
-import type { PublicComponent, PublicPeriod, PublicStatus } from '@/common/monitoring/status-page';
+import { isResolved } from '@/common/monitoring/incident-note';
+import {
+  FEED_PATH,
+  type PublicComponent,
+  type PublicNote,
+  type PublicPeriod,
+  type PublicState,
+  type PublicStatus,
+  periodText,
+  STATE_LABELS,
+} from '@/common/monitoring/public-status';
+import { IncidentArticle } from './incident-article';
 
 const REFRESH_MS = 30_000;
 
-const LOOKS: Readonly<Record<PublicComponent['state'], { kind: StatusKind; word: string }>> = {
-  ok: { kind: 'ok', word: 'Operational' },
-  warning: { kind: 'warning', word: 'Degraded' },
-  critical: { kind: 'critical', word: 'Outage' },
-  maintenance: { kind: 'pending', word: 'Maintenance' },
-  unknown: { kind: 'stale', word: 'No data' },
-  stale: { kind: 'stale', word: 'No data' },
-  pending: { kind: 'stale', word: 'No data' },
+const KINDS: Readonly<Record<PublicState, StatusKind>> = {
+  ok: 'ok',
+  warning: 'warning',
+  critical: 'critical',
+  maintenance: 'pending',
+  unknown: 'stale',
+  stale: 'stale',
+  pending: 'stale',
 };
 
-function headlineOf(components: readonly PublicComponent[]): readonly [StatusKind, string] {
-  const has = (state: PublicComponent['state']) => components.some((one) => one.state === state);
-  if (has('critical')) return ['critical', 'Some services are down'];
-  if (has('warning')) return ['warning', 'Some services are degraded'];
-  if (has('maintenance')) return ['pending', 'Maintenance in progress'];
-  const isUp = components.length > 0 && components.every(({ state }) => state === 'ok');
-  return isUp ? ['ok', 'All services are operational'] : ['stale', 'Status is partly unavailable'];
-}
+const HEADLINES: Readonly<Partial<Record<PublicState, string>>> = {
+  ok: 'All services are operational',
+  warning: 'Some services are degraded',
+  critical: 'Some services are down',
+  maintenance: 'Maintenance in progress',
+};
 
 export function StatusView({ status }: { status: PublicStatus }) {
-  const { title, atMs, components, incidents, maintenance } = status;
+  const { title, atMs, state, notes, components, incidents, maintenance } = status;
   const router = useRouter();
   useRefetch(
     useCallback(async () => router.refresh(), [router]),
     REFRESH_MS,
   );
-  const [kind, headline] = headlineOf(components);
   return (
     <main className="mx-auto flex max-w-3xl flex-col gap-5 px-4 py-10">
       <PageHeader
         title={title}
+        actions={
+          <a href={FEED_PATH} className="touch-target text-accent underline print:hidden">
+            Atom feed
+          </a>
+        }
         note={
           <>
             Updated <RelativeTime atMs={atMs} />
@@ -54,9 +67,10 @@ export function StatusView({ status }: { status: PublicStatus }) {
         }
       />
       <p className="flex items-center gap-3 rounded-lg border border-line bg-surface p-4 text-title font-medium">
-        <StatusIcon kind={kind} className="size-6" />
-        {headline}
+        <StatusIcon kind={KINDS[state]} className="size-6" />
+        {HEADLINES[state] ?? 'Status is partly unavailable'}
       </p>
+      <Notes title="Current incidents" notes={notes.filter((note) => !isResolved(note))} />
       {maintenance.length > 0 && <Periods title="Maintenance" periods={maintenance} />}
       <Card flush title="Services" note="last 90 days">
         <ul>
@@ -66,7 +80,8 @@ export function StatusView({ status }: { status: PublicStatus }) {
           ))}
         </ul>
       </Card>
-      <Periods title="Incidents in the last 14 days" periods={incidents} />
+      <Notes title="Resolved incidents" notes={notes.filter(isResolved)} />
+      <Periods title="Outages in the last 14 days" periods={incidents} />
     </main>
   );
 }
@@ -87,7 +102,7 @@ function ComponentLine({ component, todayMs }: { component: PublicComponent; tod
         {uptimePercent !== null && (
           <span className="text-small text-ink-3">{percentText(uptimePercent)} uptime</span>
         )}
-        <Status {...LOOKS[state]} />
+        <Status kind={KINDS[state]} word={STATE_LABELS[state]} />
       </div>
       <svg
         viewBox={`0 0 ${days.length * 4 - 1} 24`}
@@ -110,7 +125,7 @@ function ComponentLine({ component, todayMs }: { component: PublicComponent; tod
               height={height}
               className={className}
             >
-              <title>{`${date}: ${LOOKS[day ?? 'stale'].word}`}</title>
+              <title>{`${date}: ${STATE_LABELS[day ?? 'stale']}`}</title>
             </rect>
           );
         })}
@@ -124,16 +139,27 @@ function Periods({ title, periods }: { title: string; periods: readonly PublicPe
     <Card title={title}>
       {periods.length === 0 && <p className="text-ink-2">None.</p>}
       <ul className="flex flex-col gap-2">
-        {periods.map(({ label, startMs, endMs }) => (
-          <li key={`${label} ${startMs}`} className="flex flex-wrap justify-between gap-x-4">
-            <span className="font-medium [overflow-wrap:anywhere]">{label}</span>
-            <span className="text-ink-2">
-              {formatExact(startMs, 'UTC')},{' '}
-              {endMs === null ? 'ongoing' : `for ${formatSeconds((endMs - startMs) / 1_000)}`}
-            </span>
+        {periods.map((period) => (
+          <li
+            key={`${period.label} ${period.startMs} ${period.endMs}`}
+            className="flex flex-wrap justify-between gap-x-4"
+          >
+            <span className="font-medium [overflow-wrap:anywhere]">{period.label}</span>
+            <span className="text-ink-2">{periodText(period)}</span>
           </li>
         ))}
       </ul>
+    </Card>
+  );
+}
+
+function Notes({ title, notes }: { title: string; notes: readonly PublicNote[] }) {
+  if (notes.length === 0) return null;
+  return (
+    <Card flush title={title}>
+      {notes.map((note) => (
+        <IncidentArticle key={note.id} note={note} />
+      ))}
     </Card>
   );
 }

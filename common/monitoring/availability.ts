@@ -62,16 +62,34 @@ interface Past {
  */
 export function availabilityOf(past: Past, nowMs: number): readonly Availability[] {
   const uses = usesOf(past, nowMs);
-  return AVAILABILITY_DAYS.map((days) => {
-    const spent = { up: 0, down: 0, unknown: 0, maintenance: 0 };
-    const sinceMs = nowMs - days * DAY_MS;
-    for (const { fromMs, untilMs, use } of uses) {
-      spent[use] += Math.max(0, untilMs - Math.max(fromMs, sinceMs));
-    }
-    const { up: upMs, down: downMs, maintenance: maintenanceMs } = spent;
-    const unknownMs = days * DAY_MS - upMs - downMs - maintenanceMs;
-    return { days, upMs, downMs, maintenanceMs, unknownMs };
-  });
+  return AVAILABILITY_DAYS.map((days) => ({ days, ...timeSpent(uses, nowMs, days * DAY_MS) }));
+}
+
+export type TimeSpent = Omit<Availability, 'days'>;
+
+/** The availability in one period. Only a recovery separates two outages; missing data does not. */
+export function availabilityBetween(
+  past: Past,
+  startMs: number,
+  endMs: number,
+): TimeSpent & { readonly outages: number } {
+  const uses = usesOf(past, endMs).filter(
+    ({ fromMs, untilMs }) => untilMs > Math.max(fromMs, startMs),
+  );
+  const observed = uses.filter(({ use }) => use === 'up' || use === 'down');
+  const starts = observed.filter(
+    ({ use }, index) => use === 'down' && observed[index - 1]?.use !== 'down',
+  );
+  return { ...timeSpent(uses, endMs, endMs - startMs), outages: starts.length };
+}
+
+function timeSpent(uses: ReturnType<typeof usesOf>, endMs: number, periodMs: number): TimeSpent {
+  const spent = { up: 0, down: 0, unknown: 0, maintenance: 0 };
+  for (const { fromMs, untilMs, use } of uses) {
+    spent[use] += Math.max(0, untilMs - Math.max(fromMs, endMs - periodMs));
+  }
+  const { up: upMs, down: downMs, maintenance: maintenanceMs } = spent;
+  return { upMs, downMs, maintenanceMs, unknownMs: periodMs - upMs - downMs - maintenanceMs };
 }
 
 interface Change {

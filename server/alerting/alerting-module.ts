@@ -21,6 +21,7 @@ import { HeartbeatSender } from './heartbeat';
 import { expireAlerts } from './retention-store';
 import { createRouteService } from './route-service';
 import { createSilenceService } from './silences/silence-service';
+import { expireNotes } from './status-page/incident-note-store';
 
 export interface AlertingModuleDeps {
   readonly lifecycle: Lifecycle;
@@ -72,6 +73,7 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
     await worker.stop();
   });
   deps.lifecycle.onExpire('alerts', (nowMs) => expireAlerts(database, nowMs));
+  deps.lifecycle.onExpire('incident notes', (nowMs) => expireNotes(database, nowMs));
   return {
     agents: createAgentAlerts({ ...deps, silences, seal, sourceName: source.name }),
     services: {

@@ -8,6 +8,7 @@ import { MOVE_COMMANDS } from './commands/move';
 import { POLICY_COMMANDS } from './commands/pack-policy';
 import { PACK_COMMANDS } from './commands/packs';
 import { RECORD_COMMANDS } from './commands/record-pack';
+import { REPORT_COMMANDS } from './commands/report';
 import { ROLLOUT_COMMANDS } from './commands/rollout';
 import { SERVICE_COMMANDS } from './commands/service';
 import { STATUS_COMMANDS } from './commands/status';
@@ -31,6 +32,7 @@ export const COMMANDS: readonly Command[] = [
   ...POLICY_COMMANDS,
   ...ROLLOUT_COMMANDS,
   ...COMPLIANCE_COMMANDS,
+  ...REPORT_COMMANDS,
   ...CALL_COMMANDS,
 ];
 
@@ -45,5 +47,6 @@ export const TOPICS: Readonly<Record<string, string>> = {
   'packs parameters': 'Manage global and zone pack parameters.',
   'packs policy': 'Manage approvals and change freezes.',
   'packs rollout': 'Manage rollouts.',
+  report: 'Show reports.',
   compliance: 'Pause or resume changes on all nodes.',
 };

@@ -71,11 +71,16 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   expect((await fetch(`${launched.url}/status`)).status).toBe(404);
   status = 503;
   await link('Monitors').click();
-  await open(button('Status page'), dialog());
+  await open(link('Status page'), button('Edit page'));
+  await open(button('Edit page'), dialog());
   await dialog().getByLabel('Publish at /status').check();
-  await dialog().getByLabel('Shop', { exact: true }).check();
+  await dialog().getByLabel('Add a monitor or role').fill('sho');
+  await dialog().getByRole('button', { name: 'Add Shop' }).click();
   await dialog().getByLabel('Public name of Shop').fill('Online <b>store</b>');
+  await expectAccessible(page);
   await button('Save').click();
+  await page.getByRole('img', { name: 'Badge preview' }).waitFor();
+  await link('Monitors').click();
   await page.getByRole('row', { name: /Shop.*Down.*HTTP 503/ }).waitFor();
   await expectAccessible(page);
   await link('Overview').click();
@@ -95,6 +100,61 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await expectAccessible(visitor.page);
   expect(visitor.faults).toEqual([]);
   await visitor.page.context().close();
+});
+
+test('an incident is posted and resolved on the status page, and reaches the feed', async () => {
+  await page.goto(`${launched.url}/status-page`);
+  await open(button('Post incident'), dialog());
+  await dialog().getByLabel('Title').fill('Checkout fails');
+  await dialog().getByLabel('Message').fill('We are <i>looking</i> into it.');
+  await dialog().getByLabel('Online <b>store</b>').check();
+  await expectAccessible(page);
+  await button('Post').click();
+  await button('Post update').click();
+  await dialog().getByLabel('Status').selectOption('resolved');
+  await dialog().getByLabel('Message').fill('We rolled back.');
+  await button('Post').click();
+  await page.getByRole('article').getByText('We rolled back.').waitFor();
+  await page
+    .getByRole('img', { name: 'Badge preview' })
+    .evaluate((image: HTMLImageElement) => image.decode());
+
+  await page.goto(`${launched.url}/status`);
+  expect(await page.getByRole('region', { name: 'Resolved incidents' }).innerText()).toMatch(
+    /Checkout fails.*Affected: Online <b>store.*We rolled back.*<i>looking<\/i>/s,
+  );
+  await expectAccessible(page);
+  const titles = await link('Atom feed').evaluate(async ({ href }: HTMLAnchorElement) => {
+    const feed = new DOMParser().parseFromString(await (await fetch(href)).text(), 'text/xml');
+    return [...feed.querySelectorAll('entry > title')].map((title) => title.textContent);
+  });
+  expect(titles).toEqual([
+    'Resolved: Checkout fails',
+    'Investigating: Checkout fails',
+    'Outage: Online <b>store</b>',
+  ]);
+});
+
+test('the availability report has the outage, and can be downloaded and printed', async () => {
+  await page.goto(`${launched.url}/monitors`);
+  await open(link('Availability'), page.getByText('Incomplete report. The month is not over.'));
+  await page.getByRole('row', { name: /^Shop \d\d?(\.\d+)? %/ }).waitFor();
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    button('Download CSV').click(),
+  ]);
+  expect(readFileSync(await download.path(), 'utf8')).toMatch(
+    /,UTC,monitor,shop,Shop,[\d.]+,[\d.]+,1,/,
+  );
+  await page.getByLabel('Time zone').selectOption('Europe/Paris');
+  await page.getByText(', Europe/Paris').waitFor();
+  await page.getByLabel('Month').selectOption({ index: 2 });
+  await page.getByRole('row', { name: /^Shop No data/ }).waitFor();
+  await page.emulateMedia({ media: 'print' });
+  expect(await page.getByLabel('Month').isVisible()).toBe(false);
+  expect(await page.getByText('How availability is calculated').isVisible()).toBe(true);
+  await page.goto(`${launched.url}/reports/availability?timeZone=Paris`);
+  await page.getByText('Unknown time zone "Paris"').waitFor();
 });
 
 test('search opens the ping form, and a heartbeat follows the requests of its job', async () => {

@@ -94,6 +94,8 @@ describe('every page', () => {
     '/nodes/roles',
     '/nodes/topology?view=raft',
     '/monitors',
+    '/reports/availability',
+    '/status-page',
     '/dashboards',
     '/dashboards/linux.linux',
     '{node}/dashboards',

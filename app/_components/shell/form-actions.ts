@@ -23,11 +23,17 @@ const FOR_OPERATORS: readonly FormAction[] = [
     BellPlus,
     'must unit process container',
   ],
+  [
+    'Post an incident on the status page',
+    '/status-page?form=incident',
+    Globe,
+    'public note outage',
+  ],
   ['Create a dashboard', '/dashboards?new=true', ChartLine, 'new panel chart'],
 ];
 
 const FOR_ADMINS: readonly FormAction[] = [
-  ['Publish a status page', '/monitors?publish=true', Globe, 'public uptime'],
+  ['Publish a status page', '/status-page?form=settings', Globe, 'public uptime'],
 ];
 
 /** Palette actions that open a form. */

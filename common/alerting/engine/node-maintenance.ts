@@ -67,7 +67,10 @@ export function pastMaintenance(
 }
 
 /** Each occurrence uses the duration configured at that time. */
-function spansOf(silence: PastSilence, { startMs, endMs }: SilenceSpan): readonly SilenceSpan[] {
+export function spansOf(
+  silence: PastSilence,
+  { startMs, endMs }: SilenceSpan,
+): readonly SilenceSpan[] {
   const lastMs = Math.min(endMs, silence.endedMs ?? endMs);
   const { durationMs, formerly } = silence;
   let fromMs = startMs;

@@ -1,5 +1,6 @@
 import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
+import { createReportService, type ReportService } from '../reports/report-service';
 import {
   createStatusPageService,
   type StatusPageService,
@@ -21,10 +22,11 @@ type MonitorsModuleDeps = Omit<
 
 export interface MonitorServices {
   readonly monitors: MonitorService;
+  readonly reports: ReportService;
   readonly statusPage: StatusPageService;
 }
 
-/** Monitors, heartbeats and the public status page. */
+/** Monitors, heartbeats, availability reports and the public status page. */
 export function openMonitorsModule(given: MonitorsModuleDeps): {
   services: MonitorServices;
 } {
@@ -38,6 +40,10 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
   given.lifecycle.onStop(() => job.stop());
   const deps = { ...parts, wake: () => job.wake() };
   return {
-    services: { monitors: createMonitorService(deps), statusPage: createStatusPageService(deps) },
+    services: {
+      monitors: createMonitorService(deps),
+      reports: createReportService(deps),
+      statusPage: createStatusPageService(deps),
+    },
   };
 }

@@ -9,6 +9,7 @@ import { createOtlpHandler, OTLP_PATH } from './otlp-handler';
 import type { Pages } from './pages';
 import { createPrometheusHandler } from './prometheus-handler';
 import { createRemoteWriteHandler, REMOTE_WRITE_PATH } from './remote-write-handler';
+import { createStatusHandler } from './status-handler';
 
 export interface HandlersDeps {
   readonly services: Services;
@@ -33,7 +34,7 @@ export function createHandlers({
   ]);
   const exposition = createExposition(services);
   return {
-    pages: pages.handle,
+    pages: createStatusHandler(services, pages.handle),
     trpc: userApi.http,
     auth: services.auth.handle,
     alertmanager: createAlertmanagerHandler(services),

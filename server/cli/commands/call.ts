@@ -13,7 +13,7 @@ export const CALL_COMMANDS = [
       input: z.string().optional().describe('Input as JSON.'),
     },
     async run({ options, arguments: { procedure, input }, ...tools }) {
-      if (!/^[a-z]+\.[a-zA-Z]+$/.test(procedure)) {
+      if (!/^[a-zA-Z]+\.[a-zA-Z]+$/.test(procedure)) {
         throw new AppError(
           'INVALID',
           `Expected a procedure such as nodes.list; got ${JSON.stringify(procedure)}.`,
