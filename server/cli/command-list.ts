@@ -2,6 +2,7 @@ import { BACKUP_COMMANDS } from './commands/backup';
 import { CALL_COMMANDS } from './commands/call';
 import { COMPLIANCE_COMMANDS } from './commands/compliance';
 import { CREATE_ADMIN_COMMANDS } from './commands/create-admin';
+import { DASHBOARD_COMMANDS } from './commands/dashboards';
 import { EDIT_COMMANDS } from './commands/edit-pack';
 import { ENROLMENT_COMMANDS } from './commands/enrolment';
 import { MOVE_COMMANDS } from './commands/move';
@@ -32,6 +33,7 @@ export const COMMANDS: readonly Command[] = [
   ...POLICY_COMMANDS,
   ...ROLLOUT_COMMANDS,
   ...COMPLIANCE_COMMANDS,
+  ...DASHBOARD_COMMANDS,
   ...REPORT_COMMANDS,
   ...CALL_COMMANDS,
 ];
@@ -47,6 +49,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   'packs parameters': 'Manage global and zone pack parameters.',
   'packs policy': 'Manage approvals and change freezes.',
   'packs rollout': 'Manage rollouts.',
+  dashboards: 'Manage custom dashboards.',
   report: 'Show reports.',
   compliance: 'Pause or resume changes on all nodes.',
 };

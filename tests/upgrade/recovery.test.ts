@@ -37,11 +37,10 @@ describe('recovery', () => {
   let data: Populated;
   let files: string[][];
 
-  const readFiles = () =>
-    ['keys', 'dashboards'].flatMap((folder) => {
-      const path = join(host.data, 'server', folder);
-      return readdirSync(path).map((name) => [name, readFileSync(join(path, name), 'utf8')]);
-    });
+  const readFiles = () => {
+    const path = join(host.data, 'server', 'keys');
+    return readdirSync(path).map((name) => [name, readFileSync(join(path, name), 'utf8')]);
+  };
   const nodePacks = async () =>
     (await server.query('packs.nodes', { scope })).find(
       (row: { nodeId: string }) => row.nodeId === data.nodeId,
@@ -76,6 +75,7 @@ describe('recovery', () => {
     expect(await host.run(...manual('backup', 'Check the result'))).toContain('rows are intact');
     expect(readFiles()).toEqual(files);
     server.cookie = await server.signIn(ADMIN);
+    expect(await server.query('dashboards.get', { id: 'sales' })).toMatchObject({ title: 'Sales' });
     await server.mutate('account.prove', { password: PASSWORD });
     const { token } = await server.mutate('tokens.create', {
       name: 'new',

@@ -1,3 +1,4 @@
+import { parseJson } from '@/common/base/json';
 import type { BackupHeader, TableDigest } from './backup-format';
 import { readBackup } from './read-backup';
 
@@ -10,6 +11,8 @@ export interface BackupContent {
   readonly files: readonly string[];
   /** The names of its dashboard files. */
   readonly dashboards: readonly string[];
+  /** The dashboards in its database, named like files. */
+  readonly storedDashboards: readonly string[];
 }
 
 /**
@@ -23,6 +26,7 @@ export async function checkBackup(
   let header: BackupHeader | undefined;
   const tables = new Map<string, TableDigest>();
   const names: Record<'keys' | 'dashboards', string[]> = { keys: [], dashboards: [] };
+  const storedDashboards: string[] = [];
   let rows = 0;
   let table = '';
   for await (const piece of readBackup(path)) {
@@ -31,6 +35,7 @@ export async function checkBackup(
     if (piece.kind === 'file') names[piece.folder].push(piece.name);
     if (piece.kind === 'rows') {
       rows += piece.lines.length;
+      storedDashboards.push(...dashboardsIn(table, piece.lines));
       onRows(table, rows);
     }
     if (piece.kind === 'table-end') {
@@ -38,5 +43,21 @@ export async function checkBackup(
     }
   }
   if (header === undefined) throw new Error('the backup has no header');
-  return { header, tables, rows, files: names.keys, dashboards: names.dashboards };
+  return {
+    header,
+    tables,
+    rows,
+    files: names.keys,
+    dashboards: names.dashboards,
+    storedDashboards,
+  };
+}
+
+/** The name is the first column. Damaged rows are reported by the table's digest. */
+function dashboardsIn(table: string, lines: readonly string[]): string[] {
+  if (table !== 'Dashboard') return [];
+  return lines
+    .map(parseJson)
+    .filter(Array.isArray)
+    .map(([name]) => `${name}.yaml`);
 }

@@ -21,7 +21,7 @@ type Folder = 'keys' | 'dashboards';
 const SIZE_BYTES_MAX = 64 * 1024;
 
 /**
- * The server's custom dashboards and keys as backup parts. Agents and sessions need the keys after
+ * The server's dashboard files and keys as backup parts. Agents and sessions need the keys after
  * a restore, and they allow impersonating the server.
  * @param directory the server's data directory
  */

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { messageOf } from '@/common/base/errors';
 import {
@@ -6,7 +6,7 @@ import {
   dashboardName,
   type ShownDashboard,
 } from '@/common/metrics/dashboard-view';
-import { hasErrno, unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
+import { hasErrno, unlinkIfThere } from '@/common/node/atomic-file';
 import { readDashboardText } from './dashboard-text';
 
 const ENDING = /\.ya?ml$/;
@@ -79,11 +79,6 @@ export class DashboardFiles {
     }
   }
 
-  write(name: string, text: string): void {
-    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    writeFileAtomic(this.#pathOf(name), text);
-  }
-
   remove(name: string): void {
     unlinkIfThere(this.#pathOf(name));
   }
@@ -96,7 +91,7 @@ export class DashboardFiles {
   }
 }
 
-function readOrError(name: string, text: string, path: string): ShownDashboard | string {
+export function readOrError(name: string, text: string, path: string): ShownDashboard | string {
   try {
     return readDashboardText(name, text);
   } catch (error) {

@@ -8,18 +8,16 @@ import {
   dashboardName,
   type ShownDashboard,
 } from '@/common/metrics/dashboard-view';
-import type { Database } from '@/server/db/database';
 import type { DocumentStore } from '@/server/fleet/nodes/document-store';
 import { readSelectedNodes } from '../explore/node-selection-queries';
 import { CustomDashboards, type CustomDashboardsDeps } from './custom-dashboards';
 import { readPackDashboards, toShownDashboard } from './pack-dashboard-queries';
 
 export interface DashboardServiceDeps extends CustomDashboardsDeps {
-  readonly database: Database;
   readonly documents: Pick<DocumentStore, 'list'>;
 }
 
-/** Serves pack dashboards reported by nodes and custom ones stored as files. */
+/** Serves pack dashboards reported by nodes and custom ones. */
 export function createDashboardService(deps: DashboardServiceDeps) {
   const { database, documents } = deps;
   const own = new CustomDashboards(deps);
@@ -36,7 +34,7 @@ export function createDashboardService(deps: DashboardServiceDeps) {
 
     /** Custom dashboards first, then pack dashboards that apply to a node, then the rest. */
     async list(): Promise<DashboardList> {
-      const { dashboards, faults } = own.list();
+      const { dashboards, faults } = await own.list();
       const rows: DashboardRow[] = [];
       for (const one of [...dashboards, ...(await readPackDashboards(database))]) {
         const { panels, ...rest } = one;
@@ -53,7 +51,7 @@ export function createDashboardService(deps: DashboardServiceDeps) {
       const node = await database.prisma.node.findUnique({ where: { id: nodeId } });
       const groups = new Set(node?.memberOf);
       const reported = (await documents.list(nodeId, 'dashboard')).map(toShownDashboard);
-      return [...own.list().dashboards, ...reported].filter(
+      return [...(await own.list()).dashboards, ...reported].filter(
         ({ group, panels }) =>
           panels.some((panel) => 'series' in panel) &&
           (group.trim() === '' || compileGroupSet(readGroupSet(group))(groups)),

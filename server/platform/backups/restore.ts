@@ -100,7 +100,8 @@ async function activate(
     ...(await stageFolder('dashboards', staging)),
   ];
   swapFolders(databaseDirectory, [...swaps, swapOfHead(directory, filled.log, wallMs)]);
-  const { header, files: keys, dashboards } = content;
+  const { header, files: keys } = content;
+  const dashboards = [...new Set([...content.dashboards, ...content.storedDashboards])];
   return { ...filled, header, keys, dashboards, kept: keptNames(directory, swaps) };
 }
 

@@ -72,8 +72,8 @@ function RemoveDashboard({ name, onClose }: { name: string; onClose: () => void 
       onConfirm={() => remove.mutate({ name })}
       onClose={onClose}
     >
-      The dashboard file will be deleted. Its content remains in the audit log, and metric data is
-      not affected.
+      The dashboard will be deleted. Its content remains in the audit log, and metric data is not
+      affected.
     </ConfirmDialog>
   );
 }

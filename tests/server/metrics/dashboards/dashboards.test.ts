@@ -1,9 +1,16 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DashboardDescriptor } from '@/common/metrics/dashboard';
+import { CustomDashboards } from '@/server/metrics/dashboards/custom-dashboards';
 import { FakeClock } from '../../../support/fake-clock';
-import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
+import {
+  actorFor,
+  admin,
+  startTestServer,
+  type TestServer,
+  viewer,
+} from '../../../support/test-server';
 import { addDocument } from '../../fleet/groups/reported-documents';
 import { addNodes } from '../../fleet/nodes/fleet';
 
@@ -71,16 +78,48 @@ describe('dashboards of packs', () => {
 describe('custom dashboards', () => {
   const fileOf = (name: string) => join(server.directory, 'dashboards', `${name}.yaml`);
 
-  test('are files that are created with a panel, extended without losing comments and deleted', async () => {
+  beforeAll(() => void mkdirSync(join(server.directory, 'dashboards')));
+
+  test('are created with a panel, extended without losing comments and deleted', async () => {
     const { dashboards } = server.as(admin);
     await dashboards.addPanel({ name: 'shop', panel: PANEL });
-    writeFileSync(fileOf('shop'), `# ours\n${readFileSync(fileOf('shop'), 'utf8')}`);
+    writeFileSync(fileOf('shop'), `# ours\n${(await dashboards.get({ id: 'shop' })).text}`);
     await dashboards.addPanel({ name: 'shop', panel: { ...PANEL, title: 'More' } });
     const { panels, text } = await dashboards.get({ id: 'shop' });
     expect(panels.map(({ title }) => title)).toEqual(['Load', 'More']);
     expect(text).toMatch(/^# ours\n/);
     await dashboards.remove({ name: 'shop' });
     expect(existsSync(fileOf('shop'))).toBe(false);
+    await expect(dashboards.get({ id: 'shop' })).rejects.toThrow('not found');
+  });
+
+  test('are shared with another server, and the latest edit of a file or the database applies', async () => {
+    const { dashboards } = server.as(admin);
+    const { database, services } = server;
+    const other = new CustomDashboards({
+      database,
+      audit: services.audit,
+      directory: join(server.directory, 'other'),
+    });
+    const textOf = (title: string) => `title: ${title}\npanels: []\n`;
+    const titles = async () => [
+      (await dashboards.get({ id: 'sales' })).title,
+      (await other.find('sales'))?.title,
+    ];
+    writeFileSync(fileOf('sales'), textOf('File'));
+    expect(await titles()).toEqual(['File', undefined]);
+    await dashboards.save({ name: 'sales', text: textOf('First') });
+    expect(await titles()).toEqual(['First', 'First']);
+    await other.save('sales', textOf('Second'), actorFor(admin, clock));
+    expect(await titles()).toEqual(['Second', 'Second']);
+    writeFileSync(fileOf('sales'), textOf('Git'));
+    expect(await titles()).toEqual(['Git', 'Second']);
+  });
+
+  test('keep all panels that are added at the same time', async () => {
+    const { dashboards } = server.as(admin);
+    await Promise.all([1, 2, 3].map(() => dashboards.addPanel({ name: 'busy', panel: PANEL })));
+    expect((await dashboards.get({ id: 'busy' })).panels).toHaveLength(3);
   });
 
   test('reject invalid content with its line and keep the previous version', async () => {

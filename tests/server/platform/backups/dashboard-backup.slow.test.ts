@@ -13,12 +13,13 @@ vi.setConfig({ testTimeout: 300_000 });
 const NAME = `${'d'.repeat(64)}.yaml`;
 const TEXT = 'title: Café\npanels: []\n';
 
-/** Backs up one dashboard with the longest name, without keys. */
+/** Backs up a stored dashboard and a file with the longest name, without keys. */
 async function backUp(server: TestServer): Promise<string> {
   const dashboards = join(server.directory, 'dashboards');
   mkdirSync(join(dashboards, '.git'), { recursive: true });
   writeFileSync(join(dashboards, NAME), TEXT);
   writeFileSync(join(dashboards, '#editor file#'), '');
+  await server.as(admin).dashboards.save({ name: 'stored', text: TEXT });
   const { backups } = server.as(admin);
   const { name } = await backups.create({ withKeys: false });
   expect(await backups.settled()).toMatchObject([{ verified: { ok: true } }]);
@@ -36,7 +37,7 @@ test('a restore brings back custom dashboards and keeps the replaced ones', asyn
     directory: target.file('pg'),
     template: await findTestTemplate(),
   });
-  expect(dashboards).toEqual([NAME]);
+  expect(dashboards).toEqual([NAME, 'stored.yaml']);
   expect(readdirSync(target.file('dashboards'))).toEqual([NAME]);
   expect(readFileSync(target.file(`dashboards/${NAME}`), 'utf8')).toBe(TEXT);
   expect(kept.map((name) => readdirSync(target.file(name)))).toEqual([['newer.yaml']]);
