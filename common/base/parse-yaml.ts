@@ -4,6 +4,7 @@ import {
   isScalar,
   Lexer,
   LineCounter,
+  type Node,
   parseDocument,
   type SchemaOptions,
   visit,
@@ -93,6 +94,15 @@ export function parseYamlValue(path: string, text: string): unknown {
   } catch (thrown) {
     throw invalid(0, messageOf(thrown));
   }
+}
+
+/** The offset of the key or its nearest ancestor. */
+export function offsetOf(document: Document, path: readonly PropertyKey[]): number {
+  for (let length = path.length; length > 0; length--) {
+    const node = document.getIn(path.slice(0, length), true) as Node | undefined;
+    if (node?.range != null) return node.range[0];
+  }
+  return 0;
 }
 
 function pasteHint(text: string): string {

@@ -18,6 +18,7 @@ import { listChannels } from './channels/channel-store';
 import { DeliveryWorker } from './channels/delivery-worker';
 import { createAgentAlerts } from './fallback/agent-alerts';
 import { HeartbeatSender } from './heartbeat';
+import { createProvisioningService } from './provisioning/provisioning-service';
 import { expireAlerts } from './retention-store';
 import { createRouteService } from './route-service';
 import { createSilenceService } from './silences/silence-service';
@@ -80,6 +81,7 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
       alerts: createAlertService(deps),
       alertmanager: createAlertmanagerService(deps),
       channels: createChannelService({ ...deps, courier, seal, source, heartbeat }),
+      provisioning: createProvisioningService({ ...deps, courier, seal, source, heartbeat }),
       routes: createRouteService(deps),
       silences,
     },

@@ -6,7 +6,7 @@ import { shiftOf } from '@/common/alerting/engine/route-calendar';
 import type { RouteAnswer, RouteEdit, RouteRequest, RouteRow } from '@/common/alerting/route-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import type { Database, Sql } from '@/server/db/database';
+import type { Sql, Transactional } from '@/server/db/database';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
@@ -25,9 +25,9 @@ import {
 } from './route-store';
 
 export interface RouteServiceDeps {
-  readonly database: Database;
+  readonly database: Transactional;
   readonly audit: AuditService;
-  readonly bus: Bus;
+  readonly bus: Pick<Bus, 'publish'>;
   readonly clock: Clock;
 }
 

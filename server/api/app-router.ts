@@ -7,6 +7,7 @@ import { alertRouter } from '@/server/alerting/alert-router';
 import { alertmanagerRouter } from '@/server/alerting/alertmanager-router';
 import { channelRouter } from '@/server/alerting/channels/channel-router';
 import { monitorRouter } from '@/server/alerting/monitors/monitor-router';
+import { provisioningRouter } from '@/server/alerting/provisioning/provisioning-router';
 import { reportRouter } from '@/server/alerting/reports/report-router';
 import { silenceRouter } from '@/server/alerting/silences/silence-router';
 import { statusPageRouter } from '@/server/alerting/status-page/status-page-router';
@@ -69,6 +70,7 @@ export const appRouter = router({
   packs: revisionRouter,
   /** @deprecated Use `history`. */
   past: historyRouter,
+  provisioning: provisioningRouter,
   reports: reportRouter,
   roles: roleRouter,
   rollouts: rolloutRouter,

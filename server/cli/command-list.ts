@@ -1,6 +1,7 @@
 import { BACKUP_COMMANDS } from './commands/backup';
 import { CALL_COMMANDS } from './commands/call';
 import { COMPLIANCE_COMMANDS } from './commands/compliance';
+import { CONFIG_COMMANDS } from './commands/config';
 import { CREATE_ADMIN_COMMANDS } from './commands/create-admin';
 import { DASHBOARD_COMMANDS } from './commands/dashboards';
 import { EDIT_COMMANDS } from './commands/edit-pack';
@@ -33,6 +34,7 @@ export const COMMANDS: readonly Command[] = [
   ...POLICY_COMMANDS,
   ...ROLLOUT_COMMANDS,
   ...COMPLIANCE_COMMANDS,
+  ...CONFIG_COMMANDS,
   ...DASHBOARD_COMMANDS,
   ...REPORT_COMMANDS,
   ...CALL_COMMANDS,
@@ -49,6 +51,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   'packs parameters': 'Manage global and zone pack parameters.',
   'packs policy': 'Manage approvals and change freezes.',
   'packs rollout': 'Manage rollouts.',
+  config: 'Manage alerting and the status page as files.',
   dashboards: 'Manage custom dashboards.',
   report: 'Show reports.',
   compliance: 'Pause or resume changes on all nodes.',

@@ -26,3 +26,8 @@ export function readCliEnvironment(): CliEnvironment {
 export function readUserDataDirectory(): string {
   return userDataDirectory(env);
 }
+
+/** A variable that a configuration file refers to. */
+export function readVariable(name: string): string | undefined {
+  return process.env[name];
+}

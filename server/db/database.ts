@@ -59,3 +59,6 @@ export interface DatabaseHealth {
   /** Recoveries from a lost database, such as a killed worker or a failover. */
   readonly restarts: number;
 }
+
+/** A database, or an open transaction in which further transactions take part. */
+export type Transactional = Pick<Database, 'query' | 'transaction'>;

@@ -147,6 +147,8 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'packs.setThresholds': 'operator',
   'past.processes': 'viewer',
   'history.processes': 'viewer',
+  'provisioning.applyFiles': 'admin',
+  'provisioning.export': 'admin',
   'reports.availability': 'viewer',
   'statusPage.candidates': 'viewer',
   'statusPage.createIncident': 'operator',

@@ -30,6 +30,8 @@ export interface ChannelField {
   readonly example: string;
   /** Stored encrypted and never displayed, logged or included in errors. */
   readonly isSecret?: true;
+  /** Can contain a credential: admins see it, but it is never exported. */
+  readonly isSensitive?: true;
   readonly isOptional?: true;
   /** Multi-line input. */
   readonly isLong?: true;

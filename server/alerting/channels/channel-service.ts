@@ -8,7 +8,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
-import type { Database } from '@/server/db/database';
+import type { Transactional } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
@@ -28,10 +28,10 @@ import { countQueued, deliveriesOfChannel, dropQueued, retryQueuedNow } from './
 import { dropThreads } from './thread-store';
 
 export interface ChannelServiceDeps {
-  readonly database: Database;
+  readonly database: Transactional;
   readonly entries: TimelineStore;
   readonly audit: AuditService;
-  readonly bus: Bus;
+  readonly bus: Pick<Bus, 'publish'>;
   readonly clock: Clock;
   readonly seal: SecretCipher;
   readonly courier: ChannelSender;

@@ -7,7 +7,7 @@ import type { Clock } from '@/common/base/clock';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import { ownTimeZone } from '@/common/node/delivery/deliver';
 import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
-import type { Database } from '@/server/db/database';
+import type { Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
@@ -21,7 +21,7 @@ import { retryQueuedNow } from './delivery-store';
 import { asTest, testMessage } from './test-message';
 
 export interface ChannelTestDeps {
-  readonly database: Database;
+  readonly database: Sql;
   readonly entries: TimelineStore;
   readonly audit: AuditService;
   readonly bus: Bus;

@@ -50,10 +50,13 @@ function settingsOf(edit: ChannelEdit, before: ChannelSettings | undefined): Cha
   return read.data;
 }
 
+export function isOtherDestination(values: ChannelValues, before: ChannelValues): boolean {
+  return PLACES.some((name) => (values[name] ?? '') !== (before[name] ?? ''));
+}
+
 function keptSecrets(values: ChannelValues, before: ChannelSettings): ChannelValues {
   const left = withoutSecrets(before).secrets.filter((name) => !Object.hasOwn(values, name));
-  const moved = PLACES.some((name) => (values[name] ?? '') !== (before.values[name] ?? ''));
-  if (moved && left.length > 0) {
+  if (isOtherDestination(values, before.values) && left.length > 0) {
     throw new AppError(
       'INVALID',
       `The destination changed. Enter the secrets again (${left.join(', ')}).`,

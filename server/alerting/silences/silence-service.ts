@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { readCalendar, type SilenceSpan } from '@/common/alerting/engine/silence-calendar';
-import type { SilenceEdit } from '@/common/alerting/silence';
+import type { FormerDuration, SilenceEdit } from '@/common/alerting/silence';
 import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import type { Database, Sql } from '@/server/db/database';
+import type { Sql, Transactional } from '@/server/db/database';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditAuthor } from '@/server/platform/audit/audit-change';
@@ -23,10 +23,10 @@ import {
 } from './silence-store';
 
 export interface SilenceServiceDeps {
-  readonly database: Database;
+  readonly database: Transactional;
   readonly entries: TimelineStore;
   readonly audit: AuditService;
-  readonly bus: Bus;
+  readonly bus: Pick<Bus, 'publish'>;
   readonly clock: Clock;
 }
 
@@ -116,6 +116,7 @@ function silenceChanges(deps: SilenceServiceDeps) {
       given: SilenceEdit,
       by: Actor | SilentNode,
       newId: string = randomUUID(),
+      formerly: readonly FormerDuration[] = [],
     ): Promise<{ readonly id: string; readonly warnings: readonly string[] }> {
       const nowMs = clock.wallMs();
       const fleet = new FleetNames(database);
@@ -134,7 +135,7 @@ function silenceChanges(deps: SilenceServiceDeps) {
         createdById: nodeId === null ? '' : `node:${nodeId}`,
         createdMs: nowMs,
         endedMs: null,
-        formerly: [],
+        formerly,
       };
       const id = await changed(by, 'create', async (sql) => {
         if ((await countSilences(sql, nowMs)) >= SILENCES_MAX) throw tooMany();

@@ -91,7 +91,7 @@ export function createStatusPageService(deps: StatusPageServiceDeps): StatusPage
 /** Saves the settings with their audit entry, in the caller's transaction. */
 export async function changeStatusPage(
   sql: Sql,
-  audit: Pick<AuditService, 'record'>,
+  audit: AuditService,
   after: StatusPageSettings,
   by: Actor,
 ): Promise<void> {

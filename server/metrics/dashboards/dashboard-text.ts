@@ -1,7 +1,7 @@
-import { type Document, isSeq, LineCounter, type Node, parseDocument } from 'yaml';
+import { isSeq, LineCounter, parseDocument } from 'yaml';
 import { definitionProblem } from '@/common/base/definition-schema';
 import { AppError } from '@/common/base/errors';
-import { parseYaml, parseYamlValue } from '@/common/base/parse-yaml';
+import { offsetOf, parseYaml, parseYamlValue } from '@/common/base/parse-yaml';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import {
   type ShownDashboard,
@@ -34,15 +34,6 @@ export function readDashboardText(name: string, text: string): ShownDashboard {
 /** @throws {AppError} INVALID with the position in the expression */
 function checkGroups(groups: readonly string[]): void {
   for (const group of groups) if (group.trim() !== '') readGroupSet(group);
-}
-
-/** The offset of the key or its nearest ancestor. */
-function offsetOf(document: Document, path: readonly PropertyKey[]): number {
-  for (let length = path.length; length > 0; length--) {
-    const node = document.getIn(path.slice(0, length), true) as Node | undefined;
-    if (node?.range != null) return node.range[0];
-  }
-  return 0;
 }
 
 /** Appends a panel, preserving comments. */

@@ -13,6 +13,7 @@ export const exec: ChannelKind = {
   fields: [
     {
       name: 'command',
+      isSensitive: true,
       label: 'Program and arguments',
       help: 'Use an absolute path and quote arguments that contain spaces. No shell is used, so * $ | are literal.',
       example: '/usr/local/bin/notify-ops "night shift"',

@@ -20,6 +20,7 @@ export const ntfy: ChannelKind = {
     },
     {
       name: 'topic',
+      isSensitive: true,
       label: 'Topic',
       help: 'The topic that devices subscribe to. Choose a name that is hard to guess.',
       example: 'ops-7f3k2m',

@@ -14,6 +14,7 @@ export const webhook: ChannelKind = {
   fields: [
     {
       name: 'address',
+      isSensitive: true,
       label: 'URL',
       help: 'Notifications are sent as POST requests.',
       example: 'https://example.com/alerts',
