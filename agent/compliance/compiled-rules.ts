@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import { collectorsOf } from '@/agent/monitoring/expression/collectors-of';
 import type { DefinitionFile, PackFileValidator } from '@/agent/packs/pack-tree';
-import { didYouMean, schemaError } from '@/agent/packs/schema-error';
+import { schemaError } from '@/agent/packs/schema-error';
 import { errorOf, withLocation } from '@/agent/packs/with-location';
 import { AppError } from '@/common/base/errors';
+import { didYouMean } from '@/common/base/nearest';
 import {
   type ComplianceDefinition,
   type RuleDefinition,

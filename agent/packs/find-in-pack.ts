@@ -1,6 +1,6 @@
 import { AppError } from '@/common/base/errors';
+import { didYouMean } from '@/common/base/nearest';
 import type { Pack, PackParameter, PackTree } from './pack-tree';
-import { didYouMean } from './schema-error';
 
 /** @throws {AppError} NOT_FOUND with a suggested name, or the reason why the pack is missing */
 export function findPack({ packs, lost }: PackTree, name: string): Pack {

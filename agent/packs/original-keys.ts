@@ -1,5 +1,5 @@
+import { didYouMean } from '@/common/base/nearest';
 import type { PackFile } from './pack-tree';
-import { didYouMean } from './schema-error';
 
 const KEYS_NAMED = 20;
 const NOTES = ['name', 'display_name', 'note', 'notes'];

@@ -1,3 +1,4 @@
+import { didYouMean } from '@/common/base/nearest';
 import { PACK_FILE_KINDS, type PackFileKind, type PackLevel } from '@/common/base/pack';
 import type { LastGoodCache } from './last-good-cache';
 import { overlayParameters } from './overlay-parameters';
@@ -12,7 +13,6 @@ import type {
   PackTemplate,
 } from './pack-tree';
 import { type PackFileVersion, readPackFile } from './read-pack-file';
-import { didYouMean } from './schema-error';
 
 interface Laying {
   readonly memory: LastGoodCache;

@@ -1,11 +1,11 @@
 import { dirname, join } from 'node:path';
 import { AppError } from '@/common/base/errors';
+import { didYouMean } from '@/common/base/nearest';
 import { PARAMETERS_FILE, parametersAsComments } from '@/common/packs/edits/level-parameters';
 import { noteOrigin } from './level-texts';
 import { type OverloadLocation, readOverload, writeOverload } from './overload-location';
 import { type PackEntry, packDirectories } from './pack-source';
 import type { Pack } from './pack-tree';
-import { didYouMean } from './schema-error';
 
 /**
  * Copies one of a pack's YAML files to a higher level, where it takes effect.

@@ -1,4 +1,5 @@
 import { messageOf } from '@/common/base/errors';
+import { didYouMean } from '@/common/base/nearest';
 import type { LastGoodCache } from './last-good-cache';
 import { overlayPack } from './overlay-pack';
 import type { PackLocation } from './pack-locations';
@@ -8,7 +9,6 @@ import type { LostPack, Pack, PackError, PackFileValidators, PackTree } from './
 import { fileInputs, ParseCache } from './parse-cache';
 import { withoutReplacedCollectors } from './replaceable-built-ins';
 import { dependencyErrors } from './role-dependency-errors';
-import { didYouMean } from './schema-error';
 
 export interface PackLoaderDeps {
   /** Lowest precedence first. The first must exist. */

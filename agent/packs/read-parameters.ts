@@ -1,3 +1,4 @@
+import { didYouMean } from '@/common/base/nearest';
 import {
   coerceParameter,
   definitionOf,
@@ -7,7 +8,7 @@ import {
   parameterDefinition,
   parameterMismatch,
 } from '@/common/base/parameter';
-import { didYouMean, schemaError, shown } from './schema-error';
+import { schemaError, shown } from './schema-error';
 import type { YamlText } from './yaml-text';
 
 /** One parameter's entry in one file. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { nearest } from '@/common/base/nearest';
+import { didYouMean, nearest } from '@/common/base/nearest';
 import { redactValue } from '@/common/base/redact';
 
 /**
@@ -35,12 +35,6 @@ export function schemaError(
 export function shown(value: unknown): string {
   const json = JSON.stringify(redactValue(value)) ?? String(value);
   return json.length > 80 ? `${json.slice(0, 79)}…` : json;
-}
-
-/** `did you mean port?`, or the list of all choices. */
-export function didYouMean(word: string, known: readonly string[]): string {
-  const near = nearest(word.slice(0, 64), known);
-  return near === undefined ? `expected one of ${known.join(', ')}` : `did you mean ${near}`;
 }
 
 const TYPES: Readonly<Record<string, string>> = {

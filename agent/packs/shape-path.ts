@@ -1,5 +1,5 @@
 import type { Shape, Spec } from '@/agent/collectors/shape';
-import { didYouMean } from './schema-error';
+import { didYouMean } from '@/common/base/nearest';
 
 /**
  * Explains why a path cannot exist in a collector's shape, with a suggestion such as `phys_used`

@@ -1,14 +1,14 @@
 import { basename } from 'node:path';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { templateErrors } from '@/agent/compliance/generators/template-errors';
-import { overrideErrors } from '@/agent/monitoring/checks/override-errors';
 import { CHECKS_ROOT } from '@/agent/monitoring/roles/compiled-role';
 import type { Pack, PackTree } from '@/agent/packs/pack-tree';
-import { didYouMean } from '@/agent/packs/schema-error';
 import { shapeProblem } from '@/agent/packs/shape-path';
+import { didYouMean } from '@/common/base/nearest';
 import { PACK_FILE_KINDS } from '@/common/base/pack';
 import type { Language } from '@/common/expression/parser';
 import type { Path } from '@/common/expression/path';
+import { overrideErrors } from '@/common/monitoring/override-errors';
 import { packValidators } from './pack-validators';
 
 type PathProblem = (path: Path) => string | undefined;

@@ -38,3 +38,9 @@ function editDistance(from: string, to: string): number {
   }
   return at(from.length, to.length);
 }
+
+/** `did you mean port?`, or the list of all choices. */
+export function didYouMean(word: string, known: readonly string[]): string {
+  const near = nearest(word.slice(0, 64), known);
+  return near === undefined ? `expected one of ${known.join(', ')}` : `did you mean ${near}`;
+}

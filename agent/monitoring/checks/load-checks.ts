@@ -9,11 +9,11 @@ import {
   newCheckLifecycle,
 } from '@/common/monitoring/check-lifecycle';
 import { isOverrideOf } from '@/common/monitoring/check-override';
+import { overrideErrors } from '@/common/monitoring/override-errors';
 import { CheckEntry, type CheckEntryHistory } from './check-entry';
 import { readOverrides } from './check-variants';
 import { compileCheck } from './compiled-check';
 import type { ItemRegistry } from './item-registry';
-import { overrideErrors } from './override-errors';
 
 /** The parts of a pack that checks use. */
 export type CheckPack = Pick<Pack, 'name' | 'parameters' | 'files'>;

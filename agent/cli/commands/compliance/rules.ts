@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { findRuleType, RULE_TYPE_NAMES, RULE_TYPES } from '@/agent/compliance/rule-types';
-import { didYouMean } from '@/agent/packs/schema-error';
 import { AppError } from '@/common/base/errors';
+import { didYouMean } from '@/common/base/nearest';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 

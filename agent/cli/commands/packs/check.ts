@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { overrideWarnings } from '@/agent/monitoring/checks/override-errors';
 import { loadCollectors } from '@/agent/packs/collector-loader';
 import { pathErrors } from '@/agent/runtime/path-errors';
+import { overrideWarnings } from '@/common/monitoring/override-errors';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { folderOption, loadPacks, packsOption } from '../../read-packs';

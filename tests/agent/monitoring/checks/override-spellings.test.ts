@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { overrideErrors, overrideWarnings } from '@/agent/monitoring/checks/override-errors';
+import { overrideErrors, overrideWarnings } from '@/common/monitoring/override-errors';
 import { shippedPack } from '@/tests/support/pack-parameters';
 import { RunningChecks } from './running-checks';
 

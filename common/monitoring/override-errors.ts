@@ -1,6 +1,5 @@
-import type { Pack } from '@/agent/packs/pack-tree';
-import { didYouMean } from '@/agent/packs/schema-error';
 import { messageOf } from '@/common/base/errors';
+import { didYouMean } from '@/common/base/nearest';
 import { splitTarget } from '@/common/base/target-line';
 import {
   type CheckOverride,
@@ -8,10 +7,14 @@ import {
   OVERRIDE_PARAMETERS,
   overrideLines,
   parseOverride,
-} from '@/common/monitoring/check-override';
-import { isSameItem } from '@/common/monitoring/item-name';
+} from './check-override';
+import { isSameItem } from './item-name';
 
-type OverriddenPack = Pick<Pack, 'name' | 'parameters' | 'files'>;
+export interface OverriddenPack {
+  readonly name: string;
+  readonly parameters: readonly { name: string; place: string; value: unknown }[];
+  readonly files: { readonly checks: readonly { name: string; document: unknown }[] };
+}
 
 const LISTS: readonly string[] = Object.values(OVERRIDE_PARAMETERS);
 
