@@ -119,7 +119,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const topic = (name: string) => ({ ...shared, log: log.part(name) });
 
   const zones = await openZoneModule(topic('zones'));
-  const packs = openPacksModule(topic('packs'));
+  const packs = await openPacksModule(topic('packs'));
   const access = openAccessModule({ ...base, scopes: scopesOf(appRouter._def.procedures) });
   const { membership } = openMembershipModule(topic('membership'));
   const nodes = openNodeModule({

@@ -18,6 +18,7 @@ export function collectorParameters({
       const hint = near === undefined ? '' : ` Did you mean ${near}?`;
       throw new Error(`The pack ${pack} has no parameter ${name}.${hint}`);
     }
+    if (parameter.withheld !== undefined) throw new Error(parameter.withheld);
     const { type } = parameter.definition;
     if (types.includes(type)) return parameter.value;
     throw new Error(

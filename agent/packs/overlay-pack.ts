@@ -1,5 +1,6 @@
 import { didYouMean } from '@/common/base/nearest';
 import { PACK_FILE_KINDS, type PackFileKind, type PackLevel } from '@/common/base/pack';
+import type { NodeSettings } from '@/common/packs/parameters/node-settings';
 import type { LastGoodCache } from './last-good-cache';
 import { overlayParameters } from './overlay-parameters';
 import { type PackPart, roleOf } from './pack-part';
@@ -17,6 +18,7 @@ import { type PackFileVersion, readPackFile } from './read-pack-file';
 interface Laying {
   readonly memory: LastGoodCache;
   readonly validators: PackFileValidators;
+  readonly node?: NodeSettings | undefined;
   /** Collects errors. */
   readonly faults: PackError[];
   readonly warnings: PackError[];
@@ -40,7 +42,17 @@ export function overlayPack(
     .flatMap((part) => filesOf(part, part.hasManifest ? part.isOriginal : main.isOriginal))
     .reverse();
   const ofParameters = files.filter(({ role }) => role.is === 'parameters').reverse();
-  const parameters = overlayParameters(name, ofParameters, memory);
+  const overrides = files.filter(({ role }) => role.is === 'overrides').reverse();
+  const parameters = overlayParameters(name, ofParameters, memory, {
+    overrides,
+    node: laying.node,
+  });
+  for (const { level, entry } of overrides.filter(
+    (file) => !laying.node && file.level !== 'local',
+  )) {
+    const message = `${entry.path}: ignored, because it needs a server of version 0.2.0 or later.`;
+    laying.warnings.push({ pack: name, level, path: entry.path, message });
+  }
   faults.push(...parameters.faults);
   const definitions = PACK_FILE_KINDS.map((kind) => [kind, layKind(kind, name, files, laying)]);
   return {
@@ -78,7 +90,7 @@ function filesOf(
     return {
       entry,
       ...around,
-      role: isHostOnly && role.is === 'server' ? { is: 'not-loaded' } : role,
+      role: isHostOnly && ['server', 'overrides'].includes(role.is) ? { is: 'not-loaded' } : role,
     };
   });
 }

@@ -1,6 +1,8 @@
 import type { PackLevel } from '@/common/base/pack';
 import type { ParameterDefinition } from '@/common/base/parameter';
+import type { NodeSettings } from '@/common/packs/parameters/node-settings';
 import type { LastGoodCache } from './last-good-cache';
+import { readOverrides, withSecrets } from './node-parameters';
 import type { PackEntry } from './pack-source';
 import type { PackError, PackParameter } from './pack-tree';
 import { readLastGood } from './read-last-good';
@@ -15,6 +17,11 @@ export interface ParameterFile {
   readonly isPushed: boolean;
 }
 
+interface NodeValues {
+  readonly overrides: readonly ParameterFile[];
+  readonly node: NodeSettings | undefined;
+}
+
 type LevelEntry = ParameterEntry & { readonly level: PackLevel };
 
 /**
@@ -25,6 +32,7 @@ export function overlayParameters(
   pack: string,
   files: readonly ParameterFile[],
   memory: LastGoodCache,
+  { overrides, node }: NodeValues = { overrides: [], node: undefined },
 ): { readonly parameters: PackParameter[]; readonly faults: PackError[] } {
   const definitions = new Map<string, ParameterDefinition>();
   const declared = new Map<string, LevelEntry[]>();
@@ -44,8 +52,22 @@ export function overlayParameters(
       declared.set(each.name, [{ ...each, level }, ...(declared.get(each.name) ?? [])]);
     }
   }
+  for (const { level, entry } of overrides) {
+    const { read = [], faults: wrong } = readLastGood(entry, memory, (text) =>
+      readOverrides(readYaml(entry.path, text, '1.2'), { pack, known: definitions }, node),
+    );
+    faults.push(...wrong.map((message) => ({ pack, level, path: entry.path, message })));
+    for (const each of read) {
+      // Values for groups and nodes rank above the zone's, and below the host's own.
+      const entries = declared.get(each.name) ?? [];
+      entries.splice(entries.filter((other) => other.level === 'local').length, 0, {
+        ...each,
+        level: 'zone',
+      });
+    }
+  }
   const parameters = [...declared.values()].flatMap(parameterOf).sort(byName);
-  return { parameters, faults };
+  return { parameters: withSecrets(parameters, node?.secrets ?? []), faults };
 }
 
 /** Naming programs remotely would give full control of this host. */

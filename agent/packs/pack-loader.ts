@@ -1,6 +1,8 @@
 import { messageOf } from '@/common/base/errors';
 import { didYouMean } from '@/common/base/nearest';
+import type { NodeSettings } from '@/common/packs/parameters/node-settings';
 import type { LastGoodCache } from './last-good-cache';
+import { readNodeSettings } from './node-settings-file';
 import { overlayPack } from './overlay-pack';
 import type { PackLocation } from './pack-locations';
 import { type PackPart, readPart, roleOf } from './pack-part';
@@ -33,13 +35,16 @@ export function loadPackTree({
   const warnings: PackError[] = [];
   const found = places.flatMap((place) => partsAt(place, { memory, cache }, faults, warnings));
   const parts = withoutReplacedCollectors(found, warnings);
+  const nodeFile = places.find((place) => place.nodeFile)?.nodeFile;
+  const settings = nodeFile === undefined ? undefined : readNodeSettings(nodeFile);
   const packs: Pack[] = [];
   const lost: LostPack[] = [];
   for (const [name, own] of partsByPack(parts)) {
     for (const part of own) faults.push(...faultsOf(name, part));
-    const { pack, ...problems } = cache.reuse(own.map(inputsOf), () => {
+    const node = settings && settingsOf(name, own, settings);
+    const { pack, ...problems } = cache.reuse([own.map(inputsOf), node], () => {
       const errors = { faults: [] as PackError[], warnings: [] as PackError[] };
-      return { pack: overlayPack(name, own, { memory, validators, ...errors }), ...errors };
+      return { pack: overlayPack(name, own, { memory, validators, node, ...errors }), ...errors };
     });
     faults.push(...problems.faults);
     warnings.push(...problems.warnings);
@@ -49,6 +54,19 @@ export function loadPackTree({
   faults.push(...dependencyErrors(packs));
   memory.forgetAllBut(new Set(parts.flatMap(({ directory }) => directory.files.map(pathOf))));
   return { packs: packs.sort(byName), lost, faults, warnings };
+}
+
+/** Undefined for a pack that does not depend on them, so that it is not parsed again. */
+function settingsOf(
+  name: string,
+  parts: readonly PackPart[],
+  settings: NodeSettings,
+): NodeSettings | undefined {
+  const secrets = settings.secrets.filter(({ pack }) => pack === name);
+  const hasOverrides = parts.some(({ directory }) =>
+    directory.files.some((file) => roleOf(file.name).is === 'overrides'),
+  );
+  return hasOverrides || secrets.length > 0 ? { ...settings, secrets } : undefined;
 }
 
 function inputsOf({ directory, ...part }: PackPart): unknown {

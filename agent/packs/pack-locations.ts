@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { AgentConfig } from '@/agent/config/config';
 import { SYSTEM_CONFIG_DIRECTORY, SYSTEM_DATA_DIRECTORY } from '@/agent/platform/system-paths';
 import type { PackLevel } from '@/common/base/pack';
+import { nodeSettingsPath } from './node-settings-file';
 
 /** A directory whose sub-directories are packs of a level. */
 export interface PackLocation {
@@ -13,6 +14,8 @@ export interface PackLocation {
   readonly isSynced?: boolean;
   /** Only this host reads it, so rule files and monitors in it never reach the server. */
   readonly isHostOnly?: boolean;
+  /** The file with the groups and secrets that the server sent to this node. */
+  readonly nodeFile?: string;
 }
 
 /** The directory of deployed packs. Each level links to a complete revision. */
@@ -43,7 +46,12 @@ export function packLocations({
   });
   const pushed = (level: PackLevel) => {
     const path = join(pushedDirectory(dataDirectory), level, REVISION_PACKS);
-    return { level, path, isPushed: true };
+    return {
+      level,
+      path,
+      isPushed: true,
+      nodeFile: nodeSettingsPath(pushedDirectory(dataDirectory)),
+    };
   };
   const synced = (level: PackLevel) => ({
     level,

@@ -138,11 +138,21 @@ const DEFINITION_FILE = /^([^/]+)\/(.+)\.ya?ml$/;
 
 /** A pack file's role, determined by its path. */
 export type PackFileRole =
-  | { readonly is: 'parameters' | 'manifest' | 'code' | 'recording' | 'server' | 'not-loaded' }
+  | {
+      readonly is:
+        | 'parameters'
+        | 'overrides'
+        | 'manifest'
+        | 'code'
+        | 'recording'
+        | 'server'
+        | 'not-loaded';
+    }
   | { readonly is: 'collector' | 'function' | 'handler' | 'template'; readonly name: string }
   | { readonly is: 'definition'; readonly kind: PackFileKind; readonly name: string };
 
 export function roleOf(file: string): PackFileRole {
+  if (/^parameter-overrides\.ya?ml$/.test(file)) return { is: 'overrides' };
   const plain = plainRoleOf(file);
   if (plain !== undefined) return { is: plain };
   const [, code, called] = file.endsWith('.d.ts') ? [] : (CODE_FILE.exec(file) ?? []);

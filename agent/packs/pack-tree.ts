@@ -106,6 +106,8 @@ export interface PackParameter {
   readonly place: string;
   /** The overridden values, highest level first. */
   readonly hides: readonly OverriddenValue[];
+  /** Why a secret from the server must not be used. */
+  readonly withheld?: string;
 }
 
 export interface OverriddenValue {

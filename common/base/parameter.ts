@@ -10,7 +10,7 @@ export type ParameterValue = number | boolean | string | readonly string[];
 /** Allows `-`, which the original OpsBro uses in some names. */
 export const PARAMETER_NAME_FORM = /^[A-Za-z_][A-Za-z0-9_-]{0,63}$/;
 
-const TEXT_LENGTH_MAX = 4_096;
+export const TEXT_LENGTH_MAX = 4_096;
 const LIST_LENGTH_MAX = 1_000;
 
 const parameterValue = z.union(
@@ -37,6 +37,12 @@ export const parameterDefinition = z.strictObject({
   options: z.array(z.string()).optional(),
   /** Never shown, logged, reported or given to an expression. */
   secret: z.boolean().optional(),
+  /** For a secret: the parameters that name its destination. Default: all without a unit. */
+  bound_to: z.array(z.string()).optional(),
+  /** For a secret of `NAME=value` lines: the target list whose entries refer to them. */
+  referenced_by: z.string().optional(),
+  /** The value can have several lines. */
+  multiline: z.boolean().optional(),
   /** Names programs to run, so it can only be set locally, never by a server. */
   program: z.boolean().optional(),
 });

@@ -1,6 +1,7 @@
+import { packOfParameters } from './parameters/parameter-overrides';
+
 const MONITORING_FILE =
   /^[^/]+\/(?:(?:checks|monitoring|dashboards|rules|targets|recordings)\/|pack\.ya?ml$|[^/]+\.md$)/;
-const PARAMETERS_FILE = /^([^/]+)\/(?:parameters\/)?parameters\.ya?ml$/;
 
 /**
  * Whether changing a pack file can modify hosts. Detectors and roles count, because rules and
@@ -8,7 +9,7 @@ const PARAMETERS_FILE = /^([^/]+)\/(?:parameters\/)?parameters\.ya?ml$/;
  * @param packsWithRules if unknown, all parameters are assumed to affect rules
  */
 export function modifiesHosts(path: string, packsWithRules?: ReadonlySet<string>): boolean {
-  const pack = PARAMETERS_FILE.exec(path)?.[1];
+  const pack = packOfParameters(path);
   if (pack !== undefined) return packsWithRules?.has(pack) ?? true;
   return !MONITORING_FILE.test(path);
 }

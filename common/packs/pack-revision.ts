@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { PackLevel } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 import type { PackEdited } from './edits/pack-edit';
+import { packSecret } from './parameters/pack-secret';
 import { rolloutPlan } from './rollout';
 
 /** Per-revision limit, enforced by agents. */
@@ -145,6 +146,8 @@ export const packPush = packDraft.extend({
   source: machineText(200, 1).optional(),
   /** Deploy in waves. Default: all nodes at once. */
   rollout: rolloutPlan.optional(),
+  /** Secrets to store for the targets of the new revision. */
+  secrets: z.array(packSecret).max(200).optional(),
 });
 
 export type PackPush = z.infer<typeof packPush>;

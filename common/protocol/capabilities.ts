@@ -10,6 +10,7 @@ export const CAPABILITIES = {
   modules: 'modules',
   'check-items': 'check items',
   watches: 'log alerts and "must be running" checks',
+  'node-parameters': 'stored secrets, and parameters for groups and nodes',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;

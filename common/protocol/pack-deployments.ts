@@ -3,6 +3,7 @@ import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 import { zoneName } from '@/common/fleet/member';
 import { packScope, revisionFiles, textHash } from '@/common/packs/pack-revision';
+import { nodeSettings } from '@/common/packs/parameters/node-settings';
 import { bytes } from './session';
 import { transcript } from './transcript';
 
@@ -65,6 +66,11 @@ export const packDeployments = z.strictObject({
 });
 
 export type PackDeployments = z.infer<typeof packDeployments>;
+
+/** What the server sends. Only agents with the capability `node-parameters` get `node`. */
+export const nodeDeployments = packDeployments.extend({ node: nodeSettings.optional() });
+
+export type NodeDeployments = z.infer<typeof nodeDeployments>;
 
 export const FILES_REQUESTED_MAX = 200;
 

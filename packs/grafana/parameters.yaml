@@ -6,6 +6,7 @@ token:
   type: string
   default: ''
   secret: true
+  bound_to: [url]
   help: Grafana service account token with the Admin role or permission to write data sources.
 server:
   type: string
@@ -15,4 +16,5 @@ server_token:
   type: string
   default: ''
   secret: true
+  bound_to: [url, server]
   help: OpsBro API token with the metrics:read scope. It is stored in Grafana.

@@ -12,6 +12,8 @@ secrets:
   type: string
   default: ""
   secret: true
+  multiline: true
+  referenced_by: targets
   help: Credentials, one NAME=value per line. Targets refer to them as ${NAME} in password, bearer, proxy_password, header and body.
 slow_ms:
   type: float

@@ -38,6 +38,7 @@ password:
   type: string
   default: ""
   secret: true
+  bound_to: [smtp_server, smtps, unencrypted]
   help: Password of the user.
 check_subject_template:
   type: string

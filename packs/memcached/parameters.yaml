@@ -20,6 +20,7 @@ password:
   type: string
   default: ""
   secret: true
+  bound_to: [host, port, socket]
   help: Password of the user.
 connections_warning:
   type: float

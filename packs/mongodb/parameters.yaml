@@ -16,6 +16,7 @@ password:
   type: string
   default: ""
   secret: true
+  bound_to: [host, port, tls, tls_ca]
   help: Password of the user.
 auth_database:
   type: string

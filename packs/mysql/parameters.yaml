@@ -20,6 +20,7 @@ password:
   type: string
   default: ""
   secret: true
+  bound_to: [host, port, socket, tls, tls_ca]
   help: Password of the user. Leave empty for socket authentication.
 tls:
   type: bool

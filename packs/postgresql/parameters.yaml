@@ -20,6 +20,7 @@ password:
   type: string
   default: ""
   secret: true
+  bound_to: [host, port, socket_directory, tls, tls_ca]
   help: Password of the role. Leave empty for peer authentication.
 database:
   type: string

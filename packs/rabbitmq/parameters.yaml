@@ -24,6 +24,7 @@ password:
   type: string
   default: guest
   secret: true
+  bound_to: [host, port, tls, tls_ca]
   help: Password of the user.
 queue_warning:
   type: int

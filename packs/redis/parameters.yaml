@@ -20,6 +20,7 @@ password:
   type: string
   default: ""
   secret: true
+  bound_to: [host, port, socket, tls, tls_ca]
   help: ACL user or requirepass password. Empty if none is required.
 tls:
   type: bool

@@ -18,6 +18,7 @@ token:
   type: string
   default: ""
   secret: true
+  bound_to: [api]
   help: Bot token (xoxb-…) with the chat:write scope. Defaults to the agent's SLACK_TOKEN environment variable.
 channel:
   type: string

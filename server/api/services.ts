@@ -22,6 +22,7 @@ import type { WatchService } from '@/server/packs/forms/watch-service';
 import type { PackEditor } from '@/server/packs/pack-editor';
 import type { RevisionService } from '@/server/packs/revision-service';
 import type { RolloutService } from '@/server/packs/rollouts/rollout-service';
+import type { PackSecretService } from '@/server/packs/secrets/secret-service';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { BackupService } from '@/server/platform/backups/backup-service';
 import type { RequestService } from '@/server/platform/requests/request-service';
@@ -66,6 +67,7 @@ export interface Services
   readonly received: SampleReceiver;
   readonly revisions: RevisionService;
   readonly packEditor: PackEditor;
+  readonly packSecrets: PackSecretService;
   readonly rollouts: RolloutService;
   readonly thresholds: ThresholdService;
   readonly timeline: TimelineService;

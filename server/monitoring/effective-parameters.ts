@@ -1,5 +1,6 @@
 import type { PackDescriptor, ReportedParameter } from '@/common/base/pack-descriptor';
 import type { ParameterView } from '@/common/monitoring/check-view';
+import { parameterSource } from '@/common/packs/parameters/parameter-source';
 import type { Counted } from './document-count-queries';
 
 /** Each distinct value, level and location of a parameter, with its node count. */
@@ -14,9 +15,8 @@ export function effectiveParameters(
       const variant = JSON.stringify([
         parameter.name,
         parameter.value,
-        parameter.level,
-        parameter.place,
-        parameter.hides,
+        parameterSource(parameter),
+        parameter.hides.map((hidden) => [hidden.value, parameterSource(hidden)]),
       ]);
       const known = found.get(variant);
       found.set(variant, { parameter, nodes: nodes + (known?.nodes ?? 0) });

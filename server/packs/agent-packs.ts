@@ -1,6 +1,13 @@
+import { isDeepStrictEqual } from 'node:util';
 import { AppError } from '@/common/base/errors';
+import { hashOfText } from '@/common/node/text-hash';
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
-import type { PackDeployments, PacksApplied } from '@/common/protocol/pack-deployments';
+import type {
+  NodeDeployments,
+  PackDeployments,
+  PacksApplied,
+} from '@/common/protocol/pack-deployments';
+import type { SecretStore } from '@/server/access/secrets/secret-store';
 import type { Bus } from '@/server/platform/live/bus';
 import {
   DeploymentSigner,
@@ -8,16 +15,28 @@ import {
   type PackReceiver,
 } from './deployment-signer';
 import { saveApplied, zoneOfNode } from './node-packs-store';
+import { findPackNodes, type PackNode } from './parameter-queries';
 import { findTexts } from './revision-store';
+import { revealText } from './secrets/file-secrets';
+import { revealNodeSecrets } from './secrets/node-secrets';
+import { assignSecrets, type SecretAssignment } from './secrets/secret-assignment';
 
 export interface AgentPacksDeps extends DeploymentSignerDeps {
   readonly bus: Bus;
+  readonly secrets: SecretStore;
+}
+
+/** What a node is entitled to, which changes less often than what it uses. */
+interface NodePlan {
+  readonly node: PackNode;
+  readonly deployments: PackDeployments;
+  readonly assignments: readonly SecretAssignment[];
 }
 
 /** The pack side of agent sessions. */
 export interface AgentPacks {
   /** Streams the node's packs and their updates until `signal` aborts. */
-  follow(receiver: PackReceiver, signal: AbortSignal): AsyncIterable<PackDeployments>;
+  follow(receiver: PackReceiver, signal: AbortSignal): AsyncIterable<NodeDeployments>;
   /**
    * Contents of files deployed to this node, in order, up to the response size limit.
    * @throws {AppError} FORBIDDEN for other files
@@ -34,31 +53,53 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
   const { database, bus, clock } = deps;
   const signer = new DeploymentSigner(deps);
 
-  async function configOf(receiver: PackReceiver): Promise<PackDeployments | undefined> {
-    const zone = await zoneOfNode(database, receiver.nodeId);
-    if (zone === undefined) return undefined;
+  async function planOf(receiver: PackReceiver, node: PackNode): Promise<NodePlan> {
     const global = (await signer.find(GLOBAL_SCOPE, receiver))?.order ?? null;
-    const own = (await signer.find(scopeOfZone(zone), receiver))?.order ?? null;
-    return { zone, global, own };
+    const own = (await signer.find(scopeOfZone(node.zone), receiver))?.order ?? null;
+    const assignments = node.isSupported ? await assignSecrets(database, node) : [];
+    return { node, assignments, deployments: { zone: node.zone, global, own } };
+  }
+
+  async function configOf({ node, assignments, deployments }: NodePlan): Promise<NodeDeployments> {
+    if (!node.isSupported) return deployments;
+    const secrets = await revealNodeSecrets(database, deps.secrets, assignments);
+    return {
+      ...deployments,
+      node: { id: node.id, name: node.name, groups: node.groups.toSorted(), secrets },
+    };
   }
 
   return {
     async *follow(receiver, signal) {
-      using changes = bus.follow(['packs', 'zones', 'resync'], signal, (event) => {
-        return event.kind !== 'zones' || event.nodeId === '' || event.nodeId === receiver.nodeId;
+      let plan: NodePlan | undefined;
+      const kinds = ['packs', 'resync', 'zones', 'groups', 'desired', 'pack-use'] as const;
+      using changes = bus.follow(kinds, signal, (event) => {
+        if (event.kind === 'pack-use' && plan?.assignments.length === 0) return false;
+        return !('nodeId' in event) || event.nodeId === '' || event.nodeId === receiver.nodeId;
       });
       let lastSent = '';
-      const nextUpdate = async () => {
-        const config = await configOf(receiver);
-        const text = JSON.stringify([config?.zone, config?.global?.text, config?.own?.text]);
-        if (text === lastSent) return undefined;
-        lastSent = text;
+      const nextUpdate = async (isFleetChange: boolean) => {
+        const [node] = await findPackNodes(database, receiver.nodeId);
+        if (node === undefined) return undefined;
+        if (isFleetChange || !isDeepStrictEqual(node, plan?.node)) plan = undefined;
+        plan ??= await planOf(receiver, node);
+        const config = await configOf(plan);
+        const hash = hashOfText(
+          JSON.stringify([
+            config.zone,
+            config.global?.signature,
+            config.own?.signature,
+            config.node,
+          ]),
+        );
+        if (hash === lastSent) return undefined;
+        lastSent = hash;
         return config;
       };
-      const first = await nextUpdate();
+      const first = await nextUpdate(true);
       if (first !== undefined) yield first;
-      for await (const _ of changes) {
-        const next = await nextUpdate();
+      for await (const events of changes) {
+        const next = await nextUpdate(events.some((event) => !('nodeId' in event && event.nodeId)));
         if (next !== undefined) yield next;
       }
     },
@@ -71,7 +112,10 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
       if (!hashes.every((hash) => own.some((known) => known?.hashes.has(hash)))) {
         throw new AppError('FORBIDDEN', "File not found in this node's current revisions.");
       }
-      return fitting(await findTexts(database, hashes), hashes);
+      const texts = new Map(await findTexts(database, hashes));
+      for (const [hash, text] of texts)
+        texts.set(hash, await revealText(database, deps.secrets, hash, text));
+      return fitting(texts, hashes);
     },
 
     async recordApplied(nodeId, { scopes }) {

@@ -3,10 +3,13 @@ import { AppError } from '@/common/base/errors';
 import {
   differencesOf,
   type FileDifference,
+  levelOfScope,
   type RevisionFile,
   revisionFiles,
+  scopeOfZone,
 } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
+import { listZones } from '@/server/fleet/zones/zone-store';
 import type { AuditAuthor } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
@@ -110,4 +113,13 @@ export async function announceRevision(
   bus.publish({ kind: 'packs', scope });
   const text = `pushed revision ${number} of the packs for ${scope}: ${reason}`;
   await timeline.record({ kind: 'configuration-pushed', nodeId: null, actor: author, text });
+}
+
+/** @throws {AppError} NOT_FOUND for the scope of an unknown zone */
+export async function checkZone(sql: Sql, scope: string): Promise<void> {
+  if (levelOfScope(scope) === 'global') return;
+  const zones = await listZones(sql);
+  if (zones.some(({ name }) => scopeOfZone(name) === scope)) return;
+  const known = zones.map(({ name }) => scopeOfZone(name)).join(', ');
+  throw new AppError('NOT_FOUND', `Unknown scope ${scope}; expected global, or one of ${known}.`);
 }

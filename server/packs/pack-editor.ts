@@ -3,7 +3,17 @@ import { packManifest } from '@/common/base/pack';
 import { parseYamlValue } from '@/common/base/parse-yaml';
 import { hashOfText } from '@/common/node/text-hash';
 import { modifiesHosts } from '@/common/packs/change-kind';
-import { editPack, type PackEdit, type PackTexts } from '@/common/packs/edits/pack-edit';
+import {
+  type OverrideTarget,
+  overrideFields,
+  setOverrides,
+} from '@/common/packs/edits/override-values';
+import {
+  editPack,
+  type PackEdit,
+  type PackEdited,
+  type PackTexts,
+} from '@/common/packs/edits/pack-edit';
 import { type ParameterField, parameterFields } from '@/common/packs/edits/parameter-fields';
 import {
   type CatalogueFile,
@@ -11,14 +21,17 @@ import {
   type CatalogueRow,
   GLOBAL_SCOPE,
   type PackEditDraft,
+  packScope,
   scopeOfZone,
 } from '@/common/packs/pack-revision';
 import type { Database, Sql } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
 import { revisionOf } from './commit-revision';
 import { listPacks } from './configuration/pack-store';
+import { DeployedParameters, nodeOfScope } from './parameter-queries';
 import { findOrigins, findTexts } from './revision-store';
 import { findRulePacks } from './rule-packs';
+import { listPackSecrets, OWNER_PREFIX } from './secrets/secret-assignment';
 
 export interface PackEditorDeps {
   readonly database: Database;
@@ -52,23 +65,55 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
     return { base, present, below };
   }
 
+  /** Undefined for the global scope and zones, which have parameter files of their own. */
+  async function overrideTarget(scope: string): Promise<OverrideTarget | undefined> {
+    if (packScope.safeParse(scope).success) return undefined;
+    const node = await nodeOfScope(database, scope);
+    const deployed = new DeployedParameters(database);
+    return {
+      node,
+      levels: [
+        shipped(),
+        await deployed.texts(GLOBAL_SCOPE),
+        await deployed.texts(scopeOfZone(node.zone)),
+      ],
+    };
+  }
+
   return {
     /** A pack's parameter form fields for a scope, without secrets. */
     async parameters(scope: string, pack: string): Promise<readonly ParameterField[]> {
-      return parameterFields(pack, await levelsOf(scope));
+      const target = await overrideTarget(scope);
+      const fields = target
+        ? overrideFields(pack, target)
+        : parameterFields(pack, await levelsOf(scope));
+      const stored = (await listPackSecrets(database, OWNER_PREFIX)).filter(
+        (secret) =>
+          secret.pack === pack && [scope, `node:${target?.node.id}`].includes(secret.scope),
+      );
+      return fields.map((field) => ({
+        ...field,
+        isSet: field.isSet || stored.some(({ name }) => name === field.name),
+      }));
     },
 
     /**
      * Computes an edit's changes, which take effect only when pushed.
      * @throws {AppError} NOT_FOUND or CONFLICT with the reason
      */
-    async edit(scope: string, edit: PackEdit): Promise<PackEditDraft> {
+    async edit(wanted: string, edit: PackEdit): Promise<PackEditDraft> {
+      const target = await overrideTarget(wanted);
+      const scope = target ? GLOBAL_SCOPE : wanted;
       const { base, present, below } = await levelsOf(scope);
-      const edited = editPack(edit, {
-        ...{ present, below },
-        origins: edit.does === 'update' ? await originsOf(database, scope) : new Map(),
-        ...(edit.does === 'promote' && { from: await promotedFrom(database, edit.from, scope) }),
-      });
+      const edited = target
+        ? editOverrides(edit, { ...target, levels: [shipped(), present] })
+        : editPack(edit, {
+            ...{ present, below },
+            origins: edit.does === 'update' ? await originsOf(database, scope) : new Map(),
+            ...(edit.does === 'promote' && {
+              from: await promotedFrom(database, edit.from, scope),
+            }),
+          });
       const before = edited.changes.map(({ path }) => [path, present.get(path) ?? ''] as const);
       const rulePacks = await findRulePacks(database);
       return {
@@ -106,7 +151,19 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
   };
 }
 
-async function textsOf(sql: Sql, scope: string) {
+function editOverrides(edit: PackEdit, target: OverrideTarget): PackEdited {
+  if (edit.does === 'set')
+    return { changes: setOverrides(edit, target), follows: [], conflicts: [], notes: [] };
+  throw new AppError(
+    'INVALID',
+    'Only parameters can be set for a group or node. Use the scope global or a zone.',
+  );
+}
+
+export async function textsOf(
+  sql: Sql,
+  scope: string,
+): Promise<{ number: number; texts: PackTexts }> {
   const { number, files } = await revisionOf(sql, scope);
   const texts = await findTexts(
     sql,

@@ -1,3 +1,4 @@
+import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { type AgentPacksDeps, createAgentPacks } from './agent-packs';
@@ -6,14 +7,21 @@ import { renewDeployments } from './renew-deployments';
 import { createRevisionService, type RevisionServiceDeps } from './revision-service';
 import { RolloutDriver } from './rollouts/rollout-driver';
 import { createRolloutService } from './rollouts/rollout-service';
+import { encryptRevisions } from './secrets/encrypt-revisions';
+import { createPackSecretService } from './secrets/secret-service';
 import { shippedPacks } from './shipped-packs';
 
 export type PacksModuleDeps = AgentPacksDeps &
   Omit<RevisionServiceDeps, 'shipped'> & { readonly log: Log; readonly lifecycle: Lifecycle };
 
 /** Editing, rollout and distribution of server-managed packs. */
-export function openPacksModule(given: PacksModuleDeps) {
+export async function openPacksModule(given: PacksModuleDeps) {
   const deps = { ...given, shipped: shippedPacks };
+  await encryptRevisions(deps.database, deps).catch((error: unknown) => {
+    // A missing key must not stop monitoring. The next start tries again.
+    if (!AppError.is(error)) throw error;
+    deps.log.error('failed to encrypt the secrets in pack revisions', { reason: error.message });
+  });
   const stopDriver = new RolloutDriver(deps).start();
   const stopRenewing = renewDeployments(deps);
   deps.lifecycle.onStop(() => {
@@ -24,6 +32,7 @@ export function openPacksModule(given: PacksModuleDeps) {
     services: {
       revisions: createRevisionService(deps),
       rollouts: createRolloutService(deps),
+      packSecrets: createPackSecretService(deps),
       packEditor: createPackEditor(deps),
     },
     agents: createAgentPacks(deps),

@@ -11,12 +11,14 @@ import {
   packRestore,
   packScope,
 } from '@/common/packs/pack-revision';
+import { packSecret, packSecretKey } from '@/common/packs/parameters/pack-secret';
+import { parameterScope } from '@/common/packs/parameters/parameter-scope';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
 const ofScope = z.strictObject({ scope: packScope });
 const revision = z.number().int().min(0);
 
-/** Server-managed packs. File contents may include passwords, so they require the operator role. */
+/** Server-managed packs. Reading their files requires the operator role. */
 export const revisionRouter = router({
   /** List revisions, newest first, starting from `before`. */
   history: viewerProcedure
@@ -40,7 +42,7 @@ export const revisionRouter = router({
     .input(ofScope)
     .query(({ ctx, input }) => ctx.services.revisions.nodes(input.scope)),
 
-  /** List the overrides and watches of a scope that match no node, group, check or item. */
+  /** List the overrides and watches of a scope that match nothing or have no effect. */
   unmatched: viewerProcedure
     .input(ofScope)
     .query(({ ctx, input }) => ctx.services.revisions.unmatched(input.scope)),
@@ -68,13 +70,30 @@ export const revisionRouter = router({
    * this is a POST only to keep secrets out of URLs.
    */
   edit: operatorProcedure
-    .input(ofScope.extend({ edit: packEdit }))
-    .mutation(({ ctx, input }) => ctx.services.packEditor.edit(input.scope, input.edit)),
+    .input(z.strictObject({ scope: parameterScope, edit: packEdit }))
+    .mutation(async ({ ctx: { services, actor }, input }) =>
+      services.revisions.masked(await services.packEditor.edit(input.scope, input.edit), actor),
+    ),
 
   /** List a pack's parameters for a scope, with types, help and current values. */
   parameters: operatorProcedure
-    .input(ofScope.extend({ pack: z.string().regex(PACK_NAME_FORM) }))
+    .input(z.strictObject({ scope: parameterScope, pack: z.string().regex(PACK_NAME_FORM) }))
     .query(({ ctx, input }) => ctx.services.packEditor.parameters(input.scope, input.pack)),
+
+  /** List secrets with their destinations and the nodes that receive them, without values. */
+  secrets: operatorProcedure
+    .input(z.strictObject({ pack: packSecretKey.shape.pack.optional() }))
+    .query(({ ctx, input }) => ctx.services.packSecrets.list(input.pack)),
+
+  /** Store a secret parameter for all nodes, a zone, a group or a node, bound to its current target. */
+  setSecret: operatorProcedure
+    .input(packSecret)
+    .mutation(({ ctx, input }) => ctx.services.packSecrets.set(input, ctx.actor)),
+
+  /** Delete a stored secret from the server and from the nodes. */
+  removeSecret: operatorProcedure
+    .input(packSecretKey)
+    .mutation(({ ctx, input }) => ctx.services.packSecrets.remove(input, ctx.actor)),
 
   /** Record a pack's current inputs on a node, for replay tests. */
   record: operatorProcedure

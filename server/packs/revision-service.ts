@@ -7,20 +7,18 @@ import { type PackDataSnapshot, packDataSnapshot } from '@/common/packs/pack-rec
 import {
   differencesOf,
   type FileDifference,
-  levelOfScope,
   type PackDraft,
   type PackDraftCheck,
+  type PackEditDraft,
   type PackFileChange,
   type PackFileText,
   type PackNodeRow,
   type PackPush,
   type PackRestore,
   type RevisionFile,
-  scopeOfZone,
   type TextDifference,
 } from '@/common/packs/pack-revision';
 import type { Database, Sql } from '@/server/db/database';
-import { listZones } from '@/server/fleet/zones/zone-store';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
@@ -30,10 +28,12 @@ import type { TimelineService } from '@/server/platform/timeline/timeline-servic
 import { authoriseRules } from './authorise-rules';
 import {
   announceRevision,
+  checkZone,
   commitRevision,
   type RevisionChange,
   revisionOf,
 } from './commit-revision';
+import { checkParameters, maskDraft, saveSecretFiles } from './parameter-changes';
 import { previewPush } from './preview-push';
 import {
   findTexts,
@@ -46,11 +46,13 @@ import {
 import { admit } from './rollouts/admit-push';
 import { commitBesideRollout } from './rollouts/commit-beside-rollout';
 import { addRollout, lockOpenRollout } from './rollouts/rollout-store';
+import type { FileSecretTools } from './secrets/file-secrets';
+import { saveSecret } from './secrets/secret-service';
 import { listNodes } from './status/node-status-queries';
 import { findUnmatchedSettings } from './status/unmatched-settings';
 import { validateText } from './validate-text';
 
-export interface RevisionServiceDeps {
+export interface RevisionServiceDeps extends FileSecretTools {
   readonly database: Database;
   readonly audit: AuditService;
   readonly timeline: TimelineService;
@@ -89,6 +91,20 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       }));
     },
 
+    /** Replaces the secrets of a computed edit with placeholders that can be pushed. */
+    async masked(draft: PackEditDraft, by: Actor): Promise<PackEditDraft> {
+      const { changes } = await maskDraft(
+        database,
+        deps,
+        { ...draft, changes: [...draft.changes] },
+        by,
+      );
+      return {
+        ...draft,
+        changes: changes.filter(({ path, text }) => !text || text !== draft.before[path]),
+      };
+    },
+
     unmatched: async (scope: string): Promise<string[]> =>
       findUnmatchedSettings(database, scope, (await filesWithTexts(database, scope)).files),
 
@@ -103,16 +119,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       for (const change of draft.changes) validateText(change, draft.scope);
       authoriseRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
       const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());
-      return previewPush(draft, nodes, deps.requests);
+      return previewPush(await maskDraft(database, deps, draft), nodes, deps.requests);
     },
 
     /** Validates a draft as a node would, without revealing node data. */
     check: async (draft: PackDraft): Promise<PackDraftCheck> =>
-      validateDraft(
-        draft,
-        await listNodes(database, draft.scope, deps.clock.wallMs()),
-        deps.requests,
-      ),
+      validateDraft(draft, await listNodes(database, draft.scope, deps.clock.wallMs()), deps),
 
     /**
      * Explains one file of a draft.
@@ -122,7 +134,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       nodeId,
       ...asked
     }: PackDraft & { readonly nodeId: string; readonly path: string }) {
-      const response = await deps.requests.ask(nodeId, { ask: 'explain-draft', ...asked });
+      const draft = await maskDraft(database, deps, asked);
+      const response = await deps.requests.ask(nodeId, {
+        ask: 'explain-draft',
+        ...asked,
+        ...draft,
+      });
       return parseResponse(response, readExplanationParts);
     },
 
@@ -143,7 +160,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       for (const change of changes) validateText(change, wanted.scope);
       const next = async (sql: Sql, before: StoredRevision) => ({
         ...(source === undefined ? before : { source, sourced: null }),
-        files: await changedFiles(sql, before, changes),
+        files: await changedFiles(
+          sql,
+          before,
+          changes,
+          await saveSecretFiles(sql, deps, { before, changes }, by),
+        ),
       });
       const mark = (sql: Sql, changed: readonly FileDifference[]) =>
         markOrigins(sql, changed, { follows, shipped: deps.shipped() });
@@ -167,7 +189,7 @@ async function filesWithTexts(sql: Sql, scope: string, wanted?: number) {
   return { revision: number, files, source, sourced };
 }
 
-interface Push extends Pick<PackPush, 'scope' | 'base' | 'reason' | 'rollout'> {
+interface Push extends Pick<PackPush, 'scope' | 'base' | 'reason' | 'rollout' | 'secrets'> {
   readonly next: RevisionChange['next'];
   readonly mark?: NonNullable<RevisionChange['mark']>;
   /** The restored revision; null for new content. */
@@ -188,13 +210,18 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
     await lockRevisions(sql);
     await checkZone(sql, scope);
     const state = await admit(sql, { ...wanted, isBesideRollout: open !== undefined }, nowMs);
+    const paths: string[] = [];
     const check = async (changed: readonly FileDifference[], before: StoredRevision) => {
       if (before.number !== base) throw overtaken(scope, base, before.number);
+      paths.push(...changed.map(({ path }) => path));
       authoriseRules(changed, by, nowMs, await packsWithRules(sql));
     };
     const change = { scope, reason, author, by, next, check, ...(mark !== undefined && { mark }) };
-    if (open !== undefined) return commitBesideRollout(sql, deps, open, change);
-    const revision = await commitRevision(sql, deps, change);
+    const revision = await (open === undefined
+      ? commitRevision(sql, deps, change)
+      : commitBesideRollout(sql, deps, open, change));
+    await checkParameters(sql, deps, scope, paths);
+    for (const secret of wanted.secrets ?? []) await saveSecret(sql, deps, secret, by);
     if (rollout !== undefined) {
       const who = { author, authorId: by.user.id, createdMs: nowMs };
       await addRollout(sql, { scope, revision, base, plan: rollout, state, ...who });
@@ -203,14 +230,6 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
   });
   await announceRevision(deps, { scope, number, author, reason });
   return number;
-}
-
-async function checkZone(sql: Sql, scope: string): Promise<void> {
-  if (levelOfScope(scope) === 'global') return;
-  const zones = await listZones(sql);
-  if (zones.some(({ name }) => scopeOfZone(name) === scope)) return;
-  const known = zones.map(({ name }) => scopeOfZone(name)).join(', ');
-  throw new AppError('NOT_FOUND', `Unknown scope ${scope}; expected global, or one of ${known}.`);
 }
 
 function overtaken(scope: string, base: number, present: number): AppError {
@@ -224,8 +243,11 @@ async function changedFiles(
   sql: Sql,
   { files }: StoredRevision,
   changes: readonly PackFileChange[],
+  saved: readonly RevisionFile[],
 ): Promise<readonly RevisionFile[]> {
-  const written = changes.flatMap(({ path, text }) => (text === null ? [] : [{ path, text }]));
+  const written = changes.flatMap(({ path, text }) =>
+    text === null || saved.some((file) => file.path === path) ? [] : [{ path, text }],
+  );
   const hashes = await saveTexts(
     sql,
     written.map(({ text }) => text),
@@ -237,7 +259,7 @@ async function changedFiles(
   }));
   const touched = new Set(changes.map(({ path }) => path));
   const kept = files.filter(({ path }) => !touched.has(path));
-  return [...kept, ...fresh].sort((a, b) => (a.path < b.path ? -1 : 1));
+  return [...kept, ...saved, ...fresh].sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 
 function hashesOf(files: readonly RevisionFile[]): string[] {
@@ -251,17 +273,19 @@ const TRIED_MAX = 3;
 async function validateDraft(
   draft: PackDraft,
   nodes: readonly PackNodeRow[],
-  requests: RequestService,
+  deps: RevisionServiceDeps,
 ): Promise<PackDraftCheck> {
+  let masked: PackDraft;
   try {
     for (const change of draft.changes) validateText(change, draft.scope);
+    masked = await maskDraft(deps.database, deps, draft);
   } catch (error) {
     if (!AppError.is(error)) throw error;
     return { by: null, faults: [error.message] };
   }
   const asked = nodes.filter(({ revision }) => revision === draft.base).slice(0, TRIED_MAX);
   for (const node of asked) {
-    const { answers } = await previewPush(draft, [node], requests);
+    const { answers } = await previewPush(masked, [node], deps.requests);
     const [answer] = answers;
     if (answer !== undefined) return { by: node.name, faults: answer.preview.faults };
   }

@@ -135,7 +135,15 @@ export async function saveTexts(sql: Sql, texts: readonly string[]): Promise<rea
   return hashes;
 }
 
-/** Keyed by hash. Missing texts are omitted. */
+/** Stores a text with placeholders under the hash of the text with its secrets. */
+export async function saveMaskedText(sql: Sql, sha256: string, masked: string): Promise<void> {
+  await sql.query(
+    'INSERT INTO "PackText" (sha256, text) VALUES ($1, $2) ON CONFLICT (sha256) DO UPDATE SET text = $2',
+    [sha256, masked],
+  );
+}
+
+/** Keyed by hash, with placeholders for secrets. Missing texts are omitted. */
 export async function findTexts(
   sql: Sql,
   hashes: readonly string[],

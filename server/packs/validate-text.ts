@@ -4,6 +4,7 @@ import { isRuleFile, parseRuleFile } from '@/common/metrics/rules/rule-file';
 import { validateOverrides } from '@/common/monitoring/check-override';
 import { monitorNameOf, parseMonitorFile } from '@/common/monitoring/monitor-file';
 import { GLOBAL_SCOPE, type PackFileChange } from '@/common/packs/pack-revision';
+import { isOverridesPath, overridesFile } from '@/common/packs/parameters/parameter-overrides';
 
 /**
  * Rejects a file that nodes would reject, before it is deployed.
@@ -24,4 +25,20 @@ export function validateText({ path, text }: PackFileChange, scope: string): voi
   }
   const value = parseYamlValue(path, text);
   if (/\/parameters\.ya?ml$/.test(path)) validateOverrides(path, value);
+  if (isOverridesPath(path)) validateOverridesFile(path, value, scope);
+}
+
+function validateOverridesFile(path: string, value: unknown, scope: string): void {
+  if (scope !== GLOBAL_SCOPE)
+    throw new AppError(
+      'INVALID',
+      `${path}: deploy values for groups and nodes to the global scope.`,
+    );
+  const [issue] = overridesFile.safeParse(value).error?.issues ?? [];
+  if (issue === undefined) return;
+  const problem =
+    issue.path.length === 0
+      ? 'expected only the keys groups and nodes'
+      : `${issue.path.join('.')}: ${issue.message}`;
+  throw new AppError('INVALID', `${path}: ${problem}.`);
 }

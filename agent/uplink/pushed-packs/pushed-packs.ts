@@ -1,3 +1,4 @@
+import { nodeSettingsPath, saveNodeSettings } from '@/agent/packs/node-settings-file';
 import type { PackStore } from '@/agent/packs/pack-store';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -10,12 +11,14 @@ import {
   type PushedLevel,
   scopeOfZone,
 } from '@/common/packs/pack-revision';
+import type { NodeSettings } from '@/common/packs/parameters/node-settings';
+import { isOverridesPath } from '@/common/packs/parameters/parameter-overrides';
 import {
   FILES_REQUESTED_MAX,
+  nodeDeployments,
   type PackDeployment,
   type PackDeployments,
   type PacksApplied,
-  packDeployments,
   type ScopeApplied,
   type SignedPackDeployment,
 } from '@/common/protocol/pack-deployments';
@@ -157,21 +160,44 @@ export class PushedPacks implements PackFollower {
   }
 
   async #follow({ said, server }: Received): Promise<void> {
-    const read = packDeployments.safeParse(said);
+    const read = nodeDeployments.safeParse(said);
     if (!read.success) {
       this.#deps.log.error('invalid packs from the server', { reason: read.error.message });
       return;
     }
-    const { zone, global, own } = read.data;
+    const { zone, global, own, node } = read.data;
+    // Saved first, so that a revision and the secrets for its targets are loaded together.
+    const saved = this.#saveSettings(node);
     const isDone = [
       await this.#followLevel('global', global, server),
       await this.#followLevel(scopeOfZone(zone), own, server),
     ];
+    const reason = saved.failure || (saved.needsLoad ? await this.#reload() : '');
+    const status = this.#applied.get('global');
+    if (status?.reason === '')
+      this.#applied.set('global', { ...status, reason: reason.slice(0, 1_024) });
     this.#listener?.({ scopes: [...this.#applied.values()] });
-    if (isDone.every(Boolean)) return;
+    if (isDone.every(Boolean) && reason === '') return;
     this.#retry = this.#deps.clock.after(RETRY_MS, () => {
       if (this.#listener !== undefined) this.take(said, server);
     });
+  }
+
+  #saveSettings(node: NodeSettings | undefined): { needsLoad: boolean; failure: string } {
+    try {
+      const changed = node && saveNodeSettings(nodeSettingsPath(this.#deps.directory), node);
+      const selectsValues =
+        changed === 'identity' &&
+        this.#folders.global.running()?.order.files.some(({ path }) => isOverridesPath(path));
+      return { needsLoad: changed === 'secrets' || selectsValues === true, failure: '' };
+    } catch (error) {
+      return { needsLoad: false, failure: messageOf(error) };
+    }
+  }
+
+  /** @returns the error; empty on success */
+  #reload(): Promise<string> {
+    return this.#deps.packs.change(() => undefined).then(() => '', messageOf);
   }
 
   /** @returns true if no retry is needed */

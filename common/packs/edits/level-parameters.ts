@@ -1,6 +1,7 @@
-import { isMap, parse, parseDocument, stringify } from 'yaml';
+import { isMap, parse, parseDocument, stringify, visit } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import { parameterDefinition } from '@/common/base/parameter';
+import { SECRET_PLACEHOLDER } from '../parameters/pack-secret';
 
 export const PARAMETERS_FILE = 'parameters.yaml';
 
@@ -53,4 +54,20 @@ export function parametersDefined(definitions: string): readonly CommentedParame
     const { help, unit, secret } = read;
     return [{ name, help, unit, value: secret === true ? '' : read.default }];
   });
+}
+
+/** Secrets stay with their pack, and agents of version 0.1.0 reject the keys that describe them. */
+export function forCopy(text: string): string {
+  if (!text.includes('secret')) return text;
+  const document = parseDocument(text);
+  visit(document, {
+    Map(_, definition) {
+      if (definition.get('secret') !== true) return;
+      for (const key of ['bound_to', 'referenced_by', 'multiline']) definition.delete(key);
+    },
+    Scalar(_, node) {
+      if (typeof node.value === 'string') node.value = node.value.replace(SECRET_PLACEHOLDER, '');
+    },
+  });
+  return document.toString({ lineWidth: 0 });
 }

@@ -5,6 +5,7 @@ import { PACK_NAME_FORM } from '@/common/base/pack';
 import { PARAMETER_NAME_FORM } from '@/common/base/parameter';
 import { RECORDINGS } from '../pack-recording';
 import {
+  forCopy,
   PARAMETERS_FILE,
   parametersAsComments,
   parametersDefined,
@@ -176,6 +177,7 @@ function copy(
     if (file === 'pack.yaml') text = text.replace(/^name:.*$/m, `name: ${to}`);
     if (file === PARAMETERS_FILE) {
       text = levels.flatMap((level) => level.get(path) ?? []).reduce(withParameters);
+      text = forCopy(text);
     }
     // Point the copy's roles at its own checks.
     return { path: `${to}/${file}`, text: text.replaceAll(`checks.${from}.`, `checks.${to}.`) };

@@ -10,6 +10,7 @@ import type { PackLevels, PackTexts } from './pack-edit';
 
 /** Optional bounds from the definition. */
 interface ParameterBounds {
+  readonly multiline?: boolean;
   readonly unit?: string;
   readonly min?: number;
   readonly max?: number;
@@ -49,8 +50,9 @@ export function parameterFields(pack: string, { present, below }: Levels): Param
     });
 }
 
-function boundsOf({ unit, min, max, choices }: ParameterDefinition): ParameterBounds {
+function boundsOf({ unit, min, max, choices, multiline }: ParameterDefinition): ParameterBounds {
   return {
+    ...(multiline === undefined ? {} : { multiline }),
     ...(unit === undefined ? {} : { unit }),
     ...(min === undefined ? {} : { min }),
     ...(max === undefined ? {} : { max }),

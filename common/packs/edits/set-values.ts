@@ -1,7 +1,11 @@
 import { isMap, parse, parseDocument, stringify } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
-import { type ParameterDefinition, parameterDefinition } from '@/common/base/parameter';
+import {
+  type ParameterDefinition,
+  type ParameterValue,
+  parameterDefinition,
+} from '@/common/base/parameter';
 import { withParameters } from './level-parameters';
 import { parameterValueOf } from './parameter-value';
 
@@ -18,7 +22,15 @@ export function withValues(
   texts: readonly string[],
   words: readonly string[],
 ): string {
-  const definitions = new Map(texts.flatMap(definitionsIn));
+  const values = parseAssignments(new Map(texts.flatMap(definitionsIn)), words);
+  return withParameters(present, stringify(values));
+}
+
+/** Parses `name=value` words, with the errors of `withValues`. */
+export function parseAssignments(
+  definitions: ReadonlyMap<string, ParameterDefinition>,
+  words: readonly string[],
+): Map<string, ParameterValue> {
   const values = words.map((word) => {
     const at = word.indexOf('=');
     const name = word.slice(0, at);
@@ -27,7 +39,7 @@ export function withValues(
     if (definition.program === true) throw ofMachine(name);
     return [name, parameterValueOf(name, word.slice(at + 1), definition)] as const;
   });
-  return withParameters(present, stringify(Object.fromEntries(values)));
+  return new Map(values);
 }
 
 /**
@@ -64,7 +76,7 @@ function definitionsIn(text: string): readonly (readonly [string, ParameterDefin
   });
 }
 
-function unknownParameter(name: string, names: readonly string[]): AppError {
+export function unknownParameter(name: string, names: readonly string[]): AppError {
   const near = nearest(name.slice(0, 100), names);
   const hint = near === undefined ? '' : `; did you mean ${near}`;
   return new AppError('NOT_FOUND', `Unknown parameter ${name}${hint}.`);

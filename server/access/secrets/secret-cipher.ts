@@ -1,4 +1,4 @@
-import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHmac, hkdfSync, randomBytes } from 'node:crypto';
 import { AppError } from '@/common/base/errors';
 import { openSecretFile } from '@/server/access/identity/secret-file';
 
@@ -14,6 +14,8 @@ const NO_SALT = new Uint8Array();
 export interface SecretCipher {
   /** Creates the key before first use, so that copies of the key directory include it. */
   makeKey(): void;
+  /** A keyed hash in hexadecimal, which identifies a value without helping to guess it. */
+  digest(value: string): string;
   seal(place: string, value: unknown): Uint8Array<ArrayBuffer>;
   /** @throws {AppError} CONFLICT if the key is missing or different */
   open(place: string, sealed: Uint8Array): unknown;
@@ -23,9 +25,11 @@ export interface SecretCipher {
 export function openSecretCipher(directory: string): SecretCipher {
   const purpose = 'which encrypts channel settings and secrets';
   const file = openSecretFile({ directory, name: 'alerts.secret', purpose });
-  const key = () => Buffer.from(hkdfSync('sha256', file.read(), NO_SALT, 'opsbro alerts v1', 32));
+  const key = (use = 'opsbro alerts v1') =>
+    Buffer.from(hkdfSync('sha256', file.read(), NO_SALT, use, 32));
   return {
     makeKey: () => file.makeIfMissing(),
+    digest: (value) => createHmac('sha256', key('opsbro digest v1')).update(value).digest('hex'),
     seal(place, value) {
       const nonce = randomBytes(NONCE_BYTES);
       const cipher = createCipheriv(CIPHER, key(), nonce).setAAD(Buffer.from(place));

@@ -21,6 +21,8 @@ export interface SecretMetadata extends BoundSecret {
   readonly updatedBy: string;
 }
 
+type Owners = { readonly owner: string } | { readonly ownerPrefix: string };
+
 export type RevealedSecret =
   | { readonly status: 'ok'; readonly value: string }
   | { readonly status: 'missing' | 'destination-changed' }
@@ -33,7 +35,7 @@ export interface SecretStore {
    * @throws {AppError} CONFLICT if the key file is missing
    */
   put(sql: Sql, secret: BoundSecret, value: string, updatedBy: string): Promise<void>;
-  list(sql: Sql, of: { owner: string } | { ownerPrefix: string }): Promise<SecretMetadata[]>;
+  list(sql: Sql, of: Owners): Promise<SecretMetadata[]>;
   /** @param wanted has the caller's current binding */
   reveal(sql: Sql, wanted: BoundSecret): Promise<RevealedSecret>;
   /**
@@ -56,14 +58,7 @@ export function createSecretStore(cipher: SecretCipher, clock: Clock): SecretSto
       );
     },
 
-    async list(sql, of) {
-      const { rows } = await sql.query<Omit<SecretMetadata, 'updatedMs'> & { updatedAt: Date }>(
-        `SELECT owner, name, scope, binding, "updatedAt", "updatedBy" FROM "Secret"
-         WHERE ${'owner' in of ? 'owner = $1' : 'starts_with(owner, $1)'} ORDER BY owner, name, scope`,
-        ['owner' in of ? of.owner : of.ownerPrefix],
-      );
-      return rows.map(({ updatedAt, ...row }) => ({ ...row, updatedMs: updatedAt.getTime() }));
-    },
+    list: listSecrets,
 
     async reveal(sql, wanted) {
       const { rows } = await sql.query<{ binding: string; encrypted: Uint8Array }>(
@@ -90,6 +85,21 @@ export function createSecretStore(cipher: SecretCipher, clock: Clock): SecretSto
       return affected;
     },
   };
+}
+
+/** Needs no key. */
+export async function listSecrets(sql: Sql, of: Owners): Promise<SecretMetadata[]> {
+  const { rows } = await sql.query<Omit<SecretMetadata, 'updatedMs'> & { updatedAt: Date }>(
+    `SELECT owner, name, scope, binding, "updatedAt", "updatedBy" FROM "Secret"
+         WHERE ${'owner' in of ? 'owner = $1' : 'starts_with(owner, $1)'} ORDER BY owner, name, scope`,
+    ['owner' in of ? of.owner : of.ownerPrefix],
+  );
+  return rows.map(({ updatedAt, ...row }) => ({ ...row, updatedMs: updatedAt.getTime() }));
+}
+
+/** Deletes the secrets of a removed node or zone. */
+export async function deleteSecretsOfScope(sql: Sql, scope: string): Promise<void> {
+  await sql.query('DELETE FROM "Secret" WHERE scope = $1', [scope]);
 }
 
 /** While this is true, a missing key must be restored, not replaced. */

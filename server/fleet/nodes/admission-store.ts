@@ -1,3 +1,4 @@
+import { deleteSecretsOfScope } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
 
 export async function findInactiveNodes(sql: Sql, ids: readonly string[]) {
@@ -62,6 +63,7 @@ export async function requestKeyRotation(sql: Sql, nodeId: string): Promise<void
 }
 
 export async function deleteNode(sql: Sql, nodeId: string): Promise<void> {
+  await deleteSecretsOfScope(sql, `node:${nodeId}`);
   await sql.query(`DELETE FROM "Node" WHERE id = $1`, [nodeId]);
 }
 

@@ -1,5 +1,6 @@
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import type { ZoneEdit, ZoneKeyStep } from '@/common/fleet/zone';
+import { deleteSecretsOfScope } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { isGone } from '../nodes/status-sql';
@@ -72,6 +73,7 @@ export async function setGossip(sql: Sql, name: string, hasGossip: boolean): Pro
 }
 
 export async function removeZone(sql: Sql, name: string): Promise<void> {
+  await deleteSecretsOfScope(sql, `zone:${name}`);
   await sql.query('DELETE FROM "Zone" WHERE name = $1', [name]);
 }
 

@@ -1,5 +1,6 @@
 import { modifiesHosts } from '@/common/packs/change-kind';
 import { differencesOf, type FileDifference } from '@/common/packs/pack-revision';
+import { packOfParameters } from '@/common/packs/parameters/parameter-overrides';
 import type { Sql } from '@/server/db/database';
 import {
   type CommitTools,
@@ -57,5 +58,5 @@ export async function commitBesideRollout(
 /** Every file of a pack may depend on the pack's manifest and parameters. */
 function dependsOn(path: string, other: string): boolean {
   const [pack] = path.split('/', 1);
-  return [path, `${pack}/pack.yaml`, `${pack}/parameters.yaml`].includes(other);
+  return [path, `${pack}/pack.yaml`].includes(other) || packOfParameters(other) === pack;
 }

@@ -22,7 +22,7 @@ type Row = Omit<StoredRollout, 'nodes' | 'createdMs' | 'lookedMs'> & {
 
 const COLUMNS =
   'scope, revision, base, plan, state, reason, wave, "heldMs", author, "authorId", "createdAt", "lookedAt"';
-const OPEN = `state NOT IN ('done', 'undone')`;
+export const OPEN = `state NOT IN ('done', 'undone')`;
 
 export interface NewRollout
   extends Pick<StoredRollout, 'scope' | 'revision' | 'base' | 'author' | 'authorId' | 'createdMs'> {

@@ -5,6 +5,7 @@ import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { deployTargetSql } from '../rollouts/rollout-store';
+import { findWithheldSecrets } from '../secrets/secret-assignment';
 import { problemText, unsupportedText } from './problem-text';
 import { findUnsupportedSettings } from './unsupported-setting-queries';
 
@@ -36,12 +37,20 @@ export async function listNodes(
   );
   // Read second, so that a revision that is applied in between cannot appear fully supported.
   const unsupported = await findUnsupportedSettings(sql, scope);
+  const withheld = new Map<string, string[]>();
+  for (const { node, problem } of await findWithheldSecrets(sql))
+    withheld.set(node.id, [...(withheld.get(node.id) ?? []), problem]);
   return rows
     .map(({ at, ...node }) => ({
       ...node,
       atMs: at?.getTime() ?? null,
-      status: statusOf(node, unsupported.has(node.nodeId)),
-      problem: problemText({ ...node, scope }, unsupported.get(node.nodeId)),
+      status: statusOf(node, unsupported.has(node.nodeId) || withheld.has(node.nodeId)),
+      problem: [
+        problemText({ ...node, scope }, unsupported.get(node.nodeId)),
+        ...(withheld.get(node.nodeId) ?? []),
+      ]
+        .join(' ')
+        .trim(),
     }))
     .sort((a, b) => STATUS_ORDER.indexOf(a.status) - STATUS_ORDER.indexOf(b.status))
     .slice(0, NODES_MAX);
@@ -59,7 +68,7 @@ function statusOf(
 export interface DeploymentProblem {
   readonly nodeId: string;
   readonly text: string;
-  /** From when it alerts; null for unsupported settings, which alert at once. */
+  /** From when it alerts; null for unsupported settings and withheld secrets, which alert at once. */
   readonly alertMs: number | null;
 }
 
@@ -84,5 +93,7 @@ export async function findDeploymentProblems(sql: Sql): Promise<DeploymentProble
     for (const [nodeId, settings] of await findUnsupportedSettings(sql, scope))
       problems.push({ nodeId, text: unsupportedText(settings), alertMs: null });
   }
+  for (const { node, problem } of await findWithheldSecrets(sql))
+    problems.push({ nodeId: node.id, text: problem, alertMs: null });
   return problems;
 }

@@ -3,12 +3,14 @@ import { isGroupName } from '@/common/expression/group-set/group-set';
 import type { CheckOverride } from '@/common/monitoring/check-override';
 import { watch } from '@/common/monitoring/watch';
 import { levelOfScope, type PackFileText } from '@/common/packs/pack-revision';
+import { isOverridesPath, overridesOf } from '@/common/packs/parameters/parameter-overrides';
 import type { Sql } from '@/server/db/database';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import { overridesIn } from '../forms/threshold-files';
+import { findOverrideWarnings } from './override-warnings';
 import { ifValid, isParameters } from './unsupported-setting-queries';
 
-/** The overrides and watches in these files that name something the fleet does not have. */
+/** The overrides and watches in these files that name something the fleet lacks, or have no effect. */
 export async function findUnmatchedSettings(
   sql: Sql,
   scope: string,
@@ -37,7 +39,20 @@ export async function findUnmatchedSettings(
       const problems = await fleet.unmatched({ nodeIds: nodes, group: if_group });
       return problems.map((problem) => `${path}: ${problem}`);
     });
-  return (await Promise.all([...ofOverrides, ...ofWatches])).flat();
+  const ofValues = files
+    .filter(({ path }) => isOverridesPath(path))
+    .flatMap(({ path, text }) =>
+      overridesOf(ifValid(() => parseYamlValue(path, text))).map(
+        async ({ keys: [section, name] }) => {
+          const problems = await fleet.unmatched(
+            section === 'nodes' ? { nodeIds: [name] } : { group: name.toLowerCase() },
+          );
+          return problems.map((problem) => `${path}: ${problem}`);
+        },
+      ),
+    );
+  const mistyped = findOverrideWarnings(sql, scope, files);
+  return (await Promise.all([...ofOverrides, ...ofWatches, ...ofValues, mistyped])).flat();
 }
 
 export async function findUnmatchedOverrides(

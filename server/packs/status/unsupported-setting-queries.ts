@@ -1,3 +1,4 @@
+import { parseYamlValue } from '@/common/base/parse-yaml';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import {
   type CheckOverride,
@@ -7,6 +8,8 @@ import {
 import { monitorNameOf, parseMonitorFile } from '@/common/monitoring/monitor-file';
 import { watchAppliesTo } from '@/common/monitoring/watch';
 import { levelOfScope, type PackFileText } from '@/common/packs/pack-revision';
+import { isOverridesPath, overridesOf } from '@/common/packs/parameters/parameter-overrides';
+import { matchingScopes } from '@/common/packs/parameters/parameter-scope';
 import { type Capability, lacks } from '@/common/protocol/capabilities';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql, ZONE_OF_NODE } from '@/server/db/node-sql';
@@ -36,6 +39,7 @@ const NEEDED_BY_PACKS: readonly Capability[] = [
   'check-overrides',
   'check-items',
   'monitors',
+  'node-parameters',
   'watches',
 ];
 const WATCH_FILE = /^([^/]+)\/watches\/(.+)\.ya?ml$/;
@@ -92,7 +96,11 @@ export function isParameters(path: string): boolean {
 async function findSettings(sql: Sql, scope: string, revision: number): Promise<Setting[]> {
   const all = (await findRevision(sql, scope, revision))?.files ?? [];
   const files = all.filter(
-    ({ path }) => isParameters(path) || WATCH_FILE.test(path) || monitorNameOf(path) !== undefined,
+    ({ path }) =>
+      isParameters(path) ||
+      isOverridesPath(path) ||
+      WATCH_FILE.test(path) ||
+      monitorNameOf(path) !== undefined,
   );
   const texts = await findTexts(
     sql,
@@ -103,10 +111,21 @@ async function findSettings(sql: Sql, scope: string, revision: number): Promise<
   for (const { path, sha256 } of files) {
     const file = { path, text: texts.get(sha256) ?? '' };
     if (isParameters(path)) settings.push(...overrideSettings(file, scope));
+    else if (isOverridesPath(path)) settings.push(parameterSetting(file));
     else if (WATCH_FILE.test(path)) settings.push(...watchSettings(file));
     else settings.push(...(await monitorSettings(sql, file, shortages)));
   }
   return settings;
+}
+
+function parameterSetting({ path, text }: PackFileText): Setting {
+  const overrides = overridesOf(ifValid(() => parseYamlValue(path, text)));
+  return {
+    text: `the group or node values in ${path}`,
+    isUnsupportedOn: ({ id, name, memberOf: groups, capabilities }) =>
+      lacks(capabilities, 'node-parameters') &&
+      matchingScopes(overrides, { id, name, groups }).length > 0,
+  };
 }
 
 function overrideSettings({ path, text }: PackFileText, scope: string): Setting[] {

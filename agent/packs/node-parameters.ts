@@ -1,0 +1,97 @@
+import { outranks } from '@/common/base/pack';
+import type { ParameterDefinition } from '@/common/base/parameter';
+import type { NodeSecret } from '@/common/packs/parameters/node-settings';
+import {
+  overrideRefusal,
+  overridesFile,
+  overridesOf,
+} from '@/common/packs/parameters/parameter-overrides';
+import {
+  matchingScopes,
+  type ScopedNode,
+  scopeLabel,
+} from '@/common/packs/parameters/parameter-scope';
+import { changedTargets, withheldText } from '@/common/packs/parameters/secret-destination';
+import type { PackParameter } from './pack-tree';
+import type { GoodRead } from './read-last-good';
+import { type ParameterEntry, readParameters } from './read-parameters';
+import { schemaError } from './schema-error';
+import type { YamlText } from './yaml-text';
+
+/** Validates the values of all groups and nodes, and returns this node's in ascending precedence. */
+export function readOverrides(
+  yaml: YamlText,
+  around: { readonly pack: string; readonly known: ReadonlyMap<string, ParameterDefinition> },
+  node: ScopedNode | undefined,
+): GoodRead<readonly ParameterEntry[]> {
+  const fault = schemaError(overridesFile, yaml.value, yaml.at);
+  if (fault !== undefined) return { read: undefined, faults: [fault] };
+  const faults: string[] = [];
+  const overrides = overridesOf(yaml.value).map(({ scope, keys, values }) => {
+    const at: YamlText['at'] = (below) => yaml.at([...keys, ...below]);
+    const read = readParameters({ ...yaml, value: values, at }, { ...around, isOriginal: false });
+    faults.push(...read.faults);
+    const entries = read.entries.filter(({ name, definition, place }) => {
+      const refusal =
+        definition === around.known.get(name)
+          ? overrideRefusal(name, definition)
+          : `${name}: expected a value, not a definition`;
+      if (refusal !== undefined) faults.push(`${place}: ${refusal}.`);
+      return refusal === undefined;
+    });
+    return {
+      scope,
+      entries: entries.map((entry) => ({
+        ...entry,
+        place: placeIn(entry.place, scope),
+      })),
+    };
+  });
+  const own = node === undefined ? [] : matchingScopes(overrides, node);
+  return { read: own.flatMap(({ entries }) => entries), faults };
+}
+
+/**
+ * Adds the secrets from the server. Their destinations are checked here too, because a revision
+ * can arrive without them, such as from a peer.
+ */
+export function withSecrets(
+  parameters: readonly PackParameter[],
+  secrets: readonly NodeSecret[],
+): PackParameter[] {
+  const secretOf = (name: string): NodeSecret | undefined =>
+    secrets.find((each) => each.name === name);
+  const named = (name: string): PackParameter | undefined =>
+    parameters.find((each) => each.name === name);
+  return parameters.map((parameter) => {
+    const secret = secretOf(parameter.name);
+    if (secret === undefined) return parameter;
+    const changed = changedTargets(
+      secret.destinations,
+      (name) => secretOf(name)?.value ?? named(name)?.value,
+      // The host's owner can read the secret anyway, and so may choose its target.
+      (name) => named(name)?.level !== 'local',
+    );
+    const mismatch = changed.length > 0 ? withheldText(secret.pack, secret.name, changed) : '';
+    return withSecret(parameter, secret, secret.problem || mismatch);
+  });
+}
+
+function withSecret(parameter: PackParameter, secret: NodeSecret, withheld: string): PackParameter {
+  const { name, definition, value, place, hides } = parameter;
+  const level = secret.scope === 'global' ? 'global' : 'zone';
+  if (outranks(parameter.level, level)) return parameter;
+  return {
+    name,
+    definition: { ...definition, secret: true },
+    value: secret.value ?? '',
+    level,
+    place: placeIn('secret store', secret.scope),
+    hides: [{ level: parameter.level, place, value }, ...hides],
+    ...(withheld !== '' && { withheld, value: '' }),
+  };
+}
+
+function placeIn(place: string, scope: string): string {
+  return `${place} (${scope.startsWith('node:') ? 'node' : scopeLabel(scope)})`;
+}

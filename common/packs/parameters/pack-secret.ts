@@ -1,0 +1,37 @@
+import { z } from 'zod';
+import { PACK_NAME_FORM } from '@/common/base/pack';
+import { PARAMETER_NAME_FORM, TEXT_LENGTH_MAX } from '@/common/base/parameter';
+import { parameterScope } from './parameter-scope';
+
+export const packSecretKey = z.strictObject({
+  pack: z.string().regex(PACK_NAME_FORM, 'expected a pack name'),
+  name: z.string().regex(PARAMETER_NAME_FORM, 'expected a parameter name'),
+  scope: parameterScope,
+});
+
+export type PackSecretKey = z.infer<typeof packSecretKey>;
+
+export const packSecret = packSecretKey.extend({
+  /** Empty for nodes that must not use the secret of a wider scope. */
+  value: z.string().max(TEXT_LENGTH_MAX, `a secret can have ${TEXT_LENGTH_MAX} characters`),
+});
+
+export type PackSecret = z.infer<typeof packSecret>;
+
+/** A secret without its value. */
+export interface PackSecretRow extends PackSecretKey {
+  /** The scope with the node's name, such as `node db-1`. */
+  readonly label: string;
+  /** It is written in a pack file, which every node in the scope receives. */
+  readonly isInFile: boolean;
+  readonly destinations: readonly string[];
+  readonly updatedMs: number;
+  readonly updatedBy: string;
+  /** Names of the nodes that it is sent to; empty for a secret in a file. */
+  readonly nodes: readonly string[];
+  /** Nodes that need it but do not receive it. */
+  readonly withheld: readonly { readonly node: string; readonly reason: string }[];
+}
+
+/** Replaces a secret in the pack files that the server stores and shows. */
+export const SECRET_PLACEHOLDER = /<secret:[0-9a-f]{24}>/g;

@@ -1,0 +1,130 @@
+import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
+import type { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
+import { matchingScopes } from '@/common/packs/parameters/parameter-scope';
+import {
+  changedTargets,
+  type SecretDestination,
+  secretDestination,
+  withheldText,
+} from '@/common/packs/parameters/secret-destination';
+import { listSecrets, type SecretMetadata } from '@/server/access/secrets/secret-store';
+import type { Sql } from '@/server/db/database';
+import { DeployedParameters, findPackNodes, type PackNode, ZONE_LEVEL } from '../parameter-queries';
+import { findPackUse, findTargetRevisions } from './secret-queries';
+
+export const OWNER_PREFIX = 'pack:';
+/** The value for the previous destination, which a rollout or a rollback still needs. */
+export const PREVIOUS_OWNER_PREFIX = 'pack-previous:';
+
+export interface StoredSecret extends SecretMetadata {
+  readonly pack: string;
+  readonly destinations: SecretDestination[];
+}
+
+export async function listPackSecrets(sql: Sql, ownerPrefix: string): Promise<StoredSecret[]> {
+  return (await listSecrets(sql, { ownerPrefix })).map((secret) => ({
+    ...secret,
+    pack: secret.owner.slice(ownerPrefix.length),
+    destinations: secretDestination.array().parse(JSON.parse(secret.binding)),
+  }));
+}
+
+export function bindingOf(destinations: readonly SecretDestination[]): string {
+  return `[${[...new Set(destinations.map((each) => JSON.stringify(each)))].sort().join()}]`;
+}
+
+/** The secret with the narrowest scope that includes a node. */
+export interface SecretAssignment {
+  readonly node: PackNode;
+  readonly secret: StoredSecret;
+  /** Why it is withheld; empty if it is not. */
+  readonly problem: string;
+}
+
+/** @param only by default all active nodes */
+export async function assignSecrets(sql: Sql, only?: PackNode): Promise<SecretAssignment[]> {
+  const stored = await listPackSecrets(sql, OWNER_PREFIX);
+  if (stored.length === 0) return [];
+  const previous = await listPackSecrets(sql, PREVIOUS_OWNER_PREFIX);
+  const deployed = new DeployedParameters(sql);
+  const nodes = only === undefined ? await findPackNodes(sql) : [only];
+  const assignments: SecretAssignment[] = [];
+  for (const zone of new Set(nodes.map((node) => node.zone))) {
+    const members = nodes.filter((node) => node.zone === zone);
+    const ids = members.map(({ id }) => id);
+    const ofGlobal = await findTargetRevisions(sql, GLOBAL_SCOPE, ids);
+    const ofZone = await findTargetRevisions(sql, scopeOfZone(zone), ids);
+    for (const node of members) {
+      const revisions = { global: ofGlobal.get(node.id), zone: ofZone.get(node.id) };
+      for (const secret of narrowest(stored, node)) {
+        const layers = await deployed.layers(secret.pack, zone, revisions);
+        assignments.push(...assign(node, secret, layers, previous));
+      }
+    }
+  }
+  return assignments;
+}
+
+function narrowest(stored: readonly StoredSecret[], node: PackNode): Iterable<StoredSecret> {
+  const wide = [GLOBAL_SCOPE, scopeOfZone(node.zone)].flatMap((wanted) =>
+    stored.filter(({ scope }) => scope === wanted),
+  );
+  // Only the ID counts, because a node can choose its name.
+  const matching = [...wide, ...matchingScopes(stored, { ...node, name: '' })];
+  return new Map(matching.map((secret) => [`${secret.pack} ${secret.name}`, secret])).values();
+}
+
+function assign(
+  node: PackNode,
+  secret: StoredSecret,
+  layers: LayeredParameters,
+  previous: readonly StoredSecret[],
+): SecretAssignment[] {
+  const { pack, name, scope } = secret;
+  if (!layers.definitions.has(name)) return [];
+  if (scope === GLOBAL_SCOPE && layers.levelOf(name) === ZONE_LEVEL) return [];
+  if (!node.isSupported) {
+    const problem = `The agent is too old for the secret ${pack}.${name}. Upgrade the agent, or set the parameter on the host.`;
+    return [{ node, secret, problem }];
+  }
+  const values = layers.valuesOn(node);
+  const older = previous.filter(
+    (each) => each.pack === pack && each.name === name && each.scope === scope,
+  );
+  const usable = [secret, ...older].find(
+    ({ destinations }) => changedTargets(destinations, values).length === 0,
+  );
+  if (usable !== undefined) return [{ node, secret: usable, problem: '' }];
+  return [
+    {
+      node,
+      secret,
+      problem: withheldText(pack, name, changedTargets(secret.destinations, values)),
+    },
+  ];
+}
+
+/** Adds whether each node needs its secret; null until the node has reported that. */
+export async function withNeed(
+  sql: Sql,
+  assignments: readonly SecretAssignment[],
+): Promise<(SecretAssignment & { readonly isNeeded: boolean | null })[]> {
+  const found = await findPackUse(
+    sql,
+    assignments.map(({ node }) => node.id),
+    [...new Set(assignments.map(({ secret }) => secret.pack))],
+  );
+  const uses = new Map(found.map((use) => [`${use.nodeId} ${use.pack}`, use]));
+  return assignments.map((assignment) => {
+    const { node, secret } = assignment;
+    const use = uses.get(`${node.id} ${secret.pack}`);
+    const isUsed = secret.scope.startsWith('node:') || (use?.isUsed ?? null);
+    return { ...assignment, isNeeded: !use?.local.includes(secret.name) && isUsed };
+  });
+}
+
+/** Secrets that nodes need but do not receive. */
+export async function findWithheldSecrets(sql: Sql): Promise<SecretAssignment[]> {
+  const withheld = (await assignSecrets(sql)).filter(({ problem }) => problem !== '');
+  return (await withNeed(sql, withheld)).filter(({ isNeeded }) => isNeeded);
+}

@@ -1,0 +1,70 @@
+import type { Sql } from '@/server/db/database';
+import { deployTargetSql, OPEN } from '../rollouts/rollout-store';
+
+export interface PackUse {
+  readonly nodeId: string;
+  readonly pack: string;
+  /** Null until its collectors have run. */
+  readonly isUsed: boolean | null;
+  /** Parameters that are set on the host. */
+  readonly local: readonly string[];
+}
+
+/** A node uses a pack if one of its collectors applies there, or if it has no collectors. */
+export async function findPackUse(
+  sql: Sql,
+  nodeIds: readonly string[],
+  packs: readonly string[],
+): Promise<readonly PackUse[]> {
+  if (nodeIds.length === 0 || packs.length === 0) return [];
+  const { rows } = await sql.query<PackUse>(
+    `SELECT doc."nodeId", doc.key AS pack,
+       CASE WHEN runs.applies OR NOT doc.json -> 'files' @> '[{"kind":"collectors"}]' THEN true
+         WHEN runs.has_run THEN false END AS "isUsed",
+       jsonb_path_query_array(doc.json, '$.parameters[*] ? (@.level == "local").name') AS local
+     FROM "NodeDocument" doc, LATERAL (
+       SELECT bool_or(state NOT IN ('pending', 'not-eligible')) AS applies, bool_and(state <> 'pending') AS has_run
+       FROM "NodeCollector" WHERE "nodeId" = doc."nodeId" AND status ->> 'pack' = doc.key) runs
+     WHERE doc.kind = 'pack' AND doc."nodeId" = ANY($1::text[]) AND doc.key = ANY($2::text[]) ORDER BY 1, 2`,
+    [nodeIds, packs],
+  );
+  return rows;
+}
+
+/** The revision of a scope that each node should run. */
+export async function findTargetRevisions(
+  sql: Sql,
+  scope: string,
+  nodeIds: readonly string[],
+): Promise<ReadonlyMap<string, number>> {
+  const { rows } = await sql.query<{ id: string; revision: number }>(
+    `SELECT wanted.id, target.revision FROM unnest($2::text[]) AS wanted(id),
+       LATERAL (${deployTargetSql('wanted.id')}) target`,
+    [scope, nodeIds],
+  );
+  return new Map(rows.map(({ id, revision }) => [id, revision]));
+}
+
+export interface RevisionId {
+  readonly scope: string;
+  readonly number: number;
+}
+
+/** The newest revision of each scope, and the base of each open rollout. */
+export async function findActiveRevisions(sql: Sql): Promise<readonly RevisionId[]> {
+  const { rows } = await sql.query<RevisionId>(
+    `SELECT scope, max(number) AS number FROM "PackRevision" GROUP BY scope
+     UNION SELECT scope, base FROM "PackRollout" WHERE ${OPEN}`,
+  );
+  return rows;
+}
+
+/** Revisions that changed a parameter file, oldest first. */
+export async function findParameterRevisions(
+  sql: Sql,
+): Promise<readonly (RevisionId & { author: string })[]> {
+  const { rows } = await sql.query<RevisionId & { author: string }>(
+    `SELECT scope, number, author FROM "PackRevision" WHERE changed::text LIKE '%/parameter%' ORDER BY scope, number`,
+  );
+  return rows;
+}

@@ -1,0 +1,223 @@
+import { AppError } from '@/common/base/errors';
+import { type ParameterDefinition, parameterMismatch } from '@/common/base/parameter';
+import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
+import type { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
+import type {
+  PackSecret,
+  PackSecretKey,
+  PackSecretRow,
+} from '@/common/packs/parameters/pack-secret';
+import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
+import {
+  destinationOf,
+  destinationText,
+  type SecretDestination,
+} from '@/common/packs/parameters/secret-destination';
+import type { SecretStore } from '@/server/access/secrets/secret-store';
+import type { Database, Sql } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import { checkZone } from '../commit-revision';
+import {
+  DeployedParameters,
+  findPackNodes,
+  nodeOfScope,
+  type PackNode,
+} from '../parameter-queries';
+import { lockRevisions } from '../revision-store';
+import { listFileSecrets } from './file-secrets';
+import {
+  assignSecrets,
+  bindingOf,
+  listPackSecrets,
+  OWNER_PREFIX,
+  PREVIOUS_OWNER_PREFIX,
+  type StoredSecret,
+  withNeed,
+} from './secret-assignment';
+
+export interface PackSecretDeps {
+  readonly database: Database;
+  readonly secrets: SecretStore;
+  readonly audit: AuditService;
+  readonly bus: Bus;
+}
+
+export interface PackSecretService {
+  /** @param pack by default all packs */
+  list(pack?: string): Promise<PackSecretRow[]>;
+  /** @returns the scope as stored, and the destinations that the secret is bound to */
+  set(secret: PackSecret, by: Actor): Promise<SavedSecret>;
+  /** @throws {AppError} NOT_FOUND */
+  remove(key: PackSecretKey, by: Actor): Promise<void>;
+}
+
+type SavedSecret = Pick<PackSecretRow, 'scope' | 'destinations'>;
+
+/** Write-only values of secret pack parameters. */
+export function createPackSecretService(deps: PackSecretDeps): PackSecretService {
+  const { database, secrets, audit, bus } = deps;
+  function announce(): void {
+    bus.publish({ kind: 'packs', scope: GLOBAL_SCOPE });
+    bus.publish({ kind: 'alerts', what: 'outside', id: '' });
+  }
+  return {
+    list: async (pack) => (await listRows(deps)).filter((row) => row.pack === (pack ?? row.pack)),
+
+    async set(secret, by) {
+      const saved = await database.transaction((sql) => saveSecret(sql, deps, secret, by));
+      announce();
+      return saved;
+    },
+
+    async remove({ pack, name, scope: typed }, by) {
+      await database.transaction(async (sql) => {
+        const scope = storedScope(typed, await nodeOfScope(sql, typed));
+        await secrets.delete(sql, { owner: PREVIOUS_OWNER_PREFIX + pack, name, scope });
+        if ((await secrets.delete(sql, { owner: OWNER_PREFIX + pack, name, scope })) === 0) {
+          throw new AppError(
+            'NOT_FOUND',
+            `No secret ${pack}.${name} is stored for ${scopeLabel(typed)}. To remove one from a pack file, unset the parameter.`,
+          );
+        }
+        await audit.record(sql, {
+          by,
+          action: 'packs.remove-secret',
+          ...auditTarget(pack, name),
+          before: { scope },
+        });
+      });
+      announce();
+    },
+  };
+}
+
+/**
+ * Binds a secret to the targets of the newest revisions, in the caller's transaction.
+ * @throws {AppError} NOT_FOUND for an unknown secret or scope; INVALID for an invalid value
+ */
+export async function saveSecret(
+  sql: Sql,
+  { secrets, audit }: Pick<PackSecretDeps, 'secrets' | 'audit'>,
+  { pack, name, scope: typed, value }: PackSecret,
+  by: Actor,
+): Promise<SavedSecret> {
+  await lockRevisions(sql);
+  if (typed.startsWith('zone:')) await checkZone(sql, typed);
+  const node = await nodeOfScope(sql, typed);
+  const scope = storedScope(typed, node);
+  const deployed = new DeployedParameters(sql);
+  const bound: SecretDestination[] = [];
+  for (const zone of await zonesOf(sql, node)) {
+    const layers = await deployed.layers(pack, zone);
+    validateValue(`${pack}.${name}`, secretDefinition(layers, pack, name), value);
+    bound.push(destinationOf(name, layers.definitions, layers.valuesOn(node)));
+  }
+  const secret = { owner: OWNER_PREFIX + pack, name, scope, binding: bindingOf(bound) };
+  const before = (await secrets.list(sql, secret)).find(
+    (each) => each.name === name && each.scope === scope,
+  );
+  const replaced =
+    before && before.binding !== secret.binding ? await secrets.reveal(sql, before) : undefined;
+  const owner = PREVIOUS_OWNER_PREFIX + pack;
+  if (before && replaced?.status === 'ok')
+    await secrets.put(sql, { ...before, owner }, replaced.value, before.updatedBy);
+  await secrets.put(sql, secret, value, by.user.name);
+  const after = { scope, destinations: [...new Set(bound.map(destinationText))] };
+  await audit.record(sql, { by, action: 'packs.set-secret', ...auditTarget(pack, name), after });
+  return after;
+}
+
+function storedScope(typed: string, { id }: PackNode): string {
+  return id === '' ? typed : `node:${id}`;
+}
+
+function auditTarget(pack: string, name: string): { target: string; targetName: string } {
+  return { target: `secret:${pack}.${name}`, targetName: `${pack}.${name}` };
+}
+
+/** A group inherits targets from the zone of each member. */
+async function zonesOf(
+  sql: Sql,
+  { id, zone, groups: [group] }: PackNode,
+): Promise<Iterable<string>> {
+  if (id !== '' || group === undefined) return [zone];
+  const members = (await findPackNodes(sql)).filter(({ groups }) => groups.includes(group));
+  return new Set(['', ...members.map((member) => member.zone)]);
+}
+
+function secretDefinition(
+  { definitions, secrets, plain }: LayeredParameters,
+  pack: string,
+  name: string,
+): ParameterDefinition {
+  const definition = plain.has(name) ? undefined : definitions.get(name);
+  if (definition?.secret && definition.type === 'string' && !definition.program) return definition;
+  if (definition?.secret) {
+    throw new AppError(
+      'INVALID',
+      `${pack}.${name} cannot be stored: it must have the type string and not name a program.`,
+    );
+  }
+  throw new AppError(
+    'NOT_FOUND',
+    secrets.length === 0
+      ? `Pack ${pack} not found, or it has no secret parameters.`
+      : `${name} is not a secret of the pack ${pack}; expected ${secrets.join(' or ')}.`,
+  );
+}
+
+function validateValue(label: string, definition: ParameterDefinition, value: string): void {
+  const expected = parameterMismatch(definition, value);
+  if (expected !== undefined) throw new AppError('INVALID', `${label}: expected ${expected}.`);
+  const lines = value.split(/\r?\n/);
+  if (lines.length > 1 && !definition.multiline) {
+    throw new AppError('INVALID', `${label}: expected one line, found ${lines.length}.`);
+  }
+  const invalid = lines.findIndex((line) => !/^(?:[\w-]+=|#|\s*$)/.test(line));
+  if (definition.referenced_by !== undefined && invalid >= 0) {
+    throw new AppError('INVALID', `${label}, line ${invalid + 1}: expected NAME=value.`);
+  }
+}
+
+async function listRows({ database, secrets }: PackSecretDeps): Promise<PackSecretRow[]> {
+  const needed = (await withNeed(database, await assignSecrets(database))).filter(
+    ({ isNeeded }) => isNeeded,
+  );
+  const names = new Map(
+    (await findPackNodes(database)).map(({ id, name }) => [`node:${id}`, `node:${name}`]),
+  );
+  const rowOf = ({
+    pack,
+    name,
+    scope,
+    updatedMs,
+    updatedBy,
+    destinations,
+  }: StoredSecret): PackSecretRow => ({
+    ...{ pack, name, scope, updatedMs, updatedBy, isInFile: true, nodes: [], withheld: [] },
+    label: scopeLabel(names.get(scope) ?? scope),
+    destinations: destinations.map(destinationText),
+  });
+  const rows: PackSecretRow[] = [];
+  for (const stored of await listPackSecrets(database, OWNER_PREFIX)) {
+    const revealed = await secrets.reveal(database, stored);
+    const results = needed
+      .filter(
+        ({ secret: { pack, name, scope } }) =>
+          pack === stored.pack && name === stored.name && scope === stored.scope,
+      )
+      .map(({ node, problem }) => ({
+        node: node.name,
+        reason: revealed.status === 'unreadable' ? revealed.reason : problem,
+      }));
+    rows.push({
+      ...rowOf(stored),
+      isInFile: false,
+      nodes: results.filter(({ reason }) => reason === '').map(({ node }) => node),
+      withheld: results.filter(({ reason }) => reason !== ''),
+    });
+  }
+  return [...rows, ...(await listFileSecrets(database)).map(rowOf)];
+}
