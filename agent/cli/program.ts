@@ -74,6 +74,7 @@ const SERVER_PACKS = [
   'record',
   'rollback',
   'rollout',
+  'secrets',
 ];
 
 /** The arguments for the server program; undefined for agent commands. */

@@ -8,6 +8,7 @@ import { EDIT_COMMANDS } from './commands/edit-pack';
 import { ENROLMENT_COMMANDS } from './commands/enrolment';
 import { MOVE_COMMANDS } from './commands/move';
 import { POLICY_COMMANDS } from './commands/pack-policy';
+import { SECRET_COMMANDS } from './commands/pack-secrets';
 import { PACK_COMMANDS } from './commands/packs';
 import { RECORD_COMMANDS } from './commands/record-pack';
 import { REPORT_COMMANDS } from './commands/report';
@@ -30,6 +31,7 @@ export const COMMANDS: readonly Command[] = [
   ...ENROLMENT_COMMANDS,
   ...PACK_COMMANDS,
   ...EDIT_COMMANDS,
+  ...SECRET_COMMANDS,
   ...RECORD_COMMANDS,
   ...POLICY_COMMANDS,
   ...ROLLOUT_COMMANDS,
@@ -48,7 +50,8 @@ export const TOPICS: Readonly<Record<string, string>> = {
   'join-token': 'Manage join tokens.',
   keys: 'Manage server identity keys.',
   packs: 'Deploy packs to nodes.',
-  'packs parameters': 'Manage global and zone pack parameters.',
+  'packs parameters': 'Manage pack parameters for all nodes, zones, groups and nodes.',
+  'packs secrets': 'Manage secret pack parameters.',
   'packs policy': 'Manage approvals and change freezes.',
   'packs rollout': 'Manage rollouts.',
   config: 'Manage alerting and the status page as files.',

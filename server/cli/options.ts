@@ -53,6 +53,11 @@ export const SCOPED_OPTIONS = {
   ),
 };
 
+export const parameterScopeOption = text(
+  'scope',
+  'Scope: global (the default), zone:NAME, group:NAME or node:NAME.',
+).default('global');
+
 export const reasonOption = text('text', 'Reason, recorded in the history.');
 
 export const databaseUrlFileOption = text(

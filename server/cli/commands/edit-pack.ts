@@ -6,22 +6,30 @@ import type { ValuesOf } from '@/common/node/cli/command';
 import type { PackEdit } from '@/common/packs/edits/pack-edit';
 import type { PackEditDraft } from '@/common/packs/pack-revision';
 import { type CliTools, defineCommand } from '../define-command';
-import { flag, reasonOption, SERVER_OPTIONS, text } from '../options';
+import { flag, parameterScopeOption, SERVER_OPTIONS, text } from '../options';
 import { awaitDeployment } from './await-deployment';
+import { printPackWarnings } from './pack-secrets';
 import { PLAN_OPTIONS, planOf } from './rollout';
 
 type Options = ValuesOf<typeof OPTIONS>;
 
-const READ_OPTIONS = {
-  ...SERVER_OPTIONS,
-  scope: text('scope', 'Scope: global, or a zone such as zone:lyon.'),
-};
+const READ_OPTIONS = { ...SERVER_OPTIONS, scope: parameterScopeOption };
 
 const OPTIONS = {
-  ...READ_OPTIONS,
-  reason: reasonOption.optional(),
+  ...SERVER_OPTIONS,
+  scope: text('scope', 'Scope: global, or a zone such as zone:lyon. Required.'),
+  reason: text('text', 'Reason, recorded in the history. Required without --dry-run.').optional(),
   dryRun: flag('Preview changes without deploying.'),
   ...PLAN_OPTIONS,
+};
+
+const SET_OPTIONS = {
+  ...OPTIONS,
+  scope: parameterScopeOption,
+  reason: text(
+    'text',
+    'Reason, recorded in the history. Default: "Set parameters of PACK".',
+  ).optional(),
 };
 
 const packArgument = z.string().describe('Pack name.');
@@ -43,7 +51,7 @@ export const EDIT_COMMANDS = [
   defineCommand({
     path: 'packs set',
     summary: 'Set pack parameters, such as port=6380.',
-    options: OPTIONS,
+    options: SET_OPTIONS,
     arguments: {
       pack: packArgument,
       values: z.array(z.string()).describe('Parameters as name=value.'),
@@ -76,7 +84,7 @@ export const EDIT_COMMANDS = [
   defineCommand({
     path: 'packs parameters set',
     summary: 'Set a parameter. Omit the value to inherit it.',
-    options: OPTIONS,
+    options: SET_OPTIONS,
     arguments: {
       pack: packArgument,
       name: z.string().describe('Parameter name.'),
@@ -122,20 +130,30 @@ async function listParameters(
 
 async function editPack(tools: CliTools, edit: PackEdit, options: Options): Promise<void> {
   const { client, out } = tools;
-  const { scope, reason, json, dryRun = false } = options;
+  const { reason = defaultReason(edit), json, dryRun = false } = options;
   if (!dryRun && reason === undefined) {
     throw new AppError('INVALID', 'Specify --reason, or preview with --dry-run.');
   }
-  const draft = await client(options).api.packs.edit.mutate({ scope, edit });
+  const draft = await client(options).api.packs.edit.mutate({ scope: options.scope, edit });
   if (json !== true) for (const line of linesOf(draft, dryRun)) out.line(line);
   else if (dryRun) out.json(draft);
   if (dryRun || reason === undefined) return;
+  // The values of groups and nodes are deployed in the global scope.
+  await deploy(tools, draft, { ...options, reason, scope: draft.scope });
+}
+
+function defaultReason({ does, pack }: PackEdit): string | undefined {
+  return does === 'set' ? `Set parameters of ${pack}` : undefined;
+}
+
+async function deploy(tools: CliTools, draft: PackEditDraft, options: Options): Promise<void> {
+  const { scope, json } = options;
   const revision = draft.changes.length === 0 ? draft.base : await push(tools, draft, options);
-  if (json) out.json({ scope, revision });
-  else if (revision !== draft.base) {
-    out.line(`Revision ${revision} of ${scope}. Status: opsbro packs nodes`);
-  }
-  if (revision !== draft.base) await awaitDeployment(tools, options);
+  if (json) tools.out.json({ scope, revision });
+  if (revision === draft.base) return;
+  if (!json) tools.out.line(`Revision ${revision} of ${scope}. Status: opsbro packs nodes`);
+  await printPackWarnings(tools, options);
+  await awaitDeployment(tools, options);
 }
 
 /**

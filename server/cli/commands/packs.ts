@@ -9,6 +9,7 @@ import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options
 import { awaitDeployment } from './await-deployment';
 import { draftOf, editedSince } from './pack-folder';
 import { previewFolder } from './pack-preview';
+import { printPackWarnings } from './pack-secrets';
 import { PLAN_OPTIONS, planOf } from './rollout';
 
 type Options = ValuesOf<typeof SCOPED_OPTIONS>;
@@ -81,10 +82,7 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
   const source = sourceOf(folder);
   const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout });
   printRevision(tools, options, pushed, `${draft.changes.length} changed`);
-  if (!options.json) {
-    for (const problem of await api.packs.unmatched.query({ scope }))
-      tools.out.line(`Warning: ${problem}`);
-  }
+  await printPackWarnings(tools, options);
   await awaitDeployment(tools, options);
 }
 

@@ -1,0 +1,112 @@
+import { text as readText } from 'node:stream/consumers';
+import { z } from 'zod';
+import { AppError, messageOf } from '@/common/base/errors';
+import { decodeTextFile } from '@/common/node/decode-text-file';
+import type { PackSecretRow } from '@/common/packs/parameters/pack-secret';
+import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
+import type { LocationOptions } from '../cli-locations';
+import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { flag, parameterScopeOption, SERVER_OPTIONS, text } from '../options';
+
+const OPTIONS = { ...SERVER_OPTIONS, scope: parameterScopeOption };
+const ARGUMENTS = {
+  pack: z.string().describe('Pack name.'),
+  name: z.string().describe('Name of the secret parameter, such as password.'),
+};
+
+export const SECRET_COMMANDS = [
+  defineCommand({
+    path: 'packs secrets set',
+    summary: 'Store a secret parameter, read from standard input or a file.',
+    options: {
+      ...OPTIONS,
+      file: text('file', 'File that contains the value. Default: standard input.').optional(),
+      allowEmpty: flag(
+        "Accept an empty value, for nodes that must not use a wider scope's secret.",
+      ),
+    },
+    arguments: ARGUMENTS,
+    async run({ options, arguments: { pack, name }, client, out }) {
+      const { scope, file, allowEmpty } = options;
+      const value = (await readValue(file)).replace(/^\uFEFF|[\r\n]+$/g, '');
+      if (value === '' && !allowEmpty)
+        throw new AppError('INVALID', 'The value is empty. To store it anyway, add --allow-empty.');
+      const { packs } = client(options).api;
+      const saved = await packs.setSecret.mutate({ pack, name, scope, value });
+      if (options.json) return out.json(saved);
+      out.line(
+        `Stored ${pack}.${name} for ${scopeLabel(scope)}. Destination: ${saved.destinations.join('; ')}`,
+      );
+      const rows = (await packs.secrets.query({ pack })).filter((row) => row.name === name);
+      const own = rows.find((row) => row.scope === saved.scope);
+      if (own?.nodes.length === 0 && own.withheld.length === 0) out.line('No node needs it yet.');
+      for (const warning of rows.flatMap(warningsOf)) out.line(warning);
+    },
+  }),
+  defineCommand({
+    path: 'packs secrets list',
+    summary: 'List secrets and their destinations, without values.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    async run({ options, client, out }) {
+      const rows = await client(options).api.packs.secrets.query({});
+      if (options.json) return out.json(rows);
+      out.table(
+        ['secret', 'scope', 'nodes', 'destination'],
+        rows.map(({ pack, name, label, isInFile, nodes, destinations }) => [
+          `${pack}.${name}`,
+          label,
+          isInFile ? 'all' : String(nodes.length),
+          destinations.join('; '),
+        ]),
+      );
+      for (const warning of rows.flatMap(warningsOf)) out.line(warning);
+    },
+  }),
+  defineCommand({
+    path: 'packs secrets remove',
+    summary: 'Delete a stored secret from the server and the nodes.',
+    options: OPTIONS,
+    arguments: ARGUMENTS,
+    async run({ options, arguments: { pack, name }, client, out }) {
+      const key = { pack, name, scope: options.scope };
+      await client(options).api.packs.removeSecret.mutate(key);
+      if (options.json) out.json(key);
+      else out.line(`Removed ${pack}.${name} for ${scopeLabel(key.scope)}.`);
+    },
+  }),
+];
+
+/** Prints the settings of a scope that have no effect, and the secrets in its files. */
+export async function printPackWarnings(
+  { client, out }: CliTools,
+  options: LocationOptions & JsonOption & { readonly scope: string },
+): Promise<void> {
+  if (options.json) return;
+  const { packs } = client(options).api;
+  for (const problem of await packs.unmatched.query({ scope: options.scope }))
+    out.line(`Warning: ${problem}`);
+  const inFiles = (await packs.secrets.query({})).filter(
+    ({ isInFile, scope }) => isInFile && scope === options.scope,
+  );
+  for (const warning of inFiles.flatMap(warningsOf)) out.line(warning);
+}
+
+function warningsOf({ pack, name, scope, label, isInFile, withheld }: PackSecretRow): string[] {
+  if (!isInFile) return withheld.map(({ node, reason }) => `Warning: ${node}: ${reason}`);
+  const words = `${pack} ${name} --scope ${scope}`;
+  return [
+    `Warning: ${pack}.${name} is in a pack file, so it is sent to ${label}. Store it with "opsbro server packs secrets set ${words}", then unset it with "opsbro server packs parameters set ${words}".`,
+  ];
+}
+
+async function readValue(file = '-'): Promise<string> {
+  if (file === '-' && process.stdin.isTTY) {
+    throw new AppError('INVALID', 'Pipe the value to standard input, or pass --file.');
+  }
+  try {
+    return file === '-' ? await readText(process.stdin) : decodeTextFile(file);
+  } catch (error) {
+    throw new AppError('INVALID', `Cannot read the value: ${messageOf(error)}.`);
+  }
+}
