@@ -3,6 +3,7 @@ import { Badge } from '@/app/_components/ui/badge';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { formatPlural } from '@/common/base/format';
 import type { ParameterView } from '@/common/monitoring/check-view';
+import { parameterSource } from '@/common/packs/parameters/parameter-source';
 
 interface ParameterTableProps {
   readonly parameters: readonly ParameterView[];
@@ -10,7 +11,7 @@ interface ParameterTableProps {
   readonly of: number;
 }
 
-/** Effective values with their level and source location. */
+/** Effective values and where they are set. */
 export function ParameterTable({ parameters, of }: ParameterTableProps) {
   return (
     <Table caption="Parameters" className="cards-on-phones">
@@ -18,8 +19,7 @@ export function ParameterTable({ parameters, of }: ParameterTableProps) {
         <tr>
           <Th>Parameter</Th>
           <Th numeric>Value</Th>
-          <Th>Level</Th>
-          <Th>Set in</Th>
+          <Th>Source</Th>
         </tr>
       </thead>
       <tbody>
@@ -32,8 +32,9 @@ export function ParameterTable({ parameters, of }: ParameterTableProps) {
 }
 
 function ParameterRow({ view: { parameter, nodes }, of }: { view: ParameterView; of: number }) {
-  const { name, type, value, unit, isSecret, level, place, help } = parameter;
-  const isOverridden = value !== parameter.default;
+  const { name, type, value, unit, isSecret, place, help } = parameter;
+  const hidden = parameter.level === 'core' ? 'not set' : 'set (hidden)';
+  const shown = isSecret ? hidden : `${value} ${unit}`.trim();
   return (
     <tr>
       <RowTh className="align-top">
@@ -41,25 +42,17 @@ function ParameterRow({ view: { parameter, nodes }, of }: { view: ParameterView;
         <span className="text-small font-normal text-ink-3">{type}</span>
         {help !== '' && <span className="block text-small text-ink-3">{help}</span>}
       </RowTh>
-      <Td numeric label="Value" className="align-top font-mono whitespace-nowrap">
-        <span>
-          {isSecret ? 'secret' : `${value}${unit === '' ? '' : ` ${unit}`}`}
-          {!isSecret && isOverridden && (
-            <span className="block font-sans text-small text-ink-3">
-              default {parameter.default}
-            </span>
+      <Td numeric label="Value" className="align-top font-mono">
+        <span className="inline-block max-w-sm min-w-24 [overflow-wrap:anywhere]">{shown}</span>
+      </Td>
+      <Td label="Source" className="align-top whitespace-nowrap">
+        <span title={place}>
+          <Badge>{parameterSource(parameter)}</Badge>
+          {nodes < of && (
+            <span className="ml-2 text-small text-ink-3">{formatPlural(nodes, 'node')}</span>
           )}
+          <OverriddenValues parameter={parameter} />
         </span>
-      </Td>
-      <Td label="Level" className="align-top whitespace-nowrap">
-        <Badge>{level}</Badge>
-        {nodes < of && (
-          <span className="ml-2 text-small text-ink-3">{formatPlural(nodes, 'node')}</span>
-        )}
-      </Td>
-      <Td label="Set in" className="align-top font-mono text-small text-ink-2">
-        <span className="[overflow-wrap:anywhere]">{place}</span>
-        <OverriddenValues parameter={parameter} />
       </Td>
     </tr>
   );

@@ -202,7 +202,7 @@ test('a threshold is edited beside its mount, and the node then shows its health
 
   await page.goto(`${launched.url}/checks/linux.disks`);
   await page
-    .getByRole('list', { name: 'Levels' })
+    .getByRole('list', { name: 'Thresholds by scope' })
     .getByText(/Node .*, mount \//)
     .waitFor();
   // The second attempt would otherwise take a minute.
@@ -389,7 +389,7 @@ test('a pack form rejects a foreign option, and a failing URL is deployed at onc
   await open(button('Set parameters'), dialog());
   await targets.fill(`http://127.0.0.1:${port}/pack/${Date.now()}`);
   await button('Continue').click();
-  expect(await dialog().getByLabel('Waves').inputValue()).toBe('');
+  expect(await dialog().getByLabel('Gradual rollout').inputValue()).toBe('');
   await button('Deploy').click();
   await dialog().waitFor({ state: 'hidden' });
   await link('Overview').click();

@@ -31,7 +31,7 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await dialog.getByLabel('File').fill('linux/checks/ours.yaml');
   await dialog.getByLabel('Content').fill(CHECK);
   await dialog.getByLabel('Reason').fill('We want it');
-  await dialog.getByLabel('Waves').fill('');
+  await dialog.getByLabel('Gradual rollout').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await page.getByText('Revision 1', { exact: true }).waitFor();
   await page.getByText('All nodes run the deployed revision.').waitFor();
@@ -41,7 +41,7 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   // The error is reported while typing, and again by the node.
   await dialog.getByText(/^linux\/checks\/ours\.yaml:2:/).waitFor();
   await dialog.getByLabel('Reason').fill('A slip');
-  await dialog.getByLabel('Waves').fill('');
+  await dialog.getByLabel('Gradual rollout').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await page.getByText(/Rejected revision 2 of global: linux\/checks\/ours\.yaml:2:/).waitFor();
 
@@ -65,8 +65,8 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await dialog.getByLabel('Content').fill(CHECK.replace('Ours', 'In waves'));
   await dialog.getByLabel('Reason').fill('Step by step');
   // A monitoring change is deployed at once unless waves are requested.
-  expect(await dialog.getByLabel('Waves').inputValue()).toBe('');
-  await dialog.getByLabel('Waves').fill('1, 10%, all');
+  expect(await dialog.getByLabel('Gradual rollout').inputValue()).toBe('');
+  await dialog.getByLabel('Gradual rollout').fill('1, 10%, all');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   const board = page.getByRole('region', { name: 'Rollout of revision 4' });
   await board.getByText('Applied', { exact: true }).waitFor();
@@ -96,7 +96,7 @@ test('UI edits are compared with the source folder', async () => {
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Content').fill('As we want it.\n');
   await dialog.getByLabel('Reason').fill('It was wrong');
-  await dialog.getByLabel('Waves').fill('');
+  await dialog.getByLabel('Gradual rollout').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await card.getByText('1 file modified on this server').waitFor();
   await card.getByText('− As in git.').waitFor();
@@ -115,7 +115,7 @@ test('a parameter is set in a typed form and applied on the node', async () => {
   await dialog.getByRole('button', { name: 'Continue' }).click();
   await dialog.getByText('+ cpu_warning: 42').waitFor();
   await dialog.getByLabel('Reason').fill('We want to know sooner');
-  await dialog.getByLabel('Waves').fill('');
+  await dialog.getByLabel('Gradual rollout').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await page.getByText('linux/parameters.yaml').first().waitFor();
   const rows = async () => {
@@ -134,7 +134,7 @@ test('backtested values are deployed to all nodes', async () => {
   const dialog = page.getByRole('dialog', { name: 'Parameters: linux' });
   await dialog.getByText(/^\+ memory_warning: 91\.5$/).waitFor();
   await dialog.getByLabel('Reason').fill('Tried on a week');
-  await dialog.getByLabel('Waves').fill('');
+  await dialog.getByLabel('Gradual rollout').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await dialog.waitFor({ state: 'detached' });
   // The node applies and reports them within seconds.

@@ -8,6 +8,7 @@ import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { formatCount, formatPlural } from '@/common/base/format';
 import type { CatalogueRow } from '@/common/packs/pack-revision';
+import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
 
 export const metadata = { title: 'Packs' };
 
@@ -37,7 +38,7 @@ export default async function PacksPage() {
             <tr>
               <Th>Pack</Th>
               <Th>Version</Th>
-              <Th>Levels</Th>
+              <Th>Source</Th>
               <Th numeric>Installed on</Th>
             </tr>
           </thead>
@@ -55,8 +56,8 @@ export default async function PacksPage() {
                   <span className="block text-small text-ink-3">{pack.summary}</span>
                 </RowTh>
                 <Td label="Version">{pack.version || '–'}</Td>
-                <Td label="Levels">
-                  <Levels pack={pack} />
+                <Td label="Source">
+                  <Sources pack={pack} />
                 </Td>
                 <Td numeric label="Installed on">
                   {formatCount(pack.nodes)}
@@ -76,16 +77,16 @@ function addressOf({ name, nodes, levels }: CatalogueRow): string {
   return `/packs/revisions?scope=${encodeURIComponent(levels[0]?.scope ?? 'global')}`;
 }
 
-function Levels({ pack: { version, levels } }: { readonly pack: CatalogueRow }) {
+function Sources({ pack: { version, levels } }: { readonly pack: CatalogueRow }) {
   const behind = levels
     .flatMap(({ files }) => files)
     .filter(({ lineage }) => lineage === 'behind').length;
   return (
     <span className="flex flex-wrap items-center gap-1">
-      {version !== '' && <Badge>core</Badge>}
+      {version !== '' && <Badge>built-in</Badge>}
       {levels.map(({ scope, files }) => (
         <Badge key={scope}>
-          {scope}: {formatPlural(files.length, 'file')}
+          {scopeLabel(scope)}: {formatPlural(files.length, 'file')}
         </Badge>
       ))}
       {behind > 0 && (

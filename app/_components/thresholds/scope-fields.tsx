@@ -33,7 +33,7 @@ export function scopeOf(choice: ScopeChoice): { scope: ThresholdScope; isComplet
 
 interface ScopeFieldsProps {
   readonly choice: ScopeChoice;
-  readonly thresholds: Thresholds;
+  readonly thresholds: Pick<Thresholds, 'zones' | 'hasMounts' | 'hasItems'>;
   readonly onChange: (choice: ScopeChoice) => void;
 }
 

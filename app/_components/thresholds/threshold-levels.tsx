@@ -31,7 +31,7 @@ export function ThresholdLevels({
     return <p className="text-ink-2">This check has no thresholds or overrides.</p>;
   return (
     <div className="flex flex-col gap-1">
-      <ul aria-label="Levels">
+      <ul aria-label="Thresholds by scope">
         {levels.map((level) => (
           <li
             key={level.label}

@@ -41,18 +41,17 @@ export function EditDialog({ wanted, known, onClose }: EditDialogProps) {
           {error?.message ?? 'Preparing changes…'}
         </p>
       ) : (
-        <DraftForm draft={data} edit={edit} known={known} onClose={onClose} />
+        <DraftForm draft={data} wanted={wanted} known={known} onClose={onClose} />
       )}
     </Dialog>
   );
 }
 
-interface DraftFormProps extends Pick<EditDialogProps, 'known' | 'onClose'> {
+interface DraftFormProps extends Pick<EditDialogProps, 'wanted' | 'known' | 'onClose'> {
   readonly draft: PackEditDraft;
-  readonly edit: RequestedEdit['edit'];
 }
 
-function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {
+function DraftForm({ draft, wanted: { edit, secrets = [] }, known, onClose }: DraftFormProps) {
   const { packs } = useTRPC();
   const { scope, base, before, conflicts, notes, follows } = draft;
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
@@ -71,7 +70,7 @@ function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {
   function submit(event: FormEvent) {
     event.preventDefault();
     const push = { scope, base, changes, follows: [...follows], reason: reason.trim() };
-    if (isReady) saving.mutate({ ...push, rollout: rolloutOf(waves) });
+    if (isReady) saving.mutate({ ...push, secrets, rollout: rolloutOf(waves) });
   }
 
   return (
@@ -106,6 +105,11 @@ function DraftForm({ draft, edit, known, onClose }: DraftFormProps) {
           <FileDifference key={path} file={differenceOf(path, before[path] ?? '', text)} />
         ),
       )}
+      {secrets.map(({ name }) => (
+        <p key={name}>
+          The secret <code className="font-mono">{name}</code> is encrypted and stored separately.
+        </p>
+      ))}
       <TextField
         label="Reason"
         name="reason"

@@ -1,19 +1,25 @@
 'use client';
+import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { parseAsArrayOf, parseAsString, useQueryState } from 'nuqs';
 import { useState } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
+import { useTRPC } from '@/app/_lib/trpc';
 import type { PackEdit } from '@/common/packs/edits/pack-edit';
 import {
   type CatalogueFile,
   type CatalogueLevel,
   GLOBAL_SCOPE,
 } from '@/common/packs/pack-revision';
+import type { PackSecret } from '@/common/packs/parameters/pack-secret';
+import { isOverridesPath } from '@/common/packs/parameters/parameter-overrides';
+import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
 import type { KnownNames } from '../../revisions/_components/file-editor';
 import { EditDialog } from './edit-dialog';
 import { OverrideDialog } from './override-dialog';
+import { PackSecrets } from './pack-secrets';
 import { ParametersDialog } from './parameters-dialog';
 
 interface PackLevelsProps {
@@ -28,6 +34,8 @@ interface PackLevelsProps {
 export interface RequestedEdit {
   readonly scope: string;
   readonly edit: PackEdit;
+  /** Stored when the edit is deployed. */
+  readonly secrets?: PackSecret[];
 }
 
 const LINEAGES: Readonly<Record<CatalogueFile['lineage'], string>> = {
@@ -41,7 +49,9 @@ const LINEAGES: Readonly<Record<CatalogueFile['lineage'], string>> = {
 export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevelsProps) {
   const router = useRouter();
   const [wanted, setWanted] = useState<RequestedEdit>();
-  const [begun, setBegun] = useState<'change' | 'parameters'>();
+  const { packs } = useTRPC();
+  const queries = useQueryClient();
+  const [begun, setBegun] = useState<'change' | { readonly scope: string }>();
   // `?set=memory_warning=95` applies the values of a backtest.
   const [values, setValues] = useQueryState('set', parseAsArrayOf(parseAsString).withDefault([]));
   const isSetting = mayChange && values.length > 0;
@@ -49,38 +59,45 @@ export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevel
   const shown = wanted ?? (isSetting ? setting : undefined);
   const close = () => {
     setWanted(undefined);
+    setBegun(undefined);
+    void queries.invalidateQueries(packs.secrets.queryFilter());
     void setValues(null);
     router.refresh();
   };
   const beginning = {
     ...{ name, scopes },
-    onClose: () => setBegun(undefined),
+    onClose: close,
     onChoose: (chosen: RequestedEdit) => {
       setBegun(undefined);
       setWanted(chosen);
     },
   };
   return (
-    <Card flush title="Server overrides" note="applied on top of the built-in pack">
-      {levels.length === 0 && <p className="px-4 pt-4 text-ink-2">No overrides.</p>}
-      <ul className="divide-y divide-line">
-        {levels.map((level) => (
-          <li key={level.scope} className="flex flex-col gap-2 p-4">
-            <LevelFiles level={level} />
-            {mayChange && <LevelActions name={name} level={level} onChoose={setWanted} />}
-          </li>
-        ))}
-      </ul>
+    <>
+      <Card flush title="Server overrides" note="applied on top of the built-in pack">
+        {levels.length === 0 && <p className="px-4 pt-4 text-ink-2">No overrides.</p>}
+        <ul className="divide-y divide-line">
+          {levels.map((level) => (
+            <li key={level.scope} className="flex flex-col gap-2 p-4">
+              <LevelFiles level={level} />
+              {mayChange && <LevelActions name={name} level={level} onChoose={setWanted} />}
+            </li>
+          ))}
+        </ul>
+        {mayChange && (
+          <div className="flex flex-wrap gap-2 p-4">
+            <Button onClick={() => setBegun({ scope: GLOBAL_SCOPE })}>Set parameters</Button>
+            <Button onClick={() => setBegun('change')}>Override or copy</Button>
+          </div>
+        )}
+        {typeof begun === 'object' && <ParametersDialog firstScope={begun.scope} {...beginning} />}
+        {begun === 'change' && <OverrideDialog {...beginning} />}
+        {shown !== undefined && <EditDialog wanted={shown} known={known} onClose={close} />}
+      </Card>
       {mayChange && (
-        <div className="flex flex-wrap gap-2 p-4">
-          <Button onClick={() => setBegun('parameters')}>Set parameters</Button>
-          <Button onClick={() => setBegun('change')}>Override or copy</Button>
-        </div>
+        <PackSecrets pack={name} onEnter={(scope) => setBegun({ scope })} onEdit={setWanted} />
       )}
-      {begun === 'parameters' && <ParametersDialog {...beginning} />}
-      {begun === 'change' && <OverrideDialog {...beginning} />}
-      {shown !== undefined && <EditDialog wanted={shown} known={known} onClose={close} />}
-    </Card>
+    </>
   );
 }
 
@@ -88,7 +105,7 @@ function LevelFiles({ level: { scope, files } }: { readonly level: CatalogueLeve
   return (
     <>
       <p>
-        <Badge>{scope}</Badge>
+        <Badge>{scopeLabel(scope)}</Badge>
       </p>
       <ul className="flex flex-col gap-1">
         {files.map(({ path, lineage }) => (
@@ -97,7 +114,7 @@ function LevelFiles({ level: { scope, files } }: { readonly level: CatalogueLeve
             <span
               className={lineage === 'behind' ? 'text-small text-warning' : 'text-small text-ink-3'}
             >
-              {LINEAGES[lineage]}
+              {isOverridesPath(path) ? 'values for groups and nodes' : LINEAGES[lineage]}
             </span>
           </li>
         ))}

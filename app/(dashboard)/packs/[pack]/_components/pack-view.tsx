@@ -56,15 +56,7 @@ export function PackView({ detail, checks, ...server }: PackViewProps) {
         {parameters.length === 0 ? (
           <p className="p-4 text-ink-2">This pack has no parameters.</p>
         ) : (
-          <>
-            <ParameterTable parameters={parameters} of={nodesLookedAt} />
-            <p className="px-4 py-3 text-small text-ink-3 [overflow-wrap:anywhere]">
-              To change a value on a node, run{' '}
-              <code className="font-mono text-ink-2">
-                opsbro packs parameters set {name} {parameters[0]?.parameter.name} VALUE
-              </code>
-            </p>
-          </>
+          <ParameterTable parameters={parameters} of={nodesLookedAt} />
         )}
       </Card>
     </>
@@ -127,11 +119,9 @@ function PackErrorList({ faults }: Pick<PackDetail, 'faults'>) {
     <ErrorCard title={`Errors in ${formatPlural(faults.length, 'file')}`}>
       <p>The last valid version of each file stays active until the error is fixed.</p>
       <ul className="mt-2 flex flex-col gap-2">
-        {faults.map(({ fault: { level, path, message }, nodes }) => (
+        {faults.map(({ fault: { path, message }, nodes }) => (
           <li key={`${path} ${message}`}>
-            <span className="text-small text-ink-3">
-              level {level}, on {formatPlural(nodes, 'node')}
-            </span>
+            <span className="text-small text-ink-3">on {formatPlural(nodes, 'node')}</span>
             <code className="block font-mono text-small whitespace-pre-wrap [overflow-wrap:anywhere]">
               {message}
             </code>
@@ -155,18 +145,10 @@ function PackVariants({ forms }: { readonly forms: readonly PackForm[] }) {
           <li key={JSON.stringify(card)} className="flex flex-col gap-1 px-4 py-2.5">
             <p className="flex flex-wrap items-center gap-x-2 gap-y-1">
               <span className="font-medium">{card.version}</span>
-              <Badge>{card.level}</Badge>
+              <Badge>{card.level === 'core' ? 'built-in' : 'overridden'}</Badge>
               <span className="text-ink-3">on {formatPlural(nodes, 'node')}</span>
               <span className="text-small text-ink-3">{filesText(card)}</span>
             </p>
-            {card.directories.map(({ level, path }) => (
-              <p key={path} className="flex items-baseline gap-2 text-small text-ink-2">
-                <span className="shrink-0">
-                  <Badge>{level}</Badge>
-                </span>
-                <code className="min-w-0 font-mono [overflow-wrap:anywhere]">{path}</code>
-              </p>
-            ))}
             {card.notLoaded.length > 0 && (
               <p className="text-small text-warning [overflow-wrap:anywhere]">
                 Not loaded (unsupported type): {card.notLoaded.join(', ')}

@@ -29,9 +29,12 @@ export function ParameterInput({ field, text, onChange }: ParameterInputProps) {
     onChange: ({ target }: { readonly target: { readonly value: string } }) =>
       onChange(target.value),
   };
-  if (isSecret) {
-    return <PasswordField {...common} placeholder={isSet ? 'Set (hidden)' : undefined} />;
-  }
+  const placeholder =
+    isSecret && isSet ? 'Set. Enter it again if you change the target.' : undefined;
+  if (field.multiline)
+    return <TextArea {...common} placeholder={placeholder} rows={3} className="font-mono" />;
+  if (isSecret)
+    return <PasswordField {...common} placeholder={placeholder} autoComplete="new-password" />;
   if (type === 'strings') {
     return <TextArea {...common} hint={`${common.hint} One per line.`} rows={3} />;
   }

@@ -1,26 +1,38 @@
 'use client';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
+import { choiceOf, type ScopeChoice, ScopeFields } from '@/app/_components/thresholds/scope-fields';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
-import { SelectField } from '@/app/_components/ui/select-field';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { ParameterField } from '@/common/packs/edits/parameter-fields';
+import type { PackSecret } from '@/common/packs/parameters/pack-secret';
+import { splitScope } from '@/common/packs/parameters/parameter-scope';
 import type { RequestedEdit } from './pack-levels';
 import { ParameterInput, textOfParameter, writtenParameter } from './parameter-input';
 
 interface ParametersDialogProps {
   readonly name: string;
   readonly scopes: readonly string[];
+  readonly firstScope: string;
   readonly onChoose: (wanted: RequestedEdit) => void;
   readonly onClose: () => void;
 }
 
-/** Edits a pack's parameters for a scope. The next dialog reviews and deploys them. */
-export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: ParametersDialogProps) {
+/** Edits a pack's parameters for a scope. Secrets alone are saved here; other changes are reviewed next. */
+export function ParametersDialog({
+  name: pack,
+  scopes,
+  firstScope,
+  onChoose,
+  onClose,
+}: ParametersDialogProps) {
   const { packs } = useTRPC();
-  const [scope, setScope] = useState(scopes[0] ?? 'global');
-  const once = { staleTime: Number.POSITIVE_INFINITY, gcTime: 0 };
+  const [choice, setChoice] = useState(() => choiceOfScope(firstScope));
+  const scope =
+    choice.kind === 'all' ? 'global' : `${choice.kind.replace('Id', '')}:${choice[choice.kind]}`;
+  const zones = scopes.map((each) => splitScope(each).name);
+  const once = { staleTime: Number.POSITIVE_INFINITY, gcTime: 0, enabled: !scope.endsWith(':') };
   const fields = useQuery(packs.parameters.queryOptions({ scope, pack }, once));
   // Validated here, so that an error leaves the typed values in place.
   const validation = useMutation(packs.edit.mutationOptions());
@@ -30,32 +42,46 @@ export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: Para
     (field) => textOf(field) !== textOfParameter(field.own),
   );
 
+  const isStored = ({ isSecret, type }: ParameterField) => isSecret && type === 'string';
+  const secrets = changed
+    .filter(isStored)
+    .map((field) => ({ pack, name: field.name, scope, value: textOf(field) }));
+  const isSecretsOnly = secrets.length > 0 && secrets.length === changed.length;
+  const setSecret = useMutation(packs.setSecret.mutationOptions({ gcTime: 0 }));
+  const storing = useMutation({
+    mutationFn: (all: readonly PackSecret[]) =>
+      Promise.all(all.map((secret) => setSecret.mutateAsync(secret))),
+    onSuccess: onClose,
+    gcTime: 0,
+  });
+  const { isPending, error } = isSecretsOnly ? storing : validation;
+
   function submit(event: FormEvent) {
     event.preventDefault();
+    if (isSecretsOnly) return storing.mutate(secrets);
     const isEmpty = (field: ParameterField) => textOf(field) === '';
     const without = changed.filter(isEmpty).map((field) => field.name);
     const values = changed
-      .filter((field) => !isEmpty(field))
+      .filter((field) => !isEmpty(field) && !isStored(field))
       .map((field) => `${field.name}=${writtenParameter(field, textOf(field))}`);
     const wanted: RequestedEdit = { scope, edit: { does: 'set', pack, values, without } };
-    validation.mutate(wanted, { onSuccess: () => onChoose(wanted) });
+    validation.mutate(wanted, { onSuccess: () => onChoose({ ...wanted, secrets }) });
   }
 
   return (
     <Dialog title={`Parameters of ${pack}`} onClose={onClose}>
       <DialogForm
         onSubmit={submit}
-        does="Continue"
-        saving={{ isPending: validation.isPending, error: fields.error ?? validation.error }}
+        does={isSecretsOnly ? 'Save' : 'Continue'}
+        saving={{ isPending, error: fields.error ?? error }}
         disabled={changed.length === 0}
         onCancel={onClose}
       >
-        <SelectField
-          label="Scope"
-          value={scope}
-          options={scopes.map((value) => ({ value, label: value }))}
+        <ScopeFields
+          choice={choice}
+          thresholds={{ zones, hasItems: false, hasMounts: false }}
           onChange={(chosen) => {
-            setScope(chosen);
+            setChoice(chosen);
             setTexts({});
           }}
         />
@@ -73,4 +99,15 @@ export function ParametersDialog({ name: pack, scopes, onChoose, onClose }: Para
       </DialogForm>
     </Dialog>
   );
+}
+
+function choiceOfScope(scope: string): ScopeChoice {
+  const { kind, name } = splitScope(scope);
+  const nameIf = (wanted: typeof kind): string => (kind === wanted ? name : '');
+  return choiceOf({
+    zone: nameIf('zone'),
+    group: nameIf('group'),
+    nodeId: nameIf('node'),
+    mount: '',
+  });
 }

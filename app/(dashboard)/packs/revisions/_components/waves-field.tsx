@@ -11,12 +11,13 @@ interface WavesFieldProps {
 export function WavesField({ waves, onChange }: WavesFieldProps) {
   return (
     <TextField
-      label="Waves"
+      label="Gradual rollout"
+      placeholder="Off: deploy to all nodes at once"
       name="waves"
       autoComplete="off"
       spellCheck={false}
       value={waves}
-      hint="Rollout order as node counts, percentages, groups or zone:lyon. Each wave must stay healthy for five minutes. Leave empty to deploy to all nodes at once, which is the default for monitoring changes."
+      hint="The order of deployment, such as 1, 10%, all. Each wave is a count, a percentage, a group or zone:NAME, and must stay healthy for five minutes."
       onChange={({ target }) => onChange(target.value)}
     />
   );

@@ -5,6 +5,7 @@ import { Disclosure } from '@/app/_components/ui/disclosure';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { filesText } from '@/app/_lib/files-text';
 import type { PackDescriptor, ReportedParameter } from '@/common/base/pack-descriptor';
+import { parameterSource } from '@/common/packs/parameters/parameter-source';
 import { isOverridden } from './prepare-packs';
 
 interface PackPartProps {
@@ -23,12 +24,9 @@ export function PackPart({ pack, isOpen }: PackPartProps) {
         key={String(isOpen)}
         open={isOpen}
         summary={name}
-        note={[
-          version,
-          `level ${level}`,
-          ...(overridden === 0 ? [] : [`${overridden} overridden`]),
-          summary,
-        ].join(' · ')}
+        note={[version, ...(overridden === 0 ? [] : [`${overridden} overridden`]), summary].join(
+          ' · ',
+        )}
       >
         <div className="mt-2 flex min-w-0 flex-col gap-3 pl-6 max-sm:pl-0">
           <ol className="text-small text-ink-2" aria-label={`Sources of ${name}`}>
@@ -95,8 +93,9 @@ function Parameter({ parameter }: { parameter: ReportedParameter }) {
         )}
       </Td>
       <Td label="Source" className="align-top">
-        <Badge>{level}</Badge>{' '}
-        <code className="font-mono text-small text-ink-3 [overflow-wrap:anywhere]">{place}</code>
+        <span title={place}>
+          <Badge>{parameterSource(parameter)}</Badge>
+        </span>
         <OverriddenValues parameter={parameter} />
       </Td>
     </tr>
