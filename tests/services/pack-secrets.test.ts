@@ -96,7 +96,7 @@ test.runIf(hasPrograms(SERVER, CLIENT))(
     const base = await setPort('node:one', ports[1]);
     await expect.poll(() => collect(one), PATIENCE).toMatch(/^error .*withheld.*port/);
     const check = () =>
-      one.agent.monitoring.checks.reports().find(({ check }) => check === 'redis.answers');
+      one.agent.monitoring.checks.reports().find(({ id }) => id === 'redis.answers');
     await expect
       .poll(check, PATIENCE)
       .toMatchObject({ state: 'unknown', output: expect.stringContaining('withheld') });
