@@ -14,17 +14,19 @@ const ORDERINGS: Readonly<Record<string, (a: number, b: number) => boolean>> = {
 };
 
 /** @param text such as `status=UP`, `queues[0].size<100`, or a path whose value must not be null or false */
-export function parseJsonAssertion(text: string, fault: (problem: string) => Error): JsonAssertion {
+export function parseJsonAssertion(text: string): JsonAssertion {
   const [, place, operator = '', written = ''] =
     /^\$?([^=!<>]+)(?:(={1,3}|!==?|[<>]=?)\s*([^\s=].*))?$/.exec(text.trim()) ?? [];
   const expected = written.replace(/^'(.*)'$/, (_, inner: string) => JSON.stringify(inner));
   const ordering = ORDERINGS[operator];
   if (place === undefined || (ordering !== undefined && Number.isNaN(Number(expected)))) {
-    throw fault('json=: expected an assertion such as status=UP or queue.size<100');
+    throw new Error('expected an assertion such as status=UP or queue.size<100');
   }
   // As a literal value, a second condition would make `!=` always true.
   if (!expected.startsWith('"') && /&&|\|\||[!=]=./.test(expected)) {
-    throw fault('json=: expected one comparison; repeat json= for more, or quote the value');
+    throw new Error(
+      'expected one comparison per assertion; add another assertion, or quote the value',
+    );
   }
   const holds = (value: unknown): boolean => {
     if (operator === '') return value !== null && value !== false;

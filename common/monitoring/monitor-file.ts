@@ -3,18 +3,7 @@ import { definitionProblem } from '@/common/base/definition-schema';
 import { AppError } from '@/common/base/errors';
 import { parseYamlValue } from '@/common/base/parse-yaml';
 import { type MonitorDefinition, monitorDefinition, monitorName } from './monitor';
-
-export const MONITOR_PACK = 'monitors';
-const MONITOR_FILE = /^monitors\/targets\/(.+)\.ya?ml$/;
-
-export function monitorPath(name: string): string {
-  return `${MONITOR_PACK}/targets/${name}.yaml`;
-}
-
-/** Undefined if the file does not define a monitor. */
-export function monitorNameOf(path: string): string | undefined {
-  return MONITOR_FILE.exec(path)?.[1];
-}
+import { monitorNameOf, monitorPath } from './monitor-path';
 
 /** @throws {AppError} INVALID with the path and the key */
 export function parseMonitorFile(path: string, text: string): MonitorDefinition {

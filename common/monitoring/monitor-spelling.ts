@@ -1,19 +1,35 @@
 import { asciiHost } from '@/common/base/ascii-host';
 import { normalizeStatuses } from './probe-expectations';
 
-/** Rewrites unambiguous spellings in a monitor definition. The schema reports anything else. */
+/** Rewrites unambiguous spellings in a monitor or probe. The schema reports anything else. */
 export function normalizeMonitor(input: unknown): unknown {
   if (typeof input !== 'object' || input === null || !('type' in input)) return input;
   const type = String(input.type).trim().toLowerCase();
   return Object.fromEntries(
     Object.entries(input).map(([key, given]) => {
-      const value: unknown = key === 'expect' && isScalarList(given) ? given.join(', ') : given;
+      const value = normalizeStructure(key, given);
       return [
         key,
         typeof value === 'string' ? (normalizeValue(type, key, value.trim()) ?? value) : value,
       ];
     }),
   );
+}
+
+function normalizeStructure(key: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (key === 'expect' && isScalarList(value)) return value.join(', ');
+  if (key !== 'headers') return value;
+  // YAML reads an unquoted `Name: value` as a mapping.
+  return [value]
+    .flat()
+    .flatMap((header: unknown) =>
+      typeof header === 'object' && header !== null
+        ? Object.entries(header).map(([name, text]) =>
+            typeof text === 'object' ? text : `${name}: ${text}`,
+          )
+        : [header],
+    );
 }
 
 function isScalarList(value: unknown): value is (string | number)[] {
@@ -25,10 +41,18 @@ function normalizeValue(type: string, key: string, text: string): unknown {
     case 'type':
       return type;
     case 'target':
-      if (type === 'tcp') return text.replace(/^tcp:\/\/|\/$/gi, '').replace(/^[^:]+/, asciiHost);
+      if (type === 'tcp' || type === 'tls')
+        return text.replace(/^(?:tcp|tls):\/\/|\/$/gi, '').replace(/^[^:]+/, asciiHost);
       return type === 'http' ? text : asciiHost(text);
     case 'expect':
       return type === 'http' ? normalizeStatuses(text) : text;
+    case 'headers':
+    case 'json':
+      return text
+        .split('\n')
+        .map((line) => line.trim())
+        .filter(Boolean);
+    case 'method':
     case 'record':
       return text.toUpperCase();
     case 'server':
@@ -39,11 +63,13 @@ function normalizeValue(type: string, key: string, text: string): unknown {
           .replace(/^([\da-f]*:[\da-f:.]+)#/i, '[$1]#')
           .replace('#', ':'),
       );
+    case 'tags':
     case 'nodes':
       return text
         .split(',')
         .map((name) => name.trim())
         .filter(Boolean);
+    case 'max_redirects':
     case 'attempts':
     case 'probes':
     case 'quorum':
@@ -51,6 +77,7 @@ function normalizeValue(type: string, key: string, text: string): unknown {
       return /^\d+$/.test(text) ? Number(text) : text;
     case 'interval':
     case 'timeout':
+    case 'slow':
     case 'period':
     case 'grace':
       // A capital M alone could mean months.

@@ -1,8 +1,9 @@
 import { formatDuration } from '@/common/base/duration';
 import { formatExact } from '@/common/base/format';
 import { RETURN_MS_MAX } from '@/common/fleet/node';
-import { durationMs, type HeartbeatMonitor, nextHeartbeatMs } from './monitor';
+import { type HeartbeatMonitor, nextHeartbeatMs } from './monitor';
 import type { MonitorResult, MonitorStatus, NodeProbeResult } from './monitor-view';
+import { durationMs } from './probe-fields';
 import type { RoleCounts } from './role-view';
 
 const LATENCIES_MAX = 60;

@@ -1,22 +1,29 @@
 import { z } from 'zod';
 import { RESULT_STATES } from '@/common/base/check-state';
 import { machineText } from '@/common/base/text';
+import {
+  DNS_RECORDS,
+  PROBE_TIMEOUT_MS_LIMIT,
+  probeDefinition,
+  TEXT_LENGTH_MAX,
+} from './probe-definition';
+import { HOST_FORM } from './probe-fields';
 
-export const DNS_RECORDS = ['A', 'AAAA', 'CAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT'] as const;
-export type DnsRecordType = (typeof DNS_RECORDS)[number];
-/** Enough for several DKIM keys. */
-export const DNS_EXPECT_LENGTH_MAX = 4_096;
-export const PROBE_TIMEOUT_MS_LIMIT = 10_000;
-export const PROBES_PER_REQUEST = 20;
-
-/** A host name or IP address. It cannot start with a dash, so it is safe as a program argument. */
-export const HOST_FORM = /^[\w:][\w.:-]{0,252}$/;
+export const PROBES_PER_REQUEST = 100;
+/** The limit of agents of version 0.1.0. */
+export const BASIC_PROBES_PER_REQUEST = 20;
 
 const host = z.string().regex(HOST_FORM);
 const timeoutMs = z.number().min(1).max(PROBE_TIMEOUT_MS_LIMIT);
 
 /** One test of a target, which the server requests from an agent. */
 export const probe = z.discriminatedUnion('type', [
+  z.strictObject({
+    type: z.literal('definition'),
+    definition: probeDefinition,
+    secrets: z.record(z.string(), z.string()),
+  }),
+  // The basic forms of version 0.1.0.
   z.strictObject({
     type: z.literal('http'),
     timeoutMs,
@@ -34,22 +41,12 @@ export const probe = z.discriminatedUnion('type', [
     name: host,
     record: z.enum(DNS_RECORDS),
     server: z.string().max(64),
-    expected: z.array(z.string().max(DNS_EXPECT_LENGTH_MAX)).max(DNS_EXPECT_LENGTH_MAX),
+    expected: z.array(z.string().max(TEXT_LENGTH_MAX)).max(TEXT_LENGTH_MAX),
   }),
   z.strictObject({ type: z.literal('ping'), timeoutMs, host }),
 ]);
 
 export type Probe = z.infer<typeof probe>;
-
-const RELEASE_2_EXPECT_MAX = 300;
-
-/** Agents of version 0.1.0 may reject a whole request that contains such a probe. */
-export function needsCurrentAgent(one: Probe): boolean {
-  return (
-    one.type === 'dns' &&
-    (one.record === 'CAA' || one.expected.join('').length > RELEASE_2_EXPECT_MAX)
-  );
-}
 
 export const probeResult = z.object({
   /** `unknown` if the node could not run the probe. */

@@ -6,6 +6,7 @@ import type { AgentRequest } from './agent-request';
 export const CAPABILITIES = {
   'check-overrides': 'check overrides',
   monitors: 'monitors',
+  'probe-definitions': 'TLS monitors, authentication and other monitor options',
   exec: 'remote commands and logs',
   modules: 'modules',
   'check-items': 'check items',

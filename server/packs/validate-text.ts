@@ -2,7 +2,8 @@ import { AppError } from '@/common/base/errors';
 import { parseYamlValue } from '@/common/base/parse-yaml';
 import { isRuleFile, parseRuleFile } from '@/common/metrics/rules/rule-file';
 import { validateOverrides } from '@/common/monitoring/check-override';
-import { monitorNameOf, parseMonitorFile } from '@/common/monitoring/monitor-file';
+import { parseMonitorFile } from '@/common/monitoring/monitor-file';
+import { monitorNameOf } from '@/common/monitoring/monitor-path';
 import { GLOBAL_SCOPE, type PackFileChange } from '@/common/packs/pack-revision';
 import { isOverridesPath, overridesFile } from '@/common/packs/parameters/parameter-overrides';
 

@@ -1,7 +1,7 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { SampleStore } from '@/agent/metrics/sample-store';
 import type { AgentEvaluators } from '@/agent/monitoring/expression/agent-evaluators';
-import { type ProbeHost, runProbe } from '@/agent/monitoring/probes/run-probe';
+import { type ProbeHost, runProbeBatch } from '@/agent/monitoring/probes/run-probe';
 import { findPack } from '@/agent/packs/find-in-pack';
 import type { PackTree } from '@/agent/packs/pack-tree';
 import { hostEvents } from '@/agent/platform/host-events/host-events';
@@ -60,7 +60,7 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
       const { host } = deps;
       if (host === undefined || deps.withDraft === undefined)
         throw new AppError('FORBIDDEN', 'This agent accepts no monitors from a server.');
-      return Promise.all(probes.map((probe) => runProbe(probe, host)));
+      return runProbeBatch(probes, host);
     },
     'preview-packs': (asked) => {
       const around = { ...deps.monitoring.planning(), evaluator: evaluators.reserved };

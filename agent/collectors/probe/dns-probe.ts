@@ -1,7 +1,7 @@
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import ipaddr from 'ipaddr.js';
-import type { DnsRecordType } from '@/common/monitoring/probe';
+import type { DnsRecordType } from '@/common/monitoring/probe-definition';
 import { ServiceError } from '../network/service-error';
 import { missingRecords, recordText } from './dns-records';
 import { downFor, type ProbeFinding, type ProbeRun } from './run-probes';

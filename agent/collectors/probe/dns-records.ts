@@ -1,5 +1,5 @@
 import { asciiHost } from '@/common/base/ascii-host';
-import type { DnsRecordType } from '@/common/monitoring/probe';
+import type { DnsRecordType } from '@/common/monitoring/probe-definition';
 
 const QUOTED = /"((?:\\.|[^"\\])*)"/g;
 

@@ -16,6 +16,8 @@ export interface HttpProbe extends HttpRequest {
   /** Maximum redirects to follow, to any destination. */
   readonly follow: number;
   readonly json: readonly JsonAssertion[];
+  /** The body must not follow a redirect to another origin. */
+  readonly hasSecretBody?: boolean;
 }
 
 export interface HttpFinding extends ProbeFinding {
@@ -47,8 +49,19 @@ export async function probeHttp(probe: HttpProbe, run: ProbeRun): Promise<HttpFi
     const next = redirected(request, status, Buffer.from(location, 'latin1').toString());
     if (next === undefined)
       return { status, ...downFor('redirected to an invalid or non-HTTP URL') };
+    if (exposesBody(probe, next))
+      return {
+        status,
+        ...downFor('redirected to another origin, which must not receive the secret in the body'),
+      };
     request = next;
   }
+}
+
+function exposesBody({ hasSecretBody = false, url }: HttpProbe, next: HttpRequest): boolean {
+  return (
+    hasSecretBody && next.body !== undefined && new URL(next.url).origin !== new URL(url).origin
+  );
 }
 
 function redirected(

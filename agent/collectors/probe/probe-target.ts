@@ -1,7 +1,6 @@
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 import { redactCredentials } from '@/common/base/redact';
 import { splitTarget, unknownOption } from '@/common/base/target-line';
-import type { Host } from '../host';
 
 /** One line of a list of targets, such as `https://shop/health expect=200 contains="all is well"`. */
 export interface ProbeTarget {
@@ -113,32 +112,4 @@ function durationIn(
   const ms = parseDuration(text);
   if (ms !== undefined && ms > 0 && ms <= maxMs) return ms;
   throw fault(`${name}=${text}: expected ${DURATION_FORM}, at most ${maxMs / 1_000}s`);
-}
-
-/**
- * @param text such as `db.example:5432` or `[2001:db8::1]:5432`
- * @throws {Error} if it is malformed, or has no port and there is no `portDefault`
- */
-export function hostAndPort(
-  { target, fault }: Pick<ProbeTarget, 'target' | 'fault'>,
-  portDefault?: number,
-): { readonly host: string; readonly port: number } {
-  const [, bracketed, plain, digits] =
-    /^(?:\[([\da-fA-F:.]+)\]|([^\s:/[\]@]+))(?::(\d{1,5}))?$/.exec(target) ?? [];
-  const host = bracketed ?? plain;
-  const port = digits === undefined ? portDefault : Number(digits);
-  if (host === undefined || port === undefined || port < 1 || port > 65_535) {
-    const example = portDefault === undefined ? 'db.example:5432' : `shop.example:${portDefault}`;
-    throw fault(`expected a host and port, such as ${example}`);
-  }
-  return { host, port };
-}
-
-/** The contents of the file named by `ca=`. */
-export function certificatesOf({ option, fault }: ProbeTarget, host: Host): string | undefined {
-  const path = option('ca');
-  if (path === undefined) return undefined;
-  const text = path.startsWith('/') ? host.tryText(path) : undefined;
-  if (text?.includes('-----BEGIN CERTIFICATE-----')) return text;
-  throw fault(`ca=${path}: expected the absolute path of a PEM certificate file`);
 }

@@ -1,103 +1,99 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host } from '@/agent/collectors/host';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
-import { chainExpiry, type PeerChain } from '@/agent/collectors/probe/certificate-expiry';
 import { probeDns } from '@/agent/collectors/probe/dns-probe';
-import { probeHttp } from '@/agent/collectors/probe/http-probe';
+import {
+  prepareDns,
+  prepareHttp,
+  prepareTcp,
+  prepareTls,
+} from '@/agent/collectors/probe/prepare-probe';
 import type { ProbeRun } from '@/agent/collectors/probe/run-probes';
 import { probeTcp } from '@/agent/collectors/probe/tcp-probe';
-import { DAY_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
-import { formatPlural } from '@/common/base/format';
 import type { Probe, ProbeResult } from '@/common/monitoring/probe';
-import { parseStatuses } from '@/common/monitoring/probe-expectations';
+import type { ProbeDefinition } from '@/common/monitoring/probe-definition';
+import { durationMs } from '@/common/monitoring/probe-fields';
+import { definitionOfProbe } from '@/common/monitoring/probe-request';
+import { type ProbeSecrets, secretsIn } from '@/common/monitoring/probe-secrets';
+import { checkHttp, checkTls, down } from './certificate-probes';
 import { ping } from './ping';
 
-export type ProbeHost = Pick<Host, 'nowMs' | 'wallMs' | 'run' | 'platform'>;
-type HttpProbe = Extract<Probe, { type: 'http' }>;
+export type ProbeHost = Pick<Host, 'nowMs' | 'wallMs' | 'run' | 'platform' | 'tryText'>;
 
-/** As in browsers. */
-const REDIRECTS_MAX = 20;
 const OUTPUT_LENGTH_MAX = 300;
+const SPACING_MS = 10;
+
+/** Starts probes one after another, so that they do not inflate each other's latency. */
+export function runProbeBatch(probes: readonly Probe[], host: ProbeHost): Promise<ProbeResult[]> {
+  return Promise.all(
+    probes.map((probe, index) => sleep(index * SPACING_MS).then(() => runProbe(probe, host))),
+  );
+}
 
 /** Probes a monitor's target from this host. Never rejects. */
 export async function runProbe(probe: Probe, host: ProbeHost): Promise<ProbeResult> {
-  const signal = timeLimit(new AbortController().signal, probe.timeoutMs);
-  const result = await dispatch(probe, host, { nowMs: () => host.nowMs(), signal }).catch(
-    (error: unknown) => down(messageOf(error)),
+  const secrets = probe.type === 'definition' ? probe.secrets : {};
+  const result = await measure(probe, secrets, host).catch(
+    (error: unknown): ProbeResult => ({
+      state: 'unknown',
+      output: messageOf(error),
+      latencyMs: null,
+    }),
   );
-  return { ...result, output: result.output.slice(0, OUTPUT_LENGTH_MAX).replaceAll('\0', '') };
+  // A target can reflect a secret in a redirect's URL.
+  const output = Object.values(secrets)
+    .flatMap((value) => (value.length < 4 ? [] : [value, encodeURIComponent(value.toWellFormed())]))
+    .reduce((text, value) => text.replaceAll(value, '***'), result.output);
+  return { ...result, output: output.slice(0, OUTPUT_LENGTH_MAX).replaceAll('\0', '') };
 }
 
-async function dispatch(probe: Probe, host: ProbeHost, run: ProbeRun): Promise<ProbeResult> {
-  switch (probe.type) {
-    case 'http':
-      return checkHttp(probe, host, run);
-    case 'tcp': {
-      const startMs = run.nowMs();
-      await probeTcp(probe, run);
-      return { state: 'ok', output: 'connected', latencyMs: run.nowMs() - startMs };
+/** Rejects if this host cannot run the probe, which says nothing about the target. */
+async function measure(probe: Probe, secrets: ProbeSecrets, host: ProbeHost): Promise<ProbeResult> {
+  const definition = definitionOfProbe(probe);
+  const run = prepare(definition, secrets, host);
+  const signal = timeLimit(new AbortController().signal, durationMs(definition.timeout));
+  const result = await run({ nowMs: () => host.nowMs(), signal }).catch((error: unknown) =>
+    down(messageOf(error)),
+  );
+  const { slow } = definition;
+  if (slow === undefined || (result.latencyMs ?? 0) <= durationMs(slow)) return result;
+  return { ...result, state: 'warning', output: `slower than ${slow}; ${result.output}` };
+}
+
+function prepare(
+  definition: ProbeDefinition,
+  secrets: ProbeSecrets,
+  host: ProbeHost,
+): (run: ProbeRun) => Promise<ProbeResult> {
+  switch (definition.type) {
+    case 'http': {
+      const hasSecretBody = secretsIn(definition.body).length > 0;
+      const request = { ...prepareHttp(definition, secrets, host), hasSecretBody };
+      return (run) => checkHttp(request, { ...definition, wallMs: host.wallMs() }, run);
     }
-    case 'dns': {
-      const query = { ...probe, type: probe.record, server: probe.server || undefined };
-      const { problem, answers, latencyMs } = await probeDns(query, run);
-      return problem === undefined
-        ? { state: 'ok', output: answers.join(', '), latencyMs }
-        : down(problem);
+    case 'tls': {
+      const handshake = prepareTls(definition, host);
+      return (run) => checkTls(handshake, { ...definition, wallMs: host.wallMs() }, run);
     }
+    case 'tcp':
+      return async (run) => {
+        const startMs = run.nowMs();
+        await probeTcp(prepareTcp(definition), run);
+        return { state: 'ok', output: 'connected', latencyMs: run.nowMs() - startMs };
+      };
+    case 'dns':
+      return async (run) => {
+        const { problem, answers, latencyMs } = await probeDns(prepareDns(definition), run);
+        return problem === undefined
+          ? { state: 'ok', output: answers.join(', '), latencyMs }
+          : down(problem);
+      };
     case 'ping':
-      return ping(probe, host);
+      return () =>
+        ping(
+          { type: 'ping', host: definition.target, timeoutMs: durationMs(definition.timeout) },
+          host,
+        );
   }
-}
-
-async function checkHttp(probe: HttpProbe, host: ProbeHost, run: ProbeRun): Promise<ProbeResult> {
-  const isExpected = parseStatuses(probe.statuses);
-  if (isExpected === undefined) return unknown(`invalid status codes ${probe.statuses}`);
-  const chains: [string, PeerChain][] = [];
-  const {
-    problem,
-    status,
-    totalMs = null,
-  } = await probeHttp(
-    {
-      url: probe.url,
-      method: 'GET',
-      headers: {},
-      body: undefined,
-      proxy: undefined,
-      ca: undefined,
-      verify: probe.verify,
-      isExpected,
-      contains: probe.contains || undefined,
-      follow: probe.follow ? REDIRECTS_MAX : 0,
-      json: [],
-      ...(probe.certificateDays > 0 && {
-        onChain: (...hop: [string, PeerChain]) => chains.push(hop),
-      }),
-    },
-    run,
-  );
-  if (problem !== undefined) return down(problem);
-  const result = { state: 'ok', output: `HTTP ${status}`, latencyMs: totalMs } as const;
-  const expiries = await Promise.all(
-    chains.map(async ([site, chain]) => ({ site, ...(await chainExpiry(chain, host.wallMs())) })),
-  );
-  const [first] = expiries.sort((a, b) => a.atMs - b.atMs);
-  if (first === undefined) return result;
-  const kind = first.issuer === undefined ? 'certificate' : `issuer certificate "${first.issuer}"`;
-  const certificate = first.site === new URL(probe.url).host ? kind : `${kind} of ${first.site}`;
-  const daysLeft = (first.atMs - host.wallMs()) / DAY_MS;
-  if (daysLeft < 0) return down(`the ${certificate} has expired`);
-  return {
-    ...result,
-    state: daysLeft < probe.certificateDays ? 'warning' : 'ok',
-    output: `${result.output}, ${certificate} expires in ${formatPlural(Math.floor(daysLeft), 'day')}`,
-  };
-}
-
-function down(output: string): ProbeResult {
-  return { state: 'critical', output, latencyMs: null };
-}
-
-function unknown(output: string): ProbeResult {
-  return { state: 'unknown', output, latencyMs: null };
 }

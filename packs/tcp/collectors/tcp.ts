@@ -1,20 +1,15 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { partitionTargets } from '@/agent/collectors/probe/partition-targets';
-import { hostAndPort, readTargets } from '@/agent/collectors/probe/probe-target';
-import {
-  downTargets,
-  PROBE_TIMEOUT_MS,
-  PROBE_TIMEOUT_MS_MAX,
-  PROBES_TIMEOUT_MS,
-  runProbes,
-} from '@/agent/collectors/probe/run-probes';
+import { prepareTcp } from '@/agent/collectors/probe/prepare-probe';
+import { readProbeTargets, type TimedTarget } from '@/agent/collectors/probe/read-probe-targets';
+import { downTargets, PROBES_TIMEOUT_MS, runProbes } from '@/agent/collectors/probe/run-probes';
 import {
   AVAILABILITY,
   availabilityOf,
   SPEED,
   speedOf,
 } from '@/agent/collectors/probe/target-findings';
-import { probeTcp, type TcpFinding } from '@/agent/collectors/probe/tcp-probe';
+import { probeTcp, type TcpFinding, type TcpProbe } from '@/agent/collectors/probe/tcp-probe';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 
 /** Connects and disconnects without sending data. */
@@ -71,18 +66,14 @@ export default defineCollector({
 });
 
 /** @throws {Error} naming the target and what was expected */
-export function readTcpTargets(texts: readonly string[], slowMs: number) {
-  const targets = readTargets(texts, {
-    parameter: 'tcp.targets',
+export function readTcpTargets(
+  texts: readonly string[],
+  slowMs: number,
+): (TimedTarget & TcpProbe)[] {
+  return readProbeTargets(texts, {
+    type: 'tcp',
     options: ['contains', 'timeout', 'slow'],
-    nameOf: (target) => target,
+    slowMs,
+    prepare: prepareTcp,
   });
-  const maxMs = PROBE_TIMEOUT_MS_MAX;
-  return targets.map((target) => ({
-    name: target.name,
-    ...hostAndPort(target),
-    contains: target.option('contains'),
-    timeoutMs: target.durationMs('timeout', { defaultMs: PROBE_TIMEOUT_MS, maxMs }),
-    slowMs: target.durationMs('slow', { defaultMs: slowMs, maxMs }),
-  }));
 }

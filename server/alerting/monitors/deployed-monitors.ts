@@ -1,6 +1,7 @@
 import { messageOf } from '@/common/base/errors';
-import { MONITORS_MAX, type MonitorDefinition } from '@/common/monitoring/monitor';
-import { monitorNameOf, parseMonitorFile } from '@/common/monitoring/monitor-file';
+import type { MonitorDefinition } from '@/common/monitoring/monitor';
+import { parseMonitorFile } from '@/common/monitoring/monitor-file';
+import { MONITORS_MAX, monitorNameOf } from '@/common/monitoring/monitor-path';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { findRevision, findTexts } from '@/server/packs/revision-store';

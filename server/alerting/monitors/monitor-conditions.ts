@@ -1,5 +1,5 @@
 import { type Condition, severityOfCheck } from '@/common/alerting/alert';
-import { MONITOR_PACK } from '@/common/monitoring/monitor-file';
+import { MONITOR_PACK } from '@/common/monitoring/monitor-path';
 import { failureResult } from '@/common/monitoring/monitor-state';
 import type { Sql } from '@/server/db/database';
 import { aboutNoNode } from '../external-condition-queries';

@@ -1,6 +1,6 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
-import { durationMs, type ProbedMonitor } from '@/common/monitoring/monitor';
+import type { ProbedMonitor } from '@/common/monitoring/monitor';
 import {
   failureResult,
   type Heartbeat,
@@ -9,6 +9,7 @@ import {
   roleResult,
 } from '@/common/monitoring/monitor-state';
 import type { MonitorResult } from '@/common/monitoring/monitor-view';
+import { durationMs } from '@/common/monitoring/probe-fields';
 import { createRoleStore } from '@/server/monitoring/roles/role-store';
 import { readStatusPage } from '../status-page/status-page-store';
 import type { DeployedMonitor, DeployedMonitors } from './deployed-monitors';

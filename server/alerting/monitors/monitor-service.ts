@@ -1,13 +1,14 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { CheckSpan } from '@/common/monitoring/check-span';
-import { MONITORS_MAX, type MonitorDefinition } from '@/common/monitoring/monitor';
+import type { MonitorDefinition } from '@/common/monitoring/monitor';
+import { monitorText } from '@/common/monitoring/monitor-file';
 import {
   MONITOR_PACK,
+  MONITORS_MAX,
   monitorNameOf,
   monitorPath,
-  monitorText,
-} from '@/common/monitoring/monitor-file';
+} from '@/common/monitoring/monitor-path';
 import type { MonitorResult, MonitorRow } from '@/common/monitoring/monitor-view';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
 import { GLOBAL_SCOPE, type SavedRevision } from '@/common/packs/pack-revision';

@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
-import { type ProbedMonitor, probeOf } from '@/common/monitoring/monitor';
+import type { ProbedMonitor } from '@/common/monitoring/monitor';
 import { plainResult, quorumResult } from '@/common/monitoring/monitor-state';
 import type { MonitorResult, NodeProbeResult } from '@/common/monitoring/monitor-view';
 import {
-  needsCurrentAgent,
-  PROBES_PER_REQUEST,
+  BASIC_PROBES_PER_REQUEST,
   type Probe,
   type ProbeResult,
   probeResult,
 } from '@/common/monitoring/probe';
+import { probeOf } from '@/common/monitoring/probe-request';
 import type { Database } from '@/server/db/database';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestNode } from '@/server/platform/requests/request-service';
@@ -126,7 +126,9 @@ export class Prober {
 
 /** Keeps probes that an older agent rejects apart from those that it can run. */
 function nextBatch(waiting: Waiting[]): Waiting[] {
-  const needs = waiting.slice(0, PROBES_PER_REQUEST).map(({ probe }) => needsCurrentAgent(probe));
+  const needs = waiting
+    .slice(0, BASIC_PROBES_PER_REQUEST)
+    .map(({ probe }) => probe.type === 'definition');
   const end = needs.indexOf(!needs[0]);
   return waiting.splice(0, end === -1 ? needs.length : end);
 }

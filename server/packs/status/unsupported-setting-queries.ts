@@ -5,7 +5,8 @@ import {
   matchingOverrides,
   overrideLine,
 } from '@/common/monitoring/check-override';
-import { monitorNameOf, parseMonitorFile } from '@/common/monitoring/monitor-file';
+import { parseMonitorFile } from '@/common/monitoring/monitor-file';
+import { monitorNameOf } from '@/common/monitoring/monitor-path';
 import { watchAppliesTo } from '@/common/monitoring/watch';
 import { levelOfScope, type PackFileText } from '@/common/packs/pack-revision';
 import { isOverridesPath, overridesOf } from '@/common/packs/parameters/parameter-overrides';

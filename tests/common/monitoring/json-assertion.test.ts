@@ -3,8 +3,6 @@ import { jsonProblem, parseJsonAssertion } from '@/common/monitoring/json-assert
 
 const BODY = JSON.stringify({ status: 'DOWN', healthy: false, errors: 0, token: 'YQ==' });
 
-const parse = (text: string) => parseJsonAssertion(text, (problem) => new Error(problem));
-
 test.each([
   ['status!==DOWN', false],
   ["status != 'DOWN'", false],
@@ -15,12 +13,12 @@ test.each([
   ['token=YQ==', true],
   ['errors', true],
 ])('%s holds: %s', (text, holds) => {
-  expect(jsonProblem(BODY, [parse(text)]) === undefined).toBe(holds);
+  expect(jsonProblem(BODY, [parseJsonAssertion(text)]) === undefined).toBe(holds);
 });
 
 test.each(['status!=DOWN && errors<1', 'status!=DOWN,db!=DOWN', 'errors< ', 'status!='])(
   '%s is rejected',
   (text) => {
-    expect(() => parse(text)).toThrow('json=: expected');
+    expect(() => parseJsonAssertion(text)).toThrow(/^expected (an assertion|one comparison)/);
   },
 );

@@ -16,7 +16,7 @@ test.each([
   ['type: http\ntarget: https://me:secret@shop.example', /must not contain credentials/],
   ['type: http\ntarget: https://shop.example\nexpect: ok', /expect: expected status codes/],
   ['type: tcp\ntarget: db.example', /expected a host and port/],
-  ['type: tcp\ntarget: db.example:5432\ncontains: x', /a monitor has no contains/],
+  ['type: tcp\ntarget: db.example:5432\nmethod: GET', /a monitor has no method/],
   ['type: ping\ntarget: -f', /expected a host name/],
   ['type: ping\ntarget: gw\ninterval: 1s', /interval: expected a duration/],
   ['type: ping\ntarget: gw\nquorum: 2', /quorum: expected at most 1/],

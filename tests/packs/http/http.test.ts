@@ -170,10 +170,11 @@ describe('a target of http', () => {
   test.each([
     ['shop.example', /expected a URL such as https:/],
     ['ftp://shop.example/', /expected a URL/],
-    ['https://me:hush@shop.example/', /must not contain a password/],
-    ['https://shop/ expect=6xx', /expect=6xx: expected statuses such as/],
-    ['https://shop/ expect=300-200', /expected statuses/],
-    ['https://shop/ follow=many', /at most 10/],
+    ['https://me:hush@shop.example/', /must not contain credentials/],
+    ['https://shop/ expect=6xx', /expect=6xx: expected status codes such as/],
+    ['https://shop/ expect=300-200', /expected status codes/],
+    ['https://shop/ follow=many', /follow=many: expected yes or no/],
+    ['https://shop/ follow=21', /follow=21: expected a whole number from 1 to 20/],
     ['https://shop/ verify=maybe', /expected yes or no/],
     ['https://shop/ timeout=1h', /at most 8s/],
   ])('%s is refused', (text, sentence) => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { hostAndPort, readTargets, TARGETS_MAX } from '@/agent/collectors/probe/probe-target';
+import { readTargets, TARGETS_MAX } from '@/agent/collectors/probe/probe-target';
+import { splitAddress } from '@/common/monitoring/probe-fields';
 
 const FORM = {
   parameter: 'http.targets',
@@ -54,8 +55,7 @@ describe('a target', () => {
 });
 
 describe('a host with its port', () => {
-  const read = (target: string, portDefault?: number) =>
-    hostAndPort({ target, fault: (sentence) => new Error(sentence) }, portDefault);
+  const read = splitAddress;
 
   test.each([
     ['db.example:5432', { host: 'db.example', port: 5432 }],
@@ -67,13 +67,13 @@ describe('a host with its port', () => {
 
   test('may omit the port if there is a default', () => {
     expect(read('shop.example', 443)).toEqual({ host: 'shop.example', port: 443 });
-    expect(() => read('shop.example')).toThrow('such as db.example:5432');
+    expect(read('shop.example')).toBeUndefined();
   });
 
   test.each(['', ':22', 'db:0', 'db:70000', 'db:x', '2001:db8::1:22', 'https://db:1', 'me@db:22'])(
     '%j is invalid',
     (text) => {
-      expect(() => read(text, 443)).toThrow('expected a host and port');
+      expect(read(text, 443)).toBeUndefined();
     },
   );
 });
