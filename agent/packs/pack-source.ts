@@ -37,7 +37,8 @@ export interface PackEntry {
 export const BUILT_IN_PACKS = '/inside/packs';
 
 const DEPTH_MAX = 6;
-const FILES_MAX = 2_000;
+/** Above the number of monitors, which share one pack. */
+const FILES_MAX = 2_500;
 
 /**
  * Lists the packs in a directory.

@@ -1,12 +1,15 @@
 import { z } from 'zod';
 import type { PackLevel } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
+import { MONITORS_MAX, withoutMonitors } from '@/common/monitoring/monitor-path';
 import type { PackEdited } from './edits/pack-edit';
 import { packSecret } from './parameters/pack-secret';
 import { rolloutPlan } from './rollout';
 
 /** Per-revision limit, enforced by agents. */
 const REVISION_FILES_MAX = 1_500;
+/** Monitors are not deployed to agents, so they have their own limit. */
+const ALL_FILES_MAX = REVISION_FILES_MAX + MONITORS_MAX;
 const REVISION_BYTES_MAX = 4 * 1_048_576;
 const PACK_FILE_BYTES_MAX = 262_144;
 /** The request size limit, allowing for JSON escapes. */
@@ -62,15 +65,15 @@ const revisionFile = z.strictObject({
 export type RevisionFile = z.infer<typeof revisionFile>;
 
 /** All files of a revision, by path. */
-export const revisionFiles = z
-  .array(revisionFile)
-  .max(REVISION_FILES_MAX, `expected at most ${REVISION_FILES_MAX} files`)
-  .superRefine((files, context) => {
-    const problem = filesProblem(files);
-    if (problem !== undefined) context.addIssue({ code: 'custom', message: problem });
-  });
+export const revisionFiles = z.array(revisionFile).superRefine((files, context) => {
+  const problem = filesProblem(files);
+  if (problem !== undefined) context.addIssue({ code: 'custom', message: problem });
+});
 
 function filesProblem(files: readonly RevisionFile[]): string | undefined {
+  const deployed = withoutMonitors(files).length;
+  if (deployed > REVISION_FILES_MAX) return `expected at most ${REVISION_FILES_MAX} files`;
+  if (files.length - deployed > MONITORS_MAX) return `expected at most ${MONITORS_MAX} monitors`;
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
   if (bytes > REVISION_BYTES_MAX) {
     return `expected at most ${REVISION_BYTES_MAX} bytes in total, found ${bytes}`;
@@ -88,8 +91,11 @@ export function sizeProblem(
   const large = files.find(({ bytes }) => bytes > PACK_FILE_BYTES_MAX);
   if (large !== undefined)
     return `${large.path} has ${large.bytes} bytes; a deployed file can have ${PACK_FILE_BYTES_MAX / 1_024} KiB. Split it.`;
-  if (files.length > REVISION_FILES_MAX)
-    return `Found ${files.length} files; a revision can have ${REVISION_FILES_MAX}.`;
+  const deployed = withoutMonitors(files).length;
+  if (files.length - deployed > MONITORS_MAX)
+    return `Found ${files.length - deployed} monitors; the limit is ${MONITORS_MAX}.`;
+  if (deployed > REVISION_FILES_MAX)
+    return `Found ${deployed} files; a revision can have ${REVISION_FILES_MAX}.`;
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
   return bytes > REVISION_BYTES_MAX
     ? `The files have ${bytes} bytes; a revision can have ${REVISION_BYTES_MAX / 1_048_576} MiB.`
@@ -123,7 +129,7 @@ export const packDraft = z.strictObject({
   scope: packScope,
   /** The base revision. A newer one causes a conflict instead of being overwritten. */
   base: z.number().int().min(0),
-  changes: z.array(packFileChange).max(REVISION_FILES_MAX),
+  changes: z.array(packFileChange).max(2 * ALL_FILES_MAX),
 });
 
 export type PackDraft = z.infer<typeof packDraft>;

@@ -1,4 +1,5 @@
 import type { Clock } from '@/common/base/clock';
+import { withoutMonitors } from '@/common/monitoring/monitor-path';
 import {
   DEPLOYMENT_VALID_MS,
   type PackDeployment,
@@ -85,7 +86,8 @@ export class DeploymentSigner {
     const { database, identity, clock } = this.#deps;
     const revision = await findRevision(database, scope, wanted);
     if (revision === undefined) return undefined;
-    const { number, files } = revision;
+    const { number, omitsMonitors } = revision;
+    const files = omitsMonitors ? withoutMonitors(revision.files) : revision.files;
     const issuedMs = clock.wallMs();
     const expiresMs = issuedMs + DEPLOYMENT_VALID_MS;
     const undone = await rolledBackBefore(database, scope, number);

@@ -1,4 +1,5 @@
 import { AppError, messageOf } from '@/common/base/errors';
+import { withoutMonitors } from '@/common/monitoring/monitor-path';
 import {
   type FleetPreview,
   isNoChange,
@@ -21,10 +22,11 @@ const TEXT_LENGTH_MAX = 250_000;
  * @throws {AppError} INVALID for a draft too large to send
  */
 export async function previewPush(
-  draft: PackDraft,
+  whole: PackDraft,
   nodes: readonly Node[],
   { ask }: RequestService,
 ): Promise<FleetPreview> {
+  const draft = { ...whole, changes: withoutMonitors(whole.changes) };
   const length = draft.changes.reduce((sum, { text }) => sum + (text?.length ?? 0), 0);
   if (length > TEXT_LENGTH_MAX) {
     const message = `The changed files have ${length} characters, and the preview limit is ${TEXT_LENGTH_MAX}. Preview fewer files at once.`;

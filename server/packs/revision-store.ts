@@ -11,6 +11,8 @@ export interface StoredRevision {
   readonly source: string;
   /** The revision that exactly matched that directory; 0 for none. */
   readonly sourced: number;
+  /** False for revisions of version 0.1.0: an agent refuses other files under the same number. */
+  readonly omitsMonitors?: boolean;
 }
 
 export interface NewRevision extends StoredRevision {
@@ -27,7 +29,7 @@ export async function findRevision(
   number?: number,
 ): Promise<StoredRevision | undefined> {
   const { rows } = await sql.query<StoredRevision>(
-    `SELECT scope, number, files, source, sourced FROM "PackRevision"
+    `SELECT scope, number, files, source, sourced, "omitsMonitors" FROM "PackRevision"
      WHERE scope = $1 AND ($2::int4 IS NULL OR number = $2) ORDER BY number DESC LIMIT 1`,
     [scope, number ?? null],
   );
@@ -115,8 +117,8 @@ export async function hasNodeAhead(sql: Sql, scope: string): Promise<boolean> {
 export async function addRevision(sql: Sql, revision: NewRevision): Promise<void> {
   const { scope, number, files, changed, author, reason, createdMs, source, sourced } = revision;
   await sql.query(
-    `INSERT INTO "PackRevision" (scope, number, files, changed, author, reason, "createdAt", source, sourced)
-     VALUES ($1, $2, $3::jsonb, $4::jsonb, $5, $6, $7, $8, $9)`,
+    `INSERT INTO "PackRevision" (scope, number, files, changed, author, reason, "createdAt", source, sourced, "omitsMonitors")
+     VALUES ($1, $2, $3::jsonb, $4::jsonb, $5, $6, $7, $8, $9, true)`,
     [
       ...[scope, number, JSON.stringify(files), JSON.stringify(changed)],
       ...[author, reason, new Date(createdMs), source, sourced],

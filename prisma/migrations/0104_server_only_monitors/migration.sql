@@ -1,0 +1,1 @@
+ALTER TABLE "PackRevision" ADD COLUMN "omitsMonitors" BOOLEAN NOT NULL DEFAULT false;
