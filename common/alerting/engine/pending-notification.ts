@@ -287,13 +287,15 @@ function isNewlyCritical({ subject: { condition }, from }: Change): boolean {
   return condition.severity === 'critical' && from?.severity !== 'critical';
 }
 
-/** After a flapping notification, nothing more is sent until it ends. */
+/** After a flapping notification, only a rise to critical is sent until it ends. */
 function needsNotification(
   { condition }: Subject,
   notified: NotifiedSubject,
   hold: Suppression | null,
 ): boolean {
-  if (hold !== null || (notified.isFlapping && condition.isFlapping)) return false;
+  if (hold !== null) return false;
+  if (notified.isFlapping && condition.isFlapping)
+    return condition.severity === 'critical' && notified.severity !== 'critical';
   if (Boolean(notified.isMissing) !== Boolean(condition.isMissing)) return true;
   return notified.severity !== condition.severity || notified.isFlapping !== condition.isFlapping;
 }
