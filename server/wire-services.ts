@@ -106,9 +106,9 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     log: log.part('backups'),
   });
   const enrolment = await openEnrolmentModule({ ...stored, log: log.part('enrolment') });
-  const requestModule = openRequestModule({ ...base, log: log.part('requests') });
-  const { requests } = requestModule;
   const encryption = await openSecretsModule(deps);
+  const requestModule = openRequestModule({ ...base, ...encryption, log: log.part('requests') });
+  const { requests } = requestModule;
   const shared = {
     ...stored,
     ...encryption,

@@ -1,3 +1,4 @@
+import type { MonitorLabel } from '@/common/monitoring/monitor-label';
 import type { Severity, SubjectKind } from './alert';
 
 /**
@@ -78,6 +79,8 @@ export interface MessageChange {
   readonly check: string | null;
   /** The mount, unit or other item of the check. */
   readonly item?: string;
+  /** Set for the alert of a monitor. */
+  readonly monitor?: MonitorLabel;
   /** No longer monitored: the problem is closed without a recovery, and `to` is `unknown`. */
   readonly isGone?: true;
   /** For a node: its agent stopped, as opposed to the host. */

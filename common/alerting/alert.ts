@@ -1,5 +1,6 @@
 import type { CheckState } from '@/common/base/check-state';
 import type { NodeState } from '@/common/fleet/node';
+import type { MonitorLabel } from '@/common/monitoring/monitor-label';
 
 /** Severities in ascending order. */
 export const SEVERITIES = ['unknown', 'warning', 'critical'] as const;
@@ -26,6 +27,8 @@ export interface AlertSubject {
   readonly check: string | null;
   /** The mount, unit or other item of a check with `for_each`. It also ends the key. */
   readonly item?: string;
+  /** Set for the alert of a monitor. */
+  readonly monitor?: MonitorLabel;
 }
 
 /** The current state of an alert subject, independent of notifications. */
@@ -53,8 +56,13 @@ export interface Condition extends AlertSubject {
   readonly order?: number;
 }
 
-/** `/data (linux.disks)` for an item, otherwise the check ID. Empty for a node. */
-export function subjectName({ check, item }: Pick<AlertSubject, 'check' | 'item'>): string {
+/** `/data (linux.disks)` for an item, the title for a monitor, otherwise the check ID. Empty for a node. */
+export function subjectName({
+  check,
+  item,
+  monitor,
+}: Pick<AlertSubject, 'check' | 'item' | 'monitor'>): string {
+  if (monitor !== undefined) return monitor.title;
   return item === undefined ? (check ?? '') : `${item} (${check})`;
 }
 

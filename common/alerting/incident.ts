@@ -1,5 +1,6 @@
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { EvidenceSummary } from '@/common/monitoring/check-evidence';
+import type { MonitorLabel } from '@/common/monitoring/monitor-label';
 import type { Severity, SubjectKind } from './alert';
 import type { MessageKind } from './alert-message';
 import type { IncidentStatus } from './alert-query';
@@ -71,6 +72,8 @@ export interface IncidentMember {
   readonly check: string | null;
   /** The mount, unit or other item of the check. */
   readonly item?: string;
+  /** Set for the alert of a monitor. */
+  readonly monitor?: MonitorLabel;
   /** The item was expected, but is no longer there. */
   readonly isMissing?: boolean;
   /** It has never had a result, so it needs to be set up. */

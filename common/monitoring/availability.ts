@@ -137,9 +137,10 @@ export function availablePercent({
   return upMs + downMs === 0 ? null : (100 * upMs) / (upMs + downMs);
 }
 
-/** `99.987 %`: never rounded up, so that 100 % means always. */
+/** `99.987 %` or `15.5 %`: never rounded up, so that 100 % means always. */
 export function percentText(percent: number): string {
-  return `${Math.floor(percent * 1_000) / 1_000} %`;
+  const scale = percent < 90 ? 10 : 1_000;
+  return `${Math.floor(percent * scale) / scale} %`;
 }
 
 /** Sums availability across nodes. */

@@ -1,13 +1,9 @@
 import { formatDuration } from '@/common/base/duration';
 import { formatExact } from '@/common/base/format';
-import { RETURN_MS_MAX } from '@/common/fleet/node';
 import { type HeartbeatMonitor, nextHeartbeatMs } from './monitor';
-import type { MonitorResult, MonitorStatus, NodeProbeResult } from './monitor-view';
+import type { MonitorResult, NodeProbeResult } from './monitor-view';
 import { durationMs } from './probe-fields';
 import type { RoleCounts } from './role-view';
-
-const LATENCIES_MAX = 60;
-const MEASURED: ReadonlySet<MonitorResult['state']> = new Set(['ok', 'warning', 'critical']);
 
 export function plainResult(state: MonitorResult['state'], output: string): MonitorResult {
   return { state, output, latencyMs: null, nodes: [] };
@@ -38,6 +34,27 @@ export function quorumResult(nodes: readonly NodeProbeResult[], quorum: number):
   };
 }
 
+/** Losing the nodes that saw the target down is not a recovery. */
+export function withLostVotes(
+  result: MonitorResult,
+  before: readonly NodeProbeResult[],
+  quorum: number,
+): MonitorResult {
+  const isDown = ({ state, wasDown = false }: NodeProbeResult): boolean =>
+    wasDown || state === 'critical';
+  const lost = before.filter(
+    (one) =>
+      isDown(one) &&
+      !result.nodes.some(({ node, state }) => node === one.node && state !== 'unknown'),
+  );
+  // A lost node that was picked automatically and has no replacement no longer appears by name.
+  const nodes = result.nodes.map((one) =>
+    one.state === 'unknown' && lost.pop() ? { ...one, wasDown: true } : one,
+  );
+  const isUnsure = result.state !== 'critical' && nodes.filter(isDown).length >= quorum;
+  return { ...result, nodes, state: isUnsure ? 'unknown' : result.state };
+}
+
 export interface Heartbeat {
   readonly atMs: number;
   readonly isFailure: boolean;
@@ -45,6 +62,15 @@ export interface Heartbeat {
 
 export function failureResult(atMs: number): MonitorResult {
   return plainResult('critical', `the job reported a failure at ${formatExact(atMs, 'UTC')}`);
+}
+
+/** When the next heartbeat is expected, excluding the grace time. */
+export function heartbeatDueMs(
+  monitor: HeartbeatMonitor,
+  received: Heartbeat | undefined,
+  activeMs: number,
+): number {
+  return nextHeartbeatMs(monitor, Math.max(received?.atMs ?? activeMs, activeMs));
 }
 
 /** @param activeMs when the monitor was created or resumed */
@@ -57,7 +83,7 @@ export function heartbeatResult(
   const last = received !== undefined && received.atMs >= activeMs ? received : undefined;
   const lastText = last && formatExact(last.atMs, 'UTC');
   if (last?.isFailure) return failureResult(last.atMs);
-  const dueMs = nextHeartbeatMs(monitor, last?.atMs ?? activeMs);
+  const dueMs = heartbeatDueMs(monitor, received, activeMs);
   const graceMs = durationMs(monitor.grace);
   if (nowMs > dueMs + graceMs) {
     const due = formatExact(dueMs, 'UTC');
@@ -75,46 +101,4 @@ export function roleResult(counts: RoleCounts | undefined): MonitorResult {
   const { passing = 0, failing = 0, silent = 0 } = counts ?? {};
   if (passing > 0) return plainResult(failing + silent > 0 ? 'warning' : 'ok', '');
   return plainResult(failing + silent > 0 ? 'critical' : 'unknown', '');
-}
-
-export interface StatusPolicy {
-  readonly attempts: number;
-  readonly intervalMs: number;
-  readonly isPaused: boolean;
-  /** Delays `unknown` until agents have had time to reconnect. */
-  readonly awaitsNodes: boolean;
-}
-
-export function nextStatus(
-  before: MonitorStatus | undefined,
-  result: MonitorResult,
-  { attempts, intervalMs, isPaused, awaitsNodes }: StatusPolicy,
-  nowMs: number,
-): MonitorStatus {
-  const failures = (before?.failures ?? 0) + 1;
-  const failingSinceMs = before?.failingSinceMs ?? nowMs;
-  const waits: Partial<Record<MonitorResult['state'], boolean>> = {
-    unknown: awaitsNodes && nowMs - failingSinceMs < RETURN_MS_MAX,
-    critical: failures < attempts,
-  };
-  const confirmed = before?.state ?? 'pending';
-  const isSoft =
-    confirmed !== 'pending' && confirmed !== result.state && waits[result.state] === true;
-  const state = isSoft ? confirmed : result.state;
-  return {
-    ...result,
-    state,
-    sinceMs: before?.state === state ? before.sinceMs : nowMs,
-    checkedMs: nowMs,
-    expiresMs: nowMs + 2 * intervalMs + RETURN_MS_MAX,
-    activeMs: isPaused ? null : (before?.activeMs ?? nowMs),
-    failures: isSoft ? failures : 0,
-    failingSinceMs: isSoft ? failingSinceMs : null,
-    hasWorked: hasWorked(before, state),
-    latencies: [...(before?.latencies ?? []), result.latencyMs].slice(-LATENCIES_MAX),
-  };
-}
-
-function hasWorked(before: MonitorStatus | undefined, state: MonitorResult['state']): boolean {
-  return before?.hasWorked === true || MEASURED.has(before?.state ?? state) || MEASURED.has(state);
 }

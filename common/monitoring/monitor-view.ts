@@ -1,11 +1,14 @@
-import type { CheckState } from '@/common/base/check-state';
+import type { CheckState, ResultState } from '@/common/base/check-state';
 import type { Availability } from './availability';
 import type { CheckSpan } from './check-span';
 import type { MonitorDefinition } from './monitor';
+import type { MonitorLabel } from './monitor-label';
 import type { ProbeResult } from './probe';
 
 export interface NodeProbeResult extends ProbeResult {
   readonly node: string;
+  /** It has no result now, and its last result was a failure. */
+  readonly wasDown?: boolean;
 }
 
 /** One evaluation of a monitor. */
@@ -29,6 +32,10 @@ export interface MonitorStatus extends MonitorResult {
   readonly failingSinceMs: number | null;
   /** Whether it has ever had a measured result. */
   readonly hasWorked?: boolean;
+  readonly isFlapping?: boolean;
+  /** Confirmed results for flap detection, oldest first. */
+  readonly recent?: readonly ResultState[];
+  readonly about?: MonitorLabel;
   /** Recent latencies, oldest first. */
   readonly latencies: readonly (number | null)[];
 }
@@ -52,4 +59,59 @@ export function activeMonitorStates(monitors: readonly MonitorRow[]): readonly C
   return monitors
     .filter(({ definition }) => !definition?.paused)
     .map(({ status }) => status?.state ?? 'pending');
+}
+
+export const MONITOR_FILTERS = ['down', 'warning', 'unknown', 'pending', 'up', 'paused'] as const;
+export type MonitorFilter = (typeof MONITOR_FILTERS)[number];
+export const MONITORS_PER_PAGE = 50;
+/** Latency samples are stored under this source, with the label `monitor`. */
+export const MONITOR_SOURCE = 'monitors';
+export const LATENCY_METRIC = 'monitor_latency_seconds';
+
+export interface MonitorPage {
+  /** Worst first, then by title. */
+  readonly rows: readonly MonitorRow[];
+  /** The matches on all pages. */
+  readonly names: readonly string[];
+  /** Matches by status, ignoring the status filter. */
+  readonly counts: Readonly<Record<MonitorFilter, number>>;
+  /** The tags of all monitors. */
+  readonly tags: readonly string[];
+}
+
+export interface MonitorOutage {
+  readonly startMs: number;
+  /** Null until a recovery is observed. */
+  readonly endMs: number | null;
+  /** The output when it began. Empty for outages recorded by version 0.1.0. */
+  readonly output: string;
+}
+
+export interface MonitorDetail extends MonitorRow {
+  /** Up to 100 unplanned outages of the last 90 days, newest first. */
+  readonly outages: readonly MonitorOutage[];
+  /** Names of the secrets that are stored for its current request. */
+  readonly storedSecrets: readonly string[];
+  /** Active silences that cover it. */
+  readonly silences: readonly {
+    readonly id: string;
+    readonly createdBy: string;
+    readonly endMs: number;
+  }[];
+}
+
+/** What an import does with one line. */
+export interface ImportedLine {
+  readonly line: number;
+  /** `exists`: an identical monitor exists, so the line is skipped. */
+  readonly outcome: 'add' | 'exists' | 'error';
+  readonly name: string;
+  readonly definition: MonitorDefinition | null;
+  readonly error: string;
+}
+
+export interface MonitorImport {
+  readonly lines: readonly ImportedLine[];
+  /** Why the monitors are not active yet, such as a required approval; otherwise empty. */
+  readonly pending: string;
 }

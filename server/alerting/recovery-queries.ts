@@ -33,6 +33,8 @@ export async function findRecoveries(
     const text = isServerOutage(problem)
       ? 'agents report to the server again'
       : texts.get(problem.key);
-    return text === undefined ? [] : [{ ...problem, severity: 'ok', sinceMs: nowMs, text }];
+    return text === undefined
+      ? []
+      : [{ ...problem, severity: 'ok', isFlapping: false, sinceMs: nowMs, text }];
   });
 }

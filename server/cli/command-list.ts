@@ -6,6 +6,7 @@ import { CREATE_ADMIN_COMMANDS } from './commands/create-admin';
 import { DASHBOARD_COMMANDS } from './commands/dashboards';
 import { EDIT_COMMANDS } from './commands/edit-pack';
 import { ENROLMENT_COMMANDS } from './commands/enrolment';
+import { MONITOR_COMMANDS } from './commands/monitors';
 import { MOVE_COMMANDS } from './commands/move';
 import { POLICY_COMMANDS } from './commands/pack-policy';
 import { SECRET_COMMANDS } from './commands/pack-secrets';
@@ -29,6 +30,7 @@ export const COMMANDS: readonly Command[] = [
   ...TOKEN_COMMANDS,
   ...SERVICE_COMMANDS,
   ...ENROLMENT_COMMANDS,
+  ...MONITOR_COMMANDS,
   ...PACK_COMMANDS,
   ...EDIT_COMMANDS,
   ...SECRET_COMMANDS,
@@ -49,6 +51,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   tokens: 'Manage API tokens.',
   'join-token': 'Manage join tokens.',
   keys: 'Manage server identity keys.',
+  monitors: 'Manage monitors.',
   packs: 'Deploy packs to nodes.',
   'packs parameters': 'Manage pack parameters for all nodes, zones, groups and nodes.',
   'packs secrets': 'Manage secret pack parameters.',

@@ -2,13 +2,14 @@ import { createElement } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, test } from 'vitest';
 import { MonitorState } from '@/app/(dashboard)/monitors/_components/monitor-status';
-import { nextStatus, plainResult } from '@/common/monitoring/monitor-state';
+import { nextStatus } from '@/common/monitoring/monitor-lifecycle';
+import { plainResult } from '@/common/monitoring/monitor-state';
 import type { MonitorResult, MonitorRow } from '@/common/monitoring/monitor-view';
 
 const POLICY = { attempts: 2, intervalMs: 60_000, isPaused: false, awaitsNodes: true };
 
 function labelAfter(first: MonitorResult['state'], second: MonitorResult['state']): string {
-  const before = nextStatus(undefined, plainResult(first, ''), POLICY, 0);
+  const before = nextStatus(undefined, plainResult(first, ''), { ...POLICY, attempts: 1 }, 0);
   const monitor: MonitorRow = {
     name: 'shop',
     title: 'Shop',

@@ -43,7 +43,9 @@ export async function runProbe(probe: Probe, host: ProbeHost): Promise<ProbeResu
   );
   // A target can reflect a secret in a redirect's URL.
   const output = Object.values(secrets)
-    .flatMap((value) => (value.length < 4 ? [] : [value, encodeURIComponent(value.toWellFormed())]))
+    .flatMap((value) =>
+      value.length < 4 ? [] : [value, encodeURIComponent(Buffer.from(value).toString())],
+    )
     .reduce((text, value) => text.replaceAll(value, '***'), result.output);
   return { ...result, output: output.slice(0, OUTPUT_LENGTH_MAX).replaceAll('\0', '') };
 }

@@ -168,11 +168,13 @@ function writeChange(
 ): MessageChange {
   const { kind, nodeId, nodeName, zone, groups, check, sinceMs, text, isFlapping } = condition;
   const path = `/nodes/${encodeURIComponent(nodeId ?? '')}${kind === 'check' ? '/checks' : ''}`;
-  const link = url === null || nodeId === null ? null : `${url}${path}`;
+  const { item, monitor, isAgentStopped } = condition;
+  const page = monitor === undefined ? nodeId && path : `/monitors/${monitor.name}`;
+  const link = url === null || page === null ? null : `${url}${page}`;
   const place = { kind, nodeId, nodeName, zone, groups, check };
-  const { item, isAgentStopped } = condition;
   const optional = {
     ...(item !== undefined && { item }),
+    ...(monitor && { monitor }),
     ...(isGone && { isGone }),
     ...(isAgentStopped && { isAgentStopped }),
   };

@@ -116,7 +116,11 @@ function outputTitle(subjects: readonly Named[]): string | undefined {
   const output = clipped(line.replace(/ \(threshold [^)]*\)/, ''), OUTPUT_LENGTH_MAX);
   const unknown = `${checkOf(first)} ${first.condition.neverWorked ? 'needs set-up' : 'has no result'}: ${output}`;
   if (isMonitor(first.condition))
-    return severity === 'unknown' ? unknown : `${check} is ${severity}: ${output}`;
+    return {
+      unknown,
+      warning: `${checkOf(first)}: ${output}`,
+      critical: `${checkOf(first)} is down: ${output}`,
+    }[first.severity];
   if (kind !== 'check') return undefined;
   const nodes = subjects.length <= NAMES_MAX ? namesOf(subjects) : `${subjects.length} nodes`;
   if (severity === 'unknown') return `${nodes}: ${unknown}`;
@@ -128,6 +132,12 @@ function checkOf({ condition }: Named): string {
 }
 
 function checkTitle(what: string, subjects: readonly Named[], tense: Tense): string {
+  if (
+    subjects.every(
+      (one) => isMonitor(one.condition) && one.severity === 'critical' && !one.isFlapping,
+    )
+  )
+    return `${what} ${DOWN[tense][0]}`;
   const [head, ...others] = groupsOf(subjects, tense).map((group) => ({
     state: stateOf(group, tense),
     place: placeOf(group),

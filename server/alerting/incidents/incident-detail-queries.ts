@@ -83,10 +83,11 @@ async function findMembers(database: Database, id: bigint): Promise<readonly Inc
 function memberOf(stored: StoredMember): IncidentMember {
   const { condition, isGone, hold, output, toldTo, evidence } = stored;
   const { key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping } = condition;
-  const { item, isMissing, neverWorked } = condition;
+  const { item, monitor, isMissing, neverWorked } = condition;
   return {
     ...{ key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping },
     ...(item !== undefined && { item }),
+    ...(monitor && { monitor }),
     ...(isMissing && { isMissing }),
     ...(neverWorked && { neverWorked }),
     ...(isGone && { isGone }),

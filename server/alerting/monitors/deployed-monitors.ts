@@ -1,7 +1,7 @@
-import { messageOf } from '@/common/base/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import type { MonitorDefinition } from '@/common/monitoring/monitor';
 import { parseMonitorFile } from '@/common/monitoring/monitor-file';
-import { MONITORS_MAX, monitorNameOf } from '@/common/monitoring/monitor-path';
+import { monitorNameOf } from '@/common/monitoring/monitor-path';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { findRevision, findTexts } from '@/server/packs/revision-store';
@@ -20,7 +20,9 @@ export interface DeployedMonitor {
 export class DeployedMonitors {
   readonly #sql: Sql;
   #revision = 0;
-  #monitors: readonly DeployedMonitor[] = [];
+  #monitors: Promise<readonly DeployedMonitor[]> = Promise.resolve([]);
+  /** By path and hash, so that a revision parses only its changed files. */
+  #parsed = new Map<string, DeployedMonitor>();
 
   constructor(sql: Sql) {
     this.#sql = sql;
@@ -29,23 +31,44 @@ export class DeployedMonitors {
   async list(): Promise<readonly DeployedMonitor[]> {
     const { revision } = await revisionFor(this.#sql, GLOBAL_SCOPE, '');
     if (revision === this.#revision) return this.#monitors;
+    this.#revision = revision;
+    this.#monitors = this.#load(revision).catch((error: unknown) => {
+      this.#revision = -1;
+      throw error;
+    });
+    return this.#monitors;
+  }
+
+  /** @throws {AppError} NOT_FOUND */
+  async find(name: string): Promise<DeployedMonitor> {
+    const monitor = (await this.list()).find((one) => one.name === name);
+    if (monitor === undefined) throw new AppError('NOT_FOUND', `Monitor ${name} not found.`);
+    return monitor;
+  }
+
+  async #load(revision: number): Promise<readonly DeployedMonitor[]> {
     const stored = await findRevision(this.#sql, GLOBAL_SCOPE, revision);
     const files = (stored?.files ?? []).filter(({ path }) => monitorNameOf(path) !== undefined);
+    const known = this.#parsed;
     const texts = await findTexts(
       this.#sql,
-      files.map(({ sha256 }) => sha256),
+      files.filter(({ path, sha256 }) => !known.has(path + sha256)).map(({ sha256 }) => sha256),
     );
-    this.#monitors = files.map(({ path, sha256 }, index) => {
-      const file = { name: monitorNameOf(path) ?? '', sha256 };
-      try {
-        if (index >= MONITORS_MAX)
-          throw new Error(`not run: the limit is ${MONITORS_MAX} monitors`);
-        return { ...file, definition: parseMonitorFile(path, texts.get(sha256) ?? ''), error: '' };
-      } catch (error) {
-        return { ...file, definition: null, error: messageOf(error) };
-      }
-    });
-    this.#revision = revision;
-    return this.#monitors;
+    this.#parsed = new Map(
+      files.map(({ path, sha256 }) => [
+        path + sha256,
+        known.get(path + sha256) ?? parse(path, sha256, texts.get(sha256) ?? ''),
+      ]),
+    );
+    return [...this.#parsed.values()];
+  }
+}
+
+function parse(path: string, sha256: string, text: string): DeployedMonitor {
+  const file = { name: monitorNameOf(path) ?? '', sha256 };
+  try {
+    return { ...file, definition: parseMonitorFile(path, text), error: '' };
+  } catch (error) {
+    return { ...file, definition: null, error: messageOf(error) };
   }
 }

@@ -13,6 +13,8 @@ export function monitorSubject(name: string): ReturnType<typeof aboutNoNode> {
 export async function findMonitorConditions(sql: Sql): Promise<Condition[]> {
   return (await findFailingMonitors(sql)).map(({ name, status, failedAt }) => ({
     ...monitorSubject(name),
+    monitor: status.about ?? { name, title: name, target: '' },
+    isFlapping: status.isFlapping ?? false,
     severity: severityOfCheck(status.state),
     sinceMs: status.sinceMs,
     text: status.output,

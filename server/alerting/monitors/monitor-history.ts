@@ -30,7 +30,7 @@ export async function readMonitorHistory(
   nowMs: number,
 ): Promise<Map<string, MonitorHistory>> {
   const within = { startMs: nowMs - HISTORY_DAYS * DAY_MS, endMs: nowMs + NOTICE_MS };
-  const stored = await findMonitors(sql);
+  const stored = await findMonitors(sql, names);
   const changes = await findMonitorSpans(sql, names);
   const silences = await findPastMaintenance(sql, within.startMs);
   const histories = new Map<string, MonitorHistory>();
@@ -51,7 +51,7 @@ export async function readMonitorHistory(
   return histories;
 }
 
-function maintenanceOf(
+export function maintenanceOf(
   name: string,
   silences: readonly StoredSilence[],
   within: SilenceSpan,

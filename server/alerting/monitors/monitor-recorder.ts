@@ -1,29 +1,48 @@
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { CheckSpan } from '@/common/monitoring/check-span';
-import { nextStatus, type StatusPolicy } from '@/common/monitoring/monitor-state';
-import type { MonitorResult, MonitorStatus } from '@/common/monitoring/monitor-view';
+import type { MonitorLabel } from '@/common/monitoring/monitor-label';
+import { nextStatus, type StatusPolicy } from '@/common/monitoring/monitor-lifecycle';
+import {
+  LATENCY_METRIC,
+  MONITOR_SOURCE,
+  type MonitorResult,
+  type MonitorStatus,
+} from '@/common/monitoring/monitor-view';
 import type { Database } from '@/server/db/database';
 import type { SampleReceiver } from '@/server/metrics/prometheus/sample-receiver';
 import { batchOf } from '@/server/metrics/prometheus/series-batch';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
-import { deleteMonitors, findMonitors, saveMonitorStatus } from './monitor-store';
+import type { MonitorSecrets } from './monitor-secrets';
+import {
+  deleteMonitors,
+  EVENT_RETENTION_MS,
+  findMonitors,
+  type MonitorEvent,
+  ROLE_PREFIX,
+  saveMonitorEvents,
+  saveMonitorStatuses,
+} from './monitor-store';
 
 export interface MonitorRecorderDeps {
   readonly database: Database;
   readonly received: Pick<SampleReceiver, 'takeFrom'>;
+  readonly monitorSecrets: Pick<MonitorSecrets, 'remove'>;
   readonly claim: Claim;
   readonly bus: Bus;
   readonly log: Log;
 }
 
-const SOURCE = { id: 'monitors', name: 'monitors' };
+const SOURCE = { id: MONITOR_SOURCE, name: MONITOR_SOURCE };
 
 /** Stores monitor results. It mirrors the database, so it is valid only while the claim is held. */
 export class MonitorRecorder {
   readonly #deps: MonitorRecorderDeps;
   readonly #statuses: Map<string, MonitorStatus>;
+  #unsaved = new Map<string, MonitorStatus>();
+  readonly #events: MonitorEvent[] = [];
+  #affectsAlerts = false;
 
   static async open(deps: MonitorRecorderDeps): Promise<MonitorRecorder> {
     const stored = [...(await findMonitors(deps.database)).values()];
@@ -39,30 +58,61 @@ export class MonitorRecorder {
     return this.#statuses.get(name);
   }
 
-  async record(
-    name: string,
+  measuredRoles(): string[] {
+    return [...this.#statuses]
+      .filter(([name, { state }]) => name.startsWith(ROLE_PREFIX) && state !== 'unknown')
+      .map(([name]) => name);
+  }
+
+  /** The status is stored by the next `flush`. */
+  record(
+    about: MonitorLabel,
     result: MonitorResult,
     policy: StatusPolicy,
     nowMs: number,
-  ): Promise<MonitorStatus> {
-    const { database, claim } = this.#deps;
+  ): MonitorStatus {
+    const { name } = about;
     const before = this.#statuses.get(name);
-    const status = nextStatus(before, result, policy, nowMs);
+    const status = { ...nextStatus(before, result, policy, nowMs), about };
     const events = eventsOf(before, status);
-    await database.transaction(async (sql) => {
-      await claim.assertHeld(sql);
-      await saveMonitorStatus(sql, name, status, events);
-    });
+    for (const event of events)
+      this.#events.push({
+        ...event,
+        name,
+        output: event.state === 'critical' ? status.output : '',
+      });
+    if (!name.startsWith(ROLE_PREFIX))
+      this.#affectsAlerts ||= events.length > 0 || status.isFlapping !== before?.isFlapping;
     this.#statuses.set(name, status);
-    if (events.length > 0) this.#announce();
-    if (result.nodes.length > 0) await this.#recordSamples(name, result, nowMs);
+    this.#unsaved.set(name, status);
     return status;
   }
 
-  /** Deletes all other monitors with their history. */
-  async retain(names: ReadonlySet<string>): Promise<void> {
-    const removed = [...this.#statuses.keys()].filter((name) => !names.has(name));
+  async flush(): Promise<void> {
+    const { database, claim } = this.#deps;
+    const statuses = this.#unsaved;
+    if (statuses.size === 0) return;
+    this.#unsaved = new Map();
+    const events = this.#events.splice(0);
+    await database.transaction(async (sql) => {
+      await claim.assertHeld(sql);
+      await saveMonitorStatuses(sql, statuses);
+      await saveMonitorEvents(sql, events);
+    });
+    if (this.#affectsAlerts) this.#announce();
+    this.#affectsAlerts = false;
+    await this.#recordSamples(statuses);
+  }
+
+  /** Deletes all other monitors with their history and secrets. A former role stays for reports. */
+  async retain(names: ReadonlySet<string>, nowMs: number): Promise<void> {
+    const removed = [...this.#statuses]
+      .filter(([name, { checkedMs }]) =>
+        name.startsWith(ROLE_PREFIX) ? checkedMs < nowMs - EVENT_RETENTION_MS : !names.has(name),
+      )
+      .map(([name]) => name);
     if (removed.length === 0) return;
+    await this.#deps.monitorSecrets.remove(removed);
     await deleteMonitors(this.#deps.database, removed);
     for (const name of removed) this.#statuses.delete(name);
     this.#announce();
@@ -72,17 +122,19 @@ export class MonitorRecorder {
     this.#deps.bus.publish({ kind: 'alerts', what: 'outside', id: '' });
   }
 
-  async #recordSamples(name: string, { latencyMs }: MonitorResult, nowMs: number): Promise<void> {
-    if (latencyMs === null) return;
-    const labels = [
-      ['__name__', 'monitor_latency_seconds'],
-      ['monitor', name],
-    ] as const;
+  async #recordSamples(statuses: ReadonlyMap<string, MonitorStatus>): Promise<void> {
+    const series = [...statuses].flatMap(([name, { latencyMs, checkedMs }]) => {
+      const labels = [
+        ['__name__', LATENCY_METRIC],
+        ['monitor', name],
+      ] as const;
+      return latencyMs === null
+        ? []
+        : [{ labels, times: [checkedMs], values: [latencyMs / 1_000] }];
+    });
+    if (series.length === 0) return;
     try {
-      await this.#deps.received.takeFrom(
-        SOURCE,
-        batchOf([{ labels, times: [nowMs], values: [latencyMs / 1_000] }]),
-      );
+      await this.#deps.received.takeFrom(SOURCE, batchOf(series));
     } catch (error) {
       this.#deps.log.warn('failed to store a monitor sample', { reason: messageOf(error) });
     }

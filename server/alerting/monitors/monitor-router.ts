@@ -1,29 +1,71 @@
 import { z } from 'zod';
-import { monitorDefinition, monitorName } from '@/common/monitoring/monitor';
+import { machineText } from '@/common/base/text';
+import { monitorName, monitorNames } from '@/common/monitoring/monitor';
+import {
+  monitorEdit,
+  monitorQuery,
+  monitorTest,
+  secretValues,
+} from '@/common/monitoring/monitor-input';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
 export const monitorRouter = router({
   /** List monitors with their status and uptime. */
   list: viewerProcedure.query(({ ctx }) => ctx.services.monitors.list(ctx.actor)),
 
+  /** List one page of the monitors that match a filter, worst first. */
+  page: viewerProcedure
+    .input(monitorQuery)
+    .query(({ ctx, input }) => ctx.services.monitors.page(input, ctx.actor)),
+
+  /** Get a monitor with its outages and silences. */
+  get: viewerProcedure
+    .input(z.strictObject({ name: monitorName }))
+    .query(({ ctx, input }) => ctx.services.monitors.get(input.name, ctx.actor)),
+
+  /** List the monitors that would lack a probing node without this node. */
+  dependingOn: viewerProcedure
+    .input(z.strictObject({ nodeId: machineText(64, 1) }))
+    .query(({ ctx, input }) => ctx.services.monitors.dependingOn(input.nodeId)),
+
+  /** Add monitors from lines or CSV: all of them, or none if a line is invalid. */
+  import: operatorProcedure
+    .input(z.strictObject({ text: z.string().max(1_000_000), dryRun: z.boolean().default(false) }))
+    .mutation(({ ctx, input }) =>
+      ctx.services.monitors.import(input.text, input.dryRun, ctx.actor),
+    ),
+
+  /** Pause or resume monitors. */
+  setPaused: operatorProcedure
+    .input(z.strictObject({ names: monitorNames, paused: z.boolean() }))
+    .mutation(({ ctx, input }) =>
+      ctx.services.monitors.setPaused(input.names, input.paused, ctx.actor),
+    ),
+
+  /** Store secrets for a monitor's current request. They cannot be read back. */
+  setSecrets: operatorProcedure
+    .input(z.strictObject({ name: monitorName, secrets: secretValues }))
+    .mutation(({ ctx, input }) =>
+      ctx.services.monitors.setSecrets(input.name, input.secrets, ctx.actor),
+    ),
+
+  /** Delete several monitors and their history. */
+  removeMany: operatorProcedure
+    .input(z.strictObject({ names: monitorNames }))
+    .mutation(({ ctx, input }) => ctx.services.monitors.remove(input.names, ctx.actor)),
+
   /** Create a monitor, or update it if `replace` is set. */
   save: operatorProcedure
-    .input(
-      z.strictObject({
-        name: monitorName,
-        definition: monitorDefinition,
-        replace: z.boolean().default(false),
-      }),
-    )
+    .input(monitorEdit)
     .mutation(({ ctx, input }) => ctx.services.monitors.save(input, ctx.actor)),
 
   /** Delete a monitor and its history. */
   remove: operatorProcedure
     .input(z.strictObject({ name: monitorName }))
-    .mutation(({ ctx, input }) => ctx.services.monitors.remove(input.name, ctx.actor)),
+    .mutation(({ ctx, input }) => ctx.services.monitors.remove([input.name], ctx.actor)),
 
   /** Probe a target once, without saving anything. */
   test: operatorProcedure
-    .input(z.strictObject({ definition: monitorDefinition }))
-    .mutation(({ ctx, input }) => ctx.services.monitors.test(input.definition, ctx.actor)),
+    .input(monitorTest)
+    .mutation(({ ctx, input }) => ctx.services.monitors.test(input, ctx.actor)),
 });

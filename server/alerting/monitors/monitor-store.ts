@@ -1,12 +1,17 @@
 import { randomBytes } from 'node:crypto';
+import type { CheckState } from '@/common/base/check-state';
+import { DAY_MS } from '@/common/base/duration';
+import { storable } from '@/common/base/text';
 import type { CheckSpan } from '@/common/monitoring/check-span';
 import type { Heartbeat } from '@/common/monitoring/monitor-state';
 import type { MonitorStatus } from '@/common/monitoring/monitor-view';
 import type { Sql } from '@/server/db/database';
 
-/** Roles on the status page are tracked like monitors, but their checks raise the alerts. */
+/** Roles are tracked like monitors, but their checks raise the alerts. */
 export const ROLE_PREFIX = 'role:';
-const EVENTS_MAX = 2_000;
+const EVENTS_MAX = 20_000;
+/** Enough for thirteen monthly reports. */
+export const EVENT_RETENTION_MS = 400 * DAY_MS;
 
 export interface StoredMonitor {
   readonly name: string;
@@ -14,20 +19,36 @@ export interface StoredMonitor {
   readonly token: string;
 }
 
-export async function findMonitors(sql: Sql): Promise<Map<string, StoredMonitor>> {
-  const { rows } = await sql.query<StoredMonitor>('SELECT name, status, token FROM "Monitor"');
+export async function findMonitors(
+  sql: Sql,
+  names?: readonly string[],
+): Promise<Map<string, StoredMonitor>> {
+  const { rows } = await sql.query<StoredMonitor>(
+    'SELECT name, status, token FROM "Monitor" WHERE $1::text[] IS NULL OR name = ANY($1)',
+    [names ?? null],
+  );
   return new Map(rows.map((row) => [row.name, row]));
+}
+
+/** Current states by name. An expired status is stale. */
+export async function findMonitorStates(sql: Sql, nowMs: number): Promise<Map<string, CheckState>> {
+  const { rows } = await sql.query<{ name: string; state: CheckState }>(
+    `SELECT name, CASE WHEN (status -> 'expiresMs')::float8 < $1 THEN 'stale' ELSE status ->> 'state' END AS state
+     FROM "Monitor"`,
+    [nowMs],
+  );
+  return new Map(rows.map(({ name, state }) => [name, state]));
 }
 
 interface FailingMonitor extends Omit<StoredMonitor, 'token'> {
   readonly failedAt: Date | null;
 }
 
-/** Includes recovered monitors whose reported failure is still held. */
+/** Includes recovered monitors that are flapping or whose reported failure is still held. */
 export async function findFailingMonitors(sql: Sql): Promise<readonly FailingMonitor[]> {
   const { rows } = await sql.query<FailingMonitor>(
     `SELECT name, status, "failedAt" FROM "Monitor"
-     WHERE (status ->> 'state' IN ('critical', 'warning', 'unknown')
+     WHERE (status ->> 'state' IN ('critical', 'warning', 'unknown') OR status ->> 'isFlapping' = 'true'
        OR (status ->> 'state' = 'ok' AND "failedAt" IS NOT NULL)) AND NOT starts_with(name, $1)
      ORDER BY name`,
     [ROLE_PREFIX],
@@ -35,34 +56,77 @@ export async function findFailingMonitors(sql: Sql): Promise<readonly FailingMon
   return rows;
 }
 
-export async function saveMonitorStatus(
+export interface MonitorEvent extends CheckSpan {
+  readonly name: string;
+  readonly output: string;
+}
+
+export async function saveMonitorStatuses(
   sql: Sql,
-  name: string,
-  status: MonitorStatus,
-  events: readonly CheckSpan[],
+  statuses: ReadonlyMap<string, MonitorStatus>,
 ): Promise<void> {
+  const rows = [...statuses].map(([name, status]) => ({
+    name,
+    status,
+    token: randomBytes(24).toString('base64url'),
+  }));
   await sql.query(
-    `INSERT INTO "Monitor" (name, status, token) VALUES ($1, $2::jsonb, $3)
+    `INSERT INTO "Monitor" (name, status, token)
+     SELECT * FROM jsonb_to_recordset($1::jsonb) AS given (name text, status jsonb, token text)
      ON CONFLICT (name) DO UPDATE SET status = excluded.status`,
-    [name, JSON.stringify(status), randomBytes(24).toString('base64url')],
+    [storableJson(rows)],
   );
-  for (const { fromMs, state } of events) {
-    await sql.query(
-      `INSERT INTO "MonitorEvent" (name, at, state) VALUES ($1, $2, $3)
-       ON CONFLICT (name, at) DO UPDATE SET state = excluded.state`,
-      [name, new Date(fromMs), state],
-    );
-  }
-  if (events.length === 0) return;
+}
+
+/** Also expires the older events of these monitors, except the one that gives the initial state. */
+export async function saveMonitorEvents(sql: Sql, events: readonly MonitorEvent[]): Promise<void> {
+  const [first] = events;
+  if (first === undefined) return;
+  const distinct = new Map(
+    events.map((event) => [
+      `${event.name} ${event.fromMs}`,
+      { ...event, at: new Date(event.fromMs) },
+    ]),
+  );
   await sql.query(
-    `DELETE FROM "MonitorEvent" WHERE name = $1 AND at <= (
-       SELECT at FROM "MonitorEvent" WHERE name = $1 ORDER BY at DESC OFFSET ${EVENTS_MAX} LIMIT 1)`,
-    [name],
+    `INSERT INTO "MonitorEvent" (name, at, state, output)
+     SELECT * FROM jsonb_to_recordset($1::jsonb) AS given (name text, at timestamptz, state text, output text)
+     ON CONFLICT (name, at) DO UPDATE SET state = excluded.state, output = excluded.output`,
+    [storableJson([...distinct.values()])],
+  );
+  await sql.query(
+    `WITH oldest AS MATERIALIZED (
+       SELECT changed, GREATEST(
+         (SELECT max(at) FROM "MonitorEvent" WHERE name = changed AND at < $2),
+         (SELECT at FROM "MonitorEvent" WHERE name = changed ORDER BY at DESC OFFSET ${EVENTS_MAX - 1} LIMIT 1)
+       ) AS retained FROM unnest($1::text[]) AS changed)
+     DELETE FROM "MonitorEvent" USING oldest WHERE name = changed AND at < retained`,
+    [events.map(({ name }) => name), new Date(first.fromMs - EVENT_RETENTION_MS)],
+  );
+}
+
+/** One title that PostgreSQL cannot store must not fail the whole batch. */
+function storableJson(rows: readonly object[]): string {
+  return JSON.stringify(rows, (_, value: unknown) =>
+    typeof value === 'string' ? storable(value) : value,
   );
 }
 
 export async function deleteMonitors(sql: Sql, names: readonly string[]): Promise<void> {
   await sql.query('DELETE FROM "Monitor" WHERE name = ANY($1::text[])', [names]);
+}
+
+/** The outputs of the changes at these times. */
+export async function findOutputs(
+  sql: Sql,
+  name: string,
+  timesMs: readonly number[],
+): Promise<Map<number, string>> {
+  const { rows } = await sql.query<{ at: Date; output: string }>(
+    'SELECT at, output FROM "MonitorEvent" WHERE name = $1 AND at = ANY($2::text[]::timestamptz[])',
+    [name, timesMs.map((atMs) => new Date(atMs).toISOString())],
+  );
+  return new Map(rows.map(({ at, output }) => [at.getTime(), output]));
 }
 
 /** State changes by monitor, oldest first. */

@@ -8,6 +8,7 @@ import {
 } from '../status-page/status-page-service';
 import { DeployedMonitors } from './deployed-monitors';
 import { MonitorJob, type MonitorJobDeps } from './monitor-job';
+import { MonitorSecrets, type MonitorSecretsDeps } from './monitor-secrets';
 import {
   createMonitorService,
   type MonitorService,
@@ -16,8 +17,8 @@ import {
 import { Prober, type ProberDeps } from './prober';
 
 type MonitorsModuleDeps = Omit<
-  MonitorJobDeps & MonitorServiceDeps & ProberDeps & StatusPageServiceDeps,
-  'claim' | 'deployed' | 'prober' | 'wake'
+  MonitorJobDeps & MonitorSecretsDeps & MonitorServiceDeps & ProberDeps & StatusPageServiceDeps,
+  'claim' | 'deployed' | 'prober' | 'probe' | 'monitorSecrets' | 'wake'
 > & { readonly claims: Claims; readonly lifecycle: Lifecycle };
 
 export interface MonitorServices {
@@ -33,12 +34,18 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
   const parts = {
     ...given,
     deployed: new DeployedMonitors(given.database),
+    monitorSecrets: new MonitorSecrets(given),
     prober: new Prober(given),
   };
-  const job = new MonitorJob({ ...parts, claim: given.claims.claim('monitors') });
+  const job = new MonitorJob({
+    ...parts,
+    claim: given.claims.claim('monitors'),
+    probe: async (name, definition) =>
+      parts.prober.run(definition, await parts.monitorSecrets.resolve({ name, definition })),
+  });
   job.start();
   given.lifecycle.onStop(() => job.stop());
-  const deps = { ...parts, wake: () => job.wake() };
+  const deps = { ...parts, wake: (name?: string) => job.refresh(name) };
   return {
     services: {
       monitors: createMonitorService(deps),

@@ -1,19 +1,14 @@
-import { z } from 'zod';
 import type { Clock } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
 import type { ProbedMonitor } from '@/common/monitoring/monitor';
 import { plainResult, quorumResult } from '@/common/monitoring/monitor-state';
 import type { MonitorResult, NodeProbeResult } from '@/common/monitoring/monitor-view';
-import {
-  BASIC_PROBES_PER_REQUEST,
-  type Probe,
-  type ProbeResult,
-  probeResult,
-} from '@/common/monitoring/probe';
-import { probeOf } from '@/common/monitoring/probe-request';
+import type { Probe, ProbeResult } from '@/common/monitoring/probe';
+import { capabilityFor, probeOf } from '@/common/monitoring/probe-request';
+import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
+import { CAPABILITIES, lacks } from '@/common/protocol/capabilities';
 import type { Database } from '@/server/db/database';
-import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestNode } from '@/server/platform/requests/request-service';
+import { noResult, ProbeQueue } from './probe-queue';
 import { findProbingNodes, type ProbingNode } from './probing-node-queries';
 
 export interface ProberDeps {
@@ -22,43 +17,41 @@ export interface ProberDeps {
   readonly ask: RequestNode;
 }
 
-interface Waiting {
-  readonly probe: Probe;
-  readonly resolve: (result: ProbeResult) => void;
+/** What is known about the nodes, for probes with the same requirements. */
+interface NodeRanking {
+  /** Until when nodes that could not probe are picked last. */
+  readonly avoided: Map<string, number>;
+  /** Nodes that have returned a result. They are picked before untried nodes, which may fail. */
+  readonly preferred: Set<string>;
+  /** Running queries, shared by the monitors of a round. */
+  readonly selections: Map<string, Promise<readonly ProbingNode[]>>;
 }
 
-interface NodeQueue {
-  readonly waiting: Waiting[];
-  requests: number;
-}
-
-/** An agent serves four requests at a time; the others stay free for users. */
-const REQUESTS_PER_NODE = 2;
 const AVOID_MS = 10 * 60_000;
 const SELECTIONS_MAX = 3;
 
-/** Runs monitors on agents. Probes for the same node share a request. */
+/** Chooses the nodes that probe a monitor, and combines their results. */
 export class Prober {
   readonly #deps: ProberDeps;
-  readonly #queues = new Map<string, NodeQueue>();
-  /** Until when nodes that could not probe are picked last. */
-  readonly #avoided = new Map<string, number>();
-  /** Nodes that have returned a result. They are picked before untried nodes, which may fail. */
-  readonly #preferred = new Set<string>();
+  readonly #queue: ProbeQueue;
+  readonly #rankings = new Map<string, NodeRanking>();
 
   constructor(deps: ProberDeps) {
     this.#deps = deps;
+    this.#queue = new ProbeQueue(deps.ask);
   }
 
-  async run(monitor: ProbedMonitor): Promise<MonitorResult> {
+  async run(monitor: ProbedMonitor, secrets: ProbeSecrets = {}): Promise<MonitorResult> {
+    const probe = probeOf(monitor, secrets);
+    const ranking = this.#rankingFor(monitor, probe);
     const results = new Map<string, NodeProbeResult>();
     let nodes: readonly ProbingNode[] = [];
     // Replace automatically picked nodes that cannot probe, such as those with an older agent.
     for (let round = 0; round < SELECTIONS_MAX; round++) {
-      nodes = await this.#select(monitor);
+      nodes = await this.#select(monitor, probe, ranking);
       const untried = nodes.filter(({ id }) => !results.has(id));
       await Promise.all(
-        untried.map(async (node) => results.set(node.id, await this.#probe(node, monitor))),
+        untried.map(async (node) => results.set(node.id, await this.#probe(node, probe, ranking))),
       );
       if (untried.every(({ id }) => results.get(id)?.state !== 'unknown')) break;
     }
@@ -82,53 +75,60 @@ export class Prober {
     return quorumResult(votes, monitor.quorum);
   }
 
-  #select(monitor: ProbedMonitor): Promise<readonly ProbingNode[]> {
+  /** A node that lacks `ping` or a CA file keeps its other monitors. */
+  #rankingFor(monitor: ProbedMonitor, probe: Probe): NodeRanking {
+    const key = `${monitor.type === 'ping'} ${capabilityFor(probe)} ${'ca' in monitor ? monitor.ca : ''}`;
+    const ranking = this.#rankings.get(key) ?? {
+      avoided: new Map(),
+      preferred: new Set(),
+      selections: new Map(),
+    };
+    this.#rankings.set(key, ranking);
+    return ranking;
+  }
+
+  #select(
+    monitor: ProbedMonitor,
+    probe: Probe,
+    { avoided, preferred, selections }: NodeRanking,
+  ): Promise<readonly ProbingNode[]> {
+    const key = JSON.stringify([monitor.nodes, monitor.group, monitor.probes, avoided.size]);
+    const running = selections.get(key);
+    if (running !== undefined) return running;
     const { database, clock } = this.#deps;
-    for (const [id, untilMs] of this.#avoided)
-      if (untilMs < clock.nowMs()) this.#avoided.delete(id);
-    const order = { preferred: [...this.#preferred], avoided: [...this.#avoided.keys()] };
-    return findProbingNodes(database, monitor, order, clock.wallMs());
+    for (const [id, untilMs] of avoided) if (untilMs < clock.nowMs()) avoided.delete(id);
+    const order = {
+      capability: capabilityFor(probe),
+      preferred: [...preferred],
+      avoided: [...avoided.keys()],
+    };
+    const selection = findProbingNodes(database, monitor, order, clock.wallMs()).finally(() =>
+      selections.delete(key),
+    );
+    selections.set(key, selection);
+    return selection;
   }
 
-  async #probe({ id, name }: ProbingNode, monitor: ProbedMonitor): Promise<NodeProbeResult> {
-    const queue = this.#queues.get(id) ?? { waiting: [], requests: 0 };
-    this.#queues.set(id, queue);
-    const result = await new Promise<ProbeResult>((resolve) => {
-      queue.waiting.push({ probe: probeOf(monitor), resolve });
-      if (queue.requests < REQUESTS_PER_NODE) void this.#drain(id, queue);
-    });
-    if (result.state === 'unknown') this.#avoided.set(id, this.#deps.clock.nowMs() + AVOID_MS);
-    else this.#preferred.add(id);
-    return { ...result, node: name };
-  }
-
-  async #drain(nodeId: string, queue: NodeQueue): Promise<void> {
-    queue.requests += 1;
-    while (queue.waiting.length > 0) {
-      const batch = nextBatch(queue.waiting);
-      try {
-        const probes = batch.map(({ probe }) => probe);
-        const response = await this.#deps.ask(nodeId, { ask: 'probe', probes });
-        const results = parseResponse(
-          response,
-          bySchema(z.array(probeResult).length(batch.length)),
-        );
-        for (const [index, result] of results.entries()) batch[index]?.resolve(result);
-      } catch (error) {
-        for (const { resolve } of batch)
-          resolve({ state: 'unknown', output: messageOf(error), latencyMs: null });
-      }
-    }
-    queue.requests -= 1;
-    if (queue.requests === 0) this.#queues.delete(nodeId);
+  async #probe(
+    node: ProbingNode,
+    probe: Probe,
+    { avoided, preferred }: NodeRanking,
+  ): Promise<NodeProbeResult> {
+    const result = refusal(node, probe) ?? (await this.#queue.send(node, probe));
+    if (result.state === 'unknown') avoided.set(node.id, this.#deps.clock.nowMs() + AVOID_MS);
+    else preferred.add(node.id);
+    return { ...result, node: node.name };
   }
 }
 
-/** Keeps probes that an older agent rejects apart from those that it can run. */
-function nextBatch(waiting: Waiting[]): Waiting[] {
-  const needs = waiting
-    .slice(0, BASIC_PROBES_PER_REQUEST)
-    .map(({ probe }) => probe.type === 'definition');
-  const end = needs.indexOf(!needs[0]);
-  return waiting.splice(0, end === -1 ? needs.length : end);
+/** An older agent rejects a whole request if it does not know one of its probes. */
+function refusal(
+  { name, isMissing, capabilities }: ProbingNode,
+  probe: Probe,
+): ProbeResult | undefined {
+  if (isMissing) return noResult('probing node not found; edit the monitor to choose another');
+  const needed = capabilityFor(probe);
+  return lacks(capabilities, needed)
+    ? noResult(`The agent on ${name} does not support ${CAPABILITIES[needed]}. Upgrade it.`)
+    : undefined;
 }

@@ -41,6 +41,9 @@ const BASE_PATH = '/api/trpc/';
 /** Calls that carry whole packs or values. Unauthorised callers are rejected before unpacking. */
 const LARGE_CALLS = new Set([
   'kv.put',
+  'monitors.import',
+  'monitors.removeMany',
+  'monitors.setPaused',
   'packs.check',
   'packs.explain',
   'packs.preview',

@@ -11,10 +11,11 @@ import type { Database } from '@/server/db/database';
 import type { Bus } from '../live/bus';
 import { type AgentResult, PendingRequests } from './pending-requests';
 import { RequestRelay } from './request-relay';
-import { createRequestStore } from './request-store';
+import { createRequestStore, type RequestCipher } from './request-store';
 
 export interface RequestServiceDeps {
   readonly database: Database;
+  readonly cipher: RequestCipher;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
@@ -56,7 +57,7 @@ const TIMEOUT_MS_MAX = 50_000;
 export function openRequestModule(deps: RequestServiceDeps): RequestModule {
   const { database, clock } = deps;
   const pending = new PendingRequests(clock);
-  const store = createRequestStore(database);
+  const store = createRequestStore(database, deps.cipher);
   const relay = new RequestRelay({ ...deps, pendingRequests: pending, store });
   const { isShared } = database.channel;
   if (isShared) relay.start();

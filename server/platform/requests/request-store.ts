@@ -11,11 +11,19 @@ const RETENTION_SECONDS = 120;
 
 export type RequestStore = ReturnType<typeof createRequestStore>;
 
+export interface RequestCipher {
+  seal(place: string, value: unknown): Uint8Array;
+  open(place: string, sealed: Uint8Array): unknown;
+}
+
 /** Stores relayed requests. One server writes a request and another its response. */
-export function createRequestStore(database: Database) {
+export function createRequestStore(database: Database, cipher: RequestCipher) {
   return {
     /** Also deletes rows abandoned by stopped servers. */
     async add(nodeId: string, { id, question }: RequestEnvelope): Promise<void> {
+      const stored = hasSecrets(question)
+        ? Buffer.from(cipher.seal(`request:${id}`, question)).toString('base64')
+        : question;
       await database.query(
         `DELETE FROM "AgentQuestion" WHERE "askedAt" < now() - make_interval(secs => $1)`,
         [RETENTION_SECONDS],
@@ -23,7 +31,7 @@ export function createRequestStore(database: Database) {
       await database.query(
         `INSERT INTO "AgentQuestion" (id, "nodeId", question, "askedAt")
          VALUES ($1, $2, $3::jsonb, now())`,
-        [id, nodeId, JSON.stringify(question)],
+        [id, nodeId, JSON.stringify(stored)],
       );
     },
 
@@ -32,7 +40,12 @@ export function createRequestStore(database: Database) {
         `SELECT question FROM "AgentQuestion" WHERE id = $1 AND "nodeId" = $2 AND answer IS NULL`,
         [id, nodeId],
       );
-      return requestEnvelope.safeParse({ id, question: rows[0]?.question }).data;
+      const stored = rows[0]?.question;
+      const question =
+        typeof stored === 'string'
+          ? cipher.open(`request:${id}`, Buffer.from(stored, 'base64'))
+          : stored;
+      return requestEnvelope.safeParse({ id, question }).data;
     },
 
     async answer(nodeId: string, id: string, answer: AgentResult): Promise<void> {
@@ -80,4 +93,13 @@ export function createRequestStore(database: Database) {
       );
     },
   };
+}
+
+function hasSecrets(request: RequestEnvelope['question']): boolean {
+  return (
+    request.ask === 'probe' &&
+    request.probes.some(
+      (probe) => probe.type === 'definition' && Object.keys(probe.secrets).length > 0,
+    )
+  );
 }

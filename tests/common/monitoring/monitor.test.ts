@@ -2,12 +2,14 @@ import { expect, test } from 'vitest';
 import { overrideLine, parseOverride, validateOverrides } from '@/common/monitoring/check-override';
 import { type HeartbeatMonitor, monitorDefinition } from '@/common/monitoring/monitor';
 import { monitorText, parseMonitorFile } from '@/common/monitoring/monitor-file';
+import { nextStatus } from '@/common/monitoring/monitor-lifecycle';
 import {
   heartbeatResult,
-  nextStatus,
   plainResult,
   quorumResult,
+  withLostVotes,
 } from '@/common/monitoring/monitor-state';
+import { capabilityFor, probeOf } from '@/common/monitoring/probe-request';
 
 const PATH = 'monitors/targets/shop.yaml';
 
@@ -17,6 +19,14 @@ test.each([
   ['type: http\ntarget: https://shop.example\nexpect: ok', /expect: expected status codes/],
   ['type: tcp\ntarget: db.example', /expected a host and port/],
   ['type: tcp\ntarget: db.example:5432\nmethod: GET', /a monitor has no method/],
+  [
+    'type: http\ntarget: https://a\nheaders: {Authorization: Bearer x}',
+    /write the credential as a secret/,
+  ],
+  ['type: http\ntarget: https://a\nheaders: [Accept]', /expected "Name: value"/],
+  ['type: http\ntarget: https://a\npassword: x', /reference to a secret/],
+  ['type: http\ntarget: https://a\nmethod: head\ncontains: x', /no body/],
+  ['type: http\ntarget: https://a\njson: a<b', /expected an assertion/],
   ['type: ping\ntarget: -f', /expected a host name/],
   ['type: ping\ntarget: gw\ninterval: 1s', /interval: expected a duration/],
   ['type: ping\ntarget: gw\nquorum: 2', /quorum: expected at most 1/],
@@ -105,3 +115,80 @@ test.each([[[{ disks: 'disk_warning=90' }]], ['disks disk_warning=90']])(
     ).toThrow('check_overrides: expected a list of entries');
   },
 );
+
+test.each([
+  'headers: {Accept: text/html, X-Id: 7}',
+  'headers:\n  - Accept: text/html\n  - X-Id: 7',
+  'headers: ["Accept: text/html", "X-Id: 7"]',
+  'headers: |\n  Accept: text/html\n\n  X-Id: 7\n',
+])('headers can be written as %j', (text) => {
+  expect(parseMonitorFile(PATH, `type: http\ntarget: https://a\n${text}`)).toMatchObject({
+    headers: ['Accept: text/html', 'X-Id: 7'],
+  });
+});
+
+test.each([
+  { method: 'HEAD' },
+  { headers: 'A: b' },
+  { body: 'x' },
+  { user: 'me' },
+  { bearer: `\${T}` },
+  { password: `\${P}` },
+  { json: 'a' },
+  { ca: '/ca.pem' },
+  { slow: '1s' },
+  { proxy: 'http://p' },
+  { max_redirects: 1 },
+])('%j is not sent to an agent that would ignore it', (option) => {
+  const needs = (more: object) =>
+    capabilityFor(probeOf(monitorDefinition.parse({ type: 'http', target: 'https://a', ...more })));
+  expect([needs({}), needs(option)]).toEqual(['monitors', 'probe-definitions']);
+});
+
+function statusAfter(states: string[], attempts: number) {
+  const policy = { attempts, intervalMs: 5_000, isPaused: false, awaitsNodes: true };
+  return states.reduce(
+    (status, state, index) => nextStatus(status, plainResult(state, ''), policy, index * 5_000),
+    undefined,
+  );
+}
+
+test.each([
+  ['critical', 'pending'],
+  ['critical critical', 'critical'],
+  ['ok critical ok critical', 'ok'],
+  ['warning warning critical', 'warning'],
+  ['critical critical warning', 'warning'],
+  ['critical critical unknown', 'critical'],
+  ['unknown', 'unknown'],
+])('with two attempts, "%s" gives %s', (states, state) => {
+  expect(statusAfter(states.split(' '), 2).state).toBe(state);
+});
+
+test('a monitor flaps like a check, until it is stable or paused', () => {
+  const bouncing = Array(4).fill(['critical', 'ok']).flat();
+  const flaps = (...more: string[]) => statusAfter([...bouncing, ...more], 1).isFlapping;
+  expect([flaps(), flaps(...Array(20).fill('ok')), flaps('pending')]).toEqual([true, false, false]);
+});
+
+test.each([
+  ['a:critical b:ok | a:unknown b:ok', 1, 'unknown'],
+  ['a:critical b:ok | a:unknown b:ok | a:unknown b:warning', 1, 'unknown'],
+  ['a:critical b:ok | b:ok server:unknown', 1, 'unknown'],
+  ['a:critical b:critical c:ok | a:unknown b:unknown c:ok', 2, 'unknown'],
+  ['a:critical b:ok | a:unknown b:ok | a:ok b:ok', 1, 'ok'],
+  ['a:critical b:unknown | a:ok b:unknown', 1, 'ok'],
+  ['a:ok b:ok | a:unknown b:ok', 1, 'ok'],
+])('losing a probing node is not a recovery: %s', (rounds, quorum, state) => {
+  const result = rounds.split(' | ').reduce(
+    (before, round) => {
+      const nodes = round
+        .split(' ')
+        .map((vote) => vote.split(':'))
+        .map(([node, state]) => ({ node, state, output: '', latencyMs: null }));
+      return withLostVotes(quorumResult(nodes, quorum), before.nodes, quorum);
+    },
+    plainResult('pending', ''),
+  );
+  expect(result.state).toBe(state);
+});

@@ -49,14 +49,9 @@ const resolve = () => resolveExternalAlerts(rig.database, ['rule:1']);
 const removeRule = () => deleteExternalAlerts(rig.database, ['rule:1']);
 
 test.each([
-  ['a monitor that is up', monitor('critical'), monitor('ok'), 'monitors.shop is OK again'],
-  [
-    'a paused monitor',
-    monitor('critical'),
-    monitor('pending'),
-    'monitors.shop is no longer monitored',
-  ],
-  ['a removed monitor', monitor('critical'), removeMonitor, 'monitors.shop is no longer monitored'],
+  ['a monitor that is up', monitor('critical'), monitor('ok'), 'shop is up again'],
+  ['a paused monitor', monitor('critical'), monitor('pending'), 'shop is no longer monitored'],
+  ['a removed monitor', monitor('critical'), removeMonitor, 'shop is no longer monitored'],
   ['a resolved rule', fire, resolve, 'rules.Slow is no longer firing'],
   ['a removed rule', fire, removeRule, 'rules.Slow is no longer monitored'],
 ])('only a good result is a recovery, also after a restart: %s', async (_, fail, end, title) => {

@@ -11,6 +11,7 @@ const NODE_WORDS = {
   warning: 'not reporting',
   critical: 'down',
 } as const;
+const MONITOR_WORDS = { ...NODE_WORDS, warning: 'warning' } as const;
 
 /** Template variables for a message. Times are Unix seconds, like `now()`. */
 export function messageData(message: AlertMessage): ReadonlyMap<string, Value> {
@@ -50,8 +51,15 @@ function changeData(change: MessageChange): Json {
   const nodeWords = change.isAgentStopped
     ? { ...NODE_WORDS, critical: 'agent stopped' }
     : NODE_WORDS;
-  const words = (severity: MessageChange['to']) =>
-    change.kind === 'node' ? nodeWords[severity] : severity;
+  const { monitor } = change;
+  const words = (severity: MessageChange['to']): string => {
+    if (monitor !== undefined) return MONITOR_WORDS[severity];
+    return change.kind === 'node' ? nodeWords[severity] : severity;
+  };
+  const names =
+    monitor === undefined
+      ? [change.nodeName, change.check, change.item]
+      : [monitor.title, monitor.target && `(${monitor.target})`];
   return {
     kind: change.kind,
     node: cleanText(change.nodeName),
@@ -59,7 +67,7 @@ function changeData(change: MessageChange): Json {
     groups: change.groups.map(cleanText),
     check: change.check,
     item: change.item === undefined ? null : cleanText(change.item),
-    name: cleanText([change.nodeName, change.check, change.item].filter(Boolean).join(' ')),
+    name: cleanText(names.filter(Boolean).join(' ')),
     from: words(change.from),
     to: change.isGone ? 'closed' : words(change.to),
     since: seconds(change.sinceMs),

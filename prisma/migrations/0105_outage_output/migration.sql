@@ -1,0 +1,1 @@
+ALTER TABLE "MonitorEvent" ADD COLUMN "output" TEXT NOT NULL DEFAULT '';

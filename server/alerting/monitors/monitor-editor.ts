@@ -1,0 +1,167 @@
+import { parseDocument } from 'yaml';
+import { AppError } from '@/common/base/errors';
+import { monitorText } from '@/common/monitoring/monitor-file';
+import type { MonitorEdit } from '@/common/monitoring/monitor-input';
+import {
+  MONITOR_PACK,
+  MONITORS_MAX,
+  monitorNameOf,
+  monitorPath,
+} from '@/common/monitoring/monitor-path';
+import type { MonitorImport } from '@/common/monitoring/monitor-view';
+import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
+import type { PackTexts } from '@/common/packs/edits/pack-edit';
+import {
+  GLOBAL_SCOPE,
+  type PackFileChange,
+  type SavedRevision,
+} from '@/common/packs/pack-revision';
+import { manifestChange, type WriteForm } from '@/server/packs/form-writer';
+import type { Actor } from '@/server/platform/actor';
+import type { DeployedMonitors } from './deployed-monitors';
+import type { MonitorSecrets, NamedMonitor } from './monitor-secrets';
+import { planImport } from './plan-import';
+
+export interface MonitorEditorDeps {
+  readonly deployed: DeployedMonitors;
+  readonly monitorSecrets: MonitorSecrets;
+  readonly writeForm: WriteForm;
+  /** Evaluates the monitors now, and probes the named one again. */
+  readonly wake: (name?: string) => Promise<void>;
+}
+
+export interface MonitorEditor {
+  save(edit: MonitorEdit, by: Actor): Promise<SavedRevision>;
+  import(text: string, isDryRun: boolean, by: Actor): Promise<MonitorImport>;
+  setPaused(names: readonly string[], isPaused: boolean, by: Actor): Promise<SavedRevision>;
+  setSecrets(name: string, secrets: ProbeSecrets, by: Actor): Promise<void>;
+  remove(names: readonly string[], by: Actor): Promise<SavedRevision>;
+}
+
+const ERRORS_SHOWN = 20;
+
+/** Writes monitor files as revisions of the global packs. */
+export function createMonitorEditor({
+  deployed,
+  monitorSecrets,
+  writeForm,
+  wake,
+}: MonitorEditorDeps): MonitorEditor {
+  async function write(
+    verb: string,
+    names: readonly string[],
+    changes: (files: PackTexts) => PackFileChange[],
+    by: Actor,
+  ): Promise<SavedRevision> {
+    const reason =
+      names.length === 1 ? `${verb} monitor ${names[0]}` : `${verb} ${names.length} monitors`;
+    const saved = await writeForm({ scope: GLOBAL_SCOPE, isForAgents: false, reason, changes }, by);
+    await wake();
+    return saved;
+  }
+
+  return {
+    async save({ secrets = {}, replace, ...monitor }, by) {
+      await monitorSecrets.resolve(monitor, secrets);
+      const saved = await write(
+        'Save',
+        [monitor.name],
+        (files) => filesFor([monitor], files, replace),
+        by,
+      );
+      await monitorSecrets.save(monitor, secrets, by);
+      if (saved.pending === '') await monitorSecrets.prune(monitor);
+      if (Object.keys(secrets).length > 0) await wake(monitor.name);
+      return saved;
+    },
+
+    async import(text, isDryRun, by) {
+      const lines = planImport(text, await deployed.list());
+      if (lines.length === 0)
+        throw new AppError('INVALID', 'No monitors found. Enter one target per line.');
+      if (isDryRun) return { lines, pending: '' };
+      const errors = lines.flatMap(({ line, error }) =>
+        error === '' ? [] : `Line ${line}: ${error}.`,
+      );
+      if (errors.length > 0)
+        throw new AppError(
+          'INVALID',
+          [
+            `Nothing was imported. Invalid lines: ${errors.length}.`,
+            ...errors.slice(0, ERRORS_SHOWN),
+          ].join('\n'),
+        );
+      const added = lines.flatMap(({ outcome, name, definition }) =>
+        outcome === 'add' && definition !== null ? { name, definition } : [],
+      );
+      const { pending } = await write(
+        'Import',
+        added.map(({ name }) => name),
+        (files) => filesFor(added, files, false),
+        by,
+      );
+      return { lines, pending };
+    },
+
+    setPaused(names, isPaused, by) {
+      const edit = (text: string): string => {
+        const document = parseDocument(text);
+        document.set('paused', isPaused);
+        return document.toString({ lineWidth: 0 });
+      };
+      return write(
+        isPaused ? 'Pause' : 'Resume',
+        names,
+        (files) => editFiles(names, files, edit),
+        by,
+      );
+    },
+
+    async setSecrets(name, secrets, by) {
+      const { definition, error } = await deployed.find(name);
+      if (definition === null) throw new AppError('INVALID', error);
+      await monitorSecrets.save({ name, definition }, secrets, by);
+      await wake(name);
+    },
+
+    remove: (names, by) =>
+      write('Remove', names, (files) => editFiles(names, files, () => null), by),
+  };
+}
+
+function filesFor(
+  monitors: readonly NamedMonitor[],
+  files: PackTexts,
+  replace: boolean,
+): PackFileChange[] {
+  const names = new Set([...files.keys()].flatMap((path) => monitorNameOf(path) ?? []));
+  for (const { name } of monitors) {
+    if (names.has(name) && !replace)
+      throw new AppError('CONFLICT', `Monitor ${name} already exists. Choose another name.`);
+    names.add(name);
+  }
+  if (names.size > MONITORS_MAX)
+    throw new AppError(
+      'INVALID',
+      `The limit is ${MONITORS_MAX} monitors. Use the http, tcp and dns packs for more targets.`,
+    );
+  return [
+    ...manifestChange(files, MONITOR_PACK, 'Monitors and heartbeats.'),
+    ...monitors.map(({ name, definition }) => ({
+      path: monitorPath(name),
+      text: monitorText(definition),
+    })),
+  ];
+}
+
+function editFiles(
+  names: readonly string[],
+  files: PackTexts,
+  edit: (text: string) => string | null,
+): PackFileChange[] {
+  return [...new Set(names)].map((name) => {
+    const text = files.get(monitorPath(name));
+    if (text === undefined) throw new AppError('NOT_FOUND', `Monitor ${name} not found.`);
+    return { path: monitorPath(name), text: edit(text) };
+  });
+}

@@ -1,0 +1,144 @@
+import type { Clock } from '@/common/base/clock';
+import type { HeartbeatMonitor } from '@/common/monitoring/monitor';
+import { monitorLabel } from '@/common/monitoring/monitor-label';
+import {
+  failureResult,
+  type Heartbeat,
+  heartbeatDueMs,
+  heartbeatResult,
+  plainResult,
+  roleResult,
+} from '@/common/monitoring/monitor-state';
+import type { MonitorResult } from '@/common/monitoring/monitor-view';
+import { durationMs } from '@/common/monitoring/probe-fields';
+import type { Database } from '@/server/db/database';
+import { createRoleStore } from '@/server/monitoring/roles/role-store';
+import type { Bus } from '@/server/platform/live/bus';
+import type { DeployedMonitor } from './deployed-monitors';
+import { failureHoldMs } from './failure-holds';
+import type { MonitorRecorder } from './monitor-recorder';
+import {
+  findHeartbeats,
+  findReportedFailures,
+  markFailureRecorded,
+  type ReportedFailure,
+  ROLE_PREFIX,
+  releaseFailure,
+} from './monitor-store';
+
+/** An unchanged status is rewritten this often, to show that it is current. */
+const REFRESH_MS = 60_000;
+
+interface PassiveMonitorsDeps {
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly bus: Bus;
+}
+
+interface CachedResult {
+  readonly inputs: string;
+  readonly deadlineMs: number;
+  readonly isLate: boolean;
+  readonly result: MonitorResult;
+}
+
+/** Evaluates what needs no probe: heartbeats, roles, and paused or invalid monitors. */
+export class PassiveMonitors {
+  readonly #deps: PassiveMonitorsDeps;
+  readonly #recorder: MonitorRecorder;
+  /** When reported failures stop firing. In memory, so that server downtime does not count. */
+  readonly #heldUntilMs = new Map<string, number>();
+  /** Cron schedules are too slow to evaluate in every round. */
+  readonly #results = new WeakMap<HeartbeatMonitor, CachedResult>();
+
+  constructor(deps: PassiveMonitorsDeps, recorder: MonitorRecorder) {
+    this.#deps = deps;
+    this.#recorder = recorder;
+  }
+
+  async evaluate(monitors: readonly DeployedMonitor[]): Promise<void> {
+    if (monitors.length === 0) return;
+    const failures = await findReportedFailures(this.#deps.database);
+    for (const name of this.#heldUntilMs.keys())
+      if (!failures.has(name)) this.#heldUntilMs.delete(name);
+    const heartbeats = await findHeartbeats(this.#deps.database);
+    for (const monitor of monitors) {
+      const failure = failures.get(monitor.name);
+      if (failure !== undefined) await this.#holdFailure(monitor, failure);
+      const result = this.#resultOf(monitor, heartbeats.get(monitor.name));
+      if (result !== undefined) this.#record(monitor, result);
+    }
+  }
+
+  /** A role that has lost all members becomes unknown. */
+  async evaluateRoles(): Promise<void> {
+    const { database, clock } = this.#deps;
+    const roles = await createRoleStore(database).list(clock.wallMs());
+    const current = new Map(roles.map((role) => [ROLE_PREFIX + role.id, role]));
+    for (const name of new Set([...current.keys(), ...this.#recorder.measuredRoles()]))
+      this.#record({ name, definition: null }, roleResult(current.get(name)));
+  }
+
+  #resultOf(
+    { name, definition, error }: DeployedMonitor,
+    heartbeat: Heartbeat | undefined,
+  ): MonitorResult | undefined {
+    if (definition === null) return plainResult('unknown', error);
+    if (definition.paused) return plainResult('pending', 'paused');
+    if (definition.type !== 'heartbeat') return undefined;
+    const nowMs = Math.round(this.#deps.clock.wallMs());
+    const activeMs = this.#recorder.status(name)?.activeMs ?? nowMs;
+    const inputs = `${activeMs} ${heartbeat?.atMs} ${heartbeat?.isFailure}`;
+    const cached = this.#results.get(definition);
+    if (cached?.inputs === inputs && cached.isLate === nowMs > cached.deadlineMs)
+      return cached.result;
+    const deadlineMs =
+      heartbeatDueMs(definition, heartbeat, activeMs) + durationMs(definition.grace);
+    const result = heartbeatResult(definition, heartbeat, activeMs, nowMs);
+    this.#results.set(definition, { inputs, deadlineMs, isLate: nowMs > deadlineMs, result });
+    return result;
+  }
+
+  /** Records a reported failure and keeps its alert firing, even if a success has followed. */
+  async #holdFailure(monitor: DeployedMonitor, failure: ReportedFailure): Promise<void> {
+    const { database, clock, bus } = this.#deps;
+    const { name, definition } = monitor;
+    if (definition?.type === 'heartbeat' && !definition.paused) {
+      if (!failure.failureRecorded) {
+        this.#record(monitor, failureResult(failure.failedAt.getTime()));
+        await this.#recorder.flush();
+        await markFailureRecorded(database, failure);
+        this.#heldUntilMs.delete(name);
+      }
+      const untilMs =
+        this.#heldUntilMs.get(name) ?? clock.nowMs() + (await failureHoldMs(database, name));
+      this.#heldUntilMs.set(name, untilMs);
+      if (clock.nowMs() < untilMs) return;
+    }
+    await releaseFailure(database, failure);
+    bus.publish({ kind: 'alerts', what: 'outside', id: '' });
+  }
+
+  #record(
+    { name, definition }: Pick<DeployedMonitor, 'name' | 'definition'>,
+    result: MonitorResult,
+  ): void {
+    const nowMs = Math.round(this.#deps.clock.wallMs());
+    const before = this.#recorder.status(name);
+    const isSame = before?.state === result.state && before.output === result.output;
+    if (isSame && Math.abs(nowMs - before.checkedMs) < REFRESH_MS) return;
+    const policy = {
+      attempts: 1,
+      intervalMs: REFRESH_MS,
+      isPaused: definition?.paused ?? false,
+      awaitsNodes: false,
+    };
+    // The history holds one state per millisecond.
+    this.#recorder.record(
+      monitorLabel(name, definition),
+      result,
+      policy,
+      nowMs === before?.checkedMs ? nowMs + 1 : nowMs,
+    );
+  }
+}

@@ -1,0 +1,106 @@
+import type { Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { ProbedMonitor } from '@/common/monitoring/monitor';
+import { monitorLabel } from '@/common/monitoring/monitor-label';
+import { plainResult, withLostVotes } from '@/common/monitoring/monitor-state';
+import type { MonitorResult } from '@/common/monitoring/monitor-view';
+import { durationMs } from '@/common/monitoring/probe-fields';
+import type { DeployedMonitor } from './deployed-monitors';
+import type { MonitorRecorder } from './monitor-recorder';
+
+/** The interval while a failure is unconfirmed or no node could probe. */
+const RETRY_MS = 5_000;
+/** Spreads the probes after a start or an import. */
+const STARTS_PER_SECOND = 100;
+const BURST_MAX = 2 * STARTS_PER_SECOND;
+
+export interface ProbeSchedulerDeps {
+  readonly clock: Clock;
+  readonly probe: (name: string, definition: ProbedMonitor) => Promise<MonitorResult>;
+}
+
+interface Schedule {
+  readonly name: string;
+  readonly sha256: string;
+  readonly definition: ProbedMonitor;
+  dueMs: number;
+  /** Set until the result is recorded. */
+  startedMs?: number | undefined;
+  result?: MonitorResult | undefined;
+}
+
+/** Decides when each monitor is probed. */
+export class ProbeScheduler {
+  readonly #deps: ProbeSchedulerDeps;
+  readonly #onResult: () => void;
+  #schedules = new Map<string, Schedule>();
+  #starts = BURST_MAX;
+  #refilledMs = 0;
+
+  constructor(deps: ProbeSchedulerDeps, onResult: () => void) {
+    this.#deps = deps;
+    this.#onResult = onResult;
+  }
+
+  /** Discards a running probe, and makes the monitor due. */
+  restart(name: string): void {
+    this.#schedules.delete(name);
+  }
+
+  /** Records finished probes and starts due ones, longest overdue first. */
+  advance(monitors: readonly DeployedMonitor[], recorder: MonitorRecorder): void {
+    const nowMs = this.#deps.clock.nowMs();
+    const schedules = monitors.flatMap(({ name, sha256, definition }): Schedule[] => {
+      if (definition === null || definition.type === 'heartbeat' || definition.paused) return [];
+      const known = this.#schedules.get(name);
+      return [known?.sha256 === sha256 ? known : { name, sha256, definition, dueMs: 0 }];
+    });
+    this.#schedules = new Map(schedules.map((schedule) => [schedule.name, schedule]));
+    for (const schedule of schedules) this.#record(schedule, recorder);
+    this.#starts = Math.min(
+      BURST_MAX,
+      this.#starts + ((nowMs - this.#refilledMs) * STARTS_PER_SECOND) / 1_000,
+    );
+    this.#refilledMs = nowMs;
+    const due = schedules
+      .filter(({ startedMs, dueMs }) => startedMs === undefined && dueMs <= nowMs)
+      .sort((a, b) => a.dueMs - b.dueMs)
+      .slice(0, Math.floor(this.#starts));
+    this.#starts -= due.length;
+    for (const schedule of due) void this.#start(schedule, nowMs);
+  }
+
+  #record(schedule: Schedule, recorder: MonitorRecorder): void {
+    const { name, definition, result, startedMs = 0, dueMs } = schedule;
+    if (result === undefined) return;
+    const { clock } = this.#deps;
+    const intervalMs = durationMs(definition.interval);
+    const policy = {
+      attempts: definition.attempts,
+      intervalMs,
+      isPaused: false,
+      awaitsNodes: true,
+    };
+    const counted = withLostVotes(result, recorder.status(name)?.nodes ?? [], definition.quorum);
+    const status = recorder.record(
+      monitorLabel(name, definition),
+      counted,
+      policy,
+      Math.round(clock.wallMs()),
+    );
+    const isUnsure = status.failures > 0 || status.state === 'unknown';
+    // A slightly late start does not shift the following ones.
+    const baseMs = dueMs > 0 && startedMs - dueMs < intervalMs / 2 ? dueMs : startedMs;
+    schedule.dueMs = isUnsure ? clock.nowMs() + RETRY_MS : baseMs + intervalMs;
+    schedule.result = undefined;
+    schedule.startedMs = undefined;
+  }
+
+  async #start(schedule: Schedule, nowMs: number): Promise<void> {
+    schedule.startedMs = nowMs;
+    schedule.result = await this.#deps
+      .probe(schedule.name, schedule.definition)
+      .catch((error: unknown) => plainResult('unknown', messageOf(error)));
+    this.#onResult();
+  }
+}

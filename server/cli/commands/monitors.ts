@@ -1,0 +1,106 @@
+import { readFile } from 'node:fs/promises';
+import { text as readText } from 'node:stream/consumers';
+import { z } from 'zod';
+import { AppError, messageOf } from '@/common/base/errors';
+import { formatPlural } from '@/common/base/format';
+import { targetOf } from '@/common/monitoring/monitor-label';
+import { type Command, defineCommand } from '../define-command';
+import { flag, SERVER_OPTIONS } from '../options';
+
+const name = z.string().describe('Monitor name, as in the list.');
+
+export const MONITOR_COMMANDS: readonly Command[] = [
+  defineCommand({
+    path: 'monitors list',
+    summary: 'List monitors with their status.',
+    options: SERVER_OPTIONS,
+    arguments: {},
+    async run({ options, out, client }) {
+      const monitors = await client(options).api.monitors.list.query();
+      if (options.json) return out.json(monitors);
+      out.table(
+        ['name', 'status', 'target', 'output'],
+        monitors.map(({ name, definition, status }) => [
+          name,
+          definition?.paused ? 'paused' : (status?.state ?? 'pending'),
+          definition === null ? '' : targetOf(definition),
+          status?.output ?? '',
+        ]),
+      );
+    },
+  }),
+  defineCommand({
+    path: 'monitors import',
+    summary: 'Add monitors from a list of targets or a CSV file.',
+    options: { ...SERVER_OPTIONS, dryRun: flag('Show the result without adding anything.') },
+    arguments: { file: z.string().describe('File to read, or - for standard input.') },
+    async run({ options, arguments: { file }, out, client }) {
+      const { dryRun } = options;
+      const result = await client(options).api.monitors.import.mutate({
+        text: await readInput(file),
+        dryRun,
+      });
+      const count = (wanted: string): number =>
+        result.lines.filter(({ outcome }) => outcome === wanted).length;
+      if (options.json) out.json(result);
+      else
+        out.table(
+          ['line', 'result', 'monitor'],
+          result.lines.map(({ line, outcome, name, error }) => [
+            String(line),
+            outcome,
+            error || name,
+          ]),
+        );
+      if (count('error') > 0)
+        throw new AppError(
+          'INVALID',
+          `${formatPlural(count('error'), 'invalid line')} in ${file}.`,
+        );
+      if (!options.json)
+        out.line(
+          `${dryRun ? 'Would add' : 'Added'} ${formatPlural(count('add'), 'monitor')}. ${result.pending}`.trim(),
+        );
+    },
+  }),
+  pauseCommand('pause', 'Stop the probes and alerts of a monitor.'),
+  pauseCommand('resume', 'Resume a paused monitor.'),
+  defineCommand({
+    path: 'monitors set-secret',
+    summary: 'Store a secret of a monitor, read from standard input.',
+    options: SERVER_OPTIONS,
+    arguments: { name, secret: z.string().describe('Name of the secret, such as TOKEN.') },
+    async run({ options, arguments: { name, secret }, out, client }) {
+      const value = (await readInput('-')).replace(/\r?\n$/, '');
+      await client(options).api.monitors.setSecrets.mutate({ name, secrets: { [secret]: value } });
+      if (options.json) return out.json({ name, secret });
+      out.line(`Stored ${secret} for monitor ${name}.`);
+    },
+  }),
+];
+
+function pauseCommand(verb: 'pause' | 'resume', summary: string): Command {
+  const paused = verb === 'pause';
+  return defineCommand({
+    path: `monitors ${verb}`,
+    summary,
+    options: SERVER_OPTIONS,
+    arguments: { name },
+    async run({ options, arguments: { name }, out, client }) {
+      const saved = await client(options).api.monitors.setPaused.mutate({ names: [name], paused });
+      if (options.json) return out.json(saved);
+      out.line(saved.pending || `${paused ? 'Paused' : 'Resumed'} monitor ${name}.`);
+    },
+  });
+}
+
+async function readInput(file: string): Promise<string> {
+  if (file === '-') {
+    if (process.stdin.isTTY)
+      throw new AppError('INVALID', 'Expected input from a pipe or file. Append < FILE.');
+    return readText(process.stdin);
+  }
+  return readFile(file, 'utf8').catch((error: unknown) => {
+    throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}`);
+  });
+}
