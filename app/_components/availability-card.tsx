@@ -37,7 +37,10 @@ function Spent({ downMs, maintenanceMs, unknownMs, ...spent }: Availability) {
   const parts = [
     ['down', downMs],
     ['maintenance', maintenanceMs],
-    ['without data', unknownMs],
+    // For a new monitor or node, the measured time says more than the rest of the period.
+    unknownMs > spent.upMs + downMs
+      ? (['measured', spent.upMs + downMs] as const)
+      : (['without data', unknownMs] as const),
   ] as const;
   return (
     <>

@@ -149,7 +149,9 @@ const Figure = memo(function Figure(props: FigureProps) {
         </h2>
         <ChartMoment {...{ range, cursor, isFromNode }} />
         <span className="ml-auto flex shrink-0">
-          <CreateAlert title={title} preferred={spec.alertMetric} series={range?.series ?? []} />
+          {!spec.hidesCreateAlert && (
+            <CreateAlert title={title} preferred={spec.alertMetric} series={range?.series ?? []} />
+          )}
           <IconButton
             label={asTable ? `Show ${title} as a chart` : `Show ${title} as a table`}
             icon={asTable ? ChartLine : Table2}

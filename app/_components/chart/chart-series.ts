@@ -32,6 +32,7 @@ export interface ChartDisplay {
   readonly valueMax?: number;
   /** The metric that "Create alert" preselects. */
   readonly alertMetric?: string;
+  readonly hidesCreateAlert?: boolean;
   prepare(range: Range): readonly ChartSeries[];
 }
 

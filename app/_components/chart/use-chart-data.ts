@@ -63,7 +63,7 @@ export interface ChartData {
 /** Chart data, fetched periodically and updated by live samples. */
 export function useChartData({ nodeId, spec, time, intervalMs, seen }: ChartQuery): ChartData {
   const trpc = useTRPC();
-  const request = useRequest(time, intervalMs);
+  const request = useRangeRequest(time, intervalMs);
   const { data, error, refetch } = useQuery(
     trpc.metrics.range.queryOptions(
       { nodeId, select: [...spec.select], ...request },
@@ -87,7 +87,7 @@ export function useChartData({ nodeId, spec, time, intervalMs, seen }: ChartQuer
 }
 
 /** Changes the request only when it no longer covers the range. */
-function useRequest(time: TimeRange, intervalMs: number) {
+export function useRangeRequest(time: TimeRange, intervalMs: number) {
   const text = useNow((nowMs) => JSON.stringify(rangeRequest(time, nowMs, intervalMs)));
   return useMemo(() => JSON.parse(text) as ReturnType<typeof rangeRequest>, [text]);
 }

@@ -29,8 +29,10 @@ export function DialogForm({
   return (
     <form {...form} className="flex flex-col gap-5 p-4">
       {children}
-      <FormError>{saving.error?.message}</FormError>
-      <div className="flex flex-wrap items-center justify-end gap-2">
+      <div className="sticky bottom-0 -m-4 flex flex-wrap items-center justify-end gap-2 bg-raised p-4">
+        <div className="w-full not-has-[p]:contents">
+          <FormError>{saving.error?.message}</FormError>
+        </div>
         {note !== undefined && <span className="mr-auto text-small text-ink-3">{note}</span>}
         <Button variant="quiet" onClick={onCancel}>
           Cancel

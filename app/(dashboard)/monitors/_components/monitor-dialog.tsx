@@ -7,49 +7,54 @@ import type { FormEvent } from 'react';
 import { useState } from 'react';
 import { PendingNotice } from '@/app/_components/pending-notice';
 import { Button } from '@/app/_components/ui/button';
-import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { formErrors } from '@/app/_lib/field-errors';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { MonitorRow } from '@/common/monitoring/monitor-view';
+import type { MonitorDefinition } from '@/common/monitoring/monitor';
+import { suggestedName } from '@/common/monitoring/monitor-label';
+import type { MonitorDetail } from '@/common/monitoring/monitor-view';
 import { MonitorFields } from './monitor-fields';
 import type { MonitorForm, MonitorType } from './monitor-form';
 import {
+  activeFields,
   definitionOf,
-  MONITOR_TEXT_FIELDS,
+  enteredSecrets,
   MONITOR_TYPES,
   monitorForm,
-  monitorNameOf,
+  titleOf,
 } from './monitor-form';
 import { ProbeResults } from './monitor-status';
 
 interface MonitorDialogProps {
   readonly type: MonitorType;
   /** Absent when creating a monitor. */
-  readonly monitor?: MonitorRow;
+  readonly monitor?: MonitorDetail;
+  /** The initial values of a clone. */
+  readonly copy?: MonitorDefinition;
   readonly onClose: () => void;
 }
 
-export function MonitorDialog({ type, monitor, onClose }: MonitorDialogProps) {
+export function MonitorDialog({ type, monitor, copy, onClose }: MonitorDialogProps) {
   const { monitors } = useTRPC();
   const cache = useQueryClient();
   const router = useRouter();
-  const [form, setForm] = useState(() => monitorForm(type, monitor?.definition));
+  const [form, setForm] = useState(() => monitorForm(type, monitor?.definition ?? copy));
   const test = useMutation(monitors.test.mutationOptions());
   const save = useMutation(
     monitors.save.mutationOptions({
       async onSuccess({ pending }, { name }) {
         if (pending !== '') return;
-        await cache.invalidateQueries(monitors.list.pathFilter());
+        await cache.invalidateQueries(monitors.pathFilter());
         if (monitor === undefined) router.push(`/monitors/${name}`);
         else onClose();
       },
     }),
   );
   const definition = definitionOf({ ...form, title: form.title.trim() || (monitor?.name ?? '') });
-  const errors = formErrors(save.error ?? test.error, MONITOR_TEXT_FIELDS);
+  const errors = formErrors(save.error ?? test.error, activeFields(form));
+  const secrets = enteredSecrets(form);
 
   function change(fields: Partial<MonitorForm>): void {
     setForm({ ...form, ...fields });
@@ -60,7 +65,8 @@ export function MonitorDialog({ type, monitor, onClose }: MonitorDialogProps) {
   function submit(event: FormEvent): void {
     event.preventDefault();
     save.mutate({
-      name: monitor?.name ?? monitorNameOf(form),
+      name: monitor?.name ?? suggestedName({ ...form, title: titleOf(form) }),
+      secrets,
       definition,
       replace: monitor !== undefined,
     });
@@ -86,22 +92,23 @@ export function MonitorDialog({ type, monitor, onClose }: MonitorDialogProps) {
               label="Type"
               options={MONITOR_TYPES}
               value={form.type}
-              onChange={(next) => change({ type: next, expect: '' })}
+              onChange={(next) => change({ type: next, expect: '', contains: '' })}
             />
           </div>
         )}
-        <MonitorFields form={form} errors={errors.fields} onChange={change} />
-        {monitor !== undefined && (
-          <CheckField
-            label="Paused"
-            hint="A paused monitor does not run or alert."
-            checked={form.paused}
-            onChange={(paused) => change({ paused })}
-          />
-        )}
+        <MonitorFields
+          form={form}
+          errors={errors.fields}
+          storedSecrets={monitor?.storedSecrets ?? []}
+          onChange={change}
+        />
         {form.type !== 'heartbeat' && (
           <div className="flex flex-col items-start gap-2">
-            <Button icon={Play} busy={test.isPending} onClick={() => test.mutate({ definition })}>
+            <Button
+              icon={Play}
+              busy={test.isPending}
+              onClick={() => test.mutate({ definition, secrets, name: monitor?.name })}
+            >
               Test now
             </Button>
             <div role="status" className="w-full">

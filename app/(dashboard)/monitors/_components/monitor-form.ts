@@ -1,6 +1,7 @@
 import type { inferRouterInputs } from '@trpc/server';
-import { slugOf } from '@/common/base/slug';
 import type { MonitorDefinition } from '@/common/monitoring/monitor';
+import { targetOf, titleOfTarget } from '@/common/monitoring/monitor-label';
+import { type ProbeSecrets, secretsIn } from '@/common/monitoring/probe-secrets';
 import type { AppRouter } from '@/server/api/app-router';
 
 export type MonitorType = MonitorDefinition['type'];
@@ -8,6 +9,7 @@ export type MonitorType = MonitorDefinition['type'];
 export const MONITOR_TYPES = [
   { value: 'http', label: 'HTTP' },
   { value: 'tcp', label: 'TCP' },
+  { value: 'tls', label: 'TLS' },
   { value: 'dns', label: 'DNS' },
   { value: 'ping', label: 'Ping' },
   { value: 'heartbeat', label: 'Heartbeat' },
@@ -16,6 +18,21 @@ export const MONITOR_TYPES = [
 const DEFAULTS = {
   title: '',
   target: '',
+  tags: '',
+  slow: '',
+  method: '',
+  headers: '',
+  body: '',
+  json: '',
+  user: '',
+  password: `\${PASSWORD}`,
+  bearer: `\${TOKEN}`,
+  proxy: '',
+  proxy_user: '',
+  proxy_password: `\${PROXY_PASSWORD}`,
+  max_redirects: '20',
+  ca: '',
+  servername: '',
   interval: '60s',
   timeout: '5s',
   attempts: '2',
@@ -34,99 +51,120 @@ const DEFAULTS = {
 };
 
 export type MonitorTextField = keyof typeof DEFAULTS;
-export const MONITOR_TEXT_FIELDS = Object.keys(DEFAULTS);
 
 export interface MonitorForm extends Readonly<Record<MonitorTextField, string>> {
   readonly type: MonitorType;
   readonly timing: 'period' | 'schedule';
+  readonly auth: 'none' | 'basic' | 'bearer';
+  /** Newly entered values, by name. */
+  readonly secrets: ProbeSecrets;
   readonly nodes: readonly string[];
   readonly follow: boolean;
   readonly verify: boolean;
   readonly paused: boolean;
 }
 
+const PROBED = ['interval', 'timeout', 'slow', 'attempts', 'group', 'probes', 'quorum'] as const;
+const OWN_FIELDS: Readonly<Record<MonitorType, readonly MonitorTextField[]>> = {
+  http: [
+    ...PROBED,
+    'method',
+    'headers',
+    'body',
+    'expect',
+    'contains',
+    'json',
+    'proxy',
+    'proxy_user',
+    'max_redirects',
+    'ca',
+    'certificate_days',
+  ],
+  tcp: [...PROBED, 'contains'],
+  tls: [...PROBED, 'servername', 'ca', 'certificate_days'],
+  dns: [...PROBED, 'record', 'server', 'expect'],
+  ping: PROBED,
+  heartbeat: ['grace'],
+};
+const AUTH_FIELDS = { none: [], basic: ['user', 'password'], bearer: ['bearer'] } as const;
+
 export function monitorForm(type: MonitorType, definition?: MonitorDefinition | null): MonitorForm {
-  const given = Object.entries(definition ?? {}).map(([key, value]) => [
-    key,
-    typeof value === 'number' ? String(value) : value,
-  ]);
+  const texts = Object.entries(definition ?? {})
+    .filter(([key]) => key in DEFAULTS)
+    .map(([key, value]) => [
+      key,
+      [value].flat().join(key === 'tags' ? ', ' : '\n') || DEFAULTS[key as MonitorTextField],
+    ]);
   const timing = definition?.type === 'heartbeat' && definition.schedule ? 'schedule' : 'period';
-  return {
+  const form: MonitorForm = {
     ...DEFAULTS,
     type,
     timing,
+    auth: 'none',
+    secrets: {},
     nodes: [],
     follow: true,
     verify: true,
     paused: false,
-    ...Object.fromEntries(given),
+    ...definition,
+    ...Object.fromEntries(texts),
   };
+  if (definition?.type !== 'http') return form;
+  const { user, password, bearer, proxy_user, proxy_password } = definition;
+  // A file may have a user without a password.
+  return {
+    ...form,
+    ...(bearer !== '' && { auth: 'bearer' }),
+    ...(user + password !== '' && { auth: 'basic', password }),
+    ...(proxy_user !== '' && { proxy_password }),
+  };
+}
+
+/** The text fields that apply to the form's current choices. */
+export function activeFields({ type, timing, auth, proxy_user }: MonitorForm): MonitorTextField[] {
+  const fields: MonitorTextField[] = ['title', 'tags', ...OWN_FIELDS[type]];
+  if (type === 'heartbeat')
+    return timing === 'period' ? [...fields, 'period'] : [...fields, 'schedule', 'timezone'];
+  if (type === 'http') fields.push(...AUTH_FIELDS[auth]);
+  if (type === 'http' && proxy_user !== '') fields.push('proxy_password');
+  return [...fields, 'target'];
 }
 
 type DefinitionInput = inferRouterInputs<AppRouter>['monitors']['test']['definition'];
 
-/** The server validates it. */
+/** The server converts and validates the texts. An empty field gets its default. */
 export function definitionOf(form: MonitorForm): DefinitionInput {
-  const { type, paused, interval, timeout, group, follow, verify, contains } = form;
-  const title = titleOf(form);
-  if (type === 'heartbeat') {
-    const { timing, period, schedule, timezone, grace } = form;
-    return {
-      type,
-      title,
-      paused,
-      grace,
-      ...(timing === 'period' ? { period } : { schedule, timezone }),
-    };
-  }
+  const { type, paused, nodes, follow, verify } = form;
   const target = form.target.trim();
-  const expect = form.expect.trim();
-  const probed = {
-    title,
-    paused,
-    target,
-    interval,
-    timeout,
-    group,
-    nodes: [...form.nodes],
-    attempts: Number(form.attempts),
-    probes: Number(form.probes),
-    quorum: Number(form.quorum),
-  };
-  if (type === 'dns')
-    return { type, ...probed, expect, server: form.server.trim(), record: form.record as 'A' };
-  if (type !== 'http') return { type, ...probed };
-  const url = target === '' || target.includes('://') ? target : `https://${target}`;
-  const certificateDays = Number(form.certificate_days);
+  const texts = activeFields(form).filter((key) => form[key].trim() !== '' || key === form.timing);
   return {
+    ...Object.fromEntries(texts.map((key) => [key, form[key]])),
     type,
-    ...probed,
-    target: url,
-    contains,
-    follow,
-    verify,
-    certificate_days: certificateDays,
-    ...(expect !== '' && { expect }),
-  };
+    paused,
+    title: titleOf(form),
+    ...(type !== 'heartbeat' && { nodes, target }),
+    ...(type === 'tls' && { verify, target: target.replace(/^https:\/\/([^/]+).*/i, '$1') }),
+    ...(type === 'http' && {
+      verify,
+      follow,
+      target: /^$|:\/\//.test(target) ? target : `https://${target}`,
+    }),
+  } as DefinitionInput;
 }
 
-/** Without a title, the target names the monitor. A query string may be secret and is left out. */
-function titleOf({ title, target, type }: MonitorForm): string {
-  const address = target
-    .trim()
-    .replace(/^\w+:\/\/|\/?(?:\?.*)?$/g, '')
-    .slice(0, 64);
-  return title.trim() || (type === 'heartbeat' ? '' : address);
+/** The entered secrets that the form still refers to. */
+export function enteredSecrets(form: MonitorForm): ProbeSecrets {
+  const used = activeFields(form).flatMap((key) => secretsIn(form[key]));
+  return Object.fromEntries(
+    Object.entries(form.secrets).filter(([name, value]) => value !== '' && used.includes(name)),
+  );
 }
 
-export function monitorNameOf(form: MonitorForm): string {
-  return slugOf(titleOf(form)) || slugOf(titleOf({ ...form, title: '' })) || form.type;
+export function titleOf({ title, target, type }: MonitorForm): string {
+  return title.trim() || (type === 'heartbeat' ? '' : titleOfTarget(target));
 }
 
 export function targetText(definition: MonitorDefinition | null): string {
   if (definition === null) return 'Invalid file';
-  const type = MONITOR_TYPES.find(({ value }) => value === definition.type)?.label;
-  if (definition.type !== 'heartbeat') return `${type} · ${definition.target}`;
-  const { period, schedule, timezone } = definition;
-  return `${type} · ${period === undefined ? `${schedule} (${timezone})` : `every ${period}`}`;
+  return `${MONITOR_TYPES.find(({ value }) => value === definition.type)?.label} · ${targetOf(definition)}`;
 }

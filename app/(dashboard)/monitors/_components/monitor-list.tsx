@@ -1,122 +1,161 @@
 'use client';
 
-import { Activity, Plus } from 'lucide-react';
-import Link from 'next/link';
-import { parseAsStringLiteral, useQueryStates } from 'nuqs';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { Activity, ListPlus, Plus } from 'lucide-react';
+import { parseAsStringLiteral, useQueryState, useQueryStates } from 'nuqs';
+import { type ReactElement, useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
+import { Chip } from '@/app/_components/ui/chip';
 import { EmptyState } from '@/app/_components/ui/empty-state';
-import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
+import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
-import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
+import { Pagination } from '@/app/_components/ui/pagination';
+import { QueryField } from '@/app/_components/ui/query-field';
+import { SelectField } from '@/app/_components/ui/select-field';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useMayEdit } from '@/app/_lib/role';
-import { rankOf } from '@/common/base/check-counts';
-import { formatMs, NOT_KNOWN } from '@/common/base/format';
-import { availablePercent, percentText } from '@/common/monitoring/availability';
-import type { MonitorRow } from '@/common/monitoring/monitor-view';
+import { useTRPC } from '@/app/_lib/trpc';
+import type { MonitorQuery } from '@/common/monitoring/monitor-input';
+import {
+  MONITOR_FILTERS,
+  MONITORS_PER_PAGE,
+  type MonitorPage,
+} from '@/common/monitoring/monitor-view';
 import { ReportLinks } from '../../status-page/_components/report-links';
+import { ImportDialog } from './import-dialog';
+import { SelectionActions } from './monitor-actions';
 import { MonitorDialog } from './monitor-dialog';
-import { MONITOR_TYPES, targetText } from './monitor-form';
-import { MonitorState } from './monitor-status';
-import { useMonitors } from './use-monitors';
+import { MONITOR_TYPES } from './monitor-form';
+import { MONITOR_PARAMS } from './monitor-params';
+import { MonitorTable } from './monitor-table';
+import { usePolling } from './use-polling';
 
-interface MonitorListProps {
-  readonly first: readonly MonitorRow[];
-}
+const ADD = parseAsStringLiteral([...MONITOR_TYPES.map(({ value }) => value), 'many']);
 
-const PARAMS = {
-  add: parseAsStringLiteral(MONITOR_TYPES.map(({ value }) => value)),
-};
-
-export function MonitorList({ first }: MonitorListProps) {
-  const monitors = useMonitors(first);
+export function MonitorList({ first }: { readonly first: MonitorPage }): ReactElement {
   const mayEdit = useMayEdit();
-  const [{ add }, setParams] = useQueryStates(PARAMS);
-  const close = () => void setParams(null);
-  const rank = ({ status }: MonitorRow) => rankOf(status?.state ?? 'pending');
-  useCopyCall({ title: 'Monitors', path: 'monitors.list', type: 'query' });
+  const [query, setQuery] = useQueryStates(MONITOR_PARAMS);
+  const [add, setAdd] = useQueryState('add', ADD);
+  const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set());
+  const { data = first, error } = useQuery(
+    useTRPC().monitors.page.queryOptions(query, {
+      ...usePolling(),
+      placeholderData: keepPreviousData,
+    }),
+  );
+  useCopyCall({ title: 'Monitors', path: 'monitors.page', type: 'query', input: query });
+  const close = (): void => void setAdd(null);
+  const filter = (change: Partial<MonitorQuery>): void => void setQuery({ page: 0, ...change });
+  const selected = data.names.filter((name) => ticked.has(name));
+  const hasNone = data.names.length === 0 && [query.query, query.tag, query.status].join('') === '';
   return (
     <>
       <PageHeader
         title="Monitors"
-        note="Websites, ports, DNS, ping and cron jobs."
+        note="Websites, ports, certificates, DNS, ping and cron jobs."
         actions={
           <>
             <ReportLinks />
             {mayEdit && (
-              <Button variant="primary" icon={Plus} onClick={() => void setParams({ add: 'http' })}>
-                Add monitor
-              </Button>
+              <>
+                <Button icon={ListPlus} onClick={() => void setAdd('many')}>
+                  Import
+                </Button>
+                <Button variant="primary" icon={Plus} onClick={() => void setAdd('http')}>
+                  Add monitor
+                </Button>
+              </>
             )}
           </>
         }
       />
+      {error !== null && (
+        <ErrorCard title="Failed to refresh the monitors">
+          {error.message} Showing the last loaded data.
+        </ErrorCard>
+      )}
+      {!hasNone && <Filters page={data} query={query} onChange={filter} />}
       <div className="rounded-lg border border-line bg-surface">
-        {monitors.length === 0 ? (
-          <EmptyState icon={Activity} title="No monitors yet">
-            A monitor tests a URL, port, domain or host from your nodes, or waits for a cron job to
-            report. It alerts when the target is down.
-          </EmptyState>
+        {data.rows.length === 0 ? (
+          <NoMonitors hasNone={hasNone} />
         ) : (
-          <Table
-            caption="Monitors"
-            className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0"
-          >
-            <thead>
-              <tr>
-                <Th>Monitor</Th>
-                <Th>Status</Th>
-                <Th>Last 24 h</Th>
-                <Th numeric>Uptime, 30 days</Th>
-                <Th numeric>Latency</Th>
-              </tr>
-            </thead>
-            <tbody>
-              {monitors
-                .toSorted((a, b) => rank(a) - rank(b))
-                .map((monitor) => (
-                  <MonitorLine key={monitor.name} monitor={monitor} />
-                ))}
-            </tbody>
-          </Table>
+          <MonitorTable
+            page={data}
+            selected={selected}
+            onSelect={(names) => setTicked(new Set(names))}
+            onTag={(tag) => filter({ tag })}
+          />
         )}
       </div>
-      {mayEdit && add !== null && <MonitorDialog type={add} onClose={close} />}
+      <Pagination
+        index={query.page}
+        pages={Math.ceil(data.names.length / MONITORS_PER_PAGE)}
+        onPage={(page) => filter({ page })}
+      />
+      {selected.length > 0 && (
+        <SelectionActions names={selected} onClear={() => setTicked(new Set())} />
+      )}
+      {mayEdit &&
+        add !== null &&
+        (add === 'many' ? (
+          <ImportDialog onClose={close} />
+        ) : (
+          <MonitorDialog type={add} onClose={close} />
+        ))}
     </>
   );
 }
 
-function MonitorLine({ monitor }: { monitor: MonitorRow }) {
-  const { name, title, definition, status, spans, availability } = monitor;
-  const month = availability.find(({ days }) => days === 30);
-  const uptime = month === undefined ? null : availablePercent(month);
+function NoMonitors({ hasNone }: { hasNone: boolean }): ReactElement {
+  if (!hasNone) return <EmptyState title="No monitors match the filter" />;
   return (
-    <tr className="hover:bg-hover/60">
-      <RowTh className="sm:max-w-80">
-        <Link
-          href={`/monitors/${name}`}
-          prefetch={false}
-          className="font-medium [overflow-wrap:anywhere] hover:underline"
-        >
-          {title}
-        </Link>
-        <span className="block truncate text-small text-ink-3">{targetText(definition)}</span>
-      </RowTh>
-      <Td className="sm:max-w-80">
-        <MonitorState monitor={monitor} />
-        <span className="block truncate text-small text-ink-3" title={status?.output}>
-          {status?.output}
-        </span>
-      </Td>
-      <Td className="sm:w-64">
-        <HeartbeatBar spans={spans} lastReportMs={Number.POSITIVE_INFINITY} />
-      </Td>
-      <Td numeric label="Uptime, 30 days">
-        {uptime === null ? NOT_KNOWN : percentText(uptime)}
-      </Td>
-      <Td numeric label="Latency">
-        {status?.latencyMs == null ? NOT_KNOWN : formatMs(status.latencyMs)}
-      </Td>
-    </tr>
+    <EmptyState icon={Activity} title="No monitors yet">
+      A monitor tests a URL, port, certificate, domain or host from your nodes, or waits for a cron
+      job to report. It alerts when the target is down.
+    </EmptyState>
+  );
+}
+
+interface FiltersProps {
+  readonly page: MonitorPage;
+  readonly query: MonitorQuery;
+  readonly onChange: (change: Partial<MonitorQuery>) => void;
+}
+
+function Filters({ page: { counts, tags }, query, onChange }: FiltersProps): ReactElement {
+  const options = [...new Set(['', ...tags, query.tag])].map((value) => ({
+    value,
+    label: value || 'All',
+  }));
+  return (
+    <div className="flex flex-wrap items-center gap-2">
+      <QueryField
+        label="Filter monitors"
+        placeholder="Name, target or tag"
+        value={query.query}
+        onChange={(text) => onChange({ query: text })}
+      />
+      {MONITOR_FILTERS.filter((status) => counts[status] > 0 || status === query.status).map(
+        (status) => (
+          <Chip
+            key={status}
+            pressed={status === query.status}
+            onPress={() => onChange({ status: status === query.status ? null : status })}
+          >
+            <span className="capitalize">{status}</span>{' '}
+            <span className="text-ink-3 tabular-nums">{counts[status]}</span>
+          </Chip>
+        ),
+      )}
+      {options.length > 1 && (
+        <SelectField
+          isInline
+          label="Tag"
+          options={options}
+          value={query.tag}
+          onChange={(tag) => onChange({ tag })}
+        />
+      )}
+    </div>
   );
 }

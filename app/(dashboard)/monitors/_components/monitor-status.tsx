@@ -13,6 +13,7 @@ function StateLabel({ state }: { state: CheckState }) {
 
 export function MonitorState({ monitor: { definition, status } }: { monitor: MonitorRow }) {
   if (definition?.paused) return <Status kind="revoked" word="Paused" />;
+  if (status?.state === 'ok' && status.isFlapping) return <Status kind="warning" word="Flapping" />;
   // A target that is down stays down while its probing node is being replaced.
   if (status !== null && status.failures > 0 && status.state !== 'critical')
     return <Status kind="warning" word="Retrying" />;

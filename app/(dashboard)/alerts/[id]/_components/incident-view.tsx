@@ -9,6 +9,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { subjectName } from '@/common/alerting/alert';
 import type { IncidentDetail } from '@/common/alerting/incident';
+import { MonitorContext } from '../../../monitors/_components/monitor-context';
 import { Evidence } from './evidence';
 import { IncidentHeader } from './incident-header';
 import { IncidentTimeline } from './incident-timeline';
@@ -62,6 +63,10 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps) 
             explained={explained?.key}
             onExplain={(key) => void setOf(key)}
           />
+          {incident.members.map(
+            ({ key, monitor, isGone }) =>
+              monitor && !isGone && <MonitorContext key={key} name={monitor.name} />,
+          )}
           {explained !== undefined && !explained.isGone && (
             <ExplainedCheck key={explained.key} member={explained} mayRun={mayAct} />
           )}

@@ -118,6 +118,21 @@ function Subject({ member }: { readonly member: IncidentMember }) {
 function CheckName({ member, check }: { readonly member: IncidentMember; readonly check: string }) {
   const { kind, nodeId, link } = member;
   const className = 'touch-target rounded-sm font-medium hover:underline';
+  if (member.monitor !== undefined) {
+    const { name, title, target } = member.monitor;
+    return (
+      <>
+        <Link
+          href={`/monitors/${name}`}
+          prefetch={false}
+          className={cx(className, 'text-accent underline')}
+        >
+          {title}
+        </Link>{' '}
+        <span className="text-ink-2">{target}</span>
+      </>
+    );
+  }
   if (link !== '') {
     return (
       <a href={link} rel="noreferrer noopener" target="_blank" className={className}>

@@ -4,6 +4,7 @@ import { useRouter } from 'next/navigation';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { NodeDetail } from '@/common/fleet/node';
+import { DependentMonitors } from '../../../monitors/_components/dependent-monitors';
 import { ZoneKeyNote } from './zone-key-note';
 
 interface RemoveDialogProps {
@@ -32,6 +33,7 @@ export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
         This deletes the node’s metrics, facts, collectors and timeline, and revokes its key. Only
         audit log entries remain. It can be undone only by restoring a backup.
       </p>
+      <DependentMonitors nodeId={node.id} />
       <ZoneKeyNote />
       <p>
         The agent stays installed on the host. Run{' '}
