@@ -65,7 +65,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await expectAccessible(page);
   await button('Save').click();
   await page.getByRole('region', { name: 'Status' }).getByText('Up', { exact: true }).waitFor();
-  await page.getByRole('img', { name: 'Recent latency' }).waitFor();
+  await page.getByRole('figure', { name: 'Latency' }).waitFor();
   await expectAccessible(page);
 
   expect((await fetch(`${launched.url}/status`)).status).toBe(404);
@@ -84,7 +84,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await page.getByRole('row', { name: /Shop.*Down.*HTTP 503/ }).waitFor();
   await expectAccessible(page);
   await link('Overview').click();
-  await page.getByRole('region', { name: 'Needs attention' }).getByText('monitors.shop').waitFor();
+  await page.getByRole('region', { name: 'Needs attention' }).getByText('Shop is down').waitFor();
   await page.getByText('2 of 3 done').waitFor();
   await page.locator('dl > div', { hasText: 'Monitors down' }).getByText('1 / 1').waitFor();
 
@@ -404,7 +404,10 @@ test('a monitor warns of an expiring certificate, and an unnamed TCP monitor is 
   await using site = createHttpsServer({ cert, key }, (_, response) => response.end());
   await once(site.listen(0, '127.0.0.1'), 'listening');
   await open(link('Add monitor'), dialog());
-  await open(dialog().getByText('Options'), dialog().getByLabel('Verify the certificate'));
+  await open(
+    dialog().getByText('Certificate', { exact: true }),
+    dialog().getByLabel('Verify the certificate'),
+  );
   await dialog()
     .getByLabel('URL')
     .fill(`127.0.0.1:${(site.address() as AddressInfo).port}`);

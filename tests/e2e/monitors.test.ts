@@ -1,0 +1,273 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { createServer as createTcpServer } from 'node:net';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { createServer as createTlsServer } from 'node:tls';
+import packet from 'dns-packet';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createConsoleClient } from '@/server/api/console/console-client';
+import { makeCertificate } from '../support/test-certificate';
+import { openBrowser } from './support/browser';
+import { ada, makeFirstAccount } from './support/dashboard';
+import { type Launched, launch } from './support/launched';
+import { expectAccessible, open, visit } from './support/visitor';
+
+const TOKEN = 'hush-7Qe';
+const DAY_MS = 86_400_000;
+const WAIT = { timeout: 150_000, interval: 250 };
+
+let launched: Launched;
+let browser: Browser;
+let page: Page;
+let faults: string[];
+let isHealthy = true;
+let heartbeatUrl = '';
+const messages = [];
+
+const certificate = (days: number) =>
+  makeCertificate({
+    name: 'localhost',
+    validFromMs: Date.now() - 30 * DAY_MS,
+    validToMs: Date.now() + days * DAY_MS,
+  });
+const site = createServer(async (request, response) => {
+  if (request.url === '/hook') messages.push(await json(request));
+  if (request.url === '/health' && request.headers.authorization !== `Bearer ${TOKEN}`)
+    response.statusCode = 401;
+  response.end(JSON.stringify({ status: isHealthy ? 'UP' : 'DOWN' }));
+});
+const ssh = createTcpServer((socket) =>
+  socket.on('error', () => {}).end(isHealthy ? 'SSH-2.0' : 'busy'),
+);
+const mail = createTlsServer(await certificate(90), (socket) => socket.on('error', () => {}));
+const dns = createSocket('udp4', (bytes, { port, address }) => {
+  const query = packet.decode(bytes);
+  const answers = [
+    { type: 'A', name: 'shop.example', data: isHealthy ? '192.0.2.1' : '192.0.2.9' },
+  ];
+  dns.send(packet.encode({ ...query, type: 'response', answers, additionals: [] }), port, address);
+});
+for (const server of [site, ssh, mail]) await once(server.listen(0, '127.0.0.1'), 'listening');
+await once(dns.bind(0, '127.0.0.1'), 'listening');
+const at = (server) => `127.0.0.1:${server.address().port}`;
+
+const MONITORS = [
+  {
+    type: 'HTTP',
+    title: 'Shop',
+    target: `http://${at(site)}/health`,
+    fields: { URL: `http://${at(site)}/health`, Token: TOKEN, 'JSON assertions': 'status = UP' },
+    cause: 'JSON assertion failed: status = UP',
+  },
+  {
+    type: 'TCP',
+    title: 'Bastion',
+    target: at(ssh),
+    fields: { 'Host and port': at(ssh), 'Banner must contain': 'SSH-2.0' },
+    cause: `the response from ${at(ssh)} does not contain "SSH-2.0"`,
+  },
+  {
+    type: 'TLS',
+    title: 'Mail',
+    target: at(mail),
+    fields: { 'Host and port': at(mail) },
+    cause: 'the certificate has expired',
+  },
+  {
+    type: 'DNS',
+    title: 'Domain',
+    target: 'shop.example',
+    fields: {
+      'Domain name': 'shop.example',
+      'DNS server': at(dns),
+      'Expected records': '192.0.2.1',
+    },
+    cause: 'no 192.0.2.1 among the answers: 192.0.2.9',
+  },
+  {
+    type: 'Ping',
+    title: 'Gateway',
+    target: 'gateway..invalid',
+    fields: { Host: '127.0.0.1' },
+    cause: 'ping: gateway..invalid',
+  },
+  {
+    type: 'Heartbeat',
+    title: 'Backup',
+    target: 'every 1d',
+    fields: {},
+    cause: 'the job reported a failure',
+  },
+];
+
+const dialog = () => page.getByRole('dialog');
+const field = (label: string) => dialog().getByLabel(label, { exact: true });
+const button = (name: string) => page.getByRole('button', { name, exact: true }).last();
+const region = (name: string) => page.getByRole('region', { name, exact: true });
+const show = (title: string) => page.goto(`${launched.url}/monitors/${title.toLowerCase()}`);
+const state = (word: string) => region('Status').getByText(word, { exact: true }).waitFor();
+
+async function notification(start: string) {
+  const find = () =>
+    messages
+      .flatMap(({ incidents, text }) => incidents.map((one) => ({ ...one, text })))
+      .find(({ title }) => title.startsWith(start));
+  await expect.poll(find, { ...WAIT, message: start }).toBeDefined();
+  return find();
+}
+
+async function setHealthy(healthy: boolean) {
+  isHealthy = healthy;
+  mail.setSecureContext(await certificate(healthy ? 90 : -1));
+  await fetch(`${heartbeatUrl}/${healthy ? 0 : 1}`);
+  // Dropping ICMP needs root and is in the game day suite. This name fails without a DNS query.
+  await show('Gateway');
+  await open(button('Edit'), dialog());
+  await field('Host').fill(healthy ? '127.0.0.1' : 'gateway..invalid');
+  await button('Save').click();
+  await dialog().waitFor({ state: 'hidden' });
+}
+
+beforeAll(async () => {
+  [launched, browser] = await Promise.all([launch(), openBrowser()]);
+  const { session } = await makeFirstAccount(browser, launched);
+  ({ page, faults } = await visit({ browser, launched, session }, '/monitors'));
+  page.setDefaultTimeout(60_000);
+  const { api } = createConsoleClient(join(launched.data, 'server'), 'ci');
+  await api.channels.save.mutate({
+    name: 'ops',
+    kind: 'webhook',
+    values: { address: `http://${at(site)}/hook` },
+  });
+});
+
+afterAll(async () => {
+  for (const server of [site, ssh, mail, dns]) server.close();
+  await browser?.close();
+  await launched?.[Symbol.asyncDispose]();
+});
+
+test.each(MONITORS)('a $type monitor is created and is up', async ({ type, title, fields }) => {
+  await page.goto(`${launched.url}/monitors`);
+  await open(button('Add monitor'), dialog());
+  await dialog().getByText(type, { exact: true }).click();
+  for (const section of await dialog().locator('summary').all()) await section.click();
+  if (type === 'HTTP') await field('Authentication').selectOption('bearer');
+  if (type === 'TLS') await field('Verify the certificate').uncheck();
+  if (type !== 'Heartbeat') await field('Interval').fill('5s');
+  for (const [label, value] of Object.entries({ ...fields, Name: title }))
+    await field(label).fill(value);
+  await button('Save').click();
+  if (type === 'Heartbeat') {
+    heartbeatUrl = (await page.getByText(/^curl /).innerText()).split(' ').at(-1);
+    await fetch(heartbeatUrl);
+  }
+  await state('Up');
+});
+
+test('a stored token is not shown, and another URL needs it again', async () => {
+  await show('Shop');
+  await page.getByRole('figure', { name: 'Latency' }).locator('canvas').waitFor();
+  await open(button('Edit'), dialog());
+  await dialog().getByRole('button', { name: 'Test now' }).click();
+  await dialog().getByText('HTTP 200').waitFor();
+  await field('URL').fill(`http://${at(site)}/other`);
+  await button('Save').click();
+  await dialog().getByText('Enter the secret TOKEN again.').waitFor();
+  expect(await page.content()).not.toContain(TOKEN);
+});
+
+test('failing monitors are counted as down', async () => {
+  await setHealthy(false);
+  await page.goto(`${launched.url}/monitors`);
+  await page.getByRole('button', { name: 'down 6' }).waitFor();
+  await expectAccessible(page);
+});
+
+test.each(MONITORS)(
+  'the notification of a $type monitor leads to its cause, and is acknowledged',
+  async ({ title, target, cause }) => {
+    const { url, text, changes } = await notification(`${title} is down: ${cause}`);
+    expect(text).toContain(`${title} (${target}): up → down`);
+    expect(changes[0].url).toBe(`${launched.url}/monitors/${title.toLowerCase()}`);
+    await page.goto(url);
+    await page.getByRole('heading', { level: 1, name: `${title} is down: ${cause}` }).waitFor();
+    await region('Problems').getByText(target, { exact: true }).waitFor();
+    await open(button('Acknowledge'), dialog());
+    await dialog().getByRole('button', { name: 'Acknowledge' }).click();
+    await button('Unacknowledge').waitFor();
+    await region('Problems').getByRole('link', { name: title }).click();
+    await state('Down');
+    await region('Status').getByText(`is open, acknowledged by ${ada.name}`).waitFor();
+    await region('Outages')
+      .getByRole('row', { name: `ongoing ${cause}` })
+      .waitFor();
+  },
+);
+
+test('no recovery is sent while the targets are down', async () => {
+  await expectAccessible(page);
+  expect(JSON.stringify(messages)).not.toMatch(/up again|no longer monitored|hush/);
+  await setHealthy(true);
+});
+
+test('pasted CSV is previewed with errors by line, then filtered, paused and cloned', async () => {
+  const rows = Array.from(
+    { length: 30 },
+    (_, n) => `Page <b>${n},http://${at(site)}/${n},${n < 3 ? 'blog' : 'docs'}`,
+  );
+  await page.goto(`${launched.url}/monitors`);
+  await open(button('Import'), dialog());
+  await field('Targets').fill(['name,url,tags', ...rows, 'Files,ftp://127.0.0.1'].join('\n'));
+  await button('Preview').click();
+  await dialog().getByRole('row', { name: '32 target: expected a URL' }).waitFor();
+  await dialog().getByText('30 new, 0 skipped, 1 invalid.').waitFor();
+  await expectAccessible(page);
+  await field('Targets').fill(['name,url,tags', ...rows].join('\n'));
+  await button('Preview').click();
+  await button('Add 30 monitors').click();
+  await page.getByLabel('Tag', { exact: true }).selectOption('blog');
+  await page.getByLabel('Select all 3 monitors').check();
+  await button('Pause').click();
+  await page.getByRole('button', { name: 'paused 3' }).waitFor();
+
+  await page.getByRole('link', { name: 'Page <b>1' }).click();
+  await state('Paused');
+  await button('Resume').click();
+  await state('Up');
+  await button('Clone').click();
+  await button('Save').click();
+  await page.getByRole('heading', { name: 'Copy of Page <b>1' }).waitFor();
+  await state('Up');
+});
+
+test('removing a node names the monitors that need it', async () => {
+  await page.goto(`${launched.url}/nodes`);
+  await page.getByRole('link', { name: hostname(), exact: true }).first().click();
+  await open(
+    page.getByRole('button', { name: /^(More )?actions/i }).first(),
+    page.getByRole('menu'),
+  );
+  await page.getByRole('menuitem', { name: 'Remove' }).click();
+  await dialog().getByText('This node is needed to probe 36 monitors.').waitFor();
+  await dialog().getByRole('link', { name: 'Bastion' }).waitFor();
+});
+
+test.each(MONITORS)('a $type monitor recovers and is removed', async ({ title, cause }) => {
+  expect(await notification(`${title} is up again`)).toMatchObject({ severity: 'ok' });
+  await show(title);
+  await state('Up');
+  expect(await region('Outages').getByRole('row', { name: cause }).innerText()).not.toContain(
+    'ongoing',
+  );
+  await open(button('Remove'), dialog());
+  await dialog().getByRole('button', { name: 'Remove' }).click();
+  await page.getByRole('heading', { name: 'Monitors' }).waitFor();
+  await page.getByRole('link', { name: title, exact: true }).waitFor({ state: 'hidden' });
+  expect(JSON.stringify(messages)).not.toContain('no longer monitored');
+  expect(faults.filter((fault) => !/status of 40[04]/.test(fault))).toEqual([]);
+});
