@@ -15,10 +15,10 @@ import {
   jobWithoutOutput,
   type SignedExecRequest,
 } from '@/common/fleet/exec';
+import { isCommandAllowed } from '@/common/fleet/exec-allowlist';
 import { fingerprintOf, isSignedBy } from '@/common/node/ed25519';
 import { appendAudit } from './audit-file';
 import { CommandRunner } from './command-runner';
-import { isCommandAllowed } from './exec-allowlist';
 import { ExecJob, type JobOutcome } from './exec-job';
 import { isLogAllowed, readLog } from './read-log';
 import { ReplayStore } from './replay-store';

@@ -3,8 +3,8 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { posix } from 'node:path';
 import type { ModuleConfig } from '@/agent/config/module-settings';
 import { EXEC_LIMITS, type LogTask } from '@/common/fleet/exec';
+import { matchesPattern } from '@/common/fleet/exec-allowlist';
 import { hasErrno } from '@/common/node/atomic-file';
-import { matchesPattern } from './exec-allowlist';
 import type { ExecJob, JobOutcome } from './exec-job';
 import { type ProcessContext, runProcess } from './run-process';
 

@@ -12,9 +12,9 @@ import {
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { isCommandAllowed } from '@/agent/cluster/exec/exec-allowlist';
 import { Executor } from '@/agent/cluster/exec/executor';
 import { type ExecRequest, type ExecTask, execTranscript } from '@/common/fleet/exec';
+import { isCommandAllowed } from '@/common/fleet/exec-allowlist';
 import { fingerprintOf, newPrivateKey, signerOf } from '@/common/node/ed25519';
 import { ExecRun } from '@/common/node/exec-run';
 import { systemClock } from '@/common/node/system-clock';
