@@ -11,6 +11,8 @@ const processes = z
       pid: z.number(),
       name: machineText(256),
       user: machineText(256),
+      script: machineText(256).exactOptional(),
+      unit: machineText(256).exactOptional(),
       cpu_percent: z.number().nullable(),
       rss_bytes: z.number(),
     }),

@@ -3,10 +3,11 @@ import type { Host } from '@/agent/collectors/host';
 import { fact, gauge, optional } from '@/agent/collectors/shape';
 import { perHost } from '../per-host';
 import { readPageSize } from '../processes/page-size';
+import type { ProcessOrigin } from '../processes/process-origin';
 import { ProcessOwners } from '../processes/process-owners';
 import { type KnownProcess, ProcessTable } from '../processes/process-table';
 
-type TopProcess = {
+type TopProcess = ProcessOrigin & {
   readonly pid: number;
   readonly name: string;
   readonly cpu_percent: number | null;
@@ -110,7 +111,7 @@ function shown(
     name,
     cpu_percent: cpuPercent === undefined ? null : Math.round(cpuPercent * 10) / 10,
     rss_bytes: residentPages * pageSizeBytes,
-    user: owners.ownerOf(host, process),
+    ...owners.ownerOf(host, process),
   };
 }
 

@@ -1,5 +1,7 @@
 import type { Host } from '@/agent/collectors/host';
 import { parseAccountFile } from '@/common/base/account-file';
+import type { ProcessOrigin } from './process-origin';
+import { readOrigin } from './process-origin';
 
 /** Caches user names from `/etc/passwd` until the file changes. */
 class UserNames {
@@ -20,11 +22,11 @@ class UserNames {
 const OWNER_MS_MAX = 60_000;
 
 interface Owner {
-  readonly user: string;
+  readonly details: ProcessOrigin & { readonly user: string };
   readonly readMs: number;
 }
 
-/** Owners of the displayed processes, cached for a minute because they can change. */
+/** Owners and origins of the displayed processes, cached for a minute because they can change. */
 export class ProcessOwners {
   readonly #names = new UserNames();
   #known = new Map<string, Owner>();
@@ -36,14 +38,25 @@ export class ProcessOwners {
     this.#shown = new Map();
   }
 
-  /** @returns the empty string when the process has just ended. */
-  ownerOf(host: Host, process: { readonly pid: number; readonly startTicks: number }): string {
+  /** The user is empty when the process has just ended. */
+  ownerOf(
+    host: Host,
+    process: { readonly pid: number; readonly name: string; readonly startTicks: number },
+  ): Owner['details'] {
     const key = `${process.pid} ${process.startTicks}`;
     const earlier = this.#shown.get(key) ?? this.#known.get(key);
     const isFresh = earlier !== undefined && host.nowMs() - earlier.readMs < OWNER_MS_MAX;
-    const owner = isFresh ? earlier : { user: this.#ask(host, process.pid), readMs: host.nowMs() };
+    const owner = isFresh
+      ? earlier
+      : {
+          details: {
+            user: this.#ask(host, process.pid),
+            ...readOrigin(host, process.pid, process.name),
+          },
+          readMs: host.nowMs(),
+        };
     this.#shown.set(key, owner);
-    return owner.user;
+    return owner.details;
   }
 
   #ask(host: Host, pid: number): string {

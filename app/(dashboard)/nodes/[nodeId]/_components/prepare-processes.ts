@@ -5,6 +5,8 @@ export interface TopProcess {
   readonly pid: number;
   readonly name: string;
   readonly user: string;
+  /** Its script and service, if the agent reports them. */
+  readonly origin?: string;
   /** Percent of one CPU; null until the second sample. */
   readonly cpuPercent: number | null;
   readonly residentBytes: number;
@@ -34,7 +36,19 @@ function listOf(value: FactValue | undefined): readonly TopProcess[] {
     const percent = fieldOf(item, 'cpu_percent');
     if (typeof pid !== 'number' || typeof name !== 'string' || typeof bytes !== 'number') return [];
     const cpuPercent = typeof percent === 'number' ? percent : null;
-    return [{ pid, name, user: String(user ?? ''), cpuPercent, residentBytes: bytes }];
+    const origin = [fieldOf(item, 'script'), fieldOf(item, 'unit')]
+      .filter((part) => typeof part === 'string')
+      .join(' · ');
+    return [
+      {
+        pid,
+        name,
+        ...(origin !== '' && { origin }),
+        user: String(user ?? ''),
+        cpuPercent,
+        residentBytes: bytes,
+      },
+    ];
   });
 }
 

@@ -55,7 +55,9 @@ function ProcessTable({ title, note, head, processes, shownOf }: ProcessTablePro
         <tbody>
           {processes.map((process) => (
             <tr key={process.pid}>
-              <Td className="h-8 max-w-40 truncate font-mono text-small">{process.name}</Td>
+              <Td className="h-8 font-mono text-small [overflow-wrap:anywhere]">
+                {process.name} <span className="text-ink-3">{process.origin}</span>
+              </Td>
               <Td className="h-8 max-w-28 truncate text-ink-2">{process.user}</Td>
               <Td numeric className="h-8 text-ink-3">
                 {process.pid}
