@@ -129,8 +129,13 @@ export class Modules {
     return this.#deps.peers.request(nodeId, EXEC_TOPIC, call);
   }
 
-  async describe(): Promise<NodeModules> {
-    return { modules: this.status(), raft: (await this.find('raft')?.state()) ?? null };
+  async describe(): Promise<NodeModules & { allowedCommands: readonly string[] }> {
+    const { answers, exec } = this.#deps.config;
+    return {
+      modules: this.status(),
+      raft: (await this.find('raft')?.state()) ?? null,
+      allowedCommands: answers === 'all' ? exec.allow : [],
+    };
   }
 
   status(): ModuleStatus[] {

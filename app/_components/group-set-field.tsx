@@ -14,6 +14,8 @@ interface GroupSetFieldProps {
   readonly onChange: (value: string) => void;
   readonly label: string;
   readonly placeholder?: string;
+  /** False if the form shows the matching nodes itself. */
+  readonly showsCount?: boolean;
   readonly className?: string;
 }
 
@@ -22,12 +24,21 @@ interface GroupSetFieldProps {
  * position.
  */
 export function GroupSetField(props: GroupSetFieldProps) {
-  const { value, onChange, label, placeholder = 'debian & !db', className } = props;
+  const {
+    value,
+    onChange,
+    label,
+    placeholder = 'debian & !db',
+    className,
+    showsCount = true,
+  } = props;
   const id = useId();
   const field = useSetText(value, onChange);
   const { text, offers, problem, chosen } = field;
   const isOpen = offers.length > 0;
-  const count = useSetCount(problem === undefined && text.trim() !== '' ? text.trim() : undefined);
+  const count = useSetCount(
+    showsCount && problem === undefined && text.trim() !== '' ? text.trim() : undefined,
+  );
   const note = problem?.sentence ?? (count === undefined ? '' : countText(count));
   return (
     <div className={cx('relative min-w-0', className)}>

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
+import type { ExecTarget } from './exec';
 import { commandTask, EXEC_LIMITS, type ResultGroup } from './exec';
 import { moduleStatus } from './module-status';
 import { raftStatus } from './raft-status';
@@ -34,3 +35,13 @@ export const nodeModules = z.object({
 });
 
 export type NodeModules = z.infer<typeof nodeModules>;
+
+/** The response to a `modules` request. Agents of version 0.1.0 omit the allowlist. */
+export const reportedModules = nodeModules.extend({
+  allowedCommands: z.array(z.string()).readonly().exactOptional(),
+});
+
+export interface TargetAllowlist extends ExecTarget {
+  /** The patterns of commands that the node accepts from the server; null if unknown. */
+  readonly allow: readonly string[] | null;
+}

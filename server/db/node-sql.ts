@@ -5,19 +5,23 @@ import type { SqlValue } from './database';
  * A WHERE condition on "Node". Each group is a separate lookup in the GIN index on `"memberOf"`,
  * and PostgreSQL combines the results.
  * @param parameters the statement's parameters, to which the group names are appended
+ * @param termSql the condition for a name that is not an ordinary group
  */
-export function groupSetSql(set: GroupSet, parameters: SqlValue[]): string {
+export function groupSetSql(
+  set: GroupSet,
+  parameters: SqlValue[],
+  termSql?: (name: string) => string | undefined,
+): string {
   switch (set.is) {
     case 'every-node':
       return 'TRUE';
     case 'group':
-      parameters.push([set.group]);
-      return `"memberOf" @> $${parameters.length}::text[]`;
+      return termSql?.(set.group) ?? `"memberOf" @> $${parameters.push([set.group])}::text[]`;
     case 'not':
-      return `NOT (${groupSetSql(set.operand, parameters)})`;
+      return `NOT (${groupSetSql(set.operand, parameters, termSql)})`;
     case 'and':
     case 'or': {
-      const conditions = set.operands.map((operand) => groupSetSql(operand, parameters));
+      const conditions = set.operands.map((operand) => groupSetSql(operand, parameters, termSql));
       return `(${conditions.join(set.is === 'and' ? ' AND ' : ' OR ')})`;
     }
   }

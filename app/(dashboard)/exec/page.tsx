@@ -9,7 +9,8 @@ import { RunResults } from './_components/run-results';
 export const metadata = { title: 'Run a command' };
 
 export default async function ExecPage({ searchParams }: PageProps<'/exec'>) {
-  const { role, grants } = await requireUser('/exec');
+  const user = await requireUser('/exec');
+  const { role, grants } = user;
   const { run } = await searchParams;
   return (
     <>
@@ -25,7 +26,7 @@ export default async function ExecPage({ searchParams }: PageProps<'/exec'>) {
           <RecentRuns />
         </>
       ) : (
-        <ExecPermission isAdmin={role === 'admin'} />
+        <ExecPermission user={user} />
       )}
     </>
   );

@@ -18,6 +18,11 @@ export const execRouter = router({
     .input(z.strictObject({ groups: targetExpression }))
     .query(({ ctx, input }) => ctx.services.exec.targets(input.groups)),
 
+  /** List the commands that the first 50 matching nodes allow. Requires the `exec` permission. */
+  allowlists: operatorProcedure
+    .input(z.strictObject({ groups: targetExpression }))
+    .query(({ ctx, input }) => ctx.services.exec.allowlists(input.groups, ctx.actor)),
+
   /** Run a command on nodes that allow it. Requires the `exec` permission. */
   start: provenOperatorProcedure
     .input(execStart)

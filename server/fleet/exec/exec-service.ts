@@ -3,6 +3,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { commandText, type ExecPlan, type LogTask, resultText } from '@/common/fleet/exec';
+import type { TargetAllowlist } from '@/common/fleet/exec-view';
 import { type ExecRunView, type ExecStart, nodeModules } from '@/common/fleet/exec-view';
 import type { EvidenceLog } from '@/common/monitoring/check-evidence';
 import { ExecRun } from '@/common/node/exec-run';
@@ -15,6 +16,7 @@ import { createRateLimit } from '@/server/platform/rate-limit';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import { findCapturedLog } from './captured-log-queries';
+import { readAllowlists } from './read-allowlists';
 import { findTargets } from './target-queries';
 
 export interface ExecServiceDeps {
@@ -83,6 +85,12 @@ export function createExecService({ database, ask, audit, identity, clock, log }
 
   return {
     targets: (expression: string) => findTargets(database, expression),
+
+    async allowlists(expression: string, by: Actor): Promise<TargetAllowlist[]> {
+      permit(by, 'query');
+      limit.take(by.user.id);
+      return readAllowlists(ask, await findTargets(database, expression));
+    },
 
     /** The run is audited before any node receives it. */
     async start({ nodeIds, words, ...options }: ExecStart, by: Actor): Promise<{ id: string }> {

@@ -11,11 +11,23 @@ export async function findTargets(
   const values: SqlValue[] = typeof selection === 'string' ? [] : [selection];
   const matches =
     typeof selection === 'string'
-      ? groupSetSql(readGroupSet(selection), values)
+      ? groupSetSql(readGroupSet(selection), values, (name) => selectorSql(name, values))
       : 'id = ANY($1::text[])';
   const { rows } = await sql.query<ExecTarget>(
     `SELECT id, name FROM "Node" WHERE admission = 'active' AND ${matches} ORDER BY name, id`,
     values,
   );
   return rows;
+}
+
+/** As in `opsbro exec`, `node::NAME` and `role::ROLE` count as groups. */
+function selectorSql(term: string, values: SqlValue[]): string | undefined {
+  const [, kind, name] = /^(node|role)::(.+)$/.exec(term) ?? [];
+  if (name === undefined) return undefined;
+  const value = `$${values.push(name)}::text`;
+  const selected =
+    kind === 'node'
+      ? `${value} IN (id, name)`
+      : `id IN (SELECT "nodeId" FROM "NodeDocument" WHERE kind = 'role' AND key = ${value})`;
+  return `(${selected} OR $${values.push(term)}::text = ANY("memberOf"))`;
 }

@@ -14,6 +14,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
 import { commandText, commandWords, EXEC_LIMITS, type ExecTarget } from '@/common/fleet/exec';
 import type { ExecStart } from '@/common/fleet/exec-view';
+import { RefusalNotice } from './refusal-notice';
 
 interface Draft extends Omit<ExecStart, 'nodeIds'> {
   readonly targets: readonly ExecTarget[];
@@ -63,11 +64,18 @@ export function ExecForm() {
         <span className="font-medium">Target groups</span>
         <GroupSetField
           label="Target groups"
-          placeholder="web & !canary, or *"
+          placeholder="web & !canary, node::db-1, or *"
+          showsCount={false}
           value={groups}
           onChange={setGroups}
         />
-        {targets.length > 0 && <p className="text-small text-ink-2">{namesOf(targets)}</p>}
+        {preview.isSuccess && (
+          <p role="status" className="text-small text-ink-2">
+            {targets.length === 0
+              ? 'No active node matches.'
+              : `Matches ${formatPlural(targets.length, 'node')}: ${namesOf(targets)}`}
+          </p>
+        )}
         <FormError>{preview.error?.message}</FormError>
       </div>
       <form onSubmit={review} className="flex flex-col gap-4">
@@ -124,6 +132,7 @@ export function ExecForm() {
         >
           <OutputText text={commandText(draft.words)} />
           <p>{namesOf(draft.targets)}</p>
+          <RefusalNotice groups={groups} words={draft.words} total={draft.targets.length} />
         </ConfirmDialog>
       )}
     </Card>

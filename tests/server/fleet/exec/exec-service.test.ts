@@ -36,7 +36,11 @@ beforeAll(async () => {
   });
   const requests = new RequestDispatcher({
     ...{ answers: 'all', clock: systemClock, log },
-    answerers: { exec: ({ call }) => executor.handle('server', call), presence: () => true },
+    answerers: {
+      exec: ({ call }) => executor.handle('server', call),
+      presence: () => true,
+      modules: () => ({ modules: [], raft: null, allowedCommands: ['echo *'] }),
+    },
   });
   agent.uplink.onRequest((asked) => requests.answer(asked));
   await agent.until('the agent accepts requests', () =>
@@ -93,6 +97,7 @@ test('even an admin needs the exec permission', async () => {
   for (const call of [
     () => exec.start({ nodeIds: [agent.nodeId], words: ['echo', 'x'] }),
     () => exec.list(),
+    () => exec.allowlists({ groups: '*' }),
     () => exec.capturedLog({ evidenceId: '1' }),
     () => exec.get({ id: 'x' }),
     () => exec.cancel({ id: 'x' }),
@@ -100,4 +105,23 @@ test('even an admin needs the exec permission', async () => {
   ]) {
     await expect(call()).rejects.toThrow('"exec" permission');
   }
+});
+
+test('a node is targeted by name or ID', async () => {
+  const { exec } = server.as(operator);
+  const all = await exec.targets({ groups: '*' });
+  for (const groups of [`node::${all[0]?.name}`, `node::${agent.nodeId} | web`, '!role::web.shop'])
+    expect(await exec.targets({ groups })).toEqual(all);
+  for (const groups of ['node::other', `!node::${agent.nodeId}`, 'role::web.shop'])
+    expect(await exec.targets({ groups })).toEqual([]);
+});
+
+test('the allowlist of a node is shown for a review, but not to viewers', async () => {
+  expect(await server.as(operator).exec.allowlists({ groups: '*' })).toMatchObject([
+    { allow: ['echo *'] },
+  ]);
+  expect(await server.as(viewer).exec.modules({ nodeId: agent.nodeId })).toEqual({
+    modules: [],
+    raft: null,
+  });
 });

@@ -10,10 +10,10 @@ export default async function NodeLogsPage({
   searchParams,
 }: PageProps<'/nodes/[nodeId]/logs'>) {
   const { nodeId } = await params;
-  const { role, grants } = await requireUser(`/nodes/${nodeId}/logs`);
+  const user = await requireUser(`/nodes/${nodeId}/logs`);
+  const { role, grants } = user;
   const node = await findNode(nodeId);
-  if (role === 'viewer' || !grants.includes('exec'))
-    return <ExecPermission isAdmin={role === 'admin'} />;
+  if (role === 'viewer' || !grants.includes('exec')) return <ExecPermission user={user} />;
   const { source = '', search = '', check = '' } = await searchParams;
   return (
     <NodeLogs

@@ -4,6 +4,7 @@ import { useRouter } from 'next/navigation';
 import { type FormEvent, useId } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
+import { CodeLine } from '@/app/_components/ui/code-line';
 import { FormError } from '@/app/_components/ui/form-error';
 import { OutputText } from '@/app/_components/ui/output-text';
 import { TextField } from '@/app/_components/ui/text-field';
@@ -45,6 +46,28 @@ export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProp
     else router.replace(`/nodes/${nodeId}/logs?${new URLSearchParams(next)}`, { scroll: false });
   }
 
+  if (
+    listing.error?.message.includes('agent allow logs') ||
+    (listing.isSuccess && sources.length === 0)
+  ) {
+    return (
+      <Card title="Logs">
+        <div className="flex max-w-xl flex-col items-start gap-3">
+          <p>
+            This node allows no logs. Only its owner can change that, with this command on the host:
+          </p>
+          <CodeLine
+            text="sudo opsbro agent allow logs"
+            copyLabel="Copy the command"
+            className="w-full"
+          />
+          <Button busy={listing.isFetching} onClick={() => void listing.refetch()}>
+            Try again
+          </Button>
+        </div>
+      </Card>
+    );
+  }
   return (
     <Card title="Logs" note="last 200 matching lines">
       <div className="flex flex-col gap-4">
@@ -71,12 +94,7 @@ export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProp
           </datalist>
         </form>
         <FormError>{(log.error ?? listing.error)?.message}</FormError>
-        {listing.isSuccess && sources.length === 0 && (
-          <p className="text-ink-2">
-            This node allows no logs. Run{' '}
-            <code className="font-mono">sudo opsbro agent allow logs</code> on the host.
-          </p>
-        )}
+
         {shown?.note && <p className="text-warning">{shown.note}</p>}
         {shown?.text === '' && <p className="text-ink-2">No matching lines.</p>}
         {shown?.text && <OutputText text={shown.text} />}

@@ -1,0 +1,51 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { CodeLine } from '@/app/_components/ui/code-line';
+import { useTRPC } from '@/app/_lib/trpc';
+import { formatPlural } from '@/common/base/format';
+import { isCommandAllowed } from '@/common/fleet/exec-allowlist';
+
+interface RefusalNoticeProps {
+  readonly groups: string;
+  readonly words: readonly string[];
+  readonly total: number;
+}
+
+/** Names the targets that will refuse a command, and shows how their owner allows it. */
+export function RefusalNotice({ groups, words, total }: RefusalNoticeProps): ReactElement {
+  const { data = [], isPending } = useQuery(
+    useTRPC().exec.allowlists.queryOptions({ groups }, { gcTime: 0, retry: false }),
+  );
+  if (isPending) return <p className="text-ink-3">Checking what the nodes allow…</p>;
+  const refusing = data.filter(({ allow }) => allow !== null && !isCommandAllowed(words, allow));
+  const unchecked = total - data.filter(({ allow }) => allow !== null).length;
+  // An allowlist entry cannot contain an argument with spaces, and `*` would allow more.
+  const isPlain = words.every((word) => /^[^\s'*]+$/.test(word));
+  return (
+    <div role="status" className="flex flex-col gap-2">
+      {refusing.length > 0 && (
+        <>
+          <p className="text-warning">
+            {formatPlural(refusing.length, 'node')} will refuse this command:{' '}
+            {refusing.map(({ name }) => name).join(', ')}. To allow{' '}
+            {isPlain ? 'it' : 'all commands as root'}, run this on each host:
+          </p>
+          <CodeLine
+            wrapped
+            text={`sudo opsbro agent allow commands${isPlain ? ` --command '${words.join(' ')}'` : ''}`}
+            copyLabel="Copy the command"
+          />
+        </>
+      )}
+      {unchecked > 0 && (
+        <p>
+          {formatPlural(unchecked, 'node')} could not be checked and may refuse it. Only the first
+          50 are checked, if they are connected and have a current agent.
+        </p>
+      )}
+      {refusing.length === 0 && unchecked <= 0 && <p>Every target allows this command.</p>}
+    </div>
+  );
+}
