@@ -39,6 +39,10 @@ export const customCheck = z
         .min(2, 'select a metric')
         .max(16),
       group: groupSetText.default(''),
+      /** Runs the check on this node only. */
+      nodeId: machineText(64, 1).optional(),
+      /** Compares 100 minus the value, such as CPU usage instead of idle time. */
+      complement: z.boolean().optional(),
       /** Whether nodes without the value are skipped instead of unknown. */
       skipsMissing: z.boolean().default(false),
     }),

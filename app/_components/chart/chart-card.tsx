@@ -28,6 +28,9 @@ export function ChartCard({ nodeId, spec, collector, time, onTime }: ChartCardPr
   const nodeIds = useMemo(() => [nodeId], [nodeId]);
   const changes = useChanges(nodeIds, time, seen);
   return (
-    <ChartFigure {...{ frame, spec, intervalMs, collector, changes, time, onTime }} {...data} />
+    <ChartFigure
+      {...{ frame, nodeId, spec, intervalMs, collector, changes, time, onTime }}
+      {...data}
+    />
   );
 }

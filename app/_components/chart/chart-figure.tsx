@@ -89,6 +89,8 @@ function ChangeTip({ mark, side }: ChangeTipProps) {
 const MARKS_APART = 1 / 60;
 
 interface ChartFigureProps {
+  /** Set if the chart shows one node. */
+  readonly nodeId?: string;
   readonly frame: RefObject<HTMLElement | null>;
   readonly spec: ChartDisplay;
   /** Undefined while loading. */
@@ -122,7 +124,7 @@ interface FigureProps extends ChartFigureProps {
 }
 
 const Figure = memo(function Figure(props: FigureProps) {
-  const { frame, spec, range, span, isFromNode = false, changes, time, ...rest } = props;
+  const { frame, nodeId, spec, range, span, isFromNode = false, changes, time, ...rest } = props;
   const [cursorMs, setCursorMs] = useState<number>();
   const [asTable, setAsTable] = useState(false);
   const id = useId();
@@ -150,7 +152,12 @@ const Figure = memo(function Figure(props: FigureProps) {
         <ChartMoment {...{ range, cursor, isFromNode }} />
         <span className="ml-auto flex shrink-0">
           {!spec.hidesCreateAlert && (
-            <CreateAlert title={title} preferred={spec.alertMetric} series={range?.series ?? []} />
+            <CreateAlert
+              nodeId={nodeId}
+              title={title}
+              preferred={spec.alertMetric}
+              series={range?.series ?? []}
+            />
           )}
           <IconButton
             label={asTable ? `Show ${title} as a chart` : `Show ${title} as a table`}

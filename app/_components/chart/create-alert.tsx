@@ -12,7 +12,9 @@ export function CreateAlert({
   title,
   series,
   preferred,
+  nodeId,
 }: {
+  nodeId: string | undefined;
   title: string;
   series: readonly { readonly metric: string; readonly labels: Labels }[];
   /** The metric to preselect. Default: the first. */
@@ -22,6 +24,7 @@ export function CreateAlert({
   const names = [preferred ?? [], series.map(({ metric }) => metric.slice(0, 300))].flat();
   const metrics = [...new Set(names)].slice(0, METRICS_MAX);
   const search = new URLSearchParams(metrics.map((metric) => ['metric', metric]));
+  if (nodeId !== undefined) search.set('node', nodeId);
   // The chart of all CPUs must not become an alert on any single core.
   if (series.every(({ labels }) => labels.cpu === 'cpu_all')) search.set('cpu', 'cpu_all');
   return (

@@ -54,13 +54,17 @@ export function nodeCheckFiles(
   files: PackTexts,
   hasItems = false,
 ): PackFileChange[] {
-  const { name, summary, direction, path, group } = check;
+  const { name, summary, direction, path, group, complement = false } = check;
   const reference = referenceOf('collector', path);
   const itemAt = hasItems ? path.indexOf('*') : -1;
   const own = path.slice(itemAt + 1);
   const read = itemAt === -1 ? reference : referenceOf('item', own.length > 0 ? own : ['value']);
-  const value = own.includes('*') ? `${direction === 'above' ? 'max' : 'min'}(${read})` : read;
-  const parameters = parseDocument(files.get(PARAMETERS_PATH) ?? '');
+  const worst = (direction === 'above') === complement ? 'min' : 'max';
+  const measured = own.includes('*') ? `${worst}(${read})` : read;
+  const value = complement ? `100 - ${measured}` : measured;
+  const parameters = parseDocument(
+    withNodeScope(files.get(PARAMETERS_PATH) ?? '', name, check.nodeId),
+  );
   const conditions = thresholdsOf(check).flatMap(({ severity, value: threshold }) => {
     const parameter = parameterOf(name, severity);
     const help = `The state is ${severity} if the value is ${direction} this threshold.`;
@@ -96,6 +100,24 @@ export function nodeCheckFiles(
   ];
 }
 
+/** Overrides that a removed check of the same name left behind must not disable the new one. */
+function withNodeScope(text: string, check: string, node: string | undefined): string {
+  const cleared = withoutOverrides(text, check);
+  if (node === undefined) return cleared;
+  const everywhere = { check, group: '', node: '', mount: '', values: {} };
+  const disabled = withOverride(cleared, 'global', { ...everywhere, enabled: false });
+  return withOverride(disabled, 'global', { ...everywhere, node, enabled: true });
+}
+
+function withoutOverrides(text: string, name: string): string {
+  return overridesIn(text, 'global')
+    .filter(({ check }) => check === name)
+    .reduce(
+      (rest, override) => withOverride(rest, 'global', { ...override, enabled: null, values: {} }),
+      text,
+    );
+}
+
 /** A Prometheus rule file with one rule per severity. */
 export function queryRuleText(check: Extract<CustomCheck, { kind: 'query' }>): string {
   const { name, summary, direction, critical } = check;
@@ -117,10 +139,7 @@ export function queryRuleText(check: Extract<CustomCheck, { kind: 'query' }>): s
 
 /** Removes a node check's parameters and overrides. */
 export function withoutCheckParameters(name: string, files: PackTexts): PackFileChange[] {
-  let text = files.get(PARAMETERS_PATH) ?? '';
-  for (const override of overridesIn(text, 'global').filter(({ check }) => check === name)) {
-    text = withOverride(text, 'global', { ...override, enabled: null, values: {} });
-  }
+  const text = withoutOverrides(files.get(PARAMETERS_PATH) ?? '', name);
   if (text === '') return [{ path: PARAMETERS_PATH, text: null }];
   const parameters = parseDocument(text);
   for (const severity of SEVERITIES) parameters.delete(parameterOf(name, severity));

@@ -50,6 +50,7 @@ export function createCustomCheckService(deps: CustomCheckServiceDeps): CustomCh
 
     async create(check, by) {
       if (check.kind === 'query') await validateQuery(deps, check);
+      else if (check.nodeId !== undefined) await validateNode(database, check.nodeId);
       const path = customCheckPath(check);
       const outdated = await findOutdatedNodes(database, GLOBAL_SCOPE);
       const hasItems = !outdated.some(({ capabilities }) => lacks(capabilities, 'check-items'));
@@ -90,6 +91,18 @@ export function createCustomCheckService(deps: CustomCheckServiceDeps): CustomCh
       );
     },
   };
+}
+
+async function validateNode(database: Database, id: string): Promise<void> {
+  if ((await database.prisma.node.count({ where: { id } })) === 0)
+    throw new AppError('NOT_FOUND', `Node ${id} not found.`);
+  const outdated = await findOutdatedNodes(database, GLOBAL_SCOPE);
+  const ignoring = outdated.find(({ capabilities }) => lacks(capabilities, 'check-overrides'));
+  if (ignoring === undefined) return;
+  throw new AppError(
+    'CONFLICT',
+    `The agent on ${ignoring.name} cannot limit a check to one node. Upgrade it, or use a group.`,
+  );
 }
 
 async function validateQuery(

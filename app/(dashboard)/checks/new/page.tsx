@@ -10,11 +10,11 @@ export const metadata = { title: 'New check' };
 export default async function NewCheckPage({
   searchParams,
 }: {
-  searchParams: Promise<{ metric?: string | string[]; cpu?: string; add?: string }>;
+  searchParams: Promise<{ metric?: string | string[]; cpu?: string; add?: string; node?: string }>;
 }) {
   await requireUser('/checks/new');
   const api = await serverApi();
-  const { metric = [], cpu, add } = await searchParams;
+  const { metric = [], cpu, add, node } = await searchParams;
   const fromChart = [metric].flat();
   const { metrics } = await api.metrics.catalogue({});
   return (
@@ -32,6 +32,7 @@ export default async function NewCheckPage({
       <NewCheckForm
         metrics={metrics}
         fromChart={fromChart}
+        nodeId={typeof node === 'string' ? node : ''}
         labels={typeof cpu === 'string' ? { cpu } : {}}
       />
       <CustomChecks first={await api.checks.custom()} />

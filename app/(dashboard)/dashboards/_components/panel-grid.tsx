@@ -45,7 +45,7 @@ export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
               key={`${panels.indexOf(panel)} ${panel.title}`}
               className={cx('grid min-w-0 grid-cols-1', WIDTH_CLASSES[panel.width ?? 'half'])}
             >
-              <Panel {...{ panel, rows }} {...rest} />
+              <Panel {...{ nodeId, panel, rows }} {...rest} />
             </div>
           ))}
       </div>

@@ -8,6 +8,7 @@ import type { SeriesRow } from '@/common/metrics/range';
 import { panelUnit } from './panel-spec';
 
 interface ValuePanelProps {
+  readonly nodeId: string;
   readonly panel: DashboardPanel;
   readonly rows: readonly SeriesRow[];
 }
@@ -15,7 +16,7 @@ interface ValuePanelProps {
 const SHOWN_MAX = 24;
 
 /** Latest values as numbers or bars, largest first. */
-export function ValuePanel({ panel, rows }: ValuePanelProps) {
+export function ValuePanel({ nodeId, panel, rows }: ValuePanelProps) {
   const unit = panelUnit(panel, rows);
   const values = panelRows(panel, rows).map(({ row, label }) => ({
     ...{ key: row.path, label, value: row.lastValue },
@@ -28,7 +29,11 @@ export function ValuePanel({ panel, rows }: ValuePanelProps) {
       title={panel.title}
       note={isBar ? 'now' : undefined}
       actions={
-        <CreateAlert title={panel.title} series={panelRows(panel, rows).map(({ row }) => row)} />
+        <CreateAlert
+          nodeId={nodeId}
+          title={panel.title}
+          series={panelRows(panel, rows).map(({ row }) => row)}
+        />
       }
     >
       <ul className={isBar ? 'flex flex-col gap-2.5' : 'flex flex-wrap gap-x-8 gap-y-3'}>

@@ -3,13 +3,10 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ChangeEvent, FormEvent } from 'react';
 import { useState } from 'react';
-import { MetricField } from '@/app/_components/metric-field';
 import { PendingNotice } from '@/app/_components/pending-notice';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { CheckField } from '@/app/_components/ui/check-field';
-import { Chip } from '@/app/_components/ui/chip';
-import { ChipSet } from '@/app/_components/ui/chip-set';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { FormError } from '@/app/_components/ui/form-error';
 import { Segmented } from '@/app/_components/ui/segmented';
@@ -22,8 +19,13 @@ import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { slugOf } from '@/common/base/slug';
 import type { CatalogueMetric } from '@/common/metrics/explore';
+import type { CheckScope } from './check-scope';
+import { CheckScopeFields, scopeInput, targetsOf } from './check-scope';
 import { CurrentValues } from './current-values';
-import { chartMetrics, collectorPath, selectorOf } from './metric-choice';
+import { CPU_IDLE, chartMetrics, measureOf } from './metric-choice';
+import type { MetricSelection } from './metric-fields';
+import { MetricChoice } from './metric-fields';
+import { parseThreshold, thresholdForm } from './threshold-text';
 
 const KINDS = [
   { value: 'node', label: 'On each node' },
@@ -35,7 +37,8 @@ const DIRECTIONS = [
   { value: 'below', label: 'Below' },
 ] as const;
 
-const EMPTY = { summary: '', warning: '', critical: '', for: '5m', group: '' };
+const EMPTY = { summary: '', warning: '', critical: '', for: '5m' };
+
 const COLUMNS = 'grid items-start gap-4 sm:grid-cols-2';
 
 interface NewCheckFormProps {
@@ -43,12 +46,11 @@ interface NewCheckFormProps {
   /** Series names of the chart that opened the form. */
   readonly fromChart: readonly string[];
   readonly labels: MetricSelection['labels'];
+  /** The node of that chart, or empty. */
+  readonly nodeId: string;
 }
 
-const numberOf = (text: string): number | null =>
-  text.trim() === '' ? null : Number(text.replace(',', '.'));
-
-export function NewCheckForm({ metrics, fromChart, labels }: NewCheckFormProps) {
+export function NewCheckForm({ metrics, fromChart, labels, nodeId }: NewCheckFormProps) {
   const trpc = useTRPC();
   const cache = useQueryClient();
   const [suggested] = useState(() => chartMetrics(metrics, fromChart));
@@ -60,6 +62,13 @@ export function NewCheckForm({ metrics, fromChart, labels }: NewCheckFormProps) 
   });
   const [typedQuery, setQuery] = useState<string>();
   const [skipsMissing, setSkipsMissing] = useState(true);
+  const [scope, setScope] = useState<CheckScope>({
+    kind: nodeId === '' ? 'all' : 'node',
+    group: '',
+    nodeId,
+  });
+  const [wantsUsage, setWantsUsage] = useState(true);
+  const [isTried, setTried] = useState(false);
   const [texts, setTexts] = useState(EMPTY);
   const create = useMutation(
     trpc.packs.createCheck.mutationOptions({
@@ -67,14 +76,25 @@ export function NewCheckForm({ metrics, fromChart, labels }: NewCheckFormProps) 
     }),
   );
   const metric = metrics.find((one) => one.metric === selection.name);
-  const selector = metric === undefined ? '' : selectorOf(metric, selection.labels);
+  const measure = measureOf(metric, selection.labels, wantsUsage);
+  const { selector, path, complement } = measure;
   const query = typedQuery ?? (selector && `avg(${selector})`);
+  const previewed = {
+    node: { query: selector, targets: targetsOf(scope), unit: measure.unit },
+    // The unit of a typed query is unknown.
+    query: {
+      query,
+      targets: '*',
+      unit: typedQuery === undefined ? measure.unit : ('count' as const),
+    },
+  }[kind];
+  const { targets, unit } = previewed;
   const limits = {
     direction,
-    warning: numberOf(texts.warning),
-    critical: numberOf(texts.critical),
+    warning: parseThreshold(texts.warning, unit),
+    critical: parseThreshold(texts.critical, unit),
   };
-  const errors = formErrors(create.error, [...Object.keys(EMPTY), 'query', 'path']);
+  const errors = formErrors(create.error, [...Object.keys(EMPTY), 'query', 'path', 'group']);
   const field = (name: keyof typeof EMPTY) => ({
     name,
     autoComplete: 'off',
@@ -84,16 +104,31 @@ export function NewCheckForm({ metrics, fromChart, labels }: NewCheckFormProps) 
       setTexts({ ...texts, [name]: target.value }),
   });
 
+  const threshold = (name: 'warning' | 'critical') => ({
+    ...field(name),
+    hint: `Enter ${thresholdForm(unit)}.`,
+    ...(isTried && Number.isNaN(limits[name]) && { error: `Expected ${thresholdForm(unit)}.` }),
+  });
+
   function submit(event: FormEvent): void {
     event.preventDefault();
-    const summary = texts.summary.trim() || selection.name || 'Query alert';
+    setTried(true);
+    if ([limits.warning, limits.critical].some(Number.isNaN) || targets === '') return;
+    const summary = texts.summary.trim() || measure.name || 'Query alert';
     const name = slugOf(summary).replace(/^(?![a-z])/, 'c');
     const common = { name, summary, ...limits, for: texts.for.trim() || '0s' };
-    const path = metric === undefined ? [] : collectorPath(metric, selection.labels);
+
     create.mutate(
       kind === 'query'
         ? { kind, ...common, query }
-        : { kind, ...common, path, group: texts.group, skipsMissing },
+        : {
+            kind,
+            ...common,
+            path,
+            complement,
+            ...scopeInput(scope),
+            skipsMissing,
+          },
     );
   }
 
@@ -118,6 +153,14 @@ export function NewCheckForm({ metrics, fromChart, labels }: NewCheckFormProps) 
               setQuery(undefined);
             }}
           />
+          {selection.name === CPU_IDLE && (
+            <CheckField
+              label="Total CPU usage"
+              hint="Compares 100% minus the idle time."
+              checked={wantsUsage}
+              onChange={setWantsUsage}
+            />
+          )}
           {kind === 'query' && (
             <TextArea
               label="PromQL query"
@@ -139,13 +182,18 @@ export function NewCheckForm({ metrics, fromChart, labels }: NewCheckFormProps) 
               onChange={setDirection}
             />
             <TextField label="For at least" {...field('for')} />
-            <TextField label="Warning" inputMode="decimal" {...field('warning')} />
-            <TextField label="Critical" inputMode="decimal" {...field('critical')} />
-            <TextField label="Name" placeholder={selection.name} {...field('summary')} />
+            <TextField label="Warning" {...threshold('warning')} />
+            <TextField label="Critical" {...threshold('critical')} />
             {kind === 'node' && (
-              <TextField label="Group" placeholder="All nodes" {...field('group')} />
+              <CheckScopeFields
+                scope={scope}
+                isTried={isTried}
+                error={errors.fields.group}
+                onChange={setScope}
+              />
             )}
           </div>
+          <TextField label="Name" placeholder={measure.name} {...field('summary')} />
           {kind === 'node' && (
             <CheckField
               label="Skip nodes without this metric"
@@ -173,70 +221,7 @@ export function NewCheckForm({ metrics, fromChart, labels }: NewCheckFormProps) 
           </div>
         </form>
       </Card>
-      <CurrentValues query={kind === 'query' ? query : selector} {...limits} />
+      <CurrentValues {...previewed} {...limits} />
     </div>
-  );
-}
-
-interface MetricSelection {
-  readonly name: string;
-  readonly labels: Readonly<Record<string, string>>;
-}
-
-interface MetricChoiceProps {
-  readonly metrics: readonly CatalogueMetric[];
-  readonly suggested: readonly CatalogueMetric[];
-  readonly selection: MetricSelection;
-  readonly error: string | undefined;
-  readonly onChange: (selection: MetricSelection) => void;
-}
-
-function MetricChoice({
-  metrics,
-  suggested,
-  selection: { name, labels },
-  error,
-  onChange,
-}: MetricChoiceProps) {
-  const known = Object.entries(metrics.find(({ metric }) => metric === name)?.labels ?? {});
-  return (
-    <>
-      <MetricField
-        metrics={metrics}
-        value={name}
-        error={error}
-        onChange={(next) => onChange({ name: next, labels: {} })}
-      />
-      {suggested.length > 1 && (
-        <ChipSet label="Metrics of the chart">
-          {suggested.map(({ metric, labels: available }) => (
-            <Chip
-              key={metric}
-              pressed={metric === name}
-              onPress={() =>
-                onChange({
-                  name: metric,
-                  labels: Object.keys(labels).every((label) => label in available) ? labels : {},
-                })
-              }
-            >
-              {metric}
-            </Chip>
-          ))}
-        </ChipSet>
-      )}
-      {known.map(([label, values]) => (
-        <SelectField
-          key={label}
-          label={`Limit to ${label}`}
-          value={labels[label] ?? ''}
-          options={[
-            { value: '', label: 'Any' },
-            ...values.map(({ value }) => ({ value, label: value })),
-          ]}
-          onChange={(value) => onChange({ name, labels: { ...labels, [label]: value } })}
-        />
-      ))}
-    </>
   );
 }

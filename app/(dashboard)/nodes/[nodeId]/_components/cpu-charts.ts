@@ -32,7 +32,7 @@ export const CPU: ChartSpec = {
     labels: ALL,
   })),
   unit: 'percent',
-  alertMetric: 'cpustats.%user',
+  alertMetric: 'cpustats.%idle',
   stacked: true,
   valueMax: 100,
   prepare(range) {
