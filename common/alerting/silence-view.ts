@@ -16,6 +16,10 @@ export interface SilenceRow extends Silence {
 export interface SilencePreview {
   /** Nodes whose matching alerts would be suppressed. */
   readonly nodes: number;
+  /** Monitors whose alerts would be suppressed. */
+  readonly monitors: number;
+  /** Metric rules whose alerts would be suppressed on every node, and without a node. */
+  readonly metricRules: number;
   /** Up to 50 firing alerts that would be suppressed, most severe first. */
   readonly conditions: readonly Condition[];
   readonly conditionsTotal: number;

@@ -67,7 +67,7 @@ async function findNotified(sql: Sql, nowMs: number): Promise<readonly Condition
   return rows.map(({ fingerprint, name, severity, since, text, labels, link }) => ({
     ...aboutNoNode(
       `external:${fingerprint}`,
-      `${isOfRule(fingerprint) ? 'rules' : 'alertmanager'}.${wordOf(name)}`,
+      isOfRule(fingerprint) ? ruleCheck(name) : `alertmanager.${wordOf(name)}`,
     ),
     ...(nodes.get(hostOf({ fingerprint, labels })) ?? { nodeName: instanceOf(labels) }),
     severity: SEVERITIES.find((one) => one === severity) ?? 'warning',
@@ -107,6 +107,11 @@ function isOfRule(fingerprint: string): boolean {
 
 function instanceOf({ instance, host }: StoredExternal['labels']): string {
   return instance ?? host ?? '';
+}
+
+/** The check name of a metric rule's alerts, used for routing. */
+export function ruleCheck(name: string): string {
+  return `rules.${wordOf(name)}`;
 }
 
 /** The check name of a channel's failure alert, used for routing. */

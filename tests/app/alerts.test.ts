@@ -272,8 +272,11 @@ describe('silence preview', () => {
   const preview = { nodes: 3, conditions: [], conditionsTotal: 2, windows: [windowAt(NOW_MS)] };
 
   test('does not describe a future silence as active', () => {
-    expect(effectText(preview, NOW_MS)).toBe('Suppresses 2 problems currently firing on 3 nodes:');
-    expect(effectText(preview, NOW_MS - MINUTE_MS)).toMatch(/^Starts later; matches 2 prob/);
+    expect(effectText(preview, NOW_MS)).toBe('Applies to 3 nodes. Suppresses 2 current problems:');
+    expect(effectText({ ...preview, nodes: 0, monitors: 1 }, NOW_MS)).toMatch(
+      /^Applies to 1 monitor\./,
+    );
+    expect(effectText(preview, NOW_MS - MINUTE_MS)).toMatch(/Starts later; matches 2 current/);
   });
 
   test('uses the time zone of the silence', () => {

@@ -6,7 +6,8 @@ import type { Sql } from '@/server/db/database';
 import { nodeNames } from '@/server/fleet/nodes/node-store';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import { findOpenConditions } from '../open-condition-queries';
-import { countNodes, countSuppressed, type StoredSilence } from './silence-store';
+import { countScope } from './silence-scope-queries';
+import { countSuppressed, type StoredSilence } from './silence-store';
 
 const CONDITIONS_SHOWN = 50;
 
@@ -48,7 +49,7 @@ export async function previewOf(
   const edit = { ...given, matcher: await fleet.resolve(given.matcher) };
   const { held, spans } = previewSilence(edit, await findOpenConditions(sql), nowMs);
   return {
-    nodes: await countNodes(sql, edit.matcher),
+    ...(await countScope(sql, edit.matcher)),
     conditions: held.slice(0, CONDITIONS_SHOWN),
     conditionsTotal: held.length,
     windows: spans,

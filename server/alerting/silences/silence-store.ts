@@ -184,15 +184,20 @@ export async function countSuppressed(sql: Sql): Promise<ReadonlyMap<string, num
 
 export async function countNodes(
   sql: Sql,
-  { group, nodeIds, roles }: AlertMatcher,
+  { group, nodeIds, roles, checks }: AlertMatcher,
 ): Promise<number> {
   const values: SqlValue[] = [];
   const isSelected = group.trim() === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const ids = values.push(nodeIds);
   const names = values.push(roles);
+  // The server can raise these for any node, although no node has such a check.
+  const isAnyNode = checks.some((check) => /^(?:rules|alertmanager|packs)\./.test(check));
+  const wanted = `$${values.push(isAnyNode ? [] : checks)}::text[]`;
   const { rows } = await sql.query<{ nodes: number }>(
     `SELECT count(*)::int4 AS nodes FROM "Node" WHERE admission = 'active' AND ${isSelected}
        AND (cardinality($${ids}::text[]) = 0 OR id = ANY($${ids}::text[]))
+       AND (cardinality(${wanted}) = 0 OR id IN (SELECT "nodeId" FROM "NodeCheck"
+         WHERE applies AND ("check" = ANY(${wanted}) OR pack || '.*' = ANY(${wanted}))))
        AND (cardinality($${names}::text[]) = 0 OR EXISTS (
          SELECT FROM unnest(${rolesSql('"Node"')}) AS played(role)
          WHERE role = ANY($${names}::text[]) OR split_part(role, '.', 1) || '.*' = ANY($${names}::text[])))`,

@@ -2,7 +2,7 @@ import { PageTabs } from '@/app/_components/ui/page-tabs';
 
 const TABS = [
   { href: '/alerts', label: 'Open' },
-  { href: '/alerts/silences', label: 'Silences' },
+  { href: '/alerts/silences', label: 'Silences and maintenance' },
   { href: '/alerts/history', label: 'History' },
   { href: '/alerts/noise', label: 'Noise' },
 ];

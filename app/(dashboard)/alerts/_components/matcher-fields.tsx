@@ -45,13 +45,13 @@ export function MatcherFields({ groupLabel, fields, errors, onChange }: MatcherF
         onChange={({ target }) => onChange({ roles: target.value })}
       />
       <TextField
-        label="Checks"
+        label="Checks, monitors and rules"
         name="matcher-checks"
         {...NAMES}
-        placeholder="all checks and node alerts"
+        placeholder="all alerts"
         value={fields.checks}
         error={errors.checks}
-        hint="A check such as linux.memory, or linux.* for all checks in a pack."
+        hint="Such as linux.memory, monitors.shop or rules.HighLoad. Use linux.* for a whole pack."
         onChange={({ target }) => onChange({ checks: target.value })}
       />
       <div className="sm:col-span-2">

@@ -6,14 +6,17 @@ import { isTimeZone, spanText } from './span-text';
  * Summarises the current problems that a silence suppresses. A future silence suppresses none yet.
  */
 export function effectText(
-  { nodes, conditionsTotal, windows }: SilencePreview,
+  { nodes, monitors, metricRules, conditionsTotal, windows }: SilencePreview,
   nowMs: number,
 ): string {
-  const where = formatPlural(nodes, 'node');
-  if (conditionsTotal === 0) return `Matches no current problems. Applies to ${where}.`;
-  const problems = `${formatPlural(conditionsTotal, 'problem')} currently firing on ${where}:`;
+  const covered = Object.entries({ node: nodes, monitor: monitors, 'metric rule': metricRules })
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => formatPlural(count, name));
+  const scope = covered.length === 0 ? '' : `Applies to ${covered.join(', ')}. `;
+  if (conditionsTotal === 0) return `${scope}Matches no current problems.`;
+  const problems = `${formatPlural(conditionsTotal, 'current problem')}:`;
   const holdsNow = windows.some(({ startMs }) => startMs <= nowMs);
-  return holdsNow ? `Suppresses ${problems}` : `Starts later; matches ${problems}`;
+  return `${scope}${holdsNow ? 'Suppresses' : 'Starts later; matches'} ${problems}`;
 }
 
 /**

@@ -2,6 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { type FormEvent, useRef, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
+import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
@@ -25,19 +26,26 @@ import { SilenceTime } from './silence-time';
 interface SilenceDialogProps {
   /** Prefilled scopes, at most two. Each creates one silence. */
   readonly starts?: readonly SilenceStart[];
+  readonly isMaintenance?: boolean;
   readonly onDone: () => void;
   readonly onClose: () => void;
 }
 
 /** Creates a silence and previews what it would suppress. */
-export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogProps) {
+export function SilenceDialog({
+  starts = [],
+  isMaintenance = false,
+  onDone,
+  onClose,
+}: SilenceDialogProps) {
   const [start, along] = starts;
   const client = useTRPCClient();
   /** Number of silences created before a failure. */
   const made = useRef(0);
-  const [fields, setFields] = useState(() =>
-    fieldsFor(start, Intl.DateTimeFormat().resolvedOptions().timeZone),
-  );
+  const [fields, setFields] = useState(() => ({
+    ...fieldsFor(start, Intl.DateTimeFormat().resolvedOptions().timeZone),
+    isMaintenance,
+  }));
   const [isTried, setIsTried] = useState(false);
   // Round to the minute so that the preview does not change every second.
   const minuteMs = useNow((nowMs) => Math.floor(nowMs / 60_000) * 60_000);
@@ -67,11 +75,15 @@ export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogPro
   }
 
   return (
-    <Dialog title="New silence" onClose={onClose} className="sm:max-w-2xl">
+    <Dialog
+      title={isMaintenance ? 'Schedule maintenance' : 'New silence'}
+      onClose={onClose}
+      className="sm:max-w-2xl"
+    >
       <DialogForm
         onSubmit={submit}
         noValidate
-        does="Create silence"
+        does={isMaintenance ? 'Schedule' : 'Create silence'}
         saving={create}
         onCancel={onClose}
       >
@@ -87,6 +99,12 @@ export function SilenceDialog({ starts = [], onDone, onClose }: SilenceDialogPro
         />
         <SilenceMatchers fields={fields} errors={shown} onChange={change} />
         <SilenceTime fields={fields} errors={shown} onChange={change} />
+        <CheckField
+          label="Planned maintenance"
+          checked={fields.isMaintenance}
+          onChange={(checked) => change({ isMaintenance: checked })}
+          hint="Planned work does not count as downtime, and the status page announces it."
+        />
         <SilencePreview edit={previewed} />
         {along !== undefined && (
           <>

@@ -7,22 +7,13 @@ import type { SilencePartProps } from './silence-matchers';
 /** Advanced options. */
 export function SilenceOptions({ fields, errors, onChange }: SilencePartProps) {
   return (
-    <Disclosure
-      summary="More"
-      note="severities, maintenance, ticket"
-      open={errors.ticket !== undefined}
-    >
+    <Disclosure summary="More" note="severities, expiry, ticket" open={errors.ticket !== undefined}>
       <div className="flex flex-col gap-5 pt-3">
         <SeverityPicker
           value={fields.severities}
           onChange={(severities) => onChange({ severities })}
         />
-        <CheckField
-          label="Planned maintenance"
-          checked={fields.isMaintenance}
-          onChange={(isMaintenance) => onChange({ isMaintenance })}
-          hint="Planned work does not count as downtime."
-        />
+
         {fields.repeat === 'never' && (
           <CheckField
             label="Expire when all problems are resolved"

@@ -80,7 +80,7 @@ function Previewed({ preview, edit: { matcher, recurrence } }: PreviewedProps) {
                 className="mt-0.5"
               />
               <span className="min-w-0 truncate">
-                {check === null ? nodeName : `${check} on ${nodeName}`}
+                {[check, nodeName].filter(Boolean).join(' on ')}
                 <span className="text-ink-3"> {text}</span>
               </span>
             </li>

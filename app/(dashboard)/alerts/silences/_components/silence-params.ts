@@ -6,4 +6,6 @@ export const silenceParams = {
   all: parseAsBoolean.withDefault(false),
   /** Opens the new silence form. */
   new: parseAsBoolean.withDefault(false),
+  /** Opens it for planned maintenance. */
+  maintenance: parseAsBoolean.withDefault(false),
 };

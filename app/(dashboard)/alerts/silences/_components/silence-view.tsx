@@ -1,6 +1,6 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
-import { BellOff } from 'lucide-react';
+import { BellOff, Wrench } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import { useQueryStates } from 'nuqs';
 import { Button } from '@/app/_components/ui/button';
@@ -55,7 +55,7 @@ export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
     input: { all },
   });
   const open = () => void setParams({ new: true });
-  const close = () => void setParams({ new: null });
+  const close = () => void setParams({ new: null, maintenance: null });
   useHotkey('s', 'New silence', () => mayAct && open());
   const silences = data ?? first;
   return (
@@ -65,9 +65,14 @@ export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
         note={noteOf(silences)}
         actions={
           mayAct && (
-            <Button icon={BellOff} variant="primary" onClick={open} aria-keyshortcuts="s">
-              New silence
-            </Button>
+            <>
+              <Button icon={Wrench} onClick={() => void setParams({ maintenance: true })}>
+                Schedule maintenance
+              </Button>
+              <Button icon={BellOff} variant="primary" onClick={open} aria-keyshortcuts="s">
+                New silence
+              </Button>
+            </>
           )
         }
       />
@@ -93,8 +98,9 @@ export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
           <SilenceTable silences={silences} mayAct={mayAct} onChanged={() => void refetch()} />
         )}
       </section>
-      {params.new && mayAct && (
+      {(params.new || params.maintenance) && mayAct && (
         <SilenceDialog
+          isMaintenance={params.maintenance}
           onClose={close}
           onDone={() => {
             close();

@@ -1,0 +1,32 @@
+import type { AlertSubject } from '@/common/alerting/alert';
+import type { AlertMatcher } from '@/common/alerting/alert-matcher';
+import { compileMatcher } from '@/common/alerting/engine/matcher';
+import type { SilencePreview } from '@/common/alerting/silence-view';
+import type { Sql } from '@/server/db/database';
+import { aboutNoNode, ruleCheck } from '../external-condition-queries';
+import { monitorSubject } from '../monitors/monitor-conditions';
+import { ROLE_PREFIX } from '../monitors/monitor-store';
+import { DeployedRules } from '../rules/deployed-rules';
+import { countNodes } from './silence-store';
+
+/** What a matcher covers, whether or not it is failing. */
+export async function countScope(
+  sql: Sql,
+  matcher: AlertMatcher,
+): Promise<Pick<SilencePreview, 'nodes' | 'monitors' | 'metricRules'>> {
+  const matches = compileMatcher({ ...matcher, severities: [] });
+  const isCovered = (subject: AlertSubject): boolean =>
+    matches({ ...subject, severity: 'ok', sinceMs: 0, text: '', isFlapping: false }, 'ok');
+  const monitors = await sql.query<{ name: string }>(
+    'SELECT name FROM "Monitor" WHERE NOT starts_with(name, $1)',
+    [ROLE_PREFIX],
+  );
+  const rules = (await new DeployedRules(sql).groups()).flatMap((group) => group.rules);
+  return {
+    nodes: await countNodes(sql, matcher),
+    monitors: monitors.rows.filter(({ name }) => isCovered(monitorSubject(name))).length,
+    metricRules: rules.filter(
+      ({ type, name }) => type === 'alerting' && isCovered(aboutNoNode('', ruleCheck(name))),
+    ).length,
+  };
+}
