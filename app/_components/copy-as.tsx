@@ -18,10 +18,7 @@ interface CopyAsProps {
 /** Copies a form's action for use in a script or terminal. */
 export function CopyAs({ path, type = 'mutation', isProven = false, onNode, input }: CopyAsProps) {
   return (
-    <Disclosure
-      summary="Copy as"
-      note={isProven ? `${path}: command` : `${path}: command, curl, TypeScript`}
-    >
+    <Disclosure summary="Copy as" note={isProven ? 'a command' : 'a command, curl or TypeScript'}>
       {input === undefined ? (
         <p className="mt-2 pl-6 text-ink-3">Complete the form first.</p>
       ) : (

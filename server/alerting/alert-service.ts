@@ -85,7 +85,7 @@ function alertChanges({ database, entries, audit, bus, clock }: AlertServiceDeps
           ? ({ kind: 'released', text: 'unacknowledged' } as const)
           : ({ kind: 'acknowledged', text: ack.comment } as const);
       await addEvents(sql, [{ incidentId: id, atMs, actor, ...event }]);
-      const words = `${text} incident ${id}: ${title}`;
+      const words = `${text} alert ${id}: ${title}`;
       return entries.add(sql, [{ atMs, kind: 'incident-taken', nodeId: null, actor, text: words }]);
     });
     for (const entry of added) bus.publish({ kind: 'timeline', entry });

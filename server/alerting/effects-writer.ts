@@ -141,7 +141,7 @@ function timelineOf(
       incident.subjects.map(({ condition, isGone }) => (isGone ? null : condition.nodeId)),
     );
     const [nodeId = null] = nodeIds.size === 1 ? nodeIds : [];
-    const text = `incident ${incidentId} ${verbOf(kind, incident, atMs)}: ${incident.title}`;
+    const text = `alert ${incidentId} ${verbOf(kind, incident, atMs)}: ${incident.title}`;
     return [{ atMs, kind: KINDS[kind], nodeId, actor: 'server', text }];
   });
 }

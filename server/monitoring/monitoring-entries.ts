@@ -47,7 +47,7 @@ function checkEntry(event: CheckHistoryEntry): Reported[] {
   const isEnded = to === 'pending' && excerpt !== '';
   const text = isEnded
     ? `check ${check} is ${excerpt}`
-    : `check ${check} is ${to}${excerpt === '' ? '' : `: ${excerpt}`}`;
+    : `check ${check} ${to === 'warning' ? 'has a warning' : `is ${to}`}${excerpt === '' ? '' : `: ${excerpt}`}`;
   return [{ kind: 'check-state', atMs, text }];
 }
 

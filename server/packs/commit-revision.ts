@@ -3,6 +3,7 @@ import { AppError } from '@/common/base/errors';
 import {
   differencesOf,
   type FileDifference,
+  GLOBAL_SCOPE,
   levelOfScope,
   type RevisionFile,
   revisionFiles,
@@ -111,7 +112,7 @@ export async function announceRevision(
   { scope, number, author, reason }: Committed,
 ): Promise<void> {
   bus.publish({ kind: 'packs', scope });
-  const text = `pushed revision ${number} of the packs for ${scope}: ${reason}`;
+  const text = `${reason} (revision ${number}${scope === GLOBAL_SCOPE ? '' : ` of ${scope}`})`;
   await timeline.record({ kind: 'configuration-pushed', nodeId: null, actor: author, text });
 }
 

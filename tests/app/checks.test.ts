@@ -155,13 +155,13 @@ test('checks export to CSV, with the reason for inapplicable ones', () => {
 });
 
 test.each([
-  [{ attempt: 1, attempts: 3, forMs: 0, sinceMs: 0 }, 'critical (soft state, attempt 1 of 3)'],
-  [{ attempt: 11, attempts: 1, forMs: 120_000 }, 'critical (soft state, 40 s of 2 min)'],
+  [{ attempt: 1, attempts: 3, forMs: 0, sinceMs: 0 }, 'critical (unconfirmed, attempt 1 of 3)'],
+  [{ attempt: 11, attempts: 1, forMs: 120_000 }, 'critical (unconfirmed, 40 s of 2 min)'],
   [
     { attempt: 2, attempts: 3, forMs: 120_000 },
-    'critical (soft state, attempt 2 of 3 and 40 s of 2 min)',
+    'critical (unconfirmed, attempt 2 of 3 and 40 s of 2 min)',
   ],
-  [{ attempt: 5, attempts: null, forMs: null }, 'critical (soft state)'],
+  [{ attempt: 5, attempts: null, forMs: null }, 'critical (unconfirmed)'],
 ])('soft results show what is needed to confirm them: %j', (soft, words) => {
   const sinceMs = 1_000_000;
   expect(softText({ state: 'critical', sinceMs, ...soft }, sinceMs + 40_400)).toBe(words);

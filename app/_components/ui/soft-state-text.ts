@@ -8,8 +8,8 @@ export function softText({ state, attempt, ...soft }: SoftResult, nowMs: number)
   const lacks = [timesOf(attempt, soft.attempts), lastsOf(soft, nowMs)].filter(
     (words) => words !== null,
   );
-  if (lacks.length === 0) return `${word} (soft state)`;
-  return `${word} (soft state, ${lacks.join(' and ')})`;
+  if (lacks.length === 0) return `${word} (unconfirmed)`;
+  return `${word} (unconfirmed, ${lacks.join(' and ')})`;
 }
 
 function timesOf(attempt: number, attempts: number | null): string | null {

@@ -64,6 +64,14 @@ const TO_BE: Readonly<Record<Tense, string>> = {
   was: 'was',
 };
 
+const TO_HAVE: Readonly<Record<Tense, string>> = {
+  now: 'has',
+  still: 'still has',
+  over: 'has',
+  gone: 'has',
+  was: 'had',
+};
+
 const ARE: Readonly<Record<Tense, string>> = {
   now: 'are',
   still: 'are still',
@@ -143,6 +151,8 @@ function checkTitle(what: string, subjects: readonly Named[], tense: Tense): str
     place: placeOf(group),
   }));
   const rest = others.map(({ state, place }) => `${state}${place}`);
+  if (head?.state === 'warning' && rest.length === 0)
+    return `${what} ${TO_HAVE[tense]} a warning${head.place}`;
   return `${what} ${listed([`${verbOf(head?.state ?? '', tense)}${head?.place ?? ''}`, ...rest])}`;
 }
 

@@ -1,6 +1,7 @@
 import type { AlertMessage } from '@/common/alerting/alert-message';
 import type { Incident } from '@/common/alerting/engine/incident';
 import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
+import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { findChanged } from '@/server/packs/revision-store';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
@@ -82,9 +83,11 @@ async function affecting(
 ): Promise<TimelineEntry[]> {
   const kept: TimelineEntry[] = [];
   for (const entry of found) {
-    const [, number, scope] =
-      /revision (\d+) of the packs for (\S+?):?(?: |$)/.exec(entry.text) ?? [];
-    const isRevision = entry.kind === 'configuration-pushed' && scope !== undefined;
+    const [, number, scope = GLOBAL_SCOPE] =
+      /\(revision (\d+)(?: of (\S+))?\)$/.exec(entry.text) ??
+      /revision (\d+) of the packs for (\S+?):?(?: |$)/.exec(entry.text) ??
+      [];
+    const isRevision = entry.kind === 'configuration-pushed' && number !== undefined;
     const changed = isRevision ? await findChanged(sql, scope, Number(number)) : undefined;
     if (changed?.some(({ path }) => canAffect(path, checks)) ?? true) kept.push(entry);
   }

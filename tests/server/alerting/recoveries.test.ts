@@ -142,7 +142,7 @@ test('a channel without a route follows an item through a relapse and its remova
     rig.receiver.messages.map(({ kind, incidents }) => [kind, incidents[0]?.changes[0]?.item]),
   ).toEqual(['problem', 'recovery', 'problem', 'closed'].map((kind) => [kind, name]));
   const entries = await rig.database.prisma.timelineEntry.findMany({ orderBy: { id: 'asc' } });
-  expect(entries.map(({ text }) => /^incident 1 (.*?):/.exec(text)?.[1])).toEqual([
+  expect(entries.map(({ text }) => /^alert 1 (.*?):/.exec(text)?.[1])).toEqual([
     'began',
     'resolved',
     'reopened',

@@ -20,7 +20,7 @@ test('the timeline records only the start and end of a problem', () => {
     changeOf('redis.memory', 'ok', 'pending', 'no longer checked: not in the group redis'),
   ];
   expect(texts({ checkEvents })).toEqual([
-    'check linux.memory is warning: 91 % used',
+    'check linux.memory has a warning: 91 % used',
     'check linux.memory is ok',
     `check linux.disk is stale: ${'x'.repeat(299)}…`,
     'check redis.up is no longer checked: not in the group redis',

@@ -52,7 +52,7 @@ describe('notifications', () => {
     room.see(checkOf('db-1', DISKS, 'critical'));
     room.pass(MINUTE);
     expect(room.take()).toEqual([
-      'mail problem: linux.disks is warning on db-1',
+      'mail problem: linux.disks has a warning on db-1',
       'mail update: linux.disks is critical on db-1',
     ]);
     room.see(checkOf('db-2', DISKS, 'critical'));
@@ -137,11 +137,11 @@ describe('a route with hours', () => {
     // 10:00 in Paris.
     room.see(checkOf('db-1', DISKS, 'warning'));
     room.pass(8 * HOUR);
-    expect(room.take()).toEqual(['chat problem: linux.disks is warning on db-1']);
+    expect(room.take()).toEqual(['chat problem: linux.disks has a warning on db-1']);
     room.pass(14 * MINUTE);
-    expect(room.take()).toEqual(['pager problem: linux.disks is warning on db-1']);
+    expect(room.take()).toEqual(['pager problem: linux.disks has a warning on db-1']);
     room.pass(2 * MINUTE);
-    expect(room.take()).toEqual(['boss escalation: linux.disks is warning on db-1']);
+    expect(room.take()).toEqual(['boss escalation: linux.disks has a warning on db-1']);
     room.see(checkOf('db-1', DISKS, 'critical'));
     room.pass(HOUR);
     expect([...room.take()].sort()).toEqual([
@@ -203,7 +203,7 @@ describe('an incident', () => {
     room.see(checkOf('db-2', DISKS, 'critical'), checkOf('db-3', 'linux.load', 'warning'));
     room.pass(MINUTE);
     expect(room.take()).toEqual([
-      'mail problem: http.shop is critical on web-1 and linux.disks is critical on db-1; linux.disks is critical on db-2; linux.load is warning on db-3',
+      'mail problem: http.shop is critical on web-1 and linux.disks is critical on db-1; linux.disks is critical on db-2; linux.load has a warning on db-3',
     ]);
     const other = { causes: ['change:agent-started@8'] };
     room.see(checkOf('a-1', 'a.a', 'critical', other), checkOf('a-2', 'b.b', 'warning', other));
@@ -249,7 +249,7 @@ describe('an incident', () => {
     room.pass(MINUTE);
     expect(room.take()).toEqual(['mail update: linux.disks is critical on db-1']);
     room.pass(5 * HOUR);
-    expect(room.take()).toContain('mail reminder: linux.load is still warning on db-1');
+    expect(room.take()).toContain('mail reminder: linux.load still has a warning on db-1');
   });
 });
 

@@ -100,7 +100,7 @@ test('a simulated week of a small fleet sends exactly the expected notifications
       minute % 1_440 === 240 || [at(THU, 2, 10), at(FRI, 17, 2)].includes(minute),
   });
   expect(sent).toEqual([
-    'Mon 10:02:30 mail: linux.disks is warning on db-1',
+    'Mon 10:02:30 mail: linux.disks has a warning on db-1',
     'Mon 10:20:30 mail: linux.disks is critical on db-1',
     'Mon 10:20:30 pager: linux.disks is critical on db-1',
     'Mon 11:00:30 mail: linux.disks is OK again on db-1',
@@ -109,8 +109,8 @@ test('a simulated week of a small fleet sends exactly the expected notifications
     'Tue 03:00:30 mail: web-1 is down',
     'Tue 03:04:30 mail: web-1 is up again',
 
-    'Tue 12:02:30 mail: linux.memory is warning on web-4',
-    'Tue 16:02:30 mail: linux.memory is still warning on web-4',
+    'Tue 12:02:30 mail: linux.memory has a warning on web-4',
+    'Tue 16:02:30 mail: linux.memory still has a warning on web-4',
     'Tue 17:00:30 mail: linux.memory is OK again on web-4',
 
     'Wed 14:02:30 mail: linux.load is critical on web-2',
@@ -133,13 +133,13 @@ test('a simulated week of a small fleet sends exactly the expected notifications
     'Fri 17:30:30 mail: http.probe is OK again on 5 nodes',
     'Fri 17:30:30 pager: http.probe is OK again on 5 nodes',
 
-    'Sat 20:02:30 mail: linux.memory is warning on db-1',
-    'Sun 00:02:30 mail: linux.memory is still warning on db-1',
+    'Sat 20:02:30 mail: linux.memory has a warning on db-1',
+    'Sun 00:02:30 mail: linux.memory still has a warning on db-1',
 
     // The 02:30 silence applied from 03:30 to 05:30.
-    'Sun 05:30:00 mail: linux.disks is critical on web-3; linux.memory is still warning on db-1',
+    'Sun 05:30:00 mail: linux.disks is critical on web-3; linux.memory still has a warning on db-1',
     'Sun 05:45:30 pager: linux.disks is critical on web-3',
-    'Sun 09:30:00 mail: linux.disks is still critical on web-3; linux.memory is still warning on db-1',
+    'Sun 09:30:00 mail: linux.disks is still critical on web-3; linux.memory still has a warning on db-1',
     'Sun 09:45:30 pager: linux.disks is still critical on web-3',
   ]);
 });

@@ -53,7 +53,7 @@ test('after an outage, one notification summarises current and interim problems'
   expect(more).toEqual([]);
   expect(message).toMatchObject({ kind: 'problem', severity: 'warning' });
   expect(message?.incidents.map(({ title }) => title)).toEqual([
-    'linux.memory is warning on db-2',
+    'linux.memory has a warning on db-2',
     'linux.disks is OK again on db-1',
   ]);
   expect(message?.notes).toContainEqual(expect.stringMatching(/^delayed: .* UTC$/));

@@ -41,7 +41,7 @@ export function ProfileCard({ first }: { first: AccountDetail }) {
         <dl className="grid grid-cols-[auto_1fr] gap-x-6 gap-y-2">
           <dt className="text-ink-3">Email</dt>
           <dd className="[overflow-wrap:anywhere]">{user.email}</dd>
-          <dt className="text-ink-3">Role</dt>
+          <dt className="text-ink-3">User role</dt>
           <dd>
             {ROLE_LABELS[user.role].label}
             <span className="block text-small text-ink-3">{ROLE_LABELS[user.role].help}</span>

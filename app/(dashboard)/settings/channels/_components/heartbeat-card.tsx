@@ -23,7 +23,7 @@ export function HeartbeatCard({ mayChange }: { readonly mayChange: boolean }) {
   const [isOpen, setIsOpen] = useState(false);
   return (
     <Card
-      title="Heartbeat"
+      title="Watchdog"
       note="external monitoring of this server"
       actions={mayChange && <Button onClick={() => setIsOpen(true)}>Change</Button>}
     >
@@ -45,17 +45,17 @@ function HeartbeatStatus({ heartbeat: { host, last } }: { readonly heartbeat: He
   if (host === null) {
     return (
       <p className="max-w-prose text-ink-2">
-        No heartbeat is configured. To detect an outage of this server, add a URL that expects a
+        No watchdog is configured. To detect an outage of this server, add a URL that expects a
         request every minute, from a service such as healthchecks.io or Uptime Kuma.
       </p>
     );
   }
-  if (last === null) return <p>Pings {host} every minute. Waiting for the next heartbeat.</p>;
+  if (last === null) return <p>Pings {host} every minute. Waiting for the next ping.</p>;
   return (
     <p className="flex items-start gap-2">
       <StatusIcon kind={last.isTaken ? 'ok' : 'critical'} className="mt-0.5" />
       <span className="min-w-0 [overflow-wrap:anywhere]">
-        {host} {last.isTaken ? 'accepted the heartbeat' : 'did not accept the heartbeat'}{' '}
+        {host} {last.isTaken ? 'accepted the ping' : 'did not accept the ping'}{' '}
         <RelativeTime atMs={last.atMs} />
         {!last.isTaken && `: ${last.response}`}
       </span>
@@ -81,11 +81,11 @@ function HeartbeatDialog({ onDone, onClose }: HeartbeatDialogProps) {
   }
 
   return (
-    <Dialog title="Heartbeat" onClose={onClose}>
+    <Dialog title="Watchdog" onClose={onClose}>
       <DialogForm
         onSubmit={submit}
         noValidate
-        does={url.trim() === '' ? 'Disable heartbeat' : 'Save'}
+        does={url.trim() === '' ? 'Disable watchdog' : 'Save'}
         saving={save}
         disabled={!isRight}
         onCancel={onClose}

@@ -78,7 +78,7 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
           onChange={({ target }) => setEmail(target.value)}
         />
         <SelectField
-          label="Role"
+          label="User role"
           value={role}
           onChange={setRole}
           options={ROLE_OPTIONS}

@@ -59,7 +59,7 @@ export function UserDialog({ user, isOwn, onChanged, onClose }: UserDialogProps)
       <DialogForm onSubmit={submit} does="Save" saving={edit} onCancel={onClose}>
         <p className="text-ink-3 [overflow-wrap:anywhere]">{user.email}</p>
         <SelectField
-          label="Role"
+          label="User role"
           value={role}
           onChange={setRole}
           options={ROLE_OPTIONS}

@@ -19,7 +19,7 @@ export function UserTable({ users, ownId, onOpen }: UserTableProps) {
       <thead>
         <tr>
           <Th>Name</Th>
-          <Th>Role</Th>
+          <Th>User role</Th>
           <Th>State</Th>
           <Th>Two-factor</Th>
           <Th>Last sign-in</Th>
@@ -45,7 +45,7 @@ export function UserTable({ users, ownId, onOpen }: UserTableProps) {
                 {user.email}
               </span>
             </RowTh>
-            <Td label="Role">
+            <Td label="User role">
               <span className="inline-flex flex-wrap items-center gap-1.5">
                 {ROLE_LABELS[user.role].label}
                 {user.grants.map((grant) => (
