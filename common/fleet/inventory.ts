@@ -36,6 +36,8 @@ export interface Inventory {
   readonly nodeNames: Readonly<Record<string, string>>;
   /** Selected nodes that were not searched: without data, or beyond the node limit. */
   readonly missing: number;
+  /** The names of up to 100 of these nodes, by ID. */
+  readonly missingNames: Readonly<Record<string, string>>;
   /** Nodes whose agent truncated its list. */
   readonly truncated: number;
 }

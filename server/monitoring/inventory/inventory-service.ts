@@ -16,6 +16,7 @@ interface NodeItems {
 }
 
 const NODES_MAX = 2_000;
+const MISSING_NAMES_MAX = 100;
 /** Other queries get their turn between batches. */
 const NODES_PER_BATCH = 50;
 
@@ -119,6 +120,12 @@ export async function listInventory(
       nodes.filter(({ id }) => searched.has(id)).map(({ id, name }) => [id, name]),
     ),
     missing: nodes.length - searched.size,
+    missingNames: Object.fromEntries(
+      nodes
+        .filter(({ id }) => !searched.has(id))
+        .slice(0, MISSING_NAMES_MAX)
+        .map(({ id, name }) => [id, name]),
+    ),
     truncated,
   };
 }

@@ -113,12 +113,11 @@ export function InventoryView() {
 }
 
 function InventoryTable({ kind, inventory }: { kind: InventoryKind; inventory: Inventory }) {
-  const { rows, total, nodeNames, missing, truncated } = inventory;
+  const { rows, total, nodeNames, missing, missingNames, truncated } = inventory;
   const [, detailLabel, noteLabel] = COLUMNS[kind];
   const notes = [
     `${rows.length < total ? `${rows.length} of ` : ''}${formatPlural(total, 'entry', 'entries')} on ${formatPlural(Object.keys(nodeNames).length, 'node')}.`,
-    missing > 0 &&
-      `Not searched: ${formatPlural(missing, 'node')} without this data or beyond the limit of 2,000.`,
+
     truncated > 0 && `The list is incomplete on ${formatPlural(truncated, 'node')}.`,
   ];
   return (
@@ -126,6 +125,13 @@ function InventoryTable({ kind, inventory }: { kind: InventoryKind; inventory: I
       <p role="status" className="text-ink-2">
         {notes.filter(Boolean).join(' ')}
       </p>
+      {missing > 0 && (
+        <div className="flex flex-wrap gap-x-3 text-ink-2">
+          Not searched, {formatPlural(missing, 'node')} without this data or beyond the limit of
+          2,000:
+          <NodeLinks ids={Object.keys(missingNames)} names={missingNames} />
+        </div>
+      )}
       <div className="rounded-lg border border-line bg-surface">
         {rows.length === 0 ? (
           <EmptyState icon={Package} title="No matching entries">
