@@ -112,3 +112,8 @@ export const serverDashboard = z.strictObject({
     )
     .max(64),
 });
+
+/** A pack's dashboard is offered only while it applies to a node. */
+export function isInUse({ pack, nodeCount }: DashboardRow): boolean {
+  return pack === null || nodeCount > 0;
+}

@@ -26,8 +26,13 @@ type Kind = (typeof KINDS)[number]['value'];
 /** Keeps a chart of a large fleet readable. */
 const LINES_MAX = 10;
 
+/** The first clause of the metric's description, or else its name. */
+function titleOf({ help, metric }: CatalogueMetric): string {
+  return (help.split(/[.;:](?: |$)/, 1)[0] || metric).slice(0, 120);
+}
+
 function panelOf(metric: CatalogueMetric, kind: Kind, group: string): ShownPanel {
-  const base = { title: metric.metric.slice(0, 120), help: '', unit: metric.unit };
+  const base = { title: titleOf(metric), help: '', unit: metric.unit };
   if (kind === 'average')
     return { ...base, group, targets: [`averageSeries(${patternOf(metric)})`] };
   if (kind !== 'fleet')

@@ -1,11 +1,13 @@
 import { ChartLine } from 'lucide-react';
 import Link from 'next/link';
-import { Card } from '@/app/_components/ui/card';
+import type { ReactElement } from 'react';
+import { Disclosure } from '@/app/_components/ui/disclosure';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import { formatCount } from '@/common/base/format';
+import { formatCount, formatPlural } from '@/common/base/format';
 import type { DashboardList, DashboardRow } from '@/common/metrics/dashboard-view';
+import { isInUse } from '@/common/metrics/dashboard-view';
 import { MetricTabs } from './metric-tabs';
 import { NewDashboard } from './new-dashboard';
 
@@ -17,10 +19,12 @@ interface DashboardTableProps {
 /** All dashboards: custom first, then those from packs. */
 export function DashboardTable({ list, mayEdit }: DashboardTableProps) {
   const { dashboards, faults } = list;
+  const used = dashboards.filter(isInUse);
+  const unused = dashboards.filter((row) => !isInUse(row));
   return (
     <>
       <PageHeader
-        title="Metrics"
+        title="Dashboards"
         note="Custom dashboards, and pack dashboards for matching nodes."
         actions={mayEdit && <NewDashboard usedNames={dashboards.map(({ id }) => id)} />}
       />
@@ -30,34 +34,50 @@ export function DashboardTable({ list, mayEdit }: DashboardTableProps) {
           {fault}
         </p>
       ))}
-      <Card flush title="Dashboards">
-        {dashboards.length === 0 ? (
+      <div className="rounded-lg border border-line bg-surface">
+        {used.length === 0 ? (
           <EmptyState icon={ChartLine} title="No dashboards yet">
             Pack dashboards appear with an agent’s first report, a few seconds after it joins.
           </EmptyState>
         ) : (
-          <Table
-            caption="Dashboards"
-            className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0"
-          >
-            <thead>
-              <tr>
-                <Th>Dashboard</Th>
-                <Th>Groups</Th>
-                <Th numeric>Matching nodes</Th>
-                <Th numeric>Panels</Th>
-                <Th>Source</Th>
-              </tr>
-            </thead>
-            <tbody>
-              {dashboards.map((row) => (
-                <Row key={row.id} row={row} />
-              ))}
-            </tbody>
-          </Table>
+          <Rows caption="Dashboards" dashboards={used} />
         )}
-      </Card>
+      </div>
+      {unused.length > 0 && (
+        <Disclosure
+          summary={`${formatPlural(unused.length, 'pack dashboard')} without matching nodes`}
+        >
+          <Rows caption="Without matching nodes" dashboards={unused} />
+        </Disclosure>
+      )}
     </>
+  );
+}
+
+function Rows({
+  caption,
+  dashboards,
+}: {
+  caption: string;
+  dashboards: readonly DashboardRow[];
+}): ReactElement {
+  return (
+    <Table caption={caption} className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
+      <thead>
+        <tr>
+          <Th>Dashboard</Th>
+          <Th>Groups</Th>
+          <Th numeric>Matching nodes</Th>
+          <Th numeric>Panels</Th>
+          <Th>Source</Th>
+        </tr>
+      </thead>
+      <tbody>
+        {dashboards.map((row) => (
+          <Row key={row.id} row={row} />
+        ))}
+      </tbody>
+    </Table>
   );
 }
 

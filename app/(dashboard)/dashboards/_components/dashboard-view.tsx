@@ -54,7 +54,7 @@ export function DashboardView({ dashboard, mayEdit }: DashboardViewProps) {
       {' '}
       <PageHeader
         title={title}
-        trail={[{ href: '/dashboards', label: 'Metrics' }]}
+        trail={[{ href: '/dashboards', label: 'Dashboards' }]}
         note={group === '' ? undefined : `For nodes in ${group}`}
         actions={
           <DashboardActions {...{ dashboard, mayEdit }} onEdit={() => void setEditing(true)} />

@@ -69,7 +69,7 @@ export function LayoutEditor({
     <>
       <PageHeader
         title={`Edit ${dashboard.title}`}
-        trail={[{ href: '/dashboards', label: 'Metrics' }]}
+        trail={[{ href: '/dashboards', label: 'Dashboards' }]}
         note={
           /^\s*#/m.test(dashboard.text ?? '')
             ? 'Saving here removes the comments from the YAML file.'

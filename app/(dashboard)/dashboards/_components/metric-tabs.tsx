@@ -1,10 +1,10 @@
 import { PageTabs } from '@/app/_components/ui/page-tabs';
 
 const TABS = [
-  { href: '/dashboards', label: 'Dashboards' },
-  { href: '/dashboards/explore', label: 'Explore' },
+  { href: '/dashboards', label: 'All dashboards' },
+  { href: '/dashboards/explore', label: 'Explore metrics' },
 ];
 
 export function MetricTabs() {
-  return <PageTabs label="Metrics" tabs={TABS} />;
+  return <PageTabs label="Dashboards" tabs={TABS} />;
 }
