@@ -7,14 +7,17 @@ import type { PasswordCost } from './access/auth/password-hash';
 import { openSecretsModule } from './access/secrets/secrets-module';
 import { scopesOf } from './access/tokens/token-scopes';
 import { openAlertingModule } from './alerting/alerting-module';
+import { DeployedMonitors } from './alerting/monitors/deployed-monitors';
 import { openMonitorsModule } from './alerting/monitors/monitors-module';
 import { openRulesModule } from './alerting/rules/rules-module';
 import { findMaintenance } from './alerting/silences/node-maintenance';
+import { createSummaryService } from './alerting/summary/summary-service';
 import { appRouter } from './api/app-router';
 import { createDemonstrationService } from './api/demonstration/demonstration-service';
 import { openHealthModule } from './api/health/health-module';
 import { tlsProblems } from './api/http/tls-problems';
 import { createMonitoringServices } from './api/monitoring-services';
+import { createSearchService } from './api/search/search-service';
 import type { Services } from './api/services';
 import { AgentEnforcement } from './compliance/agent-enforcement';
 import type { Database } from './db/database';
@@ -134,6 +137,14 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const { received } = storage.services;
   const monitors = openMonitorsModule({ ...topic('monitors'), ...forms, received });
   const queryRules = openRulesModule({ ...topic('rules'), ...storage.services }).service;
+  const monitoring = createMonitoringServices(shared);
+  const sources = {
+    checks: monitoring.checks,
+    database,
+    clock,
+    queryRules,
+    deployedMonitors: new DeployedMonitors(database),
+  };
   // Samples must expire on the server that seals them.
   const retention = new RetentionJob({ ...topic('retention'), claim: claims.claim('samples') });
   await retention.start();
@@ -169,7 +180,9 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     ...backups.services,
     ...monitors.services,
     ...storage.services,
-    ...createMonitoringServices(shared),
+    ...monitoring,
+    search: createSearchService(sources),
+    summary: createSummaryService(sources),
     thresholds: createThresholdService(forms),
     watches: createWatchService(forms),
     customChecks: createCustomCheckService({ ...forms, previewRules: queryRules.preview }),

@@ -1,5 +1,4 @@
 import { cookies } from 'next/headers';
-import { activeMonitorStates } from '@/common/monitoring/monitor-view';
 import { requireUser } from '../_lib/current-user';
 import { pastMoment } from '../_lib/past-moment';
 import { serverApi } from '../_lib/server-api';
@@ -22,23 +21,21 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
     const past = await api.timeline.list({ untilMs: atMs, limit: EVENTS_SHOWN });
     return <HistoryOverview fleet={fleet} compliance={compliance} events={past} />;
   }
-  const [overview, events, checks, incidents, compliance, channels, monitors] = await Promise.all([
+  const [overview, events, compliance, channels] = await Promise.all([
     api.nodes.overview(),
     api.timeline.list({ limit: EVENTS_SHOWN }),
-    api.checks.counts(),
-    api.alerts.list({ limit: 5 }),
+
     api.compliance.overview(),
     api.channels.list(),
-    api.monitors.list(),
   ]);
   return (
     <OverviewLive
       first={overview}
       firstEvents={events}
-      firstHealth={{ checks, incidents, compliance, monitorStates: activeMonitorStates(monitors) }}
+      firstCompliance={compliance}
       progress={{
         hasChannel: channels.length > 0,
-        hasMonitor: monitors.length > 0,
+
         isDismissed: (await cookies()).has(CHECKLIST_COOKIE),
       }}
       mayAdd={user.role === 'admin'}

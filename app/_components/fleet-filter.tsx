@@ -2,6 +2,7 @@ import { X } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { GroupSetField } from './group-set-field';
 import { Chip } from './ui/chip';
+import { FilterBar } from './ui/filter-bar';
 import { QueryField } from './ui/query-field';
 
 interface FleetFilterProps<Name extends string> {
@@ -18,6 +19,8 @@ interface FleetFilterProps<Name extends string> {
     readonly value: string | null;
   }[];
   readonly onUnlink: (name: Name) => void;
+  /** Whether a list-specific filter is set. */
+  readonly isActive: boolean;
   /** List-specific filters. */
   readonly children: ReactNode;
 }
@@ -26,13 +29,17 @@ interface FleetFilterProps<Name extends string> {
 export function FleetFilter<Name extends string>(props: FleetFilterProps<Name>) {
   const { of, placeholder, params, onChange, linked, onUnlink, children } = props;
   return (
-    <search className="flex flex-wrap items-start gap-2">
-      <QueryField
-        value={params.q}
-        onChange={(q) => onChange({ q })}
-        label={`Filter ${of}`}
-        placeholder={placeholder}
-      />
+    <FilterBar
+      isActive={props.isActive || params.group !== '' || linked.some(({ value }) => value !== null)}
+      query={
+        <QueryField
+          value={params.q}
+          onChange={(q) => onChange({ q })}
+          label={`Filter ${of}`}
+          placeholder={placeholder}
+        />
+      }
+    >
       <GroupSetField
         label="Node groups"
         placeholder="Groups: web & !db"
@@ -50,7 +57,7 @@ export function FleetFilter<Name extends string>(props: FleetFilterProps<Name>) 
             </UnlinkChip>
           ),
       )}
-    </search>
+    </FilterBar>
   );
 }
 

@@ -6,6 +6,7 @@ import { NodeStatus } from '@/app/_components/ui/node-status';
 import { SuggestionList } from '@/app/_components/ui/suggestion-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { NodeRow } from '@/common/fleet/node';
+import { REPORT_INTERVAL_MS } from '@/common/fleet/node';
 
 interface NodePickerProps {
   readonly node: NodeRow | undefined;
@@ -27,7 +28,13 @@ export function NodePicker(props: NodePickerProps) {
   const { data } = useQuery(
     trpc.nodes.list.queryOptions(
       { query: query?.slice(0, 128) ?? '', pageSize: OFFERED },
-      { enabled: query !== undefined, placeholderData: keepPreviousData },
+      {
+        enabled: query !== undefined,
+        placeholderData: keepPreviousData,
+        gcTime: 0,
+        staleTime: 0,
+        refetchInterval: REPORT_INTERVAL_MS,
+      },
     ),
   );
   const offers = query === undefined ? [] : (data?.rows ?? []);

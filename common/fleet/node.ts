@@ -1,5 +1,6 @@
 import type { CheckCounts, CheckProblem } from '@/common/base/check-counts';
 import type { FactValue } from '@/common/base/fact';
+import { formatPlural } from '../base/format';
 import type { PeerVerdict } from './peer-verdict';
 
 /**
@@ -76,6 +77,21 @@ export function nodeStatus(signs: NodeSigns, nowMs: number): NodeStatusName {
   return admission === 'pending' ? 'waiting' : admission;
 }
 
+/** `1 failing collector, 2 collectors need set-up`; empty if all work. */
+export function collectorsText({
+  collectorsFailing,
+  collectorsUnconfigured,
+}: Pick<NodeRow, 'collectorsFailing' | 'collectorsUnconfigured'>): string {
+  const errors = collectorsFailing - collectorsUnconfigured;
+  return [
+    errors > 0 && formatPlural(errors, 'failing collector'),
+    collectorsUnconfigured > 0 &&
+      `${formatPlural(collectorsUnconfigured, 'collector needs', 'collectors need')} set-up`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
 /** A node's groups, manually assigned first. */
 export function groupsInOrder({
   groups,
@@ -118,6 +134,10 @@ export interface NodeRow {
   readonly agentCommit: string;
   /** Collectors in error or missing their configuration. */
   readonly collectorsFailing: number;
+  /** Those of `collectorsFailing` that only need to be set up. */
+  readonly collectorsUnconfigured: number;
+  /** The worst open alert that the server raised for it, such as a metric rule's; null if none. */
+  readonly serverAlert: 'critical' | 'warning' | 'unknown' | null;
   /** Applicable checks by last reported state. */
   readonly checks: CheckCounts;
   /** Agent's clock minus server's, at the last session; null before the first. */

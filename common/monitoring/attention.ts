@@ -5,6 +5,7 @@ import {
   type Admission,
   type Attention,
   CLOCK_SKEW_MS_MAX,
+  collectorsText,
   type NodeRow,
   type NodeState,
   nodeState,
@@ -87,8 +88,7 @@ function complaintsOf(node: NodeRow): Pick<Attention, 'kind' | 'text'>[] {
   const skew = skewText(node.clockSkewMs);
   if (skew !== undefined) problems.push({ kind: 'clock-skew', text: skew });
   if (node.collectorsFailing > 0) {
-    const fail = node.collectorsFailing === 1 ? 'failing collector' : 'failing collectors';
-    problems.push({ kind: 'collectors-failing', text: `${node.collectorsFailing} ${fail}` });
+    problems.push({ kind: 'collectors-failing', text: collectorsText(node) });
   }
   return problems;
 }

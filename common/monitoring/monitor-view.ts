@@ -54,13 +54,6 @@ export interface MonitorRow {
   readonly heartbeatUrl: string | null;
 }
 
-/** The states of the monitors that are not paused. */
-export function activeMonitorStates(monitors: readonly MonitorRow[]): readonly CheckState[] {
-  return monitors
-    .filter(({ definition }) => !definition?.paused)
-    .map(({ status }) => status?.state ?? 'pending');
-}
-
 export const MONITOR_FILTERS = ['down', 'warning', 'unknown', 'pending', 'up', 'paused'] as const;
 export type MonitorFilter = (typeof MONITOR_FILTERS)[number];
 export const MONITORS_PER_PAGE = 50;

@@ -18,6 +18,9 @@ export const alertRouter = router({
     .input(incidentQueryInput)
     .query(({ ctx, input }) => ctx.services.alerts.list(input)),
 
+  /** Count open alerts, checks, monitors and metric rules by state. */
+  summary: viewerProcedure.query(({ ctx }) => ctx.services.summary.get()),
+
   /** Get an incident with its subjects, events, notifications and related changes. */
   one: viewerProcedure.input(numbered).query(({ ctx, input }) => ctx.services.alerts.one(input.id)),
 

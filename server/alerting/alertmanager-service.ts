@@ -1,5 +1,5 @@
-import type { Severity } from '@/common/alerting/alert';
 import type { AlertmanagerMessage } from '@/common/alerting/alertmanager';
+import { severityOf } from '@/common/alerting/severity-label';
 import type { Clock } from '@/common/base/clock';
 import { digestOf } from '@/common/base/digest';
 import { parseDuration } from '@/common/base/duration';
@@ -23,16 +23,6 @@ export interface AlertmanagerServiceDeps {
 
 /** Alertmanager delays a repeat until the next `group_interval`, by default five minutes. */
 const REPEAT_DELAY_MS = 10 * 60_000;
-
-/** Common severity labels. Any other value is a warning. */
-const SEVERITIES: Readonly<Record<string, Severity>> = {
-  critical: 'critical',
-  page: 'critical',
-  error: 'critical',
-  emergency: 'critical',
-  info: 'unknown',
-  none: 'unknown',
-};
 
 /** Receives Alertmanager alerts, so that all notifications come from one place. */
 export function createAlertmanagerService({
@@ -120,11 +110,6 @@ function rowOf(
     link,
     saidAt: now.toISOString(),
   };
-}
-
-export function severityOf(word: string): Severity {
-  const known = word.toLowerCase();
-  return Object.hasOwn(SEVERITIES, known) ? (SEVERITIES[known] ?? 'warning') : 'warning';
 }
 
 function dateOf(text: string, now: Date): Date {

@@ -21,8 +21,6 @@ import type { Bus } from '@/server/platform/live/bus';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
-import { createSearchService } from './search/search-service';
-import { createSearchStore } from './search/search-store';
 
 export interface MonitoringServicesDeps {
   readonly database: Database;
@@ -55,6 +53,5 @@ export function createMonitoringServices(deps: MonitoringServicesDeps) {
     kv: createKvService(deps),
     lab: createLabService(deps),
     roles: createRoleService({ ...deps, roles: createRoleStore(database) }),
-    search: createSearchService(createSearchStore(database)),
   };
 }

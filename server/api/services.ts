@@ -27,10 +27,12 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { BackupService } from '@/server/platform/backups/backup-service';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { SummaryService } from '../alerting/summary/summary-service';
 import type { appRouter } from './app-router';
 import type { DemonstrationService } from './demonstration/demonstration-service';
 import type { HealthService } from './health/health-service';
 import type { MonitoringServices } from './monitoring-services';
+import type { SearchService } from './search/search-service';
 
 /** Authentication and account services. */
 type AccountServices = AccessModule['services'];
@@ -69,6 +71,8 @@ export interface Services
   readonly packEditor: PackEditor;
   readonly packSecrets: PackSecretService;
   readonly rollouts: RolloutService;
+  readonly search: SearchService;
+  readonly summary: SummaryService;
   readonly thresholds: ThresholdService;
   readonly timeline: TimelineService;
   readonly zones: ZoneService;

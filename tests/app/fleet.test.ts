@@ -1,4 +1,7 @@
 import { expect, test } from 'vitest';
+import { counterOf } from '@/app/_components/counter';
+import { healthOf } from '@/app/_components/ui/health-of';
+import { fillShortGaps } from '@/app/(dashboard)/_components/fill-short-gaps';
 import {
   byGroup,
   checksText,
@@ -8,11 +11,7 @@ import {
   nodeKind,
   vitalsText,
 } from '@/app/(dashboard)/_components/fleet-view';
-import {
-  checkCounterStatus,
-  moodOf,
-  nodeCounterStatus,
-} from '@/app/(dashboard)/_components/health-status';
+import { moodOf, nodeCounterStatus } from '@/app/(dashboard)/_components/health-status';
 import { mergeRows } from '@/app/(dashboard)/_components/merge-rows';
 import { noProblemsText } from '@/app/(dashboard)/_components/prepare-attention';
 import { latestOf, vitalsHistory } from '@/app/(dashboard)/_components/vitals-history';
@@ -47,6 +46,8 @@ function node(id: string, over: Partial<NodeRow> = {}): NodeRow {
     os: null,
     agentVersion: '0.1.0',
     collectorsFailing: 0,
+    collectorsUnconfigured: 0,
+    serverAlert: null,
     maintenance: null,
     checks: NO_CHECKS,
     admission: 'active',
@@ -101,13 +102,13 @@ test('a node whose checks are all pending is not shown as healthy', () => {
 });
 
 test('a zero on the overview is green only if there are results behind it', () => {
-  const of = (counts: Partial<typeof NO_CHECKS>) =>
-    checkCounterStatus({ ...NO_CHECKS, ...counts }, 'critical');
+  const of = (counts: Partial<typeof NO_CHECKS>) => counterOf({ ...NO_CHECKS, ...counts }).kind;
   expect(of({ critical: 1 })).toBe('critical');
   expect(of({ ok: 7, pending: 2 })).toBe('ok');
   expect(of({ pending: 9 })).toBe('pending');
   expect(of({ unknown: 5, stale: 1 })).toBe('unknown');
-  expect(of({})).toBe('unknown');
+  expect(of({ ok: 9, warning: 1 })).toBe('warning');
+  expect(of({})).toBeUndefined();
 
   const reportedAt = (lastReportMs: number | null) =>
     nodeCounterStatus(countStatuses([node('a', { lastReportMs })], NOW_MS));
@@ -115,12 +116,42 @@ test('a zero on the overview is green only if there are results behind it', () =
 });
 
 test('the wall display is not all good while a monitor has a problem without an incident', () => {
-  expect(moodOf(['ok'], [], ['ok', 'pending'])).toBe('ok');
-  expect(moodOf(['ok'], [], ['critical'])).toBe('critical');
-  expect(moodOf(['ok'], [], ['stale'])).toBe('warning');
-  expect(moodOf(['ok'], ['warning'], [])).toBe('warning');
-  expect(moodOf(['ok', 'stale'], [], [])).toBe('critical');
-  expect(moodOf(['pending'], [], ['ok'])).toBe('unknown');
+  const having = (source: string, state: string) => ({
+    [source]: { ...NO_CHECKS, ok: 1, [state]: 1 },
+  });
+  expect(moodOf(['ok'], having('monitors', 'pending'))).toBe('ok');
+  expect(moodOf(['ok'], having('monitors', 'critical'))).toBe('critical');
+  expect(moodOf(['ok'], having('monitors', 'stale'))).toBe('warning');
+  expect(moodOf(['ok'], having('metricRules', 'unknown'))).toBe('warning');
+  expect(moodOf(['ok'], having('alerts', 'warning'))).toBe('warning');
+  expect(moodOf(['ok', 'stale'], having('monitors', 'ok'))).toBe('critical');
+  expect(moodOf(['pending'], having('monitors', 'ok'))).toBe('unknown');
+});
+
+test.each([
+  [{}, 'Healthy', 'checks'],
+  [{ serverAlert: 'warning' }, 'Warning', 'alerts'],
+  [{ serverAlert: 'critical', checks: { ...NO_CHECKS, warning: 1 } }, 'Critical', 'alerts'],
+  [{ serverAlert: 'warning', checks: { ...NO_CHECKS, critical: 1 } }, 'Critical', 'checks'],
+  [{ collectorsFailing: 1, collectorsUnconfigured: 1 }, 'Needs set-up', 'collectors'],
+  [{ collectorsFailing: 2, collectorsUnconfigured: 1 }, 'Collector failing', 'collectors'],
+] as const)('a node with %j reads %s', (fields, word, source) => {
+  expect(healthOf(node('a', { checks: { ...NO_CHECKS, ok: 3 }, ...fields }))).toMatchObject({
+    word,
+    source,
+  });
+});
+
+test.each([
+  ['jitter', '12.45', '12345'],
+  ['a longer interval', '0..3..6..9', '0123456789'],
+  ['an outage', '123...78', '123...78'],
+  ['an outage between the only samples', '1....6', '1....6'],
+  ['missing ends', '..34..', '..34..'],
+])('a sparkline has a gap only where data is lost: %s', (_, given, drawn) => {
+  const valuesOf = (text: string) =>
+    [...text].map((digit) => (digit === '.' ? null : Number(digit)));
+  expect(fillShortGaps(valuesOf(given), 10_000)).toEqual(valuesOf(drawn));
 });
 
 test('a check that fails on many nodes is listed once, after stale nodes', () => {
@@ -208,8 +239,7 @@ test('the disk caption shows the used bytes, or else the total size', () => {
 });
 
 test('one node is a card, some are tiles, hundreds are cells', () => {
-  expect([1, 6, 7, 48, 49, 300].map(fleetDensity)).toEqual([
-    'cards',
+  expect([1, 2, 48, 49, 300].map(fleetDensity)).toEqual([
     'cards',
     'tiles',
     'tiles',

@@ -86,7 +86,12 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await link('Overview').click();
   await page.getByRole('region', { name: 'Needs attention' }).getByText('Shop is down').waitFor();
   await page.getByText('2 of 3 done').waitFor();
-  await page.locator('dl > div', { hasText: 'Monitors down' }).getByText('1 / 1').waitFor();
+  await page.locator('dl > div', { hasText: 'Monitors failing' }).getByText('1 / 1').waitFor();
+  await link('Monitors 1 failing').waitFor();
+  await openPalette(page);
+  await page.keyboard.type('shop');
+  await page.getByRole('group', { name: 'Monitors' }).getByRole('option').click();
+  await page.waitForURL(/monitors\/shop$/);
 
   const visitor = await openPage(browser, launched.url);
   await until(
@@ -224,16 +229,20 @@ test('a threshold is edited beside its mount, and the node then shows its health
 test('a chart creates a check on each node, and a query alerts for the fleet', async () => {
   await openNode();
   await link('Create alert for CPU').click();
-  expect(await page.getByLabel('Metric', { exact: true }).inputValue()).toBe('cpustats.%user');
+  expect(await page.getByLabel('Metric', { exact: true }).inputValue()).toBe('cpustats.%idle');
+  expect(await page.getByLabel('Total CPU usage').isChecked()).toBe(true);
+  expect(await page.getByLabel('Apply to').inputValue()).toBe('node');
+  await page.getByLabel('Warning').fill('1GiB');
+  await open(button('Create check'), page.getByText('Expected a percentage, such as 90.'));
   expect(await page.getByLabel('Limit to cpu').inputValue()).toBe('cpu_all');
   await page.goBack();
   await link('Create alert for Load').click();
   expect(await page.getByLabel('Metric', { exact: true }).inputValue()).toMatch(/^loadaverage\./);
   await page.getByText('enter a threshold to see which would alert').waitFor();
   await page.getByLabel('Warning').fill('100000');
-  await page.getByText('0 of 1 in the fleet would alert').waitFor();
+  await page.getByText('0 of 1 would alert').waitFor();
   await page.getByLabel('Warning').fill('-1');
-  await page.getByText('1 of 1 in the fleet would alert').waitFor();
+  await page.getByText('1 of 1 would alert').waitFor();
   await page.getByLabel('For at least').fill('0s');
   await page.getByLabel('Name').fill('Any load');
   await button('Create check').click();
@@ -279,7 +288,10 @@ test('a required process and a log alert are created, edited and removed in form
   await button('Save').click();
   await page.getByText('3 lines matching "ERROR" in /var/log/shop.log within 5m').waitFor();
 
-  await link('Checks').click();
+  await page
+    .getByRole('link', { name: /^Checks/ })
+    .first()
+    .click();
   await page.getByText('process shop-worker is not running').first().waitFor();
   await page.getByText('opsbro agent allow logs --log-file /var/log/shop.log').first().waitFor();
   await page.goBack();
@@ -289,7 +301,7 @@ test('a required process and a log alert are created, edited and removed in form
 });
 
 test('a dashboard is built from live panels, which keep their order and width', async () => {
-  await open(link('Metrics'), button('New dashboard'));
+  await open(link('Dashboards'), button('New dashboard'));
   await open(button('New dashboard'), dialog());
   await dialog().getByLabel('Title').fill('Our hosts');
   await button('Create').click();
@@ -300,19 +312,20 @@ test('a dashboard is built from live panels, which keep their order and width', 
     await page.getByLabel('Metric', { exact: true }).fill(metric);
     await page.getByLabel('Show as').selectOption(kind);
     await button('Add panel').click();
-    await page.getByRole('heading', { name: metric }).waitFor();
   }
+  const titles = page.locator('main h2');
+  const [load, disk] = [/load average/i, /used/i];
+  await titles.getByText(disk).waitFor();
   await page.getByText('Full', { exact: true }).first().click();
   await page.getByTitle('Drag to move').last().dragTo(page.getByLabel('Move later').first());
   await expectAccessible(page);
   await button('Save').click();
   await button('Edit').waitFor();
-  const titles = page.locator('main h2');
   await until(
     () => titles.allInnerTexts(),
-    (texts) => texts.join() === 'diskusage.pct_used,loadaverage.load1',
+    (texts) => texts.length === 2 && disk.test(texts[0] ?? '') && load.test(texts[1] ?? ''),
   );
-  const bars = await page.getByRole('region', { name: 'diskusage.pct_used' }).boundingBox();
+  const bars = await page.getByRole('region', { name: disk }).boundingBox();
   expect((await page.getByRole('figure').boundingBox())?.width).toBeGreaterThan(
     1.9 * (bars?.width ?? Number.NaN),
   );
@@ -335,7 +348,7 @@ test('the inventory finds a package and a port, and exports CSV', async () => {
 
 test('a node shows its processes now and in the past, and explains absent services', async () => {
   await openNode();
-  await open(link('Processes'), button('15 min earlier'));
+  await open(link('Workloads'), button('15 min earlier'));
   const processes = page.getByRole('table', { name: 'Processes by memory' });
   await processes.waitFor();
   const url = page.url();
@@ -361,9 +374,10 @@ test('a node shows its processes now and in the past, and explains absent servic
     .waitFor();
 });
 
-test('on a phone, the active tab of a node is scrolled into view', async () => {
+test('on a phone, a node opens on its metrics and every section is reachable', async () => {
   await openNode();
   await page.setViewportSize({ width: 375, height: 800 });
+  expect((await page.getByRole('figure').first().boundingBox())?.y).toBeLessThan(500);
   await page.goto(`${page.url()}/timeline`);
   const tab = page
     .getByRole('navigation', { name: 'Node sections' })
@@ -373,6 +387,9 @@ test('on a phone, the active tab of a node is scrolled into view', async () => {
     (found) => found !== null && found.x + found.width <= 375,
   );
   expect(box?.x).toBeGreaterThanOrEqual(0);
+  await open(button('More'), dialog());
+  await dialog().getByRole('link', { name: 'Packs' }).click();
+  await page.getByRole('heading', { name: 'Packs', level: 1 }).waitFor();
 });
 
 test('a pack form rejects a foreign option, and a failing URL is deployed at once and alerts', async () => {

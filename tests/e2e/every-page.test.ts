@@ -80,6 +80,7 @@ describe('every page', () => {
     '/checks?view=node',
     '/checks?group=no%20%26',
     '/checks/linux.memory',
+    '/checks/rules',
     '/compliance',
     '/compliance?view=matrix',
     '/compliance?view=group',

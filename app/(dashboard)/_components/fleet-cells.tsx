@@ -6,8 +6,8 @@ import { NodeStatus, nodeStatusWord } from '@/app/_components/ui/node-status';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { Tip } from '@/app/_components/ui/tip';
 import { cx } from '@/app/_lib/cx';
-import { formatPlural } from '@/common/base/format';
 import type { NodeRow } from '@/common/fleet/node';
+import { collectorsText } from '@/common/fleet/node';
 import { checksText, nodeKind, vitalsText } from './fleet-view';
 import { useGridKeys } from './use-grid-keys';
 import { Vitals } from './vitals';
@@ -133,9 +133,7 @@ function FleetTip({ node, anchor }: FleetTipProps) {
         <p className="mt-1 text-small text-ink-2">Checks: {checksText(node)}</p>
       )}
       {node.collectorsFailing > 0 && (
-        <p className="mt-1 text-small text-warning">
-          {formatPlural(node.collectorsFailing, 'failing collector', 'failing collectors')}
-        </p>
+        <p className="mt-1 text-small text-warning">{collectorsText(node)}</p>
       )}
     </Tip>
   );

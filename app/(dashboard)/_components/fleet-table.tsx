@@ -3,18 +3,23 @@
 import { ArrowDown } from 'lucide-react';
 import Link from 'next/link';
 import { parseAsStringLiteral, useQueryState } from 'nuqs';
+import type { ReactElement } from 'react';
 import { memo, useState } from 'react';
 import { NodeHealth } from '@/app/_components/ui/node-health';
 import { NodeStatus } from '@/app/_components/ui/node-status';
+import { Sparkline } from '@/app/_components/ui/sparkline';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import { VitalMeter } from '@/app/_components/vital-meter';
+import { VitalMeter, VitalText } from '@/app/_components/vital-meter';
 import { cx } from '@/app/_lib/cx';
 import { formatCount, formatLoad } from '@/common/base/format';
 import type { NodeRow } from '@/common/fleet/node';
 import { nodeStatus } from '@/common/fleet/node';
 import { healthRank, percentOrUnknown } from './fleet-view';
+import { useVitalsHistory } from './use-vitals-history';
+import { CPU_SERIES } from './vitals-history';
 
 const ROWS_MAX = 20;
+const TREND_REFRESH_MS = 30_000;
 const SORTS = ['name', 'health', 'cpu', 'memory', 'disk', 'load'] as const;
 type Sort = (typeof SORTS)[number];
 
@@ -71,12 +76,16 @@ export function FleetTable({ nodes, total, nowMs }: FleetTableProps) {
   );
   return (
     <>
-      <Table caption="Fleet" rowCount={total + 1}>
+      <Table
+        caption="Fleet"
+        rowCount={total + 1}
+        className="max-sm:[&_tr>*:not(:first-child)]:px-1 max-sm:[&_tr>:first-child]:pr-1"
+      >
         <thead>
           <tr>
             {head('name', 'Node')}
             {head('health', 'Health')}
-            <Th className="max-lg:hidden">Connection</Th>
+            <Th className="max-lg:hidden">Recent CPU</Th>
             {head('cpu', 'CPU')}
             {head('memory', 'Memory')}
             {head('disk', 'Disk')}
@@ -112,7 +121,7 @@ const FleetRow = memo(function FleetRow({ node, isLive }: { node: NodeRow; isLiv
         !isLive && 'text-ink-3 [&_.fill-meter]:fill-ink-3',
       )}
     >
-      <RowTh className="max-w-60 truncate">
+      <RowTh className="max-w-26 truncate sm:max-w-48">
         <Link
           href={`/nodes/${id}`}
           prefetch={false}
@@ -122,25 +131,24 @@ const FleetRow = memo(function FleetRow({ node, isLive }: { node: NodeRow; isLiv
           {name}
         </Link>
       </RowTh>
-      <Td>
-        {isLive ? (
-          <NodeHealth node={node} />
-        ) : (
-          <span className="lg:hidden">
-            <NodeStatus short signs={node} />
-          </span>
-        )}
-      </Td>
-      <Td className="max-lg:hidden">
-        {isLive ? <span className="text-ink-3">Live</span> : <NodeStatus short signs={node} />}
+      <Td>{isLive ? <NodeHealth node={node} /> : <NodeStatus short signs={node} />}</Td>
+      <Td className="w-32 max-lg:hidden">
+        <CpuTrend nodeId={id} />
       </Td>
       {(['cpu', 'memory', 'disk'] as const).map((vital) => (
-        <Td key={vital}>
-          <span className="flex min-w-18 items-center gap-2">
+        <Td key={vital} title={vital === 'disk' ? (vitals.diskMount ?? undefined) : undefined}>
+          <span className="flex items-center gap-2 sm:min-w-22">
             <span className="w-9 shrink-0 text-right text-small whitespace-nowrap">
-              {percentOrUnknown(usage[vital])}
+              <VitalText nodeId={id} vital={vital}>
+                {percentOrUnknown(usage[vital])}
+              </VitalText>
             </span>
-            <VitalMeter nodeId={id} vital={vital} percent={usage[vital]} className="max-w-20" />
+            <VitalMeter
+              nodeId={id}
+              vital={vital}
+              percent={usage[vital]}
+              className="max-w-20 max-sm:hidden"
+            />
           </span>
         </Td>
       ))}
@@ -148,3 +156,15 @@ const FleetRow = memo(function FleetRow({ node, isLive }: { node: NodeRow; isLiv
     </tr>
   );
 });
+
+function CpuTrend({ nodeId }: { nodeId: string }): ReactElement {
+  const history = useVitalsHistory(nodeId, [CPU_SERIES], TREND_REFRESH_MS);
+  return (
+    <Sparkline
+      values={history?.cpu ?? []}
+      valueMax={100}
+      label="CPU, last few minutes"
+      className="max-h-5 overflow-visible"
+    />
+  );
+}

@@ -23,7 +23,7 @@ export function FleetTiles({ nodes, nowMs }: FleetTilesProps) {
     <ul
       ref={list}
       onKeyDown={onKeyDown}
-      className="grid grid-cols-[repeat(auto-fill,minmax(13.5rem,1fr))] gap-2 max-sm:grid-cols-1"
+      className="grid grid-cols-[repeat(auto-fill,minmax(15rem,1fr))] gap-2 max-sm:grid-cols-1"
     >
       {nodes.map((node, index) => (
         <li key={node.id}>
@@ -78,7 +78,7 @@ function Bar({ label, percent, ...meter }: ComponentProps<typeof VitalMeter> & {
   return (
     <span className="flex min-w-0 flex-col gap-1 text-small text-ink-3">
       <VitalMeter {...meter} percent={percent} className="h-1" />
-      <span className="flex justify-between">
+      <span className="flex justify-between gap-1">
         {label} <span className="text-ink-2">{percentOrUnknown(percent)}</span>
       </span>
     </span>

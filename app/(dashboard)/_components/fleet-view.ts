@@ -1,8 +1,8 @@
 import { CHECK_STATUS } from '@/app/_components/ui/check-status';
+import { healthOf } from '@/app/_components/ui/health-of';
 import { nodeStatusKind } from '@/app/_components/ui/node-status';
 import type { StatusKind } from '@/app/_components/ui/status';
-import { CHECK_STATES_BY_RANK, worstOf } from '@/common/base/check-counts';
-import { isProblem } from '@/common/base/check-state';
+import { CHECK_STATES_BY_RANK } from '@/common/base/check-counts';
 import { formatBytes, formatPercent, NOT_KNOWN } from '@/common/base/format';
 import {
   NODE_STATUSES,
@@ -16,7 +16,7 @@ import {
 /** Level of detail per node. */
 export type FleetDensity = 'cards' | 'tiles' | 'cells';
 
-const CARDS_MAX = 6;
+const CARDS_MAX = 1;
 const TILES_MAX = 48;
 
 export function fleetDensity(nodes: number): FleetDensity {
@@ -27,11 +27,7 @@ export function fleetDensity(nodes: number): FleetDensity {
 /** Combines admission, staleness, checks and self-reported health into one status. */
 export function nodeKind(node: NodeRow, nowMs: number): StatusKind {
   const kind = nodeStatusKind(node, nowMs);
-  if (kind !== 'ok') return kind;
-  const worst = worstOf(node.checks) ?? 'ok';
-  if (isProblem(worst)) return CHECK_STATUS[worst].kind;
-  if (node.collectorsFailing > 0) return 'warning';
-  return worst === 'pending' && node.checks.ok === 0 ? 'pending' : kind;
+  return kind === 'ok' ? (healthOf(node)?.kind ?? kind) : kind;
 }
 
 const WORST_FIRST: readonly StatusKind[] = [

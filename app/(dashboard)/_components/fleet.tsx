@@ -92,9 +92,9 @@ export function Fleet({ nodes, leftOut, nowMs }: FleetProps) {
 
 /** Legend of the status icons in use. */
 const LEGEND = [
-  ['critical', 'Critical check or quarantined'],
-  ['warning', 'Check warning or failing collector'],
-  ['unknown', 'Check in unknown state'],
+  ['critical', 'Critical or quarantined'],
+  ['warning', 'Warning or failing collector'],
+  ['unknown', 'Unknown, or needs set-up'],
   ['stale', 'No data from the node or a check'],
   ['pending', 'No results yet, or awaiting approval'],
   ['revoked', 'Revoked'],

@@ -7,7 +7,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { useConnectionLost } from '@/app/_lib/use-connection-lost';
 import type { IncidentRow } from '@/common/alerting/incident';
 import type { CheckProblem } from '@/common/base/check-counts';
-import { formatCount, formatPlural } from '@/common/base/format';
+import { formatPlural } from '@/common/base/format';
 import type { Attention, NodeCounts, NodeRow } from '@/common/fleet/node';
 import { attentionOf } from '@/common/monitoring/attention';
 import { SEVERITY_STATUS } from '../alerts/_components/severity-status';
@@ -38,7 +38,7 @@ const CAUSES: Readonly<Record<Attention['kind'], Cause>> = {
   },
   'check-warning': {
     status: 'warning',
-    title: 'Checks in warning state',
+    title: 'Checks with a warning',
     href: '/checks?state=warning',
   },
   'check-unknown': {
@@ -57,7 +57,7 @@ const CAUSES: Readonly<Record<Attention['kind'], Cause>> = {
     href: '/nodes?state=unreporting',
   },
   'clock-skew': { status: 'warning', title: 'Clock skew', href: '/nodes' },
-  'collectors-failing': { status: 'warning', title: 'Failing collectors', href: '/nodes' },
+  'collectors-failing': { status: 'warning', title: 'Collectors without data', href: '/nodes' },
 };
 
 /** Alerts that can name a node without being one of its checks. */
@@ -65,8 +65,7 @@ const RAISED_BY_SERVER = /^(packs|rules|alertmanager)\./;
 
 interface NeedsAttentionProps {
   readonly nodes: readonly NodeRow[];
-  /** Number of omitted nodes, none more urgent than those listed. */
-  readonly leftOut: number;
+
   readonly counts: NodeCounts;
   /** Grouped by check. */
   readonly problems: readonly CheckProblem[];
@@ -77,7 +76,7 @@ interface NeedsAttentionProps {
  * Problems grouped by cause, so ten nodes behind a failed switch appear as one item. Derived from
  * the displayed rows, so it stays consistent when the server is unreachable.
  */
-export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: NeedsAttentionProps) {
+export function NeedsAttention({ nodes, counts, problems, nowMs }: NeedsAttentionProps) {
   const attention = attentionOf(nodes, problems, nowMs);
   const serverProblems = useServerProblems();
   const { incidents, isCut } = useOpenIncidents();
@@ -87,14 +86,9 @@ export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: Need
   });
   const lost = useConnectionLost();
   const count = attention.length + serverProblems.length + outside.length;
-  const mayBeMore =
-    isCut || (leftOut > 0 && attention.reduce((sum, one) => sum + one.nodes, 0) >= nodes.length);
+
   return (
-    <Card
-      flush
-      title="Needs attention"
-      note={count === 0 ? undefined : `${formatCount(count)}${mayBeMore ? '+' : ''}`}
-    >
+    <Card flush title="Needs attention">
       {lost && (
         <p className="flex items-start gap-2 px-4 py-3 text-warning">
           <StatusIcon kind="warning" className="mt-0.5" />
@@ -132,7 +126,11 @@ export function NeedsAttention({ nodes, leftOut, counts, problems, nowMs }: Need
             item.check === null ? (
               <NodeLine item={item} incidents={incidents} />
             ) : (
-              <CheckLine item={item} incidents={incidents} />
+              <CheckLine
+                item={item}
+                output={problems.find(({ check }) => check === item.check)?.output}
+                incidents={incidents}
+              />
             )
           }
         </AttentionSection>
@@ -156,7 +154,9 @@ interface LineProps {
 function NodeLine({ item, incidents }: LineProps) {
   const { nodeId, nodeName, sinceMs, text } = item;
   return (
-    <AttentionLine href={`/nodes/${nodeId}`}>
+    <AttentionLine
+      href={`/nodes/${nodeId}${item.kind === 'collectors-failing' ? '/collectors' : ''}`}
+    >
       <span className="max-w-full truncate font-medium">{nodeName}</span>
       <span className="text-small text-ink-3">
         {sinceMs === null ? text : <RelativeTime atMs={sinceMs} />}
@@ -167,11 +167,13 @@ function NodeLine({ item, incidents }: LineProps) {
 }
 
 /** Links to the check's explanation on the worst affected node. */
-function CheckLine({ item, incidents }: LineProps) {
+function CheckLine({ item, incidents, output }: LineProps & { output: string | undefined }) {
   return (
     <AttentionLine href={`/checks/${item.check}?node=${item.nodeId}`} title={item.text}>
-      <span className="max-w-full truncate font-medium">{item.check}</span>
+      <span className="line-clamp-2 w-full font-medium [overflow-wrap:anywhere]">{output}</span>
       <span className="max-w-full truncate text-small text-ink-3">
+        <span>{item.check}</span>
+        {' · '}
         {item.nodes === 1 ? item.nodeName : `${formatPlural(item.nodes, 'node')} not OK`}
         {item.sinceMs !== null && (
           <>
@@ -197,7 +199,7 @@ function ExternalAlerts({ incidents, isCut }: ExternalAlertsProps) {
   return (
     <AttentionSection
       status={SEVERITY_STATUS[incidents[0]?.severity ?? 'ok'].kind}
-      title="Monitors and other alerts"
+      title="Monitors, rules and other alerts"
       href="/alerts"
       items={incidents}
       isCut={isCut}
@@ -205,7 +207,9 @@ function ExternalAlerts({ incidents, isCut }: ExternalAlertsProps) {
     >
       {(incident) => (
         <AttentionLine href={`/alerts/${incident.id}`} title={incident.title}>
-          <span className="max-w-full truncate font-medium">{incident.title}</span>
+          <span className="line-clamp-2 font-medium [overflow-wrap:anywhere]">
+            {incident.title}
+          </span>
           <span className="text-small text-ink-3">
             <RelativeTime atMs={incident.openedMs} />
           </span>

@@ -1,46 +1,17 @@
 'use client';
-import { useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
 import { NodeStatus } from '@/app/_components/ui/node-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import { usePausedAtMs } from '@/app/_lib/live-store';
-import { shownNowMs, useNow } from '@/app/_lib/now';
-import { useTRPCClient } from '@/app/_lib/trpc';
+import { useNow } from '@/app/_lib/now';
 import { sumOfCounts } from '@/common/base/check-counts';
-import { formatPlural, formatSeconds, NOT_KNOWN } from '@/common/base/format';
-import { type NodeRow, nodeState, REPORT_INTERVAL_MS } from '@/common/fleet/node';
+import { formatSeconds, NOT_KNOWN } from '@/common/base/format';
+import { collectorsText, type NodeRow, nodeState, REPORT_INTERVAL_MS } from '@/common/fleet/node';
 import { NodePanels } from './node-panels';
-import { VITALS_SERIES, type VitalsHistory, vitalsHistory } from './vitals-history';
-
-const HISTORY_MS = 15 * 60_000;
-
-/** A node's last 15 minutes, one bucket per report; undefined while loading. */
-function useVitalsHistory(nodeId: string): VitalsHistory | undefined {
-  const api = useTRPCClient();
-  const paused = usePausedAtMs() !== null;
-  const { data } = useQuery({
-    queryKey: ['vitals-history', nodeId],
-    queryFn: async ({ signal }) => {
-      const toMs = shownNowMs();
-      const range = await api.metrics.range.query(
-        {
-          nodeId,
-          fromMs: toMs - HISTORY_MS,
-          toMs,
-          points: HISTORY_MS / REPORT_INTERVAL_MS,
-          select: [...VITALS_SERIES],
-        },
-        { signal },
-      );
-      return vitalsHistory(range);
-    },
-    refetchInterval: paused ? false : REPORT_INTERVAL_MS,
-  });
-  return data;
-}
+import { useVitalsHistory } from './use-vitals-history';
+import { VITALS_SERIES } from './vitals-history';
 
 /** A node's current and recent activity, for small fleets. */
 export function NodeCard({ node }: { node: NodeRow }) {
@@ -73,7 +44,7 @@ export function NodeCard({ node }: { node: NodeRow }) {
 
 /** For admitted nodes only; others are not expected to report. */
 function Activity({ node }: { node: NodeRow }) {
-  const history = useVitalsHistory(node.id);
+  const history = useVitalsHistory(node.id, VITALS_SERIES, REPORT_INTERVAL_MS);
   const old = useNow((nowMs) => nodeState(node, nowMs) !== 'live');
   return (
     <>
@@ -95,11 +66,7 @@ function Activity({ node }: { node: NodeRow }) {
             checks <CheckNumbers counts={node.checks} isOld={old} />
           </Link>
         )}
-        {node.collectorsFailing > 0 && (
-          <span className="text-warning">
-            {formatPlural(node.collectorsFailing, 'failing collector', 'failing collectors')}
-          </span>
-        )}
+        {node.collectorsFailing > 0 && <span className="text-warning">{collectorsText(node)}</span>}
         {history !== undefined && (
           <span className="ml-auto">last {formatSeconds(history.spanMs / 1_000)}</span>
         )}

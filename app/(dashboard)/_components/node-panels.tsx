@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import { Sparkline } from '@/app/_components/ui/sparkline';
-import { VitalMeter } from '@/app/_components/vital-meter';
+import { VitalMeter, VitalText } from '@/app/_components/vital-meter';
 import { cx } from '@/app/_lib/cx';
 import {
   formatByteRate,
@@ -35,21 +35,33 @@ export function NodePanels({ nodeId, vitals, history, old }: NodePanelsProps) {
     >
       <Panel
         label="CPU"
-        value={percentOrUnknown(vitals.cpuPercent)}
+        value={
+          <VitalText nodeId={nodeId} vital="cpu">
+            {percentOrUnknown(vitals.cpuPercent)}
+          </VitalText>
+        }
         note={vitals.cpuCount !== null && formatPlural(vitals.cpuCount, 'CPU')}
       >
         <History label="CPU" values={history?.cpu} valueMax={100} />
       </Panel>
       <Panel
         label="Memory"
-        value={percentOrUnknown(vitals.memoryPercent)}
+        value={
+          <VitalText nodeId={nodeId} vital="memory">
+            {percentOrUnknown(vitals.memoryPercent)}
+          </VitalText>
+        }
         note={vitals.memoryTotalBytes !== null && `of ${formatBytes(vitals.memoryTotalBytes)}`}
       >
         <History label="Memory" values={history?.memory} valueMax={100} />
       </Panel>
       <Panel
         label={vitals.diskMount === null ? 'Disk' : `Disk ${vitals.diskMount}`}
-        value={percentOrUnknown(vitals.diskPercent)}
+        value={
+          <VitalText nodeId={nodeId} vital="disk">
+            {percentOrUnknown(vitals.diskPercent)}
+          </VitalText>
+        }
         note={diskText(vitals)}
       >
         <div className="flex h-10 items-end">
@@ -71,7 +83,7 @@ export function NodePanels({ nodeId, vitals, history, old }: NodePanelsProps) {
 
 interface PanelProps {
   readonly label: string;
-  readonly value: string;
+  readonly value: ReactNode;
   /** The total or the time window. */
   readonly note?: string | false;
   readonly children: ReactNode;

@@ -13,6 +13,7 @@ import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import type { CheckProblem } from '@/common/base/check-counts';
+import type { ComplianceOverview } from '@/common/compliance/compliance-view';
 import type { Overview } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { AddNodeButton } from './add-node/add-node-button';
@@ -26,12 +27,11 @@ import type { SetUpProgress } from './setup-checklist';
 import { SetupChecklist } from './setup-checklist';
 import { TopFixes } from './top-fixes';
 import { useFleet } from './use-fleet';
-import type { FleetHealth } from './use-fleet-health';
-import { useFleetHealth } from './use-fleet-health';
 import { WaitingForAgent } from './waiting-for-agent';
 
 /** Poll, because a stale node's problems drop out without an event. */
 const REFRESH_MS = 10_000;
+const COMPLIANCE_REFRESH_MS = 15_000;
 
 /** Check problems, server-rendered and then updated over the socket. */
 function useProblems(first: readonly CheckProblem[]): readonly CheckProblem[] {
@@ -50,6 +50,18 @@ function useProblems(first: readonly CheckProblem[]): readonly CheckProblem[] {
   return data;
 }
 
+function useCompliance(first: ComplianceOverview): ComplianceOverview {
+  const paused = usePausedAtMs() !== null;
+  return useQuery(
+    useTRPC().compliance.overview.queryOptions(undefined, {
+      initialData: first,
+      staleTime: COMPLIANCE_REFRESH_MS,
+      gcTime: 0,
+      refetchInterval: paused ? false : COMPLIANCE_REFRESH_MS,
+    }),
+  ).data;
+}
+
 const DISPLAYS = [
   { value: 'clean', label: 'Clean' },
   { value: 'bro', label: 'Bro' },
@@ -57,7 +69,7 @@ const DISPLAYS = [
 
 interface OverviewLiveProps {
   readonly first: Overview;
-  readonly firstHealth: FleetHealth;
+  readonly firstCompliance: ComplianceOverview;
   readonly progress: SetUpProgress;
   readonly firstEvents: readonly TimelineEntry[];
   /** Whether the user may enrol nodes. */
@@ -68,7 +80,7 @@ interface OverviewLiveProps {
 export function OverviewLive({
   first,
   firstEvents,
-  firstHealth,
+  firstCompliance,
   progress,
   mayAdd,
 }: OverviewLiveProps) {
@@ -84,7 +96,7 @@ export function OverviewLive({
   });
   const nowMs = useNow((ms) => ms);
   const { counts } = fleetTotals(fleet, nowMs);
-  const health = useFleetHealth(firstHealth);
+  const compliance = useCompliance(firstCompliance);
   const mayEdit = useMayEdit();
   const [display, setDisplay] = useQueryState(
     'display',
@@ -103,30 +115,31 @@ export function OverviewLive({
                 value={display}
                 onChange={(next) => void setDisplay(next)}
               />
-              {mayEdit && (
-                <ButtonLink href="/monitors?add=http" prefetch={false} icon={Activity}>
-                  Add monitor
-                </ButtonLink>
-              )}
-              {mayAdd && <AddNodeButton />}
+              <div className="contents max-sm:[&>a]:hidden">
+                {mayEdit && (
+                  <ButtonLink href="/monitors?add=http" prefetch={false} icon={Activity}>
+                    Add monitor
+                  </ButtonLink>
+                )}
+                {mayAdd && <AddNodeButton />}
+              </div>
             </div>
           }
         />
       </div>
       {display === 'bro' ? (
-        <BroWall {...{ nodes, counts, health, nowMs }} />
+        <BroWall {...{ nodes, counts, compliance, nowMs }} />
       ) : (
         <>
-          {nodes.length > 0 && <FleetNumbers counts={counts} health={health} />}
-          {mayAdd && <SetupChecklist nodes={nodes.length + leftOut} {...progress} />}
-          <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
-            <div className="flex min-w-0 flex-col gap-5 xl:col-start-2">
-              {nodes.length > 0 && (
-                <NeedsAttention {...{ nodes, leftOut, counts, problems }} nowMs={nowMs} />
-              )}
-              <TopFixes compliance={health.compliance} />
+          <FleetNumbers counts={counts} compliance={compliance} />
+          {/* In one column, the fleet follows the problems and precedes everything else. */}
+          <div className="grid grid-cols-1 items-start gap-4 md:gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
+            <div className="contents min-w-0 flex-col gap-5 *:first:-order-2 xl:col-start-2 xl:flex">
+              <NeedsAttention {...{ nodes, counts, problems }} nowMs={nowMs} />
+              {mayAdd && <SetupChecklist nodes={nodes.length + leftOut} {...progress} />}
+              <TopFixes compliance={compliance} />
             </div>
-            <div className="flex min-w-0 flex-col gap-5 xl:col-start-1 xl:row-start-1">
+            <div className="contents min-w-0 flex-col gap-5 *:first:-order-1 xl:col-start-1 xl:row-start-1 xl:flex">
               {nodes.length === 0 ? (
                 <WaitingForAgent />
               ) : (

@@ -3,15 +3,17 @@
 import { X } from 'lucide-react';
 import Link from 'next/link';
 import { useState } from 'react';
+import { useSummary } from '@/app/_components/problem-summary';
 import { IconButton } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { StatusIcon } from '@/app/_components/ui/status';
+import { sumOfCounts } from '@/common/base/check-counts';
 import { formatPlural } from '@/common/base/format';
 import { CHECKLIST_COOKIE } from './checklist-cookie';
 
 export interface SetUpProgress {
   readonly hasChannel: boolean;
-  readonly hasMonitor: boolean;
+
   readonly isDismissed: boolean;
 }
 
@@ -19,9 +21,9 @@ export interface SetUpProgress {
 export function SetupChecklist({
   nodes,
   hasChannel,
-  hasMonitor,
   isDismissed,
 }: SetUpProgress & { nodes: number }) {
+  const hasMonitor = sumOfCounts(useSummary().monitors) > 0;
   const [dismissed, setDismissed] = useState(isDismissed);
   function dismiss(): void {
     // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API needs HTTPS
@@ -57,7 +59,7 @@ export function SetupChecklist({
       note={`${done} of ${steps.length} done`}
       actions={<IconButton label="Dismiss" icon={X} onClick={dismiss} />}
     >
-      <ol className="grid gap-x-6 gap-y-3 lg:grid-cols-3">
+      <ol className="grid gap-x-6 gap-y-3 md:max-xl:grid-cols-3">
         {steps.map(({ isDone, href, label, text }) => (
           <li key={href} className="flex gap-2.5">
             <StatusIcon

@@ -1,5 +1,6 @@
 import { MINUTE_MS } from '@/common/base/duration';
 import type { Range, SeriesSelector } from '@/common/metrics/range';
+import { fillShortGaps } from './fill-short-gaps';
 
 type Values = readonly (number | null)[];
 
@@ -22,9 +23,11 @@ const SENT = 'networktraffic.trans_bytes/s';
 const TOTAL_RECEIVED = 'host_throughput.recv_bytes/s';
 const TOTAL_SENT = 'host_throughput.trans_bytes/s';
 
+export const CPU_SERIES: SeriesSelector = { metric: IDLE, labels: { cpu: 'cpu_all' } };
+
 /** Source series for the vitals; see server/ingest/vitals.ts. */
 export const VITALS_SERIES: readonly SeriesSelector[] = [
-  { metric: IDLE, labels: { cpu: 'cpu_all' } },
+  CPU_SERIES,
   { metric: MEMORY, labels: {} },
   { metric: LOAD, labels: {} },
   { metric: RECEIVED, labels: {} },
@@ -49,7 +52,8 @@ export function vitalsHistory(range: Range): VitalsHistory {
   const known = Math.max(...Object.values(all).map(bucketsSinceFirst));
   const spanMs =
     SPANS_MS.find((span) => span >= known * range.stepMs) ?? range.buckets * range.stepMs;
-  const last = (values: Values) => values.slice(-Math.ceil(spanMs / range.stepMs));
+  const last = (values: Values) =>
+    fillShortGaps(values, range.stepMs).slice(-Math.ceil(spanMs / range.stepMs));
   return {
     spanMs,
     cpu: last(all.cpu),

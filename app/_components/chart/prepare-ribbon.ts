@@ -31,12 +31,15 @@ const SORTS: Readonly<Partial<Record<TimelineKind, ChangeSort>>> = {
 /** A shared marker takes the shape of the most likely cause. */
 const RANKS: readonly ChangeSort[] = ['push', 'run', 'restart', 'silence', 'group', 'other'];
 
+const MARKS_MAX = 6;
+
 function sortOf({ kind }: TimelineEntry): ChangeSort {
   return SORTS[kind] ?? 'other';
 }
 
 /**
- * Groups changes within `apartMs` into markers, oldest first.
+ * Groups changes within `apartMs` into markers, oldest first. The distance grows if the markers
+ * would crowd the chart.
  * @param changes oldest first
  */
 export function changeMarks(
@@ -50,6 +53,7 @@ export function changeMarks(
     if (isNear) last?.push(change);
     else together.push([change]);
   }
+  if (together.length > MARKS_MAX) return changeMarks(changes, Math.max(1, apartMs * 1.5));
   return together.flatMap((found) => {
     const sorts = new Set(found.map(sortOf));
     const sort = RANKS.find((one) => sorts.has(one)) ?? 'other';

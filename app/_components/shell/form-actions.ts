@@ -1,5 +1,5 @@
 import type { LucideIcon } from 'lucide-react';
-import { Activity, BellPlus, ChartLine, Globe, SlidersHorizontal } from 'lucide-react';
+import { Activity, BellPlus, ChartLine, Globe, SlidersHorizontal, Wrench } from 'lucide-react';
 import type { Role } from '@/common/admin/user';
 import type { PaletteItem } from './palette-item';
 
@@ -29,6 +29,7 @@ const FOR_OPERATORS: readonly FormAction[] = [
     Globe,
     'public note outage',
   ],
+  ['Schedule maintenance', '/alerts/silences?maintenance=true', Wrench, 'window weekly planned'],
   ['Create a dashboard', '/dashboards?new=true', ChartLine, 'new panel chart'],
 ];
 

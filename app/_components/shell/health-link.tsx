@@ -7,13 +7,14 @@ import { HEALTH_STATUS } from './health-status';
 
 const REFRESH_MS = 15_000;
 
-/** Server health indicator that links to the details. */
+/** Shown only while the server has a problem, because a tick would suggest a healthy fleet. */
 export function HealthLink() {
   const trpc = useTRPC();
   const { data, isError } = useQuery(
     trpc.health.server.queryOptions(undefined, { refetchInterval: REFRESH_MS }),
   );
   const { kind, word } = isError ? UNREACHABLE : data ? HEALTH_STATUS[data.state] : ASKING;
+  if (kind === 'ok' || kind === 'pending') return null;
   const [problem] = data?.problems ?? [];
   const label = `Server: ${word}${problem === undefined || isError ? '' : `. ${problem}`}`;
   return (
@@ -24,7 +25,9 @@ export function HealthLink() {
       className="touch-target inline-flex h-8 items-center gap-2 rounded-md px-2 text-ink-2 transition-colors hover:bg-hover hover:text-ink"
     >
       <StatusIcon kind={kind} label={label} />
-      {kind !== 'ok' && kind !== 'pending' && <span className="max-lg:sr-only">{word}</span>}
+      <span aria-hidden className="max-lg:hidden">
+        Server {word.toLowerCase()}
+      </span>
     </Link>
   );
 }

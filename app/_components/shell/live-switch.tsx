@@ -28,7 +28,7 @@ export function LiveSwitch() {
         <Icon aria-hidden className="size-3.5" strokeWidth={2} />
       ) : (
         <span aria-hidden className="relative grid size-3.5 place-items-center">
-          <span className="size-2 rounded-full bg-ok group-hover:opacity-0" />
+          <span className="size-2 rounded-full bg-accent group-hover:opacity-0" />
           <Pause className="absolute size-3.5 opacity-0 group-hover:opacity-100" strokeWidth={2} />
         </span>
       )}

@@ -5,12 +5,19 @@ import type { NodeSigns } from '@/common/fleet/node';
 /** The order for equally good matches. */
 export const PALETTE_GROUPS = [
   'Nodes',
+  'Monitors',
   'Checks',
   'Groups',
   'Roles',
   'Packs',
+  'Dashboards',
   'Pages',
+  'Node pages',
   'Actions',
+  'Alerts',
+  'Metric rules',
+  'Compliance rules',
+  'Inventory',
 ] as const;
 
 export type PaletteGroup = (typeof PALETTE_GROUPS)[number];

@@ -54,7 +54,7 @@ export function Palette({ role }: { role: Role }) {
             setChosen(undefined);
           }}
           onKeyDown={onKeyDown}
-          placeholder="Search nodes, pages and actions"
+          placeholder="Search nodes, monitors, checks, rules and actions"
           className="h-12 w-full bg-transparent placeholder:text-ink-3 focus-visible:outline-none max-md:text-[16px]"
         />
       </div>
@@ -81,7 +81,7 @@ export function Palette({ role }: { role: Role }) {
         })}
       </div>
       <p role="status" className="px-4 pb-4 text-ink-3 empty:hidden">
-        {items.length === 0 && `No results for “${query}”.`}
+        {items.every(({ group }) => group === 'Inventory') && `No name matches “${query}”.`}
       </p>
     </Dialog>
   );

@@ -3,10 +3,12 @@ import {
   Bell,
   BellOff,
   Boxes,
+  CalendarCheck,
   ChartLine,
   CircleCheck,
   ClipboardCheck,
   FlaskConical,
+  Globe,
   History,
   LayoutGrid,
   type LucideIcon,
@@ -14,8 +16,10 @@ import {
   Package,
   Server,
   Settings,
+  Sigma,
   SquareFunction,
   Tag,
+  Terminal,
 } from 'lucide-react';
 
 export interface Section {
@@ -26,56 +30,118 @@ export interface Section {
   readonly key: string;
   /** Additional search terms. */
   readonly keywords?: string;
+  /** What its badge counts. */
+  readonly counted?: 'alerts' | 'checks' | 'monitors';
+  /** Pages outside its path that belong to it. */
+  readonly includes?: readonly string[];
 }
 
-/** Navigation destinations. */
-export const SECTIONS: readonly Section[] = [
-  { href: '/', label: 'Overview', icon: LayoutGrid, key: 'o' },
-  { href: '/nodes', label: 'Nodes', icon: Server, key: 'n' },
+interface SectionGroup {
+  readonly title: string;
+  readonly sections: readonly Section[];
+}
+
+/** Navigation destinations: what is happening, what is monitored, what happened, and set-up. */
+export const SECTION_GROUPS: readonly SectionGroup[] = [
   {
-    href: '/alerts',
-    label: 'Alerts',
-    icon: Bell,
-    key: 'a',
-    keywords: 'problems incidents notifications',
+    title: '',
+    sections: [
+      { href: '/', label: 'Overview', icon: LayoutGrid, key: 'o' },
+      {
+        href: '/alerts',
+        label: 'Alerts',
+        icon: Bell,
+        key: 'a',
+        keywords: 'problems incidents notifications',
+        counted: 'alerts',
+      },
+      {
+        href: '/dashboards',
+        label: 'Dashboards',
+        icon: ChartLine,
+        key: 'm',
+        keywords: 'metrics charts graphs explore series graphite',
+      },
+    ],
   },
-  { href: '/checks', label: 'Checks', icon: CircleCheck, key: 'c' },
   {
-    href: '/monitors',
-    label: 'Monitors',
-    icon: Activity,
-    key: 'u',
-    keywords: 'uptime http tcp dns ping heartbeat',
+    title: 'Monitoring',
+    sections: [
+      { href: '/nodes', label: 'Nodes', icon: Server, key: 'n', includes: ['/exec', '/lab'] },
+      { href: '/checks', label: 'Checks', icon: CircleCheck, key: 'c', counted: 'checks' },
+      {
+        href: '/monitors',
+        label: 'Monitors',
+        icon: Activity,
+        key: 'u',
+        keywords: 'uptime http tcp tls dns ping heartbeat',
+        counted: 'monitors',
+        includes: ['/status-page'],
+      },
+    ],
   },
   {
-    href: '/dashboards',
-    label: 'Metrics',
-    icon: ChartLine,
-    key: 'm',
-    keywords: 'charts graphs dashboards explore series graphite',
+    title: 'Reports',
+    sections: [
+      {
+        href: '/compliance',
+        label: 'Compliance',
+        icon: ClipboardCheck,
+        key: 'i',
+        keywords: 'rules drift audit score waivers baseline',
+      },
+      {
+        href: '/reports/availability',
+        label: 'Availability',
+        icon: CalendarCheck,
+        key: 'y',
+        keywords: 'report uptime sla month csv',
+      },
+      {
+        href: '/timeline',
+        label: 'Timeline',
+        icon: History,
+        key: 'e',
+        keywords: 'events history changes what happened log',
+      },
+    ],
   },
   {
-    href: '/compliance',
-    label: 'Compliance',
-    icon: ClipboardCheck,
-    key: 'i',
-    keywords: 'rules drift audit score waivers baseline',
+    title: 'Configuration',
+    sections: [
+      {
+        href: '/packs',
+        label: 'Packs',
+        icon: Package,
+        key: 'p',
+        keywords: 'parameters collectors',
+      },
+      { href: '/settings', label: 'Settings', icon: Settings, key: 's' },
+    ],
   },
-  { href: '/packs', label: 'Packs', icon: Package, key: 'p', keywords: 'parameters collectors' },
-  {
-    href: '/timeline',
-    label: 'Timeline',
-    icon: History,
-    key: 'e',
-    keywords: 'events history changes what happened log',
-  },
-  { href: '/lab', label: 'Lab', icon: FlaskConical, key: 'l' },
-  { href: '/settings', label: 'Settings', icon: Settings, key: 's' },
 ];
+
+export const SECTIONS: readonly Section[] = SECTION_GROUPS.flatMap(({ sections }) => sections);
 
 /** Includes subpages with their own shortcut and palette entry. */
 export const PLACES: readonly Section[] = [
   ...SECTIONS,
+  {
+    href: '/status-page',
+    label: 'Status page',
+    icon: Globe,
+    key: 'b',
+    keywords: 'public incident note badge feed',
+  },
+  { href: '/lab', label: 'Lab', icon: FlaskConical, key: 'l', keywords: 'evaluate expression' },
+  { href: '/exec', label: 'Run a command', icon: Terminal, key: 'x', keywords: 'exec shell' },
+  {
+    href: '/checks/rules',
+    label: 'Metric rules',
+    icon: Sigma,
+    key: 'w',
+    keywords: 'promql prometheus alerting recording query',
+  },
   {
     href: '/alerts/silences',
     label: 'Silences',
@@ -117,5 +183,7 @@ export const PLACES: readonly Section[] = [
 
 /** Whether a path belongs to a section. */
 export function isWithin(section: Section, path: string): boolean {
-  return section.href === '/' ? path === '/' : `${path}/`.startsWith(`${section.href}/`);
+  return [section.href, ...(section.includes ?? [])].some(
+    (href) => path === href || path.startsWith(`${href}/`),
+  );
 }

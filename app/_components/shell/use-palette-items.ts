@@ -7,6 +7,7 @@ import { labAction, paletteActions } from './palette-actions';
 import { arrange } from './palette-groups';
 import type { PaletteItem } from './palette-item';
 import { PLACES } from './sections';
+import { useNodePages } from './use-node-pages';
 import { usePaletteHits } from './use-palette-hits';
 
 /** Palette items: server results for a non-empty query, pages and actions. */
@@ -15,6 +16,7 @@ export function usePaletteItems(query: string, role: Role): readonly PaletteItem
   const go = (href: string) => router.push(href);
   const asked = query.trim();
   const hits = usePaletteHits(asked, go);
+  const nodePages = useNodePages(asked, go);
   const pages = pagesOf(role).map(
     ({ href, label, icon, keywords }): PaletteItem => ({
       key: href,
@@ -29,6 +31,7 @@ export function usePaletteItems(query: string, role: Role): readonly PaletteItem
     [
       ...labAction(asked, go),
       ...hits,
+      ...nodePages,
       ...findAll(pages, query),
       ...findAll(paletteActions(role, go), query),
     ],

@@ -36,7 +36,7 @@ export function CheckNumbers({ counts, isOld = false }: CheckNumbersProps) {
           {formatCount(counts[state])}
         </span>
       ))}
-      <span className="text-small text-ink-3">of {formatCount(total)}</span>
+      <span className="text-small text-ink-3">of {formatCount(total - counts.pending)}</span>
     </span>
   );
 }

@@ -53,7 +53,7 @@ export function HeartbeatBar({ spans, lastReportMs }: HeartbeatBarProps) {
 const LOOKS: Readonly<Record<CheckState, { readonly height: number; readonly className: string }>> =
   {
     ok: { height: 9, className: 'fill-ok/70' },
-    warning: { height: 14, className: 'fill-warning' },
+    warning: { height: 14, className: 'fill-warning-bar' },
     critical: { height: 20, className: 'fill-critical' },
     unknown: { height: 12, className: 'fill-unknown' },
     stale: { height: 6, className: 'fill-stale' },

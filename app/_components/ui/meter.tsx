@@ -1,6 +1,6 @@
 import { cx } from '@/app/_lib/cx';
 
-const FILLS = { ok: 'fill-meter', warning: 'fill-warning', critical: 'fill-critical' } as const;
+const FILLS = { ok: 'fill-meter', warning: 'fill-warning-bar', critical: 'fill-critical' } as const;
 
 interface MeterProps {
   /** 0 to 100. Null means unknown and draws an empty track. */

@@ -1,23 +1,31 @@
 'use client';
 
+import Link from 'next/link';
+import type { ReactNode } from 'react';
 import { useNow } from '@/app/_lib/now';
-import { worstOf } from '@/common/base/check-counts';
-import { isProblem } from '@/common/base/check-state';
 import type { NodeRow, NodeSigns } from '@/common/fleet/node';
 import { nodeStatus } from '@/common/fleet/node';
-import { CheckStatus } from './check-status';
+import type { HealthSigns } from './health-of';
+import { healthOf } from './health-of';
 import { Status } from './status';
 
-/** The worst state of a node's checks. It is not shown for a node that is not reporting. */
+/** A reporting node's health, linked to its reason. */
 export function NodeHealth({
   node,
 }: {
-  node: NodeSigns & Pick<NodeRow, 'checks' | 'collectorsFailing'>;
-}) {
+  node: NodeSigns & HealthSigns & Pick<NodeRow, 'id'>;
+}): ReactNode {
   const isLive = useNow((nowMs) => nodeStatus(node, nowMs) === 'live');
-  const worst = worstOf(node.checks);
-  if (!isLive || worst === undefined) return null;
-  if (isProblem(worst) || node.checks.ok === 0) return <CheckStatus state={worst} />;
-  if (node.collectorsFailing > 0) return <Status kind="warning" word="Incomplete data" />;
-  return <Status kind="ok" word="Healthy" />;
+  const health = healthOf(node);
+  if (!isLive || health === undefined) return null;
+  const { kind, word, source } = health;
+  return (
+    <Link
+      href={source === 'alerts' ? `/alerts?node=${node.id}` : `/nodes/${node.id}/${source}`}
+      prefetch={false}
+      className="touch-target relative flex w-fit rounded-sm hover:underline"
+    >
+      <Status kind={kind} word={word} />
+    </Link>
+  );
 }

@@ -1,9 +1,9 @@
 import type { Severity } from '@/common/alerting/alert';
+import { severityOf } from '@/common/alerting/severity-label';
 import { digestOf } from '@/common/base/digest';
 import { storable } from '@/common/base/text';
 import { keyOf, type Labels } from '@/common/metrics/promql/vector';
 import type { RuleAlert, RuleGroupStatus } from '@/common/metrics/rules/rule-status';
-import { severityOf } from '../alertmanager-service';
 import { RULE_FINGERPRINT_PREFIX } from '../external-condition-queries';
 import { groupKey } from './rule-group-store';
 

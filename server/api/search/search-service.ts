@@ -1,15 +1,29 @@
-import type { SearchHit, SearchQuery } from '@/common/admin/search';
-import { type Findable, findAll, queryWords } from '@/common/base/fuzzy';
-import type { NamedDocument, SearchStore } from './search-store';
+import type { SearchHit, SearchKind, SearchQuery } from '@/common/admin/search';
+import type { Findable } from '@/common/base/fuzzy';
+import { findAll, queryWords } from '@/common/base/fuzzy';
+import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
+import type { DeployedMonitors } from '@/server/alerting/monitors/deployed-monitors';
+import type { Database } from '@/server/db/database';
+import type { NamedDocument } from './search-store';
+import { createSearchStore, titledHit } from './search-store';
 
 /** Candidates per kind, from which the best matches are shown. */
 const CANDIDATES = 50;
 
-/** Searches nodes, checks, groups, roles and packs by name. */
-export function createSearchService(store: SearchStore) {
+interface SearchServiceDeps {
+  readonly database: Database;
+  readonly deployedMonitors: Pick<DeployedMonitors, 'list'>;
+  readonly queryRules: { list(): Promise<readonly RuleGroupStatus[]> };
+}
+
+export type SearchService = ReturnType<typeof createSearchService>;
+
+/** Searches resources by name. */
+export function createSearchService(deps: SearchServiceDeps) {
+  const store = createSearchStore(deps.database);
   return {
     /** The best matches grouped by kind. An empty query has no results. */
-    async find({ query, limit }: SearchQuery): Promise<SearchHit[]> {
+    async find({ query, kinds, limit }: SearchQuery): Promise<SearchHit[]> {
       const words = queryWords(query);
       if (words.length === 0) return [];
       const wanted = { words, limit: CANDIDATES };
@@ -24,16 +38,44 @@ export function createSearchService(store: SearchStore) {
         }));
         return ranked.slice(0, limit);
       };
-      const kinds = await Promise.all([
-        hits(store.nodes(wanted)),
-        named('check'),
-        hits(store.groups(wanted)),
-        named('role'),
-        named('pack'),
-      ]);
-      return kinds.flat();
+      const finders: Readonly<Record<SearchKind, () => Promise<SearchHit[]>>> = {
+        node: () => hits(store.nodes(wanted)),
+        check: () => named('check'),
+        group: () => hits(store.groups(wanted)),
+        role: () => named('role'),
+        pack: () => named('pack'),
+        monitor: () => hits(monitorHits(deps)),
+        alert: () => store.alerts({ words, limit }),
+        'metric-rule': () => hits(metricRuleHits(deps)),
+        'compliance-rule': () =>
+          hits(store.complianceRules().then((all) => all.filter((hit) => hasWords(hit, words)))),
+      };
+      return (await Promise.all([...new Set(kinds)].map((kind) => finders[kind]()))).flat();
     },
   };
+}
+
+/** Almost any short word matches a sentence if gaps are allowed. */
+function hasWords({ label, note }: SearchHit, words: readonly string[]): boolean {
+  return words.every((word) => `${label} ${note}`.toLowerCase().includes(word));
+}
+
+async function monitorHits({ deployedMonitors }: SearchServiceDeps): Promise<SearchHit[]> {
+  return (await deployedMonitors.list()).map(({ name, definition }) => {
+    const target = definition !== null && 'target' in definition ? [definition.target] : [];
+    return titledHit(
+      'monitor',
+      name,
+      definition?.title || name,
+      [...target, `monitors.${name}`].join(' · '),
+    );
+  });
+}
+
+async function metricRuleHits({ queryRules }: SearchServiceDeps): Promise<SearchHit[]> {
+  const rules = (await queryRules.list()).flatMap((group) => group.rules);
+  const notes = new Map(rules.map(({ name, query }) => [name, `rules.${name} · ${query}`]));
+  return [...notes].map(([name, note]) => titledHit('metric-rule', name, name, note));
 }
 
 /** The database matches any subsequence, so poor matches are dropped here. */

@@ -12,7 +12,7 @@ export interface Wanted {
   readonly limit: number;
 }
 
-export type SearchStore = ReturnType<typeof createSearchStore>;
+const RULE_FILES_MAX = 1_000;
 
 /** Finds candidates by name, with substring matches of the first word first. Limited in SQL. */
 export function createSearchStore(database: Database) {
@@ -47,6 +47,30 @@ export function createSearchStore(database: Database) {
         ALL_KEYS,
       ]);
       return rows.map(({ key }) => key);
+    },
+
+    /** Every rule of one version of each rule file. */
+    async complianceRules(): Promise<SearchHit[]> {
+      const { rows } = await database.query<{ rules: string; rule: string; title: string | null }>(
+        `SELECT file.key AS rules, item ->> 'name' AS rule, item ->> 'title' AS title
+         FROM (${KEYS_FOUND}) file, jsonb_array_elements((
+           SELECT json -> 'rules' FROM "NodeDocument" WHERE kind = $4 AND key = file.key LIMIT 1)) item`,
+        [...parametersOf({ words: [], limit: RULE_FILES_MAX }), 'rules', ALL_KEYS],
+      );
+      return rows.map(({ rules, rule, title }) =>
+        titledHit('compliance-rule', `${rules} ${rule}`, title ?? rule, `${rules} ${rule}`),
+      );
+    },
+
+    /** Open alerts whose title has every word, most severe first. */
+    async alerts({ words, limit }: Wanted): Promise<SearchHit[]> {
+      const { rows } = await database.query<{ id: bigint; title: string; severity: string }>(
+        `SELECT id, title, severity FROM "AlertIncident" WHERE "closedAt" IS NULL
+           AND NOT EXISTS (SELECT FROM unnest($1::text[]) word WHERE strpos(lower(title), word) = 0)
+         ORDER BY rank, id DESC LIMIT $2`,
+        [words, limit],
+      );
+      return rows.map(({ id, title, severity }) => titledHit('alert', String(id), title, severity));
     },
 
     /** The details for the given keys, in the same order. */
@@ -109,4 +133,13 @@ function nodeHit({ id, name, hostname, ...node }: NodeFound): SearchHit {
 
 function hit(kind: SearchHit['kind'], name: string, note: string, nodeCount: number): SearchHit {
   return { kind, key: name, label: name, note, nodeCount, signs: null };
+}
+
+export function titledHit(
+  kind: SearchHit['kind'],
+  key: string,
+  label: string,
+  note: string,
+): SearchHit {
+  return { kind, key, label, note, nodeCount: null, signs: null };
 }

@@ -4,6 +4,7 @@ import { CLOCK_SKEW_MS_MAX, STALE_AFTER_MS } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
+import { SERVER_ALERTS_SQL } from './node-problem-queries';
 import { isGone, isLiveSql, statusSql } from './status-sql';
 
 /** A page of nodes and the total number of matches. */
@@ -63,6 +64,7 @@ export async function findWorstNodes(
        CASE ${statusSql({ staleBefore: '$1' })} WHEN 'live' THEN 5 WHEN 'quarantined' THEN 0
          WHEN 'waiting' THEN 1 WHEN 'down' THEN 2 WHEN 'stale' THEN 3 WHEN 'unreporting' THEN 4 END,
        CASE WHEN "checkCounts"[1] > 0 THEN 0 WHEN "checkCounts"[2] > 0 THEN 1
+         WHEN id IN (SELECT member."nodeId" FROM ${SERVER_ALERTS_SQL}) THEN 1
          WHEN "checkCounts"[3] + "checkCounts"[4] > 0 THEN 2
          WHEN abs("clockSkewMs") > ${CLOCK_SKEW_MS_MAX} THEN 3 WHEN "collectorsFailing" > 0 THEN 4 END,
        name, id LIMIT $2`,

@@ -114,5 +114,8 @@ export function intervalsOf(node: Pick<NodeModel, 'collectorIntervals'>): Record
   return Object.fromEntries(numbers) as Record<string, number>;
 }
 
-/** A row without maintenance status, which comes from silences. */
-export type Unmarked<Row extends NodeRow> = Omit<Row, 'maintenance'>;
+/** A row without the fields that come from other tables. */
+export type Unmarked<Row extends NodeRow> = Omit<
+  Row,
+  'maintenance' | 'collectorsUnconfigured' | 'serverAlert'
+>;

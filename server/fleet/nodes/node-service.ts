@@ -11,6 +11,8 @@ import { differences } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { findNodeProblems } from './node-problem-queries';
+import type { Unmarked } from './node-row';
 import type { NewNode, NodeStore } from './node-store';
 
 export interface NodeServiceDeps {
@@ -33,7 +35,7 @@ export function createNodeService(deps: NodeServiceDeps) {
   return { ...nodeQueries(deps), ...nodeChanges(deps) };
 }
 
-function nodeQueries({ maintenanceAt, nodes, checks, bus, clock }: NodeServiceDeps) {
+function nodeQueries({ database, maintenanceAt, nodes, checks, bus, clock }: NodeServiceDeps) {
   const wait = (durationMs: number) =>
     new Promise<void>((resolve) => clock.after(durationMs, resolve));
 
@@ -45,7 +47,7 @@ function nodeQueries({ maintenanceAt, nodes, checks, bus, clock }: NodeServiceDe
         nodes.counts(nowMs),
         maintenanceAt(nowMs),
       ]);
-      return { rows: rows.map(markedBy(maintenanceOf)), total, counts };
+      return { rows: rows.map(await markerOf(database, rows, maintenanceOf)), total, counts };
     },
 
     async overview(): Promise<Overview> {
@@ -56,7 +58,7 @@ function nodeQueries({ maintenanceAt, nodes, checks, bus, clock }: NodeServiceDe
         nodes.counts(nowMs),
         checks.problems(nowMs),
       ]);
-      const fleet = found.nodes.map(markedBy(maintenanceOf));
+      const fleet = found.nodes.map(await markerOf(database, found.nodes, maintenanceOf));
       const attention = attentionOf(fleet, problems, nowMs);
       return { ...found, nodes: fleet, counts, problems, attention };
     },
@@ -64,7 +66,8 @@ function nodeQueries({ maintenanceAt, nodes, checks, bus, clock }: NodeServiceDe
     /** @throws {AppError} NOT_FOUND */
     async find(nodeId: string): Promise<NodeDetail> {
       const maintenanceOf = await maintenanceAt(clock.wallMs());
-      return markedBy(maintenanceOf)((await nodes.find(nodeId)) ?? missing(nodeId));
+      const node = (await nodes.find(nodeId)) ?? missing(nodeId);
+      return (await markerOf(database, [node], maintenanceOf))(node);
     },
 
     /** Streams changed rows, optionally filtered by node. */
@@ -78,7 +81,8 @@ function nodeQueries({ maintenanceAt, nodes, checks, bus, clock }: NodeServiceDe
         const shown = changed.filter((id) => wanted === undefined || wanted.has(id));
         if (shown.length > 0) {
           const maintenanceOf = await maintenanceAt(clock.wallMs());
-          yield* (await nodes.rows(shown)).map(markedBy(maintenanceOf));
+          const rows = await nodes.rows(shown);
+          yield* rows.map(await markerOf(database, rows, maintenanceOf));
         }
         await wait(BATCH_DELAY_MS);
       }
@@ -125,7 +129,7 @@ function nodeChanges({
         actor: by.user.name,
         text,
       });
-      return markedBy(await maintenanceAt(clock.wallMs()))(after);
+      return (await markerOf(database, [after], await maintenanceAt(clock.wallMs())))(after);
     },
 
     /** Admits an agent's key. Repeating it creates no second node or event. */
@@ -138,8 +142,18 @@ function nodeChanges({
   };
 }
 
-function markedBy(maintenanceOf: MaintenanceTest) {
-  return <Row extends MaintainedNode>(row: Row) => ({ ...row, maintenance: maintenanceOf(row) });
+/** @returns a function that completes any of these rows from other tables */
+async function markerOf(
+  database: Database,
+  rows: readonly Unmarked<NodeRow>[],
+  maintenanceOf: MaintenanceTest,
+) {
+  const problemsOf = await findNodeProblems(database, rows);
+  return <Row extends MaintainedNode>(row: Row) => ({
+    ...row,
+    ...problemsOf(row.id),
+    maintenance: maintenanceOf(row),
+  });
 }
 
 function missing(nodeId: string): never {

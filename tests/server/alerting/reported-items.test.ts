@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { pickCheckStatus } from '@/common/monitoring/check-status';
 import { saveStatuses } from '@/server/monitoring/checks/check-status-store';
+import { findVitalStates } from '@/server/monitoring/checks/vital-state-queries';
 import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
 import { shippedPack } from '../../support/pack-parameters';
 import { AlertRig } from './alert-rig';
@@ -90,15 +91,30 @@ test('a notification lists only the revisions that can affect its check, newest 
     await rig.database.prisma.packRevision.create({
       data: { ...revision, changed: [{ path: `${path}.yaml` }] },
     });
-    const text = `pushed revision ${number} of the packs for global: ${path}`;
+    // Version 0.1.0 wrote the first form.
+    const text =
+      number % 3 === 1
+        ? `pushed revision ${number} of the packs for global: ${path}`
+        : `${path} (revision ${number})`;
     await rig.database.prisma.timelineEntry.create({
       data: { at, kind: 'configuration-pushed', actor: 'server', text },
     });
   }
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.pass(60_000);
-  expect(rig.receiver.messages[0].incidents[0].related.map((text) => text.split(': ')[1])).toEqual([
-    paths[2],
-    paths[0],
+  expect(rig.receiver.messages[0].incidents[0].related).toEqual([
+    `${paths[2]} (revision 3)`,
+    `pushed revision 1 of the packs for global: ${paths[0]}`,
   ]);
+});
+
+test('the disk bar has the state of the mount that it shows', async () => {
+  await reporting()({ '/': 10, '/var': 90, '/data': 100 });
+  const shownAs = async (diskMount: string) => {
+    await rig.database.prisma.node.updateMany({ data: { diskMount } });
+    return (await findVitalStates(rig.database)).map(({ state }) => state);
+  };
+  expect(await shownAs('/')).toEqual([]);
+  expect(await shownAs('/var')).toEqual(['warning']);
+  expect(await shownAs('/data')).toEqual(['critical']);
 });

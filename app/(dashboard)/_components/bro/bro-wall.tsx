@@ -2,15 +2,16 @@
 
 import { Maximize } from 'lucide-react';
 import { memo } from 'react';
+import { useSummary } from '@/app/_components/problem-summary';
 import { Button } from '@/app/_components/ui/button';
 import { useConnectionLost } from '@/app/_lib/use-connection-lost';
+import type { ComplianceOverview } from '@/common/compliance/compliance-view';
 import type { NodeCounts, NodeRow } from '@/common/fleet/node';
 import { useKiosk } from '../../dashboards/_components/use-kiosk';
 import { FleetNumbers } from '../fleet-numbers';
 import { FleetTiles } from '../fleet-tiles';
 import { healthRank, nodeKind } from '../fleet-view';
 import { moodOf } from '../health-status';
-import type { FleetHealth } from '../use-fleet-health';
 import { OpenIncidents } from './open-incidents';
 import { TRIANGLE_BOX, trianglesOf } from './triangles';
 
@@ -42,16 +43,15 @@ const TILES_MAX = 24;
 interface BroWallProps {
   readonly nodes: readonly NodeRow[];
   readonly counts: NodeCounts;
-  readonly health: FleetHealth;
+  readonly compliance: ComplianceOverview;
   readonly nowMs: number;
 }
 
 /** The playful display mode: the fleet's mood at a glance, for a wall screen. */
-export function BroWall({ nodes, counts, health, nowMs }: BroWallProps) {
+export function BroWall({ nodes, counts, compliance, nowMs }: BroWallProps) {
   const mood = moodOf(
     nodes.map((node) => nodeKind(node, nowMs)),
-    health.incidents.rows.map(({ severity }) => severity),
-    health.monitorStates,
+    useSummary(),
   );
   const { face, headline, fills } = MOODS[useConnectionLost() ? 'unknown' : mood];
   const openKiosk = useKiosk();
@@ -76,9 +76,9 @@ export function BroWall({ nodes, counts, health, nowMs }: BroWallProps) {
         </Button>
       </div>
       <div className="rounded-lg shadow-raised">
-        <FleetNumbers counts={counts} health={health} />
+        <FleetNumbers counts={counts} compliance={compliance} />
       </div>
-      <OpenIncidents incidents={health.incidents} />
+      <OpenIncidents />
       <div className="[&_a]:bg-surface [&_a]:shadow-raised">
         <FleetTiles nodes={worst} nowMs={nowMs} />
       </div>

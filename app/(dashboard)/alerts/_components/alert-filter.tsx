@@ -26,6 +26,7 @@ export function AlertFilter({ params, counts, onChange }: AlertFilterProps) {
   return (
     <FleetFilter
       of="alerts"
+      isActive={params.standing.length + params.severity.length > 0}
       placeholder="Alert, node, check or output"
       params={params}
       onChange={onChange}

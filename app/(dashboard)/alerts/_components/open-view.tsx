@@ -7,7 +7,7 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import type { ChannelRow } from '@/common/alerting/channel';
 import type { OpenIncidentPage } from '@/common/alerting/incident';
-import { formatPlural } from '@/common/base/format';
+import { formatCount, formatPlural } from '@/common/base/format';
 import { AlertFilter } from './alert-filter';
 import { type AlertParams, openQueryOf } from './alert-params';
 import { AlertTabs } from './alert-tabs';
@@ -83,8 +83,8 @@ export function OpenView({ first, firstParams, channels, mayAct }: OpenViewProps
 function noteOf({ counts }: OpenIncidentPage): string {
   const needing = counts['needs-you'];
   const others = counts.acknowledged + counts.held;
-  if (needing === 0) return others === 0 ? 'No problems' : 'No alerts need attention';
-  return `${formatPlural(needing, 'alert needs', 'alerts need')} attention`;
+  if (needing + others === 0) return 'From nodes, checks, monitors and rules';
+  return `${formatCount(needing + others)} open, ${formatPlural(needing, 'needs', 'need')} attention`;
 }
 
 interface SelectionBarProps {

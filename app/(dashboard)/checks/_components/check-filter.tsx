@@ -25,6 +25,7 @@ export function CheckFilter({ params, page, onChange }: CheckFilterProps) {
   return (
     <FleetFilter
       of="checks"
+      isActive={!isDefaultFilter(params) || params.silent !== 'any' || params.all}
       placeholder="Check, node or output"
       params={params}
       onChange={onChange}
@@ -53,7 +54,7 @@ function StateChips({ params, page, onChange }: CheckFilterProps) {
         pressed={isDefaultFilter(params)}
         onPress={() => onChange({ state: [...PROBLEM_STATES] })}
       >
-        Problems <Count of={count(PROBLEM_STATES)} />
+        Failing <Count of={count(PROBLEM_STATES)} />
       </Chip>
       {shown.map((state) => (
         <Chip

@@ -69,8 +69,8 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
         note={page === undefined ? undefined : noteOf(page)}
         actions={
           <>
-            <ButtonLink href="/monitors" prefetch={false} className="md:hidden">
-              Monitors
+            <ButtonLink href="/checks/rules" prefetch={false}>
+              Metric rules
             </ButtonLink>
             <Button
               icon={Download}

@@ -1,6 +1,7 @@
 import { AvailabilityCard } from '@/app/_components/availability-card';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { NodeVitals } from './_components/node-vitals';
 import { SummaryCharts } from './_components/summary-charts';
 import { findNode } from './find-node';
 
@@ -15,6 +16,7 @@ export default async function NodePage({ params }: PageProps<'/nodes/[nodeId]'>)
   ]);
   return (
     <>
+      <NodeVitals first={node} />
       <SummaryCharts node={node} first={collectors} />
       <AvailabilityCard availability={availability} />
     </>

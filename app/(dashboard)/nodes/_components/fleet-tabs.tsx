@@ -7,6 +7,7 @@ const TABS = [
   { href: '/nodes/inventory', label: 'Inventory' },
   { href: '/nodes/topology', label: 'Topology' },
   { href: '/exec', label: 'Run a command' },
+  { href: '/lab', label: 'Lab' },
 ];
 
 /** Tabs for the fleet views. */

@@ -73,7 +73,7 @@ function NodeCard({ row }: { row: NodeRow }) {
             ))}
         </span>
         <CheckNumbers counts={row.checks} isOld={!isLive} />
-        {row.collectorsFailing > 0 && <CollectorsFailing failing={row.collectorsFailing} isKnown />}
+        {row.collectorsFailing > 0 && <CollectorsFailing node={row} />}
         <span className="ml-auto whitespace-nowrap">
           load {formatLoad(vitals.load1)}
           {lastReportMs !== null && (

@@ -1,6 +1,7 @@
 'use client';
 import { GroupSetField } from '@/app/_components/group-set-field';
 import { Chip } from '@/app/_components/ui/chip';
+import { FilterBar } from '@/app/_components/ui/filter-bar';
 import { NODE_STATUS } from '@/app/_components/ui/node-status';
 import { QueryField } from '@/app/_components/ui/query-field';
 import { StatusIcon } from '@/app/_components/ui/status';
@@ -21,13 +22,17 @@ interface NodeFilterProps {
 export function NodeFilter({ params, page, onChange }: NodeFilterProps) {
   const toState = (state: NodeStatusName | null) => onChange({ state, page: 0 });
   return (
-    <search className="flex flex-wrap items-start gap-2">
-      <QueryField
-        value={params.q}
-        onChange={(q) => onChange({ q, page: 0 })}
-        label="Filter nodes"
-        placeholder="Filter by name, system or group"
-      />
+    <FilterBar
+      isActive={params.state !== null || params.group !== null}
+      query={
+        <QueryField
+          value={params.q}
+          onChange={(q) => onChange({ q, page: 0 })}
+          label="Filter nodes"
+          placeholder="Filter by name, system or group"
+        />
+      }
+    >
       <Chip pressed={params.state === null} onPress={() => toState(null)}>
         All <Count of={sumOf(page.counts)} />
       </Chip>
@@ -48,7 +53,7 @@ export function NodeFilter({ params, page, onChange }: NodeFilterProps) {
         onChange={(group) => onChange({ group: group === '' ? null : group, page: 0 })}
         className="w-full sm:w-64"
       />
-    </search>
+    </FilterBar>
   );
 }
 

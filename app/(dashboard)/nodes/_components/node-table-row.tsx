@@ -5,6 +5,7 @@ import { Badge } from '@/app/_components/ui/badge';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { Status } from '@/app/_components/ui/status';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
@@ -90,6 +91,15 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         >
           <CheckNumbers counts={row.checks} isOld={status !== 'live'} />
         </Link>
+        {row.serverAlert !== null && (
+          <Link
+            href={`/alerts?node=${row.id}`}
+            prefetch={false}
+            className="flex w-fit text-small hover:underline"
+          >
+            <Status kind={row.serverAlert} word="Other alerts" />
+          </Link>
+        )}
       </Td>
       <Td className="whitespace-nowrap">
         <StatusReason node={row} />
@@ -109,7 +119,7 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
       </Td>
       <Td numeric>{formatLoad(vitals.load1)}</Td>
       <Td>
-        <CollectorsFailing failing={row.collectorsFailing} isKnown={row.lastReportMs !== null} />
+        <CollectorsFailing node={row} />
       </Td>
       <Td className="whitespace-nowrap">
         {row.agentVersion || NOT_KNOWN}

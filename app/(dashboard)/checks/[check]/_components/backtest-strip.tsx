@@ -2,7 +2,7 @@ import type { PastAlerts } from '@/common/alerting/incident';
 
 const LOOKS = {
   critical: { className: 'fill-critical', y: 2, height: 20 },
-  warning: { className: 'fill-warning', y: 8, height: 14 },
+  warning: { className: 'fill-warning-bar', y: 8, height: 14 },
   unknown: { className: 'fill-unknown', y: 14, height: 8 },
 } as const;
 

@@ -1,17 +1,18 @@
 'use client';
-import { Pencil } from 'lucide-react';
+import { Info, Pencil } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import Link from 'next/link';
 import { useState } from 'react';
 import { peerText } from '@/app/_components/membership/peer-text';
 import { useEvidence } from '@/app/_components/membership/use-evidence';
 import { Badge } from '@/app/_components/ui/badge';
-import { Button } from '@/app/_components/ui/button';
+import { Button, IconButton } from '@/app/_components/ui/button';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
 import { NodeStatus } from '@/app/_components/ui/node-status';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
+import { cx } from '@/app/_lib/cx';
 import { useHotkey } from '@/app/_lib/hotkeys';
 import { useNow } from '@/app/_lib/now';
 import { HOUR_MS } from '@/common/base/duration';
@@ -72,6 +73,8 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
     input: { nodeId: node.id },
     onNode: 'opsbro agent info',
   });
+  const [showsDetails, setShowsDetails] = useState(false);
+  const detailsClass = cx('contents', !showsDetails && 'max-sm:hidden');
   const [editing, setEditing] = useState(false);
   useHotkey('e', 'Edit this node', () => mayEdit && setEditing(true));
   return (
@@ -79,9 +82,16 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
       <PageHeader
         title={node.name}
         trail={[{ href: '/nodes', label: 'Nodes' }]}
-        note={<Evidence node={node} />}
+        note={<Evidence node={node} detailsClass={detailsClass} />}
         actions={
           <>
+            <IconButton
+              label="Host details"
+              icon={Info}
+              aria-expanded={showsDetails}
+              onClick={() => setShowsDetails(!showsDetails)}
+              className="sm:hidden"
+            />
             {mayEdit && (
               <Button icon={Pencil} onClick={() => setEditing(true)}>
                 Edit
@@ -93,45 +103,43 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
       />
       <AdmissionBanner node={node} mayDecide={mayDecide} onChanged={refresh} />
       {node.admission === 'active' && <OfflineBanner node={node} />}
-      <NodeFacts node={node} />
+      <div className={detailsClass}>
+        <NodeFacts node={node} />
+      </div>
       {editing && <EditDialog node={node} onClose={() => setEditing(false)} />}
     </div>
   );
 }
 
 /** Status, last report and groups. */
-function Evidence({ node }: { node: NodeDetail }) {
+function Evidence({ node, detailsClass }: { node: NodeDetail; detailsClass: string }) {
   const { lastReportMs } = node;
   const lastSeen = useNow((nowMs) => lastSeenText(node, nowMs));
   return (
     <div className="mt-1 flex flex-wrap items-center gap-x-2 gap-y-1.5">
-      <Link
-        href={`/nodes/${node.id}/checks`}
-        prefetch={false}
-        className="touch-target flex rounded-sm empty:hidden hover:underline"
-      >
-        <NodeHealth node={node} />
-      </Link>
+      <NodeHealth node={node} />
       <NodeStatus signs={node} />
       <MaintenanceMark maintenance={node.maintenance} />
-      <span
-        className="text-ink-3"
-        title={lastReportMs === null ? undefined : formatExact(lastReportMs)}
-        suppressHydrationWarning
-      >
-        {lastSeen}
-      </span>
-      {node.admission === 'active' && <PeerEvidence node={node} />}
-      {groupsInOrder(node).map((group) => (
-        <Link
-          key={group}
-          href={`/nodes/groups/${encodeURIComponent(group)}`}
-          className="touch-target rounded-sm hover:brightness-95"
-          title={`Show members of ${group}`}
+      <div className={detailsClass}>
+        <span
+          className="text-ink-3"
+          title={lastReportMs === null ? undefined : formatExact(lastReportMs)}
+          suppressHydrationWarning
         >
-          <Badge>{group}</Badge>
-        </Link>
-      ))}
+          {lastSeen}
+        </span>
+        {node.admission === 'active' && <PeerEvidence node={node} />}
+        {groupsInOrder(node).map((group) => (
+          <Link
+            key={group}
+            href={`/nodes/groups/${encodeURIComponent(group)}`}
+            className="touch-target rounded-sm hover:brightness-95"
+            title={`Show members of ${group}`}
+          >
+            <Badge>{group}</Badge>
+          </Link>
+        ))}
+      </div>
     </div>
   );
 }

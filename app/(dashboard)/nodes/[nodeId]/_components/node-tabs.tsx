@@ -1,55 +1,47 @@
 'use client';
 import Link from 'next/link';
 import { usePathname, useSearchParams } from 'next/navigation';
-import { cx } from '@/app/_lib/cx';
+import { NODE_TABS } from '@/app/_components/node-sections';
 import { useActiveTab } from '@/app/_lib/use-active-tab';
-
-const TABS = [
-  { path: '', label: 'Summary' },
-  { path: '/dashboards', label: 'Dashboards' },
-  { path: '/checks', label: 'Checks' },
-  { path: '/processes', label: 'Processes' },
-  { path: '/services', label: 'Services' },
-  { path: '/containers', label: 'Containers' },
-  { path: '/logs', label: 'Logs' },
-  { path: '/compliance', label: 'Compliance' },
-  { path: '/collectors', label: 'Collectors' },
-  { path: '/facts', label: 'Facts' },
-  { path: '/config', label: 'Config' },
-  { path: '/cluster', label: 'Cluster' },
-  { path: '/timeline', label: 'Timeline' },
-];
 
 /** Node page tabs. Links preserve the time range. */
 export function NodeTabs({ nodeId }: { nodeId: string }) {
   const path = usePathname();
   const kept = keptParams(useSearchParams());
   const container = useActiveTab(path);
+  const base = `/nodes/${nodeId}`;
+  const open = NODE_TABS.find(({ sections }) => sections.some((one) => base + one.path === path));
   return (
-    <nav
-      ref={container}
-      aria-label="Node sections"
-      className="-mx-4 flex gap-1 overflow-x-auto border-b border-line px-4 sm:-mx-6 sm:px-6"
-    >
-      {TABS.map((tab) => {
-        const href = `/nodes/${nodeId}${tab.path}`;
-        const isHere = path === href;
-        return (
+    <nav aria-label="Node sections" className="flex flex-col gap-3">
+      <span
+        ref={container}
+        className="-mx-4 flex overflow-x-auto border-b border-line px-2.5 max-sm:justify-between max-sm:text-small sm:-mx-6 sm:gap-1 sm:px-6"
+      >
+        {NODE_TABS.map((tab) => (
           <Link
-            key={tab.path}
-            href={`${href}${kept}`}
-            aria-current={isHere ? 'page' : undefined}
-            className={cx(
-              '-mb-px flex h-9 items-center border-b-2 px-3 whitespace-nowrap transition-colors max-md:h-11',
-              isHere
-                ? 'border-accent font-medium text-ink'
-                : 'border-transparent text-ink-2 hover:text-ink',
-            )}
+            key={tab.label}
+            href={base + tab.sections[0].path + kept}
+            aria-current={tab === open || undefined}
+            className="flex h-9 items-center border-b-2 border-transparent px-1.5 whitespace-nowrap text-ink-2 transition-colors hover:text-ink aria-[current]:border-accent aria-[current]:font-medium aria-[current]:text-ink max-md:h-11 sm:px-3"
           >
             {tab.label}
           </Link>
-        );
-      })}
+        ))}
+      </span>
+      {open !== undefined && open.sections.length > 1 && (
+        <span className="flex flex-wrap gap-1">
+          {open.sections.map((section) => (
+            <Link
+              key={section.path}
+              href={base + section.path + kept}
+              aria-current={base + section.path === path ? 'page' : undefined}
+              className="touch-target flex h-8 items-center rounded-md px-3 text-ink-2 transition-colors hover:bg-hover hover:text-ink aria-[current]:bg-accent-tint aria-[current]:font-medium aria-[current]:text-ink"
+            >
+              {section.label}
+            </Link>
+          ))}
+        </span>
+      )}
     </nav>
   );
 }
