@@ -26,9 +26,10 @@ type Kind = (typeof KINDS)[number]['value'];
 /** Keeps a chart of a large fleet readable. */
 const LINES_MAX = 10;
 
-/** The first clause of the metric's description, or else its name. */
+/** The first clause of the metric's description with its collector, or else its name. */
 function titleOf({ help, metric }: CatalogueMetric): string {
-  return (help.split(/[.;:](?: |$)/, 1)[0] || metric).slice(0, 120);
+  const [clause] = help.split(/[.,;:](?: |$)/, 1);
+  return (clause ? `${clause} (${metric.split('.', 1)[0]})` : metric).slice(0, 120);
 }
 
 function panelOf(metric: CatalogueMetric, kind: Kind, group: string): ShownPanel {
