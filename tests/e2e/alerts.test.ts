@@ -183,7 +183,7 @@ test(
     }
     await page.keyboard.press('s');
     await page.getByLabel('Reason').fill('the disk is being changed');
-    await page.getByText(/Suppresses 1 problem currently firing/).waitFor();
+    await page.getByText(/Suppresses 1 current problem/).waitFor();
     await page.getByRole('button', { name: 'Create silence' }).click();
     await page.getByRole('dialog').waitFor({ state: 'detached' });
 
@@ -229,7 +229,7 @@ attempts: 1
     );
     expect(await dialog.getByLabel('Items').inputValue()).toBe('/');
     await dialog.getByLabel('Reason').fill('expected');
-    await dialog.getByText(/Suppresses 1 problem currently firing/).waitFor();
+    await dialog.getByText(/Suppresses 1 current problem/).waitFor();
     expect(faults).toEqual([]);
     await page.context().close();
   },

@@ -45,7 +45,7 @@ test(
     await row.getByText('Critical', { exact: true }).waitFor({ timeout: LIVE_MS_MAX });
     await page
       .getByRole('navigation', { name: 'Main' })
-      .getByText(/\d with a problem/)
+      .getByText(/\d failing/)
       .waitFor();
 
     await row.getByRole('link', { name: 'linux.memory' }).click();

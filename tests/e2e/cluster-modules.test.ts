@@ -57,11 +57,7 @@ async function openAt(path: string): Promise<void> {
 
 async function grantExec(): Promise<void> {
   await openAt('/exec');
-  await link('Manage users').click();
-  await open(button(`${ada.name} (you)`), page.getByLabel('Run commands'));
-  await page.getByLabel('Run commands').check();
-  await button('Save').click();
-  await page.getByRole('table').getByText('exec', { exact: true }).waitFor();
+  await open(button('Grant it to my account'), region('New run'));
   await page.context().close();
 }
 
@@ -112,10 +108,11 @@ async function runCommand(command: string, batchSize: number): Promise<void> {
   }, Boolean);
   await groups.fill('shop');
   await page.getByLabel('Command', { exact: true }).fill(command);
-  await page.getByText(NODES.join(', '), { exact: true }).waitFor();
+  await page.getByText(`Matches 3 nodes: ${NODES.join(', ')}`).waitFor();
   await page.getByLabel('Nodes per batch').fill(String(batchSize));
   await page.getByLabel('Timeout per node').fill('300');
   await button('Review').click();
+  await page.getByText('1 node will refuse this command: web-3.').waitFor();
   await button('Run on 3 nodes').click();
 }
 
@@ -142,7 +139,7 @@ test('output appears while a command runs, and cancelling skips later batches', 
 
 test('a failing check links to the logs of its node, which are searched and shown as text', async () => {
   await link('web-1').click();
-  await page.getByRole('navigation', { name: 'Node sections' }).getByText('Checks').click();
+  await page.getByRole('navigation', { name: 'Node sections' }).getByText('Health').click();
   await open(page.getByRole('button', { name: /\.orders/, expanded: false }), link('View logs'));
   await link('View logs').click();
   await shows('Logs', /shop started/);
@@ -157,6 +154,7 @@ test('a failing check links to the logs of its node, which are searched and show
 
 test('the Cluster tab shows each module, and why one fails', async () => {
   await link('web-1').click();
+  await link('Agent').click();
   await link('Cluster').click();
   await shows('Raft', /No leader/);
   for (const name of ['DNS', 'WebSocket events', 'Pack sync']) {

@@ -47,7 +47,7 @@ afterEach(async () => {
 
 const dialog = () => page.getByRole('dialog');
 const button = (name: string) => page.getByRole('button', { name, exact: true });
-const link = (name: string) => page.getByRole('link', { name, exact: true }).first();
+const link = (name: string | RegExp) => page.getByRole('link', { name, exact: true }).first();
 
 async function openNode(): Promise<void> {
   await open(link(hostname()), page.getByRole('navigation', { name: 'Node sections' }));
@@ -70,7 +70,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
 
   expect((await fetch(`${launched.url}/status`)).status).toBe(404);
   status = 503;
-  await link('Monitors').click();
+  await link(/^Monitors/).click();
   await open(link('Status page'), button('Edit page'));
   await open(button('Edit page'), dialog());
   await dialog().getByLabel('Publish at /status').check();
@@ -80,7 +80,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await expectAccessible(page);
   await button('Save').click();
   await page.getByRole('img', { name: 'Badge preview' }).waitFor();
-  await link('Monitors').click();
+  await link(/^Monitors/).click();
   await page.getByRole('row', { name: /Shop.*Down.*HTTP 503/ }).waitFor();
   await expectAccessible(page);
   await link('Overview').click();

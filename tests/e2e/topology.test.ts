@@ -113,3 +113,16 @@ test('the topology updates live', async () => {
   expect(faults).toEqual([]);
   await page.context().close();
 });
+
+test('the first screen of the overview shows 15 nodes beside their problems', async () => {
+  const { page } = await open('/', { viewport: { width: 1440, height: 900 } });
+  await page.getByRole('region', { name: 'Needs attention' }).getByText(down.name).waitFor(SOON);
+  const box = await page
+    .getByRole('table', { name: 'Fleet' })
+    .getByRole('row')
+    .nth(15)
+    .boundingBox();
+  expect(box.y + box.height).toBeLessThanOrEqual(900);
+  expect(await seriousFaults(page)).toEqual([]);
+  await page.context().close();
+});

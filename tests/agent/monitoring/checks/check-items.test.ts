@@ -4,7 +4,9 @@ import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import { forgetItem } from '@/agent/monitoring/forget-item';
 import { checkSubjects } from '@/common/alerting/check-subjects';
 import { seededRandom } from '@/common/base/random';
+import { overrideLine } from '@/common/monitoring/check-override';
 import { nodeCheckFiles } from '@/server/packs/forms/custom-check-files';
+import { overridesIn } from '@/server/packs/forms/threshold-files';
 import { checkFile, checkPack, language } from './check-file';
 import { RunningChecks } from './running-checks';
 
@@ -248,4 +250,35 @@ test.each([
   agent.data = { shop: { queues } };
   expect(await agent.collect()).toEqual(['queues warning: a: value is 20 (threshold 10)']);
   expect(agent.states('queues')).toEqual({ a: 'warning', b: 'ok' });
+});
+
+test.each([
+  ['abc', { a: 'warning', b: 'ok' }],
+  ['other', {}],
+  [undefined, { a: 'warning', b: 'ok' }],
+])('a usage check for the node %s replaces the scope of a removed one', async (nodeId, states) => {
+  const form = {
+    name: 'queues',
+    summary: 'Q',
+    group: '',
+    direction: 'above',
+    warning: 10,
+    critical: null,
+    for: '0s',
+    path: ['shop', 'idle', '*'],
+    complement: true,
+  };
+  const [, left] = nodeCheckFiles({ ...form, nodeId: 'removed' }, new Map(), true);
+  const [check, parameters] = nodeCheckFiles(
+    { ...form, nodeId },
+    new Map([[left.path, left.text]]),
+    true,
+  );
+  const overrides = overridesIn(parameters.text, 'global').map(overrideLine);
+  const agent = new RunningChecks(
+    packOf(check.text.replaceAll('queues_warning', 'limit'), overrides),
+  );
+  agent.data = { shop: { idle: { a: 5, b: 95 } } };
+  await agent.collect();
+  expect(agent.states('queues')).toEqual(states);
 });
