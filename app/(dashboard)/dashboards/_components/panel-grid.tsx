@@ -45,7 +45,7 @@ export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
               key={`${panels.indexOf(panel)} ${panel.title}`}
               className={cx('grid min-w-0 grid-cols-1', WIDTH_CLASSES[panel.width ?? 'half'])}
             >
-              <Panel {...{ nodeId, panel, rows }} {...rest} />
+              <Panel {...{ panel, rows }} {...rest} />
             </div>
           ))}
       </div>
@@ -66,7 +66,8 @@ interface PanelProps extends Omit<PanelGridProps, 'panels'> {
 export function Panel({ panel, rows, ...rest }: PanelProps) {
   if ('targets' in panel)
     return <TargetPanel panel={panel} time={rest.time} onTime={rest.onTime} />;
-  if (panel.kind === 'number' || panel.kind === 'bar') return <ValuePanel {...{ panel, rows }} />;
+  if (panel.kind === 'number' || panel.kind === 'bar')
+    return <ValuePanel nodeId={rest.nodeId} {...{ panel, rows }} />;
   return <LinePanel {...{ panel, rows }} {...rest} />;
 }
 
