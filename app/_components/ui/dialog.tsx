@@ -65,7 +65,7 @@ export function Dialog({ title, onClose, children, bare = false, className }: Di
           </h2>
           {!bare && <IconButton label="Close" icon={X} onClick={onClose} className="ml-auto" />}
         </header>
-        <div className="min-h-0 overflow-y-auto">{children}</div>
+        <div className="min-h-0 overflow-y-auto has-[form]:scroll-pb-20">{children}</div>
       </div>
     </dialog>
   );
