@@ -5,7 +5,7 @@ import type { StatusKind } from './ui/status';
 
 export interface Counter {
   readonly failing: number;
-  /** Those that have a result. */
+
   readonly total: number;
   /** Undefined if there is nothing to count. Zero is OK only if there are results behind it. */
   readonly kind: StatusKind | undefined;
@@ -20,7 +20,7 @@ export function counterOf(counts: CheckCounts): Counter {
   const named = counts.pending > 0 ? [...states, 'pending' as const] : states;
   return {
     failing,
-    total: failing + counts.ok,
+    total: sumOfCounts(counts),
     kind: states[0] ?? (['ok', 'pending'] as const).find((state) => counts[state] > 0),
     text: named.map((state) => `${formatCount(counts[state])} ${state}`).join(', '),
   };

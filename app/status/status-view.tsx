@@ -88,7 +88,7 @@ export function StatusView({ status }: { status: PublicStatus }) {
 
 const BARS: Readonly<Partial<Record<CheckState, readonly [height: number, className: string]>>> = {
   ok: [14, 'fill-ok/70'],
-  warning: [19, 'fill-warning'],
+  warning: [19, 'fill-warning-bar'],
   critical: [24, 'fill-critical'],
 };
 

@@ -145,8 +145,10 @@ test.each([
 test.each([
   ['jitter', '12.45', '12345'],
   ['a longer interval', '0..3..6..9', '0123456789'],
-  ['an outage', '123...78', '123...78'],
-  ['an outage between the only samples', '1....6', '1....6'],
+  ['an outage', '123........78', '123........78'],
+  ['a changing interval', '0..3456', '0123456'],
+  ['one sample in 90 seconds', '1........1........1........1', '1'.repeat(28)],
+  ['an outage between the only samples', '1........6', '1........6'],
   ['missing ends', '..34..', '..34..'],
 ])('a sparkline has a gap only where data is lost: %s', (_, given, drawn) => {
   const valuesOf = (text: string) =>

@@ -1,5 +1,7 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
+import { counterOf } from '@/app/_components/counter';
+import { useSummary } from '@/app/_components/problem-summary';
 import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
@@ -82,8 +84,9 @@ export function NeedsAttention({ nodes, counts, problems, nowMs }: NeedsAttentio
   const { incidents, isCut } = useOpenIncidents();
   const outside = incidents.filter(({ node, check }) => {
     if (check === 'server.backup') return serverProblems.length === 0;
-    return check !== null && (node === null || RAISED_BY_SERVER.test(check));
+    return node === null || RAISED_BY_SERVER.test(check ?? '');
   });
+  const isClear = Object.values(useSummary()).every((states) => counterOf(states).failing === 0);
   const lost = useConnectionLost();
   const count = attention.length + serverProblems.length + outside.length;
 
@@ -95,7 +98,10 @@ export function NeedsAttention({ nodes, counts, problems, nowMs }: NeedsAttentio
           Connection to the server lost. The current node status is unknown.
         </p>
       )}
-      {!lost && count === 0 && (
+      {!lost && count === 0 && !isClear && (
+        <p className="px-4 py-3 text-ink-2">Open the counters above to see what is failing.</p>
+      )}
+      {!lost && count === 0 && isClear && (
         <p className="flex items-start gap-2 px-4 py-3 text-ink-2">
           <StatusIcon kind="ok" className="mt-0.5" />
           {noProblemsText(counts)}

@@ -28,7 +28,7 @@ export function DemoBanner({ first, role }: DemoBannerProps) {
     >
       <p className="min-w-0 flex-1">
         <span className="font-medium text-ink">Demo:</span> {agents} agents on this host,{' '}
-        {isPlaying ? 'automatic incidents are on' : 'automatic incidents are off'}.{' '}
+        {isPlaying ? 'automatic failures are on' : 'automatic failures are off'}.{' '}
         {happening.length > 0 && <Happening happening={happening} />}
       </p>
       {role !== 'viewer' && shown.incidents.length > 0 && <DemoMenu shown={shown} />}
@@ -68,11 +68,10 @@ function DemoMenu({ shown: { incidents, isPlaying } }: { shown: Demonstration })
   const { mutate } = useMutation(trpc.demo.trigger.mutationOptions());
   return (
     <Menu
-      label="Trigger an incident"
+      label="Simulate a failure"
       button={
         <>
-          Incidents
-          <ChevronDown aria-hidden className="size-3.5" strokeWidth={2} />
+          Simulate <ChevronDown aria-hidden className="size-3.5" strokeWidth={2} />
         </>
       }
       buttonClassName="touch-target inline-flex h-7 items-center gap-1 rounded-md px-2 font-medium text-ink-2 transition-colors hover:bg-hover hover:text-ink"
@@ -84,7 +83,7 @@ function DemoMenu({ shown: { incidents, isPlaying } }: { shown: Demonstration })
       ))}
       <hr className="my-1 border-line" />
       <MenuItem onSelect={() => mutate({ isPlaying: !isPlaying })}>
-        {isPlaying ? 'Turn off automatic incidents' : 'Turn on automatic incidents'}
+        {isPlaying ? 'Turn off automatic failures' : 'Turn on automatic failures'}
       </MenuItem>
     </Menu>
   );

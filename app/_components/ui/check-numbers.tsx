@@ -36,6 +36,7 @@ export function CheckNumbers({ counts, isOld = false }: CheckNumbersProps) {
           {formatCount(counts[state])}
         </span>
       ))}
+      {/* Until its first run, a check is pending even if it does not apply. */}
       <span className="text-small text-ink-3">of {formatCount(total - counts.pending)}</span>
     </span>
   );

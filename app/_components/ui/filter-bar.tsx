@@ -8,7 +8,7 @@ import { Button } from './button';
 
 interface FilterBarProps {
   /** The text filter, which is always visible. */
-  readonly query: ReactNode;
+  readonly query?: ReactNode;
   /** Whether one of the other filters is set, so that they start unfolded. */
   readonly isActive: boolean;
   readonly children: ReactNode;
@@ -19,7 +19,7 @@ export function FilterBar({ query, isActive, children }: FilterBarProps): ReactE
   const [isOpen, setOpen] = useState(isActive);
   return (
     <search className="flex flex-wrap items-start gap-2">
-      <div className="flex gap-2 max-sm:w-full">
+      <div className="flex w-full items-center gap-2 sm:contents">
         {query}
         <Button
           icon={ListFilter}

@@ -58,7 +58,7 @@ export function createSearchStore(database: Database) {
         [...parametersOf({ words: [], limit: RULE_FILES_MAX }), 'rules', ALL_KEYS],
       );
       return rows.map(({ rules, rule, title }) =>
-        titledHit('compliance-rule', `${rules} ${rule}`, title ?? rule, `${rules} ${rule}`),
+        titledHit('compliance-rule', `${rules} ${rule}`, title ?? rule, rules),
       );
     },
 

@@ -1,4 +1,5 @@
 import { X } from 'lucide-react';
+import { NodePicker } from '@/app/_components/node-picker';
 import { Chip } from '@/app/_components/ui/chip';
 import { ChipSet } from '@/app/_components/ui/chip-set';
 import { MatcherFields } from './matcher-fields';
@@ -15,6 +16,13 @@ export function SilenceMatchers({ fields, errors, onChange }: SilencePartProps) 
   const { nodes } = fields;
   return (
     <>
+      <NodePicker
+        node={undefined}
+        placeholder={nodes.length > 0 ? 'add another node' : 'all nodes'}
+        onPick={({ id, name }) =>
+          onChange({ nodes: [...nodes.filter((node) => node.id !== id), { id, name }] })
+        }
+      />
       {nodes.length > 0 && (
         <ChipSet label="Nodes">
           {nodes.map((node) => (

@@ -24,11 +24,13 @@ export default async function NewCheckPage({
         trail={[{ href: '/checks', label: 'Checks' }]}
         note="Alert when a metric crosses a threshold, a service stops or a log line appears."
       />
-      <Watches
-        key={add}
-        first={await api.checks.watches()}
-        opened={add === 'log' || add === 'running' ? add : undefined}
-      />
+      {fromChart.length === 0 && (
+        <Watches
+          key={add}
+          first={await api.checks.watches()}
+          opened={add === 'log' || add === 'running' ? add : undefined}
+        />
+      )}
       <NewCheckForm
         metrics={metrics}
         fromChart={fromChart}

@@ -25,7 +25,6 @@ export function DashboardTable({ list, mayEdit }: DashboardTableProps) {
     <>
       <PageHeader
         title="Dashboards"
-        note="Custom dashboards, and pack dashboards for matching nodes."
         actions={mayEdit && <NewDashboard usedNames={dashboards.map(({ id }) => id)} />}
       />
       <MetricTabs />
@@ -62,7 +61,10 @@ function Rows({
   dashboards: readonly DashboardRow[];
 }): ReactElement {
   return (
-    <Table caption={caption} className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
+    <Table
+      caption={caption}
+      className="max-sm:[&_tr>:nth-child(2)]:hidden max-sm:[&_tr>:nth-child(n+4)]:hidden [&_tbody_tr:last-child>*]:border-b-0"
+    >
       <thead>
         <tr>
           <Th>Dashboard</Th>
@@ -85,20 +87,22 @@ function Row({ row: { id, title, group, nodeCount, panelCount, pack } }: { row: 
   return (
     <tr className="hover:bg-hover/60">
       <RowTh className="font-medium">
-        <Link href={`/dashboards/${id}`} prefetch={false} className="hover:underline">
+        <Link
+          href={`/dashboards/${id}`}
+          prefetch={false}
+          className="touch-target font-medium hover:underline"
+        >
           {title}
         </Link>
       </RowTh>
-      <Td label="Groups" className="font-mono text-small text-ink-2">
+      <Td className="font-mono text-small text-ink-2">
         {group === '' ? <span className="font-sans text-ink-3">all groups</span> : group}
       </Td>
-      <Td numeric label="Matching nodes" className={nodeCount === 0 ? 'text-ink-3' : ''}>
+      <Td numeric className={nodeCount === 0 ? 'text-ink-3' : ''}>
         {formatCount(nodeCount)}
       </Td>
-      <Td numeric label="Panels">
-        {formatCount(panelCount)}
-      </Td>
-      <Td label="Source" className="text-ink-2">
+      <Td numeric>{formatCount(panelCount)}</Td>
+      <Td className="text-ink-2">
         {pack === null ? (
           'this server'
         ) : (

@@ -9,6 +9,7 @@ import { GroupSetField } from '@/app/_components/group-set-field';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Button } from '@/app/_components/ui/button';
 import { Chip } from '@/app/_components/ui/chip';
+import { FilterBar } from '@/app/_components/ui/filter-bar';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { shownNowMs } from '@/app/_lib/now';
 import { DAY_MS } from '@/common/base/duration';
@@ -53,15 +54,15 @@ export function TimelineFilters({ params, zones, onChange }: TimelineFiltersProp
       kind: kind.includes(topic) ? kind.filter((one) => one !== topic) : [...kind, topic],
     });
   return (
-    <search className="flex flex-col gap-3">
-      <div className="flex flex-wrap gap-1.5">
+    <FilterBar isActive={kind.length > 0 || [node, group, zone, from, to].some(Boolean)}>
+      <div className="flex w-full flex-wrap gap-1.5">
         {TIMELINE_TOPICS.map((topic) => (
           <Chip key={topic} pressed={kind.includes(topic)} onPress={() => toggle(topic)}>
             {WORDS[topic]}
           </Chip>
         ))}
       </div>
-      <div className="flex flex-wrap items-start gap-2">
+      <div className="flex w-full flex-wrap items-start gap-2">
         <GroupSetField
           label="Node groups"
           placeholder="Groups: web & !db"
@@ -105,7 +106,7 @@ export function TimelineFilters({ params, zones, onChange }: TimelineFiltersProp
           onClose={() => setChoosing(false)}
         />
       )}
-    </search>
+    </FilterBar>
   );
 }
 

@@ -24,7 +24,7 @@ export function NodeVitals({ first }: { first: NodeDetail }): ReactElement {
             <dt className="truncate text-small text-ink-3">
               {label} {vital === 'disk' && vitals.diskMount}
             </dt>
-            <dd className="flex flex-wrap items-center justify-between gap-y-1">
+            <dd className="grid grid-cols-[minmax(0,1fr)_auto] items-center gap-y-1 [&>button]:-mr-2">
               <span className="text-title font-medium">
                 <VitalText nodeId={id} vital={vital}>
                   {percentOrUnknown(percent)}
@@ -37,7 +37,7 @@ export function NodeVitals({ first }: { first: NodeDetail }): ReactElement {
                   iconLabel={`${label} thresholds`}
                 />
               )}
-              <VitalMeter nodeId={id} vital={vital} percent={percent} />
+              <VitalMeter nodeId={id} vital={vital} percent={percent} className="col-span-2" />
             </dd>
           </div>
         ))}

@@ -58,7 +58,7 @@ export function SummaryCharts({ node, first }: SummaryChartsProps) {
   return (
     <>
       <div className="-my-2 py-2 md:sticky md:top-14 md:z-10 md:-mx-6 md:bg-canvas/90 md:px-6 md:backdrop-blur-sm">
-        <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
+        <div className="flex flex-wrap items-center gap-y-1 sm:gap-x-3 max-sm:[&>fieldset]:contents">
           <TimeControls time={time} onTime={onTime} />
           <ChangesButton nodeIds={nodeIds} time={time} />
         </div>
