@@ -67,7 +67,7 @@ async function monitorHits({ deployedMonitors }: SearchServiceDeps): Promise<Sea
       'monitor',
       name,
       definition?.title || name,
-      [...target, `monitors.${name}`].join(' · '),
+      [...target, ...(definition?.tags ?? []), `monitors.${name}`].join(' · '),
     );
   });
 }
