@@ -8,7 +8,7 @@ import type { SeriesRow } from '@/common/metrics/range';
 import { panelUnit } from './panel-spec';
 
 interface ValuePanelProps {
-  readonly nodeId: string;
+  readonly nodeId: string | null;
   readonly panel: DashboardPanel;
   readonly rows: readonly SeriesRow[];
 }
@@ -30,7 +30,7 @@ export function ValuePanel({ nodeId, panel, rows }: ValuePanelProps) {
       note={isBar ? 'now' : undefined}
       actions={
         <CreateAlert
-          nodeId={nodeId}
+          nodeId={nodeId ?? undefined}
           title={panel.title}
           series={panelRows(panel, rows).map(({ row }) => row)}
         />
