@@ -23,3 +23,11 @@ test.each([
   expect(diff.match(/(?<=^@@ ).*(?= @@)/gm)).toEqual(hunks);
   expect(diff.match(/^[+-]\w/gm)).toHaveLength(changed);
 });
+
+test('two edits in a long file are four changed lines, and a rewrite shows every line', () => {
+  const was = Array.from({ length: 5_000 }, (_, at) => `${at}\n`).join('');
+  const changed = (content: string) =>
+    changeDiff({ is: 'file', path: '/a', was, content } as Change).match(/^[+-]\w/gm);
+  expect(changed(was.replace(/^(5|4995)$/gm, 'x'))).toHaveLength(4);
+  expect(changed(was.replaceAll('\n', 'x\n'))).toHaveLength(10_000);
+});
