@@ -166,3 +166,6 @@ export interface Waiver extends WaiverEdit {
   readonly createdBy: string;
   readonly createdMs: number;
 }
+
+/** How long an offline node's last results count, so that a reboot does not move the score. */
+export const RESULTS_VALID_MS = 15 * 60_000;

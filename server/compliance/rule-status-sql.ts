@@ -1,5 +1,4 @@
 import { RULE_STATUSES, WAIVABLE_STATES } from '@/common/compliance/compliance-view';
-import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 
 const WAIVABLE = WAIVABLE_STATES.map((state) => `'${state}'`).join(', ');
 
@@ -9,7 +8,7 @@ const WAIVABLE = WAIVABLE_STATES.map((state) => `'${state}'`).join(', ');
  */
 export const RULE_STATUS_SQL = `(
   WITH reported AS MATERIALIZED (
-    SELECT id, name, "memberOf", zone, ${isLiveSql({ staleBefore: '$1' })} AS reports
+    SELECT id, name, "memberOf", zone, ("lastReportAt" >= $1) IS TRUE AS reports
     FROM "Node" WHERE admission = 'active'),
   waived AS MATERIALIZED (
     SELECT rules, rule, "nodeId", "group" FROM "RuleWaiver"

@@ -3,12 +3,12 @@ import {
   type ComplianceGrouping,
   type DayScore,
   NO_RULES,
+  RESULTS_VALID_MS,
   RULE_STATUSES,
   type RuleCounts,
   SCORE_DAYS,
   scoreOf,
 } from '@/common/compliance/compliance-view';
-import { STALE_AFTER_MS } from '@/common/fleet/node';
 import type { Sql } from '@/server/db/database';
 import { RULE_STATUS_SQL } from './rule-status-sql';
 
@@ -27,7 +27,7 @@ const KEYS: Readonly<Record<By, string>> = {
 
 /** `$1` and `$2` of `RULE_STATUS_SQL`. */
 export function timesOf(nowMs: number): readonly [Date, Date] {
-  return [new Date(nowMs - STALE_AFTER_MS), new Date(nowMs)];
+  return [new Date(nowMs - RESULTS_VALID_MS), new Date(nowMs)];
 }
 
 /** Counts rules by status within each grouping key. */

@@ -2,6 +2,7 @@ import type { PastCompliance, PastStanding } from '@/common/admin/history-view';
 import {
   byLeastCompliant,
   NO_RULES,
+  RESULTS_VALID_MS,
   RULE_STATUSES,
   type RuleCounts,
   type RuleStatusName,
@@ -21,13 +22,14 @@ export async function rulesAt(
   atMs: number,
 ): Promise<Pick<PastCompliance, 'counts' | 'rows'>> {
   const statuses = await findStatusesAt(sql, atMs);
+  const earlier = await findStatusesAt(sql, atMs - RESULTS_VALID_MS);
   const waivers = await findWaiversAt(sql, new Date(atMs));
   const groups = waivers.some(({ group }) => group !== '')
     ? await findSnapshots(sql, 'groups', atMs)
     : undefined;
   const counts = new Map<string, Record<RuleStatusName, number>>();
   for (const [nodeId, { entries }] of await findSnapshots(sql, 'rules', atMs)) {
-    const hasReported = reported(statuses.get(nodeId));
+    const hasReported = reported(statuses.get(nodeId)) || earlier.get(nodeId) === 'live';
     const own = waivers.filter((one) => isOn(one, nodeId, groups?.get(nodeId)?.entries));
     for (const [key, state] of entries) {
       const ofRule = counts.get(key) ?? { ...NO_RULES };

@@ -59,7 +59,7 @@ beforeAll(async () => {
     server,
     [
       { id: 'a', ageMs: 1_000, groups: ['web'] },
-      { id: 'b', ageMs: 1_000, groups: ['web', 'db'] },
+      { id: 'b', ageMs: 5 * 60_000, groups: ['web', 'db'] },
       { id: 'silent', ageMs: DAY_MS },
       { id: 'gone', ageMs: 1_000, admission: 'revoked' },
     ],
@@ -75,7 +75,7 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-test('stale nodes are never compliant, and blocked nodes are not counted', async () => {
+test('results outlast a short outage but not a long one, and blocked nodes are not counted', async () => {
   const { counts, rows, files } = await server.as(viewer).compliance.overview();
   expect(counts).toMatchObject({ drifted: 1, compliant: 3, 'no-report': 2, error: 0 });
   expect(rows.map(({ rule }) => rule)).toEqual(['passwd', 'shadow', 'other']);
