@@ -145,3 +145,35 @@ test('backtested values are deployed to all nodes', async () => {
   await expect.poll(rows, { timeout: 60_000 }).toBe(1);
   expect(faults).toEqual([]);
 });
+
+test('a multi-line secret is stored with its target, withheld from another, and removed', async () => {
+  const { page, faults } = await visit({ browser, launched, session }, '/packs/http');
+  const dialog = page.getByRole('dialog');
+  const secrets = page.getByRole('list', { name: 'Secrets' });
+  const click = (name: string) => dialog.getByRole('button', { name, exact: true }).click();
+  const fill = (name: string, text: string) => dialog.getByLabel(name, { exact: true }).fill(text);
+  await page.getByRole('button', { name: 'Set parameters' }).click();
+  await dialog.getByLabel('Apply to').selectOption('A group');
+  await dialog.getByLabel('Group', { exact: true }).selectOption('linux');
+  await fill('targets', `${launched.url}/a bearer=\${B}`);
+  await fill('secrets', 'A=hunter1\nB=hunter2');
+  await click('Continue');
+  await dialog.getByText('is encrypted and stored separately').waitFor();
+  expect(await page.content()).not.toContain('hunter');
+  await click('Deploy');
+  await secrets.getByText(/^Sent to/).waitFor({ timeout: 60_000 });
+
+  await secrets.getByRole('button', { name: 'Replace' }).click();
+  await fill('targets', `${launched.url}/b bearer=\${B}`);
+  await click('Continue');
+  await click('Deploy');
+  await secrets.getByText(/entered for a different value of targets/).waitFor();
+  await secrets.getByRole('button', { name: 'Replace' }).click();
+  await fill('secrets', 'B=hunter2');
+  await click('Save');
+  await secrets.getByText(/^Sent to/).waitFor();
+  await secrets.getByRole('button', { name: 'Remove' }).click();
+  await click('Remove');
+  await secrets.waitFor({ state: 'detached' });
+  expect(faults).toEqual([]);
+});
