@@ -78,6 +78,8 @@ export function ruleOperations(parts: OpenCompliance) {
     runRules: (name: string) => compliance.run(name),
     planRules: (name?: string) => compliance.plan(name),
     enforceRules: (name: string) => compliance.enforce(name),
+    fixRule: (...asked: Parameters<typeof compliance.fix>) => compliance.fix(...asked),
+    fixGenerator: (...asked: Parameters<typeof generators.fix>) => generators.fix(...asked),
     generators: () => generators.reports(),
     generatorHistory: () => generators.history(),
     planGenerators: (name?: string) => generators.plan(name),

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { schemaError } from '@/agent/packs/schema-error';
 import { readYaml } from '@/agent/packs/yaml-text';
+import { shellQuote } from '@/agent/platform/shell-quote';
 import { SYSTEM_CONFIG_DIRECTORY } from '@/agent/platform/system-paths';
 import { callHelper } from '@/agent/platform/windows/helper';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -124,8 +125,39 @@ export function allowlistRefusal(
       return `validator ${check} is not allowed; add it to exec in the allowlist`;
     }
   }
-  const isWithin = change.is === 'unpack' || change.is === 'tree';
-  return pathRefusal(isWithin ? belowOf(change.path) : change.path, files);
+  return pathRefusal(writtenPath(change), files);
+}
+
+/** Whether `allowCommand` resolves a refusal. */
+export function isAllowlistRefusal(refusal: string): boolean {
+  return refusal.endsWith(' in the allowlist');
+}
+
+/** The command that allows exactly one rule's changes and post-commands. */
+export function allowCommand(
+  ruleType: string,
+  changes: readonly Change[],
+  postCommands: readonly (readonly string[])[],
+): string {
+  const commands = [...changes.flatMap(freeCommandOf), ...postCommands];
+  const options = [
+    `--rule-type ${ruleType}`,
+    ...changes
+      .flatMap((change) => writtenPath(change) ?? [])
+      .map((path) => `--rule-path ${shellQuote(path)}`),
+    ...commands.map((each) => `--rule-command ${shellQuote(each.join(' '))}`),
+  ];
+  return [`${isWindows ? '' : 'sudo '}opsbro agent allow`, ...new Set(options)].join(' ');
+}
+
+function freeCommandOf(change: Change): (readonly string[])[] {
+  if (change.is === 'command' && change.isFree) return [change.words];
+  return change.is === 'file' && change.isFree && change.check ? [change.check] : [];
+}
+
+function writtenPath(change: Change): string | undefined {
+  if (change.is === 'command') return change.target && belowOf(change.target);
+  return change.is === 'unpack' || change.is === 'tree' ? belowOf(change.path) : change.path;
 }
 
 function commandRefusal(
@@ -146,8 +178,8 @@ function belowOf(directory: string): string {
   return directory === '/' ? '/' : `${directory}/`;
 }
 
-function pathRefusal(path: string, files: readonly string[]): string | undefined {
-  if (files.some((each) => isBelow(path, each))) return undefined;
+function pathRefusal(path: string | undefined, files: readonly string[]): string | undefined {
+  if (path === undefined || files.some((each) => isBelow(path, each))) return undefined;
   return `changes to ${path} are not allowed; add it to files in the allowlist`;
 }
 

@@ -17,7 +17,7 @@ import {
   WAITS_FOR_TURN,
   worstState,
 } from '@/common/compliance/compliance';
-import type { RuleOutcome } from './apply-rule';
+import { outcome, type RuleOutcome } from './apply-rule';
 import type { CompiledRules } from './compiled-rules';
 import type { DormantRules } from './dormant-rules';
 import { FileWatch } from './file-watch';
@@ -196,6 +196,32 @@ export class Compliance {
   }
 
   /**
+   * Remediates one rule once. The allowlist, waivers and pauses apply as in a scheduled run.
+   * @throws {AppError} NOT_FOUND; CONFLICT for an audit-only file without `includesAudit`
+   */
+  async fix(
+    name: string,
+    rule: string,
+    includesAudit: boolean,
+  ): Promise<Pick<ComplianceReport, 'rules'>> {
+    const { id } = this.#find(name).compiled;
+    while (this.#running.has(id)) await this.#running.get(id);
+    const { rules, definition } = this.#find(id).compiled;
+    if (!rules.some((each) => each.definition.name === rule))
+      throw new AppError('NOT_FOUND', `Rule ${rule} not found in ${id}.`);
+    if (definition.mode === 'audit' && !includesAudit) {
+      throw new AppError(
+        'CONFLICT',
+        `${id} is audit-only, and changes are frozen or need approval. Deploy it with "mode: enforce", or run the command on the host.`,
+      );
+    }
+    this.#deps.turn.take();
+    await this.#run(id, rule);
+    this.#schedule.runWithin(id, RECHECK_MS);
+    return { rules: this.#find(id).report.rules.filter((each) => each.name === rule) };
+  }
+
+  /**
    * The planned changes of one rule file, or of all.
    * @throws {AppError} NOT_FOUND
    */
@@ -238,14 +264,17 @@ export class Compliance {
     }
   }
 
-  /** Concurrent calls for a file share the run in progress. */
-  #run(id: string): Promise<void> {
+  /**
+   * Concurrent calls for a file share the run in progress.
+   * @param fixed the only rule to run, which is then enforced
+   */
+  #run(id: string, fixed?: string): Promise<void> {
     const inFlight = this.#running.get(id);
     if (inFlight !== undefined) return inFlight;
     const entry = this.#entries.get(id);
     if (entry === undefined || this.#stopped) return Promise.resolve();
-    const runOnce = () => this.#runOnce(entry);
-    const isAudit = entry.compiled.definition.mode === 'audit';
+    const runOnce = () => this.#runOnce(entry, fixed);
+    const isAudit = fixed === undefined && entry.compiled.definition.mode === 'audit';
     const begun = isAudit ? runOnce() : this.#enforcing.then(runOnce);
     if (!isAudit) this.#enforcing = begun;
     const run = begun.finally(() => this.#running.delete(id));
@@ -253,19 +282,40 @@ export class Compliance {
     return run;
   }
 
+  async #outcomes(entry: Entry, fixed?: string): Promise<readonly RuleOutcome[]> {
+    const isStopped = (): boolean => this.#stopped;
+    if (fixed === undefined) {
+      entry.looked.clear();
+      return this.#rules.run(entry, isStopped);
+    }
+    const { compiled, report } = entry;
+    const rules = compiled.rules.filter(({ definition }) => definition.name === fixed);
+    const definition = { ...compiled.definition, mode: 'enforce' } as const;
+    const [result] = await this.#rules.run(
+      { ...entry, compiled: { ...compiled, rules, definition } },
+      isStopped,
+    );
+    return compiled.rules.map(({ definition: { name } }) => {
+      if (name === fixed && result !== undefined) return result;
+      return {
+        ...(report.rules.find((each) => each.name === name) ?? outcome('pending')),
+        changes: [],
+      };
+    });
+  }
+
   /** Never rejects. */
-  async #runOnce(entry: Entry): Promise<void> {
+  async #runOnce(entry: Entry, fixed?: string): Promise<void> {
     const { compiled } = entry;
     const { log, onRun, memory, turn, auditOnly = false } = this.#deps;
     try {
-      entry.looked.clear();
-      const found = await this.#rules.run(entry, () => this.#stopped);
+      const found = await this.#outcomes(entry, fixed);
       // A reload replaced the entry. An unchanged file would otherwise wait for its whole interval.
       if (this.#entries.get(compiled.id) !== entry) return this.#schedule.runWithin(compiled.id, 0);
       if (!this.#stopped && !auditOnly) this.#watch.follow(compiled.id, new Set(entry.looked));
       const before = entry.report;
       const known = new Map(before.rules.map((rule) => [rule.name, rule]));
-      const results = found.map((outcome, at) => this.#result(compiled, at, outcome, known));
+      const results = found.map((each, at) => this.#result(compiled, at, each, known));
       const sinceMs = worstOf(results) === before.state ? before.sinceMs : undefined;
       entry.report = this.#report(compiled, results, sinceMs);
       const events = eventsOf(entry.report, before);

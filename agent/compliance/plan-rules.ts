@@ -1,6 +1,9 @@
 import type { PlannedChange, PlannedRule } from '@/common/compliance/compliance';
+import { isWindows } from '@/common/node/is-windows';
+import { allowCommand, isAllowlistRefusal } from './allowlist';
 import { authorOf, outcome, type RuleOutcome, withFollowUps } from './apply-rule';
 import { type Change, changeText } from './change';
+import { shellCommand } from './change-command';
 import { changeDiff } from './change-diff';
 import type { CompiledRule } from './compiled-rules';
 import { isPrivate } from './is-private';
@@ -15,7 +18,7 @@ export type PlanRulesDeps = Pick<
 > &
   Partial<Pick<RunRulesDeps, 'followUps'>>;
 
-type Planned = RuleOutcome & { readonly planned: readonly PlannedChange[] };
+type Planned = RuleOutcome & Pick<PlannedRule, 'planned' | 'fix'>;
 
 /** The planned changes of each rule in a file, regardless of its mode. */
 export async function planRules(
@@ -31,7 +34,14 @@ export async function planRules(
     const { state, reason, differences } = found;
     const { definition, type } = rule;
     const of = { rules: id, name: definition.name, title: definition.title, type: type.name };
-    planned.push({ ...of, state, reason, differences, planned: found.planned ?? [] });
+    planned.push({
+      ...of,
+      state,
+      reason,
+      differences,
+      planned: found.planned ?? [],
+      ...(found.fix && { fix: found.fix }),
+    });
   }
   return planned;
 }
@@ -67,6 +77,24 @@ function planRule(
       const why = refusal(change, undefined);
       return { text: changeText(change), diff: '', refusal: why, isPrivate: false };
     });
-    return { ...outcome('drifted', remark), differences, planned: [...own, ...after] };
+    const blocked =
+      [
+        deps.waiverOf?.(loaded.compiled.id, rule.definition.name),
+        ...changes.map((change) => enforcer.refusal(change, by, type.name)),
+        ...commands.map((change) => enforcer.refusal(change, by, undefined)),
+      ].find(Boolean) ?? '';
+    const fix = {
+      command: isWindows ? '' : shellCommand([...changes, ...commands]),
+      refusal: blocked,
+      allowCommand: isAllowlistRefusal(blocked)
+        ? allowCommand(type.name, changes, postCommands)
+        : '',
+    };
+    return {
+      ...outcome('drifted', remark),
+      differences,
+      planned: [...own, ...after],
+      ...(changes.length > 0 && { fix }),
+    };
   });
 }

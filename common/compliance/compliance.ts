@@ -121,6 +121,23 @@ export interface PlannedRule
   /** Its file: `linux.passwd`. */
   readonly rules: string;
   readonly planned: readonly PlannedChange[];
+  /** Absent if there is nothing that the agent could change. */
+  readonly fix?: RuleFix;
+}
+
+/** The ways to remediate one rule once, in either mode. */
+export interface RuleFix {
+  /** The equivalent shell command, for root; empty on Windows. */
+  readonly command: string;
+  /** Why the agent would not apply it now; otherwise empty. */
+  readonly refusal: string;
+  /** The command that allows it on the host; empty unless the allowlist blocks it. */
+  readonly allowCommand: string;
+}
+
+/** A state as people read it. `drifted` also covers rules that never passed. */
+export function stateLabel(state: ComplianceState): string {
+  return state === 'drifted' ? 'failing' : state;
 }
 
 /** `permissions of /etc/passwd: 0644 expected, 0600 found`. */

@@ -25,6 +25,14 @@ export const reportedPlan = z.array(
     title: machineText(200, 1).exactOptional(),
     state: z.enum(COMPLIANCE_STATES),
     reason: machineText(REPORTED_TEXT_LENGTH),
+    /** See `RuleFix`. Agents of version 0.1.0 omit it, and a private or long command is empty. */
+    fix: z
+      .object({
+        command: machineText(REPORTED_DIFF_LENGTH),
+        refusal: machineText(REPORTED_TEXT_LENGTH),
+        allowCommand: machineText(REPORTED_DIFF_LENGTH),
+      })
+      .exactOptional(),
     planned: z.array(
       reportedChange.extend({
         /** Why the change would be blocked; otherwise empty. */

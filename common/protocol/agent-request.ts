@@ -56,6 +56,13 @@ export const agentRequest = z.discriminatedUnion('ask', [
    * enforcement allowlist and any pause still apply.
    */
   z.strictObject({ ask: z.literal('enforce-rules'), rules: name }),
+  /** Remediates one rule once, within the host's allowlist, and returns its status. */
+  z.strictObject({
+    ask: z.literal('fix-rule'),
+    rules: name,
+    rule: machineText(200, 1),
+    includesAudit: z.boolean(),
+  }),
   /** Returns an applied change by ID; see `reportedChange`. */
   z.strictObject({ ask: z.literal('made-change'), id: machineText(64, 1) }),
   /** Host log events in a period. */

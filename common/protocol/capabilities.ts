@@ -12,6 +12,7 @@ export const CAPABILITIES = {
   'check-items': 'check items',
   watches: 'log alerts and "must be running" checks',
   'node-parameters': 'stored secrets, and parameters for groups and nodes',
+  'fix-rule': 'fixing a single rule',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;
@@ -25,6 +26,7 @@ export const CAPABILITIES_PROTOCOL = 10;
 export const REQUEST_CAPABILITIES: Partial<Record<AgentRequest['ask'], Capability>> = {
   probe: 'monitors',
   'forget-item': 'check-items',
+  'fix-rule': 'fix-rule',
   exec: 'exec',
   modules: 'modules',
 };

@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import type { InventoryQuery } from '@/common/fleet/inventory';
+import { frozenBy } from '@/common/packs/rollout-policy';
 import { createAvailabilityService } from '@/server/alerting/availability-service';
 import { openComplianceModule } from '@/server/compliance/compliance-module';
 import type { Database } from '@/server/db/database';
@@ -15,6 +16,7 @@ import { createLabService } from '@/server/monitoring/lab/lab-service';
 import { createRoleService } from '@/server/monitoring/roles/role-service';
 import { createRoleStore } from '@/server/monitoring/roles/role-store';
 import { createConfigurationService } from '@/server/packs/configuration/configuration-service';
+import { readPolicy } from '@/server/packs/rollouts/rollout-store';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
@@ -42,10 +44,14 @@ export type MonitoringServices = ReturnType<typeof createMonitoringServices>;
 /** Services for reported checks, groups, roles, packs and dashboards, and for node requests. */
 export function createMonitoringServices(deps: MonitoringServicesDeps) {
   const { database } = deps;
+  async function isChangeRestricted(): Promise<boolean> {
+    const policy = await readPolicy(database);
+    return policy.needsApproval || frozenBy(policy, deps.clock.wallMs()) !== undefined;
+  }
   return {
     availability: createAvailabilityService(deps),
     checks: openCheckModule(deps),
-    compliance: openComplianceModule(deps),
+    compliance: openComplianceModule({ ...deps, isChangeRestricted }),
     configuration: createConfigurationService(deps),
     dashboards: createDashboardService(deps),
     groups: createGroupService({ ...deps, groups: createGroupStore(database) }),

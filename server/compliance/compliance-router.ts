@@ -92,6 +92,16 @@ export const complianceRouter = router({
       ctx.services.compliance.enforce(input.nodeId, input.rules, ctx.actor),
     ),
 
+  /**
+   * Remediate one rule on a node once, even if it is audit-only. The host's allowlist, waivers and
+   * pauses still apply. Requires the `enforce` permission.
+   */
+  fix: provenOperatorProcedure
+    .input(onNode.extend({ rule: z.string().min(1).max(200) }))
+    .mutation(({ ctx, input }) =>
+      ctx.services.compliance.enforce(input.nodeId, input.rules, ctx.actor, input.rule),
+    ),
+
   /** Get the fleet pause status and node confirmations. */
   killSwitch: viewerProcedure.query(({ ctx }) => ctx.services.compliance.killSwitch()),
 

@@ -27,13 +27,13 @@ import { createComplianceStore } from './compliance-store';
 import { driftCauses } from './drift-causes';
 import { killSwitch } from './kill-switch';
 import { findMatrix } from './matrix-store';
-import { remediation } from './remediation';
+import { type RemediationDeps, remediation } from './remediation';
 import { findRuleEvents, type RuleHistoryQuery } from './rule-event-store';
 import { withTitles } from './rule-title-queries';
 import { countRules, findScores } from './score-store';
 import { addWaiver, endWaiver, findNodeWaivers, findWaivers } from './waiver-store';
 
-export interface ComplianceServiceDeps {
+export interface ComplianceServiceDeps extends Pick<RemediationDeps, 'isChangeRestricted'> {
   readonly database: Database;
   readonly documents: Pick<DocumentStore, 'list'>;
   readonly audit: AuditService;

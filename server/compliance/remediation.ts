@@ -19,6 +19,8 @@ export interface RemediationDeps {
   readonly audit: AuditService;
   readonly clock: Clock;
   readonly timeline: Pick<TimelineService, 'record'>;
+  /** Whether deployments are frozen or need approval, which a fix must not bypass. */
+  readonly isChangeRestricted: () => Promise<boolean>;
 }
 
 /** An agent responds within 45 s, even if the run continues. */
@@ -28,7 +30,7 @@ const ENFORCE_MS = 48_000;
 const OUTCOME_LENGTH = 300;
 
 /** Previews and runs remediation on a node. */
-export function remediation({ ask, audit, clock, timeline }: RemediationDeps) {
+export function remediation({ ask, audit, clock, timeline, isChangeRestricted }: RemediationDeps) {
   return {
     /** @throws {AppError} NOT_FOUND, or the failure of the node request */
     async plan(nodeId: string, rules: string): Promise<ReportedPlan> {
@@ -46,14 +48,15 @@ export function remediation({ ask, audit, clock, timeline }: RemediationDeps) {
 
     /**
      * Audits the request before sending it, and then its outcome.
+     * @param rule fixes only this rule, even in an audit-only file
      * @throws {AppError} FORBIDDEN without the `enforce` grant; CONFLICT for audit-only rules; or
      *   the request's failure
      */
-    async enforce(nodeId: string, rules: string, by: Actor): Promise<EnforcedRules> {
+    async enforce(nodeId: string, rules: string, by: Actor, rule?: string): Promise<EnforcedRules> {
       const call = { path: 'compliance.enforce', type: 'mutation' } as const;
       authorise({ role: 'operator', grant: 'enforce', proven: true }, by, call, clock.wallMs());
       const target = { target: `node:${nodeId}`, targetName: rules };
-      await audit.recordAlone({ by, action: 'rule.enforce', ...target, after: { rules } });
+      await audit.recordAlone({ by, action: 'rule.enforce', ...target, after: { rules, rule } });
       const ended = async (after: object, outcome: string) => {
         await audit.recordAlone({ by, action: 'rule.enforced', ...target, after });
         const text = `ran remediation for ${rules}: ${outcome}`;
@@ -62,7 +65,9 @@ export function remediation({ ask, audit, clock, timeline }: RemediationDeps) {
       try {
         const response = await ask(
           nodeId,
-          { ask: 'enforce-rules', rules },
+          rule === undefined
+            ? { ask: 'enforce-rules', rules }
+            : { ask: 'fix-rule', rules, rule, includesAudit: !(await isChangeRestricted()) },
           { timeoutMs: ENFORCE_MS },
         );
         const answer = enforcedRules.safeParse(response);

@@ -1,5 +1,6 @@
 import { isProblem } from '@/common/base/check-state';
 import type { ComplianceState, RuleEvent } from '@/common/compliance/compliance';
+import { stateLabel } from '@/common/compliance/compliance';
 import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
 import type { GroupChange } from '@/common/monitoring/detection';
 import type { Report } from '@/common/protocol/report';
@@ -60,7 +61,7 @@ function ruleEntry(event: RuleEvent, isGenerator: boolean): Reported[] {
   if (from === 'pending' && to === 'drifted' && !isGenerator && changes.length === 0) return [];
   const excerpt = text === '' ? '' : `: ${cut(text)}`;
   const hasChanged = changes.length > 0;
-  const status = to === 'error' ? 'has an error' : `is ${to}`;
+  const status = to === 'error' ? 'has an error' : `is ${stateLabel(to)}`;
   if (isGenerator) {
     const kind = hasChanged ? 'generator-wrote' : 'generator-state';
     return [{ kind, atMs, text: `generator ${rules} ${status}${excerpt}` }];

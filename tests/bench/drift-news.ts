@@ -39,7 +39,7 @@ async function main(): Promise<void> {
     for (let at = 0; at <= changes; at += 1) {
       const isWrong = at % 2 === 0;
       const shown = row
-        .getByText(isWrong ? '1 drifted' : 'all compliant')
+        .getByText(isWrong ? '1 failing' : 'all compliant')
         .first()
         .waitFor({ timeout: WAIT_MS });
       const writtenMs = performance.now();

@@ -46,16 +46,19 @@ async function previewFix(launched: Launched) {
   await link.waitFor({ timeout: 60_000 });
   await page.goto(new URL((await link.getAttribute('href')) ?? '', launched.url).href);
   // Rules of a new file run for the first time within a minute.
-  await page.getByText('Changes before the drift').click({ timeout: FIRST_RUN_MS });
+  await page.getByText('Changes before this result').click({ timeout: FIRST_RUN_MS });
   await page.getByRole('button', { name: 'Preview fix' }).click();
   return { page, faults, dialog: page.getByRole('dialog', { name: /^Fix/ }) };
 }
 
-test('a remediation is previewed as a diff, with the reason the host forbids it', async () => {
+test('a remediation is previewed as a diff, with the commands that apply or allow it', async () => {
   const { page, faults, dialog } = await previewFix(launched);
   await dialog.getByText('+hello').waitFor();
-  await dialog.getByText(/Not applied: file-line is not allowed/).waitFor();
-  expect(await dialog.getByRole('button', { name: /Apply/ }).count()).toBe(0);
+  await dialog
+    .getByText(`sudo opsbro agent allow --rule-type file-line --rule-path ${folder}/greeting`)
+    .waitFor();
+  await dialog.getByText(/sha256sum -c/).waitFor();
+  expect(await dialog.getByRole('button', { name: 'Fix now' }).count()).toBe(0);
   expect(await seriousFaults(page)).toEqual([]);
   await page.setViewportSize(phone);
   expect(await overflowPx(page)).toBeLessThanOrEqual(0);
@@ -132,7 +135,7 @@ test.runIf(process.getuid?.() === 0)(
     const port = new URL(launched.url).port;
     await using allowed = await launch({ data: launched.data, port, through });
     const { page, dialog } = await previewFix(allowed);
-    const make = dialog.getByRole('button', { name: 'Apply 1 change' });
+    const make = dialog.getByRole('button', { name: 'Fix now' });
     // The agent has just started. It may not be connected yet, and remediates on its own in 30 s.
     const isOffered = async () => {
       const isThere = await make.waitFor({ timeout: 3_000 }).then(

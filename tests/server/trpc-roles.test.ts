@@ -78,6 +78,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'compliance.causes': 'viewer',
   'compliance.change': 'operator',
   'compliance.endWaiver': 'operator',
+  'compliance.fix': 'proven operator',
   'compliance.enforce': 'proven operator',
   'compliance.groups': 'viewer',
   'compliance.history': 'viewer',

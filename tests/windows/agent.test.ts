@@ -194,7 +194,7 @@ rules:
     'packs/site/compliance/unix.yaml',
     'summary: Unix\nrules:\n  - file-rights: { file: /etc/passwd, permissions: "644" }\n',
   );
-  await expect.poll(() => output('compliance state site.policy')).toMatch(/(?:drifted.*){4}/s);
+  await expect.poll(() => output('compliance state site.policy')).toMatch(/(?:failing.*){4}/s);
   expect(await output('compliance state site.unix')).toContain('not supported on Windows');
 
   configure('allowlist.yaml', 'enforce: [auto-logout, registry, service]\n');

@@ -45,6 +45,7 @@ const LIMITS_MS: { readonly [One in Ask]?: number } = {
   'preview-packs': 15_000,
   'explain-draft': 15_000,
   'enforce-rules': 45_000,
+  'fix-rule': 45_000,
 };
 const MESSAGE_LENGTH = 2_048;
 
@@ -60,6 +61,7 @@ const MUTATING_REQUESTS: readonly Ask[] = [
   'tell-check',
   'forget-item',
   'enforce-rules',
+  'fix-rule',
   'kv-put',
   'kv-delete',
 ];

@@ -1,5 +1,10 @@
 import { parseGeneratorId } from '@/agent/compliance/generators/generator-id';
-import type { AppliedChange, ComplianceReport, PlannedRule } from '@/common/compliance/compliance';
+import type {
+  AppliedChange,
+  ComplianceReport,
+  PlannedRule,
+  RuleFix,
+} from '@/common/compliance/compliance';
 import {
   type EnforcedRules,
   REPORTED_DIFF_LENGTH,
@@ -24,6 +29,11 @@ export function ruleHandlers(operations: RuleOperations) {
         await (name === undefined ? enforceRules(rules) : enforceGenerator(name)),
       );
     },
+    'fix-rule': async ({ rules, rule, includesAudit }) => {
+      const name = parseGeneratorId(rules);
+      const fix = name === undefined ? operations.fixRule : operations.fixGenerator;
+      return enforcedRules(await fix(name ?? rules, rule, includesAudit));
+    },
     'made-change': async ({ id }) => reportedChange(await appliedChange(id)),
   } satisfies RequestHandlers;
 }
@@ -34,10 +44,26 @@ function reportedChange({ text, diff, isPrivate }: AppliedChange): ReportedChang
 }
 
 function reportedPlan(plan: readonly PlannedRule[]): ReportedPlan {
-  return plan.map(({ name, title, state, reason, planned }) => ({
+  return plan.map(({ name, title, state, reason, planned, fix }) => ({
+    ...(fix && {
+      fix: reportedFix(
+        fix,
+        planned.some(({ isPrivate }) => isPrivate),
+      ),
+    }),
     ...{ name, ...(title && { title }), state, reason: cut(reason) },
     planned: planned.map((change) => ({ ...reportedChange(change), refusal: cut(change.refusal) })),
   }));
+}
+
+/** A truncated command would be dangerous, so a long one is omitted. */
+function reportedFix({ command, refusal, allowCommand }: RuleFix, isPrivate: boolean): RuleFix {
+  const whole = (text: string): string => (text.length <= REPORTED_DIFF_LENGTH ? text : '');
+  return {
+    command: isPrivate ? '' : whole(command),
+    refusal: cut(refusal),
+    allowCommand: whole(allowCommand),
+  };
 }
 
 function enforcedRules({ rules }: Pick<ComplianceReport, 'rules'>): EnforcedRules {

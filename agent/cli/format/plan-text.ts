@@ -1,4 +1,8 @@
-import type { PlannedChange, PlannedRule } from '@/common/compliance/compliance';
+import {
+  differenceText,
+  type PlannedChange,
+  type PlannedRule,
+} from '@/common/compliance/compliance';
 import type { Output } from '../output';
 
 /** Prints the planned changes with their diffs. */
@@ -13,11 +17,24 @@ export function printPlan(plan: readonly PlannedRule[], out: Output): void {
   if (open.length + unknown.length === 0) out.line('no changes');
 }
 
-function print({ rules, name, title, planned, reason }: PlannedRule, out: Output): void {
+function print(
+  { rules, name, title, planned, reason, differences, fix }: PlannedRule,
+  out: Output,
+): void {
   out.line(out.paint('bold', `${rules}: ${title ?? name}`));
+  for (const difference of differences) out.line(`  ${differenceText(difference)}`);
   if (planned.length === 0)
     out.line(`  requires manual remediation${reason === '' ? '' : `: ${reason}`}`);
   for (const change of planned) printChange(change, out);
+  const ways = {
+    'To fix it yourself, run as root': fix?.command,
+    'To let the agent fix it': fix?.allowCommand,
+  };
+  // Not indented, because a quoted argument can span lines.
+  for (const [title, command] of Object.entries(ways).filter(([, text]) => text)) {
+    out.line(out.paint('dim', `  ${title}:`));
+    for (const line of command?.split('\n') ?? []) out.line(line);
+  }
 }
 
 export function printChange({ text, diff, refusal }: PlannedChange, out: Output): void {

@@ -4,6 +4,7 @@ import {
   type ComplianceState,
   type RuleResult,
   ruleNote,
+  stateLabel,
 } from '@/common/compliance/compliance';
 import type { Output, Paint } from '../output';
 
@@ -20,7 +21,7 @@ const MARKS: Record<ComplianceState, { readonly shape: string; readonly paint: P
 
 export function ruleStateText(state: ComplianceState, out: Output): string {
   const { shape, paint } = MARKS[state];
-  return out.paint(paint, `${shape} ${state}`);
+  return out.paint(paint, `${shape} ${stateLabel(state)}`);
 }
 
 /** States that need attention or are unknown. */
@@ -51,13 +52,13 @@ export function printRules(reports: readonly ComplianceReport[], out: Output, al
   }
 }
 
-/** `◆ 1 drifted  ● 22 compliant` */
+/** `◆ 1 failing  ● 22 compliant` */
 export function ruleCountsText(reports: readonly ComplianceReport[], out: Output): string {
   const rules = reports.flatMap((report) => report.rules);
   const parts = COMPLIANCE_STATES.flatMap((state) => {
     const count = rules.filter((rule) => rule.state === state).length;
     const { shape, paint } = MARKS[state];
-    return count === 0 ? [] : [out.paint(paint, `${shape} ${count} ${state}`)];
+    return count === 0 ? [] : [out.paint(paint, `${shape} ${count} ${stateLabel(state)}`)];
   });
   return parts.length === 0 ? 'no rules' : parts.join('  ');
 }

@@ -13,7 +13,7 @@ interface Look {
 
 export const RULE_STATUS: Readonly<Record<RuleStatusName, Look>> = {
   error: { kind: 'critical', word: 'Error' },
-  drifted: { kind: 'critical', word: 'Drifted' },
+  drifted: { kind: 'critical', word: 'Failing' },
   unknown: { kind: 'unknown', word: 'Unknown' },
   'no-report': { kind: 'stale', word: 'No report' },
   waived: { kind: 'revoked', word: 'Waived' },

@@ -1,5 +1,11 @@
 import { escapeHtml } from '@/common/expression/jinja/filters/text-filters';
-import { COMPLIANCE_STATES, type ComplianceReport, type RuleResult, ruleNote } from '../compliance';
+import {
+  COMPLIANCE_STATES,
+  type ComplianceReport,
+  type RuleResult,
+  ruleNote,
+  stateLabel,
+} from '../compliance';
 import type { ComplianceExport } from './export-compliance';
 
 const STYLE = `
@@ -16,7 +22,7 @@ export function complianceHtml({ host, atMs, reports }: ComplianceExport): strin
   const results = reports.flatMap(({ rules }) => rules);
   const counts = COMPLIANCE_STATES.flatMap((state) => {
     const count = results.filter((rule) => rule.state === state).length;
-    return count === 0 ? [] : [`${count} ${state}`];
+    return count === 0 ? [] : [`${count} ${stateLabel(state)}`];
   });
   const at = new Date(atMs).toISOString().slice(0, 16).replace('T', ' ');
   const title = escapeHtml(`Compliance report for ${host}`);
@@ -35,6 +41,6 @@ function section({ id, summary, rules }: ComplianceReport): string {
 
 function row(rule: RuleResult): string {
   const cells = [escapeHtml(rule.title ?? rule.name), escapeHtml(ruleNote(rule))];
-  const state = `<td class="${rule.state}">${rule.state}</td>`;
+  const state = `<td class="${rule.state}">${stateLabel(rule.state)}</td>`;
   return `<tr>${state}${cells.map((cell) => `<td>${cell}</td>`).join('')}</tr>\n`;
 }

@@ -1,1 +1,1 @@
-{{ compliance.id }} is {{ compliance.state }} on {{ node.name }}
+{{ compliance.id }} is {{ compliance.state|replace('drifted', 'failing') }} on {{ node.name }}

@@ -1,7 +1,7 @@
-Rule set {{ compliance.id }} on {{ node.name }} changed from {{ compliance.old_state }} to {{ compliance.state }} at {{ compliance.since|time }}.
+Rule set {{ compliance.id }} on {{ node.name }} changed from {{ compliance.old_state|replace('drifted', 'failing') }} to {{ compliance.state|replace('drifted', 'failing') }} at {{ compliance.since|time }}.
 
 {% for rule in compliance.rules %}
-{{ rule.title }}: {{ rule.state }}{% if rule.reason %} ({{ rule.reason }}){% endif %}
+{{ rule.title }}: {{ rule.state|replace('drifted', 'failing') }}{% if rule.reason %} ({{ rule.reason }}){% endif %}
 
 {% endfor %}
 {% if compliance.summary %}

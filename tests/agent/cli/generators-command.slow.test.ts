@@ -30,7 +30,7 @@ test('an agent shows generator status, planned output and history', async () => 
   writeFileSync(file, 'bye\n');
   await expect
     .poll(async () => (await on('state')).stdout, { timeout: 30_000 })
-    .toContain('drifted');
+    .toContain('failing');
   const { stdout: diff } = await on('state', '--show-diff');
   expect(diff).toMatch(/-bye\n +\+hello linux\n/);
   const late = await on('wait-compliant', 'greeting', '--timeout', '100ms');

@@ -63,11 +63,11 @@ test.each([
 });
 
 test.each([
-  ['installor', installer('installor'), /drifted[\s\S]*package no-such-database/],
-  ['environments', installer('compliance'), /drifted[\s\S]*package no-such-database/],
-  ['packages', rules('packages: { name: bash, status: not-installed }'), /drifted[\s\S]*bash/],
-  ['services', rules('services: { name: nothing, status: started }'), /drifted[\s\S]*nothing/],
-  ['motd', rules('motd: { text: "Hello {{collector.system.hostname}}" }'), /drifted[\s\S]*motd/],
+  ['installor', installer('installor'), /failing[\s\S]*package no-such-database/],
+  ['environments', installer('compliance'), /failing[\s\S]*package no-such-database/],
+  ['packages', rules('packages: { name: bash, status: not-installed }'), /failing[\s\S]*bash/],
+  ['services', rules('services: { name: nothing, status: started }'), /failing[\s\S]*nothing/],
+  ['motd', rules('motd: { text: "Hello {{collector.system.hostname}}" }'), /failing[\s\S]*motd/],
   ['an empty placeholder', rules('motd: { text: "Hello {{}}" }'), /:6:\d+: \{\{\}\} is an empty/],
   ['a wrong status', rules('services: { name: a, status: up }'), /:6:\d+: status: .*started/],
 ])('%s is evaluated or explained', async (_title, text, expected) => {

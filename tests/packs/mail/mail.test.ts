@@ -82,10 +82,10 @@ test('notifies of each drifting rule and of the return to compliance', async () 
   handlers.tell(rulesRan('drifted', 'compliant'));
   await handlers.done(2);
   expect(mails.map((mail) => /^Subject: (.*)$/m.exec(mail)?.[1]?.trim())).toEqual([
-    'ssh.hardened is drifted on web-1',
+    'ssh.hardened is failing on web-1',
     'ssh.hardened is compliant on web-1',
   ]);
-  expect(mails[0]).toContain('no root over SSH: drifted (audit only)');
+  expect(mails[0]).toContain('no root over SSH: failing (audit only)');
 });
 
 test('local templates are supported, and errors include their position', async () => {

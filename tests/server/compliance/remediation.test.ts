@@ -1,8 +1,11 @@
+import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
+import { parseArgs } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ruleOperations } from '@/agent/api/operations';
 import { RequestDispatcher } from '@/agent/api/requests/request-dispatcher';
 import { ruleHandlers } from '@/agent/api/requests/rule-handlers';
+import { editPermissions } from '@/agent/cli/permissions/edit-permissions';
 import type { User } from '@/common/admin/user';
 import { ComplianceRig } from '../../agent/compliance/compliance-rig';
 import { admin, startTestServer, type TestServer } from '../../support/test-server';
@@ -31,6 +34,12 @@ beforeAll(async () => {
     motd: line('/etc/motd', 'enforce'),
     look: line('/etc/motd', 'audit'),
     secret: line('/etc/secret', 'enforce'),
+    two: `
+summary: x
+rules:
+  - { name: a, file-line: { file: "/srv/it's a", line: five }, post_commands: [[echo, a b]] }
+  - { name: b, file-line: { file: /etc/b, line: five } }
+`,
     home: line('/home/motd', 'enforce'),
   });
   const questions = new RequestDispatcher({
@@ -63,6 +72,7 @@ test('a preview is the diff that the node would make, and changes nothing', asyn
 test('content that is not world-readable stays on the node', async () => {
   const [rule] = await plan('secret');
   expect(rule?.planned).toMatchObject([{ text: 'write /etc/secret', isPrivate: true, diff: '' }]);
+  expect(rule?.fix?.command).toBe('');
   expect(JSON.stringify(rule)).not.toContain('hidden');
 });
 
@@ -105,4 +115,48 @@ test('a past change is shown as a diff unless its content was private', async ()
     diff: '',
     isPrivate: true,
   });
+});
+
+test('one audit-only rule is fixed once, after the suggested command allows it', async () => {
+  const file = "/srv/it's a";
+  const fix = (rule = 'a', by = mender) => server.as(by).compliance.fix({ ...asked('two'), rule });
+  rig.machine.put(file, 'one\n');
+  expect(await fix()).toMatchObject([
+    { state: 'drifted', reason: expect.stringContaining('not allowed') },
+  ]);
+
+  const command = (await plan('two'))[0]?.fix?.allowCommand;
+  const args = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' })
+    .trim()
+    .split('\n');
+  const list = { type: 'string', multiple: true } as const;
+  const { values } = parseArgs({
+    args: args.slice(4),
+    options: { 'rule-type': list, 'rule-path': list, 'rule-command': list },
+  });
+  const entries = {
+    ruleType: values['rule-type'],
+    rulePath: values['rule-path'],
+    ruleCommand: values['rule-command'],
+  };
+  for (const edited of editPermissions(
+    { names: [], entries, revoke: false },
+    { configFile: '', ownerDirectory: rig.machine.at('/owner') },
+  ))
+    edited.write();
+  expect((await plan('two'))[0]?.fix).toMatchObject({ refusal: '', allowCommand: '' });
+
+  await expect(fix('a', { ...mender, grants: [] })).rejects.toThrow('"enforce"');
+  await expect(fix('c')).rejects.toThrow('Rule c not found');
+  await server.as(admin).rollouts.setPolicy({ needsApproval: true, freezes: [] });
+  await expect(fix()).rejects.toThrow('need approval');
+  await server.as(admin).rollouts.setPolicy({ needsApproval: false, freezes: [] });
+  rig.open.pause.pause('not now');
+  expect(await fix()).toMatchObject([{ reason: 'changes are paused: not now' }]);
+  rig.open.pause.resume();
+
+  expect(await fix()).toEqual([{ name: 'a', state: 'fixed', reason: '' }]);
+  expect([rig.machine.text(file), rig.machine.text('/etc/b')]).toEqual(['one\nfive\n', undefined]);
+  rig.machine.put(file, 'one\n');
+  expect(await rig.run('two')).toMatchObject([{ state: 'drifted' }, { state: 'drifted' }]);
 });

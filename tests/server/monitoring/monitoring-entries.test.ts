@@ -48,8 +48,8 @@ test('the timeline distinguishes generators from rules', () => {
   });
   const told = monitoringEntries({ ...EMPTY_REPORT, ruleEvents }, new Set(['haproxy.haproxy']));
   expect(told.map(({ kind, text }) => [kind, text])).toEqual([
-    ['generator-state', 'generator haproxy.haproxy is drifted'],
-    ['rule-state', 'rule linux.passwd x is drifted'],
+    ['generator-state', 'generator haproxy.haproxy is failing'],
+    ['rule-state', 'rule linux.passwd x is failing'],
   ]);
 });
 

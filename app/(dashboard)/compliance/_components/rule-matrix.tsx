@@ -135,7 +135,7 @@ function Legend() {
             <svg aria-hidden="true" width={CELL.width * 2} height={CELL.height}>
               <path d={path?.d} transform="scale(2 1)" className={path?.className} />
             </svg>
-            {status === 'drifted' ? 'Drifted or error' : RULE_STATUS[status].word}
+            {status === 'drifted' ? 'Failing or error' : RULE_STATUS[status].word}
           </li>
         );
       })}

@@ -50,5 +50,5 @@ test('CSV and HTML include every rule and escape formulas and markup', () => {
   expect(exportCompliance(STANDING, 'csv').split('\r\n')[1]).toMatch(/^web-1,site\.x,'=kept,/);
   const html = exportCompliance(STANDING, 'html');
   expect(html).toContain('A &lt;rule&gt;');
-  expect(html).toContain('1 drifted, 1 unknown, 1 compliant');
+  expect(html).toContain('1 failing, 1 unknown, 1 compliant');
 });

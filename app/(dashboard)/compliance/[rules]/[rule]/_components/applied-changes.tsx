@@ -28,7 +28,6 @@ function Made({ nodeId, id }: { readonly nodeId: string; readonly id: string }) 
   const { data, error } = useQuery(
     useTRPC().compliance.change.queryOptions({ nodeId, id }, { retry: false }),
   );
-  if (data !== undefined)
-    return <PlannedChange change={{ ...data, refusal: '' }} verb={`diff ${id}`} />;
+  if (data !== undefined) return <PlannedChange change={data} verb={`diff ${id}`} />;
   return error === null ? <Skeleton className="h-8" /> : <FormError>{error.message}</FormError>;
 }

@@ -23,7 +23,7 @@ export function DriftCauseList(asked: DriftCauseListProps) {
   );
   return (
     <Disclosure
-      summary="Changes before the drift"
+      summary="Changes before this result"
       className="mt-1.5"
       onToggle={() => setOpen(true)}
     >

@@ -1,64 +1,97 @@
 'use client';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { CopyAs } from '@/app/_components/copy-as';
+import { Evidence } from '@/app/_components/rule-evidence';
 import { Button } from '@/app/_components/ui/button';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
-import { formatPlural } from '@/common/base/format';
+import type { RuleMember } from '@/common/compliance/compliance-view';
 import type { EnforcedRules } from '@/common/compliance/reported-plan';
-import { PlannedChanges } from './planned-changes';
+import { RulePlan } from './rule-plan';
 
 interface RemediateDialogProps {
   readonly rules: string;
-  readonly nodeId: string;
-  readonly nodeName: string;
+  readonly rule: string;
+  readonly title: string;
+  readonly member: RuleMember;
   readonly mayEnforce: boolean;
   readonly onClose: () => void;
 }
 
-/** Previews a rule file's changes on a node and offers to apply them now. */
+/** Shows how to fix one rule on a node, and applies the fix if the host allows it. */
 export function RemediateDialog({
   rules,
-  nodeId,
-  nodeName,
+  rule,
+  title,
+  member,
   mayEnforce,
   onClose,
 }: RemediateDialogProps) {
-  const trpc = useTRPC();
-  const input = { nodeId, rules };
-  const { data: plan, error } = useQuery(
-    trpc.compliance.plan.queryOptions(input, { retry: false, staleTime: 0, gcTime: 0 }),
+  const { compliance } = useTRPC();
+  const { nodeId, nodeName } = member;
+  const plan = useQuery(
+    compliance.plan.queryOptions({ nodeId, rules }, { retry: false, staleTime: 0, gcTime: 0 }),
   );
-  const enforce = useMutation(trpc.compliance.enforce.mutationOptions());
-  const all = plan?.flatMap(({ planned }) => planned) ?? [];
-  const allowed = all.filter(({ refusal }) => refusal === '').length;
+  const fixRule = useMutation(compliance.fix.mutationOptions());
+  // Agents of version 0.1.0 can only run a whole enforcing file.
+  const runFile = useMutation(compliance.enforce.mutationOptions());
+  const fix = runFile.isIdle ? fixRule : runFile;
+  const input = { nodeId, rules, rule };
+  const planned = fix.isSuccess ? undefined : plan.data?.find(({ name }) => name === rule);
+  const isAllowed = planned?.fix?.refusal === '';
+  const isFileAllowed = !planned?.fix && planned?.planned[0]?.refusal === '';
   return (
-    <Dialog title={`Fix ${rules} on ${nodeName}`} onClose={onClose} className="sm:max-w-3xl">
+    <Dialog title={`Fix on ${nodeName}`} onClose={onClose} className="sm:max-w-3xl">
       <div className="flex flex-col gap-5 p-4">
-        {plan === undefined && error === null && <Skeleton className="h-32" />}
-        {enforce.data === undefined && plan !== undefined && (
-          <PlannedChanges plan={plan} nodeName={nodeName} />
+        {fix.isSuccess ? (
+          <Outcome rules={fix.data} />
+        ) : (
+          <div>
+            <h3 className="pb-1 font-medium [overflow-wrap:anywhere]">{title}</h3>
+            {planned?.state === 'drifted' && <Evidence {...member} reason="" />}
+          </div>
         )}
-        {enforce.data !== undefined && <Outcome rules={enforce.data} />}
-        <FormError>{error?.message ?? enforce.error?.message}</FormError>
-        {allowed > 0 && enforce.data === undefined && (
-          <CopyAs path="compliance.enforce" input={input} isProven />
-        )}
+        {plan.isPending && <Skeleton className="h-32" />}
+        {planned && <RulePlan rules={rules} plan={planned} nodeName={nodeName} />}
+        <FormError>{(plan.error ?? fix.error)?.message}</FormError>
+        {isAllowed &&
+          (mayEnforce ? (
+            <CopyAs path="compliance.fix" input={input} isProven />
+          ) : (
+            <p className="text-ink-2">
+              This host allows the fix, but you need the enforce permission. An admin can grant it
+              under Settings → Users.
+            </p>
+          ))}
         <div className="flex flex-wrap items-center justify-end gap-2">
-          {allowed > 0 && !mayEnforce && (
-            <span className="mr-auto text-small text-ink-3">
-              Applying changes requires the enforce permission. Ask an admin to grant it.
-            </span>
-          )}
           <Button variant="quiet" onClick={onClose}>
             Close
           </Button>
-          {allowed > 0 && mayEnforce && enforce.data === undefined && (
-            <Button variant="danger" busy={enforce.isPending} onClick={() => enforce.mutate(input)}>
-              Apply {formatPlural(allowed, 'change')}
+          {!fix.isSuccess && (
+            <Button busy={plan.isFetching} onClick={() => void plan.refetch()}>
+              Check again
+            </Button>
+          )}
+          {isFileAllowed && (
+            <Button
+              disabled={!mayEnforce}
+              busy={fix.isPending}
+              onClick={() => runFile.mutate({ nodeId, rules })}
+            >
+              Run all of {rules}
+            </Button>
+          )}
+          {isAllowed && (
+            <Button
+              variant="primary"
+              disabled={!mayEnforce}
+              busy={fix.isPending}
+              onClick={() => fixRule.mutate(input)}
+            >
+              Fix now
             </Button>
           )}
         </div>

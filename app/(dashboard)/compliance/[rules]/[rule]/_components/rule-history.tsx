@@ -30,7 +30,7 @@ export function RuleHistory({ rules, rule, maySeeDiffs }: RuleHistoryProps) {
     <Card flush title="History" note="newest first">
       {data.length === 0 ? (
         <EmptyState icon={History} title="No events yet">
-          Drift, recoveries and applied changes appear here and are retained for 90 days.
+          Failures, recoveries and applied changes appear here and are retained for 90 days.
         </EmptyState>
       ) : (
         <ol className="py-1.5">

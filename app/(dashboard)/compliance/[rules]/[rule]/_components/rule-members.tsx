@@ -17,7 +17,7 @@ interface RuleMembersProps {
   /** Undefined without permission. */
   readonly onWaive: ((what: Waived) => void) | undefined;
   /** Previews remediation; undefined without permission. */
-  readonly onFix: ((what: Waived) => void) | undefined;
+  readonly onFix: ((member: RuleMember) => void) | undefined;
 }
 
 /** Each node's status, with expected and actual values. */

@@ -11,7 +11,7 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import { formatDuration } from '@/common/base/duration';
-import type { RulePage } from '@/common/compliance/compliance-view';
+import type { RuleMember, RulePage } from '@/common/compliance/compliance-view';
 import { RemediateDialog } from './remediate-dialog';
 import { RuleHistory } from './rule-history';
 import { RuleMembers } from './rule-members';
@@ -36,7 +36,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
   useRuleUpdates(undefined, () => void refetch());
   useCopyCall({ title: 'This rule', path: 'compliance.rule', type: 'query', input: asked });
   const [waived, setWaived] = useState<Waived>();
-  const [editedWaiver, setEditedWaiver] = useState<Waived>();
+  const [fixed, setFixed] = useState<RuleMember>();
   return (
     <>
       <PageHeader
@@ -57,16 +57,17 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
         {...asked}
         members={data.members}
         onWaive={mayWaive ? setWaived : undefined}
-        onFix={mayWaive ? setEditedWaiver : undefined}
+        onFix={mayWaive ? setFixed : undefined}
       />
       <WaiverList waivers={data.waivers} mayEnd={mayWaive} onEnded={() => void refetch()} />
       <RuleHistory rules={data.rules} rule={data.rule} maySeeDiffs={mayWaive} />
-      {editedWaiver !== undefined && (
+      {fixed !== undefined && (
         <RemediateDialog
-          {...editedWaiver}
-          rules={data.rules}
+          {...asked}
+          member={fixed}
+          title={data.title ?? data.rule}
           mayEnforce={mayEnforce}
-          onClose={() => setEditedWaiver(undefined)}
+          onClose={() => setFixed(undefined)}
         />
       )}
       {waived !== undefined && (
@@ -93,7 +94,9 @@ function About({ page: { file, type, why } }: { readonly page: RulePage }) {
         <Badge>{type}</Badge>
         <Badge>{file.mode}</Badge>
         <span>every {formatDuration(file.intervalMs)}</span>
-        <span className="font-mono [overflow-wrap:anywhere]">{file.path}</span>
+        <span className="font-mono [overflow-wrap:anywhere]" title={file.path}>
+          {file.id}
+        </span>
       </p>
     </Card>
   );

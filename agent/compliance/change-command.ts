@@ -1,0 +1,140 @@
+import { posix } from 'node:path';
+import { shellQuote } from '@/agent/platform/shell-quote';
+import { compareLines } from '@/common/base/line-difference';
+import { hashOfText } from '@/common/node/text-hash';
+import {
+  type Change,
+  type CommandChange,
+  type DownloadChange,
+  type FileChange,
+  type FileHash,
+  objectOf,
+  type Permissions,
+  TARGET,
+} from './change';
+
+/** POSIX shell commands that make these changes, and stop at the first failure. */
+export function shellCommand(changes: readonly Change[]): string {
+  return changes.flatMap(stepsOf).join(' &&\n');
+}
+
+function stepsOf(change: Change): string[] {
+  const path = shellQuote(objectOf(change));
+  switch (change.is) {
+    case 'command':
+      return commandSteps(change);
+    case 'rights':
+      return permissionSteps(path, change.rights, change.isDirectory);
+    case 'directory':
+      return [
+        `mkdir -p ${path}`,
+        ...permissionSteps(path, { mode: 0o755, ...change.rights }, true),
+      ];
+    case 'link':
+      return [`ln -sfn -- ${shellQuote(change.target)} ${path}`];
+    case 'remove':
+      return [`${change.was.is === 'directory' ? 'rmdir' : 'rm'} ${path}`];
+    case 'file':
+      return fileSteps(change);
+    case 'download':
+      return downloadSteps(change);
+    case 'unpack': {
+      const archive = shellQuote(change.archive);
+      const extract = change.archive.endsWith('.zip')
+        ? `unzip -q -o ${archive} -d`
+        : `tar -x --no-same-owner -f ${archive} -C`;
+      return [`mkdir -p ${path}`, `${extract} ${path}`];
+    }
+    case 'tree':
+      return change.parts.flatMap(stepsOf);
+  }
+}
+
+function commandSteps({ words, target = TARGET, okCodes = [] }: CommandChange): string[] {
+  const command = words.map((word) => shellQuote(word === TARGET ? target : word)).join(' ');
+  const tolerated =
+    okCodes === 'any' ? 'true' : `case $? in ${okCodes.join('|')}) ;; *) false ;; esac`;
+  return [okCodes.length === 0 ? command : `{ ${command} || ${tolerated}; }`];
+}
+
+/** The owner comes first, because changing it clears the setuid bit. */
+function permissionSteps(
+  path: string,
+  { mode, uid, gid }: Permissions,
+  isDirectory = false,
+): string[] {
+  const owner = `${uid ?? ''}${gid === undefined ? '' : `:${gid}`}`;
+  // With fewer than five digits, GNU chmod keeps a directory's setgid bit.
+  const digits = mode?.toString(8).padStart(isDirectory ? 5 : 4, '0');
+  return [
+    ...(owner === '' ? [] : [`chown ${owner} ${path}`]),
+    ...(digits === undefined ? [] : [`chmod ${digits} ${path}`]),
+  ];
+}
+
+function fileSteps(change: FileChange): string[] {
+  const { path, was, check } = change;
+  const validator = check?.map(
+    (word) =>
+      word
+        .split('{file}')
+        .map((part) => part && shellQuote(part))
+        .join('"$new"') || "''",
+  );
+  return [
+    // The edit uses line numbers, so the file must be as it was inspected.
+    was === null
+      ? `test ! -e ${shellQuote(path)}`
+      : hashStep(shellQuote(path), { algorithm: 'sha256', digits: hashOfText(was) }),
+    ...replaceSteps(change, [
+      `{ ${contentCommands(change).join(' && ') || ':'}; } > "$new"`,
+      ...(validator === undefined ? [] : [validator.join(' ')]),
+    ]),
+  ];
+}
+
+function downloadSteps(change: DownloadChange): string[] {
+  const { url, hash } = change;
+  return replaceSteps(change, [
+    `curl -fsSLg -o "$new" ${shellQuote(url)}`,
+    ...(hash === undefined ? [] : [hashStep('"$new"', hash)]),
+  ]);
+}
+
+/** Replaces a file atomically, keeping the attributes that the change omits. */
+function replaceSteps(
+  { path, was, rights }: FileChange | DownloadChange,
+  write: readonly string[],
+): string[] {
+  return [
+    `new=$(mktemp ${shellQuote(posix.join(path, '../.opsbro.XXXXXX'))})`,
+    ...(was === null ? [] : [`cp -a ${shellQuote(path)} "$new"`]),
+    ...permissionSteps('"$new"', was === null ? { mode: 0o644, ...rights } : rights),
+    ...write,
+    `mv -f "$new" ${shellQuote(path)}`,
+  ];
+}
+
+function hashStep(path: string, { algorithm, digits }: FileHash): string {
+  return `printf '%s  %s\\n' ${digits} ${path} | ${algorithm}sum -c`;
+}
+
+/** Prints the new content, copying unchanged lines from the file. */
+function contentCommands({ path, was, content }: FileChange): string[] {
+  const linesOf = (text: string): string[] => text.match(/[^\n]*\n|[^\n]+/g) ?? [];
+  let read = 0;
+  return compareLines(linesOf(was ?? ''), linesOf(content)).flatMap(({ is, lines }) => {
+    if (is === 'added') return [`printf %b ${shellQuote(escaped(lines.join('')))}`];
+    read += lines.length;
+    return is === 'same' ? [`sed -n ${read - lines.length + 1},${read}p ${shellQuote(path)}`] : [];
+  });
+}
+
+const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '\t': '\\t' };
+
+/** A terminal would interpret pasted control characters. */
+function escaped(text: string): string {
+  const octal = (character: string): string =>
+    [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(4, '0')}`).join('');
+  return text.replace(/[\\\p{Cc}\p{Cf}]/gu, (character) => ESCAPES[character] ?? octal(character));
+}
