@@ -9,7 +9,7 @@ import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { RuleMember } from '@/common/compliance/compliance-view';
-import type { EnforcedRules } from '@/common/compliance/reported-plan';
+import type { EnforcedRules, ReportedPlan } from '@/common/compliance/reported-plan';
 import { RulePlan } from './rule-plan';
 
 interface RemediateDialogProps {
@@ -42,7 +42,7 @@ export function RemediateDialog({
   const input = { nodeId, rules, rule };
   const planned = fix.isSuccess ? undefined : plan.data?.find(({ name }) => name === rule);
   const isAllowed = planned?.fix?.refusal === '';
-  const isFileAllowed = !planned?.fix && planned?.planned[0]?.refusal === '';
+  const isFileAllowed = runsOnlyWithFile(planned);
   return (
     <Dialog title={`Fix on ${nodeName}`} onClose={onClose} className="sm:max-w-3xl">
       <div className="flex flex-col gap-5 p-4">
@@ -98,6 +98,10 @@ export function RemediateDialog({
       </div>
     </Dialog>
   );
+}
+
+function runsOnlyWithFile(rule: ReportedPlan[number] | undefined): boolean {
+  return !rule?.fix && rule?.planned[0]?.refusal === '';
 }
 
 /** Each rule's status after the run. */
