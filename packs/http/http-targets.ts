@@ -37,17 +37,19 @@ export function readHttpTargets(
     prepare: (definition) =>
       prepareHttp(
         definition,
-        pickSecrets(secretNamesOf(definition), parameters.text('secrets')),
+        pickSecrets(secretNamesOf(definition), () => parameters.text('secrets')),
         host,
       ),
   });
 }
 
-/** @param text one `NAME=value` per line */
-function pickSecrets(names: readonly string[], text: string): ProbeSecrets {
+/** @param read returns one `NAME=value` per line, and throws if the secrets are withheld */
+function pickSecrets(names: readonly string[], read: () => string): ProbeSecrets {
   return Object.fromEntries(
     names.map((name) => {
-      const line = text.split(/\r?\n/).find((each) => each.startsWith(`${name}=`));
+      const line = read()
+        .split(/\r?\n/)
+        .find((each) => each.startsWith(`${name}=`));
       if (line === undefined)
         throw new Error(`${name} is not defined in the http.secrets parameter`);
       return [name, line.slice(name.length + 1)];
