@@ -136,7 +136,7 @@ export interface RuleFix {
 }
 
 /** A state as people read it. `drifted` also covers rules that never passed. */
-export function stateLabel(state: ComplianceState): string {
+export function stateLabel(state: ComplianceState | 'absent'): string {
   return state === 'drifted' ? 'failing' : state;
 }
 

@@ -1,4 +1,5 @@
 import { formatPlural } from '@/common/base/format';
+import { stateLabel } from '@/common/compliance/compliance';
 import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
 import type { LocationOptions } from '../cli-locations';
 import type { CliTools, JsonOption } from '../define-command';
@@ -39,7 +40,7 @@ function changesOf(preview: PackPreview): string[] {
       `  check ${check}: ${before} → ${after} ${output}`.trimEnd(),
     ),
     ...rules.flatMap(({ rules: file, rule, before, after, reason, changes }) => [
-      `  rule ${file}, ${rule}: ${before} → ${after} ${reason}`.trimEnd(),
+      `  rule ${file}, ${rule}: ${stateLabel(before)} → ${stateLabel(after)} ${reason}`.trimEnd(),
       ...changes.flatMap(({ text, diff, refusal }) => [
         `    ${text}${refusal === '' ? '' : ` (blocked: ${refusal})`}`,
         ...(diff === '' ? [] : diff.split('\n').map((line) => `      ${line}`)),

@@ -3,6 +3,7 @@ import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
+import { stateLabel } from '@/common/compliance/compliance';
 import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
 import type { PackDraft } from '@/common/packs/pack-revision';
 
@@ -74,7 +75,8 @@ function Changes({ preview }: { readonly preview: PackPreview }) {
       ))}
       {rules.map(({ rules: file, rule, before, after, reason, changes }) => (
         <li key={`${file} ${rule}`}>
-          Rule {rule} of {file}: {before} → <strong>{after}</strong> {reason}
+          Rule {rule} of {file}: {stateLabel(before)} → <strong>{stateLabel(after)}</strong>{' '}
+          {reason}
           {changes.map(({ text, diff, refusal }) => (
             <div key={text}>
               {text}
