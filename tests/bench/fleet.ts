@@ -1,9 +1,9 @@
 /**
- * A simulated fleet on one server, with real connections and reports of 50 series per host every
- * ten seconds. Pages are loaded during the run, and every acknowledged sample is verified at the
- * end.
+ * A simulated fleet on one server, with real connections. Each host replays the series, checks
+ * and inventory of a real agent, which is first recorded for seven minutes. `--recording FILE` keeps
+ * that for later runs. Pages are loaded meanwhile, and every acknowledged sample is verified.
  *
- *     npm run bench:fleet -- --agents 5000 --minutes 30
+ *     npm run bench:fleet -- --agents 2000 --minutes 3
  *
  * Equivalent to `npm run bench -- fleet`. `--postgres` uses Debian's PostgreSQL instead of the
  * embedded database, and `--profile` writes a server CPU profile to a folder. Exits with 1 if an
@@ -12,7 +12,7 @@
  * The server holds the current hour in memory. With `--past`, each host first backfills that hour,
  * so a run that starts at twenty to the hour covers peak memory and sealing.
  */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -24,18 +24,20 @@ import { startBenchPostgres } from './bench-postgres';
 import { type BenchServer, startBenchServer } from './bench-server';
 import { firstAccount } from './first-account';
 import { type FleetProcess, startFleet } from './fleet/fleet-process';
-import { REPORT_EVERY_MS, SERIES_PER_AGENT } from './fleet/fleet-values';
 import { openPages } from './fleet/page-times';
 import { type ReadBack, readBack } from './fleet/read-back';
+import { recordAgent } from './fleet/record-agent';
+import { readRecording, START_UP_MS } from './fleet/recording';
 import { percentile } from './percentile';
 import { cpuSeconds, memoryBytes } from './process-meter';
 
 const { values } = parseArgs({
   options: {
-    agents: { type: 'string', default: '5000' },
-    minutes: { type: 'string', default: '30' },
+    agents: { type: 'string', default: '2000' },
+    minutes: { type: 'string', default: '3' },
     postgres: { type: 'boolean', default: false },
     past: { type: 'boolean', default: false },
+    recording: { type: 'string' },
     profile: { type: 'string' },
   },
 });
@@ -48,9 +50,13 @@ const MIB = 1024 * 1024;
 
 async function main(): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-fleet-'));
+  const file = values.recording ?? join(work, 'recording');
+  if (!existsSync(file)) await recordAgent(join(work, 'recorded'), file);
+  const recording = readRecording(file);
+  say(`${recording.series.length} series per agent`);
   const postgres = values.postgres ? startBenchPostgres() : undefined;
   const url = postgres?.url('source');
-  const fleet = await startFleet(Number(values.agents), values.past);
+  const fleet = await startFleet(Number(values.agents), values.past, file);
   const directory = join(work, 'server');
   const server = await startBenchServer(directory, {
     environment: url === undefined ? {} : { DATABASE_URL: url },
@@ -70,7 +76,7 @@ async function main(): Promise<void> {
     const database = await openDatabase({
       ...{ directory: pg, url, clock: systemClock, log: new QuietLog(), statementLimitMs: 300_000 },
     });
-    const found = await readBack(database, acknowledged);
+    const found = await readBack(database, acknowledged, recording);
     await database.close();
     tell(found);
   } finally {
@@ -105,9 +111,10 @@ async function run(server: BenchServer, fleet: FleetProcess, cookie: string): Pr
     await sleep(250);
   }
   say(`all connected after ${seconds(startedMs)} s`);
-  // The last agents to connect send their backlog within one interval.
-  await sleep(2 * REPORT_EVERY_MS);
-  await fleet.look();
+  await watch(server, fleet, START_UP_MS / 60_000);
+  for (let turns = 0; turns < 60 && (await fleet.look()).waiting > publicKeys.length / 4; turns++)
+    await watch(server, fleet, 0.1);
+  say(`measuring after ${seconds(startedMs)} s`);
   for (let left = Number(values.minutes); left > 0; left -= SUMMARY_MINUTES) {
     await measure(server, fleet, cookie, Math.min(left, SUMMARY_MINUTES));
   }
@@ -146,7 +153,7 @@ async function watch(
     const line = [
       `${seconds(startedMs).padStart(6)} s`,
       `${connected} connected`,
-      `${Math.round((tookMs.length * SERIES_PER_AGENT) / elapsedSeconds)} samples/s`,
+      `${Math.round(tookMs.length / elapsedSeconds)} reports/s`,
       `p99 ${Math.round(percentile(tookMs, 0.99))} ms`,
       `${waiting} waiting`,
       `CPU ${Math.round(((cpu - cpuBefore) / elapsedSeconds) * 100)} %`,

@@ -19,11 +19,12 @@ export interface FleetLook {
   readonly tookMs: readonly number[];
 }
 
-/** A line of the fleet's output file: the timestamps of acknowledged samples. */
+/** A line of the fleet's output file: how much of an agent's replay was acknowledged. */
 export interface Acknowledged {
   readonly agent: number;
   readonly nodeId: string;
-  readonly atMs: readonly number[];
+  readonly startMs: number;
+  readonly frames: number;
 }
 
 export interface FleetProcess {
@@ -46,9 +47,13 @@ const ROOMY = [
  * Starts simulated hosts in a separate process, to keep their cost apart from the server's.
  * @param hasPast whether each first backfills the current hour
  */
-export async function startFleet(agents: number, hasPast = false): Promise<FleetProcess> {
+export async function startFleet(
+  agents: number,
+  hasPast: boolean,
+  recording: string,
+): Promise<FleetProcess> {
   const program = fileURLToPath(new URL('./fleet-program.ts', import.meta.url));
-  const child = fork(program, [String(agents), String(hasPast)], {
+  const child = fork(program, [String(agents), String(hasPast), recording], {
     execArgv: [...process.execArgv, ...ROOMY],
   });
   child.once('exit', (code) => {

@@ -1,8 +1,12 @@
 import { createWriteStream } from 'node:fs';
 import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { HOUR_MS } from '@/common/base/duration';
+import { REPORT_LIMITS } from '@/common/protocol/report';
+import { frameLength } from '@/common/protocol/sample-frame';
 import type { Acknowledged, FleetLook, FleetRequest } from './fleet-process';
 import { REPORT_EVERY_MS } from './fleet-values';
+import { readRecording, replay, START_UP_MS } from './recording';
 import { SimulatedAgent } from './simulated-agent';
 import type { FleetServer } from './simulated-link';
 
@@ -14,15 +18,16 @@ let tookMs: number[] = [];
 let troubles: string[] = [];
 let isReporting = true;
 const hasPast = process.argv[3] === 'true';
+const recording = readRecording(process.argv[4]);
 
 const agents = Array.from({ length: Number(process.argv[2]) }, (_, number) => {
   return new SimulatedAgent(number, (ms) => tookMs.push(ms));
 });
 
 function connect(server: FleetServer): void {
-  for (const agent of agents) {
-    void agent.connect(server, (reason) => troubles.push(reason));
-    void keepReporting(agent, performance.now() + Math.random() * REPORT_EVERY_MS);
+  for (const [number, agent] of agents.entries()) {
+    void agent.connect(server, recording.series, (reason) => troubles.push(reason));
+    void keepReporting(agent, number);
   }
 }
 
@@ -30,15 +35,27 @@ function connect(server: FleetServer): void {
  * Keeps a fixed phase, like a real agent. Scheduling from the last report would permanently
  * synchronise more agents at each process pause. An agent reports only after it has connected.
  */
-async function keepReporting(agent: SimulatedAgent, firstMs: number): Promise<void> {
-  let isFirst = true;
-  for (let dueMs = firstMs; ; dueMs += REPORT_EVERY_MS) {
-    await sleep(Math.ceil(dueMs - performance.now()));
+async function keepReporting(agent: SimulatedAgent, number: number): Promise<void> {
+  await sleep(Math.random() * REPORT_EVERY_MS);
+  while (!agent.isConnected) await sleep(REPORT_EVERY_MS);
+  agent.startMs =
+    Date.now() -
+    (hasPast ? Math.floor((Date.now() % HOUR_MS) / REPORT_EVERY_MS) * REPORT_EVERY_MS : 0);
+  const joinedMs = Date.now();
+  const frames = [];
+  for (const report of replay(recording, number, agent.startMs)) {
+    frames.push(...report.frames);
+    const isBackfill = report.atMs > agent.startMs + START_UP_MS && report.atMs < joinedMs;
+    if (isBackfill && hasRoom(frames)) continue;
+    await sleep(Math.max(0, report.atMs - Date.now()));
     if (!isReporting) return;
-    if (isFirst && !agent.isConnected) continue;
-    agent.report(isFirst && hasPast);
-    isFirst = false;
+    agent.report({ ...report, frames: frames.splice(0) });
   }
+}
+
+function hasRoom(frames): boolean {
+  const samples = frames.reduce((sum, frame) => sum + frameLength(frame), 0);
+  return frames.length < 0.8 * REPORT_LIMITS.frames && samples < 0.8 * REPORT_LIMITS.samples;
 }
 
 function look(): FleetLook {
@@ -58,8 +75,8 @@ async function finish(path: string): Promise<void> {
     await sleep(100);
   }
   const file = createWriteStream(path);
-  for (const [agent, { link, acknowledgedMs }] of agents.entries()) {
-    const line: Acknowledged = { agent, nodeId: link.nodeId, atMs: acknowledgedMs };
+  for (const [agent, { link, startMs, acknowledgedFrames }] of agents.entries()) {
+    const line: Acknowledged = { agent, nodeId: link.nodeId, startMs, frames: acknowledgedFrames };
     file.write(`${JSON.stringify(line)}\n`);
   }
   await finished(file.end());

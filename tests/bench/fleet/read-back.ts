@@ -1,12 +1,14 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { NO_SAMPLES, type Samples } from '@/common/metrics/series/samples';
+import { seriesKey } from '@/common/base/metric';
+import { NO_SAMPLES } from '@/common/metrics/series/samples';
 import { systemClock } from '@/common/node/system-clock';
+import { eachSample } from '@/common/protocol/sample-frame';
 import type { Database } from '@/server/db/database';
 import { createSampleStore, type SampleStore } from '@/server/metrics/storage/sample-store';
 import { QuietLog } from '../../support/quiet-log';
 import type { Acknowledged } from './fleet-process';
-import { fleetValue, metricOf, SERIES_PER_AGENT } from './fleet-values';
+import { type Recording, replay } from './recording';
 
 export interface ReadBack {
   acknowledged: number;
@@ -17,12 +19,16 @@ export interface ReadBack {
 }
 
 /** Reads every acknowledged sample of a fleet from the database of a server that has ended. */
-export async function readBack(database: Database, file: string): Promise<ReadBack> {
+export async function readBack(
+  database: Database,
+  file: string,
+  recording: Recording,
+): Promise<ReadBack> {
   const store = createSampleStore({ database, clock: systemClock, log: new QuietLog() });
   await store.open();
   const found: ReadBack = { acknowledged: 0, missing: 0, wrong: 0 };
   for await (const line of createInterface({ input: createReadStream(file) })) {
-    await compare(database, store, JSON.parse(line) as Acknowledged, found);
+    await compare(database, store, JSON.parse(line) as Acknowledged, { found, recording });
   }
   await store.close();
   return found;
@@ -31,26 +37,34 @@ export async function readBack(database: Database, file: string): Promise<ReadBa
 async function compare(
   database: Database,
   store: SampleStore,
-  { agent, nodeId, atMs }: Acknowledged,
-  found: ReadBack,
+  { agent, nodeId, startMs, frames: count }: Acknowledged,
+  { found, recording }: { found: ReadBack; recording: Recording },
 ): Promise<void> {
-  const { rows } = await database.query<{ id: number; metric: string }>(
-    'SELECT id, metric FROM "Series" WHERE "nodeId" = $1',
-    [nodeId],
-  );
-  const idOf = new Map(rows.map(({ id, metric }) => [metric, id]));
-  const ids = rows.map(({ id }) => id);
-  const stored = await store.samples(ids, atMs[0] ?? 0, (atMs.at(-1) ?? 0) + 1);
-  for (let slot = 0; slot < SERIES_PER_AGENT; slot += 1) {
-    const valueAt = new Map(pairs(stored.get(idOf.get(metricOf(slot)) ?? -1)));
-    found.acknowledged += atMs.length;
-    found.missing += atMs.filter((one) => !valueAt.has(one)).length;
-    found.wrong += atMs.filter((one) => {
-      return valueAt.has(one) && valueAt.get(one) !== fleetValue(agent, slot, one);
-    }).length;
+  const { rows } = await database.query('SELECT id, key FROM "Series" WHERE "nodeId" = $1', [
+    nodeId,
+  ]);
+  const idOf = new Map(rows.map(({ id, key }) => [key, id]));
+  const frames = [];
+  for (const report of replay(recording, agent, startMs)) {
+    if (frames.length >= count) break;
+    frames.push(...report.frames);
   }
-}
-
-function pairs({ times, values }: Samples = NO_SAMPLES): [number, number][] {
-  return Array.from(times, (atMs, index) => [atMs, values[index] ?? Number.NaN]);
+  frames.sort((a, b) => a.atMs - b.atMs);
+  const stored = await store.samples(
+    [...idOf.values()],
+    frames[0]?.atMs ?? 0,
+    (frames.at(-1)?.atMs ?? 0) + 1,
+  );
+  const cursors = [];
+  for (const series of recording.series)
+    cursors[series.slot] = { ...(stored.get(idOf.get(seriesKey(series))) ?? NO_SAMPLES), at: 0 };
+  for (const frame of frames) {
+    eachSample(frame, (slot, value) => {
+      const cursor = cursors[slot];
+      while (cursor.times[cursor.at] < frame.atMs) cursor.at += 1;
+      found.acknowledged += 1;
+      if (cursor.times[cursor.at] !== frame.atMs) found.missing += 1;
+      else if (cursor.values[cursor.at] !== value) found.wrong += 1;
+    });
+  }
 }

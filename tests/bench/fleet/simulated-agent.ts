@@ -1,13 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ServerLink } from '@/agent/uplink/server-link';
-import { HOUR_MS } from '@/common/metrics/series/roll-up';
 import { systemClock } from '@/common/node/system-clock';
-import { REPORT_LIMITS, type Report } from '@/common/protocol/report';
-import { packFrame } from '@/common/protocol/sample-frame';
-import { fleetValue, REPORT_EVERY_MS, SERIES_PER_AGENT, seriesOf } from './fleet-values';
+import type { Announcement, Report } from '@/common/protocol/report';
 import { type FleetServer, SimulatedLink } from './simulated-link';
 
-const SLOTS = Array.from({ length: SERIES_PER_AGENT }, (_, slot) => slot);
 const RETRY_MS = 1_000;
 
 /**
@@ -26,18 +22,17 @@ function subscribe(link: ServerLink): void {
 
 /** A simulated agent. Unacknowledged reports are buffered and resent. */
 export class SimulatedAgent {
-  /** Timestamps of acknowledged samples. */
-  readonly acknowledgedMs: number[] = [];
+  acknowledgedFrames = 0;
+  /** The time of its first report. */
+  startMs = 0;
   isConnected = false;
   readonly link: SimulatedLink;
-  readonly #number: number;
   readonly #waiting: Report[] = [];
   readonly #onAcknowledged: (tookMs: number) => void;
   #isSending = false;
 
   /** @param onAcknowledged receives the time from report creation to acknowledgement */
   constructor(number: number, onAcknowledged: (tookMs: number) => void) {
-    this.#number = number;
     this.#onAcknowledged = onAcknowledged;
     this.link = new SimulatedLink(`fleet-${String(number).padStart(5, '0')}`);
   }
@@ -47,8 +42,11 @@ export class SimulatedAgent {
   }
 
   /** Stays connected for as long as the process lives. */
-  async connect(server: FleetServer, onTrouble: (reason: string) => void): Promise<never> {
-    const series = SLOTS.map((slot) => ({ slot, ...seriesOf(slot) }));
+  async connect(
+    server: FleetServer,
+    series: Announcement['series'],
+    onTrouble: (reason: string) => void,
+  ): Promise<never> {
     for (;;) {
       try {
         const connection = await this.link.open(server);
@@ -65,21 +63,9 @@ export class SimulatedAgent {
     }
   }
 
-  /**
-   * Closes a report with a sample of every series.
-   * @param withPast also backfill the current hour
-   */
-  report(withPast: boolean): void {
-    const nowMs = Math.round(systemClock.wallMs());
-    const past = withPast ? Math.floor((nowMs % HOUR_MS) / REPORT_EVERY_MS) : 0;
-    const frames = Array.from({ length: past + 1 }, (_, place) => {
-      const atMs = nowMs - (past - place) * REPORT_EVERY_MS;
-      const values = SLOTS.map((slot) => fleetValue(this.#number, slot, atMs));
-      return packFrame(atMs, SLOTS, values);
-    });
-    while (frames.length > 0) {
-      this.#waiting.push(this.link.reportOf(frames.splice(0, REPORT_LIMITS.frames), nowMs));
-    }
+  report(recorded: Report): void {
+    const { epoch, sequence } = this.link.reportOf([], recorded.atMs);
+    this.#waiting.push({ ...recorded, epoch, sequence });
     void this.#send();
   }
 
@@ -94,7 +80,7 @@ export class SimulatedAgent {
       if (answer.kind === 'refused') throw new Error(`a report was refused: ${answer.reason}`);
       if (answer.kind === 'taken') {
         this.#waiting.shift();
-        this.acknowledgedMs.push(...next.frames.map(({ atMs }) => atMs));
+        this.acknowledgedFrames += next.frames.length;
         this.#onAcknowledged(systemClock.wallMs() - next.atMs);
       } else await sleep(RETRY_MS);
     }

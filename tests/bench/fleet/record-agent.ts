@@ -1,0 +1,55 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { serialize } from 'node:v8';
+import { WebSocket, WebSocketServer } from 'ws';
+import { wire } from '@/common/protocol/wire';
+import { startBenchServer } from '../bench-server';
+import { LOOP_MS, START_UP_MS } from './recording';
+
+/** Saves everything that a default agent on this host announces and reports. */
+export async function recordAgent(directory: string, file: string): Promise<void> {
+  const server = await startBenchServer(directory);
+  const series = new Map();
+  const reports = new Map();
+  const proxy = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  proxy.on('connection', (agent, { url }) => {
+    const upstream = new WebSocket(`${server.url.replace('http', 'ws')}${url}`);
+    const opened = once(upstream, 'open');
+    upstream.on('message', (data, binary) => agent.send(data, { binary }));
+    agent.on('close', () => upstream.terminate());
+    agent.on('message', async (data, binary) => {
+      for (const { params } of binary ? [wire.decode(data)].flat() : []) {
+        if (params?.path === 'report') reports.set(params.input.sequence, params.input);
+        if (params?.path === 'announce')
+          for (const one of params.input.series) series.set(one.slot, one);
+      }
+      await opened;
+      upstream.send(data, { binary });
+    });
+  });
+  await once(proxy, 'listening');
+  const data = join(directory, 'agent');
+  await server.enrol(data);
+  const uplink = [
+    '--server',
+    `ws://127.0.0.1:${proxy.address().port}/agent`,
+    '--server-key',
+    server.serverKey,
+  ];
+  const agent = spawn(
+    process.execPath,
+    ['dist/agent/opsbro.mjs', 'agent', 'start', '--data', data, ...uplink],
+    { stdio: ['ignore', 'ignore', 'inherit'] },
+  );
+  await sleep(START_UP_MS + LOOP_MS + 15_000);
+  const recording = { series: [...series.values()], reports: [...reports.values()] };
+  agent.kill();
+  await once(agent, 'exit');
+  proxy.close();
+  await server.stop();
+  if (recording.reports.length === 0) throw new Error('the agent reported nothing');
+  writeFileSync(file, serialize(recording));
+}
