@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createConsoleClient } from '@/server/api/console/console-client';
 import { launch } from '../e2e/support/launched';
-import { freePort } from '../support/free-port';
+import { freePort } from '../upgrade/support/processes';
 import { cpuSeconds, memoryBytes } from './process-meter';
 
 const count = Number(process.argv[2] ?? 2_000);

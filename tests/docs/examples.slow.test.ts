@@ -66,7 +66,7 @@ test('the server deploys the packs with their monitors', async () => {
   await api.packs.push({ scope: 'global', base: 0, reason: 'Examples', changes });
   await expect
     .poll(async () => (await api.monitors.list()).map(({ name }) => name).sort())
-    .toEqual(['nightly-backup', 'shop']);
+    .toEqual(['nightly-backup', 'orders-api', 'shop']);
 });
 
 test('the client script creates one channel and one route, however often it runs', async () => {

@@ -35,7 +35,7 @@ const certificate = (days: number) =>
     validToMs: Date.now() + days * DAY_MS,
   });
 const site = createServer(async (request, response) => {
-  if (request.url === '/hook') messages.push(await json(request));
+  if (request.url === '/hook') messages.push((await json(request)).data);
   if (request.url === '/health' && request.headers.authorization !== `Bearer ${TOKEN}`)
     response.statusCode = 401;
   response.end(JSON.stringify({ status: isHealthy ? 'UP' : 'DOWN' }));
@@ -248,10 +248,7 @@ test('pasted CSV is previewed with errors by line, then filtered, paused and clo
 test('removing a node names the monitors that need it', async () => {
   await page.goto(`${launched.url}/nodes`);
   await page.getByRole('link', { name: hostname(), exact: true }).first().click();
-  await open(
-    page.getByRole('button', { name: /^(More )?actions/i }).first(),
-    page.getByRole('menu'),
-  );
+  await open(button('Node actions'), page.getByRole('menu'));
   await page.getByRole('menuitem', { name: 'Remove' }).click();
   await dialog().getByText('This node is needed to probe 36 monitors.').waitFor();
   await dialog().getByRole('link', { name: 'Bastion' }).waitFor();

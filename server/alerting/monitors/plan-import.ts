@@ -16,6 +16,11 @@ export function planImport(
   text: string,
   existing: readonly Pick<DeployedMonitor, 'name' | 'definition'>[],
 ): ImportedLine[] {
+  if (/[\0\uFFFD]/.test(text))
+    throw new AppError(
+      'INVALID',
+      'The text has unreadable characters. Save the file as UTF-8, or paste its content.',
+    );
   const lines = importLines(text);
   if (lines.length > MONITORS_MAX)
     throw new AppError(

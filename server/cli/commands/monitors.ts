@@ -1,9 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import { text as readText } from 'node:stream/consumers';
 import { z } from 'zod';
 import { AppError, messageOf } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import { targetOf } from '@/common/monitoring/monitor-label';
+import { decodeTextFile } from '@/common/node/decode-text-file';
 import { type Command, defineCommand } from '../define-command';
 import { flag, SERVER_OPTIONS } from '../options';
 
@@ -100,7 +100,9 @@ async function readInput(file: string): Promise<string> {
       throw new AppError('INVALID', 'Expected input from a pipe or file. Append < FILE.');
     return readText(process.stdin);
   }
-  return readFile(file, 'utf8').catch((error: unknown) => {
+  try {
+    return decodeTextFile(file);
+  } catch (error) {
     throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}`);
-  });
+  }
 }
