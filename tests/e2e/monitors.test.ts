@@ -141,6 +141,7 @@ beforeAll(async () => {
   await api.channels.save.mutate({
     name: 'ops',
     kind: 'webhook',
+    terms: {},
     values: { address: `http://${at(site)}/hook` },
   });
 });

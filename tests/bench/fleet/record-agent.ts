@@ -14,6 +14,11 @@ export async function recordAgent(directory: string, file: string): Promise<void
   const server = await startBenchServer(directory);
   const series = new Map();
   const reports = new Map();
+  const record = ({ params }) => {
+    if (params?.path === 'report') reports.set(params.input.sequence, params.input);
+    if (params?.path === 'announce')
+      for (const one of params.input.series) series.set(one.slot, one);
+  };
   const proxy = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   proxy.on('connection', (agent, { url }) => {
     const upstream = new WebSocket(`${server.url.replace('http', 'ws')}${url}`);
@@ -21,11 +26,7 @@ export async function recordAgent(directory: string, file: string): Promise<void
     upstream.on('message', (data, binary) => agent.send(data, { binary }));
     agent.on('close', () => upstream.terminate());
     agent.on('message', async (data, binary) => {
-      for (const { params } of binary ? [wire.decode(data)].flat() : []) {
-        if (params?.path === 'report') reports.set(params.input.sequence, params.input);
-        if (params?.path === 'announce')
-          for (const one of params.input.series) series.set(one.slot, one);
-      }
+      if (binary) [wire.decode(data)].flat().forEach(record);
       await opened;
       upstream.send(data, { binary });
     });
