@@ -86,7 +86,7 @@ export function configText(sections: object): string {
  { stored: true } keeps a secret. To set one, use { env: NAME } or { file: PATH }.`;
   visit(document, {
     Map(_, node) {
-      node.flow = node.has('stored');
+      node.flow = node.items.length === 0 || node.has('stored');
     },
     Seq(_, node) {
       node.flow = node.items.every(isScalar);

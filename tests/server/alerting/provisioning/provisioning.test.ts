@@ -51,6 +51,7 @@ test('a dry run predicts the changes, which are audited and made only once', asy
   expect(await apply(EXAMPLE)).toEqual({ ...plan, dryRun: false });
   expect(await actions(EXAMPLE, { prune: true })).toEqual([]);
   expect(await actions(await exported(), { prune: true })).toEqual([]);
+  expect(await exported()).toContain('match: {}');
   expect(await auditLog()).toHaveLength(length + 6);
   expect(await server.services.audit.verify()).toMatchObject({ ok: true, headMatches: true });
   expect(await api().silences.list()).toMatchObject([
