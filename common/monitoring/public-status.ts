@@ -24,6 +24,11 @@ export interface PublicPeriod {
   readonly endMs: number | null;
 }
 
+export interface PublicOutage extends PublicPeriod {
+  /** It ended because the monitor was paused, so no recovery was observed. */
+  readonly isPaused: boolean;
+}
+
 export interface PublicComponent {
   readonly label: string;
   readonly state: PublicState;
@@ -42,7 +47,7 @@ export interface PublicStatus {
   /** Open incident notes, and those resolved in the last 14 days. */
   readonly notes: readonly PublicNote[];
   /** Outages of the last 14 days, newest first. */
-  readonly incidents: readonly PublicPeriod[];
+  readonly incidents: readonly PublicOutage[];
   /** Current maintenance, and that of the next 14 days. */
   readonly maintenance: readonly PublicMaintenance[];
 }

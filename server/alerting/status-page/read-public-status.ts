@@ -4,7 +4,7 @@ import { availablePercent } from '@/common/monitoring/availability';
 import type { IncidentNote } from '@/common/monitoring/incident-note';
 import {
   type PublicComponent,
-  type PublicPeriod,
+  type PublicOutage,
   type PublicStatus,
   worstState,
 } from '@/common/monitoring/public-status';
@@ -70,17 +70,24 @@ function affects({ components }: IncidentNote, service: Service): boolean {
 }
 
 /** The limit never hides an ongoing outage. */
-function recentOutages(services: readonly Service[], nowMs: number): PublicPeriod[] {
+function recentOutages(services: readonly Service[], nowMs: number): PublicOutage[] {
   return services
     .flatMap(({ label, history }) => {
       if (history === undefined) return [];
       const outages = outagesOf(history.spans, history.maintenance, history.status.checkedMs);
-      return outages.map(({ startMs, endMs }) => ({ label, startMs, endMs }));
+      return outages.map(({ startMs, endMs }) => ({ label, startMs, endMs, history }));
     })
     .filter(({ endMs }) => endMs === null || endMs > nowMs - NOTICE_MS)
     .sort((a, b) => (b.endMs ?? nowMs) - (a.endMs ?? nowMs))
     .filter(({ endMs }, index) => endMs === null || index < PERIODS_MAX)
-    .sort((a, b) => b.startMs - a.startMs);
+    .sort((a, b) => b.startMs - a.startMs)
+    .map(({ history, ...outage }) => {
+      const next = history.spans.find(
+        ({ fromMs, state }) =>
+          fromMs > outage.startMs && ['ok', 'warning', 'pending'].includes(state),
+      );
+      return { ...outage, isPaused: next?.state === 'pending' };
+    });
 }
 
 /** A monitor's warning, such as an expiring certificate, is for operators: the service works. */

@@ -51,7 +51,8 @@ function entriesOf({ notes, incidents, maintenance }: PublicStatus): Entry[] {
       })),
     ),
     ...incidents.map((outage) => {
-      const event = outage.endMs === null ? 'Outage' : 'Outage ended';
+      const ending = outage.isPaused ? 'Monitoring paused' : 'Outage ended';
+      const event = outage.endMs === null ? 'Outage' : ending;
       return {
         id: `${event}-${outage.startMs}-${outage.label}`,
         title: `${event}: ${outage.label}`,

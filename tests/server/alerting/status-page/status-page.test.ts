@@ -132,6 +132,21 @@ test('the feed has updates, outages and maintenance as text, and is stable over 
   clock.jumpWall(-60_000);
 });
 
+test.each([
+  ['pending', 'pending', 'Monitoring paused'],
+  ['stale', 'pending', 'Monitoring paused'],
+  ['stale', 'unknown', 'Outage'],
+  ['unknown', 'critical', 'Outage'],
+  ['ok', 'pending', 'Outage ended'],
+])('an outage followed by %s and %s is announced as %s', async (second, third, title) => {
+  await seed('role:web.api', {
+    '2026-04-01': 'critical',
+    '2026-04-02': second,
+    '2026-04-03': third,
+  });
+  expect(await (await get('feed.atom')).text()).toContain(`<title>${title}: API</title>`);
+});
+
 test('badges can be embedded, and exist only for what is published', async () => {
   for (const name of ['role:web.api', 'internal']) await seed(name, { '2026-04-01': 'ok' });
   const badge = await get('badge.svg?service=API');
