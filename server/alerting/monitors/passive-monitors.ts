@@ -1,4 +1,5 @@
 import type { Clock } from '@/common/base/clock';
+import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { HeartbeatMonitor } from '@/common/monitoring/monitor';
 import { monitorLabel } from '@/common/monitoring/monitor-label';
 import {
@@ -46,6 +47,7 @@ interface CachedResult {
 export class PassiveMonitors {
   readonly #deps: PassiveMonitorsDeps;
   readonly #recorder: MonitorRecorder;
+  readonly #startedMs: number;
   /** When reported failures stop firing. In memory, so that server downtime does not count. */
   readonly #heldUntilMs = new Map<string, number>();
   /** Cron schedules are too slow to evaluate in every round. */
@@ -54,6 +56,7 @@ export class PassiveMonitors {
   constructor(deps: PassiveMonitorsDeps, recorder: MonitorRecorder) {
     this.#deps = deps;
     this.#recorder = recorder;
+    this.#startedMs = deps.clock.nowMs();
   }
 
   async evaluate(monitors: readonly DeployedMonitor[]): Promise<void> {
@@ -75,8 +78,13 @@ export class PassiveMonitors {
     const { database, clock } = this.#deps;
     const roles = await createRoleStore(database).list(clock.wallMs());
     const current = new Map(roles.map((role) => [ROLE_PREFIX + role.id, role]));
-    for (const name of new Set([...current.keys(), ...this.#recorder.measuredRoles()]))
-      this.#record({ name, definition: null }, roleResult(current.get(name)));
+    // After a server outage, healthy members look stale until their agents reconnect.
+    const awaitsAgents = clock.nowMs() - this.#startedMs < RETURN_MS_MAX;
+    for (const name of new Set([...current.keys(), ...this.#recorder.measuredRoles()])) {
+      const role = current.get(name);
+      if (awaitsAgents && role !== undefined && role.silent > 0) continue;
+      this.#record({ name, definition: null }, roleResult(role));
+    }
   }
 
   #resultOf(

@@ -1,5 +1,7 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { RoleDescriptor } from '@/common/monitoring/role';
+import { PassiveMonitors } from '@/server/alerting/monitors/passive-monitors';
 import { FakeClock } from '../../../support/fake-clock';
 import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
 import { addDocument } from '../../fleet/groups/reported-documents';
@@ -113,3 +115,20 @@ test.each(['web.nothing', 'odd.form', '*'])(
     });
   },
 );
+
+test('after a server outage, a role is down only once its agents have had time to reconnect', async () => {
+  const restarted = new FakeClock(clock.wallMs() + 3_600_000);
+  const record = vi.fn();
+  const recorder = { record, measuredRoles: () => [], status: () => undefined };
+  const passive = new PassiveMonitors(
+    { database: server.database, clock: restarted } as never,
+    recorder as never,
+  );
+  const states = async () => {
+    await passive.evaluateRoles();
+    return record.mock.calls.map(([, result]) => result.state);
+  };
+  expect(await states()).toEqual([]);
+  await restarted.advance(RETURN_MS_MAX);
+  expect(await states()).toContain('critical');
+});
