@@ -24,7 +24,7 @@ export interface ChannelTestDeps {
   readonly database: Sql;
   readonly entries: TimelineStore;
   readonly audit: AuditService;
-  readonly bus: Bus;
+  readonly bus: Pick<Bus, 'publish'>;
   readonly clock: Clock;
   readonly seal: SecretCipher;
   readonly courier: ChannelSender;
