@@ -77,7 +77,7 @@ export const REPORT_COLUMNS: Readonly<Record<string, (row: AvailabilityRow) => s
   Coverage: (row) => (row.coveragePercent === null ? NOT_KNOWN : percentText(row.coveragePercent)),
 };
 
-/** A header and a line per row. Percentages are rounded down, as on the page. */
+/** A header and a line per row. Percentages are rounded down to three decimals. */
 export function reportCsvRows({
   month,
   timeZone,
@@ -85,7 +85,7 @@ export function reportCsvRows({
   rows,
 }: AvailabilityReport): Cell[][] {
   const percent = (value: number | null): Cell =>
-    value === null ? null : Number.parseFloat(percentText(value));
+    value === null ? null : Math.floor(value * 1_000) / 1_000;
   const columns: Readonly<Record<string, (row: AvailabilityRow) => Cell>> = {
     month: () => month,
     time_zone: () => timeZone,
