@@ -1,4 +1,5 @@
 import type { SilenceSpan } from '@/common/alerting/engine/silence-calendar';
+import { DAY_MS } from '@/common/base/duration';
 import { type Availability, availabilityOf } from '@/common/monitoring/availability';
 import type { CheckSpan } from '@/common/monitoring/check-span';
 import type { MonitorStatus } from '@/common/monitoring/monitor-view';
@@ -7,7 +8,6 @@ import { findPastMaintenance } from '../silences/silence-store';
 import { monitorMaintenance } from './monitor-maintenance';
 import { findMonitorSpans, findMonitors } from './monitor-store';
 
-export const DAY_MS = 86_400_000;
 export const HISTORY_DAYS = 90;
 /** How far the status page looks back for outages and ahead for maintenance. */
 export const NOTICE_MS = 14 * DAY_MS;
