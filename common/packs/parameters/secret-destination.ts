@@ -78,7 +78,7 @@ function possibleTargets(definitions: ReadonlyMap<string, ParameterDefinition>):
 /** Options that affect neither the request nor the text reported from its response. */
 const HARMLESS_OPTION = /^(?:name|expect|timeout|slow)=/;
 
-function referringEntries(list: unknown): string[] {
+export function referringEntries(list: unknown): string[] {
   return [list ?? []]
     .flat()
     .map((line) =>

@@ -3,6 +3,7 @@ import type { LayeredParameters } from '@/common/packs/parameters/layered-parame
 import { matchingScopes } from '@/common/packs/parameters/parameter-scope';
 import {
   changedTargets,
+  referringEntries,
   type SecretDestination,
   secretDestination,
   withheldText,
@@ -39,6 +40,8 @@ export interface SecretAssignment {
   readonly secret: StoredSecret;
   /** Why it is withheld; empty if it is not. */
   readonly problem: string;
+  /** For a secret that targets refer to: their list, and whether a deployed entry does. */
+  readonly reference?: { readonly list: string; readonly exists: boolean } | undefined;
 }
 
 /** @param only by default all active nodes */
@@ -58,11 +61,25 @@ export async function assignSecrets(sql: Sql, only?: PackNode): Promise<SecretAs
       const revisions = { global: ofGlobal.get(node.id), zone: ofZone.get(node.id) };
       for (const secret of narrowest(stored, node)) {
         const layers = await deployed.layers(secret.pack, zone, revisions);
-        assignments.push(...assign(node, secret, layers, previous));
+        const reference = referenceTo(secret.name, node, layers);
+        assignments.push(
+          ...assign(node, secret, layers, previous).map((each) => ({ ...each, reference })),
+        );
       }
     }
   }
   return assignments;
+}
+
+function referenceTo(
+  name: string,
+  node: PackNode,
+  layers: LayeredParameters,
+): SecretAssignment['reference'] {
+  const list = layers.definitions.get(name)?.referenced_by;
+  return list === undefined
+    ? undefined
+    : { list, exists: referringEntries(layers.valuesOn(node)(list)).length > 0 };
 }
 
 function narrowest(stored: readonly StoredSecret[], node: PackNode): Iterable<StoredSecret> {
@@ -116,9 +133,12 @@ export async function withNeed(
   );
   const uses = new Map(found.map((use) => [`${use.nodeId} ${use.pack}`, use]));
   return assignments.map((assignment) => {
-    const { node, secret } = assignment;
+    const { node, secret, reference } = assignment;
     const use = uses.get(`${node.id} ${secret.pack}`);
-    const isUsed = secret.scope.startsWith('node:') || (use?.isUsed ?? null);
+    // Deployed targets get their secret before the first probe, which would otherwise fail.
+    const isDeployed = reference !== undefined && !use?.local.includes(reference.list);
+    const isUsed =
+      secret.scope.startsWith('node:') || (isDeployed ? reference.exists : (use?.isUsed ?? null));
     return { ...assignment, isNeeded: !use?.local.includes(secret.name) && isUsed };
   });
 }

@@ -129,6 +129,8 @@ describe('a stored secret', () => {
     const shop = `https://shop.example bearer=\${A}`;
     await targets(shop);
     await api().setSecret({ pack: 'http', name: 'secrets', scope: 'global', value: 'A=1\nB=2' });
+    await targets('https://other.example');
+    expect(await received()).toBeUndefined();
     await targets('https://other.example', `${shop} timeout=9s`);
     expect(await received()).toBe('A=1\nB=2');
     for (const line of [
