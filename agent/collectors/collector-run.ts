@@ -8,6 +8,7 @@ import type {
   NotEligible,
 } from './define-collector';
 import type { Flatten, Flattened } from './flatten';
+import { WithheldSecret } from './withheld-secret';
 
 /** A run's validated result. */
 export type RunResult =
@@ -62,6 +63,11 @@ async function collect(
     const outcome: unknown = await collector.collect(context);
     return checkOutcome(outcome, flatten);
   } catch (error) {
+    // After an ordinary error, checks would stay OK on the previous data.
+    if (error instanceof WithheldSecret) {
+      const { message: reason } = error;
+      return { kind: 'missing-configuration', reason, fix: '', ...factsOf({ problem: reason }) };
+    }
     return { kind: 'error', reason: messageOf(error) || 'failed without an error message' };
   }
 }

@@ -1,4 +1,5 @@
 import type { CollectorParameters } from '@/agent/collectors/define-collector';
+import { WithheldSecret } from '@/agent/collectors/withheld-secret';
 import { nearest } from '@/common/base/nearest';
 import type { ParameterType, ParameterValue } from '@/common/base/parameter';
 import type { Pack } from './pack-tree';
@@ -18,7 +19,7 @@ export function collectorParameters({
       const hint = near === undefined ? '' : ` Did you mean ${near}?`;
       throw new Error(`The pack ${pack} has no parameter ${name}.${hint}`);
     }
-    if (parameter.withheld !== undefined) throw new Error(parameter.withheld);
+    if (parameter.withheld !== undefined) throw new WithheldSecret(parameter.withheld);
     const { type } = parameter.definition;
     if (types.includes(type)) return parameter.value;
     throw new Error(

@@ -94,7 +94,9 @@ test.runIf(hasPrograms(SERVER, CLIENT))(
 
     // The other Redis would log an attempt with this node's password.
     const base = await setPort('node:one', ports[1]);
-    await expect.poll(() => collect(one), PATIENCE).toMatch(/^error .*withheld.*port/);
+    await expect
+      .poll(() => collect(one), PATIENCE)
+      .toMatch(/^missing-configuration .*withheld.*port/);
     const check = () =>
       one.agent.monitoring.checks.reports().find(({ id }) => id === 'redis.answers');
     await expect
