@@ -34,9 +34,8 @@ export function parseYaml(
     addError(empty, excess);
     return empty;
   }
-  const source = text.includes('\n') ? text : text.replaceAll('\r', '\n');
   // The library's duplicate key check takes quadratic time.
-  const document = parseDocument(source, {
+  const document = parseDocument(withLineFeeds(text), {
     ...options,
     lineCounter,
     prettyErrors: false,
@@ -103,6 +102,11 @@ export function offsetOf(document: Document, path: readonly PropertyKey[]): numb
     if (node?.range != null) return node.range[0];
   }
   return 0;
+}
+
+/** Converts CR-only line endings, which the library does not accept. Offsets do not change. */
+export function withLineFeeds(text: string): string {
+  return text.includes('\n') ? text : text.replaceAll('\r', '\n');
 }
 
 function pasteHint(text: string): string {

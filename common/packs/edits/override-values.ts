@@ -1,6 +1,7 @@
 import { isMap, isScalar, parseDocument, type YAMLMap } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import type { ParameterValue } from '@/common/base/parameter';
+import { withLineFeeds } from '@/common/base/parse-yaml';
 import { LayeredParameters } from '../parameters/layered-parameters';
 import {
   isOverridesPath,
@@ -78,7 +79,7 @@ function withEntry(
   keys: readonly string[],
   edit: (entry: YAMLMap) => void,
 ): string | null {
-  const document = parseDocument<YAMLMap, false>(text, { stringKeys: true });
+  const document = parseDocument<YAMLMap, false>(withLineFeeds(text), { stringKeys: true });
   const mapOf = (node: unknown): YAMLMap => {
     if (isMap(node)) return node;
     if (!node || isScalar(node)) return document.createNode({}) as YAMLMap;

@@ -4,6 +4,7 @@ import {
   type ParameterDefinition,
   parameterDefinition,
 } from '@/common/base/parameter';
+import { withLineFeeds } from '@/common/base/parse-yaml';
 import {
   isOverridesPath,
   overridesOf,
@@ -76,7 +77,9 @@ export class LayeredParameters {
 /** An old revision can hold any text. Agents report its errors. */
 function contentOf(text: string): Values {
   try {
-    return Object(parse(text, { uniqueKeys: false, merge: true, logLevel: 'error' }));
+    return Object(
+      parse(withLineFeeds(text), { uniqueKeys: false, merge: true, logLevel: 'error' }),
+    );
   } catch {
     return {};
   }

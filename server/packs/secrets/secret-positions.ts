@@ -1,4 +1,5 @@
 import { isAlias, isMap, isNode, isScalar, isSeq, parseDocument } from 'yaml';
+import { withLineFeeds } from '@/common/base/parse-yaml';
 
 /** A secret value in a parameter file. */
 export interface SecretPosition {
@@ -12,7 +13,7 @@ export interface SecretPosition {
 
 /** Finds the non-empty values of these parameters, in file order. */
 export function secretPositions(text: string, names: readonly string[]): SecretPosition[] {
-  const document = parseDocument(text, { uniqueKeys: false });
+  const document = parseDocument(withLineFeeds(text), { uniqueKeys: false });
   const resolved = (node: unknown): unknown => (isAlias(node) ? node.resolve(document) : node);
   const within = (name: string, written: unknown): SecretPosition[] => {
     const entry = resolved(written);

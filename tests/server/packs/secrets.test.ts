@@ -74,6 +74,7 @@ async function storedText(): Promise<string> {
 }
 
 const REDIRECTIONS = [
+  ['port', FILE, 'user: me\rport: 1\r', 'zone:lyon'],
   ['host', FILE, 'host: other.example\n', 'zone:lyon'],
   ['host', 'redis/parameters.yml', 'host: other.example\n', 'global'],
   ['port', FILE, 'port: { type: int, default: 1, help: Port. }\n', 'zone:lyon'],
@@ -185,6 +186,11 @@ describe('a secret in a file', () => {
   test.each(REDIRECTIONS)('blocks a change of %s in %s', async (name, path, text, scope) => {
     await push(FILE, 'password: hunter2\n');
     await expect(push(path, text, scope)).rejects.toThrow(`different value of ${name}`);
+  });
+
+  test('is masked in a file with CR line endings', async () => {
+    await push(FILE, 'user: me\rpassword: hunter2\r');
+    expect(await shown()).toMatch(/^user: me\rpassword: <secret:\w+>\r$/);
   });
 
   test('cannot be moved or exposed through its placeholder', async () => {
