@@ -43,7 +43,7 @@ function ParameterRow({ view: { parameter, nodes }, of }: { view: ParameterView;
         {help !== '' && <span className="block text-small text-ink-3">{help}</span>}
       </RowTh>
       <Td numeric label="Value" className="align-top font-mono">
-        <span className="inline-block max-w-sm min-w-24 [overflow-wrap:anywhere]">{shown}</span>
+        <span className="inline-block max-w-sm sm:min-w-48 [overflow-wrap:anywhere]">{shown}</span>
       </Td>
       <Td label="Source" className="align-top whitespace-nowrap">
         <span title={place}>

@@ -45,7 +45,7 @@ export function PackView({ detail, checks, ...server }: PackViewProps) {
         note={summary === '' ? 'Reported by nodes, but not active on any' : summary}
       />
       <PackErrorList faults={faults} />
-      {forms.length > 0 && <PackVariants forms={forms} />}
+      {forms.length > 0 && <PackVariants forms={mergeVariants(forms)} />}
       <PackLevels name={name} {...server} />
       <PackChecks name={name} checks={checks} />
       <Card
@@ -130,6 +130,17 @@ function PackErrorList({ faults }: Pick<PackDetail, 'faults'>) {
       </ul>
     </ErrorCard>
   );
+}
+
+/** Merges variants that differ only in parameter values or paths. */
+function mergeVariants(forms: readonly PackForm[]): PackForm[] {
+  const merged = new Map<string, PackForm>();
+  for (const form of forms) {
+    const { version, level, notLoaded } = form.card;
+    const key = JSON.stringify([version, level === 'core', filesText(form.card), notLoaded]);
+    merged.set(key, { ...form, nodes: form.nodes + (merged.get(key)?.nodes ?? 0) });
+  }
+  return [...merged.values()];
 }
 
 /** The pack's variants across nodes: versions, levels and files. */
