@@ -282,3 +282,23 @@ test.each([
   await agent.collect();
   expect(agent.states('queues')).toEqual(states);
 });
+
+test.each(['', 'if_group: shop\n'])(
+  'after a restart, only a check with a state waits for its collector: %j',
+  async (extra) => {
+    const { agent, see, report } = start(extra);
+    agent.runner.groupsChanged();
+    await agent.clock.advance(1_000);
+    agent.restart();
+    agent.runner.groupsChanged();
+    await agent.clock.advance(1_000);
+    expect(report().applies).toBe(false);
+
+    await see({ a: 20 });
+    agent.data = {};
+    agent.restart();
+    agent.runner.groupsChanged();
+    await agent.clock.advance(1_000);
+    expect(report()).toMatchObject({ applies: true, state: 'critical' });
+  },
+);
