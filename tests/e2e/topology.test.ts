@@ -116,7 +116,10 @@ test('the topology updates live', async () => {
 
 test('the first screen of the overview shows 15 nodes beside their problems', async () => {
   const { page } = await open('/', { viewport: { width: 1440, height: 900 } });
-  await page.getByRole('region', { name: 'Needs attention' }).getByText(down.name).waitFor(SOON);
+  await page
+    .getByRole('region', { name: 'Needs attention' })
+    .locator(`a[href$="${down.id}"]`)
+    .waitFor(SOON);
   const box = await page
     .getByRole('table', { name: 'Fleet' })
     .getByRole('row')

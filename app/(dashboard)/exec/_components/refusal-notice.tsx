@@ -34,7 +34,7 @@ export function RefusalNotice({ groups, words, total }: RefusalNoticeProps): Rea
           </p>
           <CodeLine
             wrapped
-            text={`sudo opsbro agent allow commands${isPlain ? ` --command '${words.join(' ')}'` : ''}`}
+            text={`sudo opsbro agent allow ${isPlain ? `--command '${words.join(' ')}'` : 'commands'}`}
             copyLabel="Copy the command"
           />
         </>

@@ -72,8 +72,8 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps) 
           )}
         </div>
         <div className="flex min-w-0 flex-col gap-5">
-          <IncidentTimeline incident={incident} mayAct={mayAct} />
           <RelatedChanges entries={incident.related} openedMs={incident.openedMs} />
+          <IncidentTimeline incident={incident} mayAct={mayAct} />
         </div>
       </div>
     </>
