@@ -35,11 +35,6 @@ export function sumOfCounts(
   return states.reduce((sum, state) => sum + counts[state], 0);
 }
 
-/** @returns undefined if there are no checks */
-export function worstOf(counts: CheckCounts): CheckState | undefined {
-  return CHECK_STATES_BY_RANK.find((state) => counts[state] > 0);
-}
-
 /** A failing check, aggregated over reporting nodes. */
 export interface CheckProblem {
   readonly check: string;
