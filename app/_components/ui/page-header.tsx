@@ -38,7 +38,7 @@ export function PageHeader({ title, trail = [], note, actions }: PageHeaderProps
         {note !== undefined && <div className="mt-0.5 text-ink-2">{note}</div>}
       </div>
       {actions !== undefined && actions !== false && (
-        <div className="flex items-center gap-2">{actions}</div>
+        <div className="flex flex-wrap items-center gap-2">{actions}</div>
       )}
     </header>
   );
