@@ -56,3 +56,12 @@ test('nothing is collected after a stop', async () => {
   await clock.advance(MINUTE_MS);
   expect(heap.garbageMb).toBe(8);
 });
+
+test('a heap that regrows after each collection is collected every five minutes', async () => {
+  const { clock, heap } = await settledHeap();
+  for (let minute = 0; minute < 20; minute++) {
+    heap.garbageMb = 3;
+    await clock.advance(MINUTE_MS);
+  }
+  expect(heap.collections).toBe(2 + 4 * 2);
+});
