@@ -145,7 +145,10 @@ export class Agent {
     this.watches.load(this.#packs.tree.packs);
     this.monitoring.load(this.#packs.tree.packs);
     this.#reporter.reportAll();
-    uplink.onResyncRequired(() => this.#reporter.reportAll());
+    uplink.onResyncRequired(() => {
+      this.#reporter.reportAll();
+      this.#runner.reportAll();
+    });
     uplink.onRequest((asked) => this.#requests.answer(asked));
     this.monitoring.start();
     this.#runner.start();

@@ -36,6 +36,7 @@ export function createOperations({
 }: OperationDeps) {
   const { checks, detection, roles, compliance, generators, enforcement } = monitoring;
   return {
+    reportCollectors: () => runner.reportAll(),
     collectors: () => runner.state(),
     collector: (name: string) => collectorDetail(runner, name),
     async run(name: string) {

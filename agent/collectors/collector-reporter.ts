@@ -4,14 +4,14 @@ import type { CollectorLifecycle, RunEnd } from './collector-lifecycle';
 import type { ReportSink } from './report-sink';
 
 interface Reported {
-  readonly state: string;
-  readonly reason: string;
-  readonly intervalMs: number;
+  readonly status: CollectorStatus;
   readonly atMs: number;
 }
 
 /** An unchanged status is resent at this interval, to update its counts and times. */
-const STATUS_REPEAT_MS = 20_000;
+const STATUS_REPEAT_MS = 300_000;
+/** The same, after a failure or a change in the number of series. */
+const COUNTS_REPEAT_MS = 20_000;
 const EVENT_TEXT_MAX = 1_024;
 
 /** Reports what changed in a run. */
@@ -36,19 +36,17 @@ export class CollectorReporter {
 
   /** Sends a status even if it is unchanged. */
   status(status: CollectorStatus): void {
-    const { collector, state, reason, intervalMs } = status;
-    this.#reported.set(collector, { state, reason, intervalMs, atMs: this.#clock.nowMs() });
+    this.#reported.set(status.collector, { status, atMs: this.#clock.nowMs() });
     this.#sink.status(status);
   }
 
   #reportStatus(status: CollectorStatus): void {
     const reported = this.#reported.get(status.collector);
-    const isChanged =
+    if (
       reported === undefined ||
-      reported.state !== status.state ||
-      reported.reason !== status.reason ||
-      this.#clock.nowMs() - reported.atMs >= STATUS_REPEAT_MS;
-    if (isChanged) this.status(status);
+      this.#clock.nowMs() - reported.atMs >= repeatMs(reported.status, status)
+    )
+      this.status(status);
   }
 
   /** An error keeps the previous facts. An ineligible host has none. */
@@ -71,4 +69,13 @@ export class CollectorReporter {
       text: text.length > EVENT_TEXT_MAX ? `${text.slice(0, EVENT_TEXT_MAX - 1)}…` : text,
     });
   }
+}
+
+function repeatMs(before: CollectorStatus, now: CollectorStatus): number {
+  if (before.state !== now.state || before.reason !== now.reason) return 0;
+  const isSame =
+    before.failures === now.failures &&
+    before.seriesCount === now.seriesCount &&
+    before.fix === now.fix;
+  return isSame ? STATUS_REPEAT_MS : COUNTS_REPEAT_MS;
 }

@@ -130,6 +130,11 @@ export class CollectorRunner {
     }
   }
 
+  /** Sends every status, with its current counts and times. */
+  reportAll(): void {
+    for (const life of this.#lives.values()) this.#reporter.status(life.status);
+  }
+
   /** All collectors, by name. */
   state(): CollectorReport[] {
     return [...this.#lives.values()].map(reportOf);

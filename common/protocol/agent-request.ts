@@ -87,6 +87,8 @@ export const agentRequest = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('exec'), call: execCall }),
   /** `NodeModules`. */
   z.strictObject({ ask: z.literal('modules') }),
+  /** Null. The next report carries the status of every collector. */
+  z.strictObject({ ask: z.literal('report-collectors') }),
   /** The `CollectorDetail` after it ran. */
   z.strictObject({ ask: z.literal('run-collector'), collector: name }),
 ]);

@@ -1,7 +1,7 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 import { SECOND_MS } from '@/common/base/duration';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
-import { type CheckedReport, hasParts } from './checked-report';
+import { type CheckedReport, hasEvents } from './checked-report';
 
 /** Well below the 750 ms after which an agent fsyncs unacknowledged reports. */
 const DELAY_MS = 400;
@@ -58,6 +58,6 @@ export class CommitDelay {
 
   #isRoutine({ report }: CheckedReport): boolean {
     const { atMs } = report.frames[0] ?? report;
-    return this.#clock.wallMs() - atMs < STALE_AFTER_MS && !hasParts(report);
+    return this.#clock.wallMs() - atMs < STALE_AFTER_MS && !hasEvents(report);
   }
 }

@@ -1,7 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { DatabaseHealth } from '@/server/db/database';
-import { type CheckedReport, hasParts } from './checked-report';
+import { type CheckedReport, hasEvents } from './checked-report';
 import { CommitDelay } from './commit-delay';
 
 export interface CommitterDeps {
@@ -36,8 +36,10 @@ const BEHIND_MS = 4_000;
  * statement waits for an event loop turn, which is slow on a busy server.
  */
 const BATCH_MAX = 256;
-/** The weight of a report with checks, facts or events, whose extra statements block UI queries. */
-const WITH_PARTS = 16;
+/** The weight of a report with events or documents, whose extra statements block UI queries. */
+const WITH_EVENTS = 16;
+/** The number of statuses or documents that weigh as much as one report. */
+const ROWS_A_REPORT = 4;
 /** The number of samples that weigh as much as one report. */
 const SAMPLES_A_REPORT = 1_250;
 /** The batch limit for a long queue. */
@@ -140,7 +142,13 @@ function spreadOf(commitTimesMs: readonly number[]) {
 }
 
 function weightOf({ report, append }: CheckedReport): number {
-  return (hasParts(report) ? WITH_PARTS : 1) + Math.floor(append.samples / SAMPLES_A_REPORT);
+  const rows =
+    report.statuses.length + report.checks.length + report.facts.length + report.documents.length;
+  return (
+    (hasEvents(report) ? WITH_EVENTS : 1) +
+    Math.floor(rows / ROWS_A_REPORT) +
+    Math.floor(append.samples / SAMPLES_A_REPORT)
+  );
 }
 
 /** The size of the next batch, at least one. */

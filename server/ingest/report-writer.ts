@@ -29,8 +29,7 @@ export interface Written {
 export type ReportWriter = ReturnType<typeof createReportWriter>;
 
 /**
- * Writes reports atomically in the caller's transaction. Most contain only samples and share two
- * statements per batch.
+ * Writes reports atomically in the caller's transaction. Routine reports share their statements.
  */
 export function createReportWriter(deps: ReportWriterDeps) {
   return {
@@ -78,11 +77,16 @@ async function writeParts(
     const { atMs, epoch, sequence } = report;
     return { origin: { nodeId, atMs, epoch, sequence, currentEpoch }, report };
   });
-  for (const { origin, report } of arrivals) {
-    await collectors.saveStatuses(sql, origin, report.statuses);
-    const facts = await collectors.saveFacts(sql, origin, report.facts);
-    await saveNodeFacts(sql, origin.nodeId, nodeFactsOf(facts));
-  }
+  await collectors.saveStatuses(
+    sql,
+    arrivals.map(({ origin, report }) => ({ origin, items: report.statuses })),
+  );
+  const facts = await collectors.saveFacts(
+    sql,
+    arrivals.map(({ origin, report }) => ({ origin, items: report.facts })),
+  );
+  for (const { origin, items } of facts)
+    await saveNodeFacts(sql, origin.nodeId, nodeFactsOf(items));
   await writeMonitoring(sql, arrivals);
   const reported: NewEntry[] = [];
   const ofMembers: TimelineEntry[] = [];

@@ -91,6 +91,7 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
     'run-check': async ({ check }) => withoutItems(await operations.runCheck(check)),
     'forget-item': ({ item }) => operations.forgetItem(item),
     'tell-check': ({ check, state, output }) => operations.submitResult(check, { state, output }),
+    'report-collectors': () => operations.reportCollectors(),
     'run-collector': ({ collector }) => operations.run(collector),
     'explain-detector': ({ detector }) => operations.explainDetector(detector),
     ...ruleHandlers(operations),

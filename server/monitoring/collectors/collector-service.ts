@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Clock } from '@/common/base/clock';
 import { machineText } from '@/common/base/text';
 import { COLLECTOR_STATES } from '@/common/fleet/collector';
 import type { CollectorView } from '@/common/fleet/node';
@@ -9,6 +10,7 @@ import type { CollectorStore } from './collector-store';
 
 export interface CollectorServiceDeps {
   readonly collectors: CollectorStore;
+  readonly clock: Clock;
   readonly bus: Bus;
   readonly ask: RequestNode;
 }
@@ -20,7 +22,10 @@ const ran = z.object({ state: z.enum(COLLECTOR_STATES), reason: machineText(4_09
 
 type CollectorRan = z.output<typeof ran>;
 
-export function createCollectorService({ collectors, bus, ask }: CollectorServiceDeps) {
+/** Agents report unchanged statuses rarely, so an open page requests them this often. */
+const REFRESH_MS = 15_000;
+
+export function createCollectorService({ collectors, bus, clock, ask }: CollectorServiceDeps) {
   return {
     list: (nodeId: string): Promise<CollectorView[]> => collectors.list(nodeId),
 
@@ -33,13 +38,26 @@ export function createCollectorService({ collectors, bus, ask }: CollectorServic
       return parseResponse(answer, bySchema(ran));
     },
 
-    /** Yields all of a node's collectors whenever one changes. */
+    /** Yields all of a node's collectors after each of its reports. */
     async *watch(
       nodeId: string,
       signal: AbortSignal | undefined,
     ): AsyncGenerator<readonly CollectorView[], void> {
-      for await (const events of bus.follow('collectors', signal)) {
-        if (events.some((event) => event.nodeId === nodeId)) yield await collectors.list(nodeId);
+      let dueMs = 0;
+      const refresh = (): void => {
+        if (clock.nowMs() < dueMs) return;
+        dueMs = clock.nowMs() + REFRESH_MS;
+        // If the agent is offline or older, the stored statuses remain.
+        void ask(nodeId, { ask: 'report-collectors' }).catch(() => undefined);
+      };
+      refresh();
+      for await (const _ of bus.follow(
+        ['collectors', 'node'],
+        signal,
+        (event) => event.nodeId === nodeId,
+      )) {
+        refresh();
+        yield await collectors.list(nodeId);
       }
     },
   };

@@ -1,0 +1,3 @@
+-- With the metric first, a new node wrote one index page for each of its metrics.
+DROP INDEX "Series_metric_nodeId_liveDay_idx";
+CREATE INDEX "Series_nodeId_metric_liveDay_idx" ON "Series"("nodeId", "metric", "liveDay");
