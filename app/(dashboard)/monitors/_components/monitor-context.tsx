@@ -22,7 +22,7 @@ export function MonitorContext({ name }: { name: string }): ReactElement | null 
   return (
     <>
       {data.definition.type !== 'heartbeat' && (
-        <LatencyChart name={name} interval={data.definition.interval} />
+        <LatencyChart monitor={data} interval={data.definition.interval} />
       )}
       <OutageList outages={data.outages} />
     </>

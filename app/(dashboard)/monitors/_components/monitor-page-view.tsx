@@ -66,7 +66,7 @@ export function MonitorPageView({ first }: { first: MonitorDetail }): ReactEleme
         </Card>
       )}
       {definition !== null && definition.type !== 'heartbeat' && (
-        <LatencyChart name={name} interval={definition.interval} />
+        <LatencyChart monitor={monitor} interval={definition.interval} />
       )}
       <OutageList outages={outages} />
       <p className="text-small text-ink-3 [overflow-wrap:anywhere]">

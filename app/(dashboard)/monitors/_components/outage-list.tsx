@@ -10,11 +10,7 @@ import type { MonitorOutage } from '@/common/monitoring/monitor-view';
 
 export function OutageList({ outages }: { outages: readonly MonitorOutage[] }): ReactElement {
   return (
-    <Card
-      flush={outages.length > 0}
-      title="Outages"
-      note="The latest 100 in 90 days, without maintenance"
-    >
+    <Card flush={outages.length > 0} title="Outages" note="Unplanned, latest 100 in 90 days">
       {outages.length === 0 ? (
         <p className="text-ink-2">No outages.</p>
       ) : (
@@ -35,10 +31,10 @@ function OutageLine({ startMs, endMs, output }: MonitorOutage): ReactElement {
   const duration = useNow((nowMs) => formatDuration(Math.max(1_000, (endMs ?? nowMs) - startMs)));
   return (
     <tr>
-      <Td className="whitespace-nowrap sm:w-56">
+      <Td className="whitespace-nowrap sm:w-48">
         <ExactTime atMs={startMs} />
       </Td>
-      <Td label="Duration" className="whitespace-nowrap sm:w-48">
+      <Td label="Duration" className="whitespace-nowrap sm:w-36">
         {endMs === null ? <span className="text-critical">{duration}, ongoing</span> : duration}
       </Td>
       <Td className="text-ink-2 [overflow-wrap:anywhere]">{output}</Td>
