@@ -1,3 +1,4 @@
+import { BoundedCache } from '@/common/base/bounded-cache';
 import { parseJson } from '@/common/base/json';
 import {
   ALL_KEYS,
@@ -25,10 +26,22 @@ export function readReported(documents: readonly NodeDocument[]): {
 } {
   const byKey = new Map(documents.map((one) => [`${one.kind} ${one.key}`, one]));
   const read = [...byKey.values()].map(({ kind, key, json }) => {
-    return { kind, key, content: contentOf(kind, key, json) };
+    return { kind, key, content: cachedContentOf(kind, key, json) };
   });
   const reported = read.filter(({ content }) => content !== undefined);
   return { valid: reported, illFormed: read.length - reported.length };
+}
+
+/** Agents of one version report the same few hundred definitions at every start. */
+const validated = new BoundedCache<string, { json: string; content: unknown }>(1_000);
+const CACHED_LENGTH_MAX = 32_768;
+
+function cachedContentOf(kind: DocumentKind, key: string, json: string): unknown {
+  const known = validated.get(`${kind} ${key}`);
+  if (known?.json === json) return known.content;
+  const content = contentOf(kind, key, json);
+  if (json.length <= CACHED_LENGTH_MAX) validated.put(`${kind} ${key}`, { json, content });
+  return content;
 }
 
 function contentOf(kind: DocumentKind, key: string, json: string): unknown {

@@ -42,6 +42,18 @@ export interface WantedSeries {
   readonly descriptions: readonly SeriesDescription[];
 }
 
+/** Nodes have mostly the same series, so they share the strings of their keys. */
+const sharedKeys = new Map<string, string>();
+const SHARED_KEYS_MAX = 20_000;
+
+function shared(key: string): string {
+  const known = sharedKeys.get(key);
+  if (known !== undefined) return known;
+  if (sharedKeys.size === SHARED_KEYS_MAX) sharedKeys.clear();
+  sharedKeys.set(key, key);
+  return key;
+}
+
 /** A node's series IDs and their last known stored metadata. */
 class KnownSeries {
   readonly idByKey: Map<string, number>;
@@ -60,7 +72,7 @@ class KnownSeries {
   }
 
   add(id: number, key: string, description: SeriesDescription): void {
-    this.idByKey.set(key, id);
+    this.idByKey.set(shared(key), id);
     this.#hashById.set(id, hashOf(description));
   }
 
@@ -287,7 +299,7 @@ function hashOf({ path, unit, kind, help }: SeriesDescription): number {
   for (let index = 0; index < text.length; index++) {
     hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   }
-  return hash >>> 0;
+  return hash;
 }
 
 /** A metric is selected by its stored name or its PromQL name. */

@@ -49,31 +49,33 @@ async function upsert(
   series: readonly WrittenSeries[],
   day: number,
 ): Promise<readonly WrittenRow[]> {
-  const column = (read: (series: SeriesDescription) => string) =>
-    series.map(({ description }) => read(description));
+  const columns = series.map(
+    ({ nodeId, key, description: { metric, labels, path, unit, kind, help } }) => [
+      nodeId,
+      key,
+      metric,
+      labels,
+      path,
+      unit,
+      kind,
+      help,
+    ],
+  );
   // One JSON value is cheaper to transfer than thousands of rows.
   const { rows } = await sql.query<{ written: WrittenRow[] | null }>(
     `WITH written AS (INSERT INTO "Series" ("nodeId", key, metric, labels, path, unit, kind, help, "liveDay")
-     SELECT n.id, s.key, s.metric, s.labels::jsonb, s.path, s.unit, s.kind, s.help, $9
-     FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[], $8::text[])
-       WITH ORDINALITY AS s("nodeId", key, metric, labels, path, unit, kind, help, place)
-     JOIN (SELECT id FROM "Node" UNION ALL SELECT id FROM "SampleSource") n
-       ON n.id = s."nodeId" AND n.id = ANY($10::text[])
-     ORDER BY s.place
+     SELECT s ->> 0, s ->> 1, s ->> 2, s -> 3, s ->> 4, s ->> 5, s ->> 6, s ->> 7, $2
+     FROM jsonb_array_elements($1::jsonb) AS s
+     WHERE (SELECT jsonb_object_agg(id, true)
+       FROM (SELECT id FROM "Node" UNION ALL SELECT id FROM "SampleSource") n
+       WHERE id = ANY($3::text[])) ? (s ->> 0)
      ON CONFLICT ("nodeId", key) DO UPDATE
        SET path = excluded.path, unit = excluded.unit, kind = excluded.kind, help = excluded.help,
            "liveDay" = greatest("Series"."liveDay", excluded."liveDay")
      RETURNING id, "nodeId", key)
      SELECT json_agg(written) AS written FROM written`,
     [
-      series.map(({ nodeId }) => nodeId),
-      series.map(({ key }) => key),
-      column(({ metric }) => metric),
-      column(({ labels }) => JSON.stringify(labels)),
-      column(({ path }) => path),
-      column(({ unit }) => unit),
-      column(({ kind }) => kind),
-      column(({ help }) => help),
+      JSON.stringify(columns),
       day,
       // Otherwise PostgreSQL scans all nodes.
       [...new Set(series.map(({ nodeId }) => nodeId))],
