@@ -23,14 +23,20 @@ export const metricRouter = router({
   /** Evaluate a PromQL expression at one time. */
   instantQuery: viewerProcedure
     .input(promqlInstant)
-    .query(({ ctx: { services }, input }) =>
-      queryInstant(services.prometheus, input.query, input.atMs ?? services.clock.wallMs()),
+    .query(({ ctx: { services }, input, signal }) =>
+      queryInstant(
+        services.prometheus.forRequest(signal),
+        input.query,
+        input.atMs ?? services.clock.wallMs(),
+      ),
     ),
 
   /** Evaluate a PromQL expression at each step of a time range. */
   rangeQuery: viewerProcedure
     .input(promqlRange)
-    .query(({ ctx, input }) => queryRange(ctx.services.prometheus, input)),
+    .query(({ ctx, input, signal }) =>
+      queryRange(ctx.services.prometheus.forRequest(signal), input),
+    ),
 
   /** List a node's series with their latest samples. */
   rows: viewerProcedure

@@ -1,6 +1,6 @@
 import { QueryError } from '../graphite/query-error';
 import { numberText } from './matrix-text';
-import { compareValues, maximum, mean, minimum, quantile, sum, variance } from './statistics';
+import { compareValues, quantile, variance } from './statistics';
 import type { Grouping } from './syntax';
 import {
   assertLabelName,
@@ -21,12 +21,6 @@ import {
 type Reduce = (values: readonly number[], parameter: number) => number;
 
 const AGGREGATIONS: Readonly<Record<string, Reduce>> = {
-  sum: (values) => sum(values),
-  avg: (values) => mean(values),
-  min: (values) => minimum(values),
-  max: (values) => maximum(values),
-  count: (values) => values.length,
-  group: () => 1,
   stdvar: (values) => variance(values),
   stddev: (values) => Math.sqrt(variance(values)),
   quantile: (values, rank) => quantile(rank, values),

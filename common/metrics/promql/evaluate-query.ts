@@ -1,13 +1,17 @@
 import { QueryError } from '../graphite/query-error';
 import { copyOfSamples, type Samples, within } from '../series/samples';
 import { fromStoredValue, hasMarkers, STALE_MARKER } from '../series/stale-marker';
+import type { RollUps } from '../series/week-roll-ups';
 import { absent } from './absent';
 import { aggregateVector, countValues } from './aggregate-vector';
 import { BARE_RANGE } from './check-types';
+import { HOURLY_FUNCTIONS, hourlyLast } from './hourly-functions';
 import type { InstantFunction } from './instant-function';
 import { INSTANT_FUNCTIONS } from './instant-functions';
 import { operate } from './operate';
-import { RANGE_FUNCTIONS, type RangeFunction, slide } from './range-functions';
+import { QueryBudget, type QueryOptions, VALUE_WORK } from './query-budget';
+import { RANGE_FUNCTIONS, type RangeFunction } from './range-functions';
+import { startAggregation } from './running-aggregation';
 import type {
   Aggregation,
   Call,
@@ -21,12 +25,14 @@ import type {
 import {
   type Column,
   distinct,
+  hasValues,
   type Labels,
   type Outcome,
   type VectorSeries,
   vectorOf,
   withFinalLabels,
 } from './vector';
+import { type ScanPlan, WindowScan } from './window-scan';
 
 /** A sample counts for five minutes, unless a newer one or a stale marker follows. */
 const LOOK_BACK_MS = 300_000;
@@ -35,8 +41,8 @@ const LOOK_BACK_MS = 300_000;
 const SUBQUERY_STEP_MS = 60_000;
 const SUBQUERY_STEPS_MAX = 200_000;
 
-/** Samples and values that one query may process: about a second's work. */
-const WORK_MAX = 10_000_000;
+const APPROXIMATE =
+  'The result is approximate: hourly rollups replace raw samples that have expired or are too many.';
 
 /** The times at which a query is evaluated. */
 export interface Steps {
@@ -49,6 +55,8 @@ export interface Steps {
 export interface LabelledSamples {
   readonly labels: Labels;
   readonly samples: Samples;
+  /** The hours before the samples. */
+  readonly rollUps?: RollUps | undefined;
   readonly dropsName?: boolean | undefined;
 }
 
@@ -65,7 +73,13 @@ export type Select = (
   matchers: readonly Matcher[],
   fromMs: number,
   toMs: number,
-) => Promise<Iterable<LabelledSamples>>;
+  acceptsRollUps: boolean,
+) => Promise<Selected>;
+
+type Selected = Iterable<LabelledSamples> | AsyncIterable<LabelledSamples>;
+
+/** Consumes series as they are read. They are then left out of the outcome. */
+type Sink = (series: VectorSeries) => void;
 
 type Times = readonly number[];
 
@@ -73,11 +87,12 @@ type Times = readonly number[];
 interface Windows {
   readonly rangeMs: number;
   readonly endsMs: Times;
-  readonly series: Iterable<LabelledSamples>;
+  readonly series: Selected;
 }
 
 const LATEST: RangeFunction = {
   keepsName: true,
+  cost: 0,
   apply({ values, end }) {
     const value = values[end - 1] as number;
     return value === STALE_MARKER ? undefined : fromStoredValue(value);
@@ -94,9 +109,12 @@ export class QueryEvaluation {
   readonly #select: Select;
   readonly #query: QueryRange;
   readonly #timesMs: Times;
-  #work = 0;
+  readonly #budget: QueryBudget;
+  readonly #warnings: Set<string> | undefined;
 
-  constructor(select: Select, steps: Steps) {
+  constructor(select: Select, steps: Steps, options: QueryOptions = {}) {
+    this.#budget = new QueryBudget(options);
+    this.#warnings = options.warnings;
     const { startMs, stepMs, count } = steps;
     this.#select = select;
     this.#query = { startMs, endMs: startMs + stepMs * (count - 1), stepMs };
@@ -113,24 +131,27 @@ export class QueryEvaluation {
   async evaluateInstant(expression: Expression): Promise<InstantOutcome> {
     if (expression.kind === 'string') return { kind: 'string', value: expression.value };
     if (!isRange(expression)) return this.evaluate(expression);
-    const { rangeMs, endsMs, series } = await this.#windows(expression, this.#timesMs);
+    const { rangeMs, endsMs, series } = await this.#windows(expression, this.#timesMs, false);
     const endMs = endsMs[0] as number;
     const found: LabelledSamples[] = [];
-    for (const { labels, samples: all, dropsName } of series) {
-      const samples = copyOfSamples(within(all, endMs - rangeMs + 1, endMs + 1));
-      this.#spend(samples.times.length);
+    for await (const { labels, samples: all, dropsName } of series) {
+      const samples = copyOfSamples(
+        within(usable(expression, all), endMs - rangeMs + 1, endMs + 1),
+      );
+      this.#budget.spend(samples.times.length);
       const { __name__: _, ...nameless } = labels;
       if (samples.times.length > 0) found.push({ labels: dropsName ? nameless : labels, samples });
     }
     return { kind: 'matrix', series: found };
   }
 
-  async #evaluate(expression: Expression, timesMs: Times): Promise<Outcome> {
+  async #evaluate(expression: Expression, timesMs: Times, sink?: Sink): Promise<Outcome> {
     try {
-      const outcome = await this.#evaluateNode(expression, timesMs);
+      const outcome = await this.#evaluateNode(expression, timesMs, sink);
       const columns = outcome.kind === 'vector' ? outcome.series.length : 1;
       // Selectors have already charged for their values.
-      if (expression.kind !== 'selector') this.#spend((columns * timesMs.length) / 4);
+      if (expression.kind !== 'selector') this.#budget.spend((columns * timesMs.length) / 4);
+      if (this.#budget.work(0)) await this.#budget.rest();
       return outcome;
     } catch (error) {
       if (!(error instanceof QueryError) || error.at !== undefined) throw error;
@@ -138,7 +159,7 @@ export class QueryEvaluation {
     }
   }
 
-  async #evaluateNode(expression: Expression, timesMs: Times): Promise<Outcome> {
+  async #evaluateNode(expression: Expression, timesMs: Times, sink?: Sink): Promise<Outcome> {
     switch (expression.kind) {
       case 'number':
         return { kind: 'scalar', values: timesMs.map(() => expression.value) };
@@ -148,9 +169,13 @@ export class QueryEvaluation {
         throw new QueryError(BARE_RANGE);
       case 'selector':
         if (isRange(expression)) throw new QueryError(BARE_RANGE);
-        return this.#overWindows(expression, timesMs, LATEST);
+        return this.#overWindows(
+          expression,
+          { timesMs, raw: LATEST, hourly: hourlyLast, numbers: [] },
+          sink,
+        );
       case 'call':
-        return this.#call(expression, timesMs);
+        return this.#call(expression, timesMs, sink);
       case 'aggregation':
         return this.#aggregation(expression, timesMs);
       case 'operation': {
@@ -159,13 +184,13 @@ export class QueryEvaluation {
           expression,
           left,
           await this.#evaluate(expression.right, timesMs),
-          this.#spend,
+          this.#budget.spend,
         );
       }
     }
   }
 
-  async #call(call: Call, timesMs: Times): Promise<Outcome> {
+  async #call(call: Call, timesMs: Times, sink?: Sink): Promise<Outcome> {
     const { name, arguments: given } = call;
     const first = given[0] as Expression;
     if (name === 'absent') return absent(first, await this.#series(first, timesMs), timesMs);
@@ -177,7 +202,12 @@ export class QueryEvaluation {
       );
     }
     if (name === 'timestamp' && first.kind === 'selector')
-      return this.#overWindows(first, timesMs, LATEST_TIME);
+      return this.#overWindows(first, {
+        timesMs,
+        raw: LATEST_TIME,
+        hourly: undefined,
+        numbers: [],
+      });
     const outcomes: Outcome[] = [];
     for (const argument of given) {
       if (argument.kind !== 'string' && !isRange(argument))
@@ -186,7 +216,12 @@ export class QueryEvaluation {
     const numbers = outcomes.flatMap((one) => (one.kind === 'scalar' ? [one.values] : []));
     const range = given.find(isRange);
     if (range !== undefined) {
-      return this.#overWindows(range, timesMs, RANGE_FUNCTIONS.get(name) as RangeFunction, numbers);
+      const raw = RANGE_FUNCTIONS.get(name) as RangeFunction;
+      return this.#overWindows(
+        range,
+        { timesMs, raw, hourly: HOURLY_FUNCTIONS.get(name), numbers },
+        sink,
+      );
     }
     return (INSTANT_FUNCTIONS.get(name) as InstantFunction).apply({
       series: outcomes.find((one) => one.kind === 'vector')?.series,
@@ -201,9 +236,15 @@ export class QueryEvaluation {
     { name, parameter, of, by, at }: Aggregation,
     timesMs: Times,
   ): Promise<Outcome> {
-    const series = await this.#series(of, timesMs);
-    this.#spend(series.length * timesMs.length);
-    if (parameter?.kind === 'string') return countValues(series, parameter.value, by, this.#spend);
+    const running = startAggregation(name, by, this.#budget.spend);
+    const series = await this.#series(of, timesMs, running?.add);
+    if (running !== undefined) {
+      for (const one of series) running.add(one);
+      return running.finish();
+    }
+    this.#budget.spend(series.length * timesMs.length);
+    if (parameter?.kind === 'string')
+      return countValues(series, parameter.value, by, this.#budget.spend);
     const given = parameter && (await this.#evaluate(parameter, timesMs));
     return aggregateVector(series, {
       name,
@@ -213,47 +254,50 @@ export class QueryEvaluation {
     });
   }
 
-  async #series(expression: Expression, timesMs: Times): Promise<readonly VectorSeries[]> {
-    const outcome = await this.#evaluate(expression, timesMs);
+  async #series(
+    expression: Expression,
+    timesMs: Times,
+    sink?: Sink,
+  ): Promise<readonly VectorSeries[]> {
+    const outcome = await this.#evaluate(expression, timesMs, sink);
     return outcome.kind === 'vector' ? outcome.series : [];
   }
 
   async #overWindows(
     source: Selector | Subquery,
-    timesMs: Times,
-    { apply, keepsName, cost = 1 }: RangeFunction,
-    [first = [], second = []]: readonly (readonly number[])[] = [],
+    wanted: Omit<ScanPlan, 'rangeMs' | 'endsMs'>,
+    sink?: Sink,
   ): Promise<Outcome> {
-    const { rangeMs, endsMs, series } = await this.#windows(source, timesMs);
+    const { series, ...windows } = await this.#windows(
+      source,
+      wanted.timesMs,
+      wanted.hourly !== undefined,
+    );
+    const plan = { ...wanted, ...windows };
+    const budget = this.#budget;
     const found: VectorSeries[] = [];
-    for (const { labels, samples, dropsName } of series) {
-      const values: (number | undefined)[] = [];
-      // One object for all steps, to avoid garbage.
-      const window = {
-        times: samples.times,
-        values: samples.values,
-        begin: 0,
-        end: 0,
-        startMs: 0,
-        endMs: 0,
-        timeMs: 0,
-      };
-      for (let step = 0; step < timesMs.length; step++) {
-        const endMs = endsMs[step] as number;
-        slide(window, endMs - rangeMs, endMs);
-        window.timeMs = timesMs[step] as number;
-        const length = window.end - window.begin;
-        this.#spend(1 + (length * cost) / 16);
-        values.push(length === 0 ? undefined : apply(window, first[step] ?? 0, second[step] ?? 0));
-      }
-      found.push(
-        dropsName || !keepsName ? { labels, values, dropsName: true } : { labels, values },
-      );
+    const emit =
+      sink ??
+      ((one: VectorSeries): void => {
+        budget.spend(one.values.length);
+        found.push(one);
+      });
+    for await (const { labels, samples, rollUps, dropsName } of series) {
+      budget.work(VALUE_WORK * (samples.times.length + 6 * (rollUps?.hours.length ?? 0)));
+      const scan = new WindowScan(plan, usable(source, samples), rollUps);
+      while (!scan.advance(budget)) await budget.rest();
+      if (scan.usedRollUps) this.#warnings?.add(APPROXIMATE);
+      const one = seriesOf(labels, scan.values, dropsName || !plan.raw.keepsName);
+      if (hasValues(one)) emit(one);
     }
     return vectorOf(distinct(found));
   }
 
-  async #windows(source: Selector | Subquery, timesMs: Times): Promise<Windows> {
+  async #windows(
+    source: Selector | Subquery,
+    timesMs: Times,
+    acceptsRollUps: boolean,
+  ): Promise<Windows> {
     const rangeMs = this.#duration(source.rangeMs ?? LOOK_BACK_MS);
     const offsetMs = this.#resolve(source.offsetMs);
     const pinnedMs = source.pinnedMs === undefined ? undefined : this.#resolve(source.pinnedMs);
@@ -261,8 +305,11 @@ export class QueryEvaluation {
     const [fromMs, toMs] = [(endsMs[0] as number) - rangeMs, endsMs.at(-1) as number];
     if (source.kind === 'subquery')
       return { rangeMs, endsMs, series: await this.#subquery(source, fromMs, toMs) };
-    const stored = await this.#select(source.matchers, fromMs, toMs);
-    return { rangeMs, endsMs, series: isRange(source) ? withoutStaleMarkers(stored) : stored };
+    return {
+      rangeMs,
+      endsMs,
+      series: await this.#select(source.matchers, fromMs, toMs, acceptsRollUps),
+    };
   }
 
   /** Evaluates at the multiples of the subquery's step in (fromMs, toMs]. */
@@ -294,14 +341,6 @@ export class QueryEvaluation {
     if (durationMs > 0) return durationMs;
     throw new QueryError('Expected a duration greater than 0, such as 5m');
   }
-
-  readonly #spend = (values: number): void => {
-    this.#work += values;
-    if (this.#work <= WORK_MAX) return;
-    throw new QueryError(
-      'Query is too expensive: use fewer metrics, a shorter time range or a larger step',
-    );
-  };
 }
 
 function timesOf({ startMs, stepMs, count }: Steps): Times {
@@ -321,18 +360,16 @@ function samplesOf(column: Column, timesMs: Times): Samples {
   };
 }
 
-/** Also restores NaN and infinities. */
-function* withoutStaleMarkers(stored: Iterable<LabelledSamples>): Generator<LabelledSamples> {
-  for (const one of stored) {
-    if (!hasMarkers(one.samples)) {
-      yield one;
-      continue;
-    }
-    const { times, values } = one.samples;
-    const samples = {
-      times: times.filter((_, index) => values[index] !== STALE_MARKER),
-      values: values.filter((value) => value !== STALE_MARKER).map(fromStoredValue),
-    };
-    yield { labels: one.labels, samples };
-  }
+function seriesOf(labels: Labels, values: Column, dropsName: boolean): VectorSeries {
+  return dropsName ? { labels, values, dropsName } : { labels, values };
+}
+
+/** A range selector omits stale markers, and restores NaN and infinities. */
+function usable(source: Selector | Subquery, samples: Samples): Samples {
+  if (source.kind !== 'selector' || !isRange(source) || !hasMarkers(samples)) return samples;
+  const { times, values } = samples;
+  return {
+    times: times.filter((_, index) => values[index] !== STALE_MARKER),
+    values: values.filter((value) => value !== STALE_MARKER).map(fromStoredValue),
+  };
 }

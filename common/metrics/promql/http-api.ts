@@ -31,7 +31,7 @@ interface Data {
  * @throws {AppError} NOT_FOUND for another path; INVALID for what is not supported
  */
 export async function handlePrometheusRequest(
-  source: PrometheusSource,
+  source: PrometheusSource & { readonly warnings?: ReadonlySet<string> },
   path: string,
   given: URLSearchParams,
   nowMs: number,
@@ -45,8 +45,10 @@ export async function handlePrometheusRequest(
       nowMs,
       decodeURIComponent(label ?? ''),
     );
-    const warnings = isTruncated ? ',"warnings":["results truncated due to limit"]' : '';
-    return `{"status":"success","data":${json}${warnings}}`;
+    const warnings = new Set(source.warnings);
+    if (isTruncated) warnings.add('results truncated due to limit');
+    const rest = warnings.size === 0 ? '' : `,"warnings":${JSON.stringify([...warnings])}`;
+    return `{"status":"success","data":${json}${rest}}`;
   }
   throw new AppError(
     'NOT_FOUND',

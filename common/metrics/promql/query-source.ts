@@ -1,21 +1,14 @@
-import { HOUR_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { Unit } from '@/common/base/metric';
 import { QueryError } from '../graphite/query-error';
 import type { Samples } from '../series/samples';
-import {
-  type InstantOutcome,
-  type LabelledSamples,
-  QueryEvaluation,
-  type Select,
-  type Steps,
-} from './evaluate-query';
+import type { RollUps } from '../series/week-roll-ups';
+import { type InstantOutcome, QueryEvaluation, type Steps } from './evaluate-query';
 import { parseQuery } from './parse-query';
+import type { QueryOptions } from './query-budget';
+import { selecting } from './select-samples';
 import type { Matcher } from './syntax';
 import type { Labels, Outcome } from './vector';
-
-/** Maximum chunks read per query. */
-const CHUNKS_MAX = 20_000;
 
 export interface LabelledSeries {
   readonly id: number;
@@ -56,6 +49,17 @@ export interface SampleSource {
    * around them. Memory is reused, so each is valid only until the next is read.
    */
   each(seriesIds: readonly number[], fromMs: number, toMs: number): Promise<Iterable<Samples>>;
+  /** Absent if the source has only raw samples. */
+  readonly history?: {
+    /** Raw samples exist from `beginMs`. */
+    bounds(): { readonly beginMs: number; readonly nowMs: number };
+    /** By series, for the hours [`first`, `end`) since the epoch. */
+    rollUps(
+      seriesIds: readonly number[],
+      first: number,
+      end: number,
+    ): Promise<ReadonlyMap<number, RollUps>>;
+  };
 }
 
 /** Series with samples since a time that match any selector, or all if there are none. */
@@ -67,18 +71,22 @@ interface Selection {
 export type PrometheusSource = ReturnType<typeof createPrometheusSource>;
 
 /** A Prometheus-compatible query source. */
-export function createPrometheusSource(index: SeriesIndex, store: SampleSource) {
+export function createPrometheusSource(
+  index: SeriesIndex,
+  store: SampleSource,
+  options: QueryOptions = {},
+) {
   return {
     /** Evaluates a query at each step. @throws {AppError} INVALID for what is not supported */
     async query(text: string, steps: Steps): Promise<Outcome> {
-      const evaluation = new QueryEvaluation(selecting(index, store), steps);
+      const evaluation = new QueryEvaluation(selecting(index, store, options), steps, options);
       return withPosition(() => evaluation.evaluate(parseQuery(text)));
     },
 
     /** Evaluates an instant query, which may also yield a string or a range vector. */
     async instant(text: string, timeMs: number): Promise<InstantOutcome> {
       const steps = { startMs: timeMs, stepMs: 0, count: 1 };
-      const evaluation = new QueryEvaluation(selecting(index, store), steps);
+      const evaluation = new QueryEvaluation(selecting(index, store, options), steps, options);
       return withPosition(() => evaluation.evaluateInstant(parseQuery(text)));
     },
 
@@ -123,35 +131,6 @@ export function matchersOf(selector: string): readonly Matcher[] {
     return expression.matchers;
   }
   throw new QueryError('Expected a selector such as load{node="web"}', expression.at);
-}
-
-function selecting(index: SeriesIndex, store: SampleSource): Select {
-  let chunks = 0;
-  return async (matchers, sinceMs, toMs) => {
-    if (toMs < 0) return [];
-    const fromMs = Math.max(0, sinceMs);
-    const series = await index.find(matchers, fromMs);
-    const hours = Math.ceil((toMs - fromMs) / HOUR_MS) + 1;
-    chunks += series.length * hours;
-    if (chunks > CHUNKS_MAX) {
-      throw new QueryError(
-        'The query exceeds the read limit: add label filters or use a shorter time range',
-      );
-    }
-    const ids = series.map(({ id }) => id);
-    return labelled(series, await store.each(ids, fromMs, toMs + 1));
-  };
-}
-
-function* labelled(
-  series: readonly LabelledSeries[],
-  found: Iterable<Samples>,
-): Generator<LabelledSamples> {
-  let place = 0;
-  for (const samples of found) {
-    yield { labels: series[place]?.labels ?? {}, samples };
-    place += 1;
-  }
 }
 
 /** Adds the position in the query to its error. */

@@ -191,7 +191,7 @@ function growth(window: Window, isCounter: boolean): number | undefined {
 }
 
 /** Adds a counter's value before each reset. */
-function withResets(change: number, { values, begin, end }: Window): number {
+export function withResets(change: number, { values, begin, end }: Window): number {
   let whole = change;
   let before = values[begin] as number;
   for (let index = begin + 1; index < end; index++) {

@@ -60,7 +60,7 @@ export function vectorOf(series: readonly VectorSeries[]): Outcome {
   return { kind: 'vector', series: series.filter(hasValues) };
 }
 
-function hasValues({ values }: VectorSeries): boolean {
+export function hasValues({ values }: VectorSeries): boolean {
   return values.some((value) => value !== undefined);
 }
 

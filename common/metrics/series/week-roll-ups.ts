@@ -3,7 +3,7 @@ import { verifyChecksum, withChecksum } from './chunk-codec';
 import { decodeFloats, encodeFloats } from './float-column';
 import { decodeIntegers, encodeIntegers } from './integer-column';
 import { byHour, type HourRollUp, type RollUp, rollUp } from './roll-up';
-import type { Samples } from './samples';
+import { normalizeSamples, type Samples } from './samples';
 
 /** Hours stored per block. A year of one series needs 53 blocks. */
 export const WEEK_HOURS = 168;
@@ -63,6 +63,21 @@ export function rollUpsWithin(rollUps: RollUps, first: number, end: number): Rol
   return from === 0 && to === hours.length
     ? rollUps
     : columnsOf((name) => rollUps[name].subarray(from, to));
+}
+
+export function copyOfRollUps(rollUps: RollUps): RollUps {
+  return columnsOf((name) => rollUps[name].slice());
+}
+
+/** Joins the parts of one series in order of time. For a repeated hour, the later part wins. */
+export function joinRollUps(parts: readonly RollUps[]): RollUps {
+  const all = newRollUps(parts.reduce((length, { hours }) => length + hours.length, 0));
+  let start = 0;
+  for (const part of parts) {
+    for (const name of ['hours', ...COLUMNS] as const) all[name].set(part[name], start);
+    start += part.hours.length;
+  }
+  return columnsOf((name) => normalizeSamples({ times: all.hours, values: all[name] }).values);
 }
 
 function columnsOf(make: (name: keyof RollUps) => Float64Array): RollUps {

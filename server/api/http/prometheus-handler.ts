@@ -14,6 +14,8 @@ import { sendJson, sendJsonText } from './responses';
 export function createPrometheusHandler(services: Services): Handler {
   const { prometheus, queryRules, clock } = services;
   return async (request, response) => {
+    const closed = new AbortController();
+    response.once('close', () => closed.abort());
     try {
       await authoriseMetricRequest('metrics.query', services, request);
       const path = pathOf(request).slice('/api/prometheus/api/v1/'.length);
@@ -22,10 +24,8 @@ export function createPrometheusHandler(services: Services): Handler {
         const data = rulesResponse(path, await queryRules.list(), given);
         return sendJson(response, 200, { status: 'success', data });
       }
-      sendJsonText(
-        response,
-        await handlePrometheusRequest(prometheus, path, given, clock.wallMs()),
-      );
+      const source = prometheus.forRequest(closed.signal);
+      sendJsonText(response, await handlePrometheusRequest(source, path, given, clock.wallMs()));
     } catch (thrown) {
       const fault = httpErrorOf(thrown);
       if (fault === undefined) throw thrown;

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { moment } from '@/common/base/moment';
 import { assertValueCount, stepsBetween } from '@/common/metrics/promql/http-api';
-import type { PrometheusSource } from '@/common/metrics/promql/query-source';
 import type { Outcome, VectorSeries } from '@/common/metrics/promql/vector';
+import type { PrometheusRequest } from './prometheus-service';
 
 const query = z
   .string()
@@ -23,20 +23,25 @@ export const promqlRange = z.strictObject({
   step: z.string().max(32).default('1m').describe('The time between samples, such as 15s.'),
 });
 
-export interface PromqlSample {
+interface Warned {
+  /** Why the query's result is approximate or incomplete. Absent if it is exact. */
+  readonly warnings?: readonly string[];
+}
+
+export interface PromqlSample extends Warned {
   readonly labels: Readonly<Record<string, string>>;
   /** Null for NaN and infinities. */
   readonly value: number | null;
 }
 
-export interface PromqlSeries {
+export interface PromqlSeries extends Warned {
   readonly labels: Readonly<Record<string, string>>;
   /** Time in milliseconds and value, which is null for NaN and infinities. */
   readonly samples: readonly (readonly [atMs: number, value: number | null])[];
 }
 
 export async function queryInstant(
-  source: PrometheusSource,
+  source: PrometheusRequest,
   text: string,
   atMs: number,
 ): Promise<PromqlSample[]> {
@@ -49,12 +54,13 @@ export async function queryInstant(
   }
   return seriesOf(outcome).map(({ labels, values }) => ({
     labels: { ...labels },
+    ...warningsOf(source),
     value: finite(values[0]),
   }));
 }
 
 export async function queryRange(
-  source: PrometheusSource,
+  source: PrometheusRequest,
   input: z.output<typeof promqlRange>,
 ): Promise<PromqlSeries[]> {
   const steps = stepsBetween(input.fromMs, input.toMs, input.step);
@@ -62,10 +68,15 @@ export async function queryRange(
   assertValueCount(series.length * steps.count);
   return series.map(({ labels, values }) => ({
     labels: { ...labels },
+    ...warningsOf(source),
     samples: Array.from(values).flatMap((value, step) =>
       value === undefined ? [] : [[steps.startMs + step * steps.stepMs, finite(value)] as const],
     ),
   }));
+}
+
+function warningsOf({ warnings }: PrometheusRequest): Warned {
+  return warnings.size === 0 ? {} : { warnings: [...warnings] };
 }
 
 function seriesOf(outcome: Outcome): readonly VectorSeries[] {

@@ -3,6 +3,7 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Range, RangeQuery, SeriesRow, SeriesSelector } from '@/common/metrics/range';
+import type { RollUps } from '@/common/metrics/series/week-roll-ups';
 import type { Database, Sql } from '@/server/db/database';
 import { type Claim, HELD } from '@/server/platform/jobs/claims';
 import { JournalFollower } from './journal-follower';
@@ -201,6 +202,14 @@ export class JournaledSampleStore implements SampleStore {
 
   async lookup(nodeId: string, selectors: readonly SeriesSelector[]): Promise<number[]> {
     return (await this.#index.find(nodeId, selectors)).map(({ id }) => id);
+  }
+
+  rollUps(
+    seriesIds: readonly number[],
+    first: number,
+    end: number,
+  ): Promise<ReadonlyMap<number, RollUps>> {
+    return this.#reader.rollUps(seriesIds, first, end);
   }
 
   beginMs(): number {

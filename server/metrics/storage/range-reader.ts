@@ -8,7 +8,12 @@ import {
   within,
 } from '@/common/metrics/series/samples';
 import { withoutMarkers } from '@/common/metrics/series/stale-marker';
-import { rollUpSamples } from '@/common/metrics/series/week-roll-ups';
+import {
+  copyOfRollUps,
+  joinRollUps,
+  type RollUps,
+  rollUpSamples,
+} from '@/common/metrics/series/week-roll-ups';
 import type { Database } from '@/server/db/database';
 import { Buckets, type Grid, gridOf } from './buckets';
 import { findChunks } from './find-chunks';
@@ -107,6 +112,26 @@ export class RangeReader {
     const open = seriesIds.map((id) => this.#deps.open.samples(id, fromMs, toMs));
     const chunks = await findChunks({ seriesIds, fromMs, toMs }, this.#deps);
     return this.#unpacked(seriesIds, open, chunksBySeries(chunks));
+  }
+
+  /** Hours with open samples are rolled up now. */
+  async rollUps(
+    seriesIds: readonly number[],
+    first: number,
+    end: number,
+  ): Promise<ReadonlyMap<number, RollUps>> {
+    const touched = this.#touchedHours(seriesIds, first * HOUR_MS, end * HOUR_MS);
+    const fresh =
+      touched === undefined ? [] : await this.samples(seriesIds, touched.firstMs, touched.endMs);
+    const parts = new Map(seriesIds.map((id): [number, RollUps[]] => [id, []]));
+    const stored = await readRollUps(
+      this.#deps.database,
+      { seriesIds, first, end },
+      this.#deps.onDamage,
+    );
+    for (const { seriesId, rollUps } of stored) parts.get(seriesId)?.push(copyOfRollUps(rollUps));
+    for (const [id, samples] of fresh) parts.get(id)?.push(rollUpSamples(samples));
+    return new Map(Array.from(parts, ([id, some]) => [id, joinRollUps(some)]));
   }
 
   *#unpacked(

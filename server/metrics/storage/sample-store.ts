@@ -3,6 +3,7 @@ import type { Log } from '@/common/base/log';
 import type { SeriesDescription } from '@/common/base/metric';
 import type { Range, RangeQuery, SeriesRow, SeriesSelector } from '@/common/metrics/range';
 import type { Samples } from '@/common/metrics/series/samples';
+import type { RollUps } from '@/common/metrics/series/week-roll-ups';
 import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { ByteMap } from './byte-map';
@@ -151,6 +152,13 @@ export interface SampleStore {
    * Yields one series at a time in ID order, each valid until the next, to bound memory use.
    */
   each(seriesIds: readonly number[], fromMs: number, toMs: number): Promise<Iterable<Samples>>;
+
+  /** Hourly rollups by series, for the hours [`first`, `end`) since the epoch. */
+  rollUps(
+    seriesIds: readonly number[],
+    first: number,
+    end: number,
+  ): Promise<ReadonlyMap<number, RollUps>>;
 
   /** The start of raw samples. Older data has only hourly roll-ups. */
   beginMs(): number;
