@@ -4,7 +4,7 @@ import { type DashboardPanel, PANEL_KINDS } from './dashboard';
 import { dashboardNameError } from './dashboard-name';
 import { TARGETS_MAX } from './target-limit';
 
-/** A multi-node panel with Graphite targets, for custom dashboards only. */
+/** A multi-node panel with PromQL or Graphite targets, for custom dashboards only. */
 export interface TargetPanel extends PanelLayout {
   readonly title: string;
   readonly help: string;

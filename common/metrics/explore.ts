@@ -27,7 +27,7 @@ export const catalogueQuery = nodeChoice.extend({
 
 export type CatalogueQuery = z.infer<typeof catalogueQuery>;
 
-/** A Graphite range query across nodes. */
+/** A Graphite or PromQL range query across nodes. */
 export const exploreQuery = nodeChoice
   .extend({
     /** `averageSeries(*.cpustats.cpu_all.%user)` */
@@ -44,6 +44,8 @@ export type ExploreQuery = z.infer<typeof exploreQuery>;
 export interface ExploredTarget {
   /** The query error; null on success. */
   readonly problem: string | null;
+  /** Why the result is approximate or incomplete. */
+  readonly warnings?: readonly string[];
   /** Number of series found, including those not shown. */
   readonly found: number;
 }

@@ -58,7 +58,7 @@ export const metricRouter = router({
   /** Evaluate Graphite targets across nodes. */
   chart: viewerProcedure
     .input(exploreQuery)
-    .query(({ ctx, input }) => ctx.services.explore.chart(input)),
+    .query(({ ctx, input, signal }) => ctx.services.explore.chart(input, signal)),
 
   /** List the supported Graphite functions. */
   functions: viewerProcedure.query(() => describeFunctions()),

@@ -60,6 +60,7 @@ export async function openMetricsModule({
     deps.lines &&
     (await openLinePort(deps.lines, { ...deps, store: samples, counts: received.counts }));
   const graphite = createGraphiteService({ ...deps, store: samples });
+  const prometheus = createPrometheusService({ ...deps, store: samples });
   deps.lifecycle.onStop(async () => {
     forwarding.stop();
     await lines?.close();
@@ -71,10 +72,10 @@ export async function openMetricsModule({
     metrics,
     services: {
       metrics,
-      explore: createExploreService({ ...deps, graphite }),
+      explore: createExploreService({ ...deps, graphite, prometheus }),
       forwarding,
       graphite,
-      prometheus: createPrometheusService({ ...deps, store: samples }),
+      prometheus,
       received,
     },
   };

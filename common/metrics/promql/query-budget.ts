@@ -1,4 +1,5 @@
 import { QueryError } from '../graphite/query-error';
+import type { LabelledSeries } from './query-source';
 import type { Spend } from './vector';
 
 /** Values that one query may hold in its intermediate results. */
@@ -14,6 +15,8 @@ const TURN_WORK = 2_000_000;
 export interface QueryOptions {
   /** Lets other work run. It cancels the query by rejecting. */
   readonly pause?: (() => Promise<void>) | undefined;
+  /** Narrows the series that each selector finds. */
+  readonly filter?: ((series: LabelledSeries) => boolean) | undefined;
   /** Collects the reasons why the result is approximate or incomplete. */
   readonly warnings?: Set<string> | undefined;
 }

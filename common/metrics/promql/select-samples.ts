@@ -29,12 +29,12 @@ interface Span {
 export function selecting(
   index: SeriesIndex,
   store: SampleSource,
-  { pause, warnings }: QueryOptions,
+  { pause, warnings, filter = () => true }: QueryOptions,
 ): Select {
   let hours = 0;
   return async (matchers, sinceMs, toMs, acceptsRollUps) => {
     const fromMs = Math.max(0, sinceMs);
-    const series = toMs < 0 ? [] : await index.find(matchers, fromMs);
+    const series = toMs < 0 ? [] : (await index.find(matchers, fromMs)).filter(filter);
     if (series.length === 0) return [];
     hours += series.length * hoursBetween(fromMs, toMs);
     if (pause === undefined && hours > BLOCKING_HOURS_MAX)

@@ -12,20 +12,25 @@ import { asSegment } from '@/common/metrics/graphite/metric-name';
 import { parseTarget } from '@/common/metrics/graphite/parse-target';
 import type { TimeSeries } from '@/common/metrics/graphite/time-series';
 import { unitOfTarget } from '@/common/metrics/graphite/unit-of-target';
+import type { LabelledSeries } from '@/common/metrics/promql/query-source';
+import { isPromql } from '@/common/metrics/target-language';
 import { TARGETS_MAX } from '@/common/metrics/target-limit';
 import type { Database } from '@/server/db/database';
 import type { FetchWatch, GraphiteService } from '../graphite/graphite-service';
 import { readNodeNames } from '../graphite/source-name-queries';
+import type { PrometheusService } from '../prometheus/prometheus-service';
 import { liveDayOf } from '../storage/live-day';
 import { findCatalogueRows } from '../storage/series-queries';
 import { CatalogueBuilder } from './catalogue';
 import { exploredRange, type FittedLine } from './explored-range';
 import { readSelectedNodes } from './node-selection-queries';
+import { promqlLines, unitOfPromql } from './promql-lines';
 
 export interface ExploreServiceDeps {
   readonly database: Database;
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly graphite: Pick<GraphiteService, 'session'>;
+  readonly prometheus: Pick<PrometheusService, 'forRequest'>;
 }
 
 /** More lines are unreadable, so charts show the highest and a total count. */
@@ -39,7 +44,12 @@ const NODES_READ_MAX = 2_000;
 export type ExploreService = ReturnType<typeof createExploreService>;
 
 /** Metric queries across nodes. */
-export function createExploreService({ database, graphite, clock }: ExploreServiceDeps) {
+export function createExploreService({
+  database,
+  graphite,
+  prometheus,
+  clock,
+}: ExploreServiceDeps) {
   return {
     /**
      * The metrics of the selected nodes.
@@ -65,7 +75,8 @@ export function createExploreService({ database, graphite, clock }: ExploreServi
      * The targets' lines in common buckets, with an error per failed target.
      * @throws {AppError} INVALID for an invalid group expression
      */
-    async chart({ targets, fromMs, toMs, points, ...choice }: ExploreQuery): Promise<Explored> {
+    async chart(query: ExploreQuery, signal?: AbortSignal): Promise<Explored> {
+      const { targets, fromMs, toMs, points, ...choice } = query;
       const isAll = choice.group.trim() === '' && choice.nodeId === '';
       const selected = isAll ? undefined : new Set(await readSelectedNodes(database, choice));
       const found = new FoundNodes(selected);
@@ -74,11 +85,20 @@ export function createExploreService({ database, graphite, clock }: ExploreServi
       const range = { fromSeconds: Math.floor(fromMs / 1_000) - 1, untilSeconds: toMs / 1_000 };
       const lines: TargetLine[] = [];
       const explored: ExploredTarget[] = [];
+      const filter = targets.some(isPromql) ? await found.seriesFilter(database) : undefined;
       for (const [target, text] of targets.slice(0, TARGETS_MAX).entries()) {
-        const answer = await answerTo(() => render(text, range));
-        explored.push({ problem: answer.problem, found: answer.series.length });
+        const source = prometheus.forRequest(signal, filter);
+        const answer = await answerTo(() =>
+          isPromql(text) ? promqlLines(source, text, query, clock.wallMs()) : render(text, range),
+        );
+        const warnings = [...source.warnings];
+        explored.push({
+          problem: answer.problem,
+          found: answer.series.length,
+          ...(warnings.length > 0 && { warnings }),
+        });
         if (answer.problem !== null) continue;
-        const unit = unitOfTarget(parseTarget(text), found.takeUnit());
+        const unit = unitOf(text, found.takeUnit());
         lines.push(...highest(answer.series).map((series) => ({ series, unit, target })));
       }
       return {
@@ -89,6 +109,10 @@ export function createExploreService({ database, graphite, clock }: ExploreServi
       };
     },
   };
+}
+
+function unitOf(text: string, read: Unit | undefined): Unit {
+  return isPromql(text) ? unitOfPromql(text, read) : unitOfTarget(parseTarget(text), read);
 }
 
 interface TargetLine extends FittedLine {
@@ -114,6 +138,17 @@ class FoundNodes implements FetchWatch {
       this.#units.add(source.unit);
       if (this.names.size < LISTED_NODES_MAX) this.names.add(name.split('.', 1)[0] ?? '');
     }
+  }
+
+  /** Selects and tracks PromQL series, which name their node in a label. */
+  async seriesFilter(database: Database): Promise<(series: LabelledSeries) => boolean> {
+    const ids = new Map((await readNodeNames(database, String)).map(({ id, name }) => [name, id]));
+    return ({ labels: { node = '' }, unit }) => {
+      if (!this.isSelected(ids.get(node) ?? '')) return false;
+      this.#units.add(unit);
+      if (this.names.size < LISTED_NODES_MAX) this.names.add(asSegment(node));
+      return true;
+    };
   }
 
   /** The unit of the metrics since the last call; undefined if they differ. */

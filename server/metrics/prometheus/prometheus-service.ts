@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { AppError } from '@/common/base/errors';
+import type { QueryOptions } from '@/common/metrics/promql/query-budget';
 import {
   createPrometheusSource,
   type PrometheusSource,
@@ -15,7 +16,7 @@ export interface PrometheusRequest extends PrometheusSource {
 
 export interface PrometheusService extends PrometheusSource {
   /** A source whose queries end when `signal` aborts, or after two minutes. */
-  forRequest(signal?: AbortSignal): PrometheusRequest;
+  forRequest(signal?: AbortSignal, filter?: QueryOptions['filter']): PrometheusRequest;
 }
 
 interface PrometheusServiceDeps extends SeriesByLabelsDeps {
@@ -44,7 +45,7 @@ export function createPrometheusService(deps: PrometheusServiceDeps): Prometheus
   };
   return {
     ...createPrometheusSource(index, samples, { pause: nextTurn }),
-    forRequest(signal) {
+    forRequest(signal, filter) {
       const warnings = new Set<string>();
       const deadlineMs = clock.nowMs() + TIMEOUT_MS;
       const pause = async (): Promise<void> => {
@@ -56,7 +57,7 @@ export function createPrometheusService(deps: PrometheusServiceDeps): Prometheus
             'The query timed out after 2 minutes: use fewer metrics or a shorter time range.',
           );
       };
-      return { ...createPrometheusSource(index, samples, { pause, warnings }), warnings };
+      return { ...createPrometheusSource(index, samples, { pause, warnings, filter }), warnings };
     },
   };
 }

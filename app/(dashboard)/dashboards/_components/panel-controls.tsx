@@ -77,7 +77,7 @@ export function PanelControls({
       {'targets' in panel && (
         <TextArea
           isLabelHidden
-          label="Graphite targets, one per line"
+          label="PromQL or Graphite queries, one per line"
           name="targets"
           rows={panel.targets.length}
           spellCheck={false}

@@ -6,6 +6,7 @@ import type { TimeRange } from '@/app/_components/chart/time-range';
 import { useChanges } from '@/app/_components/chart/use-changes';
 import { useWasVisible } from '@/app/_components/chart/use-was-visible';
 import type { TargetPanel as Panel } from '@/common/metrics/dashboard-view';
+import { isPromql } from '@/common/metrics/target-language';
 import { exploreDisplays } from '../explore/_components/explore-display';
 import { useExplored } from '../explore/_components/use-explored';
 
@@ -29,7 +30,8 @@ export function TargetPanel({ panel, time, onTime }: TargetPanelProps) {
   const spec = useMemo((): ChartDisplay => {
     const looks = explored === undefined ? [] : exploreDisplays(explored, targets, undefined);
     return {
-      title,
+      title: explored?.targets.some(({ warnings }) => warnings) ? `${title} (approximate)` : title,
+      hidesCreateAlert: targets.some(isPromql),
       unit: unit ?? looks[0]?.unit ?? 'count',
       // A panel has one axis, so mixed units need an explicit one.
       prepare: (range) => looks.flatMap((look) => look.prepare(range)),

@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { CatalogueQuery, ExploreQuery } from '@/common/metrics/explore';
+import { isPromql } from '@/common/metrics/target-language';
 import {
   createExploreService,
   type ExploreService,
 } from '@/server/metrics/explore/explore-service';
 import { createGraphiteService } from '@/server/metrics/graphite/graphite-service';
+import { createPrometheusService } from '@/server/metrics/prometheus/prometheus-service';
 import { FakeClock } from '../../../support/fake-clock';
 import { openTestDatabase, type TestDatabase } from '../../../support/test-database';
 import { addNamedNode, collect, gauge } from '../graphite/fleet';
@@ -43,6 +45,7 @@ beforeAll(async () => {
   service = createExploreService({
     database,
     clock,
+    prometheus: createPrometheusService({ database, store, clock }),
     graphite: createGraphiteService({ database, store, clock }),
   });
 });
@@ -136,5 +139,30 @@ describe('a chart', () => {
     expect(targets[0]?.problem).toContain('try averageSeries');
     expect(targetOf).toEqual([1, 2, 2]);
     expect(series.map(({ unit }) => unit)).toEqual(['tasks', 'percent', 'percent']);
+  });
+});
+
+describe('PromQL', () => {
+  test.each([
+    ...['up', 'x*0.5', 'x > .5', 'x{a=~"b.*"}', 'sum(node_memory_MemFree_bytes)', 'rate(x[5m]'].map(
+      (text) => [text, true],
+    ),
+    ...['*.a.b', 'web-1.a', 'web.404', 'sum(*.404)', 'threshold(1.5)', 'seriesByTag("name=a")'].map(
+      (text) => [text, false],
+    ),
+  ])('%s is PromQL: %s', (text, expected) => {
+    expect(isPromql(text)).toBe(expected);
+  });
+
+  test('is charted beside Graphite, for the selected nodes and with its unit', async () => {
+    const { series, targets } = await chart(
+      ['sum(diskusage_pct_used)', '*.loadaverage.load1', 'rate(x'],
+      { group: 'shop' },
+    );
+    expect(series).toMatchObject([
+      { unit: 'percent', mean: [100, 100, 100, 100, 100] },
+      { metric: 'web.loadaverage.load1' },
+    ]);
+    expect(targets[2]?.problem).toMatch(/^Character \d+/);
   });
 });

@@ -2,6 +2,7 @@ import type { ChartColour, ChartDisplay, ChartSeries } from '@/app/_components/c
 import type { Unit } from '@/common/base/metric';
 import type { Explored } from '@/common/metrics/explore';
 import type { Range, RangeSeries } from '@/common/metrics/range';
+import { isPromql } from '@/common/metrics/target-language';
 import { shortNames } from './target-text';
 
 const COLOURS = 8;
@@ -31,7 +32,8 @@ export function exploreDisplays(
     const titles = own.filter((index) => !isReference(index) || own.every(isReference));
     const names = titles.map((index) => targets[explored.targetOf[index] ?? 0] ?? '');
     const lines = own.map((index) => ({ index, isReference: isReference(index) }));
-    return lookOf({ unit, title: [...new Set(names)].join(', '), lines }, explored, before);
+    const look = lookOf({ unit, title: [...new Set(names)].join(', '), lines }, explored, before);
+    return { ...look, hidesCreateAlert: names.some(isPromql) };
   });
 }
 

@@ -3,9 +3,11 @@ import { X } from 'lucide-react';
 import { useId, useState } from 'react';
 import { IconButton } from '@/app/_components/ui/button';
 import { Input } from '@/app/_components/ui/input';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { formatPlural } from '@/common/base/format';
 import { grouped } from '@/common/base/grouped';
 import type { ExploredTarget } from '@/common/metrics/explore';
+import { isPromql } from '@/common/metrics/target-language';
 import { type FunctionParameter, wrapped } from './target-text';
 
 interface FunctionDoc {
@@ -55,11 +57,13 @@ export function TargetRow(props: TargetRowProps) {
           onChange={(event) => setText(event.target.value)}
           onBlur={take}
         />
-        <FunctionPicker
-          label={`Function for series ${number}`}
-          functions={functions}
-          onPick={(picked) => onChange(wrapped(target, picked))}
-        />
+        {!isPromql(target) && (
+          <FunctionPicker
+            label={`Function for series ${number}`}
+            functions={functions}
+            onPick={(picked) => onChange(wrapped(target, picked))}
+          />
+        )}
         <IconButton label={`Remove series ${number}`} icon={X} onClick={onRemove} />
       </form>
       <p
@@ -69,6 +73,7 @@ export function TargetRow(props: TargetRowProps) {
       >
         {explored === undefined ? '' : (explored.problem ?? foundWords(explored.found))}
       </p>
+      <WarningList warnings={explored?.warnings ?? []} />
     </div>
   );
 }
@@ -76,7 +81,7 @@ export function TargetRow(props: TargetRowProps) {
 function foundWords(found: number): string {
   if (found === 0) return 'No matching series on these nodes.';
   if (found <= LINES_SHOWN_MAX) return found === 1 ? '' : formatPlural(found, 'line');
-  return `${formatPlural(found, 'line')}; showing the highest ${LINES_SHOWN_MAX}. Aggregate them with a function such as averageSeries.`;
+  return `${formatPlural(found, 'line')}; showing the highest ${LINES_SHOWN_MAX}. Aggregate them with a function such as averageSeries, or avg in PromQL.`;
 }
 
 interface FunctionPickerProps {

@@ -1,0 +1,8 @@
+const QUOTED = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`/g;
+/** A dotted path, a leading wildcard, or a function that only Graphite has. */
+const GRAPHITE = /\.[^\d\s]|\b[A-Za-z_]\w*\.\d|(?:^|[(,])\s*\*|\b(?:[a-z]+[A-Z]\w*|threshold)\(/;
+
+/** Explore and dashboard panels accept both languages. PromQL names have no dots. */
+export function isPromql(target: string): boolean {
+  return !GRAPHITE.test(target.replace(QUOTED, '""'));
+}
