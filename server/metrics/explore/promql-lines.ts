@@ -39,15 +39,16 @@ export async function promqlLines(
 
 /** @param unit that of the metrics which the query read */
 export function unitOfPromql(text: string, unit: Unit = 'count'): Unit {
-  const of = (expression: Expression | undefined): Unit => {
-    // Charts show seconds without fractions, which would hide latencies.
-    if (expression?.kind === 'selector') return unit === 'seconds' ? 'count' : unit;
-    if (expression?.kind !== 'call' && expression?.kind !== 'aggregation') return 'count';
-    const inner = of(expression.kind === 'call' ? expression.arguments[0] : expression.of);
-    if (/^i?rate$/.test(expression.name)) return RATE_UNITS[inner] ?? 'per-second';
-    return KEEPS_UNIT.test(expression.name) ? inner : 'count';
-  };
-  return of(parseQuery(text));
+  // Charts show seconds without fractions, which would hide latencies.
+  return unitOf(parseQuery(text), unit === 'seconds' ? 'count' : unit);
+}
+
+function unitOf(expression: Expression | undefined, read: Unit): Unit {
+  if (expression?.kind === 'selector') return read;
+  if (expression?.kind !== 'call' && expression?.kind !== 'aggregation') return 'count';
+  const inner = unitOf(expression.kind === 'call' ? expression.arguments[0] : expression.of, read);
+  if (/^i?rate$/.test(expression.name)) return RATE_UNITS[inner] ?? 'per-second';
+  return KEEPS_UNIT.test(expression.name) ? inner : 'count';
 }
 
 function legendOf({ __name__: name, node, ...others }: Labels): string {

@@ -218,13 +218,12 @@ describe('non-error states', () => {
 });
 
 describe('reporting to the sink', () => {
-  test('an unchanged status is reported three times a minute', async () => {
+  test('an unchanged status is reported every five minutes', async () => {
     const { clock, told, runner } = bench([fake('steady', () => good())]);
     runner.start();
     await clock.advance(10 * MINUTE);
 
-    expect(told.statuses.length).toBeGreaterThanOrEqual(28);
-    expect(told.statuses.length).toBeLessThanOrEqual(32);
+    expect(told.statuses.length).toBe(2);
   });
 
   test('a state change emits an event immediately, but a successful start does not', async () => {
