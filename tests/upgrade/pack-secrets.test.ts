@@ -1,4 +1,4 @@
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { Deployment } from './support/deployment';
@@ -26,6 +26,8 @@ test('a deployed password is hidden by the upgrade, and still reaches an old age
   await server.start();
   const agent = deployment.agent(RELEASE_2.installation, 'old');
   await agent.join((await server.cli('join-token', 'create')).joinString);
+  for (const file of ['redis/pack.yaml', FILE])
+    cpSync(join(RELEASE_2.installation, 'packs', file), join(`${agent.directory}-packs`, file));
   await agent.start();
   const onNode = () =>
     readFileSync(join(agent.directory, 'packs/pushed/global/packs', FILE), 'utf8');
@@ -39,7 +41,9 @@ test('a deployed password is hidden by the upgrade, and still reaches an old age
   await expect.poll(onNode).toBe('password: "hunter2"\nmemory_warning: 50\n');
 
   await server.cli('packs', 'set', 'redis', 'memory_warning=60', '--scope', 'group:other');
-  await expect(
-    server.cli('packs', 'set', 'redis', 'memory_warning=60', '--scope', 'node:old'),
-  ).rejects.toThrow('too old');
+  expect(await server.cli('packs', 'nodes')).toMatchObject([{ status: 'applied' }]);
+  await server.cli('packs', 'set', 'redis', 'memory_warning=60', '--scope', 'node:old');
+  expect(await server.cli('packs', 'nodes')).toMatchObject([
+    { status: 'partial', problem: expect.stringContaining('too old') },
+  ]);
 });
