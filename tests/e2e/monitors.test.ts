@@ -107,6 +107,7 @@ const MONITORS = [
 const dialog = () => page.getByRole('dialog');
 const field = (label: string) => dialog().getByLabel(label, { exact: true });
 const button = (name: string) => page.getByRole('button', { name, exact: true }).last();
+const opener = (name: string) => page.getByRole('button', { name, exact: true }).first();
 const region = (name: string) => page.getByRole('region', { name, exact: true });
 const show = (title: string) => page.goto(`${launched.url}/monitors/${title.toLowerCase()}`);
 const state = (word: string) => region('Status').getByText(word, { exact: true }).waitFor();
@@ -198,7 +199,7 @@ test.each(MONITORS)(
     await page.goto(url);
     await page.getByRole('heading', { level: 1, name: `${title} is down: ${cause}` }).waitFor();
     await region('Problems').getByText(target, { exact: true }).waitFor();
-    await open(button('Acknowledge'), dialog());
+    await open(opener('Acknowledge'), dialog());
     await dialog().getByRole('button', { name: 'Acknowledge' }).click();
     await button('Unacknowledge').waitFor();
     await region('Problems').getByRole('link', { name: title }).click();
@@ -262,7 +263,7 @@ test.each(MONITORS)('a $type monitor recovers and is removed', async ({ title, c
   expect(await region('Outages').getByRole('row', { name: cause }).innerText()).not.toContain(
     'ongoing',
   );
-  await open(button('Remove'), dialog());
+  await open(opener('Remove'), dialog());
   await dialog().getByRole('button', { name: 'Remove' }).click();
   await page.getByRole('heading', { name: 'Monitors' }).waitFor();
   await page.getByRole('link', { name: title, exact: true }).waitFor({ state: 'hidden' });
