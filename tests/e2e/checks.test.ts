@@ -56,7 +56,7 @@ test(
     const parameters = page.getByRole('region', { name: 'Effective parameters' });
     await parameters.getByText('memory_critical', { exact: true }).waitFor();
     await parameters
-      .getByText(/parameters\.yaml:\d+/)
+      .getByTitle(/parameters\.yaml:\d+/)
       .first()
       .waitFor();
     await page.getByRole('region', { name: 'History' }).getByText('Critical').first().waitFor();
