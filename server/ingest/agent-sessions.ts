@@ -9,6 +9,7 @@ import type { ServerIdentity } from '@/server/access/identity/server-identity';
 import type { AgentAlerts } from '@/server/alerting/fallback/agent-alerts';
 import type { AgentEnforcement } from '@/server/compliance/agent-enforcement';
 import type { Database } from '@/server/db/database';
+import { LockQueue } from '@/server/db/lock-queue';
 import { storableJson } from '@/server/fleet/nodes/node-facts';
 import type { NodeStore } from '@/server/fleet/nodes/node-store';
 import type { AgentZones } from '@/server/fleet/zones/agent-zones';
@@ -60,6 +61,8 @@ export type AgentSessions = ReturnType<typeof createAgentSessions>;
 
 /** Maximum epochs per connection: the current one and earlier backlogs. */
 const EPOCHS_MAX = 64;
+/** While more announcements than this are waiting, further agents are asked to connect later. */
+const ANNOUNCEMENTS_WAITING_MAX = 8;
 
 /** The server side of the agent link: authenticates agents and ingests their reports. */
 export function createAgentSessions(deps: AgentSessionsDeps) {
@@ -69,13 +72,15 @@ export function createAgentSessions(deps: AgentSessionsDeps) {
   const live = createLiveSessions({ ...deps, statuses: statusesOf });
   const unproven = createUnauthenticatedPool(deps.clock);
   const opener = createSessionOpener({ ...deps, tick, live });
+  // A new node writes hundreds of series. One at a time, they leave the database free for reports.
+  const announcements = new LockQueue();
   const queue = createHandshakeQueue(
     deps.clock,
     () => database.health().waiting,
-    deps.committer.isBehind,
+    () => announcements.waiting > ANNOUNCEMENTS_WAITING_MAX || deps.committer.isBehind(),
   );
   const enrolments = createEnrolmentQueue(deps.admitter);
-  const parts = { ...deps, tick, live, unproven, opener, queue };
+  const parts = { ...deps, tick, live, unproven, opener, queue, announcements };
   return {
     connect: (peer: AgentPeer): AgentConnection =>
       createConnection({ ...parts, admitter: enrolments.forConnection() }, peer),
@@ -88,6 +93,7 @@ interface Parts extends AgentSessionsDeps {
   readonly live: ReturnType<typeof createLiveSessions>;
   readonly unproven: UnauthenticatedPool;
   readonly opener: ReturnType<typeof createSessionOpener>;
+  readonly announcements: LockQueue;
   readonly queue: HandshakeQueue;
 }
 
@@ -171,7 +177,7 @@ interface SessionState {
 
 /** Reports from, and requests to, an authenticated agent. */
 function createIntake(
-  deps: AgentSessionsDeps,
+  deps: Parts,
   { member, epoch, agentClock, close }: SessionState,
 ): Pick<
   AgentConnection,
@@ -221,7 +227,9 @@ function createIntake(
 
     async announce({ epoch: run, series }) {
       const descriptions = series.map(({ slot: _slot, ...description }) => description);
-      const ids = await deps.samples.resolve(deps.database, member(), descriptions);
+      const ids = await deps.announcements.run(() =>
+        deps.samples.resolve(deps.database, member(), descriptions),
+      );
       tableOf(run).announce(series, ids);
       if (isExcessRecorded || !ids.includes(NOT_STORED)) return;
       isExcessRecorded = true;

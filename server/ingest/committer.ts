@@ -44,6 +44,12 @@ const ROWS_A_REPORT = 4;
 const SAMPLES_A_REPORT = 1_250;
 /** The batch limit for a long queue. */
 const LONG_BATCH_MAX = 2_048;
+/** A heavy report lets lighter ones pass, for this long per unit of weight and at most. */
+const YIELD_MS = 25;
+const YIELD_MS_MAX = 2_000;
+/** An agent disconnects after ten seconds without a response, which costs far more than a retry. */
+const WAIT_MS_MAX = 6_000;
+const TOO_MANY = 'The server has too many reports to write; try again later.';
 const TIMES_KEPT = 512;
 
 /**
@@ -66,11 +72,24 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
     if (working) return;
     working = true;
     while (queue.length > 0) {
+      queue.sort((a, b) => turnMs(a) - turnMs(b));
       const batch = queue.splice(0, batchLength(queue));
       for (const { weight } of batch) waitingWeight -= weight;
       await settle(batch);
+      deferOverdue();
     }
     working = false;
+  }
+
+  /** Only in a long queue: a short one empties with the next batch. */
+  function deferOverdue(): void {
+    for (const waiting of queue.splice(batchLength(queue))) {
+      if (clock.nowMs() - waiting.arrivedMs < WAIT_MS_MAX) queue.push(waiting);
+      else {
+        waitingWeight -= waiting.weight;
+        waiting.reject(new AppError('BUSY', TOO_MANY));
+      }
+    }
   }
 
   async function together(batch: readonly Waiting[]): Promise<void> {
@@ -110,7 +129,7 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
         throw new AppError('BUSY', "The server's disk is full; reports stay queued on the agent.");
       }
       if (waitingWeight >= QUEUE_MAX) {
-        throw new AppError('BUSY', 'The server has too many reports to write; try again later.');
+        throw new AppError('BUSY', TOO_MANY);
       }
       return new Promise((resolve, reject) => {
         const weight = weightOf(checked);
@@ -139,6 +158,11 @@ function spreadOf(commitTimesMs: readonly number[]) {
     commitMsMedian: sorted[Math.floor(sorted.length / 2)] ?? 0,
     commitMsMax: sorted.at(-1) ?? 0,
   };
+}
+
+/** Routine reports keep nodes live, so they pass the large first reports of joining agents. */
+function turnMs({ arrivedMs, weight }: Waiting): number {
+  return arrivedMs + Math.min(YIELD_MS_MAX, weight * YIELD_MS);
 }
 
 function weightOf({ report, append }: CheckedReport): number {

@@ -36,8 +36,7 @@ function connect(server: FleetServer): void {
  * synchronise more agents at each process pause. An agent reports only after it has connected.
  */
 async function keepReporting(agent: SimulatedAgent, number: number): Promise<void> {
-  await sleep(Math.random() * REPORT_EVERY_MS);
-  while (!agent.isConnected) await sleep(REPORT_EVERY_MS);
+  while (!agent.isConnected) await sleep(Math.random() * 2_000);
   agent.startMs =
     Date.now() -
     (hasPast ? Math.floor((Date.now() % HOUR_MS) / REPORT_EVERY_MS) * REPORT_EVERY_MS : 0);

@@ -168,3 +168,26 @@ test.each([
   await Promise.all([send(0), send(1, report)]);
   expect(lengths).toEqual([2]);
 });
+
+test('under overload, routine reports pass heavy ones, which are deferred before their agents time out', async () => {
+  const clock = new FakeClock();
+  const committer = createCommitter({
+    commit: (batch) => new Promise((resolve) => clock.after(1_000, () => resolve(batch))),
+    health: () => ({ full: false }) as never,
+    clock,
+  });
+  const outcomes = [];
+  const send = (name: string, report: Report) =>
+    committer.commit(checkedOf(name, report)).then(
+      () => outcomes.push(name),
+      ({ code }) => outcomes.push(code),
+    );
+  for (let count = 0; count < 300; count++) void send('heavy', withEvent);
+  void send('routine', plain);
+  await clock.advance(2_000);
+  expect(outcomes).toContain('routine');
+  await clock.advance(7_000);
+  expect(outcomes).toHaveLength(301);
+  expect(outcomes).toContain('BUSY');
+  expect(committer.stats().waiting).toBe(0);
+});
