@@ -14,23 +14,29 @@ export interface RemoteWriteAddress {
   readonly authorizationFile: string | undefined;
 }
 
+export const REMOTE_WRITE_HEADERS = {
+  'content-type': 'application/x-protobuf',
+  'content-encoding': 'snappy',
+  'x-prometheus-remote-write-version': '0.1.0',
+  'user-agent': 'OpsBro',
+} as const;
+
+export async function readAuthorization(
+  file: string | undefined,
+): Promise<{ authorization?: string }> {
+  const authorization = file === undefined ? '' : (await readFile(file, 'utf8')).trim();
+  return authorization === '' ? {} : { authorization };
+}
+
 /** A remote write 1.0 receiver, such as Prometheus, Mimir, Thanos or VictoriaMetrics. */
 export function createRemoteWriteTarget({
   url,
   authorizationFile,
 }: RemoteWriteAddress): ForwardTarget {
   async function post(samples: readonly ForwardedSample[]): Promise<ForwardEnd> {
-    const authorization =
-      authorizationFile === undefined ? '' : (await readFile(authorizationFile, 'utf8')).trim();
     const response = await requestUrl(url.href, {
       method: 'POST',
-      headers: {
-        'content-type': 'application/x-protobuf',
-        'content-encoding': 'snappy',
-        'x-prometheus-remote-write-version': '0.1.0',
-        'user-agent': 'OpsBro',
-        ...(authorization !== '' && { authorization }),
-      },
+      headers: { ...REMOTE_WRITE_HEADERS, ...(await readAuthorization(authorizationFile)) },
       body: Buffer.from(packWriteRequest(seriesOf(samples))),
       timeoutMs: TIMEOUT_MS,
       truncates: true,

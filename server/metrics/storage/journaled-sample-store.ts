@@ -2,12 +2,13 @@ import { setImmediate as breathe } from 'node:timers/promises';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import type { Range, RangeQuery, SeriesRow, SeriesSelector } from '@/common/metrics/range';
+import type { Range, RangeQuery, SeriesRow } from '@/common/metrics/range';
 import type { RollUps } from '@/common/metrics/series/week-roll-ups';
 import type { Database, Sql } from '@/server/db/database';
 import { type Claim, HELD } from '@/server/platform/jobs/claims';
+import { IndexedStore } from './indexed-store';
 import { JournalFollower } from './journal-follower';
-import { packFrames, packRow, packSnapshot, SNAPSHOT } from './journal-row';
+import { packRow, packSnapshot, SNAPSHOT } from './journal-row';
 import { withLastSamples } from './last-samples';
 import { migrateLegacyHours } from './migrate-legacy-hours';
 import { HOUR_MS, type OpenSamples } from './open-samples';
@@ -15,12 +16,11 @@ import { RangeReader } from './range-reader';
 import { ReactivatedSeries } from './reactivated-series';
 import { DEFAULT_RETENTION } from './retention';
 import { SampleExpiry } from './sample-expiry';
-import { SampleIntake } from './sample-intake';
 import { SampleJournal } from './sample-journal';
 import { SampleMemory } from './sample-memory';
 import type {
+  EmbeddedSampleStore,
   PreparedAppend,
-  SampleStore,
   SampleStoreDeps,
   SampleStoreStats,
   SeriesFrame,
@@ -28,7 +28,6 @@ import type {
 import { type SealCounts, sealBefore } from './seal';
 import { releaseSealed } from './sealed-elsewhere';
 import type { DamageReport } from './sealed-samples';
-import { SeriesIndex } from './series-index';
 
 /** An hour is sealed this long after its end, so that most late samples still find it open. */
 const SEAL_GRACE_MS = 120_000;
@@ -56,7 +55,7 @@ const OPEN_BYTES_MAX = 512_000_000;
  * `JournalFollower`). The claim holder loads all rows before it seals and checkpoints. The others
  * release a sample once they find it sealed.
  */
-export class JournaledSampleStore implements SampleStore {
+export class JournaledSampleStore extends IndexedStore implements EmbeddedSampleStore {
   readonly #database: Database;
   readonly #clock: Clock;
   readonly #expiry: SampleExpiry;
@@ -65,8 +64,6 @@ export class JournaledSampleStore implements SampleStore {
     if (this.#claim.isHeld) this.#woken.add(seriesId);
   });
   readonly #open = this.#memory.open;
-  readonly #index: SeriesIndex;
-  readonly #intake: SampleIntake;
   readonly #journal: SampleJournal;
   readonly #reader: RangeReader;
   readonly #follower: JournalFollower;
@@ -81,6 +78,7 @@ export class JournaledSampleStore implements SampleStore {
   #maintenance: Promise<void> = Promise.resolve();
 
   constructor({ database, clock, log, ...options }: SampleStoreDeps) {
+    super({ database, clock, ...options });
     const { retention = DEFAULT_RETENTION, openBytesMax = OPEN_BYTES_MAX } = options;
     this.#database = database;
     this.#clock = clock;
@@ -89,8 +87,6 @@ export class JournaledSampleStore implements SampleStore {
     this.#openBytesMax = openBytesMax;
     this.#claim = options.claim ?? HELD;
     this.#onForeignFrame = options.onForeignFrame ?? (() => undefined);
-    this.#index = new SeriesIndex(database, clock);
-    this.#intake = new SampleIntake(clock, retention.samples.ageMsMax);
     this.#journal = new SampleJournal({
       database,
       clock,
@@ -119,7 +115,7 @@ export class JournaledSampleStore implements SampleStore {
     });
     this.#reader = new RangeReader({
       database,
-      index: this.#index,
+      index: this.index,
       open: this.#open,
       cache: this.#memory.sealed,
       onDamage: this.#damage.report,
@@ -127,7 +123,7 @@ export class JournaledSampleStore implements SampleStore {
   }
 
   async open(): Promise<void> {
-    this.#unfollowSeries = this.#index.follow();
+    this.#unfollowSeries = this.index.follow();
     this.#follower.start();
     await this.#exclusive(() => this.#rebuild());
     await this.#expiry.open();
@@ -143,29 +139,6 @@ export class JournaledSampleStore implements SampleStore {
 
   catchUp(): Promise<void> {
     return this.#follower.check();
-  }
-
-  resolve(...wanted: Parameters<SampleStore['resolve']>): Promise<number[]> {
-    return this.#index.resolve(...wanted);
-  }
-
-  resolveAll(...wanted: Parameters<SampleStore['resolveAll']>): Promise<number[][]> {
-    return this.#index.resolveAll(...wanted);
-  }
-
-  signs(nodeId: string): Map<string, number> {
-    return this.#index.signs(nodeId);
-  }
-
-  byteSigns(nodeId: string) {
-    return this.#index.byteSigns(nodeId);
-  }
-
-  prepare(frames: readonly SeriesFrame[]): PreparedAppend {
-    const { frames: admitted, refused } = this.#intake.admit(frames);
-    let samples = 0;
-    for (const { seriesIds } of admitted) samples += seriesIds.length;
-    return { samples, refused, frames: admitted, bytes: packFrames(admitted) };
   }
 
   journal(sql: Sql, ...appends: readonly PreparedAppend[]): Promise<void> {
@@ -194,14 +167,10 @@ export class JournaledSampleStore implements SampleStore {
   }
 
   async rows(nodeId: string): Promise<SeriesRow[]> {
-    const found = await this.#index.find(nodeId);
+    const found = await this.index.find(nodeId);
     const nowMs = this.#clock.wallMs();
     const moments = { nowMs, fineFromMs: this.beginMs() };
     return withLastSamples(this.#database, this.#open, found, moments);
-  }
-
-  async lookup(nodeId: string, selectors: readonly SeriesSelector[]): Promise<number[]> {
-    return (await this.#index.find(nodeId, selectors)).map(({ id }) => id);
   }
 
   rollUps(
@@ -218,14 +187,6 @@ export class JournaledSampleStore implements SampleStore {
 
   last(seriesId: number): { readonly atMs: number; readonly value: number } | undefined {
     return this.#open.last(seriesId);
-  }
-
-  seriesVersion(nodeId: string): number {
-    return this.#index.version(nodeId);
-  }
-
-  forget(nodeId: string): void {
-    this.#index.forget(nodeId);
   }
 
   seal(signal?: AbortSignal): Promise<void> {
@@ -260,12 +221,12 @@ export class JournaledSampleStore implements SampleStore {
     return this.#exclusive(async () => {
       const bereft = await this.#expiry.expire(nowMs);
       this.#memory.sealed.clear();
-      for (const nodeId of bereft) this.#index.forget(nodeId);
+      for (const nodeId of bereft) this.index.forget(nodeId);
     });
   }
 
   stats(): SampleStoreStats {
-    const { refused, clamped } = this.#intake.counts;
+    const { refused, clamped } = this.intake.counts;
     return {
       openSeries: this.#open.seriesCount,
       openSamples: this.#open.sampleCount,
@@ -295,7 +256,7 @@ export class JournaledSampleStore implements SampleStore {
 
   #append(frame: SeriesFrame): void {
     const refused = this.#memory.append(frame);
-    if (refused > 0) this.#intake.refuse('too-many', refused);
+    if (refused > 0) this.intake.refuse('too-many', refused);
   }
 
   #exclusive(work: () => Promise<void>): Promise<void> {

@@ -59,26 +59,9 @@ export class RangeReader {
   /** @param fineFromMs before this moment there are only roll-ups. */
   async read(query: RangeQuery, fineFromMs: number): Promise<Range> {
     const found = await this.#deps.index.find(query.nodeId, query.select);
-    if (found.length > SERIES_PER_QUERY_MAX) {
-      throw new AppError(
-        'INVALID',
-        `${found.length} series are selected, more than ${SERIES_PER_QUERY_MAX}: add labels to the selectors`,
-      );
-    }
-    const { grid, resolution } = layOut(query, fineFromMs);
-    const series: RangeSeries[] = [];
-    const hours = Math.ceil((grid.stepMs * grid.buckets) / HOUR_MS) + 1;
-    const isRolledUp = resolution === 'hours';
-    const atOnce = isRolledUp ? HOURS_AT_ONCE : CHUNKS_AT_ONCE;
-    const seriesAtOnce = Math.max(1, Math.floor(atOnce / hours));
-    for (let start = 0; start < found.length; start += seriesAtOnce) {
-      const part = found.slice(start, start + seriesAtOnce);
-      const buckets = await (isRolledUp ? this.#fromHours(part, grid) : this.#fine(part, grid));
-      for (const [place, { id, help: _, ...record }] of part.entries()) {
-        series.push({ seriesId: id, ...record, ...(buckets[place] as Buckets).columns() });
-      }
-    }
-    return { ...grid, resolution, series };
+    return readRange(found, query, fineFromMs, (part, grid, isRolledUp) =>
+      isRolledUp ? this.#fromHours(part, grid) : this.#fine(part, grid),
+    );
   }
 
   /** Samples in [fromMs, toMs) by series, without markers. */
@@ -213,6 +196,35 @@ export class RangeReader {
     const firstMs = Math.floor(first / HOUR_MS) * HOUR_MS;
     return { firstMs, endMs: (Math.floor(last / HOUR_MS) + 1) * HOUR_MS };
   }
+}
+
+/** Chooses the grid and the resolution, and reads the series in bounded batches. */
+export async function readRange(
+  found: readonly SeriesRecord[],
+  query: RangeQuery,
+  fineFromMs: number,
+  read: (part: readonly SeriesRecord[], grid: Grid, isRolledUp: boolean) => Promise<Buckets[]>,
+): Promise<Range> {
+  if (found.length > SERIES_PER_QUERY_MAX) {
+    throw new AppError(
+      'INVALID',
+      `${found.length} series are selected, more than ${SERIES_PER_QUERY_MAX}: add labels to the selectors`,
+    );
+  }
+  const { grid, resolution } = layOut(query, fineFromMs);
+  const series: RangeSeries[] = [];
+  const hours = Math.ceil((grid.stepMs * grid.buckets) / HOUR_MS) + 1;
+  const isRolledUp = resolution === 'hours';
+  const atOnce = isRolledUp ? HOURS_AT_ONCE : CHUNKS_AT_ONCE;
+  const seriesAtOnce = Math.max(1, Math.floor(atOnce / hours));
+  for (let start = 0; start < found.length; start += seriesAtOnce) {
+    const part = found.slice(start, start + seriesAtOnce);
+    const buckets = await read(part, grid, isRolledUp);
+    for (const [place, { id, help: _, ...record }] of part.entries()) {
+      series.push({ seriesId: id, ...record, ...(buckets[place] as Buckets).columns() });
+    }
+  }
+  return { ...grid, resolution, series };
 }
 
 function layOut(

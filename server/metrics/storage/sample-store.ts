@@ -24,7 +24,7 @@ export interface SampleStoreDeps {
   readonly onForeignFrame?: (frame: SeriesFrame) => void;
 }
 
-export function createSampleStore(deps: SampleStoreDeps): SampleStore {
+export function createSampleStore(deps: SampleStoreDeps): EmbeddedSampleStore {
   return new JournaledSampleStore(deps);
 }
 
@@ -93,9 +93,6 @@ export interface SampleStore {
 
   /** Stops following other servers and waits for pending work. */
   close(): Promise<void>;
-
-  /** Loads other servers' commits without waiting for their announcements. */
-  catchUp(): Promise<void>;
 
   /**
    * Returns series IDs in the order of `descriptions`, creating unknown series and updating units
@@ -169,9 +166,6 @@ export interface SampleStore {
   /** Ids of the series that any of the selectors names; empty labels select every series of a metric. */
   lookup(nodeId: string, selectors: readonly SeriesSelector[]): Promise<number[]>;
 
-  /** The last sample of a series, if one was applied since the start. */
-  last(seriesId: number): { readonly atMs: number; readonly value: number } | undefined;
-
   /** Increases when a node gets new series, which invalidates earlier `lookup` results. */
   seriesVersion(nodeId: string): number;
 
@@ -180,6 +174,20 @@ export interface SampleStore {
    * Call it after the commit.
    */
   forget(nodeId: string): void;
+
+  /** Deletes expired data and that of removed nodes, in bounded batches. */
+  expire(nowMs?: number): Promise<void>;
+
+  stats(): SampleStoreStats;
+}
+
+/** Keeps recent samples in memory and older ones in the database. */
+export interface EmbeddedSampleStore extends SampleStore {
+  /** Loads other servers' commits without waiting for their announcements. */
+  catchUp(): Promise<void>;
+
+  /** The last sample of a series, if one was applied since the start. */
+  last(seriesId: number): { readonly atMs: number; readonly value: number } | undefined;
 
   /**
    * Writes completed hours as chunks and roll-ups, or all hours under memory pressure.
@@ -190,9 +198,4 @@ export interface SampleStore {
 
   /** Replaces the journal with the compressed open samples. Aborts and fails like `seal`. */
   checkpoint(signal?: AbortSignal): Promise<void>;
-
-  /** Deletes expired data and that of removed nodes, in bounded batches. */
-  expire(nowMs?: number): Promise<void>;
-
-  stats(): SampleStoreStats;
 }

@@ -2,10 +2,10 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Claim } from '@/server/platform/jobs/claims';
-import type { SampleStore, SampleStoreStats } from './sample-store';
+import type { EmbeddedSampleStore, SampleStoreStats } from './sample-store';
 
 export interface SealerDeps {
-  readonly store: Pick<SampleStore, 'seal' | 'checkpoint'> & {
+  readonly store: Pick<EmbeddedSampleStore, 'seal' | 'checkpoint'> & {
     stats(): Pick<SampleStoreStats, 'journalBytes' | 'openBytes'>;
   };
   readonly clock: Clock;
