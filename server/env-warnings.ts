@@ -32,6 +32,10 @@ export function environmentWarnings(
     warnings.push(
       'OPSBRO_FORWARD_WRITE_AUTHORIZATION_FILE is ignored without OPSBRO_FORWARD_WRITE.',
     );
+  for (const name of known.filter((one) => one.startsWith('OPSBRO_VICTORIAMETRICS_'))) {
+    if (given[name] && !given.OPSBRO_VICTORIAMETRICS)
+      warnings.push(`${name} is ignored without OPSBRO_VICTORIAMETRICS.`);
+  }
   return warnings;
 }
 

@@ -6,9 +6,14 @@ import type { OidcSettings } from './access/auth/oidc-settings';
 import { environmentWarnings } from './env-warnings';
 import type { ForwardConfig } from './metrics/forwarding/forwarding';
 import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
-import { parseRetention } from './metrics/storage/parse-retention';
+import { parseRetention, parseSize } from './metrics/storage/parse-retention';
 import type { Retention, RetentionLimit } from './metrics/storage/retention';
 import { RETENTION_MS_MIN } from './metrics/storage/sample-intake';
+import {
+  parseVictoriaUrls,
+  type VictoriaConfig,
+  type VictoriaUrls,
+} from './metrics/victoria/victoria-config';
 import { type AddressRange, parseAddressRange } from './platform/address-range';
 import type { BackupConfig } from './platform/backups/backup-module';
 
@@ -98,6 +103,18 @@ const schema = z.object({
     .refine((text) => !/^\w+:\/\/[^/]*@/.test(text))
     .optional(),
   OPSBRO_FORWARD_WRITE_AUTHORIZATION_FILE: z.string().min(1).optional(),
+  /** Selects VictoriaMetrics instead of the embedded sample store. */
+  OPSBRO_VICTORIAMETRICS: z
+    .string()
+    .transform(parseVictoriaUrls)
+    .pipe(z.custom<VictoriaUrls>((urls) => urls !== undefined))
+    .optional(),
+  OPSBRO_VICTORIAMETRICS_AUTHORIZATION_FILE: z.string().min(1).optional(),
+  OPSBRO_VICTORIAMETRICS_QUEUE: z
+    .string()
+    .default('2GB')
+    .transform(parseSize)
+    .pipe(z.number().min(10_000_000)),
   OPSBRO_OIDC_ISSUER: z.string().default(''),
   OPSBRO_OIDC_CLIENT_ID: z.string().default(''),
   OPSBRO_OIDC_CLIENT_SECRET_FILE: z.string().default(''),
@@ -128,6 +145,8 @@ export interface ServerConfig {
   readonly lines: ListenAddress | undefined;
   /** Sample forwarding; off by default. */
   readonly forward: ForwardConfig;
+  /** Replaces the embedded sample store. */
+  readonly victoria: VictoriaConfig | undefined;
   /** Single sign-on; see `openOidc`. */
   readonly oidc: OidcSettings;
   readonly development: boolean;
@@ -152,6 +171,9 @@ const FORMS: Readonly<Record<string, string>> = {
   OPSBRO_FORWARD_GRAPHITE: 'a host and port, such as carbon.example.org:2003',
   OPSBRO_FORWARD_WRITE:
     'an address without a password, such as https://mimir.example.org/api/v1/push',
+  OPSBRO_VICTORIAMETRICS:
+    'a base URL without credentials or a query, such as http://127.0.0.1:8428, or http://vminsert:8480/insert/0/prometheus,http://vmselect:8481/select/0/prometheus for a cluster',
+  OPSBRO_VICTORIAMETRICS_QUEUE: 'a size of at least 10MB, such as 2GB',
   OPSBRO_BACKUP_INTERVAL: 'a duration of at least a minute such as 6h, or 0s for none',
   OPSBRO_BACKUP_KEEP: 'the number of backups to keep, from 1 to 999',
   OPSBRO_OIDC_NAME: 'a button label of at most 64 characters',
@@ -169,7 +191,7 @@ export function serverConfig(
   const parsed = schema.safeParse(Object.fromEntries(given));
   if (!parsed.success) {
     const name = String(parsed.error.issues[0]?.path[0]);
-    const found = JSON.stringify(environment[name])?.replace(/\/\/[^/]*@/, '//…@');
+    const found = JSON.stringify(withoutCredentials(environment[name] ?? ''));
     throw new AppError('INVALID', `${name}: expected ${FORMS[name]}, found ${found}.`);
   }
   const { data } = parsed;
@@ -194,6 +216,11 @@ export function serverConfig(
     retention: { samples: data.OPSBRO_KEEP_SAMPLES, rollUps: data.OPSBRO_KEEP_ROLL_UPS },
     lines: addressIn(data.OPSBRO_LISTEN_GRAPHITE),
     forward: forwardOf(data),
+    victoria: data.OPSBRO_VICTORIAMETRICS && {
+      ...data.OPSBRO_VICTORIAMETRICS,
+      authorizationFile: data.OPSBRO_VICTORIAMETRICS_AUTHORIZATION_FILE,
+      queueBytesMax: data.OPSBRO_VICTORIAMETRICS_QUEUE,
+    },
     oidc: {
       issuer: data.OPSBRO_OIDC_ISSUER,
       clientId: data.OPSBRO_OIDC_CLIENT_ID,
@@ -204,6 +231,10 @@ export function serverConfig(
     development: data.NODE_ENV === 'development',
     warnings: environmentWarnings(Object.fromEntries(given), Object.keys(schema.shape)),
   };
+}
+
+function withoutCredentials(text: string): string {
+  return text.replace(/^(\w+:\/\/)?.*@/s, '$1…@').replace(/\?.+/s, '?…');
 }
 
 function addressIn(text = ''): ListenAddress | undefined {

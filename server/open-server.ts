@@ -27,6 +27,7 @@ import type { LauncherRequests } from './launcher-link';
 import type { ForwardConfig } from './metrics/forwarding/forwarding';
 import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
 import type { Retention } from './metrics/storage/retention';
+import type { VictoriaConfig } from './metrics/victoria/victoria-config';
 import type { BackupConfig } from './platform/backups/backup-module';
 import type { ClientAddress } from './platform/client-address';
 import { wireServices } from './wire-services';
@@ -52,6 +53,8 @@ export interface OpenServerDeps {
   readonly retention: Retention;
   readonly lines: ListenAddress | undefined;
   readonly forward: ForwardConfig;
+  /** Replaces the embedded sample store. */
+  readonly victoria?: VictoriaConfig | undefined;
   readonly oidc: OidcSettings;
   readonly addressOf: ClientAddress;
   readonly isPrivate: PlaintextPolicy;

@@ -85,6 +85,7 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
       retention: config.retention,
       lines: config.lines,
       forward: config.forward,
+      victoria: config.victoria,
       oidc: config.oidc,
       addressOf,
       isPrivate,

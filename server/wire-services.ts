@@ -35,6 +35,7 @@ import type { ForwardConfig } from './metrics/forwarding/forwarding';
 import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
 import { openMetricsModule } from './metrics/metrics-module';
 import type { Retention } from './metrics/storage/retention';
+import type { VictoriaConfig } from './metrics/victoria/victoria-config';
 import { createCheckStore } from './monitoring/checks/check-store';
 import { createCollectorService } from './monitoring/collectors/collector-service';
 import { createCollectorStore } from './monitoring/collectors/collector-store';
@@ -64,6 +65,8 @@ export interface WireDeps {
   readonly retention?: Retention;
   /** The Graphite listener; off by default. */
   readonly lines?: ListenAddress | undefined;
+  /** Replaces the embedded sample store. */
+  readonly victoria?: VictoriaConfig | undefined;
   readonly forward?: ForwardConfig | undefined;
   /** Programs that alert channels may run; none by default. */
   readonly alertPrograms?: readonly string[] | undefined;
@@ -136,7 +139,11 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
   const forms = { database, revisions, editor, writeForm };
   const { received } = storage.services;
   const monitors = openMonitorsModule({ ...topic('monitors'), ...forms, received });
-  const queryRules = openRulesModule({ ...topic('rules'), ...storage.services }).service;
+  const queryRules = openRulesModule({
+    ...topic('rules'),
+    ...storage.services,
+    externalStore: storage.externalStore,
+  }).service;
   const monitoring = createMonitoringServices(shared);
   const sources = {
     checks: monitoring.checks,
@@ -164,6 +171,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     committer,
     dataDirectory: deps.directory,
     problems: () => [
+      ...(storage.externalStore?.problems() ?? []),
       ...backups.problems(),
       ...storage.services.forwarding.problems(),
       ...retention.problems(),

@@ -10,6 +10,7 @@ import { LiveSwitch } from '../_components/shell/live-switch';
 import { Logo } from '../_components/shell/logo';
 import { BottomNavigation, SideNavigation } from '../_components/shell/navigation';
 import { PaletteButton } from '../_components/shell/palette-button';
+import { SampleStoreBanner } from '../_components/shell/sample-store-banner';
 import { ShellWindows } from '../_components/shell/shell-windows';
 import { TimeMachine } from '../_components/shell/time-machine';
 import { UserMenu } from '../_components/shell/user-menu';
@@ -58,6 +59,7 @@ export default async function DashboardLayout({ children }: { children: ReactNod
           </header>
           <div className="contents print:hidden">
             <LiveBanner />
+            <SampleStoreBanner />
             {demonstration !== null && <DemoBanner first={demonstration} role={user.role} />}
           </div>
           <main

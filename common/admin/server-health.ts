@@ -50,6 +50,14 @@ export interface ServerHealth {
     readonly sealedChunks: number;
     readonly sealedBytes: number;
     readonly journalBytes: number;
+    /** Absent for the embedded store. Otherwise only `journalBytes`, the size of the queue, applies. */
+    readonly external?: ExternalStoreHealth;
   };
   readonly dataDirectory: string;
+}
+
+export interface ExternalStoreHealth {
+  readonly name: string;
+  /** Why samples are unavailable or incomplete. */
+  readonly outage: string | null;
 }

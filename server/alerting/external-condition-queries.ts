@@ -1,5 +1,6 @@
 import { type Condition, SEVERITIES } from '@/common/alerting/alert';
 import type { Sql } from '@/server/db/database';
+import { storeProblems, storeStatus } from '@/server/metrics/victoria/store-status';
 import { findRollbacks } from '@/server/packs/rollouts/rollout-store';
 import { findBackupProblem } from '@/server/platform/backups/backup-watch';
 import { findNodesNamed, placeOf, type WatchedNode } from './node-condition-queries';
@@ -26,6 +27,7 @@ export async function findExternalConditions(
     ...notified,
     ...failing,
     ...(await findBackupConditions(sql)),
+    ...(await findSampleStoreConditions(sql, nowMs)),
     ...(await findRollbackConditions(sql, nowMs)),
   ];
 }
@@ -34,6 +36,14 @@ async function findBackupConditions(sql: Sql): Promise<readonly Condition[]> {
   const problem = await findBackupProblem(sql);
   if (problem === null) return [];
   return [{ ...aboutNoNode('external:backup', 'server.backup'), severity: 'warning', ...problem }];
+}
+
+async function findSampleStoreConditions(sql: Sql, nowMs: number): Promise<readonly Condition[]> {
+  const problems = storeProblems((await storeStatus.find(sql)) ?? {}, nowMs);
+  return problems.map(({ name, ...problem }) => ({
+    ...aboutNoNode(`external:${name}`, `server.${name}`),
+    ...problem,
+  }));
 }
 
 async function findRollbackConditions(sql: Sql, nowMs: number): Promise<readonly Condition[]> {

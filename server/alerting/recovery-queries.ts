@@ -1,6 +1,7 @@
 import type { Condition } from '@/common/alerting/alert';
 import { isServerOutage } from '@/common/alerting/server-outage';
 import type { Sql } from '@/server/db/database';
+import { storeStatus } from '@/server/metrics/victoria/store-status';
 import { hasBackupSucceeded } from '@/server/platform/backups/backup-watch';
 
 /**
@@ -29,6 +30,11 @@ export async function findRecoveries(
   );
   const texts = new Map(rows.map(({ key, text }) => [key, text]));
   if (await hasBackupSucceeded(sql)) texts.set('external:backup', 'The last backup succeeded.');
+  const store = await storeStatus.find(sql);
+  if (store && !store.outage)
+    texts.set('external:sample-store', 'VictoriaMetrics is available and has all queued samples.');
+  if (store && !store.settings)
+    texts.set('external:sample-store-settings', 'VictoriaMetrics has the required flags.');
   return ended.flatMap(({ order: _order, ...problem }): Condition[] => {
     const text = isServerOutage(problem)
       ? 'agents report to the server again'

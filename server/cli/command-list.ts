@@ -2,6 +2,7 @@ import { BACKUP_COMMANDS } from './commands/backup';
 import { CALL_COMMANDS } from './commands/call';
 import { COMPLIANCE_COMMANDS } from './commands/compliance';
 import { CONFIG_COMMANDS } from './commands/config';
+import { COPY_SAMPLES_COMMANDS } from './commands/copy-samples';
 import { CREATE_ADMIN_COMMANDS } from './commands/create-admin';
 import { DASHBOARD_COMMANDS } from './commands/dashboards';
 import { EDIT_COMMANDS } from './commands/edit-pack';
@@ -25,6 +26,7 @@ export const COMMANDS: readonly Command[] = [
   ...STATUS_COMMANDS,
   ...BACKUP_COMMANDS,
   ...MOVE_COMMANDS,
+  ...COPY_SAMPLES_COMMANDS,
   ...CREATE_ADMIN_COMMANDS,
   ...USER_COMMANDS,
   ...TOKEN_COMMANDS,

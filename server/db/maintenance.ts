@@ -155,7 +155,8 @@ const TASKS: readonly Task[] = [
     name: 'vacuum the journal',
     isDue: (elapsedMs) => elapsedMs >= MINUTE_MS,
     command: 'VACUUM (TRUNCATE false)',
-    of: `relname = 'SampleJournal' AND
+    of: `relname = 'SampleQueue' AND pg_stat_get_dead_tuples(oid) > 1000 OR
+      relname = 'SampleJournal' AND
       pg_stat_get_dead_tuples(reltoastrelid) + pg_stat_get_ins_since_vacuum(reltoastrelid) > 10000`,
   },
 ];
@@ -172,5 +173,5 @@ const SIZE = `SELECT (pg_database_size(current_database())
 
 function tablesWhere(condition: string): string {
   return `SELECT relname::text AS name FROM pg_class
-    WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND ${condition} ORDER BY relname`;
+    WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND (${condition}) ORDER BY relname`;
 }

@@ -6,7 +6,12 @@ import { describeFunctions } from '@/common/metrics/graphite/function-table';
 import { rangeQuery, seriesSelector } from '@/common/metrics/range';
 import { sentSamples } from '@/common/metrics/sent-samples';
 import { storedQuery } from '@/common/metrics/stored-samples';
-import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+import {
+  adminProcedure,
+  operatorProcedure,
+  router,
+  viewerProcedure,
+} from '@/server/platform/trpc/init';
 import { requestNodeSamples } from './node-samples';
 import { batchOf } from './prometheus/series-batch';
 import { promqlInstant, promqlRange, queryInstant, queryRange } from './prometheus/typed-queries';
@@ -84,6 +89,11 @@ export const metricRouter = router({
       ctx.actor,
     ),
   ),
+
+  /** Copy the next part of the stored history to VictoriaMetrics. Repeat until `isDone`. */
+  copyHistory: adminProcedure
+    .input(z.strictObject({ restart: z.boolean().default(false) }))
+    .mutation(({ ctx, input }) => ctx.services.metrics.copyHistory(input.restart)),
 
   /** Stream live samples. */
   watch: viewerProcedure

@@ -1,3 +1,5 @@
+import { AppError } from '@/common/base/errors';
+import type { HistoryCopyStatus } from '@/common/metrics/history-copy';
 import type {
   LiveSamples,
   Range,
@@ -5,19 +7,20 @@ import type {
   SeriesRow,
   SeriesSelector,
 } from '@/common/metrics/range';
-import type { SampleStore, SeriesFrame } from './storage/sample-store';
+import type { ExternalStore, SampleStore, SeriesFrame } from './storage/sample-store';
 import { SeriesWatches } from './storage/series-watches';
 
 export interface MetricServiceDeps {
   /** Forwards node samples. */
   readonly forward?: (frames: readonly SeriesFrame[]) => void;
   readonly store: Pick<SampleStore, 'range' | 'rows' | 'lookup' | 'seriesVersion'>;
+  readonly externalStore?: Pick<ExternalStore, 'copyHistory'> | undefined;
 }
 
 export type MetricService = ReturnType<typeof createMetricService>;
 
 /** Sample queries and subscriptions for the UI. */
-export function createMetricService({ store, forward }: MetricServiceDeps) {
+export function createMetricService({ store, forward, externalStore }: MetricServiceDeps) {
   const watches = new SeriesWatches(store);
 
   return {
@@ -33,8 +36,20 @@ export function createMetricService({ store, forward }: MetricServiceDeps) {
 
     /** Publishes applied frames to pages that watch the node. */
     publish(nodeId: string, frames: readonly SeriesFrame[]): void {
-      watches.publish(nodeId, frames);
+      // An external store is polled instead.
+      if (externalStore === undefined) watches.publish(nodeId, frames);
       forward?.(frames);
+    },
+
+    watchedSeries: (): Promise<number[]> => watches.seriesIds(),
+
+    /** @throws {AppError} CONFLICT with the embedded store */
+    async copyHistory(restart: boolean): Promise<HistoryCopyStatus> {
+      if (externalStore !== undefined) return externalStore.copyHistory(restart);
+      throw new AppError(
+        'CONFLICT',
+        'This server uses the embedded sample store. Set OPSBRO_VICTORIAMETRICS and restart it first.',
+      );
     },
 
     /** Publishes another server's frame to pages that watch its series. */

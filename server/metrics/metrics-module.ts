@@ -11,8 +11,12 @@ import { createMetricService, type MetricService } from './metric-service';
 import { createPrometheusService, type PrometheusService } from './prometheus/prometheus-service';
 import { createSampleReceiver, type SampleReceiver } from './prometheus/sample-receiver';
 import type { Retention } from './storage/retention';
-import { createSampleStore, type SampleStore } from './storage/sample-store';
+import { createSampleStore, type ExternalStore, type SampleStore } from './storage/sample-store';
 import { startSealer } from './storage/sealer';
+import { pollLiveSamples } from './victoria/live-poller';
+import { clearStoreStatus } from './victoria/store-status';
+import type { VictoriaConfig } from './victoria/victoria-config';
+import { VictoriaSampleStore } from './victoria/victoria-sample-store';
 
 export interface MetricsModuleDeps {
   readonly lifecycle: Lifecycle;
@@ -23,11 +27,14 @@ export interface MetricsModuleDeps {
   readonly retention?: Retention;
   /** The Graphite plaintext listen address. */
   readonly lines?: ListenAddress | undefined;
+  /** Replaces the embedded sample store. */
+  readonly victoria?: VictoriaConfig | undefined;
   readonly forward?: ForwardConfig | undefined;
 }
 
 export interface MetricsModule {
   readonly samples: SampleStore;
+  readonly externalStore: ExternalStore | undefined;
   readonly metrics: MetricService;
   readonly services: {
     readonly metrics: MetricService;
@@ -40,35 +47,26 @@ export interface MetricsModule {
 }
 
 /** Creates the sample store, its query services and its maintenance tasks. */
-export async function openMetricsModule({
-  claims,
-  ...deps
-}: MetricsModuleDeps): Promise<MetricsModule> {
-  const claim = claims.claim('samples');
+export async function openMetricsModule(deps: MetricsModuleDeps): Promise<MetricsModule> {
   const forwarding = openForwarding(deps);
-  const samples = createSampleStore({
-    ...deps,
-    claim,
-    onForeignFrame: (frame) => metrics.publishForeign(frame),
-  });
-  const metrics = createMetricService({ store: samples, forward: forwarding.take });
-  await samples.open();
-  const sealer = startSealer({ ...deps, store: samples, claim });
+  const { samples, metrics, externalStore, close } = deps.victoria
+    ? await openVictoriaStore(deps.victoria, deps, forwarding)
+    : await openEmbeddedStore(deps, forwarding);
   deps.lifecycle.onExpire('samples', (nowMs) => samples.expire(nowMs));
   const received = createSampleReceiver({ ...deps, store: samples });
   const lines =
     deps.lines &&
     (await openLinePort(deps.lines, { ...deps, store: samples, counts: received.counts }));
-  const graphite = createGraphiteService({ ...deps, store: samples });
+  const graphite = createGraphiteService({ ...deps, externalStore, store: samples });
   const prometheus = createPrometheusService({ ...deps, store: samples });
   deps.lifecycle.onStop(async () => {
     forwarding.stop();
     await lines?.close();
-    await sealer.stop();
-    await samples.close();
+    await close();
   });
   return {
     samples,
+    externalStore,
     metrics,
     services: {
       metrics,
@@ -79,4 +77,45 @@ export async function openMetricsModule({
       received,
     },
   };
+}
+
+interface OpenStore extends Omit<MetricsModule, 'services'> {
+  close(): Promise<void>;
+}
+
+async function openEmbeddedStore(
+  deps: MetricsModuleDeps,
+  forwarding: Forwarding,
+): Promise<OpenStore> {
+  const claim = deps.claims.claim('samples');
+  const samples = createSampleStore({
+    ...deps,
+    claim,
+    onForeignFrame: (frame) => metrics.publishForeign(frame),
+  });
+  const metrics = createMetricService({ store: samples, forward: forwarding.take });
+  await samples.open();
+  await clearStoreStatus(deps.database);
+  const sealer = startSealer({ ...deps, store: samples, claim });
+  async function close(): Promise<void> {
+    await sealer.stop();
+    await samples.close();
+  }
+  return { samples, metrics, externalStore: undefined, close };
+}
+
+async function openVictoriaStore(
+  config: VictoriaConfig,
+  deps: MetricsModuleDeps,
+  forwarding: Forwarding,
+): Promise<OpenStore> {
+  // The server that evaluates rules also reports outages, so that rules never pause unnoticed.
+  const store = new VictoriaSampleStore(config, { ...deps, claim: deps.claims.claim('rules') });
+  const metrics = createMetricService({ store, externalStore: store, forward: forwarding.take });
+  await store.open();
+  const stopPolling = pollLiveSamples({ store, metrics, clock: deps.clock });
+  async function close(): Promise<void> {
+    await Promise.all([stopPolling(), store.close()]);
+  }
+  return { samples: store, metrics, externalStore: store, close };
 }

@@ -1,4 +1,4 @@
-import { createTRPCClient, createWSClient, wsLink } from '@trpc/client';
+import { createTRPCClient, createWSClient, type TRPCClient, wsLink } from '@trpc/client';
 import superjson from 'superjson';
 import { WebSocket } from 'ws';
 import type { NodeRow } from '@/common/fleet/node';
@@ -18,6 +18,7 @@ export async function setUpAccount({ ready: { url, setUpLink = '' } }: ServerPro
 
 /** Simulates an open page and records the last update of each node. */
 export class PageSocket implements Disposable {
+  readonly client: TRPCClient<typeof appRouter>;
   readonly toldMs = new Map<string, number>();
   readonly #rows = new Map<string, NodeRow>();
   readonly #rename: (nodeId: string, displayName: string) => Promise<void>;
@@ -44,6 +45,7 @@ export class PageSocket implements Disposable {
     const client = createTRPCClient<typeof appRouter>({
       links: [wsLink({ client: socket, transformer: superjson })],
     });
+    this.client = client;
     client.nodes.watch.subscribe(
       {},
       {

@@ -36,11 +36,11 @@ export class ServerProcess {
     return this.#ready;
   }
 
-  async start(databaseUrl: string): Promise<void> {
+  async start(databaseUrl: string, environment: Record<string, string> = {}): Promise<void> {
     const places = { OPSBRO_PORT: '0', OPSBRO_DATA: this.#folder, DATABASE_URL: databaseUrl };
     this.#child = spawn(process.execPath, [SERVER], {
       cwd: PROJECT,
-      env: { ...bareEnvironment(), ...places },
+      env: { ...bareEnvironment(), ...places, ...environment },
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
     this.#ready = (await this.#told('ready')) as unknown as Ready;

@@ -183,6 +183,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'membership.watch': 'viewer',
   'metrics.catalogue': 'viewer',
   'metrics.chart': 'viewer',
+  'metrics.copyHistory': 'admin',
   'metrics.detail': 'viewer',
   'metrics.functions': 'viewer',
   'metrics.previewRules': 'viewer',

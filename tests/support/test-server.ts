@@ -24,6 +24,7 @@ import { createAgentFiles } from '@/server/api/install/agent-files';
 import { createInstallHandler } from '@/server/api/install/install-handler';
 import type { Database } from '@/server/db/database';
 import type { ForwardConfig } from '@/server/metrics/forwarding/forwarding';
+import type { VictoriaConfig } from '@/server/metrics/victoria/victoria-config';
 import type { Actor } from '@/server/platform/actor';
 import type { AddressRange } from '@/server/platform/address-range';
 import type { BackupConfig } from '@/server/platform/backups/backup-module';
@@ -63,6 +64,7 @@ export interface TestServerOptions {
   readonly passwordCost?: PasswordCost;
   readonly alertPrograms?: readonly string[];
   readonly forward?: ForwardConfig;
+  readonly victoria?: VictoriaConfig;
   readonly backup?: BackupConfig;
   /** A server on the same PostgreSQL, whose keys this one has a copy of. */
   readonly beside?: TestServer;
@@ -128,6 +130,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     passwordCost: options.passwordCost ?? CHEAP_PASSWORDS,
     alertPrograms: options.alertPrograms,
     forward: options.forward,
+    victoria: options.victoria,
     backup: options.backup,
     version: '0.0.0-test',
     connections: () => ({ agents: agents.sockets.clients.size, pages: 0 }),

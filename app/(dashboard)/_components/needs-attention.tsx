@@ -83,7 +83,8 @@ export function NeedsAttention({ nodes, counts, problems, nowMs }: NeedsAttentio
   const serverProblems = useServerProblems();
   const { incidents, isCut } = useOpenIncidents();
   const outside = incidents.filter(({ node, check }) => {
-    if (check === 'server.backup') return serverProblems.length === 0;
+    if (check === 'server.backup' || check?.startsWith('server.sample-'))
+      return serverProblems.length === 0;
     return node === null || RAISED_BY_SERVER.test(check ?? '');
   });
   const isClear = Object.values(useSummary()).every((states) => counterOf(states).failing === 0);

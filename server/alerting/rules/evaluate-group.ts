@@ -7,6 +7,7 @@ import type { Rule } from '@/common/metrics/rules/rule-file';
 import type { RuleAlert, RuleGroupStatus, RuleStatus } from '@/common/metrics/rules/rule-status';
 import type { TemplateSample } from '@/common/metrics/rules/template-functions';
 import type { PrometheusService } from '@/server/metrics/prometheus/prometheus-service';
+import type { ExternalStore } from '@/server/metrics/storage/sample-store';
 import type { DeployedGroup } from './deployed-rules';
 
 /** After a longer gap between evaluations, pending alerts start over. */
@@ -16,6 +17,7 @@ export interface EvaluateGroupDeps {
   readonly prometheus: Pick<PrometheusService, 'query'>;
   readonly clock: Clock;
   readonly origin: string;
+  readonly externalStore?: Pick<ExternalStore, 'delayMs' | 'isComplete'> | undefined;
 }
 
 export interface GroupRun {
@@ -33,10 +35,13 @@ export async function evaluateGroup(
   { nowMs, previous, record, signal }: GroupRun,
 ): Promise<RuleGroupStatus> {
   const { clock } = deps;
-  const atMs = nowMs - group.queryOffsetMs;
+  const atMs = queryTimeMs(deps, group, nowMs);
   const query = queryAt(deps.prometheus, atMs);
   const context: RuleContext = { nowMs, query, limit: group.limit, externalUrl: deps.origin };
-  const before = previousAlerts(previous, nowMs);
+  const before = previousAlerts(
+    previous && deps.externalStore ? withoutPause(previous, nowMs) : previous,
+    nowMs,
+  );
   const rules: RuleStatus[] = [];
   for (const [key, rule] of keyedRules(group.rules)) {
     signal?.throwIfAborted();
@@ -55,6 +60,26 @@ export async function evaluateGroup(
   }
   const durationMs = rules.reduce((sum, rule) => sum + rule.durationMs, 0);
   return { ...unevaluatedGroup(group), evaluatedMs: nowMs, durationMs, rules };
+}
+
+/** Rules query a time for which all samples are readable. */
+export function queryTimeMs(
+  { externalStore }: EvaluateGroupDeps,
+  group: DeployedGroup | undefined,
+  nowMs: number,
+): number {
+  return nowMs - (group?.queryOffsetMs ?? 0) - (externalStore?.delayMs ?? 0);
+}
+
+/** Skipped evaluations do not count toward `for`, because the condition may not have held. */
+function withoutPause(status: RuleGroupStatus, nowMs: number): RuleGroupStatus {
+  const pauseMs = Math.max(0, nowMs - status.evaluatedMs - status.intervalMs);
+  const delayed = (alert: RuleAlert): RuleAlert =>
+    alert.state === 'pending' ? { ...alert, activeAtMs: alert.activeAtMs + pauseMs } : alert;
+  return {
+    ...status,
+    rules: status.rules.map((rule) => ({ ...rule, alerts: rule.alerts.map(delayed) })),
+  };
 }
 
 export function unevaluatedGroup(group: DeployedGroup): RuleGroupStatus {

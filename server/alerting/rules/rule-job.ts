@@ -12,7 +12,13 @@ import {
   saveExternalAlerts,
 } from '../external-alert-store';
 import type { DeployedGroup, DeployedRules } from './deployed-rules';
-import { type EvaluateGroupDeps, evaluateGroup, keyedRules, queryAt } from './evaluate-group';
+import {
+  type EvaluateGroupDeps,
+  evaluateGroup,
+  keyedRules,
+  queryAt,
+  queryTimeMs,
+} from './evaluate-group';
 import { findMeasured } from './measured-alerts';
 import { firingAlerts } from './rule-alerts';
 import {
@@ -27,6 +33,10 @@ import { RuleRecorder } from './rule-recorder';
 const IDLE_MS = 60_000;
 /** The wait after a failed round, and between checks of the claim on a standby server. */
 const RETRY_MS = 5_000;
+/** A group that is this late was paused. */
+const PAUSED_MS = 60_000;
+/** The longest chain of recording rules across groups that is refreshed after a pause. */
+const REFRESH_PASSES = 3;
 
 export interface RuleJobDeps extends EvaluateGroupDeps {
   readonly database: Database;
@@ -106,16 +116,52 @@ export class RuleJob {
       await this.#schedules.get(key)?.recorder.retain(new Set(), clock.wallMs());
       this.#schedules.delete(key);
     }
+    if (groups.size > 0 && (await this.#isPaused())) return RETRY_MS;
+    if (this.#deps.externalStore) await this.#refreshRecorded(groups);
     let nextMs = clock.nowMs() + IDLE_MS;
     for (const [key, group] of groups) nextMs = Math.min(nextMs, await this.#runIfDue(key, group));
     return Math.max(0, nextMs - clock.nowMs());
   }
 
+  /** Incomplete samples would end firing alerts and start those about absent data. */
+  async #isPaused(): Promise<boolean> {
+    return (await this.#deps.externalStore?.isComplete()) === false;
+  }
+
+  /** Recorded series go stale during a pause, and an alert may read those of a later group. */
+  async #refreshRecorded(groups: ReadonlyMap<string, DeployedGroup>): Promise<void> {
+    const { clock } = this.#deps;
+    const paused = [...groups].filter(([key, { intervalMs }]) => {
+      const evaluatedMs = this.#statuses?.get(key)?.evaluatedMs ?? Number.POSITIVE_INFINITY;
+      return clock.wallMs() - evaluatedMs > intervalMs + PAUSED_MS;
+    });
+    for (let pass = 0; pass < Math.min(REFRESH_PASSES, groups.size - 1); pass++) {
+      for (const [key, group] of paused) {
+        const { recorder } = this.#scheduleOf(key);
+        const rules = group.rules.filter(({ type }) => type === 'recording');
+        const run = {
+          nowMs: Math.round(clock.wallMs()),
+          record: recorder.record.bind(recorder),
+          signal: this.#stop.signal,
+        };
+        await evaluateGroup(this.#deps, { ...group, rules }, run);
+      }
+    }
+  }
+
+  #scheduleOf(key: string): Schedule {
+    const schedule = this.#schedules.get(key) ?? {
+      recorder: new RuleRecorder(this.#deps.received),
+      dueMs: 0,
+    };
+    this.#schedules.set(key, schedule);
+    return schedule;
+  }
+
   /** @returns when the group is due next */
   async #runIfDue(key: string, group: DeployedGroup): Promise<number> {
-    const { clock, received } = this.#deps;
-    const schedule = this.#schedules.get(key) ?? { recorder: new RuleRecorder(received), dueMs: 0 };
-    this.#schedules.set(key, schedule);
+    const { clock } = this.#deps;
+    const schedule = this.#scheduleOf(key);
     const lateMs = clock.nowMs() - schedule.dueMs;
     const isChanged = schedule.group !== group;
     if (!isChanged && lateMs < 0) return schedule.dueMs;
@@ -128,21 +174,26 @@ export class RuleJob {
     schedule.dueMs = clock.nowMs() + group.intervalMs - (wallMs - nowMs);
     schedule.group = group;
     const { recorder } = schedule;
-    await recorder.retain(keyedRules(group.rules), nowMs - group.queryOffsetMs);
+    await recorder.retain(keyedRules(group.rules), queryTimeMs(this.#deps, group, nowMs));
     const record = recorder.record.bind(recorder);
     const run = { nowMs, previous, record, signal: this.#stop.signal };
-    await this.#commit(key, await evaluateGroup(this.#deps, group, run));
+    const isStored = await this.#commit(key, await evaluateGroup(this.#deps, group, run));
+    if (!isStored) schedule.dueMs = clock.nowMs() + RETRY_MS;
     return schedule.dueMs;
   }
 
-  /** Stores a group's status with its firing alerts. Without a status, removes both. */
-  async #commit(key: string, status: RuleGroupStatus | undefined): Promise<void> {
+  /**
+   * Stores a group's status with its firing alerts. Without a status, removes both.
+   * @returns false if the sample store failed during the evaluation
+   */
+  async #commit(key: string, status: RuleGroupStatus | undefined): Promise<boolean> {
     const { database, claim, bus } = this.#deps;
     const before = firingAlerts(this.#statuses?.get(key));
     const firing = firingAlerts(status);
     const ended = [...before.values()].filter(({ fingerprint }) => !firing.has(fingerprint));
-    const atMs = (status?.evaluatedMs ?? 0) - (this.#schedules.get(key)?.group?.queryOffsetMs ?? 0);
+    const atMs = queryTimeMs(this.#deps, this.#schedules.get(key)?.group, status?.evaluatedMs ?? 0);
     const measured = await findMeasured(ended, status, queryAt(this.#deps.prometheus, atMs));
+    if (status !== undefined && (await this.#isPaused())) return false;
     const fingerprints = (isResolved: boolean): string[] =>
       ended
         .filter((alert) => measured.has(alert) === isResolved)
@@ -162,5 +213,6 @@ export class RuleJob {
     if (ended.length > 0 || firing.size !== before.size) {
       bus.publish({ kind: 'alerts', what: 'outside', id: '' });
     }
+    return true;
   }
 }

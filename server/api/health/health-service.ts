@@ -65,6 +65,7 @@ export function createHealthService(deps: HealthServiceDeps) {
           sealedChunks: store.sealedChunks,
           sealedBytes: store.sealedBytes,
           journalBytes: store.journalBytes,
+          ...(store.external && { external: store.external }),
         },
         dataDirectory: deps.dataDirectory,
       };

@@ -14,3 +14,9 @@ export function parseRetention(text: string): RetentionLimit | undefined {
     ? { ageMsMax }
     : { ageMsMax, sizeBytesMax: Number(size) * (UNITS[unit] ?? 1) };
 }
+
+/** @param text such as `20GB` @returns bytes, or `undefined` for anything else */
+export function parseSize(text: string): number | undefined {
+  const [, size, unit = ''] = /^(\d+(?:\.\d+)?)\s?([MGT]B)$/.exec(text.trim()) ?? [];
+  return size === undefined ? undefined : Number(size) * (UNITS[unit] ?? 1);
+}

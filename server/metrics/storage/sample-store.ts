@@ -1,6 +1,8 @@
+import type { ExternalStoreHealth } from '@/common/admin/server-health';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { SeriesDescription } from '@/common/base/metric';
+import type { HistoryCopyStatus } from '@/common/metrics/history-copy';
 import type { Range, RangeQuery, SeriesRow, SeriesSelector } from '@/common/metrics/range';
 import type { Samples } from '@/common/metrics/series/samples';
 import type { RollUps } from '@/common/metrics/series/week-roll-ups';
@@ -75,6 +77,7 @@ export interface SampleStoreStats {
   readonly damagedRows: number;
   /** Sealed chunks that could not be read back. */
   readonly damagedChunks: number;
+  readonly external?: ExternalStoreHealth;
 }
 
 /**
@@ -198,4 +201,19 @@ export interface EmbeddedSampleStore extends SampleStore {
 
   /** Replaces the journal with the compressed open samples. Aborts and fails like `seal`. */
   checkpoint(signal?: AbortSignal): Promise<void>;
+}
+
+/** A store in another process, where samples are not readable as soon as they are applied. */
+export interface ExternalStore extends Pick<SampleStore, 'rollUps'> {
+  /** How long a sample normally takes at most to become readable. */
+  readonly delayMs: number;
+
+  /** Whether all samples that any server committed before `delayMs` ago are readable now. */
+  isComplete(): Promise<boolean>;
+
+  /** Copies the next part of the embedded store's history. */
+  copyHistory(restart: boolean): Promise<HistoryCopyStatus>;
+
+  /** User-facing messages. */
+  problems(): string[];
 }

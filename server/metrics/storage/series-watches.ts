@@ -36,6 +36,13 @@ export class SeriesWatches {
     }
   }
 
+  /** The series that any page watches. */
+  async seriesIds(): Promise<number[]> {
+    const watches = [...this.#watches.values()].flatMap((ofNode) => [...ofNode]);
+    for (const watch of watches) await this.#look(watch);
+    return [...new Set(watches.flatMap(({ wanted }) => [...wanted]))];
+  }
+
   /** Streams new samples until `signal` aborts or the reader stops. */
   follow(
     nodeId: string,

@@ -34,6 +34,7 @@ export default async function CheckPage({ params, searchParams }: PageProps<'/ch
       redirect(`/monitors/${encodeURIComponent(check.slice('monitors.'.length))}`);
     if (check === 'packs.rollback') redirect('/packs/revisions');
     if (check === 'server.backup') redirect('/settings/backups');
+    if (check.startsWith('server.sample-')) redirect('/settings/health');
     notFound();
   }
   const spans = await api.checks.spans({ check, nodeIds: page.rows.map((row) => row.nodeId) });

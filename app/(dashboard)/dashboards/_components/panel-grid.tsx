@@ -3,6 +3,7 @@ import { useMemo } from 'react';
 import { ChartCard } from '@/app/_components/chart/chart-card';
 import type { TimeRange } from '@/app/_components/chart/time-range';
 import { cx } from '@/app/_lib/cx';
+import { useSampleOutage } from '@/app/_lib/use-sample-outage';
 import type { CollectorView } from '@/common/fleet/node';
 import type { DashboardPanel } from '@/common/metrics/dashboard';
 import type { PanelWidth, ShownPanel } from '@/common/metrics/dashboard-view';
@@ -34,6 +35,10 @@ interface PanelGridProps {
 /** A dashboard's panels. Those without data on this node are listed by name. */
 export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
   const isEmpty = (panel: ShownPanel) => 'series' in panel && panelRows(panel, rows).length === 0;
+  const noRowsText =
+    useSampleOutage() === null
+      ? 'Waiting for metrics from this node'
+      : 'Cannot load metrics from the sample store';
   const missing = panels.filter(isEmpty);
   return (
     <>
@@ -51,7 +56,7 @@ export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
       </div>
       {missing.length > 0 && (
         <p className="text-small text-ink-3">
-          {rows.length > 0 ? 'Not available on this node' : 'Waiting for metrics from this node'}:{' '}
+          {rows.length > 0 ? 'Not available on this node' : noRowsText}:{' '}
           {missing.map(({ title }) => title).join(', ')}.
         </p>
       )}

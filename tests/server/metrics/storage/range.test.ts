@@ -2,9 +2,12 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { Range, RangeQuery } from '@/common/metrics/range';
 import { gridOf } from '@/server/metrics/storage/buckets';
-import type { SampleStore } from '@/server/metrics/storage/sample-store';
+import type { EmbeddedSampleStore, SampleStore } from '@/server/metrics/storage/sample-store';
+import { markAllUnsent } from '@/server/metrics/victoria/queue-store';
+import { VictoriaSampleStore } from '@/server/metrics/victoria/victoria-sample-store';
 import { FakeClock } from '../../../support/fake-clock';
-import { openTestDatabase, type TestDatabase } from '../../../support/test-database';
+import { openTestDatabase, quietLog, type TestDatabase } from '../../../support/test-database';
+import { hasVictoria, TestVictoria } from '../../../support/test-victoria';
 import {
   addNode,
   clearSamples,
@@ -21,6 +24,8 @@ import {
 } from './store-fixture';
 
 let database: TestDatabase;
+let engine: TestVictoria | undefined;
+let embedded: EmbeddedSampleStore;
 let store: SampleStore;
 let clock: FakeClock;
 let ids: number[];
@@ -29,15 +34,24 @@ beforeAll(async () => {
   database = await openTestDatabase();
   await addNode(database);
 });
-afterAll(() => database.close());
+afterAll(async () => {
+  await engine?.[Symbol.asyncDispose]();
+  await database.close();
+});
 beforeEach(async () => {
   await clearSamples(database);
   clock = new FakeClock(START_MS);
-  store = await openStore(database, { clock });
+  await open('the embedded store');
   ids = await store.resolve(database, NODE, cores(3));
 });
 
-describe('a range', () => {
+describe.each(['the embedded store', 'VictoriaMetrics'])('a range in %s', (kind) => {
+  beforeEach(async ({ skip }) => {
+    skip(kind === 'VictoriaMetrics' && !hasVictoria, 'victoria-metrics is not installed');
+    await engine?.reset();
+    await open(kind);
+  });
+
   test('has the mean, minimum and maximum of each bucket, and null for empty ones', async () => {
     await put(0, 1);
     await put(4, 3);
@@ -67,7 +81,7 @@ describe('a range', () => {
       await put(hour * 3_600, 10 * hour);
       await clock.advance(hour === 2 ? 5 * MINUTE_MS : HOUR_MS);
     }
-    await store.seal();
+    await embedded.seal();
     await put(60, 4);
     const range = await read({ toMs: START_MS + 3 * DAY_MS, points: 72 });
     expect(range).toMatchObject({ stepMs: HOUR_MS, resolution: 'hours' });
@@ -75,12 +89,14 @@ describe('a range', () => {
     expect(range.series[0]?.max.slice(0, 4)).toEqual([4, 10, 20, null]);
   });
 
-  test('of hours counts no sample twice when it is sealed and open, as after a crash', async () => {
+  test('of hours counts no sample twice after a crash', async () => {
     await put(0, 1);
     await put(10, 3);
     await clock.advance(2 * HOUR_MS);
-    await store.seal();
-    store = await openStore(database, { clock });
+    await embedded.seal();
+    // The journal is replayed, or the queue is sent again.
+    await markAllUnsent(database);
+    await open(kind);
     await put(20, 8);
     const range = await read({ toMs: START_MS + 3 * DAY_MS, points: 72 });
     expect(range.series[0]?.mean[0]).toBe(4);
@@ -140,11 +156,11 @@ describe('rows', () => {
     };
     expect(await last()).toEqual([START_MS + 50 * SECOND_MS, 2]);
     await clock.advance(2 * HOUR_MS);
-    await store.seal();
+    await embedded.seal();
     expect(await last()).toEqual([START_MS + 50 * SECOND_MS, 2]);
     await put(20, 9);
     expect(await last()).toEqual([START_MS + 50 * SECOND_MS, 2]);
-    await store.seal();
+    await embedded.seal();
     await clock.advance(8 * DAY_MS);
     await store.expire();
     expect(await last()).toEqual([START_MS + HOUR_MS - 1, 2]);
@@ -182,9 +198,20 @@ test('a grid covers its range in no more buckets than asked for, at nice steps',
   );
 });
 
+async function open(kind: string): Promise<void> {
+  embedded = await openStore(database, { clock });
+  store = embedded;
+  if (kind !== 'VictoriaMetrics') return;
+  engine ??= await TestVictoria.start();
+  store = new VictoriaSampleStore(engine.config, { database, clock, log: quietLog });
+}
+
 async function put(second: number, value: number): Promise<void> {
   const samples = Object.fromEntries(ids.map((id) => [id, value]));
   await ingest(store, database, frameOf(START_MS + second * SECOND_MS, samples));
+  if (!(store instanceof VictoriaSampleStore)) return;
+  await store.send();
+  await engine?.flush();
 }
 
 function read(query: Partial<RangeQuery>): Promise<Range> {

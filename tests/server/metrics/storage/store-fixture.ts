@@ -3,6 +3,7 @@ import { seededRandom } from '@/common/base/random';
 import type { Database, Sql } from '@/server/db/database';
 import {
   createSampleStore,
+  type EmbeddedSampleStore,
   type SampleStore,
   type SampleStoreDeps,
   type SeriesFrame,
@@ -52,7 +53,7 @@ export function crowdedLabels(): [name: string, value: string][] {
 export async function openStore(
   database: Database,
   options: Partial<SampleStoreDeps> = {},
-): Promise<SampleStore> {
+): Promise<EmbeddedSampleStore> {
   const store = createSampleStore({
     database,
     clock: new FakeClock(START_MS),
@@ -196,6 +197,6 @@ export async function countOf(sql: Sql, table: Table): Promise<number> {
 
 export async function clearSamples(sql: Sql): Promise<void> {
   await sql.query(
-    'TRUNCATE "SampleJournal", "SampleGroup", "SampleWeek", "SampleChunk", "SampleHour"',
+    'TRUNCATE "SampleJournal", "SampleQueue", "SampleGroup", "SampleWeek", "SampleChunk", "SampleHour"',
   );
 }

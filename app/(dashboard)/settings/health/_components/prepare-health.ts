@@ -99,6 +99,12 @@ export function ingestFacts({ ingest }: ServerHealth): Fact[] {
 }
 
 export function storeFacts({ store }: ServerHealth): Fact[] {
+  if (store.external !== undefined) {
+    return [
+      { name: 'Engine', value: store.external.name },
+      { name: 'Queue', value: formatBytes(store.journalBytes) },
+    ];
+  }
   return [
     { name: 'Series', value: formatCount(store.series) },
     {

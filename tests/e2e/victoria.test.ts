@@ -1,0 +1,35 @@
+import { hostname } from 'node:os';
+import { expect, test } from 'vitest';
+import { TestVictoria } from '../support/test-victoria';
+import { openBrowser } from './support/browser';
+import { makeFirstAccount } from './support/dashboard';
+import { launch } from './support/launched';
+import { visit } from './support/visitor';
+
+test('charts read from VictoriaMetrics, and explain its outage', { timeout: 240_000 }, async () => {
+  await using engine = await TestVictoria.start();
+  await using launched = await launch({ environment: { OPSBRO_VICTORIAMETRICS: engine.url } });
+  await using browser = await openBrowser();
+  const { session } = await makeFirstAccount(browser, launched);
+  const { page, faults } = await visit({ browser, launched, session }, '/nodes');
+  const nodePath = await page.getByRole('link', { name: hostname() }).first().getAttribute('href');
+  await page.goto(`${launched.url}${nodePath}?range=15m`);
+  const chart = page.getByRole('figure').first();
+  await chart.locator('canvas').first().waitFor({ timeout: 60_000 });
+  await chart.getByRole('button', { name: /as a table/i }).click();
+  await chart
+    .getByRole('cell', { name: /\d\s?%/ })
+    .first()
+    .waitFor();
+  await page.goto(`${launched.url}/dashboards/explore?t=*.loadaverage.load1&range=15m`);
+  await page.locator('figure canvas').waitFor();
+  expect(faults).toEqual([]);
+
+  await engine.kill();
+  await page.goto(`${launched.url}${nodePath}`);
+  await chart.getByText(/VictoriaMetrics at .* is unavailable: connection refused/).waitFor();
+  await page
+    .getByRole('alert')
+    .getByText(/metric rules are paused/)
+    .waitFor({ timeout: 60_000 });
+});
