@@ -293,11 +293,19 @@ opsbro_check_space() {
 }
 
 # ── installing ─────────────────────────────────────────────────────────────────────────────────────
+# The server's package includes the agent.
+opsbro_has_full_package() {
+  case $(readlink "$opsbro_bin" 2>/dev/null || :) in
+    */node_modules/opsbro/*) [ -x "$opsbro_bin" ] ;;
+    *) return 1 ;;
+  esac
+}
+
 opsbro_make_places() {
-  if [ -e "$opsbro_bin" ] || [ -L "$opsbro_bin" ]; then
+  if { [ -e "$opsbro_bin" ] || [ -L "$opsbro_bin" ]; } && ! opsbro_has_full_package; then
     case $(readlink "$opsbro_bin" 2>/dev/null || :) in
       "$opsbro_lib"/*) ;;
-      *) opsbro_fail "$opsbro_bin already exists and does not belong to the agent. If it is the full OpsBro package, run \"opsbro agent join\" and \"opsbro agent service-install\" instead. Otherwise move it and run the command again." ;;
+      *) opsbro_fail "$opsbro_bin already exists and does not belong to the agent. Move it and run the command again." ;;
     esac
   fi
   for opsbro_place in "$opsbro_lib" "$opsbro_data"; do
@@ -440,8 +448,13 @@ opsbro_join() {
   opsbro_choose_runtime
   opsbro_check_tools_for_fetching
   opsbro_make_places
-  opsbro_put_program
-  opsbro_switch
+  if opsbro_has_full_package; then
+    opsbro_home=
+    opsbro_say 'using the agent of the installed OpsBro package'
+  else
+    opsbro_put_program
+    opsbro_switch
+  fi
   opsbro_enrol "$1"
   # Without flags, this only shows the permissions, which a reinstallation keeps.
   "$opsbro_bin" agent allow $opsbro_allow --skip-restart --data "$opsbro_data" --config "$opsbro_config" </dev/null ||
