@@ -14,12 +14,16 @@ export interface ApiCall {
   readonly input?: object | undefined;
 }
 
+export function curlFlags(pin: string | null): string {
+  return pin === null ? '-fsS' : `-fsSk --pinnedpubkey 'sha256//${pin}'`;
+}
+
 /**
  * Formats a call for curl. OPSBRO_TOKEN is passed on stdin because arguments are visible to all
  * local users.
  */
 export function curlText({ origin, pin }: CallTarget, { path, type, input }: ApiCall): string {
-  const flags = pin === null ? '-fsS' : `-fsSk --pinnedpubkey 'sha256//${pin}'`;
+  const flags = curlFlags(pin);
   const call = `printf 'header = "Authorization: Bearer %s"\\n' "$OPSBRO_TOKEN" |\n  curl ${flags} -K - '${origin}/api/trpc/${path}'`;
   const json = JSON.stringify({ json: input });
   if (type === 'mutation') {

@@ -31,7 +31,7 @@ export function queryPostgresql<Data>(
           return { kind: 'data', data: dataOf(rows, host.nowMs() - begunMs) };
         } catch (error) {
           if (!(error instanceof AccessDeniedError)) throw error;
-          const password = `If the role exists and requires a password: ${setSecretFix('postgresql', 'password')}`;
+          const password = `The role may require a password. ${setSecretFix('postgresql', 'password')}`;
           return missingConfiguration(
             `PostgreSQL denied access: ${error.message.slice(0, 300)}`,
             `Create the role with: ${make}. ${password}`,

@@ -101,6 +101,22 @@ test('other edits keep the secret, and a clone does not get it', async () => {
   );
 });
 
+test(
+  'a new monitor has its secret for the first probe, and a name conflict does not replace it',
+  async () => {
+    const edit = { name: 'fresh', definition: secured({ target: `${url}/fresh` }) };
+    await api().monitors.save({ ...edit, secrets: { TOKEN } });
+    await statusOf('fresh').toMatchObject({ state: 'ok', recent: ['ok'] });
+    await expect(api().monitors.save({ ...edit, secrets: { TOKEN: 'other' } })).rejects.toThrow(
+      'already exists',
+    );
+    await api().monitors.test(edit);
+    expect(received.get(`${url}/fresh`)).toContain(TOKEN);
+    await api().monitors.remove({ name: 'fresh' });
+  },
+  TEST_MS,
+);
+
 test('a redirect carries no secret to another origin', async () => {
   const run = (more: object) =>
     api().monitors.test({

@@ -77,7 +77,7 @@ function metricsOf(page: ServerStatus, rate: CollectContext['rate']) {
   };
 }
 
-const ELSEWHERE = `If the status page has a different URL: ${setParameterFix('apache', 'url', 'http://…?auto')}`;
+const ELSEWHERE = `The status page may have a different URL. ${setParameterFix('apache', 'url', 'http://…?auto')}`;
 
 function noStatusPage(url: string, status: number) {
   const { pathname } = new URL(url);

@@ -79,7 +79,7 @@ function metricsOf(
   };
 }
 
-const ELSEWHERE = `If the status page has a different URL: ${setParameterFix('nginx', 'url', 'http://…')}`;
+const ELSEWHERE = `The status page may have a different URL. ${setParameterFix('nginx', 'url', 'http://…')}`;
 
 function noStatusPage(url: string, status: number) {
   const { pathname } = new URL(url);

@@ -63,13 +63,15 @@ export function createMonitorEditor({
   return {
     async save({ secrets = {}, replace, ...monitor }, by) {
       await monitorSecrets.resolve(monitor, secrets);
+      const exists = (await deployed.list()).some(({ name }) => name === monitor.name);
+      // Before the file, because the first probe starts at once.
+      if (replace || !exists) await monitorSecrets.save(monitor, secrets, by);
       const saved = await write(
         'Save',
         [monitor.name],
         (files) => filesFor([monitor], files, replace),
         by,
       );
-      await monitorSecrets.save(monitor, secrets, by);
       if (saved.pending === '') await monitorSecrets.prune(monitor);
       if (Object.keys(secrets).length > 0) await wake(monitor.name);
       return saved;

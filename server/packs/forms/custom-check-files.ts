@@ -62,6 +62,9 @@ export function nodeCheckFiles(
   const worst = (direction === 'above') === complement ? 'min' : 'max';
   const measured = own.includes('*') ? `${worst}(${read})` : read;
   const value = complement ? `100 - ${measured}` : measured;
+  // The output is a template, so only plain characters of the path are kept.
+  const metric = path.join('.').replace(/[^\w%./*-]/g, '_');
+  const subject = complement ? `100 - ${metric}` : metric;
   const parameters = parseDocument(
     withNodeScope(files.get(PARAMETERS_PATH) ?? '', name, check.nodeId),
   );
@@ -76,7 +79,7 @@ export function nodeCheckFiles(
       ],
       [
         `${severity}_output`,
-        `value is {{variables.shown}} (threshold {{parameters.${parameter}}})`,
+        `${subject} is {{variables.shown}} (threshold {{parameters.${parameter}}})`,
       ],
     ];
   });
@@ -91,7 +94,7 @@ export function nodeCheckFiles(
     }),
     variables: { value, shown: 'round({{variables.value}}, 2)' },
     ...Object.fromEntries(conditions),
-    ok_output: 'value is {{variables.shown}}',
+    ok_output: `${subject} is {{variables.shown}}`,
     for: check.for,
   };
   return [

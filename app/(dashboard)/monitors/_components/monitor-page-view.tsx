@@ -12,6 +12,7 @@ import { CodeLine } from '@/app/_components/ui/code-line';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
+import { curlFlags } from '@/app/_lib/call-text';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { MonitorDetail } from '@/common/monitoring/monitor-view';
@@ -62,7 +63,7 @@ export function MonitorPageView({ first }: { first: MonitorDetail }): ReactEleme
             Run this at the end of the job. To report a failure, append <code>/fail</code> or the
             exit code, as in <code>/$?</code>. Keep the URL secret.
           </p>
-          <CodeLine wrapped text={`curl -fsS --retry 3 ${heartbeatUrl}`} copyLabel="Copy command" />
+          <HeartbeatCommand url={heartbeatUrl} />
         </Card>
       )}
       {definition !== null && definition.type !== 'heartbeat' && (
@@ -74,6 +75,13 @@ export function MonitorPageView({ first }: { first: MonitorDetail }): ReactEleme
       </p>
     </>
   );
+}
+
+/** Pins the server's own certificate, which curl would otherwise reject. */
+function HeartbeatCommand({ url }: { url: string }): ReactElement {
+  const { data } = useQuery(useTRPC().enrolment.keys.queryOptions());
+  const flags = curlFlags(data?.tls.mode === 'own' ? data.tls.spkiPin : null);
+  return <CodeLine wrapped text={`curl ${flags} --retry 3 ${url}`} copyLabel="Copy command" />;
 }
 
 function Actions({ monitor }: { monitor: MonitorDetail }): ReactElement {
