@@ -93,7 +93,10 @@ export function heartbeatResult(
     );
   }
   return last === undefined
-    ? plainResult('pending', 'waiting for the first heartbeat')
+    ? plainResult(
+        'pending',
+        `waiting for the ${received === undefined ? 'first' : 'next'} heartbeat`,
+      )
     : plainResult('ok', `last heartbeat at ${lastText}`);
 }
 

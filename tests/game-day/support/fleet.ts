@@ -95,15 +95,14 @@ export class Fleet {
 
   async #installAgent(name: HostName): Promise<void> {
     const { oneLiner, joinString } = await this.call('enrolment.create', {});
-    if (INSTALLATIONS[name] === 'command') return this.act(name, oneLiner);
     if (INSTALLATIONS[name] === 'deb') {
       await copyAgentPackages(inject('packages'), this.host(name).root);
       await this.act(name, 'dpkg -i /srv/opsbro-agent*.deb');
-    }
-    await this.act(
-      name,
-      `echo '${joinString}' | opsbro agent join; opsbro agent service-install --wait 2m`,
-    );
+      await this.act(
+        name,
+        `echo '${joinString}' | opsbro agent join; opsbro agent service-install --wait 2m`,
+      );
+    } else await this.act(name, oneLiner);
     if (name === 'h1') await this.#disableLoadChecks();
   }
 

@@ -248,7 +248,9 @@ test.each([
   );
   const agent = new RunningChecks(packOf(text.replaceAll('q_warning', 'limit')));
   agent.data = { shop: { queues } };
-  expect(await agent.collect()).toEqual(['queues warning: a: value is 20 (threshold 10)']);
+  expect(await agent.collect()).toEqual([
+    `queues warning: a: shop.queues.${path.join('.')} is 20 (threshold 10)`,
+  ]);
   expect(agent.states('queues')).toEqual({ a: 'warning', b: 'ok' });
 });
 
