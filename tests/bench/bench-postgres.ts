@@ -51,6 +51,9 @@ export function startBenchPostgres(folder = tmpdir()) {
     url: (name: string) =>
       `postgresql://bench@localhost:${PORT}/${name}?host=${encodeURIComponent(directory)}`,
     create,
+    get pid() {
+      return pid;
+    },
     /** Stops without a checkpoint or any access to the disk, which may be gone. */
     async crash() {
       spawnSync('kill', ['-QUIT', String(pid)]);

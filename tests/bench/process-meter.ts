@@ -34,6 +34,11 @@ export function memoryBytes(pid: number): { readonly rss: number; readonly pss: 
   return { rss, pss };
 }
 
+/** The highest resident size that a process has had. */
+export function peakBytes(pid: number): number {
+  return kib(read(`/proc/${pid}/status`), 'VmHWM');
+}
+
 function kib(text: string, key: string): number {
   return Number(new RegExp(`^${key}:\\s+(\\d+) kB`, 'm').exec(text)?.[1] ?? 0) * 1024;
 }

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { FleetServer } from './simulated-link';
 
 export type FleetRequest =
-  | ({ readonly kind: 'connect' } & FleetServer)
+  | { readonly kind: 'connect'; readonly servers: readonly FleetServer[] }
   | { readonly kind: 'look' }
   /** Stops reporting, waits for in-flight reports and records what was acknowledged. */
   | { readonly kind: 'finish'; readonly file: string };
@@ -31,7 +31,8 @@ export interface FleetProcess {
   readonly pid: number;
   /** Raw Ed25519, in base64, by agent. */
   readonly publicKeys: readonly string[];
-  connect(server: FleetServer): Promise<void>;
+  /** Divides the agents evenly between the servers. */
+  connect(servers: readonly FleetServer[]): Promise<void>;
   look(): Promise<FleetLook>;
   finish(file: string): Promise<void>;
   kill(): void;
@@ -68,7 +69,7 @@ export async function startFleet(
   return {
     pid: child.pid ?? 0,
     publicKeys,
-    connect: ({ url, serverKey }) => ask({ kind: 'connect', url, serverKey }),
+    connect: (servers) => ask({ kind: 'connect', servers }),
     look: () => ask({ kind: 'look' }),
     finish: (file) => ask({ kind: 'finish', file }),
     kill: () => void child.kill('SIGKILL'),

@@ -24,8 +24,9 @@ const agents = Array.from({ length: Number(process.argv[2]) }, (_, number) => {
   return new SimulatedAgent(number, (ms) => tookMs.push(ms));
 });
 
-function connect(server: FleetServer): void {
+function connect(servers: readonly FleetServer[]): void {
   for (const [number, agent] of agents.entries()) {
+    const server = servers[number % servers.length];
     void agent.connect(server, recording.series, (reason) => troubles.push(reason));
     void keepReporting(agent, number);
   }
@@ -82,7 +83,7 @@ async function finish(path: string): Promise<void> {
 }
 
 process.on('message', async (request: FleetRequest) => {
-  if (request.kind === 'connect') connect(request);
+  if (request.kind === 'connect') connect(request.servers);
   if (request.kind === 'finish') await finish(request.file);
   process.send?.(request.kind === 'look' ? look() : 'done');
 });

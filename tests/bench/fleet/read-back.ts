@@ -2,11 +2,9 @@ import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { seriesKey } from '@/common/base/metric';
 import { NO_SAMPLES } from '@/common/metrics/series/samples';
-import { systemClock } from '@/common/node/system-clock';
 import { eachSample } from '@/common/protocol/sample-frame';
 import type { Database } from '@/server/db/database';
-import { createSampleStore, type SampleStore } from '@/server/metrics/storage/sample-store';
-import { QuietLog } from '../../support/quiet-log';
+import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import type { Acknowledged } from './fleet-process';
 import { type Recording, replay } from './recording';
 
@@ -18,19 +16,17 @@ export interface ReadBack {
   wrong: number;
 }
 
-/** Reads every acknowledged sample of a fleet from the database of a server that has ended. */
+/** Reads every acknowledged sample of a fleet after its servers have stopped. */
 export async function readBack(
   database: Database,
+  store: SampleStore,
   file: string,
   recording: Recording,
 ): Promise<ReadBack> {
-  const store = createSampleStore({ database, clock: systemClock, log: new QuietLog() });
-  await store.open();
   const found: ReadBack = { acknowledged: 0, missing: 0, wrong: 0 };
   for await (const line of createInterface({ input: createReadStream(file) })) {
     await compare(database, store, JSON.parse(line) as Acknowledged, { found, recording });
   }
-  await store.close();
   return found;
 }
 
@@ -55,6 +51,8 @@ async function compare(
     frames[0]?.atMs ?? 0,
     (frames.at(-1)?.atMs ?? 0) + 1,
   );
+  // VictoriaMetrics rounds fractions.
+  const tolerance = store.stats().external ? 1e-9 : 0;
   const cursors = [];
   for (const series of recording.series)
     cursors[series.slot] = { ...(stored.get(idOf.get(seriesKey(series))) ?? NO_SAMPLES), at: 0 };
@@ -64,7 +62,8 @@ async function compare(
       while (cursor.times[cursor.at] < frame.atMs) cursor.at += 1;
       found.acknowledged += 1;
       if (cursor.times[cursor.at] !== frame.atMs) found.missing += 1;
-      else if (cursor.values[cursor.at] !== value) found.wrong += 1;
+      else if (!(Math.abs(cursor.values[cursor.at] - value) <= tolerance * Math.abs(value)))
+        found.wrong += 1;
     });
   }
 }
