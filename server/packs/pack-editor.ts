@@ -31,6 +31,7 @@ import { listPacks } from './configuration/pack-store';
 import { DeployedParameters, nodeOfScope } from './parameter-queries';
 import { findOrigins, findTexts } from './revision-store';
 import { findRulePacks } from './rule-packs';
+import { findSecretWarnings } from './secrets/draft-warnings';
 import { listPackSecrets, OWNER_PREFIX } from './secrets/secret-assignment';
 
 export interface PackEditorDeps {
@@ -116,12 +117,14 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
           });
       const before = edited.changes.map(({ path }) => [path, present.get(path) ?? ''] as const);
       const rulePacks = await findRulePacks(database);
+      const warnings = await findSecretWarnings(database, { scope, changes: edited.changes });
       return {
         scope,
         base,
         before: Object.fromEntries(before),
         modifiesHosts: edited.changes.some(({ path }) => modifiesHosts(path, rulePacks)),
         ...edited,
+        notes: [...edited.notes, ...warnings],
       };
     },
 

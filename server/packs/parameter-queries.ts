@@ -1,6 +1,6 @@
 import { AppError } from '@/common/base/errors';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
-import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
+import { GLOBAL_SCOPE, type PackEditDraft, scopeOfZone } from '@/common/packs/pack-revision';
 import { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
 import { type ScopedNode, splitScope } from '@/common/packs/parameters/parameter-scope';
 import type { Sql } from '@/server/db/database';
@@ -47,14 +47,19 @@ export async function nodeOfScope(sql: Sql, scope: string): Promise<PackNode> {
   throw new AppError('NOT_FOUND', (await fleet.unmatched({ nodeIds })).join(' '));
 }
 
+export type DraftChanges = Pick<PackEditDraft, 'scope' | 'changes'>;
+
 /** Reads deployed parameter files, each revision at most once. Use one per request. */
 export class DeployedParameters {
   readonly #sql: Sql;
   readonly #texts = new Map<string, PackTexts>();
   readonly #layers = new Map<string, LayeredParameters>();
+  readonly #draft: DraftChanges | undefined;
 
-  constructor(sql: Sql) {
+  /** @param draft changes to read as if they were deployed */
+  constructor(sql: Sql, draft?: DraftChanges) {
     this.#sql = sql;
+    this.#draft = draft;
   }
 
   /** @param revision by default the newest */
@@ -70,6 +75,10 @@ export class DeployedParameters {
       [scope, revision ?? null],
     );
     const texts = new Map(rows.map(({ path, text }) => [path, text]));
+    for (const { path, text } of this.#draft?.scope === scope ? this.#draft.changes : []) {
+      if (text === null) texts.delete(path);
+      else texts.set(path, text);
+    }
     this.#texts.set(key, texts);
     return texts;
   }

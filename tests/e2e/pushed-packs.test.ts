@@ -54,7 +54,7 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await page.getByRole('button', { name: 'Edit' }).click();
   await dialog.getByLabel('Content').fill(CHECK.replace('Ours', 'Ours, in waves'));
   await dialog.getByRole('button', { name: 'Preview changes' }).click();
-  await dialog.getByText('No changes.').waitFor();
+  await dialog.getByText('No status changes').waitFor();
   await dialog.getByLabel('Content').fill(CHECK.replace('Ours', 'In waves').replace('<', '>'));
   await dialog.getByRole('button', { name: 'Preview changes' }).click();
   await dialog.getByText(/Check linux\.ours: ok → critical/).waitFor();

@@ -10,7 +10,13 @@ import {
 } from '@/common/packs/parameters/secret-destination';
 import { listSecrets, type SecretMetadata } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
-import { DeployedParameters, findPackNodes, type PackNode, ZONE_LEVEL } from '../parameter-queries';
+import {
+  DeployedParameters,
+  type DraftChanges,
+  findPackNodes,
+  type PackNode,
+  ZONE_LEVEL,
+} from '../parameter-queries';
 import { findPackUse, findTargetRevisions } from './secret-queries';
 
 export const OWNER_PREFIX = 'pack:';
@@ -45,11 +51,15 @@ export interface SecretAssignment {
 }
 
 /** @param only by default all active nodes */
-export async function assignSecrets(sql: Sql, only?: PackNode): Promise<SecretAssignment[]> {
+export async function assignSecrets(
+  sql: Sql,
+  only?: PackNode,
+  draft?: DraftChanges,
+): Promise<SecretAssignment[]> {
   const stored = await listPackSecrets(sql, OWNER_PREFIX);
   if (stored.length === 0) return [];
   const previous = await listPackSecrets(sql, PREVIOUS_OWNER_PREFIX);
-  const deployed = new DeployedParameters(sql);
+  const deployed = new DeployedParameters(sql, draft);
   const nodes = only === undefined ? await findPackNodes(sql) : [only];
   const assignments: SecretAssignment[] = [];
   for (const zone of new Set(nodes.map((node) => node.zone))) {
@@ -144,7 +154,12 @@ export async function withNeed(
 }
 
 /** Secrets that nodes need but do not receive. */
-export async function findWithheldSecrets(sql: Sql): Promise<SecretAssignment[]> {
-  const withheld = (await assignSecrets(sql)).filter(({ problem }) => problem !== '');
+export async function findWithheldSecrets(
+  sql: Sql,
+  draft?: DraftChanges,
+): Promise<SecretAssignment[]> {
+  const withheld = (await assignSecrets(sql, undefined, draft)).filter(
+    ({ problem }) => problem !== '',
+  );
   return (await withNeed(sql, withheld)).filter(({ isNeeded }) => isNeeded);
 }

@@ -100,6 +100,28 @@ describe('a stored secret', () => {
     expect(await api().secrets({})).toMatchObject([{ scope: 'global' }]);
   });
 
+  test.each([
+    ['node:db-1', 'host=other.example', 1],
+    ['group:cache', 'port=1', 1],
+    ['zone:lyon', 'host=other.example', 1],
+    ['global', 'port=1', 1],
+    ['group:other', 'port=1', 0],
+    ['global', 'memory_warning=70', 0],
+  ])(
+    'an edit of %s with %s gives %i warnings before it is deployed',
+    async (scope, value, count) => {
+      await api().setSecret({ ...key, scope: 'node:db-1', value: 'hunter2' });
+      const { notes } = await api().edit({
+        scope,
+        edit: { does: 'set', pack: 'redis', values: [value] },
+      });
+      expect(notes.filter((note) => /redis\.password.*withheld from db-1/.test(note))).toHaveLength(
+        count,
+      );
+      expect(await received()).toBe('hunter2');
+    },
+  );
+
   test.each(REDIRECTIONS)('is withheld when %s changes in %s', async (name, path, text, scope) => {
     await api().setSecret({ ...key, scope: 'global', value: 'old' });
     await push(path, text, scope);

@@ -105,7 +105,9 @@ function LevelFiles({ level: { scope, files } }: { readonly level: CatalogueLeve
   return (
     <>
       <p>
-        <Badge>{scopeLabel(scope)}</Badge>
+        <Badge>
+          {files.every(({ path }) => isOverridesPath(path)) ? 'selected nodes' : scopeLabel(scope)}
+        </Badge>
       </p>
       <ul className="flex flex-col gap-1">
         {files.map(({ path, lineage }) => (

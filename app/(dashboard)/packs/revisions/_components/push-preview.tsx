@@ -59,7 +59,8 @@ function namesOf(nodes: FleetPreview['silent'] | FleetPreview['answers'][number]
 }
 
 function Changes({ preview }: { readonly preview: PackPreview }) {
-  if (isNoChange(preview)) return <p className="text-ink-2">No changes.</p>;
+  if (isNoChange(preview))
+    return <p className="text-ink-2">No status changes, based on the data collected so far.</p>;
   const { faults, checks, rules, unknown } = preview;
   return (
     <ul className="flex flex-col gap-1 text-ink-2 [overflow-wrap:anywhere]">
