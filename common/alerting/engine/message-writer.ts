@@ -17,6 +17,16 @@ import { type Named, titleOf } from './title';
 /** More than a recipient would read. Texts are truncated to fit anyway. */
 const CHANGES_MAX = 60;
 
+/** Most urgent first. */
+const KINDS: readonly MessageKind[] = [
+  'problem',
+  'escalation',
+  'update',
+  'closed',
+  'recovery',
+  'reminder',
+];
+
 export interface NotificationDraft {
   readonly channelId: string;
   readonly nowMs: number;
@@ -31,9 +41,16 @@ export function writeMessage(
   draft: NotificationDraft,
 ): AlertMessage {
   const each = Math.max(1, Math.floor(CHANGES_MAX / pending.length));
+  // The first incident gives the subject, so a new problem precedes an update of the same severity.
   const incidents = pending
-    .map((one) => writeIncident(one, draft, each))
-    .sort((one, other) => byWorst(one.severity, other.severity) || other.open - one.open);
+    .map((one) => ({ rank: KINDS.indexOf(one.kind), incident: writeIncident(one, draft, each) }))
+    .sort(
+      (one, other) =>
+        byWorst(one.incident.severity, other.incident.severity) ||
+        one.rank - other.rank ||
+        other.incident.open - one.incident.open,
+    )
+    .map(({ incident }) => incident);
   const { source, fleet } = draft.settings;
   return {
     id: idOf(pending, draft.channelId),
@@ -50,8 +67,7 @@ export function writeMessage(
 
 /** A batch takes the kind of its most urgent notification. */
 function kindOf(pending: readonly PendingNotification[]): MessageKind {
-  const order = ['problem', 'escalation', 'update', 'closed', 'recovery', 'reminder'] as const;
-  return order.find((kind) => pending.some((one) => one.kind === kind)) ?? 'update';
+  return KINDS.find((kind) => pending.some((one) => one.kind === kind)) ?? 'update';
 }
 
 /** A problem this much older than its incident may have been notified in an earlier one. */

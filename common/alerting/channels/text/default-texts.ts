@@ -12,7 +12,8 @@ const SUBJECT = `
 {%- if kind == 'escalation' %}Unacknowledged: {% endif %}
 {{- incidents[0].title | default('no problems') }}
 {%- set others = incidents | len - 1 + left_out %}
-{%- if others == 1 %} and 1 more incident{% elif others > 1 %} and {{ others }} more incidents{% endif %}
+{%- if others > 0 and severity == 'ok' %} and {{ others }} more resolved
+{%- elif others == 1 %} and 1 more incident{% elif others > 1 %} and {{ others }} more incidents{% endif %}
 `;
 
 const CHANGE = `{% if change.name %}{{ change.name }}: {% endif %}

@@ -3,6 +3,7 @@ import { channelTerms } from '@/common/alerting/alert-route';
 import type { ChannelKindName } from '@/common/alerting/channels/channel-kind';
 import { parseChannelUrl } from '@/common/alerting/channels/channel-settings';
 import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
+import { messageTexts } from '@/common/alerting/channels/text/message-texts';
 import { previewMessage } from '@/common/alerting/channels/write-message';
 import { checkOf, MINUTE, settingsOf, Watchroom } from './fleet';
 import { eventsOf } from './pager-events';
@@ -57,4 +58,24 @@ test('many incidents are notified in one message with a count', () => {
   for (const { message } of sent) {
     expect(previewMessage(ntfy, message).text).toContain('and 110 more');
   }
+});
+
+test('the subject counts further recoveries as resolved', () => {
+  const subjects = roomOf('ntfy').sent.map(({ message }) => messageTexts(message).subject(200));
+  expect(subjects).toEqual([
+    expect.stringMatching(/ and 129 more incidents$/),
+    expect.stringMatching(/is OK again on web-1 and 129 more resolved$/),
+  ]);
+});
+
+test('a new incident leads an update of the same severity', () => {
+  const room = new Watchroom();
+  room.see(...['web-1', 'web-2', 'web-3'].map((node) => checkOf(node, 'app.old', 'critical')));
+  room.pass(20 * MINUTE);
+  room.see(checkOf('web-1', 'app.old', 'ok'), checkOf('db-1', 'app.new', 'critical'));
+  room.pass(10 * MINUTE);
+  expect(room.sent.at(-1)?.message.incidents.map(({ title }) => title)).toEqual([
+    expect.stringContaining('db-1'),
+    expect.stringContaining('web-2'),
+  ]);
 });
