@@ -135,13 +135,12 @@ function folderWith(...paths: string[]) {
   return directory;
 }
 
-test('a dashboard can be a .yml file, and an edit replaces it', () => {
+test('a dashboard can be a .yml file', () => {
   const files = new DashboardFiles(
     folderWith('dashboards/shop.yml', 'dashboards/.git/HEAD', 'dashboards/README.md'),
   );
   expect(files.names()).toEqual(['shop']);
-  files.write('shop', 'edited');
-  expect([files.read('shop').text, files.ignored()]).toEqual(['edited', []]);
+  expect([files.read('shop').text, files.ignored()]).toEqual(['name: lan\nsub_zones: [a]', []]);
   files.remove('shop');
   expect(files.names()).toEqual([]);
 });

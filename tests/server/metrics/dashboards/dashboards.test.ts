@@ -116,6 +116,16 @@ describe('custom dashboards', () => {
     expect(await titles()).toEqual(['Git', 'Second']);
   });
 
+  test('in a .yml file are replaced by an edit, and deleted with the file', async () => {
+    const { dashboards } = server.as(admin);
+    const file = fileOf('short').replace(/yaml$/, 'yml');
+    writeFileSync(file, 'title: File\npanels: []\n');
+    await dashboards.save({ name: 'short', text: 'title: Edited\npanels: []\n' });
+    expect((await dashboards.get({ id: 'short' })).title).toBe('Edited');
+    await dashboards.remove({ name: 'short' });
+    expect(existsSync(file)).toBe(false);
+  });
+
   test('keep all panels that are added at the same time', async () => {
     const { dashboards } = server.as(admin);
     await Promise.all([1, 2, 3].map(() => dashboards.addPanel({ name: 'busy', panel: PANEL })));
