@@ -57,7 +57,7 @@ export function jsonProblem(
   for (const { text, path, holds } of assertions) {
     const value = path.reduce<unknown>(child, document);
     if (value === undefined) return `the response has no JSON field ${path.join('.')}`;
-    if (!holds(value)) return `JSON assertion failed: ${text}`;
+    if (!holds(value)) return `the response does not satisfy ${text}`;
   }
   return undefined;
 }

@@ -76,7 +76,7 @@ const httpFields = z.strictObject({
     .string('expected a URL such as https://shop.example/health')
     .regex(/^https?:\/\/[\S ]+$/i)
     .max(2 * TEXT_LENGTH_MAX, `expected at most ${2 * TEXT_LENGTH_MAX} characters`)
-    .refine(URL.canParse, 'expected a valid URL')
+    .refine(URL.canParse, 'expected a valid URL; check its host name and port')
     .refine(
       (url) => !/ (?:https?:\/\/|\w+=)/i.test(url),
       'expected one URL without options; write a space as %20',

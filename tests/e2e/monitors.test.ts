@@ -61,7 +61,7 @@ const MONITORS = [
     title: 'Shop',
     target: `http://${at(site)}/health`,
     fields: { URL: `http://${at(site)}/health`, Token: TOKEN, 'JSON assertions': 'status = UP' },
-    cause: 'JSON assertion failed: status = UP',
+    cause: 'the response does not satisfy status = UP',
   },
   {
     type: 'TCP',

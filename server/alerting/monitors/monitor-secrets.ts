@@ -106,7 +106,7 @@ export class MonitorSecrets {
       'INVALID',
       former.some(({ name }) => name === key.name)
         ? `The request or its probing nodes changed. Enter the secret ${key.name} again.`
-        : `The secret ${key.name} is not set. Enter it in the monitor's form.`,
+        : `The secret ${key.name} is not set. Enter its value for this monitor.`,
     );
   }
 }

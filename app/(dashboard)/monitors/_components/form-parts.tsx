@@ -73,7 +73,7 @@ export function SecretFields({
       hint={
         storedSecrets.includes(name)
           ? 'Enter it again if you change the URL, request or nodes.'
-          : 'Stored encrypted and never shown again.'
+          : 'Required. It will be encrypted and never shown again.'
       }
       value={form.secrets[name] ?? ''}
       onChange={({ target }) => onChange({ secrets: { ...form.secrets, [name]: target.value } })}

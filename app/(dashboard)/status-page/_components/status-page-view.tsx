@@ -38,7 +38,7 @@ export function StatusPageView({ settings, notes, origin, mayPublish }: StatusPa
               </a>
             </>
           ) : (
-            'Not published. An admin can publish it with Edit page.'
+            `Not published. ${mayPublish ? 'Select Edit page to' : 'An admin can'} publish it.`
           )
         }
         actions={

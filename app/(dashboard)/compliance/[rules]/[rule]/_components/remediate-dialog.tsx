@@ -1,5 +1,6 @@
 'use client';
 import { useMutation, useQuery } from '@tanstack/react-query';
+import Link from 'next/link';
 import { CopyAs } from '@/app/_components/copy-as';
 import { Evidence } from '@/app/_components/rule-evidence';
 import { Button } from '@/app/_components/ui/button';
@@ -57,15 +58,17 @@ export function RemediateDialog({
         {plan.isPending && <Skeleton className="h-32" />}
         {planned && <RulePlan rules={rules} plan={planned} nodeName={nodeName} />}
         <FormError>{(plan.error ?? fix.error)?.message}</FormError>
-        {isAllowed &&
-          (mayEnforce ? (
-            <CopyAs path="compliance.fix" input={input} isProven />
-          ) : (
-            <p className="text-ink-2">
-              This host allows the fix, but you need the enforce permission. An admin can grant it
-              under Settings → Users.
-            </p>
-          ))}
+        {isAllowed && mayEnforce && <CopyAs path="compliance.fix" input={input} isProven />}
+        {planned?.fix && !mayEnforce && (
+          <p className="text-ink-2">
+            Fix now needs the “Enforce rules” permission, which no role includes. To grant it, an
+            admin selects your name in{' '}
+            <Link href="/settings/users" className="text-accent underline">
+              Settings → Users
+            </Link>
+            .
+          </p>
+        )}
         <div className="flex flex-wrap items-center justify-end gap-2">
           <Button variant="quiet" onClick={onClose}>
             Close
