@@ -66,7 +66,7 @@ export function nodeKey(nodeId: string): string {
 }
 
 const WORDS: Readonly<Record<NodeState, string>> = {
-  live: 'reports',
+  live: 'is reporting',
   down: 'is down: unreachable from its peers and the server',
   unreporting: 'is reachable by its peers but does not report to the server',
   stale: 'has not reported for longer than 30 s',

@@ -2,6 +2,7 @@ import type { AlertMessage } from '@/common/alerting/alert-message';
 import type { Incident } from '@/common/alerting/engine/incident';
 import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
+import { isOverridesPath } from '@/common/packs/parameters/parameter-overrides';
 import type { Sql } from '@/server/db/database';
 import { findChanged } from '@/server/packs/revision-store';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
@@ -96,7 +97,8 @@ async function affecting(
 
 function canAffect(path: string, checks: readonly string[]): boolean {
   const [pack, folder = '', ...rest] = path.replace(/\.ya?ml$/, '').split('/');
-  if (folder === 'parameters') return checks.some((check) => check.startsWith(`${pack}.`));
+  if (folder === 'parameters' || isOverridesPath(path))
+    return checks.some((check) => check.startsWith(`${pack}.`));
   if (/^(?:checks|monitoring|watches|targets|rules|dashboards|pack)$/.test(folder))
     return checks.includes(`${pack}.${rest.join('/')}`);
   // Rules and generators can change anything on a host.

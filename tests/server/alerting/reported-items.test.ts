@@ -77,6 +77,8 @@ test('a notification lists only the revisions that can affect its check, newest 
     'shop/compliance/logs',
     'redis/parameters',
     'linux/checks/cpu',
+    'redis/parameter-overrides',
+    'linux/parameter-overrides',
   ];
   for (const [index, path] of paths.entries()) {
     const [number, at] = [index + 1, new Date(rig.clock.wallMs() - 9_000 + index)];
@@ -103,6 +105,7 @@ test('a notification lists only the revisions that can affect its check, newest 
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.pass(60_000);
   expect(rig.receiver.messages[0].incidents[0].related).toEqual([
+    `pushed revision 7 of the packs for global: ${paths[6]}`,
     `${paths[2]} (revision 3)`,
     `pushed revision 1 of the packs for global: ${paths[0]}`,
   ]);
