@@ -64,7 +64,9 @@ export function nodeCheckFiles(
   const value = complement ? `100 - ${measured}` : measured;
   // The output is a template, so only plain characters of the path are kept.
   const metric = path.join('.').replace(/[^\w%./*-]/g, '_');
-  const subject = complement ? `100 - ${metric}` : metric;
+  const isCpuUsage = complement && metric === 'cpustats.cpu_all.%idle';
+  const formula = complement ? `100 - ${metric}` : metric;
+  const [subject, unit] = isCpuUsage ? ['CPU usage', ' %'] : [formula, ''];
   const parameters = parseDocument(
     withNodeScope(files.get(PARAMETERS_PATH) ?? '', name, check.nodeId),
   );
@@ -79,7 +81,7 @@ export function nodeCheckFiles(
       ],
       [
         `${severity}_output`,
-        `${subject} is {{variables.shown}} (threshold {{parameters.${parameter}}})`,
+        `${subject} is {{variables.shown}}${unit} (threshold {{parameters.${parameter}}}${unit})`,
       ],
     ];
   });
@@ -94,7 +96,7 @@ export function nodeCheckFiles(
     }),
     variables: { value, shown: 'round({{variables.value}}, 2)' },
     ...Object.fromEntries(conditions),
-    ok_output: `${subject} is {{variables.shown}}`,
+    ok_output: `${subject} is {{variables.shown}}${unit}`,
     for: check.for,
   };
   return [
