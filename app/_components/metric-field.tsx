@@ -8,11 +8,19 @@ interface MetricFieldProps {
   readonly metrics: readonly CatalogueMetric[];
   readonly value: string;
   readonly onChange: (value: string) => void;
+  /** Shown until a metric is selected. */
+  readonly hint?: string;
   readonly error?: string | undefined;
 }
 
 /** A metric's name, with suggestions from the catalogue. */
-export function MetricField({ metrics, value, onChange, error }: MetricFieldProps) {
+export function MetricField({
+  metrics,
+  value,
+  onChange,
+  hint = 'Select a metric from the list.',
+  error,
+}: MetricFieldProps) {
   const id = useId();
   const help = metrics.find(({ metric }) => metric === value)?.help;
   return (
@@ -24,7 +32,7 @@ export function MetricField({ metrics, value, onChange, error }: MetricFieldProp
         autoComplete="off"
         spellCheck={false}
         placeholder="Type to search: memory, disk, load"
-        hint={help || 'Select a metric from the list.'}
+        hint={help || hint}
         error={error}
         value={value}
         onChange={({ target }) => onChange(target.value)}

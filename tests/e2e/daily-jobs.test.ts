@@ -267,7 +267,7 @@ test('a required process and a log alert are created, edited and removed in form
   await open(button('Save'), dialog().getByText('Enter at least one unit'));
   await dialog().getByLabel('Processes').fill('shop-worker');
   await dialog().getByLabel('Alert when down for').fill('0s');
-  await dialog().getByLabel('Applies to').selectOption('node');
+  await dialog().getByLabel('Apply to').selectOption('node');
   await dialog().getByRole('combobox', { name: 'Node', exact: true }).click();
   await dialog().getByRole('option', { name: hostname() }).click();
   await expectAccessible(page);

@@ -70,6 +70,7 @@ export function AddPanel({ group, isFull, onAdd }: AddPanelProps) {
         metrics={metrics}
         value={name}
         onChange={setName}
+        hint="Select a metric from the list. For a PromQL query, use “Add to a dashboard” in Explore."
         error={isFull ? 'This dashboard has the maximum number of panels.' : undefined}
       />
       <SelectField label="Show as" options={KINDS} value={kind} onChange={setKind} />

@@ -132,7 +132,12 @@ export function ExecForm() {
         >
           <OutputText text={commandText(draft.words)} />
           <p>{namesOf(draft.targets)}</p>
-          <RefusalNotice groups={groups} words={draft.words} total={draft.targets.length} />
+          <RefusalNotice
+            groups={groups}
+            words={draft.words}
+            total={draft.targets.length}
+            stopOnFailure={stopOnFailure}
+          />
         </ConfirmDialog>
       )}
     </Card>

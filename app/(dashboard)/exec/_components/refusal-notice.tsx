@@ -11,10 +11,16 @@ interface RefusalNoticeProps {
   readonly groups: string;
   readonly words: readonly string[];
   readonly total: number;
+  readonly stopOnFailure: boolean;
 }
 
 /** Names the targets that will refuse a command, and shows how their owner allows it. */
-export function RefusalNotice({ groups, words, total }: RefusalNoticeProps): ReactElement {
+export function RefusalNotice({
+  groups,
+  words,
+  total,
+  stopOnFailure,
+}: RefusalNoticeProps): ReactElement {
   const { data = [], isPending } = useQuery(
     useTRPC().exec.allowlists.queryOptions({ groups }, { gcTime: 0, retry: false }),
   );
@@ -37,6 +43,12 @@ export function RefusalNotice({ groups, words, total }: RefusalNoticeProps): Rea
             text={`sudo opsbro agent allow ${isPlain ? `--command '${words.join(' ')}'` : 'commands'}`}
             copyLabel="Copy the command"
           />
+          {stopOnFailure && refusing.length < total && (
+            <p>
+              A refusal is a failure and skips the later batches. To reach the other nodes, narrow
+              the targets or clear “Skip later batches after a failure”.
+            </p>
+          )}
         </>
       )}
       {unchecked > 0 && (

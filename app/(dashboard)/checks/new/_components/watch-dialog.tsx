@@ -33,7 +33,7 @@ const SEVERITIES = [
 const SCOPES = [
   { value: 'all', label: 'All nodes' },
   { value: 'group', label: 'A group' },
-  { value: 'node', label: 'A node' },
+  { value: 'node', label: 'One node' },
 ] as const;
 
 const COLUMNS = 'grid items-start gap-4 sm:grid-cols-2';
@@ -163,7 +163,7 @@ export function WatchDialog({ kind, saved, onSaved, onClose }: WatchDialogProps)
             onChange={setSeverity}
           />
           <SelectField
-            label="Applies to"
+            label="Apply to"
             options={SCOPES}
             value={scope}
             onChange={(next) => {

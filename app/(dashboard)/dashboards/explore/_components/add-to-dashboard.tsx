@@ -8,6 +8,7 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
+import { slugOf } from '@/common/base/slug';
 import { dashboardNameError } from '@/common/metrics/dashboard-name';
 
 interface AddToDashboardProps {
@@ -36,10 +37,14 @@ function AddDialog({ targets, group, onClose }: AddDialogProps) {
   const trpc = useTRPC();
   const router = useRouter();
   const id = useId();
-  const [name, setName] = useState('');
+  const [typed, setTyped] = useState('');
   const [title, setTitle] = useState('');
   const { data } = useQuery(trpc.dashboards.list.queryOptions());
   const own = data?.dashboards.filter(({ pack }) => pack === null) ?? [];
+  const nameOf = (text: string): string =>
+    (own.find((one) => one.id === text) ?? own.find((one) => one.title === text.trim()))?.id ??
+    slugOf(text);
+  const name = nameOf(typed);
   const add = useMutation(
     trpc.dashboards.addPanel.mutationOptions({
       onSuccess: () => router.push(`/dashboards/${name}`),
@@ -72,10 +77,10 @@ function AddDialog({ targets, group, onClose }: AddDialogProps) {
           autoComplete="off"
           autoCapitalize="none"
           spellCheck={false}
-          value={name}
-          validate={dashboardNameError}
+          value={typed}
+          validate={(text) => dashboardNameError(nameOf(text))}
           hint="An existing custom dashboard or a new name, such as shop-front."
-          onChange={({ target }) => setName(target.value)}
+          onChange={({ target }) => setTyped(target.value)}
         />
         <datalist id={id}>
           {own.map((dashboard) => (
