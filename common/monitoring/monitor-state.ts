@@ -42,15 +42,24 @@ export function withLostVotes(
 ): MonitorResult {
   const isDown = ({ state, wasDown = false }: NodeProbeResult): boolean =>
     wasDown || state === 'critical';
-  const lost = before.filter(
-    (one) =>
-      isDown(one) &&
-      !result.nodes.some(({ node, state }) => node === one.node && state !== 'unknown'),
-  );
-  // A lost node that was picked automatically and has no replacement no longer appears by name.
-  const nodes = result.nodes.map((one) =>
-    one.state === 'unknown' && lost.pop() ? { ...one, wasDown: true } : one,
-  );
+  const failed = before.filter(isDown).map(({ node }) => node);
+  const unlisted = failed.filter((name) => !result.nodes.some(({ node }) => node === name));
+  const lostVote = (node: string, output: string): NodeProbeResult => ({
+    node,
+    state: 'unknown',
+    output,
+    latencyMs: null,
+    wasDown: true,
+  });
+  if (result.nodes.length === 0)
+    return { ...result, nodes: unlisted.map((node) => lostVote(node, result.output)) };
+  const nodes = result.nodes.map((one) => {
+    if (one.state !== 'unknown') return one;
+    if (failed.includes(one.node)) return lostVote(one.node, one.output);
+    // A node that was picked automatically keeps its vote until a replacement has a result.
+    const replaced = unlisted.pop();
+    return replaced === undefined ? one : lostVote(replaced, 'no result since its last failure');
+  });
   const isUnsure = result.state !== 'critical' && nodes.filter(isDown).length >= quorum;
   return { ...result, nodes, state: isUnsure ? 'unknown' : result.state };
 }

@@ -176,6 +176,18 @@ test.each([
   ['a:critical b:ok | a:unknown b:ok | a:unknown b:warning', 1, 'unknown'],
   ['a:critical b:ok | b:ok server:unknown', 1, 'unknown'],
   ['a:critical b:critical c:ok | a:unknown b:unknown c:ok', 2, 'unknown'],
+  ['a:critical b:ok | none | b:ok server:unknown', 1, 'unknown'],
+  ['a:critical b:ok | none | none | a:unknown b:ok', 1, 'unknown'],
+  ['a:ok b:critical | a:unknown b:unknown | a:ok b:unknown', 1, 'unknown'],
+  ['a:ok b:critical | a:unknown server:unknown | a:ok server:unknown', 1, 'unknown'],
+  [
+    'a:ok b:critical c:critical | a:unknown b:unknown c:unknown | a:ok b:unknown c:unknown',
+    2,
+    'unknown',
+  ],
+  ['a:critical b:ok c:ok | c:ok server:unknown server:unknown | a:ok c:ok server:unknown', 1, 'ok'],
+  ['a:critical b:ok | none | a:ok server:unknown', 1, 'ok'],
+  ['a:critical | none | b:ok', 1, 'ok'],
   ['a:critical b:ok | a:unknown b:ok | a:ok b:ok', 1, 'ok'],
   ['a:critical b:unknown | a:ok b:unknown', 1, 'ok'],
   ['a:ok b:ok | a:unknown b:ok', 1, 'ok'],
@@ -186,7 +198,8 @@ test.each([
         .split(' ')
         .map((vote) => vote.split(':'))
         .map(([node, state]) => ({ node, state, output: '', latencyMs: null }));
-      return withLostVotes(quorumResult(nodes, quorum), before.nodes, quorum);
+      const measured = round === 'none' ? plainResult('unknown', '') : quorumResult(nodes, quorum);
+      return withLostVotes(measured, before.nodes, quorum);
     },
     plainResult('pending', ''),
   );
