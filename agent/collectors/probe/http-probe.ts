@@ -16,6 +16,8 @@ export interface HttpProbe extends HttpRequest {
   /** Maximum redirects to follow, to any destination. */
   readonly follow: number;
   readonly json: readonly JsonAssertion[];
+  /** A redirect can reflect them in its path, which must then not be reported. */
+  readonly hasSecrets?: boolean;
   /** The body must not follow a redirect to another origin. */
   readonly hasSecretBody?: boolean;
 }
@@ -54,7 +56,7 @@ export async function probeHttp(probe: HttpProbe, run: ProbeRun): Promise<HttpFi
         status,
         ...downFor('redirected to another origin, which must not receive the secret in the body'),
       };
-    request = next;
+    request = { ...next, hidesPath: probe.hasSecrets ?? false };
   }
 }
 

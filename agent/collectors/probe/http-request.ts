@@ -24,6 +24,8 @@ export interface HttpRequest {
   /** Whether the certificate must be trusted and match the host name. */
   readonly verify: boolean;
   readonly ca: string | undefined;
+  /** Errors name only the origin. */
+  readonly hidesPath?: boolean;
   /** Receives the certificates of each HTTPS response, including redirects. */
   readonly onChain?: (host: string, chain: PeerChain) => void;
 }
@@ -71,9 +73,9 @@ export async function sendRequest(
 }
 
 /** Omits the query string, which may contain credentials. */
-export function describeRequest({ url, proxy }: HttpRequest): string {
+export function describeRequest({ url, proxy, hidesPath }: HttpRequest): string {
   const { origin, pathname } = new URL(url);
-  return `${origin}${pathname}${proxy === undefined ? '' : ` via ${proxy.url.host}`}`;
+  return `${origin}${hidesPath ? '' : pathname}${proxy === undefined ? '' : ` via ${proxy.url.host}`}`;
 }
 
 async function connector(request: HttpRequest, signal: AbortSignal): Promise<() => ClientRequest> {

@@ -2,7 +2,13 @@ import { parseJsonAssertion } from '@/common/monitoring/json-assertion';
 import { HTTPS_PORT, type ProbeOfType } from '@/common/monitoring/probe-definition';
 import { parseStatuses, splitRecords } from '@/common/monitoring/probe-expectations';
 import { durationMs, type HostAndPort, splitAddress } from '@/common/monitoring/probe-fields';
-import { expandSecrets, type ProbeSecrets, splitHeader } from '@/common/monitoring/probe-secrets';
+import {
+  expandSecrets,
+  type ProbeSecrets,
+  secretNamesOf,
+  secretsIn,
+  splitHeader,
+} from '@/common/monitoring/probe-secrets';
 import type { Host } from '../host';
 import type { DnsProbe } from './dns-probe';
 import type { HttpProbe } from './http-probe';
@@ -41,6 +47,8 @@ export function prepareHttp(
     contains: definition.contains || undefined,
     json: definition.json.map(parseJsonAssertion),
     follow: definition.follow ? definition.max_redirects : 0,
+    hasSecrets: secretNamesOf(definition).length > 0,
+    hasSecretBody: secretsIn(body).length > 0,
   };
 }
 

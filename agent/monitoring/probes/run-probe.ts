@@ -15,7 +15,7 @@ import type { Probe, ProbeResult } from '@/common/monitoring/probe';
 import type { ProbeDefinition } from '@/common/monitoring/probe-definition';
 import { durationMs } from '@/common/monitoring/probe-fields';
 import { definitionOfProbe } from '@/common/monitoring/probe-request';
-import { type ProbeSecrets, secretsIn } from '@/common/monitoring/probe-secrets';
+import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
 import { checkHttp, checkTls, down } from './certificate-probes';
 import { ping } from './ping';
 
@@ -41,7 +41,7 @@ export async function runProbe(probe: Probe, host: ProbeHost): Promise<ProbeResu
       latencyMs: null,
     }),
   );
-  // A target can reflect a secret in a redirect's URL.
+  // A target can reflect a secret in a redirect's host name.
   const output = Object.values(secrets)
     .flatMap((value) =>
       value.length < 4 ? [] : [value, encodeURIComponent(Buffer.from(value).toString())],
@@ -70,8 +70,7 @@ function prepare(
 ): (run: ProbeRun) => Promise<ProbeResult> {
   switch (definition.type) {
     case 'http': {
-      const hasSecretBody = secretsIn(definition.body).length > 0;
-      const request = { ...prepareHttp(definition, secrets, host), hasSecretBody };
+      const request = prepareHttp(definition, secrets, host);
       return (run) => checkHttp(request, { ...definition, wallMs: host.wallMs() }, run);
     }
     case 'tls': {

@@ -35,6 +35,12 @@ const site: RequestListener = async (request, response) => {
   requests.push([method, url, HEADERS.map((name) => headers[name]), await text(request)]);
   if (url in RAW) request.socket.end(RAW[url] ?? '');
   else if (url === '/away') response.writeHead(302, { location: secureUrl }).end();
+  else if (url.startsWith('/away-'))
+    response.writeHead(Number(url.slice(6)), { location: secureUrl }).end();
+  else if (url === '/reflect')
+    response
+      .writeHead(302, { location: `${secureUrl}${headers['x-key'] ?? headers.authorization}` })
+      .end();
   else if (url.startsWith('/30')) response.writeHead(Number(url.slice(1)), { location: '/' }).end();
   else response.end('{"status":"UP","queues":[{"size":3}]}');
 };
@@ -113,6 +119,33 @@ test.each([
     expect(JSON.stringify(data)).not.toContain('hush');
   },
 );
+
+test.each([
+  ['307 body=key=${pw}', 0],
+  ['308 body=${pw}', 0],
+  ['301 method=PUT body=${pw}', 0],
+  ['302 method=PATCH body={"key":"${pw}"}', 0],
+  ['302 body=${pw}', 1],
+  ['307 body=public bearer=${pw}', 1],
+])('no secret follows a redirect to another origin: %s', async (options, up) => {
+  requests.length = 0;
+  const data = await probe(`${base}/away-${options} name=t follow=1 verify=no`);
+  expect(data.targets.t.up).toBe(up);
+  expect(JSON.stringify(requests.slice(1))).not.toContain('hush');
+});
+
+test.each([
+  'bearer=${pw}',
+  'user=me password=${pw}',
+  'header=X-Key:${pw}',
+  'header=X-Key:${a}',
+  'header="Authorization: Token ${pw}"',
+])('a secret that a redirect reflects is not reported: %s', async (options) => {
+  const data = await probe(`${base}/reflect name=t follow=1 ${options}`);
+  expect(data.targets.t.problem).toBe(
+    `cannot connect to ${new URL(secureUrl).origin}: its certificate is not trusted`,
+  );
+});
 
 test.each([
   [`contains='"status":"UP"'`, 1],
