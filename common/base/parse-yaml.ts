@@ -77,11 +77,17 @@ export function parseYaml(
 
 /**
  * Returns the value of a YAML text, within the limits of `parseYaml`.
+ * @param prepare may change the parsed nodes, or add errors
  * @throws {AppError} INVALID with the position
  */
-export function parseYamlValue(path: string, text: string): unknown {
+export function parseYamlValue(
+  path: string,
+  text: string,
+  prepare?: (document: Document) => void,
+): unknown {
   const lines = new LineCounter();
   const document = parseYaml(text, lines);
+  prepare?.(document);
   const invalid = (offset: number, message: string): AppError => {
     const { line, col } = lines.linePos(offset);
     return new AppError('INVALID', `${path}:${line}:${col}: invalid YAML: ${message}.`);

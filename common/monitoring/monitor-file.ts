@@ -1,9 +1,23 @@
-import { stringify } from 'yaml';
+import { type Document, isCollection, isMap, isNode, parseDocument, stringify, visit } from 'yaml';
 import { definitionProblem } from '@/common/base/definition-schema';
 import { AppError } from '@/common/base/errors';
-import { parseYamlValue } from '@/common/base/parse-yaml';
+import { parseYamlValue, withLineFeeds } from '@/common/base/parse-yaml';
 import { type MonitorDefinition, monitorDefinition, monitorName } from './monitor';
 import { monitorNameOf, monitorPath } from './monitor-path';
+
+/** Keys whose values are text, or lists of text. */
+const TEXT_KEYS = [
+  'title',
+  'tags',
+  'nodes',
+  'group',
+  'headers',
+  'body',
+  'user',
+  'proxy_user',
+  'contains',
+  'json',
+];
 
 /** @throws {AppError} INVALID with the path and the key */
 export function parseMonitorFile(path: string, text: string): MonitorDefinition {
@@ -13,12 +27,51 @@ export function parseMonitorFile(path: string, text: string): MonitorDefinition 
       'expected monitors/targets/NAME.yaml, with lowercase letters, digits and dashes in NAME';
     throw new AppError('INVALID', `${path}: ${expected}.`);
   }
-  const parsed = monitorDefinition.safeParse(parseYamlValue(path, text));
+  const parsed = monitorDefinition.safeParse(
+    parseYamlValue(path, text, (document) => keepAsTyped(document, text)),
+  );
   if (parsed.success) return parsed.data;
   throw new AppError(
     'INVALID',
     `${path}: ${definitionProblem(parsed.error, 'a monitor').message}.`,
   );
+}
+
+/** YAML would read `1.10` as 1.1, `!web` as a tag without a value, and a JSON body as a mapping. */
+function keepAsTyped(document: Document, text: string): void {
+  if (!isMap(document.contents)) return;
+  for (const key of TEXT_KEYS) {
+    const value = document.get(key, true);
+    if (!isNode(value)) continue;
+    if (['body', 'contains'].includes(key) && isCollection(value) && value.flow && value.range) {
+      document.set(key, text.slice(value.range[0], value.range[1]));
+      continue;
+    }
+    visit(value, {
+      Scalar(_, node) {
+        if (node.tag?.startsWith('!')) node.value = `${node.tag} ${node.source}`.trim();
+        else if (node.value !== null) node.value = node.source;
+      },
+    });
+  }
+}
+
+/** Edits the text in place, because printing it again would change values such as `007`. */
+export function withPaused(text: string, isPaused: boolean): string {
+  const source = withLineFeeds(text);
+  const { contents } = parseDocument(source);
+  if (!isMap(contents))
+    throw new AppError('INVALID', 'The monitor file is invalid. Edit it first.');
+  const paused: unknown = contents.get('paused', true);
+  if (isNode(paused) && paused.range)
+    return `${source.slice(0, paused.range[0])}${isPaused}${source.slice(paused.range[1])}`;
+  const [start] = contents.range;
+  if (contents.flow)
+    return `${source.slice(0, start + 1)}"paused": ${isPaused}, ${source.slice(start + 1)}`;
+  const before = source.slice(0, start);
+  const indent = before.slice(before.lastIndexOf('\n') + 1).replace('\uFEFF', '');
+  const newline = source.includes('\r\n') ? '\r\n' : '\n';
+  return `${before}paused: ${isPaused}${newline}${indent}${source.slice(start)}`;
 }
 
 export function monitorText(definition: MonitorDefinition): string {

@@ -1,6 +1,5 @@
-import { parseDocument } from 'yaml';
 import { AppError } from '@/common/base/errors';
-import { monitorText } from '@/common/monitoring/monitor-file';
+import { monitorText, withPaused } from '@/common/monitoring/monitor-file';
 import type { MonitorEdit } from '@/common/monitoring/monitor-input';
 import {
   MONITOR_PACK,
@@ -106,15 +105,10 @@ export function createMonitorEditor({
     },
 
     setPaused(names, isPaused, by) {
-      const edit = (text: string): string => {
-        const document = parseDocument(text);
-        document.set('paused', isPaused);
-        return document.toString({ lineWidth: 0 });
-      };
       return write(
         isPaused ? 'Pause' : 'Resume',
         names,
-        (files) => editFiles(names, files, edit),
+        (files) => editFiles(names, files, (text) => withPaused(text, isPaused)),
         by,
       );
     },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { overrideLine, parseOverride, validateOverrides } from '@/common/monitoring/check-override';
 import { type HeartbeatMonitor, monitorDefinition } from '@/common/monitoring/monitor';
-import { monitorText, parseMonitorFile } from '@/common/monitoring/monitor-file';
+import { monitorText, parseMonitorFile, withPaused } from '@/common/monitoring/monitor-file';
 import { nextStatus } from '@/common/monitoring/monitor-lifecycle';
 import {
   heartbeatResult,
@@ -36,6 +36,37 @@ test.each([
   ['type: heartbeat\nperiod: 1h\ntimezone: Mars', /expected a time zone/],
 ])('an invalid monitor is refused with the reason: %j', (text, error) => {
   expect(() => parseMonitorFile(PATH, text)).toThrow(error);
+});
+
+const AS_TYPED = [
+  ['contains: 1.10', { contains: '1.10' }],
+  ['contains: !ready yet', { contains: '!ready yet' }],
+  ['contains: True', { contains: 'True' }],
+  ['contains: [OK]', { contains: '[OK]' }],
+  ['title: 007\ntags: [1e3, 0x1f]', { title: '007', tags: ['1e3', '0x1f'] }],
+  ['headers:\n  X-Id: 12345678901234567890', { headers: ['X-Id: 12345678901234567890'] }],
+  ['headers: [X-Version: 2.0]', { headers: ['X-Version: 2.0'] }],
+  ['body: {"id":1.0,"tags":["a"]} # query', { body: '{"id":1.0,"tags":["a"]}' }],
+  ['group: !web', { group: '!web' }],
+  ['attempts: 3.0\ninterval: 30\nverify: False', { attempts: 3, interval: '30s', verify: false }],
+] as const;
+
+test.each(AS_TYPED)('text is read as it was typed: %j', (text, fields) => {
+  expect(parseMonitorFile(PATH, `type: http\ntarget: https://a\n${text}`)).toMatchObject(fields);
+});
+
+test.each([
+  ...AS_TYPED.map(([text]) => `type: http\ntarget: https://a\n${text}`),
+  'type: ping\rtarget: gw\r',
+  '\uFEFF---\r\n# gateway\r\n  type: ping\r\n  target: gw\r\n',
+  '{"type": "ping", "target": "gw"}',
+  'type: ping\npaused: "no" # for now\ntarget: gw\n',
+])('pausing changes nothing else in %j', (text) => {
+  const definition = parseMonitorFile(PATH, text);
+  const paused = withPaused(text, true);
+  expect(parseMonitorFile(PATH, paused)).toEqual({ ...definition, paused: true });
+  expect(parseMonitorFile(PATH, withPaused(paused, false))).toEqual(definition);
+  expect(paused.split('#').length).toBe(text.split('#').length);
 });
 
 test('a saved monitor reads back unchanged', () => {
