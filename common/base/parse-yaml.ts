@@ -101,6 +101,16 @@ export function parseYamlValue(
   }
 }
 
+/** Adds an error for a value such as `!web`, which YAML reads as a tag and drops. */
+export function rejectLocalTags(document: Document): void {
+  visit(document, {
+    Scalar(_, { tag, range }) {
+      if (tag?.startsWith('!'))
+        addError(document, 'Quote a value that starts with "!"', range?.[0]);
+    },
+  });
+}
+
 /** The offset of the key or its nearest ancestor. */
 export function offsetOf(document: Document, path: readonly PropertyKey[]): number {
   for (let length = path.length; length > 0; length--) {

@@ -1,11 +1,15 @@
 import { AppError } from '@/common/base/errors';
-import { parseYamlValue } from '@/common/base/parse-yaml';
+import { parseYamlValue, rejectLocalTags } from '@/common/base/parse-yaml';
 import { isRuleFile, parseRuleFile } from '@/common/metrics/rules/rule-file';
 import { validateOverrides } from '@/common/monitoring/check-override';
 import { parseMonitorFile } from '@/common/monitoring/monitor-file';
 import { monitorNameOf } from '@/common/monitoring/monitor-path';
 import { GLOBAL_SCOPE, type PackFileChange } from '@/common/packs/pack-revision';
-import { isOverridesPath, overridesFile } from '@/common/packs/parameters/parameter-overrides';
+import {
+  isOverridesPath,
+  overridesFile,
+  packOfParameters,
+} from '@/common/packs/parameters/parameter-overrides';
 
 /**
  * Rejects a file that nodes would reject, before it is deployed.
@@ -24,7 +28,11 @@ export function validateText({ path, text }: PackFileChange, scope: string): voi
       `${path}: rule files apply to the whole fleet; deploy them to the global scope.`,
     );
   }
-  const value = parseYamlValue(path, text);
+  const value = parseYamlValue(
+    path,
+    text,
+    packOfParameters(path) === undefined ? undefined : rejectLocalTags,
+  );
   if (/\/parameters\.ya?ml$/.test(path)) validateOverrides(path, value);
   if (isOverridesPath(path)) validateOverridesFile(path, value, scope);
 }

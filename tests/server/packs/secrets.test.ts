@@ -210,6 +210,17 @@ describe('a secret in a file', () => {
     await expect(push(path, text, scope)).rejects.toThrow(`different value of ${name}`);
   });
 
+  test.each([
+    [FILE, 'password: !hunter2\n'],
+    [FILE, 'password: !hunter2 more\n'],
+    [FILE, 'password: { type: string, secret: true, help: x, default: !hunter2 }\n'],
+    ['redis/parameters/parameters.yml', 'user: me\rpassword: !hunter2\r'],
+    [OVERRIDES, 'groups:\n  cache:\n    user: !hunter2\n'],
+  ])('that YAML would drop as a tag is rejected: %s %j', async (path, text) => {
+    await expect(push(path, text)).rejects.toThrow(/:\d+:\d+: invalid YAML: Quote a value[^2]*$/);
+    expect(await storedText()).not.toContain('hunter2');
+  });
+
   test('is masked in a file with CR line endings', async () => {
     await push(FILE, 'user: me\rpassword: hunter2\r');
     expect(await shown()).toMatch(/^user: me\rpassword: <secret:\w+>\r$/);
