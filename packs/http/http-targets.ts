@@ -48,7 +48,7 @@ function pickSecrets(names: readonly string[], read: () => string): ProbeSecrets
   return Object.fromEntries(
     names.map((name) => {
       const line = read()
-        .split(/\r?\n/)
+        .split(/\r\n?|\n/)
         .find((each) => each.startsWith(`${name}=`));
       if (line === undefined)
         throw new Error(`${name} is not defined in the http.secrets parameter`);

@@ -171,13 +171,22 @@ function secretDefinition(
 function validateValue(label: string, definition: ParameterDefinition, value: string): void {
   const expected = parameterMismatch(definition, value);
   if (expected !== undefined) throw new AppError('INVALID', `${label}: expected ${expected}.`);
-  const lines = value.split(/\r?\n/);
+  const lines = value.split(/\r\n?|\n/);
   if (lines.length > 1 && !definition.multiline) {
     throw new AppError('INVALID', `${label}: expected one line, found ${lines.length}.`);
   }
-  const invalid = lines.findIndex((line) => !/^(?:[\w-]+=|#|\s*$)/.test(line));
-  if (definition.referenced_by !== undefined && invalid >= 0) {
-    throw new AppError('INVALID', `${label}, line ${invalid + 1}: expected NAME=value.`);
+  if (definition.referenced_by !== undefined) validateAssignments(label, lines);
+}
+
+function validateAssignments(label: string, lines: readonly string[]): void {
+  const names = lines.map((line) => /^([\w-]+)=/.exec(line)?.[1]);
+  for (const [index, name] of names.entries()) {
+    const invalid = (problem: string): AppError =>
+      new AppError('INVALID', `${label}, line ${index + 1}: ${problem}.`);
+    if (name === undefined) {
+      if (!/^(?:#|\s*$)/.test(lines[index] ?? '')) throw invalid('expected NAME=value');
+    } else if (names.indexOf(name) < index)
+      throw invalid(`${name} is already set on line ${names.indexOf(name) + 1}`);
   }
 }
 

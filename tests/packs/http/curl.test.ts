@@ -64,7 +64,10 @@ afterAll(() => Promise.all([plain, secure].map((server) => server[Symbol.asyncDi
 
 const shipped = shippedPack('http');
 function packWith(targets: string[]) {
-  const values: Record<string, string | string[]> = { targets, secrets: 'a=b\npw=hush=1' };
+  const values: Record<string, string | string[]> = {
+    targets,
+    secrets: 'c=d\r\ne=f\na=b\rpw=hush=1',
+  };
   return {
     ...shipped,
     parameters: shipped.parameters.map((each) => ({

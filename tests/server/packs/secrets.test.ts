@@ -180,6 +180,10 @@ describe('a stored secret', () => {
     [{ scope: 'node:db-2' }, 'did you mean db-1'],
     [{ scope: 'zone:paris' }, 'Unknown scope'],
     [{ value: 'a\nb' }, 'expected one line'],
+    [{ value: 'a\rb' }, 'expected one line'],
+    [{ pack: 'http', name: 'secrets', value: 'A=1\rtoken' }, 'line 2: expected NAME=value'],
+    [{ pack: 'http', name: 'secrets', value: 'A=1\nA=2' }, 'line 2: A is already set on line 1'],
+    [{ pack: 'http', name: 'secrets', value: 'A=\r\n# new\r\nA=2' }, 'line 3: A is already set'],
     [{ pack: 'http', name: 'secrets', value: 'A=1\ntoken' }, 'line 2: expected NAME=value'],
   ])('is rejected with %j', async (wrong, message) => {
     await expect(
