@@ -1,11 +1,10 @@
-import { text as readText } from 'node:stream/consumers';
 import { z } from 'zod';
-import { AppError, messageOf } from '@/common/base/errors';
+import { AppError } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import { targetOf } from '@/common/monitoring/monitor-label';
-import { decodeTextFile } from '@/common/node/decode-text-file';
 import { type Command, defineCommand } from '../define-command';
 import { flag, SERVER_OPTIONS } from '../options';
+import { readInput, readSecret, secretWarnings } from '../read-input';
 
 const name = z.string().describe('Monitor name, as in the list.');
 
@@ -71,10 +70,11 @@ export const MONITOR_COMMANDS: readonly Command[] = [
     options: SERVER_OPTIONS,
     arguments: { name, secret: z.string().describe('Name of the secret, such as TOKEN.') },
     async run({ options, arguments: { name, secret }, out, client }) {
-      const value = (await readInput('-')).replace(/\r?\n$/, '');
+      const value = await readSecret();
       await client(options).api.monitors.setSecrets.mutate({ name, secrets: { [secret]: value } });
       if (options.json) return out.json({ name, secret });
       out.line(`Stored ${secret} for monitor ${name}.`);
+      for (const warning of secretWarnings(value)) out.line(warning);
     },
   }),
 ];
@@ -92,17 +92,4 @@ function pauseCommand(verb: 'pause' | 'resume', summary: string): Command {
       out.line(saved.pending || `${paused ? 'Paused' : 'Resumed'} monitor ${name}.`);
     },
   });
-}
-
-async function readInput(file: string): Promise<string> {
-  if (file === '-') {
-    if (process.stdin.isTTY)
-      throw new AppError('INVALID', 'Expected input from a pipe or file. Append < FILE.');
-    return readText(process.stdin);
-  }
-  try {
-    return decodeTextFile(file);
-  } catch (error) {
-    throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}`);
-  }
 }

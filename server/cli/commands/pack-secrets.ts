@@ -1,12 +1,11 @@
-import { text as readText } from 'node:stream/consumers';
 import { z } from 'zod';
-import { AppError, messageOf } from '@/common/base/errors';
-import { decodeTextFile } from '@/common/node/decode-text-file';
+import { AppError } from '@/common/base/errors';
 import type { PackSecretRow } from '@/common/packs/parameters/pack-secret';
 import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
 import type { LocationOptions } from '../cli-locations';
 import { type CliTools, defineCommand, type JsonOption } from '../define-command';
 import { flag, parameterScopeOption, SERVER_OPTIONS, text } from '../options';
+import { readSecret, secretWarnings } from '../read-input';
 
 const OPTIONS = { ...SERVER_OPTIONS, scope: parameterScopeOption };
 const ARGUMENTS = {
@@ -28,7 +27,7 @@ export const SECRET_COMMANDS = [
     arguments: ARGUMENTS,
     async run({ options, arguments: { pack, name }, client, out }) {
       const { scope, file, allowEmpty } = options;
-      const value = (await readValue(file)).replace(/^\uFEFF|[\r\n]+$/g, '');
+      const value = await readSecret(file);
       if (value === '' && !allowEmpty)
         throw new AppError('INVALID', 'The value is empty. To store it anyway, add --allow-empty.');
       const { packs } = client(options).api;
@@ -40,7 +39,8 @@ export const SECRET_COMMANDS = [
       const rows = (await packs.secrets.query({ pack })).filter((row) => row.name === name);
       const own = rows.find((row) => row.scope === saved.scope);
       if (own?.nodes.length === 0 && own.withheld.length === 0) out.line('No node needs it yet.');
-      for (const warning of rows.flatMap(warningsOf)) out.line(warning);
+      for (const warning of [...secretWarnings(value), ...rows.flatMap(warningsOf)])
+        out.line(warning);
     },
   }),
   defineCommand({
@@ -98,15 +98,4 @@ function warningsOf({ pack, name, scope, label, isInFile, withheld }: PackSecret
   return [
     `Warning: ${pack}.${name} is in a pack file, so it is sent to ${label}. Store it with "opsbro server packs secrets set ${words}", then unset it with "opsbro server packs parameters set ${words}".`,
   ];
-}
-
-async function readValue(file = '-'): Promise<string> {
-  if (file === '-' && process.stdin.isTTY) {
-    throw new AppError('INVALID', 'Pipe the value to standard input, or pass --file.');
-  }
-  try {
-    return file === '-' ? await readText(process.stdin) : decodeTextFile(file);
-  } catch (error) {
-    throw new AppError('INVALID', `Cannot read the value: ${messageOf(error)}.`);
-  }
 }

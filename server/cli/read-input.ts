@@ -1,0 +1,32 @@
+import { readFile } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
+import { AppError, messageOf } from '@/common/base/errors';
+import { decodeTextBytes } from '@/common/node/decode-text-file';
+
+/**
+ * Reads a text file, or standard input for `-`.
+ * @throws {AppError} INVALID for an unreadable file, or a terminal, which would echo a secret
+ */
+export async function readInput(file: string): Promise<string> {
+  if (file !== '-') {
+    const bytes = await readFile(file).catch((error: unknown) => {
+      throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}.`);
+    });
+    return decodeTextBytes(bytes, file);
+  }
+  if (process.stdin.isTTY)
+    throw new AppError('INVALID', 'Expected input from a pipe or file. Append < FILE.');
+  return decodeTextBytes(await buffer(process.stdin), 'The input');
+}
+
+/** Drops the byte order mark and the final blank lines that editors add. Other spaces are kept. */
+export async function readSecret(file = '-'): Promise<string> {
+  return (await readInput(file)).replace(/^\uFEFF|[\r\n]\s*$/g, '');
+}
+
+/** A stored secret cannot be read back, so a stray space would be hard to find. */
+export function secretWarnings(value: string): string[] {
+  return /^[ \t]|\S[ \t]+$/m.test(value)
+    ? ['Warning: the value starts or ends with a space, which was stored as part of it.']
+    : [];
+}
