@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { schemaError } from '@/agent/packs/schema-error';
 import { readYaml } from '@/agent/packs/yaml-text';
-import { shellQuote } from '@/agent/platform/shell-quote';
+import { pasteQuote } from '@/agent/platform/shell-quote';
 import { SYSTEM_CONFIG_DIRECTORY } from '@/agent/platform/system-paths';
 import { callHelper } from '@/agent/platform/windows/helper';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -144,8 +144,8 @@ export function allowCommand(
     `--rule-type ${ruleType}`,
     ...changes
       .flatMap((change) => writtenPath(change) ?? [])
-      .map((path) => `--rule-path ${shellQuote(path)}`),
-    ...commands.map((each) => `--rule-command ${shellQuote(each.join(' '))}`),
+      .map((path) => `--rule-path ${pasteQuote(path)}`),
+    ...commands.map((each) => `--rule-command ${pasteQuote(each.join(' '))}`),
   ];
   return [`${isWindows ? '' : 'sudo '}opsbro agent allow`, ...new Set(options)].join(' ');
 }

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { shellQuote } from '@/agent/platform/shell-quote';
+import { pasteQuote, printCommand } from '@/agent/platform/shell-quote';
 import { compareLines } from '@/common/base/line-difference';
 import { hashOfText } from '@/common/node/text-hash';
 import {
@@ -19,7 +19,7 @@ export function shellCommand(changes: readonly Change[]): string {
 }
 
 function stepsOf(change: Change): string[] {
-  const path = shellQuote(objectOf(change));
+  const path = pasteQuote(objectOf(change));
   switch (change.is) {
     case 'command':
       return commandSteps(change);
@@ -31,7 +31,7 @@ function stepsOf(change: Change): string[] {
         ...permissionSteps(path, { mode: 0o755, ...change.rights }, true),
       ];
     case 'link':
-      return [`ln -sfn -- ${shellQuote(change.target)} ${path}`];
+      return [`ln -sfn -- ${pasteQuote(change.target)} ${path}`];
     case 'remove':
       return [`${change.was.is === 'directory' ? 'rmdir' : 'rm'} ${path}`];
     case 'file':
@@ -39,7 +39,7 @@ function stepsOf(change: Change): string[] {
     case 'download':
       return downloadSteps(change);
     case 'unpack': {
-      const archive = shellQuote(change.archive);
+      const archive = pasteQuote(change.archive);
       const extract = change.archive.endsWith('.zip')
         ? `unzip -q -o ${archive} -d`
         : `tar -x --no-same-owner -f ${archive} -C`;
@@ -51,7 +51,7 @@ function stepsOf(change: Change): string[] {
 }
 
 function commandSteps({ words, target = TARGET, okCodes = [] }: CommandChange): string[] {
-  const command = words.map((word) => shellQuote(word === TARGET ? target : word)).join(' ');
+  const command = words.map((word) => pasteQuote(word === TARGET ? target : word)).join(' ');
   const tolerated =
     okCodes === 'any' ? 'true' : `case $? in ${okCodes.join('|')}) ;; *) false ;; esac`;
   return [okCodes.length === 0 ? command : `{ ${command} || ${tolerated}; }`];
@@ -78,14 +78,14 @@ function fileSteps(change: FileChange): string[] {
     (word) =>
       word
         .split('{file}')
-        .map((part) => part && shellQuote(part))
+        .map((part) => part && pasteQuote(part))
         .join('"$new"') || "''",
   );
   return [
     // The edit uses line numbers, so the file must be as it was inspected.
     was === null
-      ? `test ! -e ${shellQuote(path)}`
-      : hashStep(shellQuote(path), { algorithm: 'sha256', digits: hashOfText(was) }),
+      ? `test ! -e ${pasteQuote(path)}`
+      : hashStep(pasteQuote(path), { algorithm: 'sha256', digits: hashOfText(was) }),
     ...replaceSteps(change, [
       `{ ${contentCommands(change).join(' && ') || ':'}; } > "$new"`,
       ...(validator === undefined ? [] : [validator.join(' ')]),
@@ -96,7 +96,7 @@ function fileSteps(change: FileChange): string[] {
 function downloadSteps(change: DownloadChange): string[] {
   const { url, hash } = change;
   return replaceSteps(change, [
-    `curl -fsSLg -o "$new" ${shellQuote(url)}`,
+    `curl -fsSLg -o "$new" ${pasteQuote(url)}`,
     ...(hash === undefined ? [] : [hashStep('"$new"', hash)]),
   ]);
 }
@@ -107,11 +107,11 @@ function replaceSteps(
   write: readonly string[],
 ): string[] {
   return [
-    `new=$(mktemp ${shellQuote(posix.join(path, '../.opsbro.XXXXXX'))})`,
-    ...(was === null ? [] : [`cp -a ${shellQuote(path)} "$new"`]),
+    `new=$(mktemp ${pasteQuote(posix.join(path, '../.opsbro.XXXXXX'))})`,
+    ...(was === null ? [] : [`cp -a ${pasteQuote(path)} "$new"`]),
     ...permissionSteps('"$new"', was === null ? { mode: 0o644, ...rights } : rights),
     ...write,
-    `mv -f "$new" ${shellQuote(path)}`,
+    `mv -f "$new" ${pasteQuote(path)}`,
   ];
 }
 
@@ -124,17 +124,8 @@ function contentCommands({ path, was, content }: FileChange): string[] {
   const linesOf = (text: string): string[] => text.match(/[^\n]*\n|[^\n]+/g) ?? [];
   let read = 0;
   return compareLines(linesOf(was ?? ''), linesOf(content)).flatMap(({ is, lines }) => {
-    if (is === 'added') return [`printf %b ${shellQuote(escaped(lines.join('')))}`];
+    if (is === 'added') return [printCommand(lines.join(''))];
     read += lines.length;
-    return is === 'same' ? [`sed -n ${read - lines.length + 1},${read}p ${shellQuote(path)}`] : [];
+    return is === 'same' ? [`sed -n ${read - lines.length + 1},${read}p ${pasteQuote(path)}`] : [];
   });
-}
-
-const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '\t': '\\t' };
-
-/** A terminal would interpret pasted control characters. */
-function escaped(text: string): string {
-  const octal = (character: string): string =>
-    [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(4, '0')}`).join('');
-  return text.replace(/[\\\p{Cc}\p{Cf}]/gu, (character) => ESCAPES[character] ?? octal(character));
 }

@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, readlinkSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { allowCommand } from '@/agent/compliance/allowlist';
 import type { Change } from '@/agent/compliance/change';
 import { shellCommand } from '@/agent/compliance/change-command';
 import { hashOfText } from '@/common/node/text-hash';
@@ -41,6 +42,23 @@ describe.each(['sh', 'bash'])('in %s, the command for a change', (shell) => {
       was === null ? 0o644 : 0o640,
     ]);
   });
+
+  test.each(['\u0003id', '\u001b[201~', '\r', '\t', '\u0015', '\u202e', "'\u007f\n"])(
+    'can be pasted in a terminal if a name contains %j',
+    (text) => {
+      const name = `/etc/a${text}`;
+      const path = machine.at(name);
+      const changes: Change[] = [
+        { is: 'command', object: '', timeoutMs: 1, words: ['touch', path] },
+        { is: 'rights', path, rights: { mode: 0o604 } },
+        { is: 'link', path: `${path}.link`, target: text, was: null },
+      ];
+      for (const command of [shellCommand(changes), allowCommand('file', changes, [[text]])])
+        expect(command.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);
+      expect(run(...changes)).toBe(0);
+      expect([machine.mode(name), readlinkSync(`${path}.link`)]).toEqual([0o604, text]);
+    },
+  );
 
   test('leaves a file alone if it was edited since, or if its validator fails', () => {
     machine.put(NAME, 'edited\n');
