@@ -24,7 +24,8 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
 
 /** Splits pasted text: CSV with a header row, or one `[type] target option=value …` per line. */
 export function importLines(pasted: string): ImportLine[] {
-  const text = pasted.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
+  // Files written for Excel may start with `sep=;`.
+  const text = pasted.replace(/^\uFEFF?(?:"?sep=[,;\t]"?$)?/im, '').replace(/\r\n?/g, '\n');
   const lines = text
     .split('\n')
     .map((content, index) => ({ content: content.trim(), line: index + 1 }))

@@ -9,6 +9,8 @@ test.each([
   ['name,url,tags\nShop,https://shop.example/,"a,b"', SHOP],
   ['\uFEFF"Name";"URL";"Tags"\r\nShop;https://shop.example/;a,b\r\n;;\r\n', SHOP],
   ['Name\tURL\tInterval\tTags\nShop\thttps://shop.example/\t\ta, b', SHOP],
+  ['sep=;\r\nname;url;tags\r\nShop;https://shop.example/;a,b', SHOP],
+  ['"sep=,"\nname,url,tags\nShop,https://shop.example/,"a,b"', SHOP],
   ['# sites\nname, url, tags\n# old\nShop, https://shop.example/, "a,b"', SHOP],
   [
     'url\nhttps://shop.example/?a=1#b',
