@@ -20,14 +20,18 @@ const TEXT_KEYS = [
 ];
 
 /** @throws {AppError} INVALID with the path and the key */
-export function parseMonitorFile(path: string, text: string): MonitorDefinition {
+export function parseMonitorFile(
+  path: string,
+  text: string,
+  schema = monitorDefinition,
+): MonitorDefinition {
   const name = monitorName.safeParse(monitorNameOf(path));
   if (!name.success || path !== monitorPath(name.data)) {
     const expected =
       'expected monitors/targets/NAME.yaml, with lowercase letters, digits and dashes in NAME';
     throw new AppError('INVALID', `${path}: ${expected}.`);
   }
-  const parsed = monitorDefinition.safeParse(
+  const parsed = schema.safeParse(
     parseYamlValue(path, text, (document) => keepAsTyped(document, text)),
   );
   if (parsed.success) return parsed.data;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
-import { monitorDefinition, monitorName } from './monitor';
+import { enteredMonitor, monitorName } from './monitor';
 import { MONITOR_FILTERS } from './monitor-view';
 
 /** Values for the `${NAME}` references of a monitor. They cannot be read back. */
@@ -14,14 +14,14 @@ export const secretValues = z.record(
 
 export const monitorEdit = z.strictObject({
   name: monitorName,
-  definition: monitorDefinition,
+  definition: enteredMonitor,
   replace: z.boolean().default(false),
   secrets: secretValues.default({}),
 });
 export type MonitorEdit = z.output<typeof monitorEdit>;
 
 export const monitorTest = z.strictObject({
-  definition: monitorDefinition,
+  definition: enteredMonitor,
   /** The monitor whose stored secrets to use. */
   name: monitorName.optional(),
   secrets: secretValues.default({}),

@@ -57,8 +57,9 @@ const http = PROBE_SCHEMAS.http.safeExtend(probed).superRefine((monitor, context
       'headers',
       `all users can read headers; write the credential as a secret, such as X-Api-Key: \${API_KEY}`,
     );
-  if (secretsIn(monitor.user).length > 0)
-    refuse('user', 'expected a user name; only the password is a secret');
+  for (const key of ['user', 'proxy', 'proxy_user'] as const)
+    if (secretsIn(monitor[key]).length > 0)
+      refuse(key, 'expected plain text; only the password is a secret');
   if (monitor.method === 'HEAD' && (monitor.contains !== '' || monitor.json.length > 0))
     refuse('method', 'a HEAD response has no body to search; use GET');
 });
@@ -108,6 +109,14 @@ export const monitorDefinition = z.preprocess(
   (input: z.input<typeof normalized>) => normalizeMonitor(input),
   normalized,
 );
+
+/** For a new or changed monitor. It also refuses mistakes that version 0.1.0 deployed. */
+export const enteredMonitor = monitorDefinition.superRefine((monitor, context) => {
+  if (monitor.type !== 'http' || secretsIn(monitor.target).length === 0) return;
+  const message =
+    'a secret is not replaced in a URL; send it in a header or the body, or write $ as %24';
+  context.addIssue({ code: 'custom', path: ['target'], message });
+});
 
 export type MonitorDefinition = z.output<typeof monitorDefinition>;
 export type HeartbeatMonitor = Extract<MonitorDefinition, { type: 'heartbeat' }>;

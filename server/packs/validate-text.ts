@@ -2,6 +2,7 @@ import { AppError } from '@/common/base/errors';
 import { parseYamlValue, rejectLocalTags } from '@/common/base/parse-yaml';
 import { isRuleFile, parseRuleFile } from '@/common/metrics/rules/rule-file';
 import { validateOverrides } from '@/common/monitoring/check-override';
+import { enteredMonitor } from '@/common/monitoring/monitor';
 import { parseMonitorFile } from '@/common/monitoring/monitor-file';
 import { monitorNameOf } from '@/common/monitoring/monitor-path';
 import { GLOBAL_SCOPE, type PackFileChange } from '@/common/packs/pack-revision';
@@ -18,7 +19,7 @@ import {
 export function validateText({ path, text }: PackFileChange, scope: string): void {
   if (text === null || !/\.ya?ml$/.test(path)) return;
   if (monitorNameOf(path) !== undefined) {
-    if (scope === GLOBAL_SCOPE) return void parseMonitorFile(path, text);
+    if (scope === GLOBAL_SCOPE) return void parseMonitorFile(path, text, enteredMonitor);
     throw new AppError('INVALID', `${path}: deploy monitors to the global scope.`);
   }
   if (isRuleFile(path)) {

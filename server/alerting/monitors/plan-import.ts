@@ -1,6 +1,6 @@
 import { definitionProblem } from '@/common/base/definition-schema';
 import { AppError, messageOf } from '@/common/base/errors';
-import { type MonitorDefinition, monitorDefinition } from '@/common/monitoring/monitor';
+import { enteredMonitor, type MonitorDefinition } from '@/common/monitoring/monitor';
 import { suggestedName, titleOfTarget } from '@/common/monitoring/monitor-label';
 import { MONITORS_MAX } from '@/common/monitoring/monitor-path';
 import type { ImportedLine } from '@/common/monitoring/monitor-view';
@@ -54,7 +54,7 @@ export function planImport(
 }
 
 function definitionOf(fields: Record<string, unknown>): MonitorDefinition {
-  const parsed = monitorDefinition.safeParse({
+  const parsed = enteredMonitor.safeParse({
     title: titleOfTarget(String(fields.target ?? '')),
     ...fields,
   });

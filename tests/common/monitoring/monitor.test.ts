@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { overrideLine, parseOverride, validateOverrides } from '@/common/monitoring/check-override';
 import { type HeartbeatMonitor, monitorDefinition } from '@/common/monitoring/monitor';
 import { monitorText, parseMonitorFile, withPaused } from '@/common/monitoring/monitor-file';
+import { monitorEdit, monitorTest } from '@/common/monitoring/monitor-input';
 import { nextStatus } from '@/common/monitoring/monitor-lifecycle';
 import {
   heartbeatResult,
@@ -10,6 +11,7 @@ import {
   withLostVotes,
 } from '@/common/monitoring/monitor-state';
 import { capabilityFor, probeOf } from '@/common/monitoring/probe-request';
+import { validateText } from '@/server/packs/validate-text';
 
 const PATH = 'monitors/targets/shop.yaml';
 
@@ -235,4 +237,23 @@ test.each([
     plainResult('pending', ''),
   );
   expect(result.state).toBe(state);
+});
+
+test.each([
+  { target: `https://a/?key=\${KEY}` },
+  { target: `https://a/bot\${TOKEN}/status` },
+  { proxy: `http://p/\${KEY}` },
+  { proxy: 'http://p', proxy_user: `\${USER}` },
+  { user: `\${USER}` },
+])('a reference that would be sent as plain text is refused: %j', (fields) => {
+  const definition = { type: 'http', target: 'https://a', ...fields };
+  expect(() => monitorEdit.parse({ name: 'a', definition })).toThrow(/secret/);
+  expect(() => monitorTest.parse({ definition })).toThrow(/secret/);
+  expect(() => validateText({ path: PATH, text: JSON.stringify(definition) }, 'global')).toThrow(
+    /secret/,
+  );
+});
+
+test('a deployed URL that looks like a reference keeps working', () => {
+  expect(parseMonitorFile(PATH, `type: http\ntarget: https://a/\${B}`).type).toBe('http');
 });
