@@ -38,7 +38,8 @@ export function nextStatus(
     checkedMs: nowMs,
     expiresMs: nowMs + 2 * policy.intervalMs + RETURN_MS_MAX,
     activeMs: policy.isPaused ? null : (before?.activeMs ?? nowMs),
-    failures: soft?.attempt ?? 0,
+    // A missing result is not an attempt, or one failure after a node's restart would alert.
+    failures: soft === null ? 0 : soft.attempt - Number(result.state === 'unknown'),
     failingSinceMs: soft?.sinceNowMs ?? null,
     hasWorked: before?.hasWorked === true || MEASURED.has(confirmed) || MEASURED.has(state),
     isFlapping,
@@ -60,12 +61,12 @@ function nextLifecycle(
   const {
     state: confirmed = 'pending',
     failures = 0,
-    failingSinceMs,
+    failingSinceMs = null,
     recent = [],
     isFlapping = false,
   } = before ?? {};
   const soft =
-    failures === 0 ? null : { state, attempt: failures, sinceNowMs: failingSinceMs ?? nowMs };
+    failingSinceMs === null ? null : { state, attempt: failures, sinceNowMs: failingSinceMs };
   const result = { state, output, perfdata: [], durationMs: 0, holds: false };
   return afterResult(
     { ...fresh, soft, recent, isFlapping },

@@ -88,7 +88,7 @@ export class ProbeScheduler {
       policy,
       Math.round(clock.wallMs()),
     );
-    const isUnsure = status.failures > 0 || status.state === 'unknown';
+    const isUnsure = status.failingSinceMs !== null || status.state === 'unknown';
     // A slightly late start does not shift the following ones.
     const baseMs = dueMs > 0 && startedMs - dueMs < intervalMs / 2 ? dueMs : startedMs;
     schedule.dueMs = isUnsure ? clock.nowMs() + RETRY_MS : baseMs + intervalMs;

@@ -194,6 +194,12 @@ test.each([
   ['critical critical warning', 'warning'],
   ['critical critical unknown', 'critical'],
   ['unknown', 'unknown'],
+  ['ok unknown critical', 'ok'],
+  ['ok unknown unknown unknown critical ok', 'ok'],
+  ['ok unknown warning', 'ok'],
+  ['warning warning unknown critical', 'warning'],
+  ['ok unknown critical critical', 'critical'],
+  ['ok critical unknown critical', 'critical'],
 ])('with two attempts, "%s" gives %s', (states, state) => {
   expect(statusAfter(states.split(' '), 2).state).toBe(state);
 });

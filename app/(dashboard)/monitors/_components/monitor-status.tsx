@@ -15,7 +15,7 @@ export function MonitorState({ monitor: { definition, status } }: { monitor: Mon
   if (definition?.paused) return <Status kind="revoked" word="Paused" />;
   if (status?.state === 'ok' && status.isFlapping) return <Status kind="warning" word="Flapping" />;
   // A target that is down stays down while its probing node is being replaced.
-  if (status !== null && status.failures > 0 && status.state !== 'critical')
+  if (status !== null && status.failingSinceMs !== null && status.state !== 'critical')
     return <Status kind="warning" word="Retrying" />;
   return <StateLabel state={status?.state ?? 'pending'} />;
 }
