@@ -14,18 +14,3 @@ export async function countOpenAlerts(sql: Sql): Promise<readonly OpenAlerts[]> 
   );
   return rows;
 }
-
-/** A monitor is pending until its first evaluation, and stale when evaluations stop. */
-export async function countMonitors(
-  sql: Sql,
-  names: readonly string[],
-  nowMs: number,
-): Promise<readonly Omit<OpenAlerts, 'isUnhandled'>[]> {
-  const { rows } = await sql.query<Omit<OpenAlerts, 'isUnhandled'>>(
-    `SELECT CASE WHEN (status ->> 'expiresMs')::float8 < $2 THEN 'stale'
-       ELSE coalesce(status ->> 'state', 'pending') END AS state, count(*)::int4 AS count
-     FROM unnest($1::text[]) AS wanted(name) LEFT JOIN "Monitor" USING (name) GROUP BY 1`,
-    [names, nowMs],
-  );
-  return rows;
-}

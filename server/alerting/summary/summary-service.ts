@@ -8,7 +8,8 @@ import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
 import type { CheckTotals } from '@/common/monitoring/check-view';
 import type { Sql } from '@/server/db/database';
 import type { DeployedMonitors } from '../monitors/deployed-monitors';
-import { countMonitors, countOpenAlerts } from './summary-queries';
+import { findMonitorStates } from '../monitors/monitor-store';
+import { countOpenAlerts } from './summary-queries';
 
 interface SummaryServiceDeps {
   readonly database: Sql;
@@ -35,13 +36,15 @@ export function createSummaryService({
       const active = (await deployedMonitors.list()).filter(
         ({ definition }) => !definition?.paused,
       );
-      const names = active.map(({ name }) => name);
+      const states = await findMonitorStates(database, clock.wallMs());
       const rules = (await queryRules.list()).flatMap((group) => group.rules);
       return {
         alerts: byState(alerts),
         unhandled: byState(alerts.filter(({ isUnhandled }) => isUnhandled)),
         checks: (await checks.counts()).counts,
-        monitors: byState(await countMonitors(database, names, clock.wallMs())),
+        monitors: byState(
+          active.map(({ name }) => ({ state: states.get(name) ?? 'pending', count: 1 })),
+        ),
         metricRules: byState(rules.map((rule) => ({ state: metricRuleState(rule), count: 1 }))),
       };
     },
