@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
 
+export const LABEL_LENGTH_MAX = 120;
 export const COMPONENTS_MAX = 50;
 
 export const componentReference = z.strictObject({
@@ -12,7 +13,7 @@ export type ComponentReference = z.output<typeof componentReference>;
 
 export const statusComponent = componentReference.extend({
   /** The only text about it that visitors see. */
-  label: machineText(120, 1),
+  label: machineText(LABEL_LENGTH_MAX, 1),
 });
 
 export type StatusComponent = z.output<typeof statusComponent>;

@@ -1,5 +1,10 @@
+import { clipped } from '@/common/base/text';
 import type { PublicStatus } from '@/common/monitoring/public-status';
-import type { StatusComponent, StatusPageSettings } from '@/common/monitoring/status-page';
+import {
+  LABEL_LENGTH_MAX,
+  type StatusComponent,
+  type StatusPageSettings,
+} from '@/common/monitoring/status-page';
 import type { Sql } from '@/server/db/database';
 import { createRoleStore } from '@/server/monitoring/roles/role-store';
 import type { Actor } from '@/server/platform/actor';
@@ -63,14 +68,14 @@ export function createStatusPageService(deps: StatusPageServiceDeps): StatusPage
           ({ name, definition }): StatusComponent => ({
             kind: 'monitor',
             id: name,
-            label: definition?.title || name,
+            label: clipped(definition?.title || name, LABEL_LENGTH_MAX),
           }),
         ),
         ...roles.map(
           ({ id, summary }): StatusComponent => ({
             kind: 'role',
             id,
-            label: (summary || id).slice(0, 120),
+            label: clipped(summary || id, LABEL_LENGTH_MAX),
           }),
         ),
       ];

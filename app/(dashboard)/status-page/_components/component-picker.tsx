@@ -11,6 +11,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import {
   COMPONENTS_MAX,
   componentKey,
+  LABEL_LENGTH_MAX,
   type StatusComponent,
 } from '@/common/monitoring/status-page';
 
@@ -40,7 +41,7 @@ export function ComponentPicker({ chosen, onChange }: ComponentPickerProps) {
               <Input
                 aria-label={`Public name of ${name}`}
                 required
-                maxLength={120}
+                maxLength={LABEL_LENGTH_MAX}
                 value={component.label}
                 onChange={({ target }) =>
                   onChange(chosen.with(index, { ...component, label: target.value }))

@@ -159,3 +159,10 @@ test('badges can be embedded, and exist only for what is published', async () =>
   await api().save({ isEnabled: false, components });
   for (const path of ['badge.svg', 'feed.atom']) expect((await get(path)).status).toBe(404);
 });
+
+test('a monitor with a long title can be published under its suggested name', async () => {
+  const definition = { type: 'heartbeat', period: '1d', title: 'a'.repeat(200) } as const;
+  await server.as(admin).monitors.save({ name: 'long', definition });
+  await api().save({ isEnabled: true, components: [...(await api().candidates())] });
+  expect((await show())?.components).toHaveLength(1);
+});
