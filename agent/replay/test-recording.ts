@@ -87,6 +87,14 @@ function dataFaults({ recording, at }: RecordingFile, collectors: readonly Packe
   );
 }
 
+/** Recordings of version 0.1.0 expect "is warning" in titles. */
+function comparable(items: readonly string[] | undefined): string | undefined {
+  return JSON.stringify(items)
+    ?.replaceAll(' is still warning', ' still has a warning')
+    .replaceAll(' is warning', ' has a warning')
+    .replaceAll(' was warning', ' had a warning');
+}
+
 function differences({ recording, at }: RecordingFile, found: readonly ReplayedMoment[]) {
   let endMs = 0;
   return recording.moments.flatMap(({ expect, lasts }, index) => {
@@ -105,7 +113,7 @@ function differences({ recording, at }: RecordingFile, found: readonly ReplayedM
     );
     const lists = (['groups', 'alerts'] as const).flatMap((part) => {
       const wanted = part === 'groups' ? expect.groups?.toSorted() : expect[part];
-      if (wanted === undefined || shown(wanted) === shown(is[part])) return [];
+      if (wanted === undefined || comparable(wanted) === comparable(is[part])) return [];
       const words = [wanted, is[part] ?? []].map((items) => items.join(', ') || 'none');
       return [`${at([...place, part])}: ${part}: expected ${words[0]} ${when}, found ${words[1]}.`];
     });

@@ -22,7 +22,7 @@ moments:
         /srv/a.b: { pct_used: 81 }
     expect:
       checks: { disks: warning }
-      alerts: ["problem: linux.disks is warning on web-1"]
+      alerts: ["problem: linux.disks has a warning on web-1"]
   # Hysteresis keeps the state just below the threshold.
   - lasts: 5m
     collected:

@@ -61,6 +61,25 @@ test('replay simulates time: the third failure is confirmed and notified', async
   );
 });
 
+test.each([
+  ['has a warning on node', 0],
+  ['is warning on node', 0],
+  ['is critical on node', 1],
+  ['has a warning on another node', 1],
+])('an expected title that ends with "%s" gives %i mismatches', async (end, count) => {
+  const check = 'a-check-with-a-name-that-is-long-enough-to-be-clipped-in-an-error-message';
+  bench.write(
+    `core/shop/checks/${check}.yaml`,
+    'summary: W\nwarning_if: "{{collector.shop.open}} > 0"\n',
+  );
+  const alerts = `["problem: shop.${check} ${end}"]`;
+  expect(
+    await faults(
+      `summary: A\nmoments:\n  - collected: { shop: { open: 1 } }\n    expect: { alerts: ${alerts} }\n`,
+    ),
+  ).toHaveLength(count);
+});
+
 test('a mismatch is reported with its position and can be accepted', async () => {
   const text = `summary: A\nparameters: { most: 0 }\nmoments:\n  - collected: { shop: { open: 1 } } # one\n    expect:\n      checks: { queue: ok }\n`;
   expect(await faults(text)).toEqual([
