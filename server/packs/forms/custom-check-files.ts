@@ -45,6 +45,18 @@ function referenceOf(root: string, segments: readonly string[]): string {
   return `{{${pathText(createPath(root, segments))}}}`;
 }
 
+function outputWordsOf(
+  path: readonly string[],
+  complement: boolean,
+): { subject: string; unit: string } {
+  // The output is a template, so only plain characters of the path are kept.
+  const metric = path.join('.').replace(/[^\w%./*-]/g, '_');
+  if (!complement) return { subject: metric, unit: '' };
+  return metric === 'cpustats.cpu_all.%idle'
+    ? { subject: 'CPU usage', unit: ' %' }
+    : { subject: `100 - ${metric}`, unit: '' };
+}
+
 /**
  * A check whose thresholds are parameters, so that they can be overridden and backtested.
  * @param hasItems whether all agents support `for_each`, which gives each match of `*` a state
@@ -62,11 +74,7 @@ export function nodeCheckFiles(
   const worst = (direction === 'above') === complement ? 'min' : 'max';
   const measured = own.includes('*') ? `${worst}(${read})` : read;
   const value = complement ? `100 - ${measured}` : measured;
-  // The output is a template, so only plain characters of the path are kept.
-  const metric = path.join('.').replace(/[^\w%./*-]/g, '_');
-  const isCpuUsage = complement && metric === 'cpustats.cpu_all.%idle';
-  const formula = complement ? `100 - ${metric}` : metric;
-  const [subject, unit] = isCpuUsage ? ['CPU usage', ' %'] : [formula, ''];
+  const { subject, unit } = outputWordsOf(path, complement);
   const parameters = parseDocument(
     withNodeScope(files.get(PARAMETERS_PATH) ?? '', name, check.nodeId),
   );
