@@ -82,6 +82,20 @@ test('markers are returned to PromQL, and affect neither rollups nor other value
   expect(await store.rows(NODE)).toMatchObject([{ lastMs: START_MS + 4, lastValue: null }]);
 });
 
+test.each([Number.MAX_VALUE, -Number.MAX_VALUE, 1.7e308, 2 ** 63, 5e-324, -1e-300])(
+  'the extreme value %d stays readable',
+  async (value) => {
+    await put(0, value);
+    await put(1, value);
+    await deliver();
+    const rollUps = (await store.rollUps([id], 0, 1e6)).get(id);
+    const found = [...(await values()), ...(rollUps?.last ?? [])];
+    expect(found).toHaveLength(3);
+    for (const one of found)
+      expect(Math.abs(one - value)).toBeLessThanOrEqual(Math.abs(value) * 1e-9 + 1e-290);
+  },
+);
+
 test('an inactive series keeps its last sample, and is listed again when it resumes', async () => {
   await put(7, 3);
   await deliver();
