@@ -20,6 +20,7 @@ import {
   queryTimeMs,
 } from './evaluate-group';
 import { findMeasured } from './measured-alerts';
+import { ReadRetries } from './read-retries';
 import { firingAlerts } from './rule-alerts';
 import {
   deleteGroupStatus,
@@ -57,6 +58,7 @@ interface Schedule {
 /** Evaluates the deployed rule groups on the server that holds the claim. */
 export class RuleJob {
   readonly #deps: RuleJobDeps;
+  readonly #retries: ReadRetries;
   readonly #stop = new AbortController();
   readonly #schedules = new Map<string, Schedule>();
   /** Mirrors the database while this server holds the claim. */
@@ -65,7 +67,8 @@ export class RuleJob {
   #cancel: Cancel = () => undefined;
 
   constructor(deps: RuleJobDeps) {
-    this.#deps = deps;
+    this.#retries = new ReadRetries(deps.prometheus, deps.clock);
+    this.#deps = { ...deps, prometheus: this.#retries };
   }
 
   start(): void {
@@ -118,6 +121,7 @@ export class RuleJob {
     }
     if (groups.size > 0 && (await this.#isPaused())) return RETRY_MS;
     if (this.#deps.externalStore) await this.#refreshRecorded(groups);
+    if (this.#retries.shouldRetry('refresh')) return RETRY_MS;
     let nextMs = clock.nowMs() + IDLE_MS;
     for (const [key, group] of groups) nextMs = Math.min(nextMs, await this.#runIfDue(key, group));
     return Math.max(0, nextMs - clock.nowMs());
@@ -125,7 +129,9 @@ export class RuleJob {
 
   /** Incomplete samples would end firing alerts and start those about absent data. */
   async #isPaused(): Promise<boolean> {
-    return (await this.#deps.externalStore?.isComplete()) === false;
+    const isPaused = (await this.#deps.externalStore?.isComplete()) === false;
+    if (isPaused) this.#retries.reset();
+    return isPaused;
   }
 
   /** Recorded series go stale during a pause, and an alert may read those of a later group. */
@@ -194,6 +200,7 @@ export class RuleJob {
     const atMs = queryTimeMs(this.#deps, this.#schedules.get(key)?.group, status?.evaluatedMs ?? 0);
     const measured = await findMeasured(ended, status, queryAt(this.#deps.prometheus, atMs));
     if (status !== undefined && (await this.#isPaused())) return false;
+    if (this.#retries.shouldRetry(key)) return false;
     const fingerprints = (isResolved: boolean): string[] =>
       ended
         .filter((alert) => measured.has(alert) === isResolved)
