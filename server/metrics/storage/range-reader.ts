@@ -8,18 +8,13 @@ import {
   within,
 } from '@/common/metrics/series/samples';
 import { withoutMarkers } from '@/common/metrics/series/stale-marker';
-import {
-  copyOfRollUps,
-  joinRollUps,
-  type RollUps,
-  rollUpSamples,
-} from '@/common/metrics/series/week-roll-ups';
+import { joinRollUps, type RollUps, rollUpSamples } from '@/common/metrics/series/week-roll-ups';
 import type { Database } from '@/server/db/database';
 import { Buckets, type Grid, gridOf } from './buckets';
 import { findChunks } from './find-chunks';
 import { HOUR_MS, type OpenSamples } from './open-samples';
 import type { SealedCache } from './sealed-cache';
-import { readRollUps } from './sealed-roll-ups';
+import { readRollUpParts, readRollUps } from './sealed-roll-ups';
 import {
   ChunkUnpacker,
   chunksBySeries,
@@ -106,13 +101,8 @@ export class RangeReader {
     const touched = this.#touchedHours(seriesIds, first * HOUR_MS, end * HOUR_MS);
     const fresh =
       touched === undefined ? [] : await this.samples(seriesIds, touched.firstMs, touched.endMs);
-    const parts = new Map(seriesIds.map((id): [number, RollUps[]] => [id, []]));
-    const stored = await readRollUps(
-      this.#deps.database,
-      { seriesIds, first, end },
-      this.#deps.onDamage,
-    );
-    for (const { seriesId, rollUps } of stored) parts.get(seriesId)?.push(copyOfRollUps(rollUps));
+    const { database, onDamage } = this.#deps;
+    const parts = await readRollUpParts(database, { seriesIds, first, end }, onDamage);
     for (const [id, samples] of fresh) parts.get(id)?.push(rollUpSamples(samples));
     return new Map(Array.from(parts, ([id, some]) => [id, joinRollUps(some)]));
   }

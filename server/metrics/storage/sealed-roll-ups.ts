@@ -1,5 +1,6 @@
 import type { HourRollUp } from '@/common/metrics/series/roll-up';
 import {
+  copyOfRollUps,
   createWeekBuffer,
   firstHourOf,
   NO_ROLL_UPS,
@@ -48,6 +49,18 @@ export async function readRollUps(
   const weeks = await readWeeks(sql, hours);
   const found = unpacked(weeks, hours, onDamage);
   return lone.length === 0 ? found : withLegacyHours(found, lone);
+}
+
+/** Like `readRollUps`, as copies by series for `joinRollUps`. */
+export async function readRollUpParts(
+  sql: Sql,
+  hours: SeriesHours,
+  onDamage: DamageReport,
+): Promise<Map<number, RollUps[]>> {
+  const parts = new Map(hours.seriesIds.map((id): [number, RollUps[]] => [id, []]));
+  for (const { seriesId, rollUps } of await readRollUps(sql, hours, onDamage))
+    parts.get(seriesId)?.push(copyOfRollUps(rollUps));
+  return parts;
 }
 
 /** The newest rolled-up hour of each series that has any, and its last value. */

@@ -26,13 +26,24 @@ const UNSENT_BYTES_MAX = 2_000_000;
 const journalPosition = jobStateStore('sample-journal-copy', z.number());
 const position = jobStateStore(
   'sample-history-copy',
-  z.object({ afterId: z.number(), copied: z.number(), total: z.number(), damaged: z.number() }),
+  z.object({
+    afterId: z.number(),
+    copied: z.number(),
+    total: z.number(),
+    damaged: z.number(),
+    doneMs: z.number().optional(),
+  }),
 );
 
 interface HistoryCopyDeps extends SettingsProbeDeps {
   readonly database: Database;
   readonly log: Log;
   readonly queueBytesMax: number;
+}
+
+/** When the last series was queued. */
+export async function findCopiedMs(sql: Sql): Promise<number | undefined> {
+  return (await position.find(sql))?.doneMs;
 }
 
 /** Queues the embedded store's unsealed samples, backdated so that rules wait for them. */
@@ -87,13 +98,15 @@ export async function copyHistoryStep(
     state.afterId = seriesIds.at(-1) as number;
     state.copied += seriesIds.length;
   }
+  const isDone = isLastPage && ids.length === 0;
+  if (isDone) state.doneMs ??= clock.wallMs();
   await database.transaction(async (sql) => {
     for (const [part, records] of rows.parts)
       await enqueue(sql, database.channel.id, part, packRow(SNAPSHOT, records));
     await position.save(sql, state);
   });
   return {
-    isDone: isLastPage && ids.length === 0,
+    isDone,
     copiedSeries: state.copied,
     totalSeries: Math.max(state.total, state.copied),
     damagedChunks: state.damaged,

@@ -29,6 +29,7 @@ import { QueueSender } from './queue-sender';
 import { enqueue } from './queue-store';
 import { RuleOutputs } from './rule-outputs';
 import { WrittenNames } from './series-names';
+import { UncopiedHistory } from './uncopied-history';
 import { VictoriaClient } from './victoria-client';
 import type { VictoriaConfig } from './victoria-config';
 import { VictoriaReader } from './victoria-reader';
@@ -56,6 +57,7 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
   readonly delayMs = INGEST_DELAY_MS;
   readonly #deps: SharedDeps;
   readonly #reader: VictoriaReader;
+  readonly #uncopied: UncopiedHistory;
   readonly #sender: QueueSender;
   readonly #monitor: QueueMonitor;
   readonly #ruleOutputs = new RuleOutputs();
@@ -77,6 +79,7 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
     };
     const names = new WrittenNames(database, clock, (nodeId) => this.forget(nodeId));
     this.#reader = new VictoriaReader(this.#deps);
+    this.#uncopied = new UncopiedHistory(database, clock);
     this.#sender = new QueueSender({ ...this.#deps, names });
     this.#monitor = new QueueMonitor({ ...this.#deps, sender: this.#sender });
   }
@@ -85,6 +88,7 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
   async open(): Promise<void> {
     const { database, clock } = this.#deps;
     await copyJournal(database);
+    await this.#uncopied.refresh();
     this.#stops = [
       this.index.follow(),
       repeat(clock, SEND_MS, () => this.send()),
@@ -105,10 +109,13 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
   }
 
   /** Confirms sent samples and updates the status. Never rejects. */
-  check(): Promise<void> {
-    return this.#monitor.check(this.#closing.signal).catch((error: unknown) => {
+  async check(): Promise<void> {
+    try {
+      await this.#monitor.check(this.#closing.signal);
+      await this.#uncopied.refresh();
+    } catch (error) {
       this.#deps.log.warn('failed to check the sample queue', { reason: messageOf(error) });
-    });
+    }
   }
 
   isComplete(): Promise<boolean> {
@@ -149,6 +156,7 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
 
   async each(seriesIds: readonly number[], fromMs: number, toMs: number): Promise<Samples[]> {
     const found = await this.#reader.raw(seriesIds, fromMs, toMs);
+    await this.#uncopied.addSamples(found, fromMs, toMs);
     return seriesIds.map((id) =>
       mergeSamples(
         found.get(id) ?? NO_SAMPLES,
@@ -166,8 +174,14 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
     return new Map(seriesIds.map((id, place) => [id, withoutMarkers(found[place] as Samples)]));
   }
 
-  rollUps(seriesIds: readonly number[], first: number, end: number): Promise<Map<number, RollUps>> {
-    return this.#reader.rollUps(seriesIds, first, end);
+  async rollUps(
+    seriesIds: readonly number[],
+    first: number,
+    end: number,
+  ): Promise<Map<number, RollUps>> {
+    const found = await this.#reader.rollUps(seriesIds, first, end);
+    await this.#uncopied.addRollUps(found, first, end);
+    return found;
   }
 
   async range(query: RangeQuery): Promise<Range> {

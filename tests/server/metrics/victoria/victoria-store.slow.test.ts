@@ -2,6 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { STALE_MARKER, toStoredValue } from '@/common/metrics/series/stale-marker';
+import { createPrometheusService } from '@/server/metrics/prometheus/prometheus-service';
+import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import type { VictoriaConfig } from '@/server/metrics/victoria/victoria-config';
 import { VictoriaSampleStore } from '@/server/metrics/victoria/victoria-sample-store';
 import { FakeClock } from '../../../support/fake-clock';
@@ -219,10 +221,60 @@ test('a resumed copy yields the same rollups, sealed and open samples as the emb
   expect(await store.copyHistory(true)).toMatchObject({ isDone: false, copiedSeries: 400 });
   await engine.flush();
   const hours = [ids, START_MS / HOUR_MS - 1, clock.wallMs() / HOUR_MS + 1] as const;
-  const rollUps = await store.rollUps(...hours);
-  expect(rollUps.get(id)?.hours).toHaveLength(6);
-  expect(rollUps).toEqual(await embedded.rollUps(...hours));
   const span = [ids, store.beginMs(), clock.wallMs() + HOUR_MS] as const;
-  expect(await store.samples(...span)).toEqual(await embedded.samples(...span));
-  expect(await store.rows(NODE)).toEqual(await embedded.rows(NODE));
+  const read = (from: SampleStore) =>
+    Promise.all([from.rollUps(...hours), from.samples(...span), from.rows(NODE)]);
+  const expected = await read(embedded);
+  expect(expected[0].get(id)?.hours).toHaveLength(6);
+  await clearSamples(database);
+  expect(await read(store)).toEqual(expected);
+});
+
+/** Seals samples of 20 days and of 2 hours ago. */
+async function sealHistory(): Promise<void> {
+  const embedded = await openStore(database, { clock });
+  for (const [value, laterMs] of [
+    [1, 20 * DAY_MS],
+    [2, 2 * HOUR_MS],
+  ]) {
+    await ingest(embedded, database, frameOf(clock.wallMs(), { [id]: value }));
+    await clock.advance(laterMs);
+    await embedded.seal();
+    await embedded.checkpoint();
+  }
+  await embedded.expire();
+}
+
+test('rules and charts see the history before, during and after its copy', async () => {
+  await sealHistory();
+  await put(clock.wallMs() - START_MS, 3);
+  await store.check();
+  await deliver();
+  const prometheus = createPrometheusService({ database, store, clock });
+  async function expectHistory(): Promise<void> {
+    for (const [query, value] of [
+      ['sum_over_time(cpu_usage[6h])', 5],
+      ['sum_over_time(cpu_usage[30d])', 6],
+      ['changes(cpu_usage[6h])', 1],
+      ['cpu_usage offset 2h', 2],
+      ['absent_over_time(cpu_usage[6h] offset 1h)', undefined],
+    ]) {
+      const { series } = await prometheus.instant(query, clock.wallMs());
+      expect([query, series[0]?.values[0]]).toEqual([query, value]);
+    }
+    const select = [{ metric: 'cpu.usage', labels: {} }];
+    const span = { fromMs: START_MS, toMs: clock.wallMs() + 1, points: 600 };
+    const { series } = await store.range({ nodeId: NODE, select, ...span });
+    expect(series[0]?.mean.filter(Boolean)).toEqual([1, 2, 3]);
+  }
+  await expectHistory();
+  expect(await store.copyHistory(false)).toMatchObject({ isDone: true });
+  await store.check();
+  await expectHistory();
+  await engine.flush();
+  await expectHistory();
+  await clock.advance(61_000);
+  await store.check();
+  await engine.reset();
+  expect(await values(0, 30 * DAY_MS)).toEqual([]);
 });
