@@ -13,8 +13,9 @@ import { createSampleReceiver, type SampleReceiver } from './prometheus/sample-r
 import type { Retention } from './storage/retention';
 import { createSampleStore, type ExternalStore, type SampleStore } from './storage/sample-store';
 import { startSealer } from './storage/sealer';
+import { forgetCopy } from './victoria/history-copy';
 import { pollLiveSamples } from './victoria/live-poller';
-import { clearStoreStatus } from './victoria/store-status';
+import { storeStatus } from './victoria/store-status';
 import type { VictoriaConfig } from './victoria/victoria-config';
 import { VictoriaSampleStore } from './victoria/victoria-sample-store';
 
@@ -95,7 +96,9 @@ async function openEmbeddedStore(
   });
   const metrics = createMetricService({ store: samples, forward: forwarding.take });
   await samples.open();
-  await clearStoreStatus(deps.database);
+  // Ends the alerts about VictoriaMetrics without a recovery.
+  await storeStatus.clear(deps.database);
+  await forgetCopy(deps.database);
   const sealer = startSealer({ ...deps, store: samples, claim });
   async function close(): Promise<void> {
     await sealer.stop();

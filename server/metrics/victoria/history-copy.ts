@@ -41,6 +41,12 @@ interface HistoryCopyDeps extends SettingsProbeDeps {
   readonly queueBytesMax: number;
 }
 
+/** Makes the next copy start over, because the embedded store receives samples again. */
+export async function forgetCopy(sql: Sql): Promise<void> {
+  await position.clear(sql);
+  await journalPosition.clear(sql);
+}
+
 /** When the last series was queued. */
 export async function findCopiedMs(sql: Sql): Promise<number | undefined> {
   return (await position.find(sql))?.doneMs;

@@ -1,8 +1,5 @@
 import { z } from 'zod';
-import type { Sql } from '@/server/db/database';
 import { jobStateStore } from '@/server/platform/jobs/job-state-store';
-
-const JOB = 'sample-store';
 
 const problem = z.object({ sinceMs: z.number(), text: z.string() });
 
@@ -18,12 +15,7 @@ const schema = z.object({
 export type StoreStatus = z.infer<typeof schema>;
 
 /** The status of VictoriaMetrics, shared by all servers. */
-export const storeStatus = jobStateStore(JOB, schema);
-
-/** Ends the alerts without a recovery. Writes only if necessary, because the disk may be full. */
-export async function clearStoreStatus(sql: Sql): Promise<void> {
-  if (await storeStatus.find(sql)) await sql.query('DELETE FROM "JobState" WHERE job = $1', [JOB]);
-}
+export const storeStatus = jobStateStore('sample-store', schema);
 
 /** Long enough to ignore a restart and the backlog that it leaves. */
 const ALERT_AFTER_MS = 120_000;

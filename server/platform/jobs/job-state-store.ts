@@ -19,5 +19,11 @@ export function jobStateStore<State>(job: string, schema: z.ZodType<State>) {
         [job, JSON.stringify(state)],
       );
     },
+
+    /** Writes only if necessary, because the disk may be full. */
+    async clear(sql: Sql): Promise<void> {
+      const { rows } = await sql.query('SELECT FROM "JobState" WHERE job = $1', [job]);
+      if (rows.length > 0) await sql.query('DELETE FROM "JobState" WHERE job = $1', [job]);
+    },
   };
 }

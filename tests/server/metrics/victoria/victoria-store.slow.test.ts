@@ -8,6 +8,7 @@ import type { VictoriaConfig } from '@/server/metrics/victoria/victoria-config';
 import { VictoriaSampleStore } from '@/server/metrics/victoria/victoria-sample-store';
 import { FakeClock } from '../../../support/fake-clock';
 import { openTestDatabase, quietLog, type TestDatabase } from '../../../support/test-database';
+import { startTestServer } from '../../../support/test-server';
 import { ageQueue, TestVictoria } from '../../../support/test-victoria';
 import { testFolder } from '../../db/transfer/transfer-rig';
 import {
@@ -277,4 +278,18 @@ test('rules and charts see the history before, during and after its copy', async
   await store.check();
   await engine.reset();
   expect(await values(0, 30 * DAY_MS)).toEqual([]);
+});
+
+test('after a return to the embedded store, the copy starts over', async () => {
+  await store.check();
+  await engine.flush();
+  expect(await store.copyHistory(false)).toMatchObject({ isDone: true });
+  await (await startTestServer({ database, clock })).stop();
+  await sealHistory();
+  await store.check();
+  await engine.flush();
+  expect(await store.copyHistory(false)).toMatchObject({ isDone: true });
+  await engine.flush();
+  await clearSamples(database);
+  expect(await values(0, 30 * DAY_MS)).toEqual([2]);
 });
