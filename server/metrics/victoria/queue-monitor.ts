@@ -15,7 +15,13 @@ import {
   trimQueue,
 } from './queue-store';
 import { findSettingsProblem } from './settings-probe';
-import { LOSS_ALERT_MS, type StoreStatus, storeProblems, storeStatus } from './store-status';
+import {
+  LOSS_ALERT_MS,
+  lastingProblem,
+  type StoreStatus,
+  storeProblems,
+  storeStatus,
+} from './store-status';
 import type { VictoriaClient } from './victoria-client';
 
 /** VictoriaMetrics makes a sample readable within seconds, and a new series within about ten. */
@@ -47,6 +53,7 @@ interface QueueMonitorDeps {
  */
 export class QueueMonitor {
   readonly #deps: QueueMonitorDeps;
+  readonly #startedMs: number;
   #status: StoreStatus = {};
   #wasReachable = true;
   size: QueueSize = { rows: 0, sizeBytes: 0, unsentBytes: 0 };
@@ -55,6 +62,7 @@ export class QueueMonitor {
 
   constructor(deps: QueueMonitorDeps) {
     this.#deps = deps;
+    this.#startedMs = deps.clock.wallMs();
   }
 
   problems(): string[] {
@@ -143,11 +151,10 @@ export class QueueMonitor {
     const { database, claim, clock, log, queueBytesMax } = this.#deps;
     const nowMs = clock.wallMs();
     const before = this.#status;
-    const lasting = (text: string | undefined, sinceMs = nowMs) =>
-      text === undefined ? undefined : { sinceMs, text };
+    const times = { startedMs: this.#startedMs, nowMs };
     const status: StoreStatus = {
-      outage: lasting(this.outage, before.outage?.sinceMs),
-      settings: lasting(settings, before.settings?.sinceMs),
+      outage: lastingProblem(this.outage, before.outage, times),
+      settings: lastingProblem(settings, before.settings, times),
       loss: before.loss && nowMs - before.loss.atMs < LOSS_ALERT_MS ? before.loss : undefined,
     };
     await database.transaction(async (sql) => {

@@ -1,7 +1,14 @@
 import { z } from 'zod';
 import { jobStateStore } from '@/server/platform/jobs/job-state-store';
 
-const problem = z.object({ sinceMs: z.number(), text: z.string() });
+const problem = z.object({
+  sinceMs: z.number(),
+  text: z.string(),
+  /** Whether a server has observed it for long enough to alert. */
+  isDue: z.boolean().default(false),
+});
+
+type Problem = z.infer<typeof problem>;
 
 const schema = z.object({
   /** Present while samples cannot be written or read, or are delayed. */
@@ -22,6 +29,18 @@ const ALERT_AFTER_MS = 120_000;
 /** A loss is an event, so its alert ends by itself. */
 export const LOSS_ALERT_MS = 3_600_000;
 
+/** Continues a problem. The time before `startedMs` does not count, because nobody observed it. */
+export function lastingProblem(
+  text: string | undefined,
+  before: Problem | undefined,
+  { startedMs, nowMs }: { readonly startedMs: number; readonly nowMs: number },
+): Problem | undefined {
+  if (text === undefined) return undefined;
+  if (before?.isDue) return { ...before, text };
+  const sinceMs = Math.max(before?.sinceMs ?? nowMs, startedMs);
+  return { sinceMs, text, isDue: nowMs - sinceMs >= ALERT_AFTER_MS };
+}
+
 export interface StoreProblem {
   readonly name: 'sample-store' | 'sample-store-settings' | 'sample-loss';
   readonly severity: 'warning' | 'critical';
@@ -35,11 +54,13 @@ export function storeProblems(
   nowMs: number,
 ): StoreProblem[] {
   const problems: StoreProblem[] = [];
-  if (outage && nowMs - outage.sinceMs >= ALERT_AFTER_MS) {
-    problems.push({ name: 'sample-store', severity: 'critical', ...outage });
+  if (outage?.isDue) {
+    const { sinceMs, text } = outage;
+    problems.push({ name: 'sample-store', severity: 'critical', sinceMs, text });
   }
-  if (settings && nowMs - settings.sinceMs >= ALERT_AFTER_MS) {
-    problems.push({ name: 'sample-store-settings', severity: 'warning', ...settings });
+  if (settings?.isDue) {
+    const { sinceMs, text } = settings;
+    problems.push({ name: 'sample-store-settings', severity: 'warning', sinceMs, text });
   }
   if (loss && nowMs - loss.atMs < LOSS_ALERT_MS) {
     const [from, to] = [loss.fromMs, loss.toMs].map((ms) => new Date(ms).toISOString());

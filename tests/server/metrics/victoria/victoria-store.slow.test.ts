@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { STALE_MARKER, toStoredValue } from '@/common/metrics/series/stale-marker';
+import { findExternalConditions } from '@/server/alerting/external-condition-queries';
 import { createPrometheusService } from '@/server/metrics/prometheus/prometheus-service';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import type { VictoriaConfig } from '@/server/metrics/victoria/victoria-config';
@@ -151,6 +152,30 @@ test('a full queue drops the oldest samples and reports the loss', async () => {
   expect(store.problems()).toEqual([expect.stringMatching(/^Samples received from .* dropped/)]);
 });
 
+test('the time without a server does not count toward the outage alert', async () => {
+  const alerts = async () =>
+    (await findExternalConditions(database, clock.wallMs())).map(({ check }) => check);
+  async function restart(downMs: number): Promise<void> {
+    await clock.advance(downMs);
+    store = newStore();
+  }
+  await engine.kill();
+  await store.check();
+  for (const downMs of [121_000, DAY_MS]) {
+    await restart(downMs);
+    expect(await alerts()).toEqual([]);
+    await store.check();
+    expect(await alerts()).toEqual([]);
+  }
+  await clock.advance(120_000);
+  await store.check();
+  expect(await alerts()).toEqual(['server.sample-store']);
+  await restart(600_000);
+  expect(await alerts()).toEqual(['server.sample-store']);
+  await store.check();
+  expect(await alerts()).toEqual(['server.sample-store']);
+});
+
 test('a damaged row does not block the queue', async () => {
   await put(0, 1);
   await database.query('UPDATE "SampleQueue" SET data = substring(data FOR 5)');
@@ -193,6 +218,7 @@ test.each([
   await other.flush();
   await store.check();
   await clock.advance(120_000);
+  await store.check();
   expect(store.problems()).toEqual([expect.stringContaining(needed)]);
   expect(await store.copyHistory(false)).toMatchObject({
     isDone: false,
