@@ -147,6 +147,17 @@ describe('PromQL', () => {
     ...['up', 'x*0.5', 'x > .5', 'x{a=~"b.*"}', 'sum(node_memory_MemFree_bytes)', 'rate(x[5m]'].map(
       (text) => [text, true],
     ),
+    ...[
+      'x{service.name="a"}',
+      'x{a="b", k8s.pod.name!~"c"}',
+      'sum by (service.name) (x)',
+      'sum(x) WITHOUT (a, service.name)',
+      'x / on(service.name) group_left(host.name) y',
+      'x # see example.org',
+    ].map((text) => [text, true]),
+    ...['{a,b}.c', 'a.{b,c}', 'sum(by.{a,b}.c)', 'sortBy(a.b)', 'removeEmptySeries(on.b)'].map(
+      (text) => [text, false],
+    ),
     ...['*.a.b', 'web-1.a', 'web.404', 'sum(*.404)', 'threshold(1.5)', 'seriesByTag("name=a")'].map(
       (text) => [text, false],
     ),
