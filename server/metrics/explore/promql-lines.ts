@@ -11,7 +11,7 @@ const STEP_MS_MIN = 10_000;
 const KEEPS_UNIT = /^(?:sum|avg|min|max|topk|bottomk|increase|(?:avg|min|max|last)_over_time)$/;
 const RATE_UNITS: Partial<Record<Unit, Unit>> = { bytes: 'bytes/s' };
 
-/** Evaluates PromQL at a chart's resolution. */
+/** Evaluates PromQL at the end of each complete bucket of a chart, because it looks back. */
 export async function promqlLines(
   source: PrometheusSource,
   text: string,
@@ -22,8 +22,9 @@ export async function promqlLines(
   const unitMs = wantedMs > HOUR_MS / 2 ? HOUR_MS : STEP_MS_MIN;
   const stepMs = Math.ceil(wantedMs / unitMs) * unitMs;
   const startMs = Math.floor(fromMs / stepMs) * stepMs;
-  const count = Math.max(1, Math.floor((Math.min(toMs, nowMs) - startMs) / stepMs) + 1);
-  const outcome = await source.query(text, { startMs, stepMs, count });
+  const complete = Math.floor((nowMs - startMs) / stepMs);
+  const count = Math.max(1, Math.min(complete, Math.ceil((toMs - startMs) / stepMs)));
+  const outcome = await source.query(text, { startMs: startMs + stepMs, stepMs, count });
   const series =
     outcome.kind === 'scalar' ? [{ labels: {}, values: outcome.values }] : outcome.series;
   return series.map(({ labels, values }) => ({

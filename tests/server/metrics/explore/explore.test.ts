@@ -165,6 +165,22 @@ describe('PromQL', () => {
     expect(isPromql(text)).toBe(expected);
   });
 
+  test.each([
+    [0, 50],
+    [10, 40],
+    [5, 35],
+    [30, 50],
+    [-20, 20],
+  ])('has each sample in the same bucket as Graphite, from %d to %d s', async (from, to) => {
+    const { series } = await chart(
+      ['max_over_time(loadaverage_load1{node="web"}[10s])', 'web.loadaverage.load1'],
+      { fromMs: START_MS + from * 1_000, toMs: START_MS + to * 1_000 },
+    );
+    // Graphite omits a bucket that begins before the range.
+    const [ours = [], theirs = []] = series.map(({ mean }) => mean.slice(from % 10 && 1));
+    expect(ours).toEqual(theirs);
+  });
+
   test('is charted beside Graphite, for the selected nodes and with its unit', async () => {
     const { series, targets } = await chart(
       ['sum(diskusage_pct_used)', '*.loadaverage.load1', 'rate(x'],
