@@ -38,6 +38,7 @@ export function useExplored(query: ExploredQuery): ExploredResponse {
         placeholderData: keepPreviousData,
         staleTime: Infinity,
         gcTime: 30_000,
+        trpc: { abortOnUnmount: true },
       },
     ),
   );
