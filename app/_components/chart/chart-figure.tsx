@@ -10,6 +10,7 @@ import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { Range } from '@/common/metrics/range';
 import { IconButton } from '../ui/button';
 import { Menu, MenuItem } from '../ui/menu';
+import { WarningList } from '../ui/warning-list';
 import { changeText } from './change-text';
 import { ChartBody } from './chart-body';
 import type { ChartDisplay } from './chart-series';
@@ -181,6 +182,9 @@ const Figure = memo(function Figure(props: FigureProps) {
           {...rest}
           {...{ spec, range, rows, span, cursor, asTable, time, marks, onCursor: setCursorMs }}
         />
+      </div>
+      <div className="px-4 pb-3 text-small empty:hidden">
+        <WarningList warnings={spec.warnings ?? []} />
       </div>
     </figure>
   );

@@ -33,6 +33,8 @@ export interface ChartDisplay {
   /** The metric that "Create alert" preselects. */
   readonly alertMetric?: string;
   readonly hidesCreateAlert?: boolean;
+  /** Why the data is approximate or incomplete. */
+  readonly warnings?: readonly string[];
   prepare(range: Range): readonly ChartSeries[];
 }
 

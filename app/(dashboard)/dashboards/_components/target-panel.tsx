@@ -7,7 +7,7 @@ import { useChanges } from '@/app/_components/chart/use-changes';
 import { useWasVisible } from '@/app/_components/chart/use-was-visible';
 import type { TargetPanel as Panel } from '@/common/metrics/dashboard-view';
 import { isPromql } from '@/common/metrics/target-language';
-import { exploreDisplays } from '../explore/_components/explore-display';
+import { exploreDisplays, warningsOf } from '../explore/_components/explore-display';
 import { useExplored } from '../explore/_components/use-explored';
 
 interface TargetPanelProps {
@@ -30,7 +30,8 @@ export function TargetPanel({ panel, time, onTime }: TargetPanelProps) {
   const spec = useMemo((): ChartDisplay => {
     const looks = explored === undefined ? [] : exploreDisplays(explored, targets, undefined);
     return {
-      title: explored?.targets.some(({ warnings }) => warnings) ? `${title} (approximate)` : title,
+      title,
+      warnings: warningsOf(explored),
       hidesCreateAlert: targets.some(isPromql),
       unit: unit ?? looks[0]?.unit ?? 'count',
       // A panel has one axis, so mixed units need an explicit one.

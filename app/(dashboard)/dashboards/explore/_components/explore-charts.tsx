@@ -9,7 +9,7 @@ import { ErrorCard } from '@/app/_components/ui/error-card';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { DAY_MS } from '@/common/base/duration';
 import type { Explored, NodeChoice } from '@/common/metrics/explore';
-import { exploreDisplays } from './explore-display';
+import { exploreDisplays, warningsOf } from './explore-display';
 import type { Comparison } from './explore-params';
 import { type ExploredResponse, useExplored } from './use-explored';
 
@@ -35,7 +35,10 @@ export function ExploreCharts({ targets, choice, compare, answer, ...rest }: Exp
   const range = compare === 'nothing' ? undefined : past.explored;
   const looks = useMemo(() => {
     const before = range === undefined ? undefined : { range, shiftMs, words };
-    return explored === undefined ? [] : exploreDisplays(explored, targets, before);
+    const displays = explored === undefined ? [] : exploreDisplays(explored, targets, before);
+    // The warnings of the current period are shown with their queries.
+    const warnings = warningsOf(range).map((warning) => `Earlier period: ${warning}`);
+    return displays.map((display) => ({ ...display, warnings }));
   }, [explored, targets, range, shiftMs, words]);
 
   if (error !== undefined) {

@@ -37,6 +37,11 @@ export function exploreDisplays(
   });
 }
 
+/** The distinct warnings of all targets. */
+export function warningsOf(explored: Explored | undefined): readonly string[] {
+  return [...new Set(explored?.targets.flatMap(({ warnings = [] }) => warnings))];
+}
+
 /** A reference line takes the unit of the previous or next series. */
 function unitsOf({ series }: Explored, isReference: (index: number) => boolean): readonly Unit[] {
   const first = series.find((_, index) => !isReference(index))?.unit ?? 'count';
