@@ -56,10 +56,12 @@ test('metrics pushed to the agent are queryable on the server with their timesta
     ...span,
   });
   expect(spelled.series).toMatchObject([{ metric: 'graphite.metrics.web.cpu' }]);
-  expect(await metrics.instantQuery({ query: `sum(${query})`, atMs: span.toMs })).toEqual([
-    { labels: {}, value: 2 },
-  ]);
-  expect(await metrics.rangeQuery({ query: `sum(${query})`, ...span, step: '5m' })).toEqual([
+  expect(await metrics.instantQuery({ query: `sum(${query})`, atMs: span.toMs })).toEqual({
+    series: [{ labels: {}, value: 2 }],
+    warnings: [],
+  });
+  const summed = await metrics.rangeQuery({ query: `sum(${query})`, ...span, step: '5m' });
+  expect(summed.series).toEqual([
     {
       labels: {},
       samples: [
@@ -68,7 +70,8 @@ test('metrics pushed to the agent are queryable on the server with their timesta
       ],
     },
   ]);
-  expect(await metrics.instantQuery({ query: '1 / 0' })).toEqual([{ labels: {}, value: null }]);
+  const infinite = await metrics.instantQuery({ query: '1 / 0' });
+  expect(infinite.series).toEqual([{ labels: {}, value: null }]);
   await expect(metrics.instantQuery({ query: 'sum(' })).rejects.toThrow('Character');
   await expect(metrics.rangeQuery({ query, ...span, step: '1ms' })).rejects.toThrow(
     'increase the step',

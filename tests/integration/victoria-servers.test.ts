@@ -79,7 +79,7 @@ test.skipIf(!onPostgres)(
       await engine.resume();
 
       async function missing(): Promise<number[]> {
-        const series = await second.client.metrics.rangeQuery.query({
+        const { series } = await second.client.metrics.rangeQuery.query({
           query: 'sum(load + 1)',
           ...{ fromMs: startMs, toMs: startMs + written * 1_000, step: '1s' },
         });

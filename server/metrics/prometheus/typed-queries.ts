@@ -23,28 +23,35 @@ export const promqlRange = z.strictObject({
   step: z.string().max(32).default('1m').describe('The time between samples, such as 15s.'),
 });
 
-interface Warned {
-  /** Why the query's result is approximate or incomplete. Absent if it is exact. */
-  readonly warnings?: readonly string[];
-}
-
-export interface PromqlSample extends Warned {
+export interface PromqlSample {
   readonly labels: Readonly<Record<string, string>>;
   /** Null for NaN and infinities. */
   readonly value: number | null;
 }
 
-export interface PromqlSeries extends Warned {
+export interface PromqlSeries {
   readonly labels: Readonly<Record<string, string>>;
   /** Time in milliseconds and value, which is null for NaN and infinities. */
   readonly samples: readonly (readonly [atMs: number, value: number | null])[];
+}
+
+export interface PromqlInstantResult {
+  readonly series: readonly PromqlSample[];
+  /** Why the result is approximate or incomplete. */
+  readonly warnings: readonly string[];
+}
+
+export interface PromqlRangeResult {
+  readonly series: readonly PromqlSeries[];
+  /** Why the result is approximate or incomplete. */
+  readonly warnings: readonly string[];
 }
 
 export async function queryInstant(
   source: PrometheusRequest,
   text: string,
   atMs: number,
-): Promise<PromqlSample[]> {
+): Promise<PromqlInstantResult> {
   const outcome = await source.instant(text, atMs);
   if (outcome.kind !== 'scalar' && outcome.kind !== 'vector') {
     throw new AppError(
@@ -52,31 +59,27 @@ export async function queryInstant(
       'Expected an instant vector or a scalar. For samples over time, use metrics.rangeQuery.',
     );
   }
-  return seriesOf(outcome).map(({ labels, values }) => ({
+  const series = seriesOf(outcome).map(({ labels, values }) => ({
     labels: { ...labels },
-    ...warningsOf(source),
     value: finite(values[0]),
   }));
+  return { series, warnings: [...source.warnings] };
 }
 
 export async function queryRange(
   source: PrometheusRequest,
   input: z.output<typeof promqlRange>,
-): Promise<PromqlSeries[]> {
+): Promise<PromqlRangeResult> {
   const steps = stepsBetween(input.fromMs, input.toMs, input.step);
-  const series = seriesOf(await source.query(input.query, steps));
-  assertValueCount(series.length * steps.count);
-  return series.map(({ labels, values }) => ({
+  const found = seriesOf(await source.query(input.query, steps));
+  assertValueCount(found.length * steps.count);
+  const series = found.map(({ labels, values }) => ({
     labels: { ...labels },
-    ...warningsOf(source),
     samples: Array.from(values).flatMap((value, step) =>
       value === undefined ? [] : [[steps.startMs + step * steps.stepMs, finite(value)] as const],
     ),
   }));
-}
-
-function warningsOf({ warnings }: PrometheusRequest): Warned {
-  return warnings.size === 0 ? {} : { warnings: [...warnings] };
+  return { series, warnings: [...source.warnings] };
 }
 
 function seriesOf(outcome: Outcome): readonly VectorSeries[] {

@@ -47,7 +47,7 @@ describe('an external project', () => {
       const client = createClient(options);
       const name: string = (await client.nodes.find.query({ nodeId: 'a' })).name;
       for await (const { data } of client.nodes.watch.subscribe({})) console.log(data.name, name);
-      const samples: readonly PromqlSample[] = await client.metrics.instantQuery.query({ query: 'up' });
+      const samples: readonly PromqlSample[] = (await client.metrics.instantQuery.query({ query: 'up' })).series;
       console.log(samples, (row: MonitorRow) => row);
       // @ts-expect-error a node is named by text
       await client.nodes.find.query({ nodeId: 1 });
