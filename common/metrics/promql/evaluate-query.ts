@@ -9,7 +9,7 @@ import { HOURLY_FUNCTIONS, hourlyLast } from './hourly-functions';
 import type { InstantFunction } from './instant-function';
 import { INSTANT_FUNCTIONS } from './instant-functions';
 import { operate } from './operate';
-import { QueryBudget, type QueryOptions, VALUE_WORK } from './query-budget';
+import { APPROXIMATE, QueryBudget, type QueryOptions, VALUE_WORK } from './query-budget';
 import { RANGE_FUNCTIONS, type RangeFunction } from './range-functions';
 import { startAggregation } from './running-aggregation';
 import type {
@@ -40,9 +40,6 @@ const LOOK_BACK_MS = 300_000;
 /** The step of a subquery without one: Prometheus' default evaluation interval. */
 const SUBQUERY_STEP_MS = 60_000;
 const SUBQUERY_STEPS_MAX = 200_000;
-
-const APPROXIMATE =
-  'The result is approximate: hourly rollups replace raw samples that have expired or are too many.';
 
 /** The times at which a query is evaluated. */
 export interface Steps {

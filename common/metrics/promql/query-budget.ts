@@ -12,6 +12,9 @@ const BLOCKING_WORK_MAX = 160_000_000;
 /** About ten milliseconds. */
 const TURN_WORK = 2_000_000;
 
+export const APPROXIMATE =
+  'The result is approximate: hourly rollups replace raw samples that have expired or are too many.';
+
 export interface QueryOptions {
   /** Lets other work run. It cancels the query by rejecting. */
   readonly pause?: (() => Promise<void>) | undefined;

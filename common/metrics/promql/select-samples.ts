@@ -2,7 +2,7 @@ import { HOUR_MS } from '@/common/base/duration';
 import { QueryError } from '../graphite/query-error';
 import { NO_SAMPLES } from '../series/samples';
 import type { LabelledSamples, Select } from './evaluate-query';
-import type { QueryOptions } from './query-budget';
+import { APPROXIMATE, type QueryOptions } from './query-budget';
 import type { LabelledSeries, SampleSource, SeriesIndex } from './query-source';
 
 /** Series-hours of raw samples per selector. Beyond this, the older hours come from rollups. */
@@ -43,9 +43,15 @@ export function selecting(
       );
     const bounds = store.history?.bounds();
     const span = { fromMs, splitMs: fromMs, toMs };
-    if (acceptsRollUps) return read(store, series, split(span, series.length, bounds), pause);
-    if (fromMs < (bounds?.beginMs ?? 0)) warnings?.add(INCOMPLETE);
-    return read(store, series, span, pause);
+    const beginMs = bounds?.beginMs ?? 0;
+    if (!acceptsRollUps) {
+      if (fromMs < beginMs) warnings?.add(INCOMPLETE);
+      return read(store, series, span, pause);
+    }
+    const parts = split(span, series.length, bounds);
+    // Stored raw samples are skipped, and their rollups may have a shorter retention.
+    if (parts.splitMs > Math.max(fromMs, beginMs + HOUR_MS)) warnings?.add(APPROXIMATE);
+    return read(store, series, parts, pause);
   };
 }
 
