@@ -8,9 +8,11 @@ import { packWriteRequest } from '@/server/metrics/prometheus/pack-write-request
 import { createPrometheusService } from '@/server/metrics/prometheus/prometheus-service';
 import { createSampleReceiver } from '@/server/metrics/prometheus/sample-receiver';
 import { batchOf } from '@/server/metrics/prometheus/series-batch';
+import { VictoriaSampleStore } from '@/server/metrics/victoria/victoria-sample-store';
 import { DAY_MS, HOUR_MS, openStore, START_MS } from '../server/metrics/storage/store-fixture';
 import { FakeClock } from '../support/fake-clock';
-import { openTestDatabase } from '../support/test-database';
+import { openTestDatabase, quietLog } from '../support/test-database';
+import { TestVictoria } from '../support/test-victoria';
 import { freePort, hasPrograms, startService, succeeds } from './support/service-program';
 
 const PROMETHEUS = '/usr/bin/prometheus';
@@ -46,7 +48,10 @@ const SERIES = [
   series('offline', counter(), isOutsideGap),
 ];
 
-describe.runIf(hasPrograms(PROMETHEUS))('PromQL over rollups, compared with Prometheus', () => {
+const STORES = ['the embedded store', 'VictoriaMetrics'];
+
+describe.runIf(hasPrograms(PROMETHEUS)).each(STORES)('rollups of %s and Prometheus', (kind) => {
+  let engine: TestVictoria | undefined;
   let database: Awaited<ReturnType<typeof openTestDatabase>>;
   let prometheus: AsyncDisposable;
   let service: ReturnType<typeof createPrometheusService>;
@@ -55,12 +60,16 @@ describe.runIf(hasPrograms(PROMETHEUS))('PromQL over rollups, compared with Prom
   beforeAll(async () => {
     database = await openTestDatabase();
     const clock = new FakeClock(START_MS + 4 * DAY_MS);
-    const store = await openStore(database, { clock });
+    engine = kind === 'VictoriaMetrics' ? await TestVictoria.start() : undefined;
+    const store = engine
+      ? new VictoriaSampleStore(engine.config, { database, clock, log: quietLog })
+      : await openStore(database, { clock });
     await createSampleReceiver({ database, store }).takeFrom(
       { id: 's', name: 's' },
       batchOf(SERIES),
     );
-    await store.seal();
+    await (store instanceof VictoriaSampleStore ? store.send() : store.seal());
+    await engine?.flush();
     await clock.advance(5 * DAY_MS);
     await store.expire();
     expect(store.beginMs()).toBe(START_MS + 2 * DAY_MS);
@@ -86,6 +95,7 @@ describe.runIf(hasPrograms(PROMETHEUS))('PromQL over rollups, compared with Prom
   });
   afterAll(async () => {
     await prometheus?.[Symbol.asyncDispose]();
+    await engine?.[Symbol.asyncDispose]();
     await database.close();
   });
 
