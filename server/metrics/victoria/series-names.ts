@@ -1,4 +1,5 @@
 import type { Clock } from '@/common/base/clock';
+import { DAY_MS } from '@/common/base/duration';
 import { STALE_MARKER, toStoredValue } from '@/common/metrics/series/stale-marker';
 import type { Sql } from '@/server/db/database';
 import { slices } from './slices';
@@ -17,7 +18,6 @@ export const MARKERS: readonly number[] = [
   ...[Number.NaN, Infinity, -Infinity].map(toStoredValue),
 ];
 
-export const DAY_MS = 86_400_000;
 const IDS_AT_ONCE = 5_000;
 const CACHED_MAX = 3_000_000;
 

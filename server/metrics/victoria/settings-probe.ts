@@ -1,6 +1,5 @@
 import type { Clock } from '@/common/base/clock';
-import { HOUR_MS } from '../storage/open-samples';
-import { DAY_MS } from './series-names';
+import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import type { VictoriaClient } from './victoria-client';
 
 const NAME = 'probe_settings';

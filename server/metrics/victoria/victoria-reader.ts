@@ -1,4 +1,5 @@
 import type { Clock } from '@/common/base/clock';
+import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import type { SeriesRow } from '@/common/metrics/range';
 import {
   mergeSamples,
@@ -9,10 +10,8 @@ import {
 import { STALE_MARKER } from '@/common/metrics/series/stale-marker';
 import { NO_ROLL_UPS, type RollUps, rollUpColumns } from '@/common/metrics/series/week-roll-ups';
 import type { Sql } from '@/server/db/database';
-import { HOUR_MS } from '../storage/open-samples';
 import {
   AGGREGATES,
-  DAY_MS,
   findSeriesNames,
   MARKERS,
   partName,
