@@ -41,19 +41,23 @@ const TIMES_AT_ONCE = 12;
 /** Per-row overhead: the header, keys and two index entries. */
 const ROW_BYTES = 80;
 
-/** Deletes expired sample hours and roll-up weeks, and enforces the size limits. */
+/**
+ * Deletes expired sample hours and roll-up weeks, and enforces the size limits.
+ * @returns the end of the last deleted sample hour, or 0
+ */
 export async function expireSamples(
   database: Database,
   nowMs: number,
   { samples, rollUps }: Retention,
-): Promise<void> {
+): Promise<number> {
   const hour = Math.floor((nowMs - samples.ageMsMax) / HOUR_MS);
   const week = weekOf(Math.floor((nowMs - rollUps.ageMsMax) / HOUR_MS));
-  await deleteBefore(database, SAMPLES, hour);
+  const byAge = await deleteBefore(database, SAMPLES, hour);
   await deleteBefore(database, ROLL_UPS, week);
   await expireLegacyChunks(database, hour);
-  await shrink(database, SAMPLES, samples.sizeBytesMax);
+  const bySize = await shrink(database, SAMPLES, samples.sizeBytesMax);
   await shrink(database, ROLL_UPS, rollUps.sizeBytesMax);
+  return Math.max(byAge, bySize) * HOUR_MS;
 }
 
 /** The start of raw samples under a size limit, or 0. Older data has only roll-ups. */
@@ -63,11 +67,16 @@ export async function sizeCutMs(database: Database, { samples }: Retention): Pro
   return (first ?? 0) * HOUR_MS;
 }
 
+/** @returns the hour or week after the last deleted one, or 0 */
 async function deleteBefore(
   database: Database,
   { table, key, time }: Tier,
   before: number,
-): Promise<void> {
+): Promise<number> {
+  const { rows } = await database.query<{ last: number | null }>(
+    `SELECT max("${time}") AS last FROM "${table}" WHERE "${time}" < $1`,
+    [before],
+  );
   for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE; ) {
     ({ affected } = await database.query(
       `DELETE FROM "${table}" WHERE ("${key}", "${time}") IN (
@@ -76,14 +85,15 @@ async function deleteBefore(
       [before, ROWS_AT_ONCE],
     ));
   }
+  return (rows[0]?.last ?? -1) + 1;
 }
 
-/** Deletes the oldest data until the rest fits, always keeping the newest hour or week. */
-async function shrink(database: Database, tier: Tier, sizeBytesMax = Infinity): Promise<void> {
-  if (sizeBytesMax === Infinity) return;
+/** Like `deleteBefore`, until the rest fits. Always keeps the newest hour or week. */
+async function shrink(database: Database, tier: Tier, sizeBytesMax = Infinity): Promise<number> {
+  if (sizeBytesMax === Infinity) return 0;
   const { table, time } = tier;
   const { first, last } = await timesOf(database, tier);
-  if (first === null || last === null) return;
+  if (first === null || last === null) return 0;
   let sizeBytes = 0;
   for (let end = last + 1; end > first; end -= TIMES_AT_ONCE) {
     const { rows } = await database.query<{ time: number; bytes: number }>(
@@ -94,10 +104,10 @@ async function shrink(database: Database, tier: Tier, sizeBytesMax = Infinity): 
     for (const row of rows) {
       sizeBytes += row.bytes;
       if (sizeBytes <= sizeBytesMax || row.time === last) continue;
-      await deleteBefore(database, tier, row.time + 1);
-      return;
+      return deleteBefore(database, tier, row.time + 1);
     }
   }
+  return 0;
 }
 
 async function timesOf(database: Database, { table, time }: Tier) {

@@ -1,7 +1,12 @@
+import { z } from 'zod';
 import type { Clock } from '@/common/base/clock';
 import type { Database } from '@/server/db/database';
+import { jobStateStore } from '@/server/platform/jobs/job-state-store';
 import { expireSamples, type Retention, sizeCutMs } from './retention';
 import { expireSeries } from './series-expiry';
+
+/** The end of the deleted samples, which a longer retention does not bring back. */
+const deletedUntilMs = jobStateStore('sample-expiry', z.number());
 
 interface SampleExpiryDeps {
   readonly database: Database;
@@ -12,7 +17,7 @@ interface SampleExpiryDeps {
 /** Applies retention limits and tracks the start of raw samples. */
 export class SampleExpiry {
   readonly #deps: SampleExpiryDeps;
-  /** Samples before this time have been deleted to meet the size limit. */
+  /** Samples before this time have been deleted. */
   #cutMs = 0;
 
   constructor(deps: SampleExpiryDeps) {
@@ -21,7 +26,8 @@ export class SampleExpiry {
 
   async open(): Promise<void> {
     const { database, retention } = this.#deps;
-    this.#cutMs = await sizeCutMs(database, retention);
+    const savedMs = (await deletedUntilMs.find(database)) ?? 0;
+    this.#cutMs = Math.max(savedMs, await sizeCutMs(database, retention));
   }
 
   /** @see SampleStore.beginMs */
@@ -33,7 +39,9 @@ export class SampleExpiry {
   /** @returns the nodes and sources whose series were deleted */
   async expire(nowMs: number): Promise<ReadonlySet<string>> {
     const { database, retention } = this.#deps;
-    await expireSamples(database, nowMs, retention);
+    const untilMs = await expireSamples(database, nowMs, retention);
+    if (untilMs > ((await deletedUntilMs.find(database)) ?? 0))
+      await deletedUntilMs.save(database, untilMs);
     await this.open();
     const { samples, rollUps } = retention;
     return expireSeries(database, nowMs - Math.max(samples.ageMsMax, rollUps.ageMsMax));

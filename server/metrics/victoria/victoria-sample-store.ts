@@ -58,6 +58,7 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
   readonly #deps: SharedDeps;
   readonly #reader: VictoriaReader;
   readonly #uncopied: UncopiedHistory;
+  readonly #expiry: SampleExpiry;
   readonly #sender: QueueSender;
   readonly #monitor: QueueMonitor;
   readonly #ruleOutputs = new RuleOutputs();
@@ -80,6 +81,7 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
     const names = new WrittenNames(database, clock, (nodeId) => this.forget(nodeId));
     this.#reader = new VictoriaReader(this.#deps);
     this.#uncopied = new UncopiedHistory(database, clock);
+    this.#expiry = new SampleExpiry(this.#deps);
     this.#sender = new QueueSender({ ...this.#deps, names });
     this.#monitor = new QueueMonitor({ ...this.#deps, sender: this.#sender });
   }
@@ -88,6 +90,7 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
   async open(): Promise<void> {
     const { database, clock } = this.#deps;
     await copyJournal(database);
+    await this.#expiry.open();
     await this.#uncopied.refresh();
     this.#stops = [
       this.index.follow(),
@@ -202,13 +205,12 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
   }
 
   beginMs(): number {
-    const { clock, retention } = this.#deps;
-    return clock.wallMs() - retention.samples.ageMsMax;
+    return this.#expiry.beginMs();
   }
 
   /** Expires series and what the embedded store left. VictoriaMetrics applies its own retention. */
   async expire(nowMs = this.#deps.clock.wallMs()): Promise<void> {
-    for (const nodeId of await new SampleExpiry(this.#deps).expire(nowMs)) this.forget(nodeId);
+    for (const nodeId of await this.#expiry.expire(nowMs)) this.forget(nodeId);
   }
 
   stats(): SampleStoreStats {

@@ -199,4 +199,5 @@ export async function clearSamples(sql: Sql): Promise<void> {
   await sql.query(
     'TRUNCATE "SampleJournal", "SampleQueue", "SampleGroup", "SampleWeek", "SampleChunk", "SampleHour"',
   );
+  await sql.query(`DELETE FROM "JobState" WHERE job = 'sample-expiry'`);
 }
