@@ -43,16 +43,17 @@ export function selecting(
       );
     const bounds = store.history?.bounds();
     const span = { fromMs, splitMs: fromMs, toMs };
-    const beginMs = bounds?.beginMs ?? 0;
-    if (!acceptsRollUps) {
-      if (fromMs < beginMs) warnings?.add(INCOMPLETE);
-      return read(store, series, span, pause);
-    }
-    const parts = split(span, series.length, bounds);
-    // Stored raw samples are skipped, and their rollups may have a shorter retention.
-    if (parts.splitMs > Math.max(fromMs, beginMs + HOUR_MS)) warnings?.add(APPROXIMATE);
+    const parts = acceptsRollUps ? split(span, series.length, bounds) : span;
+    const warning = warningOf(parts, bounds?.beginMs);
+    if (warning !== undefined) warnings?.add(warning);
     return read(store, series, parts, pause);
   };
+}
+
+/** Skipping stored raw samples warns by itself, because their rollups may have expired sooner. */
+function warningOf({ fromMs, splitMs }: Span, beginMs = 0): string | undefined {
+  if (splitMs < beginMs) return INCOMPLETE;
+  return splitMs > Math.max(fromMs, beginMs + HOUR_MS) ? APPROXIMATE : undefined;
 }
 
 function split(span: Span, seriesCount: number, bounds?: { beginMs: number; nowMs: number }): Span {

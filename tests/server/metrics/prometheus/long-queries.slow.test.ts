@@ -62,7 +62,12 @@ afterAll(async () => {
 
 async function moveToVictoria(): Promise<SampleStore> {
   engine = await TestVictoria.start();
-  const store = new VictoriaSampleStore(engine.config, { database, clock, log: quietLog, retention });
+  const store = new VictoriaSampleStore(engine.config, {
+    database,
+    clock,
+    log: quietLog,
+    retention,
+  });
   while (!(await store.copyHistory(false)).isDone) await engine.flush();
   await engine.flush();
   await clearSamples(database);
