@@ -11,12 +11,12 @@ import { packRow, packSnapshot, SNAPSHOT } from '../storage/journal-row';
 import { HOUR_MS } from '../storage/open-samples';
 import { readRollUps } from '../storage/sealed-roll-ups';
 import { type DamageReport, readSealed } from '../storage/sealed-samples';
+import { findSeriesAfter } from './history-queries';
 import { INGEST_DELAY_MS } from './queue-monitor';
-import { enqueue, measureQueue } from './queue-store';
+import { enqueue, enqueueJournal, measureQueue } from './queue-store';
 import { AGGREGATES, type Part } from './series-names';
 import { findSettingsProblem, type SettingsProbeDeps } from './settings-probe';
 
-const JOURNAL_ROWS_AT_ONCE = 100;
 const SERIES_PER_READ = 4;
 /** A step ends at either limit, so that it delays live samples by only about a second. */
 const SERIES_PER_STEP = 400;
@@ -56,19 +56,8 @@ export async function findCopiedMs(sql: Sql): Promise<number | undefined> {
 export async function copyJournal(database: Database): Promise<void> {
   for (let hasMore = true; hasMore; ) {
     hasMore = await database.transaction(async (sql) => {
-      const { rows } = await sql.query<{ last: number | null }>(
-        `WITH next AS (SELECT id, data FROM "SampleJournal" WHERE id > $1 ORDER BY id LIMIT $2),
-           queued AS (INSERT INTO "SampleQueue" (server, part, "queuedAt", data)
-             SELECT $3, 'raw', now() - $4::int * interval '1 ms', data FROM next)
-         SELECT max(id)::float8 AS last FROM next`,
-        [
-          (await journalPosition.find(sql)) ?? 0,
-          JOURNAL_ROWS_AT_ONCE,
-          database.channel.id,
-          INGEST_DELAY_MS,
-        ],
-      );
-      const last = rows[0]?.last ?? null;
+      const afterId = (await journalPosition.find(sql)) ?? 0;
+      const last = await enqueueJournal(sql, database.channel.id, afterId, INGEST_DELAY_MS);
       if (last !== null) await journalPosition.save(sql, last);
       return last !== null;
     });
@@ -91,7 +80,7 @@ export async function copyHistoryStep(
     damaged: 0,
   };
   const waitingFor = (await findSettingsProblem(deps)) ?? (await findQueueProblem(deps)) ?? null;
-  const ids = await findSeriesAfter(database, state.afterId);
+  const ids = await findSeriesAfter(database, state.afterId, SERIES_PER_STEP);
   const onDamage: DamageReport = ({ error, ...chunk }) => {
     state.damaged += 1;
     log.error('skipping damaged chunk', { ...chunk, error: messageOf(error) });
@@ -127,14 +116,6 @@ async function findQueueProblem({
   const { sizeBytes, unsentBytes } = await measureQueue(database);
   const isBusy = unsentBytes > UNSENT_BYTES_MAX || sizeBytes > queueBytesMax / 2;
   return isBusy ? 'The sample queue has a backlog.' : undefined;
-}
-
-async function findSeriesAfter(sql: Sql, afterId: number): Promise<number[]> {
-  const { rows } = await sql.query<{ id: number }>(
-    'SELECT id FROM "Series" WHERE id > $1 ORDER BY id LIMIT $2',
-    [afterId, SERIES_PER_STEP],
-  );
-  return rows.map(({ id }) => id);
 }
 
 /** Stored history as snapshot records, by part. */

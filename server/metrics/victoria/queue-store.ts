@@ -4,6 +4,7 @@ import type { Part } from './series-names';
 
 const BATCH_BYTES = 200_000;
 const BATCH_ROWS_MAX = 500;
+const JOURNAL_ROWS_AT_ONCE = 100;
 
 export interface QueueRow {
   readonly id: bigint;
@@ -45,6 +46,26 @@ export async function enqueue(
     part,
     data,
   ]);
+}
+
+/**
+ * Queues the next rows of the embedded store's journal, as if they were `ageMs` old.
+ * @returns the ID of the last one; null if there are none
+ */
+export async function enqueueJournal(
+  sql: Sql,
+  server: string,
+  afterId: number,
+  ageMs: number,
+): Promise<number | null> {
+  const { rows } = await sql.query<{ last: number | null }>(
+    `WITH next AS (SELECT id, data FROM "SampleJournal" WHERE id > $1 ORDER BY id LIMIT $2),
+       queued AS (INSERT INTO "SampleQueue" (server, part, "queuedAt", data)
+         SELECT $3, 'raw', now() - $4::int * interval '1 ms', data FROM next)
+     SELECT max(id)::float8 AS last FROM next`,
+    [afterId, JOURNAL_ROWS_AT_ONCE, server, ageMs],
+  );
+  return rows[0]?.last ?? null;
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import { DAY_MS } from '@/common/base/duration';
 import { STALE_MARKER, toStoredValue } from '@/common/metrics/series/stale-marker';
 import type { Sql } from '@/server/db/database';
+import { findSeriesNames, IDS_AT_ONCE, raiseLiveDay } from './series-store';
 import { slices } from './slices';
 
 export const AGGREGATES = ['min', 'max', 'sum', 'count', 'last'] as const;
@@ -18,35 +19,10 @@ export const MARKERS: readonly number[] = [
   ...[Number.NaN, Infinity, -Infinity].map(toStoredValue),
 ];
 
-const IDS_AT_ONCE = 5_000;
 const CACHED_MAX = 3_000_000;
 
 export function partName(name: string, part: Part): string {
   return part === 'raw' ? name : `${name}_${part}`;
-}
-
-export interface SeriesName {
-  readonly id: number;
-  readonly name: string;
-  readonly liveDay: number;
-}
-
-/**
- * A name is a hash of the node and the series key. The ID would not do: a restored database
- * assigns IDs again, which would attach stored samples to other series.
- */
-export async function findSeriesNames(sql: Sql, ids: readonly number[]): Promise<SeriesName[]> {
-  const found: SeriesName[] = [];
-  for (const some of slices(ids, IDS_AT_ONCE)) {
-    const { rows } = await sql.query<SeriesName>(
-      `SELECT id, "liveDay",
-         left(encode(sha256(convert_to("nodeId" || ' ' || key, 'UTF8')), 'hex'), 16) AS name
-       FROM "Series" WHERE id = ANY($1::int[])`,
-      [some],
-    );
-    found.push(...rows);
-  }
-  return found;
 }
 
 /** Caches the names of the series that this server writes, and maintains their `liveDay`. */
@@ -92,13 +68,9 @@ export class WrittenNames {
   }
 
   async #mark(ids: readonly number[], day: number): Promise<void> {
-    const { rows } = await this.#sql.query<{ nodeId: string }>(
-      `WITH marked AS (UPDATE "Series" SET "liveDay" = $2 WHERE id = ANY($1::int[]) AND "liveDay" < $2)
-       SELECT DISTINCT "nodeId" FROM "Series"
-       WHERE id = ANY($1::int[]) AND "liveDay" < $2 AND "liveDay" < $3`,
-      [ids, day, Math.floor(this.#clock.wallMs() / DAY_MS) - 1],
-    );
+    const yesterday = Math.floor(this.#clock.wallMs() / DAY_MS) - 1;
+    const nodeIds = await raiseLiveDay(this.#sql, ids, day, yesterday);
     for (const id of ids) this.#liveDays.set(id, day);
-    for (const { nodeId } of rows) this.#onReactivated(nodeId);
+    for (const nodeId of nodeIds) this.#onReactivated(nodeId);
   }
 }

@@ -6,9 +6,12 @@ import { HOUR_MS } from '../storage/open-samples';
 import { readRollUpParts } from '../storage/sealed-roll-ups';
 import { type DamageReport, readSealed } from '../storage/sealed-samples';
 import { findCopiedMs } from './history-copy';
+import { findSealedExtent, type SealedExtent } from './history-queries';
 
 /** Well above the time until the end of a copy is readable. */
 const OVERLAP_MS = 60_000;
+
+const NOTHING: SealedExtent = { endHour: 0, hasRollUps: false };
 
 /** The copy reports damaged chunks. */
 const skipDamage: DamageReport = () => undefined;
@@ -20,9 +23,7 @@ const skipDamage: DamageReport = () => undefined;
 export class UncopiedHistory {
   readonly #sql: Sql;
   readonly #clock: Clock;
-  /** The hour after the last raw sample. */
-  #endHour = 0;
-  #hasRollUps = false;
+  #extent = NOTHING;
 
   constructor(sql: Sql, clock: Clock) {
     this.#sql = sql;
@@ -31,15 +32,14 @@ export class UncopiedHistory {
 
   async refresh(): Promise<void> {
     const copiedMs = (await findCopiedMs(this.#sql)) ?? Number.POSITIVE_INFINITY;
-    const left = this.#clock.wallMs() - copiedMs < OVERLAP_MS ? await this.#measure() : undefined;
-    this.#endHour = left?.endHour ?? 0;
-    this.#hasRollUps = left?.hasRollUps ?? false;
+    const isNeeded = this.#clock.wallMs() - copiedMs < OVERLAP_MS;
+    this.#extent = isNeeded ? await findSealedExtent(this.#sql) : NOTHING;
   }
 
   /** Adds samples in [fromMs, toMs) to the series of `found`. */
   async addSamples(found: Map<number, Samples>, fromMs: number, toMs: number): Promise<void> {
     const first = Math.max(0, Math.floor(fromMs / HOUR_MS));
-    const end = Math.min(this.#endHour, Math.ceil(toMs / HOUR_MS));
+    const end = Math.min(this.#extent.endHour, Math.ceil(toMs / HOUR_MS));
     if (end <= first) return;
     const hours = { seriesIds: [...found.keys()], first, end };
     for (const [id, sealed] of await readSealed(this.#sql, hours, skipDamage))
@@ -48,19 +48,9 @@ export class UncopiedHistory {
 
   /** Adds the hours [`first`, `end`) to the series of `found`. */
   async addRollUps(found: Map<number, RollUps>, first: number, end: number): Promise<void> {
-    if (!this.#hasRollUps) return;
+    if (!this.#extent.hasRollUps) return;
     const hours = { seriesIds: [...found.keys()], first, end };
     const stored = await readRollUpParts(this.#sql, hours, skipDamage);
     for (const [id, own] of found) found.set(id, joinRollUps([own, ...(stored.get(id) ?? [])]));
-  }
-
-  async #measure(): Promise<{ endHour: number; hasRollUps: boolean } | undefined> {
-    const { rows } = await this.#sql.query<{ endHour: number; hasRollUps: boolean }>(
-      `SELECT greatest((SELECT max(hour) + 1 FROM "SampleGroup"),
-           (SELECT max("endMs") / $1::int + 1 FROM "SampleChunk"), 0)::int AS "endHour",
-         EXISTS (SELECT FROM "SampleWeek") OR EXISTS (SELECT FROM "SampleHour") AS "hasRollUps"`,
-      [HOUR_MS],
-    );
-    return rows[0];
   }
 }

@@ -10,7 +10,8 @@ import {
 import { STALE_MARKER } from '@/common/metrics/series/stale-marker';
 import { NO_ROLL_UPS, type RollUps, rollUpColumns } from '@/common/metrics/series/week-roll-ups';
 import type { Sql } from '@/server/db/database';
-import { AGGREGATES, findSeriesNames, MARKERS, partName, type SeriesName } from './series-names';
+import { AGGREGATES, MARKERS, partName } from './series-names';
+import { findSeriesNames, type SeriesName } from './series-store';
 import { slices } from './slices';
 import type { Points, VictoriaClient } from './victoria-client';
 
