@@ -12,7 +12,7 @@ const SUBJECT = `
 {%- if kind == 'escalation' %}Unacknowledged: {% endif %}
 {{- incidents[0].title | default('no problems') }}
 {%- set others = incidents | len - 1 + left_out %}
-{%- if others > 0 and severity == 'ok' %} and {{ others }} more resolved
+{%- if others > 0 and incidents[1] and incidents[1].severity == 'ok' %} and {{ others }} {{ 'more ' if severity == 'ok' }}resolved
 {%- elif others == 1 %} and 1 more incident{% elif others > 1 %} and {{ others }} more incidents{% endif %}
 `;
 

@@ -79,3 +79,12 @@ test('a new incident leads an update of the same severity', () => {
     expect.stringContaining('web-2'),
   ]);
 });
+
+test('a recovery beside a new problem is not counted as an incident', () => {
+  const room = new Watchroom();
+  room.see(checkOf('web-1', 'app.old', 'critical'));
+  room.pass(20 * MINUTE);
+  room.see(checkOf('web-1', 'app.old', 'ok'), checkOf('db-1', 'app.new', 'critical'));
+  room.pass(10 * MINUTE);
+  expect(messageTexts(room.sent[1].message).subject(200)).toMatch(/db-1.* and 1 resolved$/);
+});
