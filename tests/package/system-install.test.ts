@@ -106,11 +106,12 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     await expect
       .poll(() => sh(server, 'journalctl -u opsbro-server'))
       .toContain('OPSBRO_LOG_LEVEL');
-    await sh(server, 'rm /etc/opsbro/server.env');
+    await sh(server, 'rm -r /etc/opsbro');
   });
 
   test('the server runs unprivileged and starts at boot', async () => {
     await sh(server, 'opsbro server service-install --host 0.0.0.0 --port 443');
+    expect(has(server, 'etc/opsbro')).toBe(true);
     const { pid } = JSON.parse(await sh(server, 'opsbro server status --json'));
     expect(await sh(server, `ps -o user= -p ${pid}`)).toBe('opsbro');
     await sh(server, 'echo correct horse battery | opsbro server users create-admin a@example.org');

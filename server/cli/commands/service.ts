@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, mkdirSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
@@ -80,6 +80,7 @@ async function install(
   }
   const definition = { ...options, data, projectDirectory, nodePath: process.execPath };
   await prepareServiceAccount(machine, definition);
+  mkdirSync(machine.path(dirname(SERVICE_ENVIRONMENT_FILE)), { recursive: true, mode: 0o755 });
   await service.install(serverUnit(definition), options);
 
   // systemd reports success as soon as the process exists. Wait until the server responds.
