@@ -68,7 +68,7 @@ describe.each(['the embedded store', 'VictoriaMetrics'])('charts from %s', (kind
       await page.locator('figure canvas').waitFor();
       await page.getByRole('button', { name: 'Add to a dashboard' }).click();
       await page.getByLabel('Panel title').fill(metric);
-      await page.getByRole('dialog').locator('input[name=name]').fill('wall');
+      await page.getByRole('dialog').locator('input[name=name]').fill('Wall');
       await page.getByRole('button', { name: 'Add', exact: true }).click();
       await page.waitForURL(/dashboards\/wall/);
     }
