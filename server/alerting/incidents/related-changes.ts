@@ -10,6 +10,7 @@ import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 /** The window before and after the start of an incident. */
 const AROUND_MS = 30 * 60_000;
 const SHOWN_MAX = 10;
+const LATER_MAX = 3;
 /** A notification lists only changes within this time before the incident. */
 const BEFORE_MS = 10 * 60_000;
 /** Per message. */
@@ -38,14 +39,27 @@ const SHOWN_KINDS: readonly TimelineKind[] = [
 type Entries = Pick<TimelineStore, 'within'>;
 
 /** Events on an incident's nodes, or fleet-wide, around its start. */
-export function changesAround(entries: Entries, nodeIds: readonly string[], openedMs: number) {
-  return entries.within({
-    kinds: SHOWN_KINDS,
-    nodeIds: nodeIds.slice(0, NODES_MAX),
-    fromMs: openedMs - AROUND_MS,
-    untilMs: openedMs + AROUND_MS,
-    limit: SHOWN_MAX,
-  });
+export async function changesAround(
+  entries: Entries,
+  nodeIds: readonly string[],
+  openedMs: number,
+): Promise<readonly TimelineEntry[]> {
+  const span = { kinds: SHOWN_KINDS, nodeIds: nodeIds.slice(0, NODES_MAX) };
+  // Separate limits keep later changes from displacing the possible causes.
+  return [
+    ...(await entries.within({
+      ...span,
+      fromMs: openedMs - AROUND_MS,
+      untilMs: openedMs,
+      limit: SHOWN_MAX,
+    })),
+    ...(await entries.within({
+      ...span,
+      fromMs: openedMs + 1,
+      untilMs: openedMs + AROUND_MS,
+      limit: LATER_MAX,
+    })),
+  ];
 }
 
 /** Adds the changes made shortly before each new incident to a message, newest first and once. */

@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { pickCheckStatus } from '@/common/monitoring/check-status';
+import { changesAround } from '@/server/alerting/incidents/related-changes';
 import { saveStatuses } from '@/server/monitoring/checks/check-status-store';
 import { findVitalStates } from '@/server/monitoring/checks/vital-state-queries';
+import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
 import { shippedPack } from '../../support/pack-parameters';
 import { AlertRig } from './alert-rig';
@@ -109,6 +111,18 @@ test('a notification lists only the revisions that can affect its check, newest 
     `${paths[2]} (revision 3)`,
     `pushed revision 1 of the packs for global: ${paths[0]}`,
   ]);
+});
+
+test('many later changes do not displace the one before an alert', async () => {
+  const openedMs = rig.clock.wallMs();
+  await rig.database.prisma.timelineEntry.createMany({
+    data: Array.from({ length: 20 }, (_, at) => ({
+      at: new Date(openedMs + (at - 0.5) * 60_000),
+      ...{ kind: 'node-edited', actor: 'server', text: `edit ${at}` },
+    })),
+  });
+  const shown = await changesAround(createTimelineStore(rig.database), [], openedMs);
+  expect(shown.map(({ text }) => text)).toEqual(['edit 0', 'edit 17', 'edit 18', 'edit 19']);
 });
 
 test('the disk bar has the state of the mount that it shows', async () => {
