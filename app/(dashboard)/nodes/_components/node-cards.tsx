@@ -63,7 +63,7 @@ function NodeCard({ row }: { row: NodeRow }) {
           />
         </Vital>
       </dl>
-      <div className="mt-2.5 flex items-center gap-2 text-small text-ink-3">
+      <div className="mt-2.5 flex flex-wrap items-center gap-x-2 gap-y-1 text-small text-ink-3">
         {/* Overflow wraps to a hidden second line. */}
         <span className="flex h-5 min-w-0 flex-wrap gap-x-2 overflow-hidden">
           {groupsInOrder(row)
