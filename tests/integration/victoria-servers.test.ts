@@ -13,6 +13,29 @@ import { AgentProcess, ServerProcess } from './several-servers';
 
 const SERIES = 200;
 
+async function copySamples(data: string): Promise<string> {
+  const command = ['dist/server/cli.mjs', 'copy-samples', '--data', data];
+  return (await promisify(execFile)(process.execPath, command, { env: bareEnvironment() })).stdout;
+}
+
+test.skipIf(!onPostgres)(
+  'copy-samples waits until a new VictoriaMetrics is verified',
+  { timeout: 180_000 },
+  async () => {
+    using folder = testFolder();
+    await using database = await createTestPostgres();
+    await using engine = await TestVictoria.start();
+    const server = new ServerProcess(folder.path);
+    try {
+      await server.start(database.url, { OPSBRO_VICTORIAMETRICS: engine.url });
+      await engine.reset();
+      expect(await copySamples(folder.path)).toMatch(/Copied \d+ series/);
+    } finally {
+      await server.end('SIGTERM');
+    }
+  },
+);
+
 test.skipIf(!onPostgres)(
   'no acknowledged sample is lost when a server and VictoriaMetrics are killed under load',
   { timeout: 240_000 },
@@ -90,11 +113,7 @@ test.skipIf(!onPostgres)(
       }
       await expect.poll(missing, { timeout: 100_000, interval: 1_000 }).toEqual([]);
 
-      const command = ['dist/server/cli.mjs', 'copy-samples', '--data', join(folder.path, 'two')];
-      const { stdout } = await promisify(execFile)(process.execPath, command, {
-        env: bareEnvironment(),
-      });
-      expect(stdout).toMatch(/Copied \d{3,} series/);
+      expect(await copySamples(join(folder.path, 'two'))).toMatch(/Copied \d{3,} series/);
     } finally {
       isLoading = false;
       for (const running of [agent, one, two]) await running?.end('SIGTERM');

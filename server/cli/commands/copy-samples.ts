@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { AppError } from '@/common/base/errors';
 import { defineCommand } from '../define-command';
 import { flag, SERVER_OPTIONS } from '../options';
@@ -26,7 +27,7 @@ export const COPY_SAMPLES_COMMANDS = [
         if (text !== shown && !options.json) out.line(text);
         shown = text;
         if (waitingFor === null) progressMs = clock.nowMs();
-        else await new Promise<void>((resolve) => clock.after(RETRY_MS, resolve));
+        else await sleep(RETRY_MS);
         if (clock.nowMs() - progressMs > STALL_MS) {
           throw new AppError('BUSY', `${waitingFor} Run this command again to resume.`);
         }
