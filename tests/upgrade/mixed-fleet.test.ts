@@ -143,7 +143,9 @@ test('an override and monitors that the agent cannot apply are shown, and alert'
     .poll(async () => byName(await server.query('monitors.list')).pinned.status?.output)
     .toContain('does not support monitors. Upgrade');
   // This reopens the incident of the rejection, so its notification is delayed by five minutes.
-  await expect.poll(alerts).toMatchObject([{ title: 'packs.deployment has a warning on first' }]);
+  await expect
+    .poll(alerts)
+    .toMatchObject([{ title: expect.stringMatching(/^first: .+ \(packs\.deployment\)$/) }]);
 });
 
 test('a rollout that adds an unsupported setting is rolled back', async () => {

@@ -18,6 +18,9 @@ const NAMES_MAX = 3;
 const CHECKS_MAX = 2;
 const OUTPUT_LENGTH_MAX = 240;
 
+/** Problems that the server raises about itself. Their first sentence states the problem. */
+const OWN_PROBLEM = /^(?:server\.(?:backup|sample-)|packs\.deployment$)/;
+
 /** Singular and plural verb forms for each tense. */
 type Verbs = Readonly<Record<Tense, readonly [one: string, several: string]>>;
 
@@ -129,10 +132,24 @@ function outputTitle(subjects: readonly Named[]): string | undefined {
       warning: `${checkOf(first)}: ${output}`,
       critical: `${checkOf(first)} is down: ${output}`,
     }[first.severity];
-  if (kind !== 'check') return undefined;
-  const nodes = subjects.length <= NAMES_MAX ? namesOf(subjects) : `${subjects.length} nodes`;
+  if (kind !== 'check') return ownProblemTitle(subjects, check ?? '', output);
+  const nodes = nodesOf(subjects);
   if (severity === 'unknown') return `${nodes}: ${unknown}`;
   return item === undefined ? `${nodes}: ${output} (${check})` : `${nodes}: ${output}`;
+}
+
+function ownProblemTitle(
+  subjects: readonly Named[],
+  check: string,
+  output: string,
+): string | undefined {
+  if (!OWN_PROBLEM.test(check)) return undefined;
+  const [sentence] = output.split(/\.(?: |$)/, 1);
+  return `${[nodesOf(subjects), sentence].filter(Boolean).join(': ')} (${check})`;
+}
+
+function nodesOf(subjects: readonly Named[]): string {
+  return subjects.length <= NAMES_MAX ? namesOf(subjects) : `${subjects.length} nodes`;
 }
 
 function checkOf({ condition }: Named): string {

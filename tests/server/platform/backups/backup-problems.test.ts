@@ -60,7 +60,9 @@ test('a failure notifies through the default route, and only a complete backup r
   await rig.addChannel('ops');
   await rig.route('ops');
   await backUp({ isRestorable: false });
-  expect(await notifications()).toEqual([expect.stringMatching(/backup/)]);
+  expect(await notifications()).toEqual([
+    'problem: The last backup failed: damaged (server.backup)',
+  ]);
   await rig.restart();
   await backUp({ withKeys: false });
   expect(await problemsAfter(0)).toEqual(['The last backup failed: damaged']);
