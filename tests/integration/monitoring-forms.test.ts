@@ -186,7 +186,7 @@ test(
     const mount = (await rows()).find(({ metric }) => metric === 'diskusage.total')?.labels.mount;
     await set({ mount }, { disk_size_critical: -1 });
     await expect.poll(state(second), WAIT).toBe('critical');
-    expect((await checkOn(second, check))?.output).toContain(`${mount}: value is`);
+    expect((await checkOn(second, check))?.output).toContain(`${mount}: diskusage.*.total is`);
     await set({ mount }, {});
 
     await set({ zone: 'default' }, {}, false);
