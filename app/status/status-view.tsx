@@ -71,7 +71,7 @@ export function StatusView({ status }: { status: PublicStatus }) {
         {HEADLINES[state] ?? 'Status is partly unavailable'}
       </p>
       <Notes title="Current incidents" notes={notes.filter((note) => !isResolved(note))} />
-      {maintenance.length > 0 && <Periods title="Maintenance" periods={maintenance} />}
+      {maintenance.length > 0 && <Periods title="Scheduled maintenance" periods={maintenance} />}
       <Card flush title="Services" note="last 90 days">
         <ul>
           {components.map((component, index) => (

@@ -50,7 +50,7 @@ export default defineCommand({
     const { removed, left } = await installation.remove();
     for (const path of removed) out.line(`Removed ${path}`);
     for (const path of left) out.line(`Skipped ${path}, which does not belong to the agent`);
-    out.line('The node remains on the server until you remove it there.');
+    out.line('Remove the node on the server too, or it will alert as stopped.');
     return 0;
   },
 });

@@ -30,10 +30,12 @@ export function ScoreCard({ counts, days }: ScoreCardProps) {
         </div>
         <div className="min-w-0">
           <ScoreLine days={days} label={`Score over ${SCORE_DAYS} days`} />
-          <p className="flex justify-between text-small text-ink-3">
-            <span>{SCORE_DAYS} days ago</span>
-            <span>today</span>
-          </p>
+          {days.length > 1 && (
+            <p className="flex justify-between text-small text-ink-3">
+              <span>{SCORE_DAYS} days ago</span>
+              <span>today</span>
+            </p>
+          )}
         </div>
       </div>
       <div className="mt-3">
