@@ -1,4 +1,5 @@
 import type { Clock } from '@/common/base/clock';
+import { memberId } from '@/common/fleet/member';
 import type { ProbedMonitor } from '@/common/monitoring/monitor';
 import { plainResult, quorumResult } from '@/common/monitoring/monitor-state';
 import type { MonitorResult, NodeProbeResult } from '@/common/monitoring/monitor-view';
@@ -117,7 +118,8 @@ export class Prober {
     const result = refusal(node, probe) ?? (await this.#queue.send(node, probe));
     if (result.state === 'unknown') avoided.set(node.id, this.#deps.clock.nowMs() + AVOID_MS);
     else preferred.add(node.id);
-    return { ...result, node: node.name };
+    const isRemoved = node.isMissing && memberId.safeParse(node.name).success;
+    return { ...result, node: isRemoved ? 'a removed node' : node.name };
   }
 }
 

@@ -66,7 +66,8 @@ export function RemoveButton({
           onClose={() => setOpen(false)}
         >
           This also deletes the uptime history and secrets, and a heartbeat URL stops working. To
-          keep them, use Pause.
+          keep them, use Pause. A published monitor shows “No data” until you remove it from the
+          status page.
           <PendingNotice pending={remove.data?.pending} />
         </ConfirmDialog>
       )}

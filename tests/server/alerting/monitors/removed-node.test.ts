@@ -52,3 +52,19 @@ test('a monitor whose only node is removed notifies once, without a route', asyn
     expect.stringMatching(/^problem: Shop has no result: probing node not found/),
   ]);
 }, 120_000);
+
+test.each([
+  ['a'.repeat(26), 'a removed node'],
+  ['wbe-1', 'wbe-1'],
+])('the missing node %s is named as %s', async (node, name) => {
+  await using rig = await AlertRig.start();
+  const definition = monitorDefinition.parse({
+    type: 'tcp',
+    target: 'shop.example:80',
+    nodes: [node],
+  });
+  const { output } = await new Prober({ ...rig, ask: async () => [] }).run(
+    definition as ProbedMonitor,
+  );
+  expect(output).toContain(`(from ${name})`);
+});
