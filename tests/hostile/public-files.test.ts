@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import openapi from '@/server/api/openapi/openapi.json';
 import { startTestServer, type TestServer } from '../support/test-server';
 import { timeLimit } from '../support/time-limit';
 import { chance, mutated, SEED, TIMES } from './support/chance';
@@ -42,7 +43,7 @@ const FILES: readonly (readonly [name: string, path: () => string, bytesMax: () 
   ['/install.sh', () => '/install.sh', () => 64 * KIB],
   ['/agent/manifest.json', () => '/agent/manifest.json', () => 128 * KIB],
   ['the agent itself', () => `/agent/${archive.name}`, () => archive.sizeBytes + 4 * KIB],
-  ['/api/openapi.json', () => '/api/openapi.json', () => 512 * KIB],
+  ['/api/openapi.json', () => '/api/openapi.json', () => JSON.stringify(openapi).length + 4 * KIB],
   ['/metrics', () => '/metrics', () => 128 * KIB],
 ];
 

@@ -70,7 +70,10 @@ test('an outage raises its own alert, fails queries and changes no metric alert'
   await engine.kill();
   await expect.poll(outage).toContain('connection refused');
   await expect.poll(stored).toHaveProperty('state.outage');
-  offsetMs += 600_000;
+  offsetMs += 480_000;
+  await expect.poll(stored).toHaveProperty('state.outage.isDue', true);
+  // Alerting reads the status periodically.
+  offsetMs += 120_000;
   await write(30);
   await ageQueue(database, 600);
   for (const path of [
