@@ -27,7 +27,7 @@ const timesOf = (hour: number) =>
   Array.from({ length: 360 }, (_, step) => hour * HOUR_MS + step * 10_000);
 
 const database = await openTestDatabase();
-const clock = new FakeClock(START_MS);
+const clock = new FakeClock(START_MS - RAW_HOURS * HOUR_MS);
 const retention = {
   samples: { ageMsMax: RAW_HOURS * HOUR_MS },
   rollUps: { ageMsMax: 400 * 24 * HOUR_MS },
@@ -66,6 +66,7 @@ for (let week = weekOf(NOW_HOUR - 367 * 24); week <= weekOf(NOW_HOUR - RAW_HOURS
 }
 const seriesIds = Uint32Array.from(ids);
 for (let hour = NOW_HOUR - RAW_HOURS; hour < NOW_HOUR; hour++) {
+  await clock.advance(HOUR_MS);
   await ingest(
     store,
     database,
