@@ -24,6 +24,8 @@ export function slide(
 ): void {
   const { times } = window;
   let { begin, end } = window;
+  // Windows that do not overlap need only one pass.
+  if (end > begin && (times[end - 1] as number) <= startMs) begin = end;
   while (end < times.length && (times[end] as number) <= endMs) end += 1;
   while (begin < end && (times[begin] as number) <= startMs) begin += 1;
   window.begin = begin;

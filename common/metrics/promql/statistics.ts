@@ -1,12 +1,12 @@
 /** Statistics over `values[begin..end)`, which must not be empty. NaN is treated as in Prometheus. */
 type Values = ArrayLike<number>;
 
-/** Neumaier's compensated sum of each value divided by `divisor`. */
-export function sum(values: Values, begin = 0, end = values.length, divisor = 1): number {
+/** Neumaier's compensated sum. */
+export function sum(values: Values, begin = 0, end = values.length): number {
   let total = 0;
   let lost = 0;
   for (let index = begin; index < end; index++) {
-    const value = (values[index] as number) / divisor;
+    const value = values[index] as number;
     const next = total + value;
     lost += Math.abs(total) >= Math.abs(value) ? total - next + value : value - next + total;
     total = next;
@@ -16,8 +16,13 @@ export function sum(values: Values, begin = 0, end = values.length, divisor = 1)
 
 export function mean(values: Values, begin = 0, end = values.length): number {
   const total = sum(values, begin, end);
-  // The sum may overflow where the mean does not.
-  return Number.isFinite(total) ? total / (end - begin) : sum(values, begin, end, end - begin);
+  return Number.isFinite(total) ? total / (end - begin) : meanOfParts(values, begin, end);
+}
+
+/** The sum may overflow where the mean does not. */
+function meanOfParts(values: Values, begin: number, end: number): number {
+  const length = end - begin;
+  return sum(Array.from({ length }, (_, at) => (values[begin + at] as number) / length));
 }
 
 /** Welford's population variance. */

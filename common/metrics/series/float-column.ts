@@ -38,11 +38,7 @@ export function decodeFloats(reader: BitReader, values: Float64Array): void {
   }
   const power = POWERS[kind];
   if (power === undefined) throw new ChunkError(`unknown column type ${kind}`);
-  decodeIntegers(reader, values);
-  if (power === 1) return;
-  for (let index = 0; index < values.length; index++) {
-    values[index] = (values[index] as number) / power;
-  }
+  decodeIntegers(reader, values, power);
 }
 
 /** How many decimals the values have; undefined when some value has too many. */

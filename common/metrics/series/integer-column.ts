@@ -55,16 +55,17 @@ export function encodeIntegers(writer: BitWriter, column: Float64Array): void {
 
 /**
  * Fills `column`, which the caller must size.
+ * @param power divides each value, which saves a pass for decimals
  * @throws {ChunkError}
  */
-export function decodeIntegers(reader: BitReader, column: Float64Array): void {
+export function decodeIntegers(reader: BitReader, column: Float64Array, power = 1): void {
   const negative = reader.read(1) === 1;
   const size = reader.readVarint();
   const first = negative ? -size : size;
   const divisor = reader.readVarint();
-  column[0] = first;
+  column[0] = first / power;
   if (divisor === 0) {
-    column.fill(first);
+    column.fill(first / power);
     return;
   }
   const code = reader.read(ORDER_BITS);
@@ -81,7 +82,7 @@ export function decodeIntegers(reader: BitReader, column: Float64Array): void {
   let scaled = 0;
   for (let index = 1; index < length; index++) {
     scaled = (isSummed ? scaled : 0) + (column[index] as number);
-    column[index] = first + divisor * scaled;
+    column[index] = (first + divisor * scaled) / power;
   }
 }
 
