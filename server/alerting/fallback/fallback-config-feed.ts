@@ -9,6 +9,12 @@ import {
 
 /** Batches simultaneous changes. */
 const BATCH_DELAY_MS = 2_000;
+/**
+ * Without gossip, every node receives its zone's alerts. Pacing the rounds keeps a fleet-wide
+ * problem from occupying the server with them.
+ */
+const BYTES_PER_MS = 2_000;
+const PAUSE_MS_MAX = 300_000;
 
 interface Follower {
   readonly nodeId: string;
@@ -18,14 +24,14 @@ interface Follower {
 }
 
 /**
- * Pushes fallback configuration. One shared listener wakes only nodes whose configuration changed,
- * because few nodes are notifiers.
+ * Pushes fallback configuration. One shared listener wakes only nodes whose configuration changed.
  */
 export class FallbackConfigFeed {
   readonly #deps: FallbackConfigCacheDeps;
   readonly #cache: FallbackConfigCache;
   readonly #followers = new Set<Follower>();
   #listening: AbortController | undefined;
+  #pausedUntilMs = 0;
 
   constructor(deps: FallbackConfigCacheDeps) {
     this.#deps = deps;
@@ -37,7 +43,7 @@ export class FallbackConfigFeed {
     using mailbox = new Mailbox<FallbackConfig>(signal);
     const follower: Follower = { nodeId, send: (config) => mailbox.put('', config) };
     using _ = this.#enlist(follower);
-    hand(follower, await this.#cache.read(this.#deps.clock.nowMs()));
+    push(follower, await this.#cache.read(this.#deps.clock.nowMs()));
     for await (const config of mailbox) yield* config;
   }
 
@@ -58,6 +64,8 @@ export class FallbackConfigFeed {
   async #listen(signal: AbortSignal): Promise<void> {
     const { bus, clock } = this.#deps;
     for await (const _ of bus.follow(['alerts', 'zones', 'resync'], signal)) {
+      const pauseMs = this.#pausedUntilMs - clock.nowMs() - BATCH_DELAY_MS;
+      if (pauseMs > 0) await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
       const changedMs = clock.nowMs();
       do await new Promise<void>((resolve) => clock.after(BATCH_DELAY_MS, resolve));
       while (!signal.aborted && !(await this.#renew(changedMs)));
@@ -69,7 +77,9 @@ export class FallbackConfigFeed {
     try {
       const configOf = await this.#cache.read(changedMs);
       // New subscribers receive this configuration or a later one.
-      for (const one of this.#followers) if (one.text !== undefined) hand(one, configOf);
+      let sentBytes = 0;
+      for (const one of this.#followers) if (one.text !== undefined) sentBytes += push(one, configOf);
+      this.#pausedUntilMs = this.#deps.clock.nowMs() + Math.min(PAUSE_MS_MAX, sentBytes / BYTES_PER_MS);
       return true;
     } catch (error) {
       this.#deps.log.warn('failed to read the fallback configuration', {
@@ -80,8 +90,11 @@ export class FallbackConfigFeed {
   }
 }
 
-function hand(follower: Follower, configOf: FallbackConfigOf): void {
+/** @returns about how many bytes were sent */
+function push(follower: Follower, configOf: FallbackConfigOf): number {
   const { config, text } = configOf(follower.nodeId);
-  if (text !== follower.text) follower.send(config);
+  const isChanged = text !== follower.text;
+  if (isChanged) follower.send(config);
   follower.text = text;
+  return isChanged ? text.length : 0;
 }

@@ -11,7 +11,7 @@ const RETRY_MS = 1_000;
  */
 function subscribe(link: ServerLink): void {
   const ignore = () => undefined;
-  const self = { mayRelay: true, addresses: [] };
+  const self = { mayRelay: false, addresses: [], isLone: true };
   link.desired(ignore);
   link.requests(ignore);
   link.enforcement(ignore);
