@@ -5,9 +5,10 @@ import type { Database } from '@/server/db/database';
 
 /** All pack dashboards by ID. The latest reported version wins. */
 export async function readPackDashboards(database: Database): Promise<readonly ShownDashboard[]> {
+  // The cast is outside, so that only one node's copy of each dashboard is converted.
   const { rows } = await database.query<{ json: string }>(
-    `SELECT (SELECT json::text FROM "NodeDocument" one
-       WHERE one.kind = 'dashboard' AND one.key = known.key ORDER BY at DESC LIMIT 1) AS json
+    `SELECT (SELECT json FROM "NodeDocument" one
+       WHERE one.kind = 'dashboard' AND one.key = known.key ORDER BY at DESC LIMIT 1)::text AS json
      FROM (SELECT DISTINCT key FROM "NodeDocument"
        WHERE kind = 'dashboard' AND key <> '${ALL_KEYS}') known
      ORDER BY known.key COLLATE "C"`,
