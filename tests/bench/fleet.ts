@@ -105,8 +105,7 @@ async function startServers(work: string, environment): Promise<BenchServer[]> {
   const servers = [await startBenchServer(join(work, '0'), { environment, flags })];
   while (servers.length < Number(values.servers)) {
     const directory = join(work, String(servers.length));
-    for (const name of ['keys', 'session.secret'])
-      cpSync(join(work, '0', 'server', name), join(directory, 'server', name), { recursive: true });
+    cpSync(join(work, '0', 'server/keys'), join(directory, 'server/keys'), { recursive: true });
     servers.push(await startBenchServer(directory, { environment }));
   }
   return servers;
