@@ -25,7 +25,7 @@ import { openDatabase } from '@/server/db/open-database';
 import { createSampleStore } from '@/server/metrics/storage/sample-store';
 import { VictoriaSampleStore } from '@/server/metrics/victoria/victoria-sample-store';
 import { QuietLog } from '../support/quiet-log';
-import { TestVictoria } from '../support/test-victoria';
+import { ageQueue, TestVictoria } from '../support/test-victoria';
 import { startBenchPostgres } from './bench-postgres';
 import { type BenchServer, startBenchServer } from './bench-server';
 import { firstAccount } from './first-account';
@@ -118,6 +118,8 @@ async function openStore(deps, victoria: TestVictoria | undefined) {
     return store;
   }
   const store = new VictoriaSampleStore(victoria.config, deps);
+  // The last rows of a stopped server are sent by another only after a delay.
+  await ageQueue(deps.database, 60);
   await store.send();
   await victoria.flush();
   return store;

@@ -78,8 +78,10 @@ export class FallbackConfigFeed {
       const configOf = await this.#cache.read(changedMs);
       // New subscribers receive this configuration or a later one.
       let sentBytes = 0;
-      for (const one of this.#followers) if (one.text !== undefined) sentBytes += push(one, configOf);
-      this.#pausedUntilMs = this.#deps.clock.nowMs() + Math.min(PAUSE_MS_MAX, sentBytes / BYTES_PER_MS);
+      for (const one of this.#followers)
+        if (one.text !== undefined) sentBytes += push(one, configOf);
+      this.#pausedUntilMs =
+        this.#deps.clock.nowMs() + Math.min(PAUSE_MS_MAX, sentBytes / BYTES_PER_MS);
       return true;
     } catch (error) {
       this.#deps.log.warn('failed to read the fallback configuration', {
