@@ -1,4 +1,4 @@
-import { ExecPermission } from '@/app/_components/exec-permission';
+import { MissingPermission } from '@/app/_components/missing-permission';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
 import { FleetTabs } from '../nodes/_components/fleet-tabs';
@@ -26,7 +26,7 @@ export default async function ExecPage({ searchParams }: PageProps<'/exec'>) {
           <RecentRuns />
         </>
       ) : (
-        <ExecPermission user={user} />
+        <MissingPermission user={user} grant="exec" />
       )}
     </>
   );

@@ -1,4 +1,4 @@
-import { ExecPermission } from '@/app/_components/exec-permission';
+import { MissingPermission } from '@/app/_components/missing-permission';
 import { requireUser } from '@/app/_lib/current-user';
 import { findNode } from '../find-node';
 import { NodeLogs } from './_components/node-logs';
@@ -13,7 +13,8 @@ export default async function NodeLogsPage({
   const user = await requireUser(`/nodes/${nodeId}/logs`);
   const { role, grants } = user;
   const node = await findNode(nodeId);
-  if (role === 'viewer' || !grants.includes('exec')) return <ExecPermission user={user} />;
+  if (role === 'viewer' || !grants.includes('exec'))
+    return <MissingPermission user={user} grant="exec" />;
   const { source = '', search = '', check = '' } = await searchParams;
   return (
     <NodeLogs
