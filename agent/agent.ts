@@ -32,6 +32,7 @@ import { clusterFacts } from './monitoring/expression/cluster-facts';
 import { createMachineFacts } from './monitoring/expression/machine-facts';
 import { Watches } from './monitoring/watches';
 import type { Packs } from './packs/pack-store';
+import { Patching } from './patching/patching';
 import type { AgentEvents } from './platform/agent-events';
 import { createReporter } from './reporting/create-reporter';
 import { EvidenceReporter } from './reporting/evidence-reporter';
@@ -41,6 +42,7 @@ import type { AgentDeps } from './runtime/agent-deps';
 import { isHostShuttingDown } from './runtime/host-shutdown';
 import { Monitoring } from './runtime/monitoring';
 import { ClusterUplink } from './uplink/cluster-uplink';
+import { machineIds } from './uplink/enrol/machine-ids';
 import { readServerFile } from './uplink/server-file';
 
 /** The agent of one host: runs collectors, reports their results and serves requests. */
@@ -57,6 +59,8 @@ export class Agent {
   readonly keyValues: KeyValues;
   /** Optional parts, such as the DNS server. */
   readonly modules: Modules;
+  /** This host's part in patch runs. */
+  readonly patching: Patching;
   /** Log alerts and what must be running. */
   readonly watches: Watches;
   readonly #runner: CollectorRunner;
@@ -94,6 +98,12 @@ export class Agent {
     this.collectorOutages = new CollectorOutages({ memory, runner: this.#runner });
     this.#bus.on('collectorRan', (name) => this.collectorOutages.note(name));
     this.groups = openNodeGroups({ clock, log, dataDirectory: config.dataDirectory });
+    this.patching = new Patching(deps, {
+      runner: this.#runner,
+      bootId: () => machineIds(host).bootId,
+      monitoring: () => this.monitoring,
+      cluster: () => this.cluster,
+    });
     this.cluster = this.#createCluster();
     this.keyValues = new KeyValues(deps, this.cluster);
     const { dataDirectory, gossip: choice } = config;
@@ -244,7 +254,7 @@ export class Agent {
   #createCluster(): Cluster {
     return createCluster(this.#deps, {
       name: () => this.name,
-      groups: this.groups,
+      groups: { all: () => [...this.patching.gossipGroups(), ...this.groups.all()] },
       bus: this.#bus,
       checks: () => this.monitoring.checks.reports(),
       roles: () => this.monitoring.roles.descriptors(),
@@ -268,6 +278,7 @@ export class Agent {
       ...{ clock, random, log, config, cluster, keyValues, peers },
       bus: this.#bus,
       packStore: this.#deps.packStore,
+      patch: (task) => this.patching.perform(task),
       serverKeys: () => readServerFile(config.dataDirectory)?.keys ?? [],
       searchPath: variables.PATH ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
     });
@@ -369,6 +380,8 @@ export class Agent {
         ...answerers,
         exec: ({ call }) => this.modules.execute('server', call),
         modules: () => this.modules.describe(),
+        'patch-status': ({ verify }) => this.patching.status(verify),
+        'sync-generators': (request) => this.patching.syncGenerators(request),
       },
     });
   }

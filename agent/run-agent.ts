@@ -125,7 +125,7 @@ async function live(
   const places = { directory: pushedDirectory(dataDirectory), packs };
   const parts = { config, log, packs: await packs.open(), identity, gossip, places };
   const store = openSampleStore(config, { clock: systemClock, log: log.part('store') });
-  const { agent, uplink } = await createAgent({ ...parts, store });
+  const { agent, uplink } = await createAgent({ ...parts, store, configPath: sources.configPath });
   const pushed = new PushedPacks({
     clock: systemClock,
     log: log.part('packs'),
@@ -206,6 +206,7 @@ async function startHttpPort({ http: choice }: AgentConfig, log: Log, api: Local
 
 interface AgentParts {
   readonly config: AgentConfig;
+  readonly configPath: string;
   readonly log: Log;
   readonly packs: Packs;
   readonly identity: Identity;
@@ -215,7 +216,7 @@ interface AgentParts {
 }
 
 async function createAgent({ places, ...parts }: AgentParts) {
-  const { config, log, packs, identity, gossip, store } = parts;
+  const { config, configPath, log, packs, identity, gossip, store } = parts;
   const clock = systemClock;
   const random = systemRandom();
   const host = createSystemHost(clock, config.plugins.privileged);
@@ -242,6 +243,7 @@ async function createAgent({ places, ...parts }: AgentParts) {
     host,
     log,
     config,
+    configPath,
     version,
     uplink,
     packs,

@@ -20,10 +20,11 @@ const MAY_IMPORT_TYPE: Record<string, string> = {
 /** A topic imports only from those before it. `.` stands for the root files, which wire them. */
 const TOPIC_ORDER: Record<string, string> = {
   agent:
-    'platform config collectors packs cluster uplink metrics monitoring compliance runtime alerting reporting preview replay api . cli',
+    'platform config collectors packs cluster uplink metrics monitoring compliance runtime patching alerting reporting preview replay api . cli',
   server:
-    'db platform access fleet metrics monitoring compliance packs alerting history ingest api . cli',
-  common: 'base expression metrics fleet monitoring compliance alerting packs admin protocol node',
+    'db platform access fleet metrics monitoring compliance packs patching alerting history ingest api . cli',
+  common:
+    'base expression metrics fleet monitoring compliance alerting packs patching admin protocol node',
 };
 
 /** Versions come from the package itself. */

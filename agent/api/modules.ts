@@ -13,6 +13,7 @@ import type { Random } from '@/common/base/random';
 import { execCall, type JobStatus, jobWithoutOutput } from '@/common/fleet/exec';
 import type { NodeModules } from '@/common/fleet/exec-view';
 import type { ModuleStatus } from '@/common/fleet/module-status';
+import type { PatchTask } from '@/common/fleet/patch';
 
 export interface ModuleDeps {
   readonly clock: Clock;
@@ -28,6 +29,7 @@ export interface ModuleDeps {
   readonly searchPath: string;
   /** Fingerprints of the keys of this node's server. */
   serverKeys(): readonly string[];
+  patch?(task: PatchTask): Promise<void>;
 }
 
 interface ModuleDefinition {
@@ -40,8 +42,10 @@ interface ModuleDefinition {
 const MODULES = {
   exec: {
     setting: 'exec.allow, logs.units or logs.files',
-    isEnabled: ({ exec, logs }) =>
-      [exec.allow, exec.masterKeyFile, logs.units, logs.files].some(({ length }) => length > 0),
+    isEnabled: ({ exec, logs, updates }) =>
+      [exec.allow, exec.masterKeyFile, logs.units, logs.files, updates.allow].some(
+        ({ length }) => length > 0,
+      ),
     start: async (deps) => new (await import('@/agent/cluster/exec/exec-module')).ExecModule(deps),
   },
   raft: {

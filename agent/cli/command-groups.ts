@@ -68,6 +68,10 @@ export const COMMAND_GROUPS: Readonly<Record<string, CommandGroup>> = {
     summary: 'Configure, test and deploy packs.',
     examples: ['packs show linux', 'packs parameters set linux disk_warning 80'],
   },
+  patch: {
+    summary: 'List and install updates. On the server, also start patch runs.',
+    examples: ['patch list --json', 'patch run web --security'],
+  },
   raft: {
     summary: 'Manage leader election and locks.',
     examples: ['raft bootstrap web-1 web-2 db-1', 'raft state'],

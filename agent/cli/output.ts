@@ -13,6 +13,8 @@ export interface Output {
   line(text?: string): void;
   /** Writes the text unchanged. */
   write(text: string): void;
+  /** Writes another program's output unchanged to standard error. */
+  log(text: string): void;
   json(value: unknown): void;
   table(table: TableData): Promise<void>;
   /** Shows a progress line that the next one overwrites. Terminals only. */
@@ -48,6 +50,7 @@ export function createOutput(
     width: stdout.isTTY === true ? stdout.columns : Number.POSITIVE_INFINITY,
     isTerminal: stdout.isTTY === true,
     write: (text) => void stdout.write(text),
+    log: (text) => void stderr.write(text),
     line: (text = '') => print(`${terminalText(text)}\n`),
     json: (value) => print(`${terminalJson(value)}\n`),
     async table(table) {

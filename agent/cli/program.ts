@@ -77,9 +77,13 @@ const SERVER_PACKS = [
   'secrets',
 ];
 
+/** Patch commands that act on the fleet. */
+const SERVER_PATCH = ['pending', 'run', 'runs', 'show', 'cancel', 'resume', 'retry', 'release'];
+
 /** The arguments for the server program; undefined for agent commands. */
 function wordsForServer([first = '', ...rest]: readonly string[]): readonly string[] | undefined {
   if (first === 'server') return rest;
+  if (first === 'patch' && SERVER_PATCH.includes(rest[0] ?? '')) return [first, ...rest];
   const isScoped = rest.some((word) => word === '--scope' || word.startsWith('--scope='));
   const isForServer = SERVER_PACKS.includes(rest[0] ?? '') || isScoped;
   return first === 'packs' && isForServer ? [first, ...rest] : undefined;

@@ -27,6 +27,8 @@ export interface CompiledRules {
   readonly rules: readonly CompiledRule[];
   /** The collectors that it reads from. */
   readonly collectors: ReadonlySet<string>;
+  /** Set for a generator whose result changes when a member drains. */
+  readonly listsMembers?: boolean;
 }
 
 export interface CompiledRule {

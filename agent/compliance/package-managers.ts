@@ -101,7 +101,7 @@ function aptFiles(
   ];
 }
 
-const MANAGERS: readonly PackageManager[] = [
+export const MANAGERS: readonly PackageManager[] = [
   {
     name: 'apt',
     sign: '/usr/bin/apt-get',

@@ -116,6 +116,12 @@ const plugins = z.strictObject({
     .describe('Programs that run outside the systemd sandbox, as checks name them. * means all.'),
 });
 
+const updates = z.strictObject({
+  allow: listOf('actions: install or reboot', (item) => ['install', 'reboot'].includes(item))
+    .default([])
+    .describe('What patch runs may do: install updates of installed packages, reboot, or both.'),
+});
+
 const raft = z.strictObject({
   enabled: yesOrNo.default(false).describe('Allow this node to take locks and to become a voter.'),
 });
@@ -133,7 +139,7 @@ const packSync = z.strictObject({
     .describe("Public key that signs global packs. Default: the zone's master key."),
 });
 
-const SECTIONS = { dns, websocket, nagios, exec, logs, plugins, raft, packSync };
+const SECTIONS = { dns, websocket, nagios, exec, logs, plugins, updates, raft, packSync };
 
 /** Sections of the optional modules. Only the configuration file sets them. */
 export const moduleSettings = {
@@ -143,6 +149,7 @@ export const moduleSettings = {
   exec: exec.optional().describe('Remote execution.'),
   logs: logs.optional().describe('Logs that may be read on demand and by log alerts.'),
   plugins: plugins.optional().describe('Check plugins and metric programs.'),
+  updates: updates.optional().describe('Patch runs.'),
   raft: raft.optional().describe('Leader election and locks.'),
   packSync: packSync.optional().describe('Pack distribution without a server.'),
 };

@@ -24,6 +24,8 @@ export interface AgentDeps {
   readonly host: Host;
   readonly log: Log;
   readonly config: AgentConfig;
+  /** The configuration file, which may not exist. */
+  readonly configPath?: string | undefined;
   readonly version: string;
   readonly uplink: Uplink;
   readonly packs: Packs;

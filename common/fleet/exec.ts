@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 import { memberId } from './member';
+import { patchTask } from './patch';
 
 export const EXEC_LIMITS = {
   targets: 1_000,
@@ -14,6 +15,9 @@ export const EXEC_LIMITS = {
   validMs: 120_000,
   logLines: 2_000,
 } as const;
+
+/** The exit code of a task that should be requested again later; EX_TEMPFAIL. */
+export const EXIT_BUSY = 75;
 
 /** No control characters: the command is written to audit logs and terminals. */
 const word = z
@@ -41,7 +45,7 @@ export const logTask = z.strictObject({
   search: word.max(200),
 });
 
-export const execTask = z.discriminatedUnion('kind', [commandTask, logTask]);
+export const execTask = z.discriminatedUnion('kind', [commandTask, logTask, patchTask]);
 export type ExecTask = z.infer<typeof execTask>;
 export type LogTask = z.infer<typeof logTask>;
 

@@ -82,6 +82,19 @@ export const HOST_PERMISSIONS = {
       },
     ],
   },
+  updates: {
+    label: 'Install updates',
+    hint: "Patch runs may update installed packages from the host's repositories, and reboot it.",
+    file: 'config',
+    lists: [
+      {
+        key: 'updates.allow',
+        option: 'updateAction',
+        help: 'Action of patch runs: install or reboot.',
+        all: ['install', 'reboot'],
+      },
+    ],
+  },
 } as const satisfies Record<string, PermissionDefinition>;
 
 export type HostPermission = keyof typeof HOST_PERMISSIONS;

@@ -4,6 +4,7 @@ import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 import { execCall } from '@/common/fleet/exec';
 import { KV_LIMITS, kvDeletion, kvKey, kvWrite } from '@/common/fleet/kv';
+import { ignoredNames } from '@/common/fleet/patch';
 import { storedQuery } from '@/common/metrics/stored-samples';
 import { CHECK_OUTPUT_LENGTH, itemName } from '@/common/monitoring/check';
 import { PROBES_PER_REQUEST, probe } from '@/common/monitoring/probe';
@@ -85,6 +86,15 @@ export const agentRequest = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('probe'), probes: z.array(probe).max(PROBES_PER_REQUEST) }),
   /** A `JobStatus`. The node verifies the request's signature and applies its own allowlist. */
   z.strictObject({ ask: z.literal('exec'), call: execCall }),
+  /** A `PatchStatus`. With `verify`, the node also compares its health with that before its turn. */
+  z.strictObject({ ask: z.literal('patch-status'), verify: ignoredNames.optional() }),
+  /** Runs the generators that list members. Returns what they still wait for, or an empty string. */
+  z.strictObject({
+    ask: z.literal('sync-generators'),
+    nodeId: name,
+    isDraining: z.boolean(),
+    ignore: ignoredNames,
+  }),
   /** `NodeModules`. */
   z.strictObject({ ask: z.literal('modules') }),
   /** Null. The next report carries the status of every collector. */

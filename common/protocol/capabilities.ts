@@ -8,6 +8,7 @@ export const CAPABILITIES = {
   monitors: 'monitors',
   'probe-definitions': 'TLS monitors, authentication and other monitor options',
   exec: 'remote commands and logs',
+  patching: 'patch runs',
   modules: 'modules',
   'check-items': 'check items',
   watches: 'log alerts and "must be running" checks',
@@ -28,6 +29,8 @@ export const REQUEST_CAPABILITIES: Partial<Record<AgentRequest['ask'], Capabilit
   'forget-item': 'check-items',
   'fix-rule': 'fix-rule',
   exec: 'exec',
+  'patch-status': 'patching',
+  'sync-generators': 'patching',
   modules: 'modules',
 };
 

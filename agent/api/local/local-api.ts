@@ -7,6 +7,7 @@ import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
 import { defineRole, removeRole } from '@/agent/monitoring/roles/define-role';
 import type { PackLocation } from '@/agent/packs/pack-locations';
 import type { PackStore, Packs } from '@/agent/packs/pack-store';
+import type { Patching } from '@/agent/patching/patching';
 import { AppError } from '@/common/base/errors';
 import { createLanguage } from '@/common/expression/function-table';
 import { GROUP_NAME_FORM, isGroupName } from '@/common/expression/group-set/group-set';
@@ -25,6 +26,7 @@ export interface LocalApiParts {
     readonly cluster: Cluster;
     readonly reactions: Reactions;
     readonly modules: Modules;
+    readonly patching: Pick<Patching, 'end'>;
     info(): AgentInfo;
     changeKey(): void;
   };
@@ -93,6 +95,7 @@ export function createLocalApi(parts: LocalApiParts) {
     configPath: () => parts.configPath,
     modules: () => agent.modules,
     changeKey: () => agent.changeKey(),
+    endPatchTurn: () => agent.patching.end(),
     metrics,
     askAlerts,
     stop,

@@ -46,13 +46,14 @@ const LIMITS_MS: { readonly [One in Ask]?: number } = {
   'explain-draft': 15_000,
   'enforce-rules': 45_000,
   'fix-rule': 45_000,
+  'sync-generators': 15_000,
 };
 const MESSAGE_LENGTH = 2_048;
 
 /** Requests that carry user-written content instead of this node's definitions. */
 const USER_CONTENT_REQUESTS: readonly Ask[] = [
   ...(['evaluate', 'complete', 'preview-packs', 'explain-draft', 'probe'] as const),
-  ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec'] as const),
+  ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec', 'patch-status'] as const),
 ];
 /** Requests with side effects, which are logged locally. */
 const MUTATING_REQUESTS: readonly Ask[] = [

@@ -1,10 +1,11 @@
 import { isIP } from 'node:net';
 import ipaddr from 'ipaddr.js';
+import { withoutDraining } from '@/common/fleet/patch';
 import type { CatalogNode } from './service-catalog';
 
 export interface NameEntry {
   /** Healthy nodes only. A name without any exists and has no records. */
-  readonly nodes: Set<CatalogNode>;
+  nodes: Set<CatalogNode>;
   /** Port of its SRV records. `gossip` stands for each node's gossip port. */
   port: number | 'gossip' | undefined;
 }
@@ -23,6 +24,8 @@ export class NameTable {
       this.#addNames(node, ports);
       if (node.isUp) this.#addPointers(node);
     }
+    for (const entry of this.names.values())
+      entry.nodes = new Set(withoutDraining([...entry.nodes], ({ member }) => member.groups));
   }
 
   #addNames(node: CatalogNode, ports: ReadonlyMap<string, number>): void {

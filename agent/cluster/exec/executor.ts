@@ -6,6 +6,7 @@ import { parseJson } from '@/common/base/json';
 import type { Log } from '@/common/base/log';
 import {
   EXEC_LIMITS,
+  EXIT_BUSY,
   type ExecRequest,
   type ExecTask,
   execCall,
@@ -16,6 +17,7 @@ import {
   type SignedExecRequest,
 } from '@/common/fleet/exec';
 import { isCommandAllowed } from '@/common/fleet/exec-allowlist';
+import type { PatchTask } from '@/common/fleet/patch';
 import { fingerprintOf, isSignedBy } from '@/common/node/ed25519';
 import { appendAudit } from './audit-file';
 import { CommandRunner } from './command-runner';
@@ -30,10 +32,14 @@ export interface ExecutorDeps extends ProcessContext {
   readonly nodeId: string;
   /** Fingerprints of the keys whose requests are accepted. */
   trustedKeys(): readonly string[];
+  /** Performs a step of a patch run, which checks its own permission. @throws {AppError} */
+  patch?(task: PatchTask): Promise<void>;
 }
 
 /** The caller on the agent's own socket. It may read allowed logs without a trusted signature. */
 export const LOCAL_CALLER = 'local';
+
+const SERVER_CALLER = 'server';
 
 const RUNNING_MAX = 4;
 const JOBS_MAX = 32;
@@ -110,6 +116,8 @@ export class Executor {
     if (!isLocalRead && !trustedKeys().includes(key)) {
       throw refusal("The request is not signed by this node's zone master key or server.");
     }
+    if (request.task.kind === 'patch' && caller !== SERVER_CALLER)
+      throw refusal('Only the server coordinates patch runs.');
     if (request.node !== nodeId) throw refusal('The request is for another node.');
     const leftMs = request.expiresMs - clock.wallMs();
     if (leftMs <= 0 || leftMs > EXEC_LIMITS.validMs + CLOCK_SKEW_MS_MAX) {
@@ -147,7 +155,7 @@ export class Executor {
       .catch(
         (error): JobOutcome => ({
           state: 'failed',
-          exitCode: null,
+          exitCode: AppError.is(error) && error.code === 'BUSY' ? EXIT_BUSY : null,
           reason: messageOf(error).slice(0, 1_024),
         }),
       )
@@ -174,6 +182,11 @@ export class Executor {
 
   async #run({ id, task, timeoutMs }: ExecRequest, job: ExecJob): Promise<JobOutcome> {
     if (task.kind === 'command') return this.#commands.run({ id, timeoutMs, ...task }, job);
+    if (task.kind === 'patch') {
+      if (this.#deps.patch === undefined) throw refusal('Unsupported request.');
+      await this.#deps.patch(task);
+      return { state: 'ok', exitCode: 0, reason: '' };
+    }
     const cancel = () => job.abort('cancelled');
     const { signal } = this.#stopped;
     signal.addEventListener('abort', cancel);

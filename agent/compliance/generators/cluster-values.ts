@@ -10,6 +10,7 @@ import type { Language } from '@/common/expression/parser';
 import type { Scope } from '@/common/expression/scope';
 import { Missing, type Value } from '@/common/expression/values';
 import type { MemberView } from '@/common/fleet/member';
+import { withoutDraining } from '@/common/fleet/patch';
 
 /** The cluster as this agent knows it. */
 export interface KnownNodes {
@@ -44,7 +45,7 @@ export function generatorLanguage(expressions: Language, { members }: KnownNodes
   const okNodes = defineFunction({
     name: 'ok_nodes',
     group: 'gossip',
-    summary: 'Available nodes in a stable order.',
+    summary: 'Available nodes in a stable order, without those that a patch run has drained.',
     parameters: [
       { name: 'group', kind: 'text', default: '', help: 'Filter by group.' },
       {
@@ -70,7 +71,8 @@ export function generatorLanguage(expressions: Language, { members }: KnownNodes
           `no node ${group === '' ? '' : `in group ${group} `}is available.`,
         );
       }
-      return sorted(found).map((member) => fromJson(originalNode(member)));
+      const serving = withoutDraining(found, ({ metadata }) => metadata.groups);
+      return sorted(serving).map((member) => fromJson(originalNode(member)));
     },
   });
   const names = [okNodes.name, 'gossip_get_alive_nodes'];

@@ -48,6 +48,7 @@ export function compileGenerator(
     definition: { summary, condition: read.if, mode, intervalMs, rules: [] },
     condition,
     collectors: new Set(collectorsOf(condition.tree)),
+    listsMembers: /\b(?:ok_nodes|gossip_get_alive_nodes)\b|opsbro::draining/.test(text),
     rules: [
       {
         definition: { name, why: '' },

@@ -86,6 +86,12 @@ export class Roles {
     this.#lookAfter(SETTLE_MS);
   }
 
+  /** Evaluates every role now. */
+  async evaluate(): Promise<void> {
+    const reports = this.#entries.size === 0 ? [] : this.#deps.checks();
+    for (const entry of this.#entries.values()) await this.#lookAt(entry, reports);
+  }
+
   stop(): void {
     this.#stopped = true;
     this.#cancel?.();
@@ -146,8 +152,7 @@ export class Roles {
 
   async #lookAtAll(): Promise<void> {
     this.#isLooking = true;
-    const reports = this.#entries.size === 0 ? [] : this.#deps.checks();
-    for (const entry of this.#entries.values()) await this.#lookAt(entry, reports);
+    await this.evaluate();
     this.#isLooking = false;
     this.#lookAfter(LOOK_EVERY_MS);
   }

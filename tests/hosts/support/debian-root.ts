@@ -8,9 +8,17 @@ import { must } from './run';
 /**
  * The init system, or a variant of systemd: `ssh` and `postgres` add that server and sudo,
  * `stock` has wget instead of curl, like a standard Debian installation, and `services` is a web
- * and database server.
+ * and database server. `balancer` has HAProxy.
  */
-export type RootKind = 'systemd' | 'init' | 'openrc' | 'ssh' | 'postgres' | 'stock' | 'services';
+export type RootKind =
+  | 'systemd'
+  | 'init'
+  | 'openrc'
+  | 'ssh'
+  | 'postgres'
+  | 'stock'
+  | 'services'
+  | 'balancer';
 
 const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
 const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps'];
@@ -22,6 +30,7 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
     ...['dbus', 'cron', 'logrotate', 'nginx', 'redis-server', 'openssh-server'],
     ...['iputils-ping', 'nftables', 'monitoring-plugins-basic'],
   ],
+  balancer: ['dbus', 'haproxy'],
   // A final minus removes a package.
   stock: ['wget', 'curl-'],
   init: ['sysvinit-core'],
@@ -32,6 +41,7 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
   ssh: 'systemd',
   postgres: 'systemd',
   services: 'postgres',
+  balancer: 'systemd',
   stock: 'systemd',
   openrc: 'init',
 };

@@ -29,6 +29,8 @@ export interface TestHost extends AsyncDisposable {
   sh(script: string): Promise<Ran>;
   /** Reboots through init and waits until the host is up. */
   reboot(): Promise<void>;
+  /** Waits until the host reboots by itself, then boots it unless it is to stay down. */
+  followReboot(options?: { readonly staysDown: boolean }): Promise<void>;
   /** Disconnects the host, whose kernel would still respond, and kills every process. */
   powerOff(): Promise<void>;
   powerOn(): Promise<void>;
@@ -79,8 +81,15 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
     container = boot(cgroup.enter, flags);
     await booted(kind, sh);
   };
+  const followReboot: TestHost['followReboot'] = async (options) => {
+    await ended(container);
+    if (container.exitCode !== BOOT_AGAIN) throw new Error(`${name} did not boot anew`);
+    if (options?.staysDown) await must('ip', 'link', 'set', namespace, 'down');
+    else await powerOn();
+  };
   await booted(kind, sh);
   return {
+    followReboot,
     name,
     address,
     root,
@@ -94,9 +103,7 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
     files: () => listFiles(root),
     async reboot() {
       await sh('(sleep 0.2; reboot) >/dev/null 2>&1 &');
-      await ended(container);
-      if (container.exitCode !== BOOT_AGAIN) throw new Error(`${name} did not boot anew`);
-      await powerOn();
+      await followReboot();
     },
     async [Symbol.asyncDispose]() {
       await end(container);
@@ -170,6 +177,7 @@ const UP: Record<RootKind, string> = {
   stock: SYSTEMD_UP,
   postgres: SYSTEMD_UP,
   services: SYSTEMD_UP,
+  balancer: SYSTEMD_UP,
   ssh: 'systemctl is-active ssh',
   init: 'runlevel | grep -q " [2-5]$"',
   openrc: '[ "$(cat /run/openrc/softlevel)" = default ] && runlevel | grep -q " [2-5]$"',

@@ -3,6 +3,14 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { must } from './run';
 
+interface PackageParts {
+  /** Further control fields, each ending with a newline. */
+  readonly control?: string;
+  readonly postinst?: string;
+  /** The content of `/etc/NAME.conf`. */
+  readonly conffile?: string;
+}
+
 /** A repository of Debian packages in a folder, signed with a key of its own. */
 export class PackageArchive {
   readonly #folder: string;
@@ -29,12 +37,22 @@ export class PackageArchive {
     return this.#gpg('--armor', '--export', 'site');
   }
 
-  /** Builds an empty package and adds it to the index. */
-  async publish(name: string, version: string): Promise<void> {
+  /** Builds a package, empty by default, and adds it to the index. */
+  async publish(name: string, version: string, parts: PackageParts = {}): Promise<void> {
     const draft = join(this.#home, 'draft');
+    rmSync(draft, { recursive: true, force: true });
     mkdirSync(join(draft, 'DEBIAN'), { recursive: true });
     const control = `Package: ${name}\nVersion: ${version}\nArchitecture: all\nMaintainer: a <a@example.org>\nDescription: none\n`;
-    writeFileSync(join(draft, 'DEBIAN/control'), control);
+    writeFileSync(join(draft, 'DEBIAN/control'), control + (parts.control ?? ''));
+    if (parts.postinst !== undefined)
+      writeFileSync(join(draft, 'DEBIAN/postinst'), `#!/bin/sh -e\n${parts.postinst}\n`, {
+        mode: 0o755,
+      });
+    if (parts.conffile !== undefined) {
+      mkdirSync(join(draft, 'etc'));
+      writeFileSync(join(draft, `etc/${name}.conf`), parts.conffile);
+      writeFileSync(join(draft, 'DEBIAN/conffiles'), `/etc/${name}.conf\n`);
+    }
     const file = join(this.#folder, `${name}_${version}_all.deb`);
     await must('dpkg-deb', '--build', '--root-owner-group', draft, file);
     await this.#index();

@@ -1,0 +1,28 @@
+import { formatPlural } from '@/common/base/format';
+import { defineCommand } from '../../define-command';
+import { jsonOption } from '../../json-option';
+import { readPendingUpdates } from '../../pending-updates';
+
+export default defineCommand({
+  path: 'patch list',
+  summary: "List this host's pending updates according to its package lists.",
+  options: { json: jsonOption },
+  arguments: {},
+  async run(given) {
+    const { out, options } = given;
+    const { updates, warnings } = await readPendingUpdates(given);
+    for (const warning of warnings) out.error(warning);
+    if (options.json) out.json(updates);
+    else if (updates.length === 0) out.line('No pending updates.');
+    else {
+      await out.table({
+        columns: ['package', 'installed', 'candidate', 'type'].map((title) => ({ title })),
+        rows: updates.map(({ name, installed, candidate, security }) => {
+          return [name, installed, candidate, security ? 'security' : ''];
+        }),
+      });
+      out.line(`${formatPlural(updates.length, 'update')} pending.`);
+    }
+    return warnings.length > 0 ? 1 : 0;
+  },
+});

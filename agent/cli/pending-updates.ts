@@ -1,0 +1,50 @@
+import { z } from 'zod';
+import { AppError } from '@/common/base/errors';
+import type { CommandTools, CommonOptions } from './define-command';
+import { runCollectorLocally } from './run-collector';
+
+const facts = z.object({
+  updates: z
+    .array(
+      z.object({
+        name: z.string(),
+        installed: z.string(),
+        candidate: z.string(),
+        security: z.boolean(),
+      }),
+    )
+    .optional(),
+  truncated: z.boolean().optional(),
+  incomplete: z.boolean().optional(),
+  left_out: z.array(z.string()).default([]),
+});
+
+export interface PendingUpdates {
+  readonly updates: NonNullable<z.infer<typeof facts>['updates']>;
+  /** Why the list may be incomplete. */
+  readonly warnings: readonly string[];
+}
+
+/**
+ * The updates that the agent reports to the server, read without a running agent.
+ * @throws {AppError} CONFLICT if they are unknown
+ */
+export async function readPendingUpdates(
+  given: CommandTools & { readonly options: CommonOptions },
+): Promise<PendingUpdates> {
+  const { data, reason, fix } = await runCollectorLocally('package_updates', given);
+  const found = facts.safeParse(data?.facts).data;
+  if (found?.updates === undefined) {
+    const cause = found?.left_out.join('; ') || reason || 'unsupported package manager';
+    throw new AppError('CONFLICT', `Cannot list updates: ${cause}. ${fix ?? ''}`.trim());
+  }
+  return {
+    updates: found.updates,
+    warnings: [
+      ...(found.incomplete
+        ? [`Some package lists are unreadable: ${found.left_out.join('; ')}`]
+        : []),
+      ...(found.truncated ? ['The list of updates exceeds the size limit.'] : []),
+    ],
+  };
+}

@@ -1,0 +1,25 @@
+import type { AgentConfig } from '@/agent/config/config';
+import { messageOf } from '@/common/base/errors';
+import type { PatchStatus } from '@/common/fleet/patch';
+import { findUpdateManager } from './update-managers';
+
+/** Why this host refuses each action of a patch run; empty where it is allowed. */
+export function hostRefusals(config: AgentConfig): PatchStatus['refusals'] {
+  const allow = (what: string, permission: string) =>
+    `This host does not allow ${what}. Run "opsbro agent allow ${permission}" on it.`;
+  const { allow: actions } = config.updates;
+  return {
+    install: unsupported() || (actions.includes('install') ? '' : allow('updates', 'updates')),
+    reboot: actions.includes('reboot') ? '' : allow('reboots', '--update-action reboot'),
+    upgrade: allow('agent upgrades', '--upgrade-key KEY'),
+  };
+}
+
+function unsupported(): string {
+  try {
+    findUpdateManager();
+    return '';
+  } catch (error) {
+    return messageOf(error);
+  }
+}

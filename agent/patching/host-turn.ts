@@ -1,0 +1,172 @@
+import { existsSync } from 'node:fs';
+import { isSea } from 'node:sea';
+import type { AgentConfig } from '@/agent/config/config';
+import type { Monitoring } from '@/agent/runtime/monitoring';
+import { AppError } from '@/common/base/errors';
+import { clipped } from '@/common/base/text';
+import {
+  PATCH_LIMITS,
+  type PatchJob,
+  type PatchStatus,
+  type PatchStep,
+  type PatchTask,
+  type UpdateSelection,
+} from '@/common/fleet/patch';
+import { baselineOf } from './health-baseline';
+import { HealthWatch, type HealthWatchDeps, healthNow } from './health-watch';
+import { hostRefusals } from './host-refusals';
+import { createJobLauncher, type JobLauncher } from './job-launcher';
+import { failure, printedResult } from './job-result';
+import { patchDirectory, type StoredTurn, type TurnStore } from './turn-store';
+
+export interface HostTurnDeps extends HealthWatchDeps {
+  readonly config: AgentConfig;
+  readonly configPath?: string | undefined;
+  readonly version: string;
+  readonly bootId: string;
+  readonly store: TurnStore;
+  readonly monitoring: HealthWatchDeps['monitoring'] & Pick<Monitoring, 'enforcement'>;
+  isGossiping(): boolean;
+  onDrainChanged(): void;
+  readonly launcher?: JobLauncher | undefined;
+}
+
+type JobStep = Extract<PatchStep, { job: string }>;
+
+/** A job records its process within this time. */
+const START_MS_MAX = 60_000;
+/** Lets the response reach the server. */
+const REBOOT = ['sh', '-c', 'sleep 2; exec reboot'];
+const INTERRUPTED = 'Check the package database on the host, then retry.';
+
+/** Performs the steps of a patch run on this host, and reports on them. */
+export class HostTurn {
+  readonly #deps: HostTurnDeps;
+  readonly #launcher: JobLauncher;
+  #watch: HealthWatch | undefined;
+
+  constructor(deps: HostTurnDeps) {
+    const directory = patchDirectory(deps.config.dataDirectory);
+    this.#deps = deps;
+    this.#launcher = deps.launcher ?? createJobLauncher({ clock: deps.clock, directory });
+  }
+
+  /** @param verify also verifies the host's health, except for these names */
+  status(verify?: readonly string[]): PatchStatus {
+    const { config, version, bootId, store, monitoring } = this.#deps;
+    const { turn } = store;
+    const job = this.#job();
+    const baseline = verify === undefined || job?.result === null ? undefined : turn?.baseline;
+    if (baseline) this.#watch ??= new HealthWatch(this.#deps, baseline);
+    return {
+      refusals: hostRefusals(config),
+      pause: clipped(monitoring.enforcement.pause.reason() ?? '', PATCH_LIMITS.messageLength),
+      ...{ bootId, version, isGossiping: this.#deps.isGossiping() },
+      turn: turn === undefined ? null : { id: turn.id, job },
+      health: (baseline && this.#watch?.look(verify ?? [])) ?? null,
+    };
+  }
+
+  /** @throws {AppError} FORBIDDEN without permission; BUSY if it should be requested again later */
+  async perform({ turn: id, step }: PatchTask): Promise<void> {
+    const { store } = this.#deps;
+    const own = store.turn?.id === id ? store.turn : undefined;
+    if (step.do === 'end') return own && this.end();
+    if ('job' in step && own?.job?.id === step.job) return;
+    this.#permit(step);
+    // A host that an earlier run left out of service stays out until this turn ends.
+    const turn = own ?? {
+      baseline: null,
+      isDraining: false,
+      ...store.turn,
+      version: 1,
+      id,
+      job: null,
+    };
+    this.#watch = undefined;
+    if (step.do === 'begin') this.#begin(turn, step.drain);
+    else await this.#start(turn, step);
+  }
+
+  /** Returns the host to service. @throws {AppError} BUSY during an update */
+  end(): void {
+    const { store, runner } = this.#deps;
+    this.#requireIdle();
+    store.clear();
+    this.#watch = undefined;
+    this.#deps.onDrainChanged();
+    for (const name of ['package_updates', 'packages', 'reboot'])
+      if (runner.has(name)) runner.runNow(name).catch(() => undefined);
+  }
+
+  #permit(step: Exclude<PatchStep, { do: 'end' }>): void {
+    const { install, reboot, upgrade } = hostRefusals(this.#deps.config);
+    const isUpgrade = step.do === 'upgrade-agent' || (step.do === 'begin' && !step.drain);
+    const refusal = step.do === 'reboot' ? reboot : isUpgrade ? upgrade : install;
+    if (refusal !== '') throw new AppError('FORBIDDEN', refusal);
+    const pause = this.#deps.monitoring.enforcement.pause.reason();
+    if (pause !== undefined) throw new AppError('BUSY', `On this host, ${pause}.`);
+    this.#requireIdle();
+    const busy = step.do === 'reboot' ? this.#launcher.busyProgram() : undefined;
+    if (busy !== undefined) throw new AppError('BUSY', `The reboot waits for ${busy} to finish.`);
+  }
+
+  #requireIdle(): void {
+    if (this.#job()?.result === null)
+      throw new AppError('BUSY', 'An update is still running on this host.');
+  }
+
+  #begin(turn: StoredTurn, drain: boolean): void {
+    const { store, monitoring } = this.#deps;
+    const baseline = turn.baseline ?? baselineOf(healthNow(monitoring));
+    store.save({ ...turn, baseline, isDraining: turn.isDraining || drain });
+    this.#deps.onDrainChanged();
+  }
+
+  async #start(turn: StoredTurn, step: JobStep): Promise<void> {
+    const { store, bootId, clock } = this.#deps;
+    if (step.do === 'reboot' && step.bootId !== bootId) return;
+    if (step.do !== 'download' && turn.baseline === null)
+      throw new AppError('CONFLICT', 'The host was returned to service during its turn.');
+    store.save({ ...turn, job: { id: step.job, bootId, startedMs: clock.wallMs() } });
+    try {
+      await this.#launcher.start(step.job, this.#command(step));
+    } catch (error) {
+      store.save(turn);
+      throw error;
+    }
+  }
+
+  #command(step: JobStep): readonly string[] {
+    if (step.do === 'reboot') return REBOOT;
+    const { config, configPath = '' } = this.#deps;
+    const program = isSea() ? [process.execPath] : [process.execPath, process.argv[1] ?? ''];
+    const file = existsSync(configPath) ? ['--config', configPath] : [];
+    const options = ['--json', '--data', config.dataDirectory, ...file];
+    if (step.do === 'upgrade-agent')
+      return [...program, 'agent', 'upgrade', ...options, '--to', step.version];
+    const mode = step.do === 'download' ? '--download-only' : '--skip-refresh';
+    return [...program, 'patch', 'apply', ...options, mode, ...selectionWords(step.updates)];
+  }
+
+  #job(): PatchJob | null {
+    const { store, bootId, clock } = this.#deps;
+    const job = store.turn?.job ?? null;
+    if (job === null) return null;
+    const state = this.#launcher.state(job.id);
+    const found = { id: job.id, output: state.log };
+    if (state.is === 'finished') return { ...found, result: printedResult(state) };
+    if (job.bootId !== bootId)
+      return { ...found, result: failure(`The host restarted during the update. ${INTERRUPTED}`) };
+    const isStarting =
+      state.is === 'absent' && Math.abs(clock.wallMs() - job.startedMs) < START_MS_MAX;
+    // The package manager survives the death of the job that started it.
+    if (state.is === 'running' || isStarting || this.#launcher.busyProgram() !== undefined)
+      return { ...found, result: null };
+    return { ...found, result: failure(`The update ended without a result. ${INTERRUPTED}`) };
+  }
+}
+
+function selectionWords(updates: UpdateSelection): readonly string[] {
+  return updates.kind === 'packages' ? updates.packages : [`--${updates.kind}`];
+}

@@ -1,0 +1,71 @@
+import type { Cluster } from '@/agent/cluster/cluster';
+import type { CollectorRunner } from '@/agent/collectors/runner';
+import type { AgentDeps } from '@/agent/runtime/agent-deps';
+import type { Monitoring } from '@/agent/runtime/monitoring';
+import { DRAINING_GROUP, type PatchStatus, type PatchTask } from '@/common/fleet/patch';
+import type { HostTurn } from './host-turn';
+import { type SyncRequest, syncGenerators } from './sync-generators';
+import { TurnStore } from './turn-store';
+
+export interface PatchingParts {
+  readonly runner: CollectorRunner;
+  bootId(): string;
+  monitoring(): Monitoring;
+  cluster(): Cluster;
+}
+
+type Deps = Pick<AgentDeps, 'clock' | 'log' | 'config' | 'configPath' | 'version'>;
+
+/** This host's part in patch runs. The code for a turn is loaded with the first request. */
+export class Patching {
+  readonly #deps: Deps;
+  readonly #parts: PatchingParts;
+  readonly #store: TurnStore;
+  #turn: Promise<HostTurn> | undefined;
+
+  constructor(deps: Deps, parts: PatchingParts) {
+    this.#deps = deps;
+    this.#parts = parts;
+    this.#store = new TurnStore(deps.config.dataDirectory, deps.log.part('patching'));
+  }
+
+  /** Groups that only gossip carries. Revoking the permission ends a drain. */
+  gossipGroups(): readonly string[] {
+    const isAllowed = this.#deps.config.updates.allow.includes('install');
+    return isAllowed && this.#store.turn?.isDraining ? [DRAINING_GROUP] : [];
+  }
+
+  async status(verify?: readonly string[]): Promise<PatchStatus> {
+    return (await this.#load()).status(verify);
+  }
+
+  async perform(task: PatchTask): Promise<void> {
+    await (await this.#load()).perform(task);
+  }
+
+  /** Returns the host to service at its owner's request. */
+  async end(): Promise<{ wasDraining: boolean }> {
+    const wasDraining = this.gossipGroups().length > 0;
+    (await this.#load()).end();
+    return { wasDraining };
+  }
+
+  syncGenerators(request: SyncRequest): Promise<string> {
+    const { monitoring, cluster } = this.#parts;
+    return syncGenerators(request, monitoring().generators, cluster().membership?.members() ?? []);
+  }
+
+  #load(): Promise<HostTurn> {
+    const { runner, bootId, monitoring, cluster } = this.#parts;
+    this.#turn ??= import('./host-turn').then(
+      ({ HostTurn }) =>
+        new HostTurn({
+          ...{ ...this.#deps, runner, store: this.#store, bootId: bootId() },
+          monitoring: monitoring(),
+          isGossiping: () => cluster().membership !== undefined,
+          onDrainChanged: () => cluster().factsChanged(),
+        }),
+    );
+    return this.#turn;
+  }
+}

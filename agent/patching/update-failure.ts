@@ -1,0 +1,44 @@
+/** The lock messages of apt, dpkg, dnf and rpm. */
+const LOCKED =
+  /Could not get lock|Unable to (?:acquire|lock) the|lock was locked by|already locked by|transaction lock|Failed to obtain rpm transaction lock/i;
+
+const CAUSES: readonly (readonly [RegExp, string])[] = [
+  [LOCKED, 'Another package manager holds the lock. Retry when it has finished.'],
+  [
+    /No space left on device|enough free space|more space (?:needed )?on the|Not enough free space|Disk quota exceeded/i,
+    'The disk is full. Free some space and retry.',
+  ],
+  [
+    /dpkg was interrupted|Unmet dependencies/,
+    'An earlier installation is incomplete. Run "dpkg --configure -a" and "apt-get install -f" on the host.',
+  ],
+  [
+    /remove is disabled/,
+    'The update would remove packages. Review it with "apt-get dist-upgrade" on the host.',
+  ],
+  [
+    /\/dev\/tty|end of file on stdin|EOF on stdin/i,
+    'A package asked a question. Install it interactively on the host.',
+  ],
+  [
+    /Failed to (?:fetch|download)|index files failed|not signed|does not have a Release file|changed its '\w+' value/i,
+    'A repository is unavailable or invalid. Fix or disable it.',
+  ],
+  [
+    /script subprocess returned error|scriptlet failed/i,
+    'A package script failed. If it asks for input, install the package interactively on the host.',
+  ],
+];
+
+export function isLocked(output: string): boolean {
+  return LOCKED.test(output);
+}
+
+/** Explains a failed package manager command, with the first error that it printed. */
+export function failureText(output: string): string {
+  const cause = CAUSES.find(([pattern]) => pattern.test(output))?.[1];
+  const lines = output.split('\n').map((line) => line.trim());
+  const error = lines.find((line) => /^(?:E:|dpkg: error|error:)/i.test(line));
+  const detail = (error ?? lines.findLast(Boolean) ?? '').slice(0, 400);
+  return `${cause ?? 'The package manager failed.'} ${detail}`.trim();
+}

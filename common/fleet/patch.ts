@@ -1,0 +1,150 @@
+import { z } from 'zod';
+import { machineText } from '@/common/base/text';
+
+export const PATCH_LIMITS = {
+  /** Named packages in one run. */
+  packages: 200,
+  /** Packages listed in one result. */
+  listed: 1_000,
+  /** The end of a job's output that is kept. */
+  outputLength: 16_384,
+  messageLength: 1_024,
+} as const;
+
+/** Cannot look like an option, a path or a pattern. The host also requires an installed package. */
+export const packageName = z
+  .string()
+  .regex(/^[A-Za-z0-9][\w.+-]{0,127}$/, 'expected a package name such as openssl');
+
+export const updateSelection = z.discriminatedUnion('kind', [
+  z.strictObject({ kind: z.literal('security') }),
+  z.strictObject({ kind: z.literal('all') }),
+  z.strictObject({
+    kind: z.literal('packages'),
+    packages: z.array(packageName).min(1).max(PATCH_LIMITS.packages),
+  }),
+]);
+
+export type UpdateSelection = z.infer<typeof updateSelection>;
+
+export const agentVersion = z
+  .string()
+  .regex(/^\d{1,6}\.\d{1,6}\.\d{1,6}[\w.+-]{0,40}$/, 'expected a version such as 0.2.1');
+
+const id = z.string().regex(/^[0-9a-z-]{1,64}$/);
+
+/** Check IDs, roles or generators, or all of a pack: `linux.cpu`, `linux.*`. */
+export const ignoredNames = z
+  .array(
+    z
+      .string()
+      .max(200)
+      .regex(/^[\w-]+\.(\*|[\w.-]+)$/, 'expected a name such as linux.cpu, or linux.*'),
+  )
+  .max(100);
+
+export function isIgnored(name: string, ignored: readonly string[]): boolean {
+  return ignored.some((one) =>
+    one.endsWith('*') ? name.startsWith(one.slice(0, -1)) : one === name,
+  );
+}
+
+/** One step of a host's turn. Repeating a step has no effect. */
+const patchStep = z.discriminatedUnion('do', [
+  /** Refreshes the package lists and downloads the updates. */
+  z.strictObject({ do: z.literal('download'), job: id, updates: updateSelection }),
+  /** Records the host's health and, if `drain` is set, leaves DNS and generated files. */
+  z.strictObject({ do: z.literal('begin'), drain: z.boolean() }),
+  z.strictObject({ do: z.literal('install'), job: id, updates: updateSelection }),
+  z.strictObject({ do: z.literal('upgrade-agent'), job: id, version: agentVersion }),
+  /** Has no effect in another boot. */
+  z.strictObject({ do: z.literal('reboot'), job: id, bootId: machineText(64) }),
+  z.strictObject({ do: z.literal('end') }),
+]);
+
+export type PatchStep = z.infer<typeof patchStep>;
+
+export const patchTask = z.strictObject({ kind: z.literal('patch'), turn: id, step: patchStep });
+
+export type PatchTask = z.infer<typeof patchTask>;
+
+const packageChange = z.object({
+  name: machineText(200, 1),
+  /** Empty for a new dependency. */
+  from: machineText(200),
+  to: machineText(200),
+});
+
+export type PackageChange = z.infer<typeof packageChange>;
+
+/** The output of `opsbro patch apply --json`. */
+export const updateResult = z.object({
+  /** `current`: nothing to do. `downloaded`: `packages` are ready to install. */
+  outcome: z.enum(['updated', 'current', 'downloaded', 'failed']),
+  message: machineText(PATCH_LIMITS.messageLength),
+  packages: z.array(packageChange).max(PATCH_LIMITS.listed),
+  /** Why the host needs a reboot. */
+  rebootReasons: z.array(machineText(200)).max(20),
+});
+
+export type UpdateResult = z.infer<typeof updateResult>;
+
+const patchJob = z.object({
+  id,
+  /** Null while it runs. */
+  result: updateResult.nullable(),
+  output: machineText(PATCH_LIMITS.outputLength),
+});
+
+export type PatchJob = z.infer<typeof patchJob>;
+
+const refusal = machineText(PATCH_LIMITS.messageLength);
+
+const hostHealth = z.object({
+  /** What is worse than before the turn. */
+  problems: z.array(machineText(400)).max(20),
+  /** How long fresh results have shown no problem. */
+  healthyMs: z.number().min(0),
+});
+
+export type HostHealth = z.infer<typeof hostHealth>;
+
+/** The response to a `patch-status` request. */
+export const patchStatus = z.object({
+  /** Why the host refuses each action; empty if it is allowed. */
+  refusals: z.object({ install: refusal, reboot: refusal, upgrade: refusal }),
+  /** Why changes are paused on the host, or empty. */
+  pause: refusal,
+  bootId: machineText(64),
+  version: machineText(64),
+  isGossiping: z.boolean(),
+  turn: z.object({ id, job: patchJob.nullable() }).nullable(),
+  /** Null unless it was requested and is known. */
+  health: hostHealth.nullable(),
+});
+
+export type PatchStatus = z.infer<typeof patchStatus>;
+
+/** Marks a draining member in gossip metadata, whose fields are fixed by the protocol. */
+export const DRAINING_GROUP = 'opsbro::draining';
+
+/** Omits draining members, unless no other member would remain. */
+export function withoutDraining<Member>(
+  members: readonly Member[],
+  groupsOf: (member: Member) => readonly string[],
+): readonly Member[] {
+  const serving = members.filter((member) => !groupsOf(member).includes(DRAINING_GROUP));
+  return serving.length > 0 ? serving : members;
+}
+
+/** The selection that command-line options describe; undefined unless they name exactly one. */
+export function selectionOf(given: {
+  readonly security: boolean;
+  readonly all: boolean;
+  readonly packages: readonly string[];
+}): UpdateSelection | undefined {
+  const { security, all, packages } = given;
+  if ([security, all, packages.length > 0].filter(Boolean).length !== 1) return undefined;
+  if (packages.length > 0) return { kind: 'packages', packages: [...packages] };
+  return { kind: security ? 'security' : 'all' };
+}

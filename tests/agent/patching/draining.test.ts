@@ -1,0 +1,63 @@
+import { expect, test, vi } from 'vitest';
+import { NameTable } from '@/agent/cluster/dns/name-table';
+import { buildCatalog } from '@/agent/cluster/dns/service-catalog';
+import { syncGenerators } from '@/agent/patching/sync-generators';
+import { DRAINING_GROUP } from '@/common/fleet/patch';
+import { memberIdOf, viewOf } from '../../support/member-view';
+
+const serving = viewOf(1, { metadata: { groups: ['web'], roles: ['site.web'] } });
+const drained = viewOf(2, {
+  metadata: { groups: [DRAINING_GROUP, 'web', 'db'], roles: ['site.web'] },
+});
+
+test('DNS omits a drained member, except from its own name and where it is the last', () => {
+  const catalog = buildCatalog([serving, drained], { ignoreChecks: false, isPassing: () => true });
+  const { names } = new NameTable(catalog, 'opsbro', new Map());
+  const answer = (name: string) =>
+    [...(names.get(`${name}.opsbro`)?.nodes ?? [])].map(({ member }) => member.name);
+  for (const name of ['web.group', 'site.web.role', 'default.zone'])
+    expect(answer(name)).toEqual(['web-1']);
+  for (const name of ['web-2.node', 'db.group']) expect(answer(name)).toEqual(['web-2']);
+});
+
+function generators(state = 'fixed') {
+  const definition = (id: string, listsMembers: boolean, mode = 'enforce') => ({
+    id,
+    listsMembers,
+    definition: { mode },
+  });
+  return {
+    definitions: () => [
+      definition('a.balancer', true),
+      definition('a.motd', false),
+      definition('a.audit', true, 'audit'),
+    ],
+    settled: async () => undefined,
+    enforce: vi.fn(async () => ({ state, rules: [{ differences: [], reason: 'not allowed' }] })),
+  };
+}
+
+const sync = (given: object, member: typeof serving, isDraining: boolean, ignore: string[] = []) =>
+  syncGenerators({ nodeId: member.metadata.id, isDraining, ignore }, given as never, [member]);
+
+test('generators run only once gossip has delivered the change', async () => {
+  const own = generators();
+  expect(await sync(own, serving, true)).toMatch(/gossip/);
+  expect(await sync(own, drained, false)).toMatch(/gossip/);
+  expect(await sync(own, { ...serving, state: 'dead' }, false)).toMatch(/gossip/);
+  expect(own.enforce).not.toHaveBeenCalled();
+  expect(await sync(own, drained, true)).toBe('');
+  expect(own.enforce.mock.calls).toEqual([['a.balancer']]);
+});
+
+test('a generator that cannot write is reported, unless the run ignores it', async () => {
+  expect(await sync(generators('drifted'), drained, true)).toBe(
+    'generator a.balancer is drifted: not allowed',
+  );
+  expect(await sync(generators('drifted'), drained, true, ['a.balancer'])).toBe('');
+});
+
+test('a node that does not know the member has nothing to wait for', async () => {
+  const request = { nodeId: memberIdOf(9), isDraining: false, ignore: [] };
+  expect(await syncGenerators(request, generators('error') as never, [serving])).toBe('');
+});
