@@ -44,6 +44,7 @@ import { createCustomCheckService } from './packs/forms/custom-check-service';
 import { createThresholdService } from './packs/forms/threshold-service';
 import { createWatchService } from './packs/forms/watch-service';
 import { openPacksModule } from './packs/packs-module';
+import { openPatchingModule } from './patching/patching-module';
 import { type BackupConfig, openBackupModule } from './platform/backups/backup-module';
 import { RetentionJob } from './platform/jobs/retention-job';
 import { openPlatformModule } from './platform/platform-module';
@@ -144,6 +145,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     ...storage.services,
     externalStore: storage.externalStore,
   }).service;
+  const patches = openPatchingModule({ ...topic('patches'), silences: alerting.services.silences });
   const monitoring = createMonitoringServices(shared);
   const sources = {
     checks: monitoring.checks,
@@ -197,6 +199,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     collectors: createCollectorService(shared),
     demonstration: createDemonstrationService(),
     exec: createExecService(shared),
+    patches,
   };
   await claims.start();
   await reportStart(timeline, deps.version);

@@ -4,10 +4,9 @@ import { silenceEdit } from '@/common/alerting/silence';
 import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 
-/** A one-off or recurring deployment freeze. */
-const freeze = z
+/** A one-off or recurring period. */
+export const timeWindow = z
   .strictObject({
-    name: z.string().trim().min(1).max(100),
     startsMs: silenceEdit.shape.startsMs,
     durationMs: silenceEdit.shape.durationMs.max(90 * DAY_MS),
     recurrence: silenceEdit.shape.recurrence,
@@ -20,6 +19,8 @@ const freeze = z
       context.addIssue({ code: 'custom', message: error.message });
     }
   });
+
+const freeze = timeWindow.safeExtend({ name: z.string().trim().min(1).max(100) });
 
 /** The rollout policy: change freezes and approval. */
 export const rolloutPolicy = z.strictObject({

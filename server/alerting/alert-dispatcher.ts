@@ -67,7 +67,7 @@ export class AlertDispatcher {
       .filter(({ severity, isFlapping }) => severity !== 'ok' || isFlapping);
     return new AlertDispatcher(deps, {
       engine: new AlertEngine({ settings, saved }),
-      feed: new ConditionFeed({ ...deps, known, listening }),
+      feed: new ConditionFeed({ ...deps, known, listening, origin: source.url ?? '' }),
       writer: new EffectsWriter(deps, saved.incidents),
     });
   }

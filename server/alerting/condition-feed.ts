@@ -15,6 +15,7 @@ import {
   nodeKey,
   type WatchedNode,
 } from './node-condition-queries';
+import { findPatchConditions } from './patch-conditions';
 import { findRecoveries } from './recovery-queries';
 import { withCauses } from './shared-cause-queries';
 
@@ -41,6 +42,8 @@ export interface Listening {
 export interface ConditionFeedDeps {
   readonly database: Database;
   readonly clock: Clock;
+  /** The server's public URL, for links. */
+  readonly origin?: string | undefined;
   /** Problems known to the previous feed. */
   readonly known: readonly Condition[];
   /** Defaults to now. */
@@ -100,6 +103,7 @@ export class ConditionFeed {
       ...(await findExternalConditions(database, nowMs)),
       ...(await findMonitorConditions(database)),
       ...(await findDeploymentConditions(database, nowMs, known)),
+      ...(await findPatchConditions(database, this.#deps.origin ?? '', known)),
     ];
     const keys = new Set(found.map(({ key }) => key));
     const before = [...(known?.values() ?? [])];

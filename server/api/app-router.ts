@@ -30,6 +30,7 @@ import { roleRouter } from '@/server/monitoring/roles/role-router';
 import { configurationRouter } from '@/server/packs/configuration/configuration-router';
 import { revisionRouter } from '@/server/packs/revision-router';
 import { rolloutRouter } from '@/server/packs/rollouts/rollout-router';
+import { patchRouter } from '@/server/patching/patch-router';
 import { auditRouter } from '@/server/platform/audit/audit-router';
 import { backupRouter } from '@/server/platform/backups/backup-router';
 import { timelineRouter } from '@/server/platform/timeline/timeline-router';
@@ -70,6 +71,7 @@ export const appRouter = router({
   packs: revisionRouter,
   /** @deprecated Use `history`. */
   past: historyRouter,
+  patches: patchRouter,
   provisioning: provisioningRouter,
   reports: reportRouter,
   roles: roleRouter,

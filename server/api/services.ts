@@ -23,6 +23,7 @@ import type { PackEditor } from '@/server/packs/pack-editor';
 import type { RevisionService } from '@/server/packs/revision-service';
 import type { RolloutService } from '@/server/packs/rollouts/rollout-service';
 import type { PackSecretService } from '@/server/packs/secrets/secret-service';
+import type { PatchService } from '@/server/patching/patch-service';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { BackupService } from '@/server/platform/backups/backup-service';
 import type { RequestService } from '@/server/platform/requests/request-service';
@@ -63,6 +64,7 @@ export interface Services
   readonly metrics: MetricService;
   readonly nodes: NodeService;
   readonly past: HistoryService;
+  readonly patches: PatchService;
   readonly prometheus: PrometheusService;
   readonly queryRules: QueryRuleService;
   readonly requests: RequestService;

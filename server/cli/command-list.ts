@@ -12,6 +12,7 @@ import { MOVE_COMMANDS } from './commands/move';
 import { POLICY_COMMANDS } from './commands/pack-policy';
 import { SECRET_COMMANDS } from './commands/pack-secrets';
 import { PACK_COMMANDS } from './commands/packs';
+import { PATCH_COMMANDS } from './commands/patch';
 import { RECORD_COMMANDS } from './commands/record-pack';
 import { REPORT_COMMANDS } from './commands/report';
 import { ROLLOUT_COMMANDS } from './commands/rollout';
@@ -39,6 +40,7 @@ export const COMMANDS: readonly Command[] = [
   ...RECORD_COMMANDS,
   ...POLICY_COMMANDS,
   ...ROLLOUT_COMMANDS,
+  ...PATCH_COMMANDS,
   ...COMPLIANCE_COMMANDS,
   ...CONFIG_COMMANDS,
   ...DASHBOARD_COMMANDS,
@@ -59,6 +61,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   'packs secrets': 'Manage secret pack parameters.',
   'packs policy': 'Manage approvals and change freezes.',
   'packs rollout': 'Manage rollouts.',
+  patch: 'Update and reboot hosts, and upgrade agents.',
   config: 'Manage alerting and the status page as files.',
   dashboards: 'Manage custom dashboards.',
   report: 'Show reports.',

@@ -226,6 +226,16 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'history.compliance': 'viewer',
   'past.fleet': 'viewer',
   'history.fleet': 'viewer',
+  'patches.cancel': 'operator',
+  'patches.get': 'viewer',
+  'patches.host': 'viewer',
+  'patches.list': 'viewer',
+  'patches.pending': 'viewer',
+  'patches.preview': 'operator',
+  'patches.release': 'operator',
+  'patches.resume': 'operator',
+  'patches.retry': 'operator',
+  'patches.start': 'operator',
   'roles.explain': 'viewer',
   'roles.get': 'viewer',
   'roles.list': 'viewer',
@@ -273,6 +283,9 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'zones.rotateKey': 'proven admin',
   'zones.switchGossip': 'proven admin',
 };
+
+/** These also need the `enforce` permission, which no caller in this matrix has. */
+const ENFORCING = ['patches.release', 'patches.resume', 'patches.retry', 'patches.start'];
 
 const procedures = proceduresOf(appRouter);
 const behindTheDoor = tripwire<Context['services']>(systemClock);
@@ -362,7 +375,7 @@ function expected(path: string, type: string, caller: Caller): Outcome {
   if (caller.isTurnedAway) return 'UNAUTHORIZED';
   if (role === 'anyone') return 'let in';
   if (caller.role === undefined) return 'UNAUTHORIZED';
-  if (ROLES.indexOf(caller.role) < ROLES.indexOf(role)) return 'FORBIDDEN';
+  if (isRefused(path, caller.role, role)) return 'FORBIDDEN';
   if (caller.scopes === undefined) return proven && !caller.isProven ? 'FORBIDDEN' : 'let in';
   const right = type === 'mutation' ? 'write' : 'read';
   const [area = ''] = path.split('.');
@@ -371,6 +384,10 @@ function expected(path: string, type: string, caller: Caller): Outcome {
   ];
   const wanted = [area, alias, '*'].map((name) => `${name}:${right}`);
   return !proven && caller.scopes.some((scope) => wanted.includes(scope)) ? 'let in' : 'FORBIDDEN';
+}
+
+function isRefused(path: string, own: Role, needed: Role): boolean {
+  return ENFORCING.includes(path) || ROLES.indexOf(own) < ROLES.indexOf(needed);
 }
 
 function splitDemand(demand: Demand): [boolean, Role | 'anyone'] {
@@ -405,7 +422,7 @@ test('every procedure has the policy listed in this file', () => {
   const declared = procedures.map(([path, { _def }]) => {
     const policy = policyOf(_def.meta);
     if (policy === undefined) return [path, 'none'];
-    expect(policy.grant).toBeUndefined();
+    expect(policy.grant).toBe(ENFORCING.includes(path) ? 'enforce' : undefined);
     return [path, `${policy.proven ? 'proven ' : ''}${policy.role}`];
   });
   expect(Object.fromEntries(declared)).toEqual(DEMANDS);
@@ -419,12 +436,31 @@ test.each(callers)('$name has the listed access to each procedure', async (calle
 });
 
 test('the owner-only console can call every procedure', async () => {
-  const user = { id: 'console', name: 'root', email: '', role: 'admin', grants: [] } as const;
+  const user = {
+    id: 'console',
+    name: 'root',
+    email: '',
+    role: 'admin',
+    grants: ['enforce'],
+  } as const;
   const actor = { user, source: { kind: 'console' }, address: '' } as const;
   const api = createCaller({ actor, address: '', services: behindTheDoor });
   for (const [path] of procedures) {
     expect([path, await outcomeOf(() => callPath(api, path))]).toEqual([path, 'let in']);
   }
+});
+
+test('a token starts patch runs only with the enforce scope and permission', async () => {
+  const user = await addUser(server, 'Enforcer', 'operator');
+  const outcome = (grants: readonly 'enforce'[], scopes: string[]) => {
+    const source = { kind: 'token', id: 't', name: 'script', scopes } as const;
+    const actor = { user: { ...user, grants }, source, address: '' };
+    const api = createCaller({ actor, address: '', services: behindTheDoor });
+    return outcomeOf(() => callPath(api, 'patches.start'));
+  };
+  expect(await outcome(['enforce'], ['patches:write', 'enforce'])).toBe('let in');
+  expect(await outcome(['enforce'], EVERYTHING)).toBe('FORBIDDEN');
+  expect(await outcome([], ['patches:write', 'enforce'])).toBe('FORBIDDEN');
 });
 
 test('the matrix has every outcome, so allowing or denying everything cannot pass', () => {

@@ -19,7 +19,7 @@ const CHECKS_MAX = 2;
 const OUTPUT_LENGTH_MAX = 240;
 
 /** Problems that the server raises about itself. Their first sentence states the problem. */
-const OWN_PROBLEM = /^(?:server\.(?:backup|sample-)|packs\.deployment$)/;
+const OWN_PROBLEM = /^(?:server\.(?:backup|sample-)|packs\.deployment$|patch\.run-)/;
 
 /** Singular and plural verb forms for each tense. */
 type Verbs = Readonly<Record<Tense, readonly [one: string, several: string]>>;
@@ -235,6 +235,7 @@ function resolvedState(group: readonly Named[]): string {
     (one) => one.condition.kind === 'external' && /^(rules|alertmanager)\./.test(checkOf(one)),
   );
   if (hasRule) return 'no longer firing';
+  if (group.every((one) => checkOf(one).startsWith('patch.run-'))) return 'no longer stopped';
   return group.every(({ severity }) => severity === 'unknown')
     ? 'reporting results again'
     : 'OK again';

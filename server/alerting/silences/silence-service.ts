@@ -38,6 +38,8 @@ export interface SilentNode {
   readonly saidBy?: string;
 }
 
+type SilenceAuthor = Actor | SilentNode | 'server';
+
 /**
  * A whole fleet may silence itself during an upgrade. Every problem is matched against every
  * silence.
@@ -77,7 +79,7 @@ function soonestFirst({ window: one }: SilenceRow, { window: other }: SilenceRow
 /** Writes a change together with its audit entry. */
 function silenceWriter({ database, entries, audit, bus, clock }: SilenceServiceDeps) {
   return async (
-    by: Actor | SilentNode,
+    by: SilenceAuthor,
     verb: 'create' | 'extend' | 'end',
     change: (sql: Sql) => Promise<StoredSilence>,
   ): Promise<string> => {
@@ -114,7 +116,7 @@ function silenceChanges(deps: SilenceServiceDeps) {
      */
     async create(
       given: SilenceEdit,
-      by: Actor | SilentNode,
+      by: SilenceAuthor,
       newId: string = randomUUID(),
       formerly: readonly FormerDuration[] = [],
     ): Promise<{ readonly id: string; readonly warnings: readonly string[] }> {
@@ -146,7 +148,7 @@ function silenceChanges(deps: SilenceServiceDeps) {
     },
 
     /** @throws {AppError} NOT_FOUND; INVALID for an end time in the past */
-    async extend(id: string, untilMs: number, by: Actor | SilentNode): Promise<void> {
+    async extend(id: string, untilMs: number, by: SilenceAuthor): Promise<void> {
       const nowMs = clock.wallMs();
       await changed(by, 'extend', async (sql) => {
         const silence = await found(sql, id, by);
@@ -163,7 +165,7 @@ function silenceChanges(deps: SilenceServiceDeps) {
     },
 
     /** @throws {AppError} NOT_FOUND for an expired silence */
-    async end(id: string, by: Actor | SilentNode): Promise<void> {
+    async end(id: string, by: SilenceAuthor): Promise<void> {
       await changed(by, 'end', async (sql) => {
         const ended = { ...(await found(sql, id, by)), endedMs: clock.wallMs() };
         await saveSilence(sql, ended, overMs(ended));
@@ -174,9 +176,10 @@ function silenceChanges(deps: SilenceServiceDeps) {
 }
 
 /** A node can access only its own silences. */
-async function found(sql: Sql, id: string, by: Actor | SilentNode): Promise<StoredSilence> {
+async function found(sql: Sql, id: string, by: SilenceAuthor): Promise<StoredSilence> {
   const silence = await lockSilence(sql, id);
-  const isTheirs = !('nodeId' in by) || silence?.createdById === `node:${by.nodeId}`;
+  const isTheirs =
+    by === 'server' || !('nodeId' in by) || silence?.createdById === `node:${by.nodeId}`;
   if (silence !== undefined && silence.endedMs === null && isTheirs) return silence;
   throw new AppError('NOT_FOUND', `Active or scheduled silence ${id} not found.`);
 }
@@ -206,11 +209,12 @@ function textOf(
   return `${words[verb]} ${what}: ${reason}`;
 }
 
-function authorOf(by: Actor | SilentNode): {
+function authorOf(by: SilenceAuthor): {
   readonly author: AuditAuthor;
   readonly name: string;
   readonly nodeId: string | null;
 } {
+  if (by === 'server') return { author: by, name: by, nodeId: null };
   if (!('nodeId' in by)) return { author: by, name: by.user.name, nodeId: null };
   return { author: `agent:${by.saidBy ?? by.nodeId}`, name: by.name, nodeId: by.nodeId };
 }

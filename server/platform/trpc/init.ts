@@ -86,3 +86,6 @@ export const adminProcedure = procedureFor({ role: 'admin' });
 export const provenViewerProcedure = procedureFor({ role: 'viewer', proven: true });
 export const provenOperatorProcedure = procedureFor({ role: 'operator', proven: true });
 export const provenAdminProcedure = procedureFor({ role: 'admin', proven: true });
+
+/** For changes to hosts that grant no arbitrary access, so that a token with the scope may make them. */
+export const enforcerProcedure = procedureFor({ role: 'operator', grant: 'enforce' });

@@ -1,0 +1,231 @@
+import { readCalendar } from '@/common/alerting/engine/silence-calendar';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import { admit, holdsTurn } from '@/common/patching/patch-order';
+import { isInTurn, type PatchPreview, type PatchRun } from '@/common/patching/patch-run';
+import type { Database, Sql } from '@/server/db/database';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Claim } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { type HostChange, type TurnContext, type TurnDeps, TurnPhaseRunner } from './host-turn';
+import { findRoleMap } from './patch-fleet-queries';
+import {
+  addRun,
+  findHost,
+  findOpenRuns,
+  findRun,
+  findUnfinishedHosts,
+  type HostOfRun,
+  listHosts,
+  lockRuns,
+  saveRun,
+  skipWaitingHosts,
+  updateHost,
+} from './patch-store';
+import { emptyRunText, findHold, hostsOf, planRun } from './plan-run';
+
+export interface PatchDriverDeps extends TurnDeps {
+  readonly database: Database;
+  readonly claim: Claim;
+  readonly audit: Pick<AuditService, 'record'>;
+  readonly timeline: Pick<TimelineService, 'record'>;
+  readonly bus: Pick<Bus, 'publish'>;
+  readonly log: Log;
+}
+
+/** Agents that have not reconnected after a server start would be left out of a scheduled run. */
+const RECONNECT_MS = 120_000;
+
+/** Advances patch runs. All their state is in the database, so any server can continue them. */
+export class PatchDriver {
+  readonly #deps: PatchDriverDeps;
+  readonly #startedMs: number;
+  #runners = new Map<string, TurnPhaseRunner>();
+
+  constructor(deps: PatchDriverDeps) {
+    this.#deps = deps;
+    this.#startedMs = deps.clock.nowMs();
+  }
+
+  async look(): Promise<void> {
+    const { database, claim } = this.#deps;
+    const runs = claim.isHeld ? await findOpenRuns(database) : [];
+    for (const run of runs) {
+      if (run.state === 'scheduled') await this.#openWindow(run, runs);
+      else if (run.state === 'running')
+        await this.#change(run.id, (sql, now) => this.#admit(sql, now));
+    }
+    await this.#advanceHosts(runs);
+  }
+
+  /** Runs `change` on the current row, with all runs locked. */
+  #change(id: number, change: (sql: Sql, run: PatchRun) => Promise<void>): Promise<void> {
+    return this.#deps.database.transaction(async (sql) => {
+      await this.#deps.claim.assertHeld(sql);
+      await lockRuns(sql);
+      const run = await findRun(sql, id);
+      if (run !== undefined) await change(sql, run);
+    });
+  }
+
+  async #openWindow(schedule: PatchRun, runs: readonly PatchRun[]): Promise<void> {
+    const { clock, audit, bus } = this.#deps;
+    const { id, plan, author } = schedule;
+    const nowMs = clock.wallMs();
+    const span =
+      plan.window && readCalendar(plan.window).next(Math.max(nowMs, schedule.untilMs ?? 0));
+    if (span === null) {
+      const reason = 'No further window.';
+      return this.#change(id, (sql, run) =>
+        saveRun(sql, { ...run, state: 'done', reason, changedMs: nowMs }),
+      );
+    }
+    const isBlocked = runs.some(({ scheduleId }) => scheduleId === id);
+    if (span.startMs > nowMs || isBlocked || clock.nowMs() - this.#startedMs < RECONNECT_MS) return;
+    const [preview, error] = await this.#plan(schedule);
+    await this.#change(id, async (sql, current) => {
+      if (current.state !== 'scheduled') return;
+      await saveRun(sql, { ...current, untilMs: span.endMs, changedMs: nowMs });
+      const state = error === undefined ? 'running' : 'stopped';
+      const runId = await addRun(
+        sql,
+        {
+          plan,
+          author,
+          state,
+          reason: error ?? '',
+          scheduleId: id,
+          untilMs: span.endMs,
+          createdMs: nowMs,
+        },
+        hostsOf(preview, nowMs),
+      );
+      const target = { target: `patch-run:${runId}`, targetName: `Patch run ${runId}` };
+      await audit.record(sql, {
+        by: 'server',
+        action: 'patch.start',
+        ...target,
+        after: { scheduleId: id },
+      });
+    });
+    bus.publish({ kind: 'alerts', what: 'outside', id: '' });
+  }
+
+  /** A canary that is offline or removed does not prevent a scheduled run. */
+  async #plan({ plan }: PatchRun): Promise<readonly [PatchPreview, error: string | undefined]> {
+    try {
+      const preview = await planRun(plan, this.#deps).catch(() =>
+        planRun({ ...plan, canary: '' }, this.#deps),
+      );
+      return [preview, emptyRunText(preview)];
+    } catch (error) {
+      if (!AppError.is(error)) throw error;
+      return [{ hosts: [], singleRoles: [], warnings: [] }, error.message];
+    }
+  }
+
+  async #admit(sql: Sql, run: PatchRun): Promise<void> {
+    if (run.state !== 'running') return;
+    const nowMs = this.#deps.clock.wallMs();
+    if (run.untilMs !== null && nowMs >= run.untilMs)
+      await skipWaitingHosts(sql, run.id, { reason: 'The window closed.', sinceMs: nowMs });
+    const hosts = await listHosts(sql, run.id);
+    if (!hosts.some(({ state }) => state === 'waiting' || isInTurn(state))) {
+      await saveRun(sql, { ...run, state: 'done', reason: '', changedMs: nowMs });
+      return this.#record(sql, run, 'patch.finish', {
+        updated: hosts.filter(({ state }) => state === 'updated').length,
+      });
+    }
+    const hold = await findHold(sql, nowMs);
+    const holders = (await findUnfinishedHosts(sql)).filter(holdsTurn);
+    const { start, blocker } = admit(
+      hosts,
+      run.plan,
+      await findRoleMap(sql, nowMs, holders),
+      holders,
+    );
+    for (const { nodeId } of hold === undefined ? start : [])
+      await updateHost(
+        sql,
+        { runId: run.id, nodeId },
+        { state: 'downloading', reason: '', sinceMs: nowMs },
+      );
+    const other = holders.find((one) => one === blocker && one.runId !== run.id);
+    const reason = hold ?? (other ? `Waiting for ${other.name} in patch run ${other.runId}.` : '');
+    if (reason !== run.reason) await saveRun(sql, { ...run, reason, changedMs: nowMs });
+  }
+
+  async #advanceHosts(runs: readonly PatchRun[]): Promise<void> {
+    const { database, clock, log } = this.#deps;
+    const unfinished = runs.some(({ state }) => state !== 'scheduled')
+      ? await findUnfinishedHosts(database)
+      : [];
+    const active = unfinished.filter(({ state }) => state !== 'failed');
+    const keyOf = ({ runId, nodeId, attempt, state }: HostOfRun) =>
+      [runId, nodeId, attempt, state].join();
+    this.#runners = new Map(
+      active
+        .map(keyOf)
+        .map((key) => [key, this.#runners.get(key) ?? new TurnPhaseRunner(this.#deps)]),
+    );
+    if (active.length === 0) return;
+    const out = unfinished.filter(({ isOut }) => isOut);
+    const fleet = {
+      roles: await findRoleMap(database, clock.wallMs(), out),
+      out: new Set(out.map(({ nodeId }) => nodeId)),
+      hold: await findHold(database, clock.wallMs()),
+    };
+    const steps = active.map(async (host) => {
+      const run = runs.find(({ id }) => id === host.runId);
+      const runner = this.#runners.get(keyOf(host));
+      if (run === undefined || runner === undefined) return;
+      const context = { ...fleet, run, host };
+      await this.#save(context, await runner.advance(context));
+    });
+    for (const result of await Promise.allSettled(steps)) {
+      if (result.status === 'rejected')
+        log.warn('failed to advance a host', { reason: messageOf(result.reason) });
+    }
+  }
+
+  async #save({ run, host }: TurnContext, change: HostChange): Promise<void> {
+    const { clock, maintenance, timeline, bus } = this.#deps;
+    const { state = host.state } = change;
+    const isMoved = state !== host.state;
+    const next = { ...host, ...(isMoved && { reason: '', sinceMs: clock.wallMs() }), ...change };
+    if (JSON.stringify(next) === JSON.stringify(host)) return;
+    // First, so that a crash cannot leave a failed host silenced.
+    if (isMoved && host.isOut && !isInTurn(state)) await maintenance.end(run, host);
+    await this.#change(run.id, (sql, current) => this.#store(sql, current, host, next));
+    if (state === 'failed') bus.publish({ kind: 'alerts', what: 'outside', id: '' });
+    if (state !== 'updated') return;
+    const text = `patch run ${run.id}: ${next.reason.replace(/^./, (letter) => letter.toLowerCase()).replace(/\.$/, '')}`;
+    await timeline.record({ kind: 'execution', nodeId: host.nodeId, actor: run.author, text });
+  }
+
+  async #store(sql: Sql, run: PatchRun, before: TurnContext['host'], next: TurnContext['host']) {
+    const stored = await findHost(sql, run.id, before.nodeId);
+    if (stored?.state !== before.state || stored.attempt !== before.attempt) return;
+    // A host must not leave service after its run has stopped.
+    const isLate = next.isOut && !before.isOut && run.state !== 'running';
+    const { state, name, reason, sinceMs } = next;
+    await updateHost(sql, stored, isLate ? { state: 'waiting' } : next);
+    if (run.state === 'cancelled')
+      await skipWaitingHosts(sql, run.id, { reason: run.reason, sinceMs });
+    if (state !== 'failed') return;
+    await this.#record(sql, run, 'patch.fail', { node: name, phase: before.state, reason });
+    if (run.state !== 'running') return;
+    await saveRun(sql, {
+      ...run,
+      state: 'stopped',
+      reason: `${name}: ${reason}`,
+      changedMs: sinceMs,
+    });
+  }
+
+  async #record(sql: Sql, { id }: PatchRun, action: string, after: object): Promise<void> {
+    const target = { target: `patch-run:${id}`, targetName: `Patch run ${id}` };
+    await this.#deps.audit.record(sql, { by: 'server', action, ...target, after });
+  }
+}

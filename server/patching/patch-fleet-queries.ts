@@ -1,0 +1,83 @@
+import { STALE_AFTER_MS } from '@/common/fleet/node';
+import { RoleMap, type RoleMembership } from '@/common/patching/patch-order';
+import type { PatchHost, PendingNode } from '@/common/patching/patch-run';
+import { ALL_KEYS } from '@/common/protocol/node-document';
+import type { Sql } from '@/server/db/database';
+import { isLiveSql } from '@/server/fleet/nodes/status-sql';
+
+/** @param out hosts that are out of service. They keep the roles that they had before. */
+export async function findRoleMap(
+  sql: Sql,
+  nowMs: number,
+  out: readonly Pick<PatchHost, 'nodeId' | 'name' | 'roles'>[] = [],
+): Promise<RoleMap> {
+  const { rows } = await sql.query<RoleMembership>(
+    `SELECT doc.key AS role, node.id AS "nodeId", node.name, doc.json -> 'needs' AS needs,
+       doc.json ->> 'health' AS health, ${isLiveSql({ node: 'node', staleBefore: '$1' })} AS "isLive"
+     FROM "NodeDocument" doc JOIN "Node" node ON node.id = doc."nodeId"
+     WHERE doc.kind = 'role' AND doc.key <> $2 AND node.admission = 'active'
+     ORDER BY doc.key, node.name`,
+    [new Date(nowMs - STALE_AFTER_MS), ALL_KEYS],
+  );
+  const lost = out.flatMap(({ nodeId, name, roles }) =>
+    roles
+      .filter((role) => !rows.some((row) => row.nodeId === nodeId && row.role === role))
+      .map((role) => ({ role, nodeId, name, needs: [], health: 'failing', isLive: true }) as const),
+  );
+  return new RoleMap([...rows, ...lost]);
+}
+
+export interface GeneratorNode {
+  readonly id: string;
+  readonly name: string;
+  readonly capabilities: readonly string[] | null;
+  /** It has been offline for long enough to be reported as such. */
+  readonly isGone: boolean;
+}
+
+/** The nodes that generate files. */
+export async function findGeneratorNodes(sql: Sql): Promise<readonly GeneratorNode[]> {
+  const { rows } = await sql.query<GeneratorNode>(
+    `SELECT id, name, capabilities, "silentToldAt" IS NOT NULL AS "isGone" FROM "Node"
+     WHERE admission = 'active' AND id IN (SELECT "nodeId" FROM "NodeRule"
+       WHERE split_part(rules, '.', 2) = 'generators' AND state <> 'not-eligible')
+     ORDER BY name, id`,
+  );
+  return rows;
+}
+
+/** The nodes that report updates, those with security updates first. */
+export async function findPendingNodes(
+  sql: Sql,
+  nodeIds: readonly string[],
+): Promise<readonly PendingNode[]> {
+  const { rows } = await sql.query<PendingNode>(
+    `SELECT id AS "nodeId", name, "agentVersion",
+       CASE WHEN jsonb_typeof(updates.facts -> 'updates') = 'array'
+         THEN jsonb_array_length(updates.facts -> 'updates') END AS pending,
+       coalesce(jsonb_array_length(jsonb_path_query_array(updates.facts,
+         '$.updates[*] ? (@.security == true).name')), 0) AS security,
+       coalesce(updates.facts -> 'reboot_required' = 'true', false)
+         OR coalesce(reboot.facts -> 'reasons' <> '[]', false) AS "needsReboot"
+     FROM "Node"
+     LEFT JOIN "NodeCollector" updates ON updates."nodeId" = id AND updates.collector = 'package_updates'
+     LEFT JOIN "NodeCollector" reboot ON reboot."nodeId" = id AND reboot.collector = 'reboot'
+     WHERE id = ANY($1::text[]) ORDER BY security DESC, pending DESC NULLS LAST, name, id`,
+    [nodeIds],
+  );
+  return rows;
+}
+
+/** The names of each node's pending updates. */
+export async function findPendingNames(
+  sql: Sql,
+  nodeIds: readonly string[],
+  isSecurityOnly: boolean,
+): Promise<Map<string, readonly string[]>> {
+  const { rows } = await sql.query<{ nodeId: string; names: string[] }>(
+    `SELECT "nodeId", jsonb_path_query_array(facts, $2::text::jsonpath) AS names FROM "NodeCollector"
+     WHERE collector = 'package_updates' AND "nodeId" = ANY($1::text[]) AND facts IS NOT NULL`,
+    [nodeIds, `$.updates[*]${isSecurityOnly ? ' ? (@.security == true)' : ''}.name`],
+  );
+  return new Map(rows.map(({ nodeId, names }) => [nodeId, names]));
+}

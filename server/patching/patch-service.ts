@@ -1,0 +1,228 @@
+import { readCalendar } from '@/common/alerting/engine/silence-calendar';
+import { AppError } from '@/common/base/errors';
+import type {
+  PatchHost,
+  PatchPlan,
+  PatchPreview,
+  PatchRun,
+  PatchRunRow,
+  PatchRunView,
+  PendingNode,
+} from '@/common/patching/patch-run';
+import type { Database, Sql } from '@/server/db/database';
+import { findTargets } from '@/server/fleet/exec/target-queries';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Bus } from '@/server/platform/live/bus';
+import { createRateLimit } from '@/server/platform/rate-limit';
+import { findPendingNodes } from './patch-fleet-queries';
+import {
+  addRun,
+  type CountedRun,
+  findHost,
+  findOpenRuns,
+  findRun,
+  type HostOfRun,
+  listHosts,
+  listRuns,
+  lockRuns,
+  saveRun,
+  skipWaitingHosts,
+  updateHost,
+} from './patch-store';
+import { emptyRunText, hostsOf, type PlanDeps, planRun } from './plan-run';
+
+export interface PatchServiceDeps extends PlanDeps {
+  readonly database: Database;
+  readonly audit: Pick<AuditService, 'record'>;
+  readonly bus: Pick<Bus, 'publish'>;
+}
+
+export type PatchService = ReturnType<typeof createPatchService>;
+
+const OPEN_MAX = 100;
+const LISTED_MAX = 150;
+
+export function createPatchService(deps: PatchServiceDeps) {
+  const { database, clock, audit } = deps;
+  const limit = createRateLimit(clock, { turns: 60, windowMs: 60_000 });
+  const rowOf = (run: CountedRun): PatchRunRow => ({
+    ...run,
+    nextMs: nextMsOf(run, clock.wallMs()),
+  });
+
+  function preview(plan: PatchPlan, by: Actor): Promise<PatchPreview> {
+    limit.take(by.user.id);
+    return planRun(plan, deps);
+  }
+
+  return {
+    async pending(targets: string): Promise<readonly PendingNode[]> {
+      const nodes = await findTargets(database, targets);
+      return findPendingNodes(
+        database,
+        nodes.map(({ id }) => id),
+      );
+    },
+
+    preview,
+
+    list: async (): Promise<PatchRunRow[]> => (await listRuns(database, LISTED_MAX)).map(rowOf),
+
+    get: async (id: number): Promise<PatchRunView> => ({
+      ...rowOf(await requireRun(database, id)),
+      hosts: await listHosts(database, id),
+    }),
+
+    host: (id: number, node: string): Promise<PatchHost> => requireHost(database, id, node),
+
+    /** @throws {AppError} INVALID if no host can be updated, or a role's downtime is not allowed */
+    async start(plan: PatchPlan, by: Actor): Promise<{ id: number }> {
+      const planned = await preview(plan, by);
+      const nowMs = clock.wallMs();
+      checkPlan(plan, planned, nowMs);
+      const isSchedule = plan.window !== null;
+      return database.transaction(async (sql) => {
+        await lockRuns(sql);
+        if ((await findOpenRuns(sql)).length >= OPEN_MAX)
+          throw new AppError('CONFLICT', `${OPEN_MAX} runs and schedules are open. Cancel some.`);
+        const state = isSchedule ? 'scheduled' : 'running';
+        const id = await addRun(
+          sql,
+          {
+            plan,
+            state,
+            reason: '',
+            author: by.user.name,
+            scheduleId: null,
+            untilMs: null,
+            createdMs: nowMs,
+          },
+          isSchedule ? [] : hostsOf(planned, nowMs),
+        );
+        const action = isSchedule ? 'patch.schedule' : 'patch.start';
+        await audit.record(sql, { by, action, ...targetOf(id), after: plan });
+        return { id };
+      });
+    },
+
+    ...runActions(deps),
+  };
+}
+
+function runActions({ database, clock, audit, bus }: PatchServiceDeps) {
+  /** @param change returns the details for the audit log */
+  async function act(
+    { id, by, verb }: { readonly id: number; readonly by: Actor; readonly verb: string },
+    change: (sql: Sql, run: CountedRun, nowMs: number) => Promise<object | undefined>,
+  ): Promise<void> {
+    await database.transaction(async (sql) => {
+      await lockRuns(sql);
+      const after = await change(sql, await requireRun(sql, id), clock.wallMs());
+      await audit.record(sql, { by, action: `patch.${verb}`, ...targetOf(id), after });
+    });
+    bus.publish({ kind: 'alerts', what: 'outside', id: '' });
+  }
+
+  return {
+    /** Hosts that are out of service finish their turn. A failed one stays out. */
+    cancel: (id: number, by: Actor) =>
+      act({ id, by, verb: 'cancel' }, async (sql, run, nowMs) => {
+        if (run.state === 'done' || run.state === 'cancelled')
+          throw new AppError('CONFLICT', `Patch run ${id} is already ${run.state}.`);
+        const reason = `Cancelled by ${by.user.name}.`;
+        for (const { nodeId, state, isOut } of await listHosts(sql, id))
+          if (state === 'failed' && !isOut)
+            await updateHost(sql, { runId: id, nodeId }, { state: 'skipped' });
+        const skipped = await skipWaitingHosts(sql, id, { reason, sinceMs: nowMs });
+        await saveRun(sql, { ...run, state: 'cancelled', reason, changedMs: nowMs });
+        return { skipped };
+      }),
+
+    resume: (id: number, by: Actor) =>
+      act({ id, by, verb: 'resume' }, async (sql, run, nowMs) => {
+        if (run.state !== 'stopped')
+          throw new AppError('CONFLICT', `Patch run ${id} is not stopped.`);
+        if (run.counts.failed !== undefined)
+          throw new AppError('CONFLICT', 'Retry or release the failed hosts first.');
+        await saveRun(sql, { ...run, state: 'running', reason: '', changedMs: nowMs });
+        return undefined;
+      }),
+
+    /** Repeats a failed host's turn. The run continues if no other host has failed. */
+    retry: (id: number, node: string, by: Actor) =>
+      act({ id, by, verb: 'retry' }, async (sql, run, nowMs) => {
+        const host = await requireFailed(sql, id, node);
+        if (!host.isOut && run.state === 'cancelled')
+          throw new AppError('CONFLICT', `Patch run ${id} is cancelled. Release the host.`);
+        const state = host.isOut ? 'downloading' : 'waiting';
+        await updateHost(sql, host, {
+          state,
+          attempt: host.attempt + 1,
+          reason: '',
+          sinceMs: nowMs,
+        });
+        if (run.state === 'stopped' && run.counts.failed === 1)
+          await saveRun(sql, { ...run, state: 'running', reason: '', changedMs: nowMs });
+        return { node: host.name };
+      }),
+
+    /** Ends a failed host's turn without verification. The run stays stopped. */
+    release: (id: number, node: string, by: Actor) =>
+      act({ id, by, verb: 'release' }, async (sql, _run, nowMs) => {
+        const host = await requireFailed(sql, id, node);
+        await updateHost(sql, host, {
+          state: host.isOut ? 'releasing' : 'skipped',
+          isOut: false,
+          sinceMs: nowMs,
+        });
+        return { node: host.name };
+      }),
+  };
+}
+
+function checkPlan(plan: PatchPlan, preview: PatchPreview, nowMs: number): void {
+  const empty = emptyRunText(preview);
+  if (empty !== undefined) throw new AppError('INVALID', empty);
+  const single = preview.singleRoles.filter((role) => !plan.downtimeRoles.includes(role));
+  if (single.length > 0) {
+    const fix = 'Allow its downtime (--allow-downtime, or downtimeRoles), or leave its host out';
+    throw new AppError('INVALID', `Role ${single.join(', ')} has only one member. ${fix}.`);
+  }
+  if (plan.window !== null && readCalendar(plan.window).next(nowMs) === null)
+    throw new AppError('INVALID', 'The window ends in the past.');
+}
+
+function nextMsOf({ state, plan, untilMs }: PatchRun, nowMs: number): number | null {
+  if (state !== 'scheduled' || plan.window === null) return null;
+  return readCalendar(plan.window).next(Math.max(nowMs, untilMs ?? 0))?.startMs ?? null;
+}
+
+function targetOf(id: number) {
+  return { target: `patch-run:${id}`, targetName: `Patch run ${id}` };
+}
+
+async function requireRun(sql: Sql, id: number): Promise<CountedRun> {
+  const run = await findRun(sql, id);
+  if (run === undefined) throw new AppError('NOT_FOUND', `Patch run ${id} not found.`);
+  return run;
+}
+
+/** @param node an ID or a name */
+async function requireHost(sql: Sql, id: number, node: string): Promise<HostOfRun> {
+  const named = (await listHosts(sql, id)).filter(({ nodeId, name }) =>
+    [nodeId, name].includes(node),
+  );
+  if (named.length > 1)
+    throw new AppError('INVALID', `Several hosts are named ${node}. Use the node ID.`);
+  const host = await findHost(sql, id, named[0]?.nodeId ?? '');
+  if (host === undefined)
+    throw new AppError('NOT_FOUND', `Host ${node} not found in patch run ${id}.`);
+  return host;
+}
+
+async function requireFailed(sql: Sql, id: number, node: string): Promise<HostOfRun> {
+  const host = await requireHost(sql, id, node);
+  if (host.state === 'failed') return host;
+  throw new AppError('CONFLICT', `${host.name} has not failed in patch run ${id}.`);
+}

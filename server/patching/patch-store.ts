@@ -1,0 +1,156 @@
+import { DAY_MS } from '@/common/base/duration';
+import {
+  type PatchHost,
+  type PatchHostRow,
+  type PatchRun,
+  type PatchRunRow,
+  TURN_PHASES,
+} from '@/common/patching/patch-run';
+import type { Sql, SqlValue } from '@/server/db/database';
+
+export type CountedRun = Omit<PatchRunRow, 'nextMs'>;
+
+export interface HostOfRun extends PatchHost {
+  readonly runId: number;
+}
+
+const RETENTION_MS = 400 * DAY_MS;
+const msOf = (column: string) => `(extract(epoch FROM "${column}") * 1000)::float8`;
+const RUN = `id, plan, state, reason, author, "scheduleId", ${msOf('untilAt')} AS "untilMs",
+  ${msOf('createdAt')} AS "createdMs", ${msOf('changedAt')} AS "changedMs"`;
+/** The states of hosts that need the driver or an operator. */
+const UNFINISHED = `(${[...TURN_PHASES, 'releasing', 'failed'].map((state) => `'${state}'`).join()})`;
+const IS_OPEN = `(state NOT IN ('done', 'cancelled')
+  OR id IN (SELECT "runId" FROM "PatchHost" WHERE state IN ${UNFINISHED}))`;
+const HOST = `status || jsonb_build_object('runId', "runId", 'nodeId', "nodeId", 'state', state,
+  'packages', packages, 'output', output) AS host`;
+
+export async function addRun(
+  sql: Sql,
+  run: Omit<PatchRun, 'id' | 'changedMs'>,
+  hosts: readonly PatchHost[],
+): Promise<number> {
+  const { plan, state, reason, author, scheduleId, untilMs, createdMs } = run;
+  const { rows } = await sql.query<{ id: number }>(
+    `INSERT INTO "PatchRun" (plan, state, reason, author, "scheduleId", "untilAt", "createdAt", "changedAt")
+     VALUES ($1::text::jsonb, $2, $3, $4, $5, $6, $7, $7) RETURNING id`,
+    [JSON.stringify(plan), state, reason, author, scheduleId, dateOf(untilMs), new Date(createdMs)],
+  );
+  const id = rows[0]?.id ?? 0;
+  await sql.query(
+    `INSERT INTO "PatchHost" ("runId", "nodeId", position, state, status, packages, output)
+     SELECT $1, host ->> 'nodeId', position, host ->> 'state',
+       host - '{nodeId,state,packages,output}'::text[], '[]', ''
+     FROM jsonb_array_elements($2::text::jsonb) WITH ORDINALITY AS one(host, position)`,
+    [id, JSON.stringify(hosts)],
+  );
+  return id;
+}
+
+export async function saveRun(sql: Sql, run: PatchRun): Promise<void> {
+  await sql.query(
+    'UPDATE "PatchRun" SET state = $2, reason = $3, "untilAt" = $4, "changedAt" = $5 WHERE id = $1',
+    [run.id, run.state, run.reason, dateOf(run.untilMs), new Date(run.changedMs)],
+  );
+}
+
+/** Serialises all changes, because the turns of different runs exclude each other. */
+export async function lockRuns(sql: Sql): Promise<void> {
+  await sql.query('LOCK TABLE "PatchRun" IN EXCLUSIVE MODE');
+}
+
+export async function findRun(sql: Sql, id: number): Promise<CountedRun | undefined> {
+  return (await findCounted(sql, 'WHERE id = $1', [id]))[0];
+}
+
+/** Open runs and schedules first, then the newest. */
+export function listRuns(sql: Sql, limit: number): Promise<readonly CountedRun[]> {
+  return findCounted(sql, `ORDER BY ${IS_OPEN} DESC, id DESC LIMIT $1`, [limit]);
+}
+
+/** Schedules, and runs that are not over or still have an unfinished host. Oldest first. */
+export async function findOpenRuns(sql: Sql): Promise<readonly PatchRun[]> {
+  const { rows } = await sql.query<PatchRun>(
+    `SELECT ${RUN} FROM "PatchRun" WHERE ${IS_OPEN} ORDER BY id`,
+  );
+  return rows;
+}
+
+async function findCounted(sql: Sql, clause: string, values: readonly SqlValue[]) {
+  const { rows } = await sql.query<CountedRun>(
+    `SELECT ${RUN}, (SELECT coalesce(jsonb_object_agg(state, count), '{}') FROM (
+       SELECT state, count(*) FROM "PatchHost" WHERE "runId" = id GROUP BY state) counted) AS counts
+     FROM "PatchRun" ${clause}`,
+    [...values],
+  );
+  return rows;
+}
+
+/** In order. */
+export async function listHosts(sql: Sql, runId: number): Promise<PatchHostRow[]> {
+  const { rows } = await sql.query<{ host: PatchHostRow }>(
+    `SELECT status || jsonb_build_object('nodeId', "nodeId", 'state', state,
+       'packageCount', jsonb_array_length(packages)) AS host
+     FROM "PatchHost" WHERE "runId" = $1 ORDER BY position`,
+    [runId],
+  );
+  return rows.map(({ host }) => host);
+}
+
+export async function findHost(sql: Sql, runId: number, nodeId: string) {
+  return (await findHosts(sql, '"runId" = $1 AND "nodeId" = $2', [runId, nodeId]))[0];
+}
+
+/** The hosts of all runs that are in their turn, have failed or are being released. */
+export function findUnfinishedHosts(sql: Sql): Promise<HostOfRun[]> {
+  return findHosts(sql, `state IN ${UNFINISHED}`, []);
+}
+
+async function findHosts(sql: Sql, condition: string, values: SqlValue[]): Promise<HostOfRun[]> {
+  const { rows } = await sql.query<{ host: HostOfRun }>(
+    `SELECT ${HOST} FROM "PatchHost" WHERE ${condition} ORDER BY "runId", position`,
+    values,
+  );
+  return rows.map(({ host }) => host);
+}
+
+/** Changes the given fields. */
+export async function updateHost(
+  sql: Sql,
+  { runId, nodeId }: Pick<HostOfRun, 'runId' | 'nodeId'>,
+  { state, packages, output, ...status }: Partial<PatchHost>,
+): Promise<void> {
+  await sql.query(
+    `UPDATE "PatchHost" SET state = coalesce($3, state), status = status || $4::text::jsonb,
+       packages = coalesce($5::text::jsonb, packages), output = coalesce($6, output)
+     WHERE "runId" = $1 AND "nodeId" = $2`,
+    [
+      ...[runId, nodeId, state ?? null, JSON.stringify(status)],
+      ...[packages === undefined ? null : JSON.stringify(packages), output ?? null],
+    ],
+  );
+}
+
+/** @returns the number of hosts */
+export async function skipWaitingHosts(
+  sql: Sql,
+  runId: number,
+  status: Pick<PatchHost, 'reason' | 'sinceMs'>,
+): Promise<number> {
+  const { rows } = await sql.query(
+    `UPDATE "PatchHost" SET state = 'skipped', status = status || $2::text::jsonb
+     WHERE "runId" = $1 AND state = 'waiting' RETURNING 1`,
+    [runId, JSON.stringify(status)],
+  );
+  return rows.length;
+}
+
+export async function expireRuns(sql: Sql, nowMs: number): Promise<void> {
+  await sql.query(`DELETE FROM "PatchRun" WHERE "changedAt" < $1 AND NOT ${IS_OPEN}`, [
+    new Date(nowMs - RETENTION_MS),
+  ]);
+}
+
+function dateOf(ms: number | null): Date | null {
+  return ms === null ? null : new Date(ms);
+}

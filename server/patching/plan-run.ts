@@ -1,0 +1,142 @@
+import { chunked } from '@/common/base/chunked';
+import type { Clock } from '@/common/base/clock';
+import { AppError, messageOf } from '@/common/base/errors';
+import type { ExecTarget } from '@/common/fleet/exec';
+import { checkTargetCount } from '@/common/node/exec-run';
+import { frozenBy } from '@/common/packs/rollout-policy';
+import { assignWaves, type RoleMap } from '@/common/patching/patch-order';
+import type { PatchHost, PatchPlan, PatchPreview, PreviewHost } from '@/common/patching/patch-run';
+import { lacks } from '@/common/protocol/capabilities';
+import { findSwitch } from '@/server/compliance/switch-store';
+import type { Sql } from '@/server/db/database';
+import { findTargets } from '@/server/fleet/exec/target-queries';
+import { readPolicy } from '@/server/packs/rollouts/rollout-store';
+import type { HostClient } from './host-client';
+import { findGeneratorNodes, findPendingNames, findRoleMap } from './patch-fleet-queries';
+
+export interface PlanDeps {
+  readonly database: Sql;
+  readonly clock: Clock;
+  readonly hosts: Pick<HostClient, 'status'>;
+}
+
+interface Candidate extends Omit<PreviewHost, 'wave' | 'roles'> {
+  readonly isLeftOut: boolean;
+}
+
+const ASKED_AT_ONCE = 50;
+
+/** Why no host may start now, if so. */
+export async function findHold(sql: Sql, nowMs: number): Promise<string | undefined> {
+  const { pause } = await findSwitch(sql);
+  if (pause !== null) return `Changes are paused by ${pause.by}: ${pause.reason}`;
+  const frozen = frozenBy(await readPolicy(sql), nowMs);
+  return frozen && `Changes are ${frozen}`;
+}
+
+/**
+ * Asks each target whether it allows the run, and orders those that do.
+ * @throws {AppError} INVALID for no targets, too many, or an unknown canary
+ */
+export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPreview> {
+  const { database, clock } = deps;
+  const targets = await findTargets(database, plan.targets);
+  checkTargetCount(targets.length);
+  const candidates = await findCandidates(plan, targets, deps);
+  const roles = await findRoleMap(database, clock.wallMs());
+  const included = withCanaryFirst(candidates, plan.canary).map(({ nodeId }) => nodeId);
+  const waves = assignWaves(included, roles, plan.parallel);
+  const hosts = candidates
+    .map(({ isLeftOut: _, ...host }) => ({
+      ...host,
+      wave: waves.get(host.nodeId) ?? 0,
+      roles: roles.rolesOf(host.nodeId),
+    }))
+    .sort((one, other) => (one.wave || targets.length + 1) - (other.wave || targets.length + 1));
+  const hold = await findHold(database, clock.wallMs());
+  const holds = hold === undefined ? [] : [`${hold}. No host starts until that ends.`];
+  if (plan.updates.kind === 'agent') return { hosts, singleRoles: [], warnings: holds };
+  return {
+    hosts,
+    singleRoles: [...new Set(included.flatMap((nodeId) => roles.singleRolesOf(nodeId)))],
+    warnings: [...holds, ...roleWarnings(included, roles), ...(await generatorWarnings(database))],
+  };
+}
+
+/** The rows of a new run. */
+export function hostsOf({ hosts }: PatchPreview, nowMs: number): PatchHost[] {
+  return hosts.map(({ nodeId, name, wave, roles, note }) => ({
+    ...{ nodeId, name, wave, roles, sinceMs: nowMs, attempt: 1, isOut: false },
+    ...(wave === 0 ? { state: 'skipped', reason: note } : { state: 'waiting', reason: '' }),
+    ...{ packages: [], needsReboot: false, wasRebooted: false, bootId: '', output: '' },
+  }));
+}
+
+/** Why the run cannot start, if every host is left out. */
+export function emptyRunText({ hosts }: PatchPreview): string | undefined {
+  const [first] = hosts;
+  if (first === undefined || first.wave > 0) return undefined;
+  return `No selected host can be updated. ${first.name}: ${first.note}`;
+}
+
+async function findCandidates(plan: PatchPlan, targets: readonly ExecTarget[], deps: PlanDeps) {
+  const { updates } = plan;
+  const ids = targets.map(({ id }) => id);
+  const pending = await findPendingNames(deps.database, ids, updates.kind === 'security');
+  const candidates: Candidate[] = [];
+  for (const batch of chunked(targets, ASKED_AT_ONCE)) {
+    const asked = batch.map(async ({ id: nodeId, name }): Promise<Candidate> => {
+      const packages = (pending.get(nodeId) ?? []).filter(
+        (one) => updates.kind !== 'packages' || updates.packages.includes(one),
+      );
+      return { nodeId, name, packages, ...(await askHost(plan, nodeId, deps)) };
+    });
+    candidates.push(...(await Promise.all(asked)));
+  }
+  return candidates;
+}
+
+async function askHost({ updates, reboot }: PatchPlan, nodeId: string, { hosts }: PlanDeps) {
+  try {
+    const { refusals, version } = await hosts.status(nodeId);
+    const refusal = updates.kind === 'agent' ? refusals.upgrade : refusals.install;
+    if (refusal !== '') return { isLeftOut: true, note: refusal, packages: [] };
+    if (updates.kind !== 'agent')
+      return { isLeftOut: false, note: reboot === 'never' ? '' : refusals.reboot };
+    const packages = version === updates.version ? [] : [`agent ${version} → ${updates.version}`];
+    return { isLeftOut: false, note: '', packages };
+  } catch (error) {
+    if (!AppError.is(error)) throw error;
+    return { isLeftOut: true, note: messageOf(error), packages: [] };
+  }
+}
+
+function withCanaryFirst(candidates: readonly Candidate[], name: string): readonly Candidate[] {
+  const included = candidates.filter(({ isLeftOut }) => !isLeftOut);
+  const canary = included.find((one) =>
+    name === '' ? one.packages.length > 0 : [one.name, one.nodeId].includes(name),
+  );
+  if (canary !== undefined) return [canary, ...included.filter((one) => one !== canary)];
+  if (name === '') return included;
+  throw new AppError('INVALID', `The canary ${name} is not among the hosts that can be updated.`);
+}
+
+function roleWarnings(nodeIds: readonly string[], roles: RoleMap): string[] {
+  const risks = nodeIds.flatMap((nodeId) => roles.risk(nodeId, new Set()) ?? []);
+  const count = nodeIds.filter((nodeId) => roles.rolesOf(nodeId).length === 0).length;
+  const subject = count === 1 ? '1 host has' : `${count} hosts have`;
+  return [
+    ...[...new Set(risks)].slice(0, 10),
+    ...(count === 0
+      ? []
+      : [`${subject} no role, so nothing confirms that another host takes over.`]),
+  ];
+}
+
+async function generatorWarnings(sql: Sql): Promise<string[]> {
+  return (await findGeneratorNodes(sql)).flatMap(({ name, capabilities, isGone }) => {
+    const effect = 'so its generated files keep listing drained hosts';
+    if (isGone) return [`${name} is offline, ${effect}.`];
+    return lacks(capabilities, 'patching') ? [`The agent on ${name} is too old, ${effect}.`] : [];
+  });
+}

@@ -1,0 +1,291 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { titleOf } from '@/common/alerting/engine/title';
+import { DAY_MS, HOUR_MS } from '@/common/base/duration';
+import { findPatchConditions } from '@/server/alerting/patch-conditions';
+import { saveSwitch } from '@/server/compliance/switch-store';
+import type { Database } from '@/server/db/database';
+import { openTestDatabase } from '../../support/test-database';
+import { openFleet } from './patch-fleet';
+
+const WEB = { a: ['site.web'], b: ['site.web'], c: ['site.web'] };
+const directory = mkdtempSync(join(tmpdir(), 'opsbro-patch-'));
+let database: Database;
+let fleet: Awaited<ReturnType<typeof openFleet>>;
+
+const open = async (roles: Record<string, string[]> = WEB) => {
+  fleet = await openFleet(database, roles, directory);
+};
+const inMaintenance = async () =>
+  (await fleet.silences.list(false)).flatMap(({ matcher }) => matcher.nodeIds);
+const alerts = () => findPatchConditions(database, 'https://ops.example.org');
+const reasonOf = async (id: number, node: string) => (await fleet.service.host(id, node)).reason;
+
+beforeAll(async () => {
+  database = await openTestDatabase();
+});
+afterEach(async () => {
+  await fleet.stop();
+  for (const table of ['PatchRun', 'Node', 'AlertSilence', 'FleetSwitch'])
+    await database.query(`DELETE FROM "${table}"`);
+});
+afterAll(async () => {
+  await database.close();
+  rmSync(directory, { recursive: true });
+});
+
+describe('a run', () => {
+  test('takes one member of a role through its turn at a time, across server restarts', async () => {
+    await open();
+    fleet.nodes.b.needsReboot = true;
+    fleet.nodes.c.hasUpdate = false;
+    const id = await fleet.start({ parallel: 3 });
+    for (let time = 0; time < 40; time++) {
+      fleet.restart();
+      await fleet.look();
+    }
+    expect(fleet.steps).toEqual([
+      ...['a download', 'a begin', 'a install', 'a end'],
+      ...['b download', 'b begin', 'b install', 'b reboot', 'b end'],
+      ...['c download', 'c end'],
+    ]);
+    expect(await fleet.service.get(id)).toMatchObject({
+      state: 'done',
+      counts: { updated: 2, current: 1 },
+    });
+    expect(await reasonOf(id, 'b')).toBe('Updated 1 package and rebooted.');
+    expect(await inMaintenance()).toEqual([]);
+    expect(await alerts()).toEqual([]);
+  });
+
+  test('says that a host still needs the reboot that the policy forbids', async () => {
+    await open({ a: [] });
+    fleet.nodes.a.needsReboot = true;
+    const id = await fleet.start({ reboot: 'never' });
+    await fleet.until(id, 'done');
+    expect(await reasonOf(id, 'a')).toBe('Updated 1 package. It still needs a reboot.');
+  });
+
+  test('installs nothing before the generated files have dropped the host', async () => {
+    await open();
+    await database.query(
+      `INSERT INTO "NodeRule" VALUES ('c', 'site.generators.lb', 'lb', 'compliant', now())`,
+    );
+    fleet.balancer.waitsFor = 'generator site.lb is error';
+    const id = await fleet.start({ drainMs: 60_000 });
+    await fleet.look(20);
+    expect(await reasonOf(id, 'a')).toBe(
+      'Waiting for the generated files on c: generator site.lb is error',
+    );
+    expect(await inMaintenance()).toEqual(['a']);
+    fleet.balancer.waitsFor = '';
+    await fleet.look(25);
+    expect(fleet.steps).not.toContain('a install');
+    await fleet.until(id, 'done');
+  });
+
+  test('leaves out hosts that refuse it or are offline, with the reason', async () => {
+    await open({ a: [], b: [], c: [] });
+    fleet.nodes.a.refusal = 'Not allowed.';
+    fleet.nodes.b.isOnline = false;
+    const { hosts } = await fleet.service.get(await fleet.start());
+    expect(hosts.map(({ name, reason }) => `${name} ${reason}`)).toEqual([
+      'c ',
+      'a Not allowed.',
+      'b b is not connected.',
+    ]);
+    await expect(fleet.start({ targets: 'node::a' })).rejects.toThrow('a: Not allowed.');
+    await expect(fleet.start({ canary: 'a' })).rejects.toThrow('The canary a is not among');
+  });
+
+  test('needs consent for a role with one member', async () => {
+    await open({ a: ['site.db'] });
+    await expect(fleet.start()).rejects.toThrow('Role site.db has only one member');
+    await fleet.until(await fleet.start({ downtimeRoles: ['site.db'] }), 'a updated');
+  });
+
+  test('does not drain a host while a peer is unreachable, and then stops', async () => {
+    await open();
+    const id = await fleet.start();
+    fleet.nodes.c.isOnline = false;
+    await fleet.until(id, 'stopped');
+    expect(fleet.steps).toEqual(['a download']);
+    expect((await alerts())[0].text).toMatch(
+      /c is unavailable. Gave up after 10 min.\na was not changed/,
+    );
+  });
+
+  test.each(['before', 'during'])(
+    'obeys a fleet pause that begins %s a turn, without timing out',
+    async (when) => {
+      await open();
+      const id = await fleet.start();
+      if (when === 'during') await fleet.until(id, 'a draining');
+      await saveSwitch(database, 1, { by: 'Ada', reason: 'incident', atMs: 0 });
+      await fleet.look(5, HOUR_MS);
+      expect(fleet.steps).toEqual(when === 'before' ? [] : ['a download']);
+      await saveSwitch(database, 2, null);
+      await fleet.until(id, 'done');
+    },
+  );
+
+  test('finishes the turn of a drained host after it is cancelled', async () => {
+    await open();
+    const id = await fleet.start();
+    await fleet.until(id, 'a installing');
+    await fleet.service.cancel(id, fleet.by);
+    await fleet.look(10);
+    expect(await fleet.states(id)).toEqual(['a updated', 'b skipped', 'c skipped']);
+  });
+
+  test('never drains two members of a role, even with two runs', async () => {
+    await open({ ...WEB, d: ['site.web'], e: ['site.web'] });
+    const ids = [
+      await fleet.start({ targets: 'node::a | node::b' }),
+      await fleet.start({ targets: 'node::c | node::b' }),
+    ];
+    for (const id of ids) await fleet.until(id, 'done');
+    expect(fleet.balancer.drainedMax).toBe(1);
+  });
+
+  test('upgrades agents without draining, and skips current ones', async () => {
+    await open({ a: ['site.db'], b: [] });
+    fleet.nodes.b.version = '0.2.1';
+    const id = await fleet.start({ updates: { kind: 'agent', version: '0.2.1' } });
+    await fleet.until(id, 'done');
+    expect(fleet.steps).toEqual(['a begin', 'a upgrade-agent', 'a end']);
+    expect(fleet.balancer.drainedMax).toBe(0);
+    expect(await fleet.states(id)).toEqual(['a updated', 'b current']);
+  });
+});
+
+describe('a failure', () => {
+  const failed = {
+    outcome: 'failed',
+    message: 'The disk is full.',
+    packages: [],
+    rebootReasons: [],
+  };
+
+  test.each([
+    ['an installation that fails', { result: failed }, 'The disk is full.'],
+    [
+      'an installation that hangs',
+      { result: null },
+      'still running after 1 h. It was not interrupted.',
+    ],
+    [
+      'a broken service',
+      { problems: ['site.port is critical'] },
+      'Not healthy: site.port is critical.',
+    ],
+    ['a host that stays down', { needsReboot: true, comesBack: false }, 'has not come back'],
+  ])('%s stops the run, notifies, and keeps its turn for good', async (_, fault, text) => {
+    await open({ ...WEB, d: ['site.web'], e: ['site.web'] });
+    Object.assign(fleet.nodes.a, fault);
+    const id = await fleet.start();
+    await fleet.until(id, 'stopped');
+    const [alert] = await alerts();
+    expect(alert).toMatchObject({
+      severity: 'critical',
+      nodeId: null,
+      link: `https://ops.example.org/updates/${id}`,
+    });
+    expect(alert.text).toContain(text);
+    expect(alert.text).toMatch(/a keeps its turn.*Setting up site/s);
+    expect(
+      titleOf([{ condition: alert, severity: 'critical', isFlapping: false }], 'now'),
+    ).toContain(`Patch run ${id} stopped at a: `);
+    expect(await inMaintenance()).toEqual([]);
+
+    await expect(fleet.service.resume(id, fleet.by)).rejects.toThrow('Retry or release');
+    await fleet.service.cancel(id, fleet.by);
+    // A broken host may stop reporting its role.
+    await database.query(`DELETE FROM "NodeDocument" WHERE "nodeId" = 'a'`);
+    const other = await fleet.start({ targets: 'node::b' });
+    fleet.restart();
+    await fleet.look(5, 30 * DAY_MS);
+    expect(fleet.steps.filter((step) => !step.startsWith('a '))).toEqual([]);
+    expect((await fleet.service.get(other)).reason).toBe(`Waiting for a in patch run ${id}.`);
+    expect(await alerts()).toHaveLength(1);
+  });
+
+  test('a retry verifies the repaired host, continues the run and ends the alert', async () => {
+    await open();
+    Object.assign(fleet.nodes.a, { needsReboot: true, comesBack: false });
+    const id = await fleet.start();
+    await fleet.until(id, 'stopped');
+    const known = new Map((await alerts()).map((alert) => [alert.key, alert]));
+    fleet.nodes.a.isOnline = true;
+    await fleet.look(5);
+    expect(fleet.nodes.a.isDraining).toBe(true);
+    await fleet.service.retry(id, 'a', fleet.by);
+    expect(await findPatchConditions(database, '', known)).toMatchObject([{ severity: 'ok' }]);
+    await fleet.until(id, 'done');
+    expect(await reasonOf(id, 'a')).toBe('Updated 1 package and rebooted.');
+    expect(fleet.nodes.a.boots).toBe(2);
+  });
+
+  test('a released host returns once it is reachable, and the run stays stopped', async () => {
+    await open();
+    Object.assign(fleet.nodes.a, { needsReboot: true, comesBack: false });
+    const id = await fleet.start();
+    await fleet.until(id, 'stopped');
+    await fleet.service.release(id, 'a', fleet.by);
+    await fleet.look(3, DAY_MS);
+    fleet.nodes.a.isOnline = true;
+    await fleet.until(id, 'a released');
+    expect(fleet.nodes.a.isDraining).toBe(false);
+    expect(await alerts()).toHaveLength(1);
+    await fleet.service.resume(id, fleet.by);
+    await fleet.until(id, 'done');
+  });
+});
+
+describe('a schedule', () => {
+  const weekly = () => ({
+    startsMs: fleet.clock.wallMs() + DAY_MS,
+    durationMs: HOUR_MS,
+    recurrence: { rule: 'FREQ=WEEKLY', timeZone: 'Europe/Paris' },
+  });
+  const runs = async () =>
+    (await fleet.service.list()).filter(({ scheduleId }) => scheduleId !== null);
+
+  test('starts one run in each window, and no host after it', async () => {
+    await open();
+    const window = weekly();
+    const id = await fleet.start({ window });
+    await fleet.look(1, DAY_MS - 1_000);
+    expect(await runs()).toEqual([]);
+    await fleet.look(1);
+    const [first] = await runs();
+    await fleet.until(first.id, 'a installing');
+    await fleet.look(10, HOUR_MS / 6);
+    expect(await fleet.states(first.id)).toEqual(['a updated', 'b skipped', 'c skipped']);
+    expect((await fleet.service.get(id)).nextMs).toBe(window.startsMs + 7 * DAY_MS);
+    await fleet.look(1, window.startsMs + 7 * DAY_MS - fleet.clock.wallMs());
+    await fleet.look(40);
+    expect((await runs()).map(({ counts }) => counts)).toEqual([
+      { current: 1, updated: 2 },
+      { updated: 1, skipped: 2 },
+    ]);
+  });
+
+  test('notifies if no host can be updated, and starts nothing while that run is stopped', async () => {
+    await open({ a: [] });
+    await fleet.start({ window: weekly() });
+    fleet.nodes.a.isOnline = false;
+    await fleet.look(1, DAY_MS);
+    await fleet.look(2, 7 * DAY_MS);
+    expect(await runs()).toMatchObject([{ state: 'stopped' }]);
+    expect((await alerts())[0].text).toContain('No selected host can be updated');
+  });
+
+  test('refuses a window in the past', async () => {
+    await open();
+    const window = { startsMs: fleet.clock.wallMs() - DAY_MS, durationMs: HOUR_MS };
+    await expect(fleet.start({ window })).rejects.toThrow('in the past');
+  });
+});
