@@ -14,6 +14,7 @@ import {
   type LucideIcon,
   Network,
   Package,
+  PackagePlus,
   Server,
   Settings,
   Sigma,
@@ -67,7 +68,13 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
   {
     title: 'Monitoring',
     sections: [
-      { href: '/nodes', label: 'Nodes', icon: Server, key: 'n', includes: ['/exec', '/lab'] },
+      {
+        href: '/nodes',
+        label: 'Nodes',
+        icon: Server,
+        key: 'n',
+        includes: ['/exec', '/lab', '/updates'],
+      },
       { href: '/checks', label: 'Checks', icon: CircleCheck, key: 'c', counted: 'checks' },
       {
         href: '/monitors',
@@ -163,6 +170,13 @@ export const PLACES: readonly Section[] = [
     icon: Package,
     key: 'v',
     keywords: 'packages versions updates ports software',
+  },
+  {
+    href: '/updates',
+    label: 'Updates',
+    icon: PackagePlus,
+    key: 'z',
+    keywords: 'patch reboot security upgrade agents',
   },
   { href: '/nodes/roles', label: 'Roles', icon: Boxes, key: 'r', keywords: 'services health' },
   {

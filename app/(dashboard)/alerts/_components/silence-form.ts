@@ -158,7 +158,9 @@ const FAULTS: readonly FieldError[] = [
   },
 ];
 
-function recurrenceOf({ repeat, rule, timeZone }: SilenceFields): SilenceEdit['recurrence'] {
+type TimeFields = Pick<SilenceFields, 'starts' | 'repeat' | 'rule' | 'timeZone'>;
+
+export function recurrenceOf({ repeat, rule, timeZone }: TimeFields): SilenceEdit['recurrence'] {
   if (repeat === 'never') return null;
   const known = REPEATS.find(({ value }) => value === repeat)?.rule ?? '';
   return { rule: repeat === 'rule' ? rule.trim() : known, timeZone: timeZone.trim() };
@@ -183,7 +185,10 @@ function matcherOf({
   };
 }
 
-function startOf({ starts, timeZone, repeat }: SilenceFields, nowMs: number): number | undefined {
+export function startOf(
+  { starts, timeZone, repeat }: TimeFields,
+  nowMs: number,
+): number | undefined {
   if (starts === '') return nowMs;
   const wallMs = Date.parse(`${starts}Z`);
   if (Number.isNaN(wallMs)) return undefined;

@@ -5,6 +5,7 @@ const TABS = [
   { href: '/nodes/groups', label: 'Groups' },
   { href: '/nodes/roles', label: 'Roles' },
   { href: '/nodes/inventory', label: 'Inventory' },
+  { href: '/updates', label: 'Updates' },
   { href: '/nodes/topology', label: 'Topology' },
   { href: '/exec', label: 'Run a command' },
   { href: '/lab', label: 'Lab' },

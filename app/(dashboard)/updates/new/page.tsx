@@ -1,0 +1,24 @@
+import { MissingPermission } from '@/app/_components/missing-permission';
+import { PageHeader } from '@/app/_components/ui/page-header';
+import { requireUser } from '@/app/_lib/current-user';
+import { PatchForm } from '../_components/patch-form';
+
+export const metadata = { title: 'New patch run' };
+
+export default async function NewPatchRunPage() {
+  const user = await requireUser('/updates/new');
+  return (
+    <>
+      <PageHeader
+        title="New patch run"
+        trail={[{ href: '/updates', label: 'Updates' }]}
+        note="Hosts leave service, update, and return once they are healthy. The first failure stops the run."
+      />
+      {user.role !== 'viewer' && user.grants.includes('enforce') ? (
+        <PatchForm />
+      ) : (
+        <MissingPermission user={user} grant="enforce" />
+      )}
+    </>
+  );
+}
