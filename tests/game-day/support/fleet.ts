@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { inject, vi } from 'vitest';
 import { shellQuote } from '@/agent/platform/shell-quote';
+import type { RootKind } from '../../hosts/support/debian-root';
 import { sh, startHost, type TestHost } from '../../hosts/support/host';
 import { openNetwork } from '../../hosts/support/network';
 import { must } from '../../hosts/support/run';
@@ -21,7 +22,14 @@ const INSTALLATIONS = {
 } as const;
 
 export type HostName = keyof typeof INSTALLATIONS;
-export type HostSetUp = Pick<Fault, 'host' | 'disk' | 'prepare' | 'configure'>;
+export type HostSetUp = Pick<Fault, 'host' | 'disk' | 'prepare' | 'configure'> & {
+  /** Default: `services`. */
+  readonly kind?: RootKind;
+};
+
+function kindOf(setUps: readonly HostSetUp[]): RootKind {
+  return setUps.find(({ kind }) => kind)?.kind ?? 'services';
+}
 
 const NETWORK_ID = Number(process.env.OPSBRO_GAME_DAY_NETWORK ?? 247);
 
@@ -33,8 +41,12 @@ export class Fleet {
   readonly #cleanUps: (() => PromiseLike<unknown>)[] = [];
 
   /** Starts the server's host and those that the set-ups name. */
-  async start(setUps: readonly HostSetUp[], logPath: string): Promise<void> {
-    const network = this.#own(await openNetwork(NETWORK_ID));
+  async start(
+    setUps: readonly HostSetUp[],
+    logPath: string,
+    networkId = NETWORK_ID,
+  ): Promise<void> {
+    const network = this.#own(await openNetwork(networkId));
     const webhook = this.#own(await startWebhook(network.address, logPath));
     this.changes = webhook.changes;
     for (const name of new Set<HostName>(['h1', ...setUps.map(({ host }) => host)])) {
@@ -42,10 +54,8 @@ export class Fleet {
       const disks = own.flatMap(({ disk }) => disk ?? []);
       const devices = await Promise.all(disks.map(() => this.#createDisk()));
       const hasNode = name === 'h1';
-      this.#hosts.set(
-        name,
-        this.#own(await startHost({ network, name, kind: 'services', hasNode, devices })),
-      );
+      const kind = kindOf(own);
+      this.#hosts.set(name, this.#own(await startHost({ network, name, kind, hasNode, devices })));
       await this.act(name, `echo '127.0.1.1 ${name}' >>/etc/hosts; : >/etc/resolv.conf`);
       for (const [at, { path, inFstab }] of disks.entries()) {
         await this.act(name, `mkdir ${path}; mount ${devices[at]} ${path}`);
@@ -75,8 +85,8 @@ export class Fleet {
     else await action?.(this);
   }
 
-  async call(procedure: string, input: object) {
-    const line = `opsbro server call ${procedure} ${shellQuote(JSON.stringify(input))}`;
+  async call(procedure: string, input?: object) {
+    const line = `opsbro server call ${procedure} ${input ? shellQuote(JSON.stringify(input)) : ''}`;
     return JSON.parse((await sh(this.host('h1'), line)) || 'null');
   }
 

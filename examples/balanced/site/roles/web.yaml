@@ -1,0 +1,3 @@
+summary: Web frontend
+group: web
+healthy_if: "{{checks.site.port.state}} == 'ok'"
