@@ -16,6 +16,11 @@ export const COMMAND_GROUPS: Readonly<Record<string, CommandGroup>> = {
     summary: 'List, acknowledge and silence alerts.',
     examples: ['alerts ack 42', 'alerts silence --for 30m -- kernel upgrade'],
   },
+  builds: {
+    summary: 'Sign builds for agent upgrades.',
+    examples: ['builds keygen upgrade.key', 'builds sign release --key-file upgrade.key'],
+    isMinor: true,
+  },
   collectors: {
     summary: 'Inspect and run collectors.',
     examples: ['collectors state', 'collectors show memory'],
