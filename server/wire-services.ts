@@ -21,6 +21,7 @@ import { createSearchService } from './api/search/search-service';
 import type { Services } from './api/services';
 import { AgentEnforcement } from './compliance/agent-enforcement';
 import type { Database } from './db/database';
+import { AgentBuildService } from './fleet/builds/agent-build-service';
 import { createExecService } from './fleet/exec/exec-service';
 import { openMembershipModule } from './fleet/membership/membership-module';
 import { createDocumentStore } from './fleet/nodes/document-store';
@@ -191,6 +192,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     ...monitors.services,
     ...storage.services,
     ...monitoring,
+    agentBuilds: new AgentBuildService(topic('builds')),
     search: createSearchService(sources),
     summary: createSummaryService(sources),
     thresholds: createThresholdService(forms),

@@ -12,6 +12,7 @@ import { reportRouter } from '@/server/alerting/reports/report-router';
 import { silenceRouter } from '@/server/alerting/silences/silence-router';
 import { statusPageRouter } from '@/server/alerting/status-page/status-page-router';
 import { complianceRouter } from '@/server/compliance/compliance-router';
+import { agentBuildRouter } from '@/server/fleet/builds/agent-build-router';
 import { execRouter } from '@/server/fleet/exec/exec-router';
 import { groupRouter } from '@/server/fleet/groups/group-router';
 import { kvRouter } from '@/server/fleet/kv/kv-router';
@@ -42,6 +43,7 @@ import { searchRouter } from './search/search-router';
 /** The API for users and scripts. */
 export const appRouter = router({
   account: accountRouter,
+  agentBuilds: agentBuildRouter,
   alertmanager: alertmanagerRouter,
   alerts: alertRouter,
   audit: auditRouter,

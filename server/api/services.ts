@@ -3,6 +3,7 @@ import type { AccessModule } from '@/server/access/access-module';
 import type { AlertingServices } from '@/server/alerting/alerting-module';
 import type { MonitorServices } from '@/server/alerting/monitors/monitors-module';
 import type { QueryRuleService } from '@/server/alerting/rules/rules-module';
+import type { AgentBuildService } from '@/server/fleet/builds/agent-build-service';
 import type { ExecService } from '@/server/fleet/exec/exec-service';
 import type { MembershipService } from '@/server/fleet/membership/membership-service';
 import type { NodeService } from '@/server/fleet/nodes/node-service';
@@ -49,6 +50,7 @@ export interface Services
     MonitoringServices,
     MonitorServices {
   readonly clock: Clock;
+  readonly agentBuilds: AgentBuildService;
   readonly audit: AuditService;
   readonly backups: BackupService;
   readonly collectors: CollectorService;

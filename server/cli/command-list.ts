@@ -1,4 +1,5 @@
 import { BACKUP_COMMANDS } from './commands/backup';
+import { BUILD_COMMANDS } from './commands/builds';
 import { CALL_COMMANDS } from './commands/call';
 import { COMPLIANCE_COMMANDS } from './commands/compliance';
 import { CONFIG_COMMANDS } from './commands/config';
@@ -33,6 +34,7 @@ export const COMMANDS: readonly Command[] = [
   ...TOKEN_COMMANDS,
   ...SERVICE_COMMANDS,
   ...ENROLMENT_COMMANDS,
+  ...BUILD_COMMANDS,
   ...MONITOR_COMMANDS,
   ...PACK_COMMANDS,
   ...EDIT_COMMANDS,
@@ -55,6 +57,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   tokens: 'Manage API tokens.',
   'join-token': 'Manage join tokens.',
   keys: 'Manage server identity keys.',
+  builds: 'Publish signed builds for agent upgrades.',
   monitors: 'Manage monitors.',
   packs: 'Deploy packs to nodes.',
   'packs parameters': 'Manage pack parameters for all nodes, zones, groups and nodes.',

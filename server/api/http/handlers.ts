@@ -1,5 +1,6 @@
 import type { Database } from '@/server/db/database';
 import { createExposition } from '../health/exposition';
+import { createBuildHandler } from '../install/build-handler';
 import type { Services } from '../services';
 import { createAlertmanagerHandler } from './alertmanager-handler';
 import { createGraphiteHandler } from './graphite-handler';
@@ -42,7 +43,7 @@ export function createHandlers({
     graphite: createGraphiteHandler(services),
     prometheus: (request, response) =>
       (receivers.get(pathOf(request)) ?? answer)(request, response),
-    install,
+    install: createBuildHandler(services.agentBuilds, install),
     async metrics(_request, response) {
       const text = await exposition.text();
       response.writeHead(200, { 'content-type': exposition.contentType });
