@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path';
 import { z } from 'zod';
+import { BUILD_KEY } from '@/common/fleet/agent-build';
 import { listenAddress, port } from './http-settings';
 import { duration, oneOf, setting, text, yesOrNo } from './setting-schemas';
 
@@ -97,6 +98,12 @@ const exec = z.strictObject({
     .describe('Zone master key, only for the /exec and /agent/propagate routes.'),
 });
 
+const upgrades = z.strictObject({
+  keys: listOf('public keys from "opsbro builds keygen"', (item) => BUILD_KEY.test(item))
+    .default([])
+    .describe('Public keys whose signed builds may replace the agent.'),
+});
+
 const logs = z.strictObject({
   units: listOf('systemd units', (item) => /^[\w*][\w@.:*-]*$/.test(item))
     .default([])
@@ -139,10 +146,11 @@ const packSync = z.strictObject({
     .describe("Public key that signs global packs. Default: the zone's master key."),
 });
 
-const SECTIONS = { dns, websocket, nagios, exec, logs, plugins, updates, raft, packSync };
+const SECTIONS = { upgrades, dns, websocket, nagios, exec, logs, plugins, updates, raft, packSync };
 
 /** Sections of the optional modules. Only the configuration file sets them. */
 export const moduleSettings = {
+  upgrades: upgrades.optional().describe('Agent upgrades.'),
   dns: dns.optional().describe('DNS server.'),
   websocket: websocket.optional().describe('WebSocket event stream.'),
   nagios: nagios.optional().describe('Nagios and Shinken export.'),

@@ -8,6 +8,14 @@ export interface PermissionList {
   readonly all: readonly string[];
 }
 
+/** Cannot be granted in full or by a box in "Add a node", because the server must not choose it. */
+export const UPGRADE_KEYS = {
+  key: 'upgrades.keys',
+  option: 'upgradeKey',
+  help: 'Public key whose signed builds may replace the agent.',
+  all: [],
+} as const satisfies PermissionList;
+
 interface PermissionDefinition {
   readonly label: string;
   readonly hint: string;

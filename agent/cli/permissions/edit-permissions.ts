@@ -5,6 +5,7 @@ import {
   HOST_PERMISSIONS,
   type HostPermission,
   type PermissionList,
+  UPGRADE_KEYS,
 } from '@/common/fleet/host-permissions';
 import { AllowlistFile } from './allowlist-file';
 
@@ -32,10 +33,16 @@ export function editPermissions(
   };
   const edit = revoke ? revokeEntries : grantEntries;
   const files = new Map<string, OwnerFile>();
-  for (const name of HOST_PERMISSION_NAMES) {
-    const { file: kind, lists } = HOST_PERMISSIONS[name];
+  const permissions = [
+    ...HOST_PERMISSION_NAMES.map((name) => ({
+      ...HOST_PERMISSIONS[name],
+      isNamed: names.includes(name),
+    })),
+    { file: 'config', lists: [UPGRADE_KEYS], isNamed: false } as const,
+  ];
+  for (const { file: kind, lists, isNamed } of permissions) {
     const isLimited = lists.some(({ option }) => entries[option] !== undefined);
-    if (!isLimited && !names.includes(name)) continue;
+    if (!isLimited && !isNamed) continue;
     const file = files.get(kind) ?? open[kind]();
     files.set(kind, file);
     for (const list of lists) {

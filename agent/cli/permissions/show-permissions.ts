@@ -2,7 +2,7 @@ import { readKeyFileIfSound } from '@/agent/cluster/transport/key-file';
 import type { AgentConfig } from '@/agent/config/config';
 import { valueAt } from '@/agent/config/setting-tree';
 import { readServerFile } from '@/agent/uplink/server-file';
-import { HOST_PERMISSIONS } from '@/common/fleet/host-permissions';
+import { HOST_PERMISSIONS, UPGRADE_KEYS } from '@/common/fleet/host-permissions';
 import type { Output } from '../output';
 import { effectiveAllowlist } from '../service/configure-service';
 
@@ -13,7 +13,8 @@ export async function showPermissions(
   out: Output,
 ): Promise<void> {
   const files = { config, allowlist: effectiveAllowlist({ line: (text = '') => out.error(text) }) };
-  const permissions = Object.entries(HOST_PERMISSIONS).flatMap(([permission, { file, lists }]) =>
+  const all = { ...HOST_PERMISSIONS, upgrades: { file: 'config', lists: [UPGRADE_KEYS] } } as const;
+  const permissions = Object.entries(all).flatMap(([permission, { file, lists }]) =>
     lists.map(({ key }) => ({
       permission,
       setting: key,

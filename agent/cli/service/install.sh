@@ -86,12 +86,16 @@ opsbro_read_flags() {
   shift
   opsbro_allow=
   for opsbro_flag in "$@"; do
+    if printf '%s\n' "$opsbro_flag" | grep -Eq '^--upgrade-key=[A-Za-z0-9+/]{43}=$'; then
+      opsbro_allow="$opsbro_allow $opsbro_flag"
+      continue
+    fi
     for opsbro_name in $opsbro_permissions; do
       [ "$opsbro_flag" = "--allow-$opsbro_name" ] || continue
       opsbro_allow="$opsbro_allow $opsbro_name"
       continue 2
     done
-    opsbro_fail "unknown flag $opsbro_flag. Valid flags:$(printf ' --allow-%s' $opsbro_permissions)."
+    opsbro_fail "unknown flag $opsbro_flag. Valid flags:$(printf ' --allow-%s' $opsbro_permissions) --upgrade-key=<public key>."
   done
 }
 

@@ -83,3 +83,12 @@ test('an allowlist that other users can write is not adopted', () => {
   chmodSync(join(directory, 'allowlist.yaml'), 0o666);
   expect(() => edit({ entries: { ruleType: ['motd'] } })).toThrow('other users can write');
 });
+
+test('an upgrade key is trusted only by name, and grants nothing else', () => {
+  const key = `${'A'.repeat(42)}+=`;
+  edit({ entries: { upgradeKey: [key] } });
+  expect(parse(read('agent.yaml'))).toEqual({ upgrades: { keys: [key] } });
+  expect(() => edit({ entries: { upgradeKey: ['*'] } })).toThrow('public keys');
+  edit({ entries: { upgradeKey: [key] }, revoke: true });
+  expect(parse(read('agent.yaml'))).toEqual({ upgrades: { keys: [] } });
+});

@@ -70,6 +70,7 @@ test('unset settings show their defaults in configuration syntax', () => {
     'packSync.programs': [false, 'default', ''],
     'packSync.shareLocal': [false, 'default', ''],
     'packSync.globalKey': [null, 'default', ''],
+    'upgrades.keys': [null, 'default', ''],
     'plugins.privileged': [null, 'default', ''],
     'raft.enabled': [false, 'default', ''],
     'exec.allow': [null, 'default', ''],

@@ -52,6 +52,7 @@ describe('where settings come from', () => {
       outbox: { bytes: 64 * 1_048_576, ageMs: 7 * 86_400_000 },
       store: { enabled: true, bytes: 128 * 2 ** 20 },
       kv: { writers: [] },
+      upgrades: { keys: [] },
       plugins: { privileged: [] },
       packSync: { enabled: false, programs: false, shareLocal: false, globalKey: '' },
       raft: { enabled: false },

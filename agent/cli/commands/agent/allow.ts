@@ -11,6 +11,7 @@ import {
   HOST_PERMISSION_NAMES,
   HOST_PERMISSIONS,
   type HostPermission,
+  UPGRADE_KEYS,
 } from '@/common/fleet/host-permissions';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import { systemMachine } from '@/common/node/machine';
@@ -30,11 +31,13 @@ import { UsageError } from '../../usage-error';
 
 const START_TIMEOUT_MS = 60_000;
 
-type EntryOption = (typeof HOST_PERMISSIONS)[HostPermission]['lists'][number]['option'];
+type EntryOption =
+  | (typeof HOST_PERMISSIONS)[HostPermission]['lists'][number]['option']
+  | typeof UPGRADE_KEYS.option;
 
 const entryList = z.array(z.string().min(1, 'expected a value'));
 const entryOptions = Object.fromEntries(
-  Object.values(HOST_PERMISSIONS).flatMap(({ lists }) =>
+  [...Object.values(HOST_PERMISSIONS), { lists: [UPGRADE_KEYS] }].flatMap(({ lists }) =>
     lists.map(({ option, help }) => [
       option,
       entryList.meta({ placeholder: 'entry', description: `${help} Repeatable.` }).optional(),
