@@ -21,6 +21,7 @@ export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default:
   'agent service-install': () => import('./commands/agent/service-install'),
   'agent service-update': () => import('./commands/agent/service-update'),
   'agent service-remove': () => import('./commands/agent/service-remove'),
+  'agent upgrade': () => import('./commands/agent/upgrade'),
   'agent uninstall': () => import('./commands/agent/uninstall'),
   'agent modules state': () => import('./commands/agent/modules/state'),
   'agent parameters show': () => import('./commands/agent/parameters/show'),

@@ -8,6 +8,8 @@ export interface Channel {
   readonly kind: BindingKind;
   /** Keying material of the TLS connection for `exporter`, else empty. */
   readonly binding: Uint8Array;
+  /** The SHA-256 fingerprint of the peer's certificate, for `exporter`. */
+  readonly certificate?: string;
 }
 
 /** Node.js trusts a private CA only if configured to, even when the host does. */
@@ -30,5 +32,6 @@ export function channelOf(socket: Socket): Channel {
     );
   }
   const binding = socket.exportKeyingMaterial(EXPORTER_BYTES, EXPORTER_LABEL, Buffer.alloc(0));
-  return { kind: 'exporter', binding: new Uint8Array(binding) };
+  const certificate = socket.getPeerCertificate().fingerprint256;
+  return { kind: 'exporter', binding: new Uint8Array(binding), certificate };
 }

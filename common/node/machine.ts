@@ -19,7 +19,7 @@ export interface CommandResult {
 const OUTPUT_LENGTH_MAX = 4_000;
 const NOT_FOUND = 127;
 /** The caller's environment is not passed to the service. */
-const ENVIRONMENT = {
+export const SYSTEM_ENVIRONMENT = {
   PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
   LC_ALL: 'C',
   NODE_ENV: 'production',
@@ -37,7 +37,7 @@ function run(program: string, words: readonly string[]): Promise<CommandResult> 
     const child = spawn(program, words, {
       stdio: ['ignore', 'pipe', 'pipe'],
       signal: AbortSignal.timeout(RUN_MS_MAX),
-      env: ENVIRONMENT,
+      env: SYSTEM_ENVIRONMENT,
     });
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (text: string) => {

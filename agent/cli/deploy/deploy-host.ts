@@ -1,11 +1,8 @@
-import { shellQuote } from '@/agent/platform/shell-quote';
 import { version } from '@/agent/platform/version';
 import { AppError } from '@/common/base/errors';
+import { installScript } from './install-script';
 import type { Payload } from './own-program';
 import { runOverSsh, type SshOptions } from './ssh';
-
-/** `install.sh` and `deploy.sh`, inserted by the build. */
-declare const OPSBRO_DEPLOY_SCRIPT: string;
 
 /** What a deployed agent joins. With neither part, its membership stays as it is. */
 export interface Membership {
@@ -36,7 +33,7 @@ export async function deployHost(
   const programs = programValues(payloads);
   const kind = await runOverSsh(target, ssh, {
     command: AS_ROOT,
-    input: script(programs, 'opsbro_probe'),
+    input: installScript(programs, 'opsbro_probe'),
   });
   const payload = payloads.find((each) => each.kind === kind);
   if (payload === undefined) throw new AppError('NOT_FOUND', `No agent is available for ${kind}.`);
@@ -53,7 +50,7 @@ export async function deployHost(
   };
   return runOverSsh(target, ssh, {
     command: AS_ROOT,
-    input: script(values, 'opsbro_deploy'),
+    input: installScript(values, 'opsbro_deploy'),
     onLine: progress,
   });
 }
@@ -70,11 +67,4 @@ function programValues(payloads: readonly Payload[]): Record<string, string> {
       .map(({ kind, sha256, kilobytes }) => `${kind} ${kind} ${sha256} ${kilobytes}`)
       .join('\n'),
   };
-}
-
-function script(values: Readonly<Record<string, string>>, call: string): string {
-  const assignments = Object.entries(values).map(
-    ([name, value]) => `opsbro_${name}=${shellQuote(value)}`,
-  );
-  return [OPSBRO_DEPLOY_SCRIPT, ...assignments, `${call}\n`].join('\n');
 }

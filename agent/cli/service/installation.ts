@@ -7,8 +7,8 @@ import { removeFile } from '@/common/node/place-file';
 import type { ServiceManager } from './service-manager';
 
 /** The paths that `install.sh` uses. */
-const PROGRAM = '/usr/local/lib/opsbro';
-const COMMAND = '/usr/local/bin/opsbro';
+export const PROGRAM = '/usr/local/lib/opsbro';
+export const COMMAND = '/usr/local/bin/opsbro';
 const CONFIG = '/etc/opsbro/agent.yaml';
 const ALLOWLIST = '/etc/opsbro/allowlist.yaml';
 

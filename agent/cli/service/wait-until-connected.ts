@@ -48,7 +48,8 @@ function sentence(info: AgentInfo | undefined, timeoutMs: number): string {
   return `The agent is running but did not reach ${serverUrl} within ${seconds} s: ${why}.`;
 }
 
-async function tryInfo(client: Pick<LocalClient, 'info'>): Promise<AgentInfo | undefined> {
+/** @returns `undefined` if the agent does not respond */
+export async function tryInfo(client: Pick<LocalClient, 'info'>): Promise<AgentInfo | undefined> {
   try {
     return await client.info();
   } catch (error) {
