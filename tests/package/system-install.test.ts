@@ -1,11 +1,11 @@
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
+import { copyRpmInto } from '../hosts/support/copy-rpm';
 import { sh, startHost, type TestHost } from '../hosts/support/host';
 import { type Network, openNetwork } from '../hosts/support/network';
 import { copyAgentPackages, copyServer, hasRpm } from './support/built-packages';
-import { exec } from './support/commands';
 
 const AGENT_UNIT = 'etc/systemd/system/opsbro-agent.service';
 const AGENT_KEY = 'var/lib/opsbro/identity/agent.key';
@@ -23,14 +23,6 @@ echo "DATABASE_URL=postgresql://opsbro:secret@127.0.0.1:$port/opsbro" >/etc/opsb
 
 function has(host: TestHost, path: string): boolean {
   return existsSync(join(host.root, path));
-}
-
-/** The container cannot reach a package mirror, so it gets this host's rpm and libraries. */
-async function copyRpmInto(host: TestHost): Promise<void> {
-  const libraries = (await exec('ldd', ['/usr/bin/rpm'])).match(/(?<==> )\/\S+/g) ?? [];
-  for (const path of ['/usr/bin/rpm', '/usr/lib/rpm/rpmrc', '/usr/lib/rpm/macros', ...libraries]) {
-    if (!has(host, path)) cpSync(path, join(host.root, path), { dereference: true });
-  }
 }
 
 // Two disposable Debian containers with systemd. The tests build on each other.

@@ -26,6 +26,8 @@ import { actorFor, admin, CHEAP_PASSWORDS } from '../../support/test-server';
 export interface HostsServer extends AsyncDisposable {
   /** SHA-256 of the certificate's public key, as pinned by the install command. */
   readonly spkiPin: string;
+  /** Its data directory. */
+  readonly directory: string;
   issue(options?: {
     readonly usesMax?: number;
     readonly addressRange?: string;
@@ -42,6 +44,7 @@ export async function startHostsServer(
   address: string,
   agentDirectory: string,
   port: number,
+  { version = '0.0.0-test' }: { readonly version?: string } = {},
 ): Promise<HostsServer> {
   const [clock, log] = [systemClock, quietLog];
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-hosts-server-'));
@@ -56,7 +59,7 @@ export async function startHostsServer(
   const wired = await wireServices({
     ...{ database, clock, log, directory, origin, tls: tls.view },
     passwordCost: CHEAP_PASSWORDS,
-    version: '0.0.0-test',
+    version,
     connections: () => ({ agents: agents.sockets.clients.size, pages: 0 }),
   });
   const userApi = createUserApi(wired.services, log);
@@ -84,6 +87,7 @@ export async function startHostsServer(
     });
   return {
     spkiPin,
+    directory,
     issue: (options = {}) => caller().enrolment.create(options),
     nodes: async () => (await caller().nodes.list({})).rows,
     async approve(nodeId) {
