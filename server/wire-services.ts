@@ -146,7 +146,9 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     ...storage.services,
     externalStore: storage.externalStore,
   }).service;
-  const patches = openPatchingModule({ ...topic('patches'), silences: alerting.services.silences });
+  const agentBuilds = new AgentBuildService(topic('builds'));
+  const { silences } = alerting.services;
+  const patches = openPatchingModule({ ...topic('patches'), silences, builds: agentBuilds });
   const monitoring = createMonitoringServices(shared);
   const sources = {
     checks: monitoring.checks,
@@ -192,7 +194,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     ...monitors.services,
     ...storage.services,
     ...monitoring,
-    agentBuilds: new AgentBuildService(topic('builds')),
+    agentBuilds,
     search: createSearchService(sources),
     summary: createSummaryService(sources),
     thresholds: createThresholdService(forms),

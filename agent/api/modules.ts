@@ -42,8 +42,8 @@ interface ModuleDefinition {
 const MODULES = {
   exec: {
     setting: 'exec.allow, logs.units or logs.files',
-    isEnabled: ({ exec, logs, updates }) =>
-      [exec.allow, exec.masterKeyFile, logs.units, logs.files, updates.allow].some(
+    isEnabled: ({ exec, logs, updates, upgrades }) =>
+      [exec.allow, exec.masterKeyFile, logs.units, logs.files, updates.allow, upgrades.keys].some(
         ({ length }) => length > 0,
       ),
     start: async (deps) => new (await import('@/agent/cluster/exec/exec-module')).ExecModule(deps),

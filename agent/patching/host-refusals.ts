@@ -1,3 +1,4 @@
+import { allowsUpgrades } from '@/agent/config/allows-upgrades';
 import type { AgentConfig } from '@/agent/config/config';
 import { messageOf } from '@/common/base/errors';
 import type { PatchStatus } from '@/common/fleet/patch';
@@ -11,7 +12,7 @@ export function hostRefusals(config: AgentConfig): PatchStatus['refusals'] {
   return {
     install: unsupported() || (actions.includes('install') ? '' : allow('updates', 'updates')),
     reboot: actions.includes('reboot') ? '' : allow('reboots', '--update-action reboot'),
-    upgrade: allow('agent upgrades', '--upgrade-key KEY'),
+    upgrade: allowsUpgrades(config) ? '' : allow('agent upgrades', '--upgrade-key KEY'),
   };
 }
 

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
+import { buildVersion } from './agent-build';
 
 export const PATCH_LIMITS = {
   /** Named packages in one run. */
@@ -27,10 +28,6 @@ export const updateSelection = z.discriminatedUnion('kind', [
 
 export type UpdateSelection = z.infer<typeof updateSelection>;
 
-export const agentVersion = z
-  .string()
-  .regex(/^\d{1,6}\.\d{1,6}\.\d{1,6}[\w.+-]{0,40}$/, 'expected a version such as 0.2.1');
-
 const id = z.string().regex(/^[0-9a-z-]{1,64}$/);
 
 /** Check IDs, roles or generators, or all of a pack: `linux.cpu`, `linux.*`. */
@@ -56,7 +53,7 @@ const patchStep = z.discriminatedUnion('do', [
   /** Records the host's health and, if `drain` is set, leaves DNS and generated files. */
   z.strictObject({ do: z.literal('begin'), drain: z.boolean() }),
   z.strictObject({ do: z.literal('install'), job: id, updates: updateSelection }),
-  z.strictObject({ do: z.literal('upgrade-agent'), job: id, version: agentVersion }),
+  z.strictObject({ do: z.literal('upgrade-agent'), job: id, version: buildVersion }),
   /** Has no effect in another boot. */
   z.strictObject({ do: z.literal('reboot'), job: id, bootId: machineText(64) }),
   z.strictObject({ do: z.literal('end') }),

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { formatDuration, HOUR_MS, MINUTE_MS } from '@/common/base/duration';
 import { machineText } from '@/common/base/text';
+import { buildVersion } from '@/common/fleet/agent-build';
 import { targetExpression } from '@/common/fleet/exec-view';
 import {
-  agentVersion,
   ignoredNames,
   type PackageChange,
   updateSelection,
@@ -22,7 +22,7 @@ export const patchPlan = z.strictObject({
   targets: targetExpression,
   updates: z.discriminatedUnion('kind', [
     ...updateSelection.options,
-    z.strictObject({ kind: z.literal('agent'), version: agentVersion }),
+    z.strictObject({ kind: z.literal('agent'), version: buildVersion }),
   ]),
   reboot: z.enum(REBOOT_POLICIES).default('if-needed'),
   /** The name of the first host. Empty selects one with pending updates. */

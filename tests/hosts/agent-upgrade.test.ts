@@ -156,6 +156,26 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
       expect(await stateOf(host)).toEqual(restarted(before, '90.1.0'));
       expect(await server.nodes()).toMatchObject([{ agentVersion: '90.1.0' }]);
     });
+
+    test('stops a patch run with a crashing build, and follows a retry to the repaired one', async () => {
+      const { patches } = server.admin();
+      await builds.publish(server, '90.1.1', { fault: 'crashes' });
+      const { id } = await patches.start({
+        targets: '*',
+        updates: { kind: 'agent', version: '90.1.1' },
+        holdMs: 1_000,
+        // The hosts share this machine's CPUs and clock.
+        ignore: ['linux.cpu', 'linux.load-average', 'linux.clock-sync'],
+      });
+      const state = async () => (await patches.get({ id })).state;
+      await expect.poll(state, EVENTUALLY).toBe('stopped');
+      expect((await patches.get({ id })).reason).toContain('it exited');
+      expect(await sh(host, 'opsbro version')).toBe('90.1.0');
+      await builds.publish(server, '90.1.1');
+      await patches.retry({ id, node: host.name });
+      await expect.poll(state, EVENTUALLY).not.toBe('running');
+      expect((await patches.get({ id })).hosts).toMatchObject([{ reason: 'Upgraded to 90.1.1.' }]);
+    });
   });
 
   test('a host without Node.js opts in during installation and upgrades from local files', async () => {

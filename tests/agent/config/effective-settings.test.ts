@@ -72,6 +72,7 @@ test('unset settings show their defaults in configuration syntax', () => {
     'packSync.globalKey': [null, 'default', ''],
     'upgrades.keys': [null, 'default', ''],
     'plugins.privileged': [null, 'default', ''],
+    'updates.allow': [null, 'default', ''],
     'raft.enabled': [false, 'default', ''],
     'exec.allow': [null, 'default', ''],
     'exec.masterKeyFile': [null, 'default', ''],

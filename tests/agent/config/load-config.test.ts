@@ -53,6 +53,7 @@ describe('where settings come from', () => {
       store: { enabled: true, bytes: 128 * 2 ** 20 },
       kv: { writers: [] },
       upgrades: { keys: [] },
+      updates: { allow: [] },
       plugins: { privileged: [] },
       packSync: { enabled: false, programs: false, shareLocal: false, globalKey: '' },
       raft: { enabled: false },

@@ -81,7 +81,7 @@ export async function startHostsServer(
   http.serve(createHandlers({ services: wired.services, database, userApi, pages, install }));
   const caller = () =>
     createCaller({
-      actor: actorFor({ ...admin, grants: ['exec'] }, clock),
+      actor: actorFor({ ...admin, grants: ['exec', 'enforce'] }, clock),
       address,
       services: wired.services,
     });

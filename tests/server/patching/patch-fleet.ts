@@ -106,7 +106,7 @@ export async function openFleet(
   const base = { ...platform, database, clock, hosts, log: quietLog };
   const silences = createSilenceService(base);
   const deps = { ...base, claim: HELD, maintenance: turnMaintenance(silences, clock) };
-  const service = createPatchService(deps);
+  const service = createPatchService({ ...deps, builds: { list: async () => [{ version: '0.2.1' }] } });
   const by = actorFor(admin, clock);
   let driver = new PatchDriver(deps);
   const fleet = {

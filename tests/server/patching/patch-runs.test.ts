@@ -153,6 +153,8 @@ describe('a run', () => {
   test('upgrades agents without draining, and skips current ones', async () => {
     await open({ a: ['site.db'], b: [] });
     fleet.nodes.b.version = '0.2.1';
+    const unknown = { updates: { kind: 'agent', version: '0.2.2' } };
+    await expect(fleet.start(unknown)).rejects.toThrow('not published');
     const id = await fleet.start({ updates: { kind: 'agent', version: '0.2.1' } });
     await fleet.until(id, 'done');
     expect(fleet.steps).toEqual(['a begin', 'a upgrade-agent', 'a end']);
