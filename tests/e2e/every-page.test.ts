@@ -93,6 +93,7 @@ describe('every page', () => {
     '/nodes/groups',
     '/nodes/groups/linux',
     '/nodes/roles',
+    '/updates',
     '/nodes/topology?view=raft',
     '/monitors',
     '/reports/availability',
