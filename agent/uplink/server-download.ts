@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { isIP, type Socket } from 'node:net';
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { authenticateServer } from './authenticate-server';
 import { connectServer } from './server-link';
-import { agentSocketUrl, connectTcp } from './server-url';
+import { agentSocketUrl } from './server-url';
 
 /** Requests a path below the agent endpoint. The caller reads or destroys the response. */
 export type ServerDownload = (path: string) => Promise<IncomingMessage>;
@@ -41,13 +41,14 @@ export async function openServerDownload(
 }
 
 async function connect(socketUrl: string, certificate: string | undefined): Promise<Socket> {
-  const { protocol, hostname } = new URL(socketUrl);
-  if (protocol === 'ws:') return withIdleLimit(connectTcp(socketUrl));
+  const { protocol, hostname, port } = new URL(socketUrl);
   const host = hostname.replace(/^\[|\]$/g, '');
-  const socket = withIdleLimit(
+  const address = { host, timeout: IDLE_MS_MAX };
+  if (protocol === 'ws:') return endWhenIdle(connectTcp({ ...address, port: Number(port || 80) }));
+  const socket = endWhenIdle(
     connectTls({
-      socket: connectTcp(socketUrl),
-      host,
+      ...address,
+      port: Number(port || 443),
       servername: isIP(host) === 0 ? host : '',
       minVersion: 'TLSv1.2',
       rejectUnauthorized: certificate === undefined,
@@ -60,8 +61,8 @@ async function connect(socketUrl: string, certificate: string | undefined): Prom
   throw new AppError('UNAUTHENTICATED', "The server's certificate changed during the download.");
 }
 
-function withIdleLimit<Stream extends Socket>(socket: Stream): Stream {
-  return socket.setTimeout(IDLE_MS_MAX, () =>
+function endWhenIdle<Stream extends Socket>(socket: Stream): Stream {
+  return socket.on('timeout', () =>
     socket.destroy(new Error(`no data for ${IDLE_MS_MAX / 1_000} s`)),
   );
 }

@@ -125,3 +125,9 @@ test('an agent downloads only from the server that it has pinned, and not throug
     'through the relay gate-1',
   );
 });
+
+test('an agent on the server host downloads without TLS', async () => {
+  await using plain = await startTestServer();
+  const loopback = serverSource({ serverUrl: plain.url, through: null }, [plain.fingerprint]);
+  await expect(loopback.open(OLDER, SIGNED_BUILD_FILE)).rejects.toThrow('not published');
+});
