@@ -15,8 +15,8 @@ const hasRpm = spawnSync('rpmbuild', ['--version']).status === 0;
 const EVENTUALLY = { timeout: 120_000, interval: 500 };
 const UNIT = '/etc/systemd/system/opsbro-agent.service';
 
-async function upgrade(host: TestHost, words: string) {
-  const command = `opsbro agent upgrade --steady 3s --json ${words} 2>/dev/null`;
+async function upgrade(host: TestHost, words: string, program = 'opsbro') {
+  const command = `${program} agent upgrade --steady 3s --json ${words} 2>/dev/null`;
   const { code, output } = await host.sh(command);
   return { code, ...JSON.parse(output) };
 }
@@ -46,6 +46,19 @@ async function stateOf(host: TestHost) {
 function restarted(before: Awaited<ReturnType<typeof stateOf>>, version: string) {
   const clean = { processes: '1', leftovers: '' };
   return { ...before, ...clean, version, installed: version, pid: expect.any(Number) };
+}
+
+/** Stops the unit of an upgrade while dpkg waits in a hook, then lets dpkg continue. */
+async function stopDuringDpkg(host: TestHost, version: string): Promise<void> {
+  await sh(
+    host,
+    `set -e
+    echo 'pre-invoke=touch /run/began; until [ -e /run/go ]; do sleep 0.1; done' >/etc/dpkg/dpkg.cfg.d/wait
+    systemd-run -G -u test-upgrade opsbro agent upgrade --to ${version}
+    until [ -e /run/began ]; do sleep 0.1; done
+    systemctl stop test-upgrade
+    touch /run/go`,
+  );
 }
 
 // The tests of each host build on each other.
@@ -121,6 +134,19 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
       expect(await upgrade(host, `--to ${VERSION}`)).toMatchObject(outcome('current', VERSION));
       expect(await stateOf(host)).toEqual(before);
       expect(await sh(host, 'ls -A /usr/local/lib/opsbro | wc -l')).toBe('2');
+    });
+
+    test('refuses on a full disk, and never replaces the npm package with the server', async () => {
+      const [lib, npm] = ['/usr/local/lib/opsbro', '/srv/node_modules/opsbro'];
+      await sh(host, `mkdir -p ${npm} && cp -a ${lib}/current/. ${npm}`);
+      expect(await upgrade(host, '--to 90.1.0', `node ${npm}/opsbro.mjs`)).toMatchObject(
+        outcome('refused', 'installed with npm'),
+      );
+      await sh(host, `mount -t tmpfs -o size=40m small /mnt && cp -a ${lib}/. /mnt`);
+      await sh(host, `mount --bind /mnt ${lib}`);
+      const result = await upgrade(host, '--to 90.1.0');
+      await sh(host, `umount --lazy ${lib}`);
+      expect(result).toMatchObject(outcome('refused', 'free, but the upgrade needs'));
     });
 
     test('rolls back a build that crashes', async () => {
@@ -246,6 +272,14 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
         expect(await sh(host, check)).toBe(`${old}-1`);
 
         for (const version of [old, good]) await builds.publish(server, version, { kinds });
+        if (kind === 'deb') {
+          await stopDuringDpkg(host, good);
+          await expect.poll(() => stateOf(host), EVENTUALLY).toEqual(restarted(before, old));
+          expect(await sh(host, `grep -c 'status installed .* ${good}' /var/log/dpkg.log`)).toBe(
+            '1',
+          );
+          expect(await sh(host, check)).toBe(`${old}-1`);
+        }
         expect(await upgrade(host, `--to ${good}`)).toMatchObject(outcome('upgraded', good));
         expect(await stateOf(host)).toEqual(restarted(before, good));
         expect(await sh(host, check)).toBe(`${good}-1`);

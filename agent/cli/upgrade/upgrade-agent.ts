@@ -56,7 +56,7 @@ const RESTORED_STEADY_MS = 2_000;
 export async function upgradeAgent(request: UpgradeRequest): Promise<UpgradeResult> {
   const { to, machine } = request;
   if (!buildVersion.safeParse(to).success)
-    throw new AppError('INVALID', `Invalid version "${to}". Use --to with one such as 0.2.1.`);
+    throw new AppError('INVALID', `Expected a version such as --to 0.2.1; got "${to}".`);
   requireRoot('opsbro agent upgrade');
   const service = upgradableService(machine);
   const inputs = serviceInputs(request.inputs, service);
