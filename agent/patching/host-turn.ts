@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isSea } from 'node:sea';
 import type { AgentConfig } from '@/agent/config/config';
+import { environmentVariables } from '@/agent/platform/env';
 import type { Monitoring } from '@/agent/runtime/monitoring';
 import { AppError } from '@/common/base/errors';
 import { clipped } from '@/common/base/text';
@@ -141,12 +142,15 @@ export class HostTurn {
     if (step.do === 'reboot') return REBOOT;
     const { config, configPath = '' } = this.#deps;
     const program = isSea() ? [process.execPath] : [process.execPath, process.argv[1] ?? ''];
-    const file = existsSync(configPath) ? ['--config', configPath] : [];
-    const options = ['--json', '--data', config.dataDirectory, ...file];
-    if (step.do === 'upgrade-agent')
-      return [...program, 'agent', 'upgrade', ...options, '--to', step.version];
-    const mode = step.do === 'download' ? '--download-only' : '--skip-refresh';
-    return [...program, 'patch', 'apply', ...options, mode, ...selectionWords(step.updates)];
+    const options = ['--json', '--data', config.dataDirectory];
+    if (step.do === 'upgrade-agent') {
+      // The download needs the same trust as the agent's connection.
+      const trust = ['env', `NODE_EXTRA_CA_CERTS=${environmentVariables().NODE_EXTRA_CA_CERTS ?? ''}`];
+      return [...trust, ...program, 'agent', 'upgrade', ...options, '--to', step.version];
+    }
+    if (existsSync(configPath)) options.push('--config', configPath);
+    options.push(step.do === 'download' ? '--download-only' : '--skip-refresh');
+    return [...program, 'patch', 'apply', ...options, ...selectionWords(step.updates)];
   }
 
   #job(): PatchJob | null {
