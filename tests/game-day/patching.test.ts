@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { PatchRunView } from '@/common/patching/patch-run';
 import { openBrowser, openPage, overflowPx, seriousFaults } from '../e2e/support/browser';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
@@ -89,8 +89,10 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
     for (const name of WEB) await fleet.act(name, 'apt-get update; apt-get install -y site');
     cpSync('examples/balanced', join(fleet.host('h1').root, 'srv/packs'), { recursive: true });
     await onServer('opsbro packs push /srv/packs --reason site');
-    await expect.poll(backends, WAIT).toBe('h1 h2 h3');
-    await expect.poll(async () => (await fleet.call('roles.list'))[0]?.passing, WAIT).toBe(3);
+    await vi.waitFor(async () => {
+      expect(await backends()).toBe('h1 h2 h3');
+      expect(await fleet.call('roles.list')).toMatchObject([{ passing: 3 }]);
+    }, WAIT);
     browser = await openBrowser();
     requests = sendRequests();
   });

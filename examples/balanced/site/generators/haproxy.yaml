@@ -1,6 +1,6 @@
 summary: Load balancer backends
 if: is_in_group('balancer')
 path: /etc/haproxy/haproxy.cfg
-template: haproxy.cfg
+template: haproxy.tpl
 check: [haproxy, -c, -q, -f, "{file}"]
 command: [systemctl, reload, haproxy]
