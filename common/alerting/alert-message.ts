@@ -63,6 +63,8 @@ export interface MessageIncident {
   readonly ackedBy: string;
   /** An acknowledgement that this channel knew about was withdrawn. */
   readonly isReleased?: true;
+  /** The nodes and monitors behind a failed parent, which are not notified. `names` may be cut. */
+  readonly unreachable?: { readonly names: readonly string[]; readonly count: number };
   /** Descriptions of changes shortly before the incident, newest first. */
   readonly related: readonly string[];
 }

@@ -45,6 +45,10 @@ export interface Condition extends AlertSubject {
   readonly isMissing?: boolean;
   /** For a node: only its agent is known to have stopped, not the host. */
   readonly isAgentStopped?: boolean;
+  /** For a heartbeat: the job itself reported the failure, so it is reachable. */
+  readonly hasResponded?: boolean;
+  /** Set by the engine for a child that is in its parent's incident. */
+  readonly isUnreachable?: boolean;
   /** HTTP(S) link to the external monitor. */
   readonly link?: string;
   /**

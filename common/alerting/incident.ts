@@ -78,6 +78,8 @@ export interface IncidentMember {
   readonly isMissing?: boolean;
   /** It has never had a result, so it needs to be set up. */
   readonly neverWorked?: boolean;
+  /** It failed because it is behind a failed parent in this incident. */
+  readonly isUnreachable?: boolean;
   /** No longer monitored: the problem ended without a recovery. */
   readonly isGone?: boolean;
   /** Captured by the agent at the latest failure within this incident. */

@@ -8,7 +8,7 @@ import { titleOf } from './title';
 type Explained = Extract<Suppression, { by: 'dependency' }>;
 
 /** A problem that starts this long after a dependency failed is assumed to have another cause. */
-const EXPLAINS_MS = 3_600_000;
+export const EXPLAINS_MS = 3_600_000;
 
 /** A failing condition and when the engine observed it. */
 type FailingSubject = Pick<IncidentSubject, 'condition' | 'changedMs'>;

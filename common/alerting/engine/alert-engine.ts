@@ -3,12 +3,15 @@ import type { Acknowledgement } from '../silence';
 import { Dependencies } from './alert-dependencies';
 import type { AlertEffects, SavedAlerts } from './alert-effects';
 import type { AlertSettings } from './alert-settings';
+import { adoptChildren, releaseChildren } from './child-placement';
 import { EffectsDraft } from './effects-draft';
 import { EngineClock } from './engine-clock';
 import { explain, type OpenProblem } from './explanation';
 import { IncidentRegistry } from './incident-registry';
 import { Notifier } from './notifier';
 import type { OpenIncident, Subject } from './open-incident';
+import { coversChild } from './parent-coverage';
+import { type Covers, Parents } from './parents';
 import { Reachability } from './reachability';
 import { endOnceResolved } from './silence-end';
 import { SilenceWatch } from './silence-watch';
@@ -39,6 +42,7 @@ export class AlertEngine {
   readonly #incidents: IncidentRegistry;
   readonly #notifier: Notifier;
   readonly #reach: Reachability;
+  readonly #parents: Parents;
   #needs: Dependencies;
   #settings: AlertSettings;
   #silences: SilenceWatch;
@@ -51,7 +55,9 @@ export class AlertEngine {
   constructor({ settings, saved, newId }: AlertEngineOptions) {
     this.#settings = settings;
     this.#clock = new EngineClock(saved);
-    this.#notifier = new Notifier(settings, saved?.channels ?? []);
+    this.#notifier = new Notifier(settings, saved?.channels ?? [], (keys) =>
+      this.#parents.behind(keys),
+    );
     this.#endedSilences = new Set(saved?.endedSilenceIds);
     this.#silences = this.#watchSilences();
     this.#reach = new Reachability(settings.fleet.relays);
@@ -62,6 +68,7 @@ export class AlertEngine {
       if (kind === 'node' && !subject.isGone) this.#reach.nodes.restore(nodeId ?? '', subject);
     }
     this.#needs = this.#readNeeds();
+    this.#parents = new Parents(this.#subjects, settings.fleet.children);
   }
 
   /** When to advance next; null to wait for an observation. */
@@ -112,7 +119,25 @@ export class AlertEngine {
     this.#silences = this.#watchSilences();
     this.#reach.relays = settings.fleet.relays;
     this.#needs = this.#readNeeds();
+    this.#parents.configure(settings.fleet.children);
     this.#isAllDue = true;
+  }
+
+  /** The keys of parents whose next result a failed child waits for. */
+  awaitedParents(wallMs: number): ReadonlySet<string> {
+    return this.#parents.awaited(this.#read(wallMs));
+  }
+
+  /** Records when parents were last known not to have failed, by key. */
+  confirmParents(confirmedMs: ReadonlyMap<string, number>, wallMs: number): void {
+    const nowMs = this.#read(wallMs);
+    for (const [key, atMs] of confirmedMs) this.#parents.confirm(key, Math.min(atMs, nowMs));
+    if (confirmedMs.size > 0) this.#nextMs = nowMs;
+  }
+
+  /** The keys of children whose parent has just recovered, which need a new result. */
+  returningChildren(): readonly string[] {
+    return this.#parents.returning();
   }
 
   /**
@@ -136,6 +161,7 @@ export class AlertEngine {
     if (this.#reach.nodes.look(nowMs)) this.#isAllDue = true;
     if (this.#needs.look(nowMs)) this.#isAllDue = true;
     this.#notifier.refresh(nowMs);
+    if (this.#parents.review(this.#covers, nowMs)) this.#isAllDue = true;
     if (this.#isAllDue || this.#subjects.hasNew) this.#join(nowMs);
     for (const incident of this.#incidents.all()) {
       if (this.#isAllDue || incident.dueMs <= nowMs) this.#evaluate(incident, nowMs);
@@ -179,6 +205,7 @@ export class AlertEngine {
       this.#notifier.shift(byMs);
       this.#reach.nodes.shift(byMs);
       this.#needs.shift(byMs);
+      this.#parents.shift(byMs);
       this.#isAllDue = true;
     });
   }
@@ -197,12 +224,24 @@ export class AlertEngine {
     return needs;
   }
 
-  /** A hidden check may be failing because of its node, so it does not open an incident yet. */
+  /** A hidden check or child may be failing because of its node or parent, so it opens no incident. */
   #join(nowMs: number): void {
-    const isHidden = (one: Condition) => one.kind === 'check' && this.#reach.hiding(one) !== null;
+    const isHidden = (one: Condition) =>
+      one.kind === 'check'
+        ? this.#reach.hiding(one) !== null
+        : this.#parents.find(one.key) !== undefined;
     const neededBy = (subject: Subject) => this.#needs.explaining(subject)?.role ?? null;
+    releaseChildren(this.#parents, this.#subjects);
     this.#incidents.join(this.#subjects.takeUnassigned(isHidden), neededBy, nowMs);
+    adoptChildren(this.#parents, this.#subjects);
   }
+
+  readonly #covers: Covers = (parent, outage, child) =>
+    coversChild(parent, outage, child, {
+      routing: this.#notifier.routing,
+      silences: this.#silences,
+      reach: this.#reach,
+    });
 
   #evaluate(incident: OpenIncident, nowMs: number): void {
     incident.refresh(nowMs);
@@ -215,7 +254,7 @@ export class AlertEngine {
   /** An OK subject can only be hidden. Silences and acknowledgements do not suppress recoveries. */
   readonly #holdOf = (subject: Subject): Suppression | null => {
     const { condition, incident } = subject;
-    const hidden = this.#reach.hiding(condition);
+    const hidden = this.#parents.find(condition.key)?.hold ?? this.#reach.hiding(condition);
     if (hidden !== null || condition.severity === 'ok') return hidden;
     const explained = this.#needs.explaining(subject);
     if (explained !== null) return explained;
@@ -261,6 +300,7 @@ export class AlertEngine {
       this.#silences.nextMs,
       this.#reach.nodes.nextMs,
       this.#needs.nextMs,
+      this.#parents.nextMs,
       this.#incidents.nextMs(nowMs),
       this.#notifier.nextMs(nowMs),
     );

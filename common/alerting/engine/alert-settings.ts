@@ -34,6 +34,15 @@ export interface FleetRole {
   readonly checks: readonly string[];
 }
 
+/** A node or monitor that is reached through its parents. */
+export interface ChildLink {
+  /** The key of its condition. */
+  readonly key: string;
+  readonly name: string;
+  /** The keys of at least one parent. */
+  readonly parents: readonly string[];
+}
+
 export interface AlertFleet {
   /** Number of admitted nodes. */
   readonly nodes: number;
@@ -43,4 +52,6 @@ export interface AlertFleet {
    */
   readonly relays: Readonly<Record<string, readonly string[]>>;
   readonly roles: readonly FleetRole[];
+  /** Only the server applies parents. */
+  readonly children?: readonly ChildLink[];
 }

@@ -3,6 +3,7 @@ import type { AlertSettings } from './alert-settings';
 import type { Incident } from './incident';
 import { writeMessage } from './message-writer';
 import { OpenIncident } from './open-incident';
+import { displayName } from './parents';
 
 /**
  * The complete notification for a channel that does not know the incident.
@@ -16,7 +17,9 @@ export function fullNotification(
   const channelId = 'retold';
   const open = OpenIncident.from({ ...incident, ack: null, closedMs: null });
   const ledger = open.notificationLogOf(channelId);
-  const subjects = [...open.subjects.values()];
+  const all = [...open.subjects.values()];
+  const subjects = all.filter(({ condition }) => !condition.isUnreachable);
+  const children = all.filter(({ condition }) => condition.isUnreachable);
   for (const { condition } of subjects) ledger.record(condition.key, condition);
   const changes = subjects.map((subject) => ({ subject, from: undefined }));
   const isDown = ({ kind, severity }: (typeof subjects)[number]['condition']) =>
@@ -34,7 +37,8 @@ export function fullNotification(
     ],
     {
       ...{ channelId, nowMs, settings, notes: [] },
-      nodesDown: subjects.filter(({ condition }) => isDown(condition)).length,
+      behind: () => children.map(({ condition }) => displayName(condition)).sort(),
+      nodesDown: all.filter(({ condition }) => isDown(condition)).length,
     },
   );
 }

@@ -101,7 +101,7 @@ function byAge(one: Incident, other: Incident): number {
 }
 
 /** The key left behind by a subject that moved to an older incident. */
-function endedKey(key: string, incidentId: string): string {
+export function endedKey(key: string, incidentId: string): string {
   return `${key} in ${incidentId}`;
 }
 

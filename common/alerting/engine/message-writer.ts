@@ -33,6 +33,8 @@ export interface NotificationDraft {
   readonly settings: Pick<AlertSettings, 'source' | 'fleet'>;
   readonly nodesDown: number;
   readonly notes: readonly string[];
+  /** The names of the nodes and monitors that these failed subjects cut off. */
+  readonly behind: (keys: readonly string[]) => readonly string[];
 }
 
 /** Builds a channel's message after its notification logs are updated. */
@@ -103,6 +105,7 @@ function writeIncident(
   const changes = kind === 'reminder' ? open.map(unchanged) : pending.changes.map(changeOf);
   const { url } = draft.settings.source;
   const ended = pending.changes.map(({ subject }) => subject.changedMs);
+  const behind = draft.behind(open.map(({ condition }) => condition.key));
   return {
     id: incident.id,
     title: titleFor(pending, open, draft),
@@ -122,6 +125,9 @@ function writeIncident(
     subjects: ledger.subjects.size,
     ackedBy: incident.ack?.by ?? '',
     ...(pending.isReleased && { isReleased: true }),
+    ...(behind.length > 0 && {
+      unreachable: { names: behind.slice(0, CHANGES_MAX), count: behind.length },
+    }),
     related: [],
   };
 }

@@ -3,7 +3,7 @@ import type { ChannelTerms } from '../alert-route';
 import type { AlertSettings, DeliveryTerms } from './alert-settings';
 import { ChannelQueue } from './channel-queue';
 import type { EffectsDraft } from './effects-draft';
-import { writeMessage } from './message-writer';
+import { type NotificationDraft, writeMessage } from './message-writer';
 import type { NotifiedChannel } from './notified';
 import { notifiedAs } from './notified';
 import type { OpenIncident, Subject } from './open-incident';
@@ -26,9 +26,15 @@ type SuppressionOf = (subject: Subject) => Suppression | null;
 export class Notifier {
   readonly #queues = new Map<string, ChannelQueue>();
   #settings: AlertSettings;
+  readonly #behind: NotificationDraft['behind'];
   routing: Routing;
 
-  constructor(settings: AlertSettings, channels: readonly NotifiedChannel[]) {
+  constructor(
+    settings: AlertSettings,
+    channels: readonly NotifiedChannel[],
+    behind: NotificationDraft['behind'],
+  ) {
+    this.#behind = behind;
     this.#settings = settings;
     this.routing = new Routing(settings);
     for (const { channelId, sentMs } of channels) {
@@ -78,6 +84,7 @@ export class Notifier {
         settings: this.#settings,
         nodesDown,
         notes,
+        behind: this.#behind,
       };
       for (const part of terms.receivesAllIncidents ? chunked(pending, PART_MAX) : [pending]) {
         effects.send(queue.channelId, writeMessage(part, draft));

@@ -30,6 +30,8 @@ export class OpenIncident {
   readonly pendingMs = new Map<string, number>();
   /** Subjects changed since the last step, for the timeline. */
   readonly changed = new Set<Subject>();
+  /** Why subjects left since the last step, for the timeline. */
+  readonly departures: string[] = [];
   /** Acknowledgements since the last step, for the timeline. Null marks a removal. */
   readonly acks: (Acknowledgement | null)[] = [];
   /** Deadline for the next evaluation. */
@@ -76,6 +78,15 @@ export class OpenIncident {
     this.dueMs = 0;
   }
 
+  /** Removes a subject that no channel was notified of. */
+  remove(subject: Subject, reason: string): void {
+    this.subjects.delete(subject.condition.key);
+    this.changed.delete(subject);
+    this.departures.push(reason);
+    this.isChanged = true;
+    this.dueMs = 0;
+  }
+
   /** Handles a change of node name, groups or roles without a state change. */
   rename(condition: Condition, before: Condition): void {
     if (condition.nodeName !== before.nodeName) this.isChanged = true;
@@ -89,7 +100,7 @@ export class OpenIncident {
 
   /** A subject that fails again after a recovery ends even a sticky acknowledgement. */
   reviewAcknowledgement(condition: Condition, before: Condition): void {
-    if (this.ack === null || condition.severity === 'ok') return;
+    if (this.ack === null || condition.severity === 'ok' || condition.isUnreachable) return;
     const isNewlyMissing = condition.isMissing === true && !before.isMissing;
     if (before.severity === 'ok') this.setAcknowledgement(null);
     else if (isNewlyMissing || isWorse(condition.severity, before.severity)) this.worsen();
@@ -140,14 +151,10 @@ export class OpenIncident {
   toIncident(isSettled: boolean, relays: readonly string[]): Incident {
     const subjects = [...this.subjects.values()];
     const open = subjects.filter(({ condition }) => condition.severity !== 'ok');
-    const title =
-      open.length > 0
-        ? titleOf(open.map(currentView), 'now', relays)
-        : titleOf(subjects.map(worstView), 'was', relays);
     return {
       id: this.id,
       cause: this.cause,
-      title,
+      title: incidentTitle(subjects, relays),
       severity: worstOf(open),
       openedMs: this.openedMs,
       closedMs: this.closedMs,
@@ -158,6 +165,17 @@ export class OpenIncident {
       subjects: subjects.map(toIncidentSubject),
     };
   }
+}
+
+/** Unreachable children are counted, not named. */
+function incidentTitle(subjects: readonly Subject[], relays: readonly string[]): string {
+  const isOpen = ({ condition }: Subject): boolean => condition.severity !== 'ok';
+  const own = subjects.filter(({ condition }) => !condition.isUnreachable);
+  const title = own.some(isOpen)
+    ? titleOf(own.filter(isOpen).map(currentView), 'now', relays)
+    : titleOf(own.map(worstView), 'was', relays);
+  const unreachable = subjects.filter((one) => one.condition.isUnreachable && isOpen(one)).length;
+  return unreachable === 0 ? title : `${title}; ${unreachable} unreachable`;
 }
 
 function toIncidentSubject({ condition, changedMs, worst, isGone }: Subject): IncidentSubject {

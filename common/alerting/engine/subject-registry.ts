@@ -35,7 +35,10 @@ export class SubjectRegistry {
     const subject = this.#subjects.get(condition.key);
     if (subject === undefined) return this.#add(condition, nowMs);
     const before = subject.condition;
-    subject.condition = steadied(condition, before);
+    // A child's next failure may have nothing to do with the parent whose incident it was in.
+    if (before.isUnreachable && before.severity === 'ok' && condition.severity !== 'ok')
+      return this.#add(condition, nowMs);
+    subject.condition = steadied(withPlacement(condition, before), before);
     const { severity } = subject.condition;
     if (isSameState(subject.condition, before)) {
       subject.incident?.rename(subject.condition, before);
@@ -56,6 +59,14 @@ export class SubjectRegistry {
     return taken.sort((one, other) => (sortKey(one) < sortKey(other) ? -1 : 1));
   }
 
+  /** @param incident null to let it join one like a new problem */
+  assign(subject: Subject, incident: OpenIncident | null): void {
+    subject.incident = incident;
+    if (incident === null) this.#loose.add(subject);
+    else this.#loose.delete(subject);
+    this.hasNew ||= incident === null;
+  }
+
   /** Adjusts timestamps after a backward clock step. Incidents adjust their own subjects. */
   shift(byMs: number): void {
     for (const subject of this.#loose) subject.changedMs -= byMs;
@@ -71,7 +82,14 @@ export class SubjectRegistry {
   #add(condition: Condition, nowMs: number): Subject | undefined {
     const { severity } = condition;
     if (severity === 'ok') return undefined;
-    const subject = { condition, changedMs: nowMs, worst: severity, isGone: false, incident: null };
+    const { isUnreachable: _, ...own } = condition;
+    const subject = {
+      condition: own,
+      changedMs: nowMs,
+      worst: severity,
+      isGone: false,
+      incident: null,
+    };
     this.#subjects.set(condition.key, subject);
     this.#loose.add(subject);
     this.hasNew = true;
@@ -93,10 +111,23 @@ export class SubjectRegistry {
 }
 
 function isSameState(one: Condition, other: Condition): boolean {
-  const flags = ['isFlapping', 'isMissing', 'isAgentStopped', 'neverWorked'] as const;
+  const flags = [
+    'isFlapping',
+    'isMissing',
+    'isAgentStopped',
+    'neverWorked',
+    'hasResponded',
+  ] as const;
   if (one.severity !== other.severity) return false;
   if (one.severity === 'ok') return one.isFlapping === other.isFlapping;
   return flags.every((flag) => Boolean(one[flag]) === Boolean(other[flag]));
+}
+
+/** Only the engine decides whether a subject is in its parent's incident. */
+function withPlacement(condition: Condition, { isUnreachable }: Condition): Condition {
+  if (condition.isUnreachable === isUnreachable) return condition;
+  const { isUnreachable: _, ...own } = condition;
+  return isUnreachable ? { ...own, isUnreachable } : own;
 }
 
 /** A flapping subject keeps its worst severity, so that transitions cause no notifications. */

@@ -28,6 +28,15 @@ export type Suppression =
       readonly cause: string;
       readonly untilMs: number | null;
     }
+  /** All of its parents have failed, or one has just recovered. */
+  | {
+      readonly by: 'unreachable';
+      /** The name of the failed node or monitor at the top of the chain. */
+      readonly parent: string;
+      readonly untilMs: number | null;
+    }
+  /** Its parents have had no result since it failed. */
+  | { readonly by: 'parent-check'; readonly untilMs: number }
   /** It has never had a result. */
   | { readonly by: 'setup' }
   /** Another alert has already reported the collector that it reads. */
@@ -42,7 +51,9 @@ export type Suppression =
 
 /** Whether the suppression is deliberate or caused by another problem. */
 export function isIntentional({ by }: Suppression): boolean {
-  return !['setup', 'no-route', 'no-channel', 'other-hours', 'gathering'].includes(by);
+  return !['setup', 'no-route', 'no-channel', 'other-hours', 'gathering', 'parent-check'].includes(
+    by,
+  );
 }
 
 /**
@@ -69,6 +80,12 @@ export function suppressionText(hold: Suppression, timeOf: (atMs: number) => str
       return hold.untilMs === null
         ? `inhibited by dependency ${hold.role}: ${hold.cause}`
         : `dependency ${hold.role} recovered; alerting resumes at ${timeOf(hold.untilMs)}`;
+    case 'unreachable':
+      return hold.untilMs === null
+        ? `unreachable behind ${hold.parent}`
+        : `parent ${hold.parent} recovered; alerting resumes at ${timeOf(hold.untilMs)}`;
+    case 'parent-check':
+      return `waiting for a result of its parents, until ${timeOf(hold.untilMs)} at most`;
     case 'setup':
       return 'needs set-up: it has never had a result, so nobody is notified';
     case 'collector':

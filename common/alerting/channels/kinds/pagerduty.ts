@@ -5,6 +5,7 @@ import type { ChannelKind } from '../channel-kind';
 import { type Delivery, postJson } from '../channel-request';
 import { parameterOf } from '../channel-url';
 import { cleanText } from '../text/marked-text';
+import { unreachableText } from '../text/message-data';
 
 const HOST = 'events.pagerduty.com';
 
@@ -110,6 +111,7 @@ function details(
       custom_details: {
         changes: left > 0 ? [...outputs, `and ${left} more`] : outputs,
         fleet: `${fleet.nodesDown} of ${fleet.nodes} nodes down`,
+        ...(incident.unreachable && { unreachable: cleanText(unreachableText(incident)) }),
         'shortly before': related.map(cleanText),
         notes: notes.map(cleanText),
       },

@@ -32,6 +32,8 @@ ${CHANGE}{% if change.text %}: {{ change.text }}{% endif %}
 {% endfor %}
 {% if incident.left_out %}and {{ incident.left_out }} more
 {% endif %}
+{% if incident.unreachable %}unreachable behind it: {{ incident.unreachable }}
+{% endif %}
 {% if incident.acked_by %}acknowledged by {{ incident.acked_by }}
 {% endif %}
 {% for each in incident.related %}
@@ -61,6 +63,9 @@ const LONG = `
 {% endfor %}
 {% if incident.left_out %}
 • and {{ incident.left_out }} more
+{% endif %}
+{% if incident.unreachable %}
+Unreachable behind it: {{ incident.unreachable }}.
 {% endif %}
 {% if 0 < incident.open < incident.subjects %}
 {{ incident.open }} of {{ incident.subjects }} firing, since {{ incident.opened | clock }}.

@@ -43,8 +43,15 @@ function incidentData(incident: MessageIncident): Json {
     open: incident.open,
     subjects: incident.subjects,
     acked_by: cleanText(incident.ackedBy),
+    unreachable: cleanText(unreachableText(incident)),
     related: incident.related.map(cleanText),
   };
+}
+
+/** `db-1, web-1 and 5 more`; empty if the incident cuts nothing off. */
+export function unreachableText({ unreachable }: MessageIncident): string {
+  const { names = [], count = 0 } = unreachable ?? {};
+  return `${names.join(', ')}${count > names.length ? ` and ${count - names.length} more` : ''}`;
 }
 
 function changeData(change: MessageChange): Json {
@@ -100,6 +107,12 @@ export function shortened(message: AlertMessage, size: (typeof SIZES)[number]): 
       ...incident,
       title: clipped(incident.title, 200),
       related: incident.related.slice(0, 3).map((each) => clipped(each, 200)),
+      ...(incident.unreachable && {
+        unreachable: {
+          ...incident.unreachable,
+          names: incident.unreachable.names.slice(0, size.changes).map((one) => clipped(one, 100)),
+        },
+      }),
       leftOut: incident.leftOut + Math.max(0, incident.changes.length - size.changes),
       changes: incident.changes.slice(0, size.changes).map((change) => ({
         ...change,

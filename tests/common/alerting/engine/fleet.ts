@@ -102,6 +102,11 @@ export class Watchroom {
     this.nowMs = endMs;
   }
 
+  /** Starts a new engine from the stored state. */
+  restart(settings: AlertSettings): void {
+    this.engine = new AlertEngine({ settings, saved: this.#store.load() });
+  }
+
   /** The titles sent since the last call. */
   take(): readonly string[] {
     return this.sent.splice(0).map(({ channelId, message }) => {

@@ -1,0 +1,67 @@
+import { endedKey } from './merge-saved';
+import type { OpenIncident, Subject } from './open-incident';
+import { displayName, type Parents } from './parents';
+import type { SubjectRegistry } from './subject-registry';
+
+/**
+ * Moves unreachable children into their parent's incident, and out again if they outlast the grace
+ * period. A child that was notified or acknowledged stays where it is, so that its recovery reaches
+ * the same channels and thread.
+ */
+export function adoptChildren(parents: Parents, subjects: SubjectRegistry): void {
+  for (const key of parents.children()) {
+    const [child, held] = [subjects.find(key), parents.find(key)];
+    const home = held?.parent?.incident;
+    if (child === undefined || !home || isHandled(child)) continue;
+    if (child.incident === home && child.condition.isUnreachable) continue;
+    // A failure in the grace period does not reopen the parent's incident.
+    if (held.hold.untilMs !== null && !child.condition.isUnreachable) continue;
+    if (child.incident !== home) leave(child, home);
+    subjects.assign(child, home);
+    child.condition = { ...child.condition, isUnreachable: true };
+    home.change(child);
+  }
+}
+
+/** Turns the members that are no longer unreachable into independent problems. */
+export function releaseChildren(parents: Parents, subjects: SubjectRegistry): void {
+  for (const child of subjects.all()) {
+    const { isUnreachable, ...condition } = child.condition;
+    if (!isUnreachable) continue;
+    // A fallback notifier does not apply parents, and may have notified it.
+    if (isNotified(child)) {
+      child.condition = condition;
+      child.incident?.change(child);
+    } else if (condition.severity !== 'ok' && parents.find(condition.key) === undefined) {
+      child.incident?.remove(
+        child,
+        `${displayName(condition)} is still failing and alerts separately`,
+      );
+      child.condition = condition;
+      subjects.assign(child, null);
+    }
+  }
+}
+
+function isNotified({ condition, incident }: Subject): boolean {
+  return [...(incident?.ledgers.values() ?? [])].some((log) => log.subjects.has(condition.key));
+}
+
+function isHandled(child: Subject): boolean {
+  return isNotified(child) || (!child.condition.isUnreachable && Boolean(child.incident?.ack));
+}
+
+/** An incident that loses its last own subject keeps a record of it, like a merged duplicate. */
+function leave(child: Subject, home: OpenIncident): void {
+  const { condition, incident } = child;
+  if (incident === null) return;
+  const text = `merged into #${home.id}`;
+  incident.remove(child, `${displayName(condition)} is unreachable: ${text}`);
+  if ([...incident.subjects.values()].some((one) => !one.condition.isUnreachable)) return;
+  const key = endedKey(condition.key, incident.id);
+  incident.subjects.set(key, {
+    ...child,
+    condition: { ...condition, key, severity: 'ok', isFlapping: false, text },
+    isGone: true,
+  });
+}
