@@ -6,6 +6,7 @@ const AVAILABILITY_CHECKS: ReadonlySet<string> = new Set([
   'mongodb.availability',
   'mysql.answers',
   'nginx.answers',
+  'nut.answers',
   'postfix.running',
   'postgresql.answers',
   'rabbitmq.answers',

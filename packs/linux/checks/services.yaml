@@ -23,6 +23,7 @@ forget_if: >-
   or ({{collector.mysql.available}} == 0 and {{item.name}} in ['mysql.service', 'mysqld.service', 'mariadb.service'])
   or ({{collector.memcached.available}} == 0 and {{item.name}} in ['memcached.service'])
   or ({{collector.mongodb.available}} == 0 and {{item.name}} in ['mongod.service'])
+  or ({{collector.nut.available}} == 0 and {{item.name}} in ['nut-server.service'])
   or ({{collector.rabbitmq.available}} == 0 and {{item.name}} in ['rabbitmq-server.service'])
   or ({{collector.haproxy.available}} == 0 and {{item.name}} in ['haproxy.service'])
   or ({{collector.sshd.available}} == 0 and {{item.name}} in ['ssh.service', 'sshd.service'])

@@ -1,0 +1,13 @@
+summary: UPS power source and remaining battery
+if_group: nut
+if: "{{collector.nut.count}} >= 0"
+interval: 10s
+for_each: "{{collector.nut.units}}"
+skip_if: "{{item.problem}} != ''"
+critical_if: "{{item.power_state}} == 'critical'"
+warning_if: "{{item.power_state}} == 'warning'"
+ok_output: "{{item.name}} {{item.power}}"
+warning_output: "{{item.name}} {{item.power}}"
+critical_output: "{{item.name}} {{item.power}}"
+# A battery may last only minutes.
+attempts: 1
