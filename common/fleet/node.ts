@@ -138,6 +138,8 @@ export interface NodeRow {
   readonly collectorsUnconfigured: number;
   /** The worst open alert that the server raised for it, such as a metric rule's; null if none. */
   readonly serverAlert: 'critical' | 'warning' | 'unknown' | null;
+  /** The name of the failed parent that makes it unreachable; otherwise null. */
+  readonly unreachableBehind: string | null;
   /** Applicable checks by last reported state. */
   readonly checks: CheckCounts;
   /** Agent's clock minus server's, at the last session; null before the first. */

@@ -1,4 +1,13 @@
-import { type Document, isCollection, isMap, isNode, parseDocument, stringify, visit } from 'yaml';
+import {
+  type Document,
+  isCollection,
+  isMap,
+  isNode,
+  isScalar,
+  parseDocument,
+  stringify,
+  visit,
+} from 'yaml';
 import { definitionProblem } from '@/common/base/definition-schema';
 import { AppError } from '@/common/base/errors';
 import { parseYamlValue, withLineFeeds } from '@/common/base/parse-yaml';
@@ -10,6 +19,7 @@ const TEXT_KEYS = [
   'title',
   'tags',
   'nodes',
+  'parents',
   'group',
   'headers',
   'body',
@@ -60,22 +70,33 @@ function keepAsTyped(document: Document, text: string): void {
   }
 }
 
-/** Edits the text in place, because printing it again would change values such as `007`. */
 export function withPaused(text: string, isPaused: boolean): string {
+  return withValue(text, 'paused', String(isPaused));
+}
+
+export function withParents(text: string, parents: readonly string[]): string {
+  return withValue(text, 'parents', `[${parents.map((ref) => JSON.stringify(ref)).join(', ')}]`);
+}
+
+/** Edits the text in place, because printing it again would change values such as `007`. */
+function withValue(text: string, key: string, value: string): string {
   const source = withLineFeeds(text);
   const { contents } = parseDocument(source);
   if (!isMap(contents))
     throw new AppError('INVALID', 'The monitor file is invalid. Edit it first.');
-  const paused: unknown = contents.get('paused', true);
-  if (isNode(paused) && paused.range)
-    return `${source.slice(0, paused.range[0])}${isPaused}${source.slice(paused.range[1])}`;
+  const pair = contents.items.find((item) => isScalar(item.key) && item.key.value === key);
+  if (pair?.value) {
+    // A block list includes its final line break.
+    const end = source.slice(0, pair.value.range[1]).trimEnd().length;
+    return `${source.slice(0, pair.key.range[1])}: ${value}${source.slice(end)}`;
+  }
   const [start] = contents.range;
   if (contents.flow)
-    return `${source.slice(0, start + 1)}"paused": ${isPaused}, ${source.slice(start + 1)}`;
+    return `${source.slice(0, start + 1)}"${key}": ${value}, ${source.slice(start + 1)}`;
   const before = source.slice(0, start);
   const indent = before.slice(before.lastIndexOf('\n') + 1).replace('\uFEFF', '');
   const newline = source.includes('\r\n') ? '\r\n' : '\n';
-  return `${before}paused: ${isPaused}${newline}${indent}${source.slice(start)}`;
+  return `${before}${key}: ${value}${newline}${indent}${source.slice(start)}`;
 }
 
 export function monitorText(definition: MonitorDefinition): string {

@@ -19,6 +19,7 @@ export function normalizeMonitor(input: unknown): unknown {
 function normalizeStructure(key: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (key === 'expect' && isScalarList(value)) return value.join(', ');
+  if (key === 'parents') return [value].flat().flatMap(joinRef);
   if (key !== 'headers') return value;
   // YAML reads an unquoted `Name: value` as a mapping.
   return [value]
@@ -30,6 +31,14 @@ function normalizeStructure(key: string, value: unknown): unknown {
           )
         : [header],
     );
+}
+
+/** YAML reads `monitor: router`, with a space, as a mapping. */
+function joinRef(ref: unknown): unknown {
+  if (typeof ref !== 'object' || ref === null) return ref;
+  return Object.entries(ref).map(([kind, name]) =>
+    typeof name === 'object' ? name : `${kind}:${name}`,
+  );
 }
 
 function isScalarList(value: unknown): value is (string | number)[] {
@@ -65,6 +74,7 @@ function normalizeValue(type: string, key: string, text: string): unknown {
       );
     case 'tags':
     case 'nodes':
+    case 'parents':
       return text
         .split(',')
         .map((name) => name.trim())

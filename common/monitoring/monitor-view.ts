@@ -18,6 +18,8 @@ export interface MonitorResult {
   /** Mean over the nodes that reached the target. */
   readonly latencyMs: number | null;
   readonly nodes: readonly NodeProbeResult[];
+  /** When the scheduled probe began. */
+  readonly startedMs?: number;
 }
 
 export interface MonitorStatus extends MonitorResult {
@@ -47,6 +49,8 @@ export interface MonitorRow {
   readonly definition: MonitorDefinition | null;
   /** Null before the first evaluation. */
   readonly status: MonitorStatus | null;
+  /** The name of the failed parent that makes it unreachable; absent otherwise. */
+  readonly unreachableBehind?: string;
   /** States over the last day. */
   readonly spans: readonly CheckSpan[];
   readonly availability: readonly Availability[];

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DAY_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
+import { parentRefs } from '@/common/fleet/parent';
 import { nextCronRunMs } from './cron-schedule';
 import { groupSetText } from './group-set-text';
 import { MONITORS_MAX } from './monitor-path';
@@ -33,6 +34,8 @@ const common = {
     .max(TAGS_MAX, `expected at most ${TAGS_MAX} tags`)
     .default([]),
   paused: flag.default(false),
+  /** What it is reached through, each as `node:NAME` or `monitor:NAME`. */
+  parents: parentRefs.default([]),
 };
 
 const probed = {

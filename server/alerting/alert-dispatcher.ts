@@ -1,6 +1,7 @@
 import type { MessageSource } from '@/common/alerting/alert-message';
 import type { AlertEffects } from '@/common/alerting/engine/alert-effects';
 import { AlertEngine } from '@/common/alerting/engine/alert-engine';
+import type { AlertSettings } from '@/common/alerting/engine/alert-settings';
 import type { Clock } from '@/common/base/clock';
 import type { Database } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
@@ -13,6 +14,7 @@ import { mergeFallbackLog } from './fallback/merge-fallback-log';
 import { type AckRequest, findAckRequests } from './incidents/ack-store';
 import type { Suppressions } from './incidents/incident-record';
 import { dropStrayMembers, readSavedAlerts } from './incidents/incident-store';
+import { ParentFeed } from './parents/parent-feed';
 
 export interface AlertDispatcherDeps {
   readonly database: Database;
@@ -40,6 +42,7 @@ export class AlertDispatcher {
   readonly #deps: AlertDispatcherDeps;
   readonly #engine: AlertEngine;
   readonly #feed: ConditionFeed;
+  readonly #parents: ParentFeed;
   readonly #writer: EffectsWriter;
   #settings = '';
   #holds: Suppressions = new Map();
@@ -47,27 +50,30 @@ export class AlertDispatcher {
 
   private constructor(
     deps: AlertDispatcherDeps,
-    parts: { engine: AlertEngine; feed: ConditionFeed; writer: EffectsWriter },
+    parts: { engine: AlertEngine; feed: ConditionFeed; parents: ParentFeed; writer: EffectsWriter },
   ) {
     this.#deps = deps;
     this.#engine = parts.engine;
     this.#feed = parts.feed;
+    this.#parents = parts.parents;
     this.#writer = parts.writer;
   }
 
   /** @param listening from the previous dispatcher, if reports arrived without interruption */
   static async open(deps: AlertDispatcherDeps, listening?: Listening): Promise<AlertDispatcher> {
-    const { database, clock, source } = deps;
+    const { database } = deps;
     await mergeFallbackLog(deps);
     await dropStrayMembers(database);
     const saved = await readSavedAlerts(database);
-    const settings = await readAlertSettings(database, source, clock.wallMs());
+    const parents = new ParentFeed(deps);
+    const settings = await readSettings(deps, parents);
     const known = saved.incidents
       .flatMap(({ subjects }) => subjects.map(({ condition }) => condition))
       .filter(({ severity, isFlapping }) => severity !== 'ok' || isFlapping);
     return new AlertDispatcher(deps, {
       engine: new AlertEngine({ settings, saved }),
       feed: new ConditionFeed({ ...deps, known, listening, origin: source.url ?? '' }),
+      parents,
       writer: new EffectsWriter(deps, saved.incidents),
     });
   }
@@ -98,6 +104,7 @@ export class AlertDispatcher {
       this.#engine.observe(conditions, clock.wallMs());
       this.#engine.forget(gone, clock.wallMs());
     }
+    await this.#parents.refresh(this.#engine);
     const acks = await findAckRequests(database);
     for (const { incidentId, ack } of acks) {
       this.#engine.acknowledge(incidentId, ack, clock.wallMs());
@@ -113,12 +120,11 @@ export class AlertDispatcher {
   }
 
   async #configure(): Promise<void> {
-    const { database, clock, source } = this.#deps;
-    const settings = await readAlertSettings(database, source, clock.wallMs());
+    const settings = await readSettings(this.#deps, this.#parents);
     const written = JSON.stringify(settings);
     if (written === this.#settings) return;
     this.#settings = written;
-    this.#engine.configure(settings, clock.wallMs());
+    this.#engine.configure(settings, this.#deps.clock.wallMs());
   }
 
   /** Throttled, because explaining thousands of problems is slow and the result rarely changes. */
@@ -132,4 +138,12 @@ export class AlertDispatcher {
     const endMs = clock.nowMs();
     this.#holdsDueMs = endMs + (endMs - startMs) * HOLDS_SHARE;
   }
+}
+
+async function readSettings(
+  { database, clock, source }: AlertDispatcherDeps,
+  parents: ParentFeed,
+): Promise<AlertSettings> {
+  const settings = await readAlertSettings(database, source, clock.wallMs());
+  return { ...settings, fleet: { ...settings.fleet, children: await parents.links() } };
 }

@@ -18,7 +18,12 @@ import {
   IncidentRecord,
   type Suppressions,
 } from './incidents/incident-record';
-import { writeIncidents, writeMembers, writeNotified } from './incidents/incident-store';
+import {
+  deleteMembers,
+  writeIncidents,
+  writeMembers,
+  writeNotified,
+} from './incidents/incident-store';
 import { withRelated } from './incidents/related-changes';
 import { endSilences } from './silences/silence-store';
 
@@ -60,7 +65,7 @@ export class EffectsWriter {
       messages.push({ channelId, message: await withRelated(message, this.#deps, find) });
     }
     const timeline = timelineOf(effects.history, find);
-    const { members, incidents } = this.#record.changes(effects.incidents, holds);
+    const { members, incidents, departed } = this.#record.changes(effects.incidents, holds);
     if (isNothing(effects) && acks.length === 0 && incidents.length === 0) return;
     // Safe to write early, because recovery re-evaluates the subjects.
     for (let from = 0; from < members.length; from += MEMBERS_AT_ONCE) {
@@ -73,6 +78,7 @@ export class EffectsWriter {
     const added = await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
       await completeAcks(sql, acks);
+      await deleteMembers(sql, departed);
       await writeIncidents(sql, incidents);
       await writeNotified(sql, effects);
       await addDeliveries(sql, messages, names);
@@ -81,6 +87,9 @@ export class EffectsWriter {
     });
     for (const entry of added) bus.publish({ kind: 'timeline', entry });
     this.#publish(incidents, effects);
+    // Node pages show whether a node is unreachable.
+    for (const { key, nodeId } of members)
+      if (key.startsWith('node:')) bus.publish({ kind: 'node', nodeId });
   }
 
   async #writeHistory(

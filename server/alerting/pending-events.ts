@@ -2,7 +2,7 @@ import type { LiveEventOf } from '@/server/platform/live/bus';
 import type { DispatchInput } from './alert-dispatcher';
 
 /** The events that alerting subscribes to. */
-export const WATCHED_EVENTS = ['checks', 'groups', 'alerts', 'resync'] as const;
+export const WATCHED_EVENTS = ['checks', 'groups', 'alerts', 'packs', 'resync'] as const;
 type WatchedEvent = LiveEventOf<(typeof WATCHED_EVENTS)[number]>;
 
 /** Refresh interval for fleet changes and missed events. */
@@ -29,6 +29,8 @@ export class PendingEvents {
   receive(event: WatchedEvent): boolean {
     if (event.kind === 'resync') this.isAll = true;
     else if (event.kind === 'alerts') return this.#onAlertEvent(event);
+    // Monitor files name their parents.
+    else if (event.kind === 'packs') this.#isSettings = true;
     else this.#nodeIds.add(event.nodeId);
     return true;
   }

@@ -7,6 +7,7 @@ import { alertRouter } from '@/server/alerting/alert-router';
 import { alertmanagerRouter } from '@/server/alerting/alertmanager-router';
 import { channelRouter } from '@/server/alerting/channels/channel-router';
 import { monitorRouter } from '@/server/alerting/monitors/monitor-router';
+import { parentRouter } from '@/server/alerting/parents/parent-router';
 import { provisioningRouter } from '@/server/alerting/provisioning/provisioning-router';
 import { reportRouter } from '@/server/alerting/reports/report-router';
 import { silenceRouter } from '@/server/alerting/silences/silence-router';
@@ -71,6 +72,7 @@ export const appRouter = router({
   monitors: monitorRouter,
   nodes: nodeRouter,
   packs: revisionRouter,
+  parents: parentRouter,
   /** @deprecated Use `history`. */
   past: historyRouter,
   patches: patchRouter,

@@ -14,6 +14,7 @@ import { POLICY_COMMANDS } from './commands/pack-policy';
 import { SECRET_COMMANDS } from './commands/pack-secrets';
 import { PACK_COMMANDS } from './commands/packs';
 import { PATCH_COMMANDS } from './commands/patch';
+import { PARENT_COMMANDS } from './commands/parents';
 import { RECORD_COMMANDS } from './commands/record-pack';
 import { REPORT_COMMANDS } from './commands/report';
 import { ROLLOUT_COMMANDS } from './commands/rollout';
@@ -36,6 +37,7 @@ export const COMMANDS: readonly Command[] = [
   ...ENROLMENT_COMMANDS,
   ...BUILD_COMMANDS,
   ...MONITOR_COMMANDS,
+  ...PARENT_COMMANDS,
   ...PACK_COMMANDS,
   ...EDIT_COMMANDS,
   ...SECRET_COMMANDS,
@@ -59,6 +61,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   keys: 'Manage server identity keys.',
   builds: 'Publish signed builds for agent upgrades.',
   monitors: 'Manage monitors.',
+  parents: 'Manage the parents of nodes and monitors.',
   packs: 'Deploy packs to nodes.',
   'packs parameters': 'Manage pack parameters for all nodes, zones, groups and nodes.',
   'packs secrets': 'Manage secret pack parameters.',

@@ -33,6 +33,7 @@ import {
   type RevisionChange,
   revisionOf,
 } from './commit-revision';
+import { checkMonitorParents } from './monitor-parents';
 import { checkParameters, maskDraft, saveSecretFiles } from './parameter-changes';
 import { previewPush } from './preview-push';
 import {
@@ -221,6 +222,7 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
       ? commitRevision(sql, deps, change)
       : commitBesideRollout(sql, deps, open, change));
     await checkParameters(sql, deps, scope, paths);
+    await checkMonitorParents(sql, paths, { base, isRestore: wanted.former !== null });
     for (const secret of wanted.secrets ?? []) await saveSecret(sql, deps, secret, by);
     if (rollout !== undefined) {
       const who = { author, authorId: by.user.id, createdMs: nowMs };

@@ -48,6 +48,7 @@ function node(id: string, over: Partial<NodeRow> = {}): NodeRow {
     collectorsFailing: 0,
     collectorsUnconfigured: 0,
     serverAlert: null,
+    unreachableBehind: null,
     maintenance: null,
     checks: NO_CHECKS,
     admission: 'active',

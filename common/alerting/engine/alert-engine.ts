@@ -241,6 +241,7 @@ export class AlertEngine {
       routing: this.#notifier.routing,
       silences: this.#silences,
       reach: this.#reach,
+      hasChannels: Object.keys(this.#settings.channels).length > 0,
     });
 
   #evaluate(incident: OpenIncident, nowMs: number): void {

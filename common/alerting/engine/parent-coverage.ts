@@ -9,6 +9,7 @@ interface CoverageContext {
   readonly routing: Routing;
   readonly silences: SilenceWatch;
   readonly reach: Reachability;
+  readonly hasChannels: boolean;
 }
 
 /**
@@ -19,7 +20,7 @@ export function coversChild(
   parent: Subject,
   outage: Outage,
   child: Subject,
-  { routing, silences, reach }: CoverageContext,
+  { routing, silences, reach, hasChannels }: CoverageContext,
 ): boolean {
   const isOver = outage.untilMs !== null;
   if ((isOver && parent.condition.isUnreachable) || isKnown(parent, outage)) return true;
@@ -28,7 +29,8 @@ export function coversChild(
   if (reach.hiding(condition) !== null) return false;
   const silence = silences.matchingSilence(condition)?.silence;
   if (silence !== undefined) return silence.kind === 'maintenance';
-  if (routing.recipientsOf(condition, 'critical').length === 0) return false;
+  // Without any channel, the children would not be notified either.
+  if (hasChannels && routing.recipientsOf(condition, 'critical').length === 0) return false;
   // Repeated failures that are too short to be notified must not renew the grace period forever.
   return !isOver || outage.changedMs - child.changedMs < PARENT_WAIT_MS;
 }

@@ -107,7 +107,8 @@ export class Parents {
     this.#holds = holds;
     const untracked = new Set(this.#parentKeys);
     for (const { key, parents } of this.#links) {
-      for (const parent of parents.filter((one) => untracked.delete(one))) this.#track(parent, nowMs);
+      for (const parent of parents.filter((one) => untracked.delete(one)))
+        this.#track(parent, nowMs);
       const child = this.#subjects.find(key);
       if (child === undefined || !isSilent(child.condition)) continue;
       const held =

@@ -77,7 +77,8 @@ export async function findNotSeenSince(sql: Sql, ids: readonly string[], since: 
 
 /**
  * Selects the node whose notifier announces a server outage. It prefers a healthy, current agent
- * that would survive the server's host, and one with peers to take over.
+ * that no failed parent can cut off, that would survive the server's host, and one with peers to
+ * take over.
  * @returns empty without candidates
  */
 export async function findAnnouncer(
@@ -91,7 +92,7 @@ export async function findAnnouncer(
          SELECT member."nodeId" FROM "AlertMember" member
          JOIN "AlertIncident" incident ON incident.id = member."incidentId"
          WHERE incident."closedAt" IS NULL AND member."check" = '' AND member.severity <> 'ok'),
-       ${IS_OLDER_AGENT}, hostname = $2, "isLone", "enrolledAt", id
+       ${IS_OLDER_AGENT}, parents <> '{}', hostname = $2, "isLone", "enrolledAt", id
      LIMIT 1`,
     [notifierIds, serverHostname],
   );

@@ -74,7 +74,7 @@ async function findMembers(database: Database, id: bigint): Promise<readonly Inc
      LEFT JOIN LATERAL (SELECT item FROM jsonb_path_query(now.items, '$[*]') item
        WHERE item->>'name' = member.condition->>'item' LIMIT 1) listed ON true
      WHERE member."incidentId" = $1
-     ORDER BY member.rank, member."nodeName", member.key LIMIT ${MEMBERS_MAX}`,
+     ORDER BY member.condition ? 'isUnreachable', member.rank, member."nodeName", member.key LIMIT ${MEMBERS_MAX}`,
     [id],
   );
   return rows.map(memberOf);
@@ -83,13 +83,14 @@ async function findMembers(database: Database, id: bigint): Promise<readonly Inc
 function memberOf(stored: StoredMember): IncidentMember {
   const { condition, isGone, hold, output, toldTo, evidence } = stored;
   const { key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping } = condition;
-  const { item, monitor, isMissing, neverWorked } = condition;
+  const { item, monitor, isMissing, neverWorked, isUnreachable } = condition;
   return {
     ...{ key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping },
     ...(item !== undefined && { item }),
     ...(monitor && { monitor }),
     ...(isMissing && { isMissing }),
     ...(neverWorked && { neverWorked }),
+    ...(isUnreachable && { isUnreachable }),
     ...(isGone && { isGone }),
     ...(evidence && { evidence }),
     text: output ?? condition.text,

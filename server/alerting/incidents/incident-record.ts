@@ -20,6 +20,8 @@ export interface MemberRow {
   readonly hold: Suppression | null;
 }
 
+export type MemberId = Pick<MemberRow, 'incidentId' | 'key'>;
+
 /** A row of "AlertIncident", without user decisions and notifications. */
 export interface IncidentColumns {
   readonly id: string;
@@ -79,6 +81,7 @@ export class IncidentRecord {
   changes(changed: readonly Incident[], holds: Suppressions) {
     const members: MemberRow[] = [];
     const incidents: IncidentColumns[] = [];
+    const departed: MemberId[] = [];
     const changedIds = new Set<string>();
     for (const incident of changed) {
       changedIds.add(incident.id);
@@ -89,10 +92,11 @@ export class IncidentRecord {
     for (const [id, known] of this.#known) {
       const rows = changedMembers(known, holds);
       members.push(...rows);
+      if (changedIds.has(id)) departed.push(...takeDeparted(known));
       if (rows.length > 0 || changedIds.has(id)) incidents.push(columnsOf(known.incident, holds));
       if (known.incident.isSettled) this.#known.delete(id);
     }
-    return { members, incidents };
+    return { members, incidents, departed };
   }
 }
 
@@ -108,10 +112,19 @@ function changedMembers({ incident, members }: Known, holds: Suppressions): Memb
   });
 }
 
+/** The stored members that have moved to another incident. */
+function takeDeparted({ incident, members }: Known): MemberId[] {
+  const keys = new Set(incident.subjects.map(({ condition }) => condition.key));
+  const departed = [...members.keys()].filter((key) => !keys.has(key));
+  for (const key of departed) members.delete(key);
+  return departed.map((key) => ({ incidentId: incident.id, key }));
+}
+
 function isSame(one: IncidentSubject, other: IncidentSubject): boolean {
   return (
     one.condition.severity === other.condition.severity &&
     one.condition.isFlapping === other.condition.isFlapping &&
+    one.condition.isUnreachable === other.condition.isUnreachable &&
     one.changedMs === other.changedMs &&
     one.worst === other.worst &&
     one.isGone === other.isGone
@@ -145,8 +158,9 @@ function columnsOf(incident: Incident, holds: Suppressions): IncidentColumns {
   const { closedMs, waitingMs } = incident;
   const open = subjects.filter(({ condition }) => condition.severity !== 'ok');
   const status = statusOf(incident, open, holds);
-  const first = (open[0] ?? subjects[0])?.condition;
-  const isOneCheck = subjects.every(({ condition }) => condition.check === first?.check);
+  const own = subjects.filter(({ condition }) => !condition.isUnreachable);
+  const first = (own.find(({ condition }) => condition.severity !== 'ok') ?? own[0])?.condition;
+  const isOneCheck = own.every(({ condition }) => condition.check === first?.check);
   return {
     ...{ id, cause, title, severity, isSettled },
     rank: RANKS[severity],
@@ -187,7 +201,8 @@ function statusOf(
 /** The incident's suppression, if all of its subjects are suppressed. */
 function holdOf(open: readonly IncidentSubject[], holds: Suppressions): Suppression | null {
   const all = open.map(({ condition }) => holds.get(condition.key) ?? null);
-  return all.every((hold) => hold !== null) ? (all[0] ?? null) : null;
+  if (all.includes(null)) return null;
+  return all.find((hold) => hold?.by !== 'unreachable') ?? all[0] ?? null;
 }
 
 function dateOf(ms: number): string {

@@ -7,7 +7,7 @@ import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import type { Sql } from '@/server/db/database';
 import { listChannels } from '../channels/channel-store';
 import type { EndedIncident } from '../channels/late-message';
-import type { IncidentColumns, MemberRow } from './incident-record';
+import type { IncidentColumns, MemberId, MemberRow } from './incident-record';
 import { IS_GONE } from './incident-row';
 
 interface StoredIncident extends Pick<Incident, 'cause' | 'title' | 'severity' | 'isSettled'> {
@@ -171,6 +171,15 @@ export async function writeMembers(sql: Sql, rows: readonly MemberRow[]): Promis
        "changedAt" = excluded."changedAt", worst = excluded.worst, "isGone" = excluded."isGone",
        hold = excluded.hold`,
     [JSON.stringify(rows)],
+  );
+}
+
+export async function deleteMembers(sql: Sql, members: readonly MemberId[]): Promise<void> {
+  if (members.length === 0) return;
+  await sql.query(
+    `DELETE FROM "AlertMember" WHERE ("incidentId", key) IN (
+       SELECT * FROM jsonb_to_recordset($1::jsonb) AS given ("incidentId" int8, key text))`,
+    [JSON.stringify(members)],
   );
 }
 

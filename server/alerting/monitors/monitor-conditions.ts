@@ -5,13 +5,15 @@ import type { Sql } from '@/server/db/database';
 import { aboutNoNode } from '../external-condition-queries';
 import { findFailingMonitors } from './monitor-store';
 
+export const MONITOR_KEY_PREFIX = 'external:monitor-';
+
 /** Routes and silences match a monitor as the check `monitors.<name>`. */
 export function monitorSubject(name: string): ReturnType<typeof aboutNoNode> {
-  return aboutNoNode(`external:monitor-${name}`, `${MONITOR_PACK}.${name}`);
+  return aboutNoNode(MONITOR_KEY_PREFIX + name, `${MONITOR_PACK}.${name}`);
 }
 
 export async function findMonitorConditions(sql: Sql): Promise<Condition[]> {
-  return (await findFailingMonitors(sql)).map(({ name, status, failedAt }) => ({
+  return (await findFailingMonitors(sql)).map(({ name, status, failedAt, pingFailed }) => ({
     ...monitorSubject(name),
     monitor: status.about ?? { name, title: name, target: '' },
     isFlapping: status.isFlapping ?? false,
@@ -19,6 +21,9 @@ export async function findMonitorConditions(sql: Sql): Promise<Condition[]> {
     sinceMs: status.sinceMs,
     text: status.output,
     ...(status.state === 'unknown' && !status.hasWorked && { neverWorked: true }),
+    ...((failedAt !== null || (pingFailed && status.state === 'critical')) && {
+      hasResponded: true,
+    }),
     ...(status.state === 'ok' &&
       failedAt !== null && {
         severity: 'critical' as const,

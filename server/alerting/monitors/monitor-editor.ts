@@ -1,5 +1,5 @@
 import { AppError } from '@/common/base/errors';
-import { monitorText, withPaused } from '@/common/monitoring/monitor-file';
+import { monitorText, withParents, withPaused } from '@/common/monitoring/monitor-file';
 import type { MonitorEdit } from '@/common/monitoring/monitor-input';
 import {
   MONITOR_PACK,
@@ -33,6 +33,11 @@ export interface MonitorEditor {
   save(edit: MonitorEdit, by: Actor): Promise<SavedRevision>;
   import(text: string, isDryRun: boolean, by: Actor): Promise<MonitorImport>;
   setPaused(names: readonly string[], isPaused: boolean, by: Actor): Promise<SavedRevision>;
+  setParents(
+    names: readonly string[],
+    parents: readonly string[],
+    by: Actor,
+  ): Promise<SavedRevision>;
   setSecrets(name: string, secrets: ProbeSecrets, by: Actor): Promise<void>;
   remove(names: readonly string[], by: Actor): Promise<SavedRevision>;
 }
@@ -109,6 +114,15 @@ export function createMonitorEditor({
         isPaused ? 'Pause' : 'Resume',
         names,
         (files) => editFiles(names, files, (text) => withPaused(text, isPaused)),
+        by,
+      );
+    },
+
+    setParents(names, parents, by) {
+      return write(
+        'Set the parents of',
+        names,
+        (files) => editFiles(names, files, (text) => withParents(text, parents)),
         by,
       );
     },

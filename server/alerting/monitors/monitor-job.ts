@@ -35,7 +35,7 @@ export class MonitorJob {
   }
 
   start(): void {
-    void this.#followDeployments();
+    void this.#follow();
     void this.wake();
   }
 
@@ -59,9 +59,13 @@ export class MonitorJob {
     return this.#running;
   }
 
-  async #followDeployments(): Promise<void> {
-    for await (const _ of this.#deps.bus.follow(['packs', 'resync'], this.#stop.signal))
+  async #follow(): Promise<void> {
+    const kinds = ['packs', 'probe', 'resync'] as const;
+    for await (const events of this.#deps.bus.follow(kinds, this.#stop.signal)) {
+      const names = events.flatMap((event) => (event.kind === 'probe' ? event.names : []));
+      for (const name of names) this.#evaluators?.probes.expedite(name);
       void this.wake();
+    }
   }
 
   async #run(): Promise<void> {

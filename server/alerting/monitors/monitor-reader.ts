@@ -16,6 +16,7 @@ import {
   type MonitorRow,
 } from '@/common/monitoring/monitor-view';
 import type { Database } from '@/server/db/database';
+import { findUnreachable } from '@/server/fleet/nodes/unreachable-queries';
 import type { Actor } from '@/server/platform/actor';
 import { findSilences } from '../silences/silence-store';
 import type { DeployedMonitor, DeployedMonitors } from './deployed-monitors';
@@ -61,7 +62,11 @@ export function createMonitorReader(deps: MonitorReaderDeps): MonitorReader {
       monitors.map(({ name }) => name),
       clock.wallMs(),
     );
-    return monitors.map((monitor) => rowOf(deps, monitor, histories.get(monitor.name), by));
+    const unreachable = await findUnreachable(database);
+    return monitors.map((monitor) => ({
+      ...rowOf(deps, monitor, histories.get(monitor.name), by),
+      ...reachOf(monitor.name, unreachable),
+    }));
   }
 
   return {
@@ -91,6 +96,7 @@ export function createMonitorReader(deps: MonitorReaderDeps): MonitorReader {
       const history = (await readMonitorHistory(database, [name], clock.wallMs())).get(name);
       return {
         ...rowOf(deps, monitor, history, by),
+        ...reachOf(name, await findUnreachable(database)),
         outages: history === undefined ? [] : await recentOutages(deps, name, history),
         storedSecrets:
           definition === null ? [] : await monitorSecrets.storedNames({ name, definition }),
@@ -167,6 +173,14 @@ function rowOf(
     availability,
     heartbeatUrl: showsUrl ? `${origin}/api/heartbeat/${token}` : null,
   };
+}
+
+function reachOf(
+  name: string,
+  unreachable: ReadonlyMap<string, string>,
+): Pick<MonitorRow, 'unreachableBehind'> {
+  const unreachableBehind = unreachable.get(monitorSubject(name).key);
+  return unreachableBehind === undefined ? {} : { unreachableBehind };
 }
 
 async function recentOutages(

@@ -42,12 +42,13 @@ export async function findMonitorStates(sql: Sql, nowMs: number): Promise<Map<st
 
 interface FailingMonitor extends Omit<StoredMonitor, 'token'> {
   readonly failedAt: Date | null;
+  readonly pingFailed: boolean;
 }
 
 /** Includes recovered monitors that are flapping or whose reported failure is still held. */
 export async function findFailingMonitors(sql: Sql): Promise<readonly FailingMonitor[]> {
   const { rows } = await sql.query<FailingMonitor>(
-    `SELECT name, status, "failedAt" FROM "Monitor"
+    `SELECT name, status, "failedAt", "pingFailed" FROM "Monitor"
      WHERE (status ->> 'state' IN ('critical', 'warning', 'unknown') OR status ->> 'isFlapping' = 'true'
        OR (status ->> 'state' = 'ok' AND "failedAt" IS NOT NULL)) AND NOT starts_with(name, $1)
      ORDER BY name`,

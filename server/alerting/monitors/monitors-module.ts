@@ -1,5 +1,10 @@
 import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
+import {
+  createParentService,
+  type ParentService,
+  type ParentServiceDeps,
+} from '../parents/parent-service';
 import { createReportService, type ReportService } from '../reports/report-service';
 import {
   createStatusPageService,
@@ -17,12 +22,18 @@ import {
 import { Prober, type ProberDeps } from './prober';
 
 type MonitorsModuleDeps = Omit<
-  MonitorJobDeps & MonitorSecretsDeps & MonitorServiceDeps & ProberDeps & StatusPageServiceDeps,
-  'claim' | 'deployed' | 'prober' | 'probe' | 'monitorSecrets' | 'wake'
+  MonitorJobDeps &
+    MonitorSecretsDeps &
+    MonitorServiceDeps &
+    ParentServiceDeps &
+    ProberDeps &
+    StatusPageServiceDeps,
+  'claim' | 'deployed' | 'prober' | 'probe' | 'monitors' | 'monitorSecrets' | 'wake'
 > & { readonly claims: Claims; readonly lifecycle: Lifecycle };
 
 export interface MonitorServices {
   readonly monitors: MonitorService;
+  readonly parents: ParentService;
   readonly reports: ReportService;
   readonly statusPage: StatusPageService;
 }
@@ -46,9 +57,11 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
   job.start();
   given.lifecycle.onStop(() => job.stop());
   const deps = { ...parts, wake: (name?: string) => job.refresh(name) };
+  const monitors = createMonitorService(deps);
   return {
     services: {
-      monitors: createMonitorService(deps),
+      monitors,
+      parents: createParentService({ ...deps, monitors }),
       reports: createReportService(deps),
       statusPage: createStatusPageService(deps),
     },

@@ -27,6 +27,8 @@ interface Schedule {
   /** Set until the result is recorded. */
   startedMs?: number | undefined;
   result?: MonitorResult | undefined;
+  /** When the last result was recorded. */
+  recordedMs?: number;
 }
 
 /** Decides when each monitor is probed. */
@@ -45,6 +47,13 @@ export class ProbeScheduler {
   /** Discards a running probe, and makes the monitor due. */
   restart(name: string): void {
     this.#schedules.delete(name);
+  }
+
+  /** Brings the next probe forward, but to no sooner than a retry would run. */
+  expedite(name: string): void {
+    const schedule = this.#schedules.get(name);
+    if (schedule?.recordedMs === undefined || schedule.startedMs !== undefined) return;
+    schedule.dueMs = Math.min(schedule.dueMs, schedule.recordedMs + RETRY_MS);
   }
 
   /** Records finished probes and starts due ones, longest overdue first. */
@@ -92,15 +101,18 @@ export class ProbeScheduler {
     // A slightly late start does not shift the following ones.
     const baseMs = dueMs > 0 && startedMs - dueMs < intervalMs / 2 ? dueMs : startedMs;
     schedule.dueMs = isUnsure ? clock.nowMs() + RETRY_MS : baseMs + intervalMs;
+    schedule.recordedMs = clock.nowMs();
     schedule.result = undefined;
     schedule.startedMs = undefined;
   }
 
   async #start(schedule: Schedule, nowMs: number): Promise<void> {
     schedule.startedMs = nowMs;
-    schedule.result = await this.#deps
+    const startedMs = Math.round(this.#deps.clock.wallMs());
+    const result = await this.#deps
       .probe(schedule.name, schedule.definition)
       .catch((error: unknown) => plainResult('unknown', messageOf(error)));
+    schedule.result = { ...result, startedMs };
     this.#onResult();
   }
 }

@@ -19,9 +19,13 @@ export const MONITOR_COMMANDS: readonly Command[] = [
       if (options.json) return out.json(monitors);
       out.table(
         ['name', 'status', 'target', 'output'],
-        monitors.map(({ name, definition, status }) => [
+        monitors.map(({ name, definition, status, unreachableBehind }) => [
           name,
-          definition?.paused ? 'paused' : (status?.state ?? 'pending'),
+          definition?.paused
+            ? 'paused'
+            : unreachableBehind === undefined
+              ? (status?.state ?? 'pending')
+              : 'unreachable',
           definition === null ? '' : targetOf(definition),
           status?.output ?? '',
         ]),

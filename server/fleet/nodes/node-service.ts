@@ -14,6 +14,7 @@ import type { TimelineService } from '@/server/platform/timeline/timeline-servic
 import { findNodeProblems } from './node-problem-queries';
 import type { Unmarked } from './node-row';
 import type { NewNode, NodeStore } from './node-store';
+import { findUnreachable } from './unreachable-queries';
 
 export interface NodeServiceDeps {
   readonly database: Database;
@@ -149,9 +150,11 @@ async function markerOf(
   maintenanceOf: MaintenanceTest,
 ) {
   const problemsOf = await findNodeProblems(database, rows);
+  const unreachable = await findUnreachable(database);
   return <Row extends MaintainedNode>(row: Row) => ({
     ...row,
     ...problemsOf(row.id),
+    unreachableBehind: unreachable.get(`node:${row.id}`) ?? null,
     maintenance: maintenanceOf(row),
   });
 }

@@ -17,6 +17,8 @@ export type LiveEvent =
   | { readonly kind: 'checks'; readonly nodeId: string }
   /** A node's rule status or events. */
   | { readonly kind: 'rules'; readonly nodeId: string }
+  /** Alerting needs a new result of these monitors. */
+  | { readonly kind: 'probe'; readonly names: readonly string[] }
   /** The kill switch or waivers changed. */
   | { readonly kind: 'enforcement' }
   /** A request for an agent that is connected to another server. */
@@ -145,8 +147,9 @@ function keyOf(event: LiveEvent): string {
   if (event.kind === 'enrolment') return `${event.nodeId} ${event.tokenId} ${event.what}`;
   if (event.kind === 'question') return event.id;
   if (event.kind === 'alerts') return `${event.what} ${event.id}`;
+  if (event.kind === 'probe') return event.names.join();
   if (event.kind === 'packs') return event.scope;
   if (event.kind === 'answer') return `${event.id} ${event.isTaken}`;
   if (event.kind !== 'access') return event.nodeId;
-  return `${event.userId ?? ''} ${event.sessionId ?? ''} ${event.tokenId ?? ''}`;
+  return [event.userId, event.sessionId, event.tokenId].join(' ');
 }

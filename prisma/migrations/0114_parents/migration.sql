@@ -1,0 +1,1 @@
+ALTER TABLE "Node" ADD COLUMN "parents" TEXT[] DEFAULT ARRAY[]::TEXT[];
