@@ -1,7 +1,7 @@
 'use client';
 import { useNow } from '@/app/_lib/now';
 import { formatAge } from '@/common/base/format';
-import { type NodeSigns, type NodeStatusName, nodeStatus } from '@/common/fleet/node';
+import { type NodeRow, type NodeSigns, type NodeStatusName, nodeStatus } from '@/common/fleet/node';
 import { Status, type StatusKind } from './status';
 
 interface NodeStatusLook {
@@ -21,8 +21,10 @@ export const NODE_STATUS: Readonly<Record<NodeStatusName, NodeStatusLook>> = {
   revoked: { kind: 'revoked', word: 'Revoked' },
 };
 
+type ShownSigns = NodeSigns & Partial<Pick<NodeRow, 'unreachableBehind'>>;
+
 interface NodeStatusProps {
-  readonly signs: NodeSigns;
+  readonly signs: ShownSigns;
   /** Set if the last report's age is shown beside it. */
   readonly short?: boolean;
 }
@@ -34,17 +36,25 @@ export function NodeStatus({ signs, short = false }: NodeStatusProps) {
   return <Status kind={kind} word={word} />;
 }
 
-export function nodeStatusKind(signs: NodeSigns, nowMs: number): StatusKind {
-  return NODE_STATUS[nodeStatus(signs, nowMs)].kind;
+const UNREACHABLE: NodeStatusLook = { kind: 'stale', word: 'Unreachable' };
+
+function lookOf(signs: ShownSigns, nowMs: number): NodeStatusLook {
+  const status = nodeStatus(signs, nowMs);
+  const isSilent = status === 'down' || status === 'stale' || status === 'unreporting';
+  return isSilent && signs.unreachableBehind ? UNREACHABLE : NODE_STATUS[status];
+}
+
+export function nodeStatusKind(signs: ShownSigns, nowMs: number): StatusKind {
+  return lookOf(signs, nowMs).kind;
 }
 
 /**
  * `Live`, `Down`, `No data for 3 min`, `Not reported yet`, `Quarantined`.
  * @param short without the age
  */
-export function nodeStatusWord(signs: NodeSigns, nowMs: number, short = false): string {
+export function nodeStatusWord(signs: ShownSigns, nowMs: number, short = false): string {
   const status = nodeStatus(signs, nowMs);
-  const { word } = NODE_STATUS[status];
+  const { word } = lookOf(signs, nowMs);
   if (short || status !== 'stale' || signs.lastReportMs === null) return word;
   return `${word} for ${formatAge(nowMs - signs.lastReportMs)}`;
 }

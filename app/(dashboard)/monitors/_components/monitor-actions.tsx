@@ -3,6 +3,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Pause, Play } from 'lucide-react';
 import { type ReactElement, useState } from 'react';
+import { ParentsDialog } from '@/app/_components/parents/parents-dialog';
 import { PendingNotice } from '@/app/_components/pending-notice';
 import { Button } from '@/app/_components/ui/button';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
@@ -83,6 +84,7 @@ export function SelectionActions({
   onClear: () => void;
 }): ReactElement {
   const title = formatPlural(names.length, 'monitor');
+  const [isSettingParents, setSettingParents] = useState(false);
   return (
     <section
       aria-label="Selected monitors"
@@ -91,6 +93,14 @@ export function SelectionActions({
       <span className="mr-2 font-medium">{title} selected</span>
       <PauseButton names={names} paused />
       <PauseButton names={names} paused={false} />
+      <Button onClick={() => setSettingParents(true)}>Set parents</Button>
+      {isSettingParents && (
+        <ParentsDialog
+          subject={title}
+          childRefs={names.map((name) => `monitor:${name}`)}
+          onClose={() => setSettingParents(false)}
+        />
+      )}
       <RemoveButton names={names} title={title} onRemoved={onClear} />
       <Button variant="quiet" onClick={onClear}>
         Clear

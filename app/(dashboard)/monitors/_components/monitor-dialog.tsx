@@ -37,7 +37,7 @@ interface MonitorDialogProps {
 }
 
 export function MonitorDialog({ type, monitor, copy, onClose }: MonitorDialogProps) {
-  const { monitors } = useTRPC();
+  const { monitors, parents } = useTRPC();
   const cache = useQueryClient();
   const router = useRouter();
   const [form, setForm] = useState(() => monitorForm(type, monitor?.definition ?? copy));
@@ -47,6 +47,7 @@ export function MonitorDialog({ type, monitor, copy, onClose }: MonitorDialogPro
       async onSuccess({ pending }, { name }) {
         if (pending !== '') return;
         await cache.invalidateQueries(monitors.pathFilter());
+        await cache.invalidateQueries(parents.pathFilter());
         if (monitor === undefined) router.push(`/monitors/${name}`);
         else onClose();
       },

@@ -1,8 +1,10 @@
 'use client';
 
 import type { ReactElement } from 'react';
+import { ParentField } from '@/app/_components/parents/parent-field';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { SelectField } from '@/app/_components/ui/select-field';
+import { formatPlural } from '@/common/base/format';
 import { COLUMNS, Field, type MonitorFieldsProps, Section } from './form-parts';
 import { AuthenticationFields, HttpSections } from './http-fields';
 import { ProbingNodes } from './probing-node-fields';
@@ -91,8 +93,18 @@ export function MonitorFields(props: MonitorFieldsProps): ReactElement {
           />
         </Section>
         <ProbingNodes {...props} />
+        <Parents {...props} />
       </div>
     </>
+  );
+}
+
+function Parents({ form: { parents }, onChange }: MonitorFieldsProps): ReactElement {
+  const note = parents.length === 0 ? 'None' : formatPlural(parents.length, 'parent');
+  return (
+    <Section summary="Parents" note={note}>
+      <ParentField parents={parents} onChange={(next) => onChange({ parents: next })} />
+    </Section>
   );
 }
 
@@ -127,6 +139,7 @@ function HeartbeatFields(props: MonitorFieldsProps) {
         <Field {...props} name="grace" label="Grace time" hint="Allow for the job’s run time." />
         <Field {...props} {...TAGS} />
       </div>
+      <Parents {...props} />
     </>
   );
 }

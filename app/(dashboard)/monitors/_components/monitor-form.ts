@@ -59,6 +59,7 @@ export interface MonitorForm extends Readonly<Record<MonitorTextField, string>> 
   /** Newly entered values, by name. */
   readonly secrets: ProbeSecrets;
   readonly nodes: readonly string[];
+  readonly parents: readonly string[];
   readonly follow: boolean;
   readonly verify: boolean;
   readonly paused: boolean;
@@ -103,6 +104,7 @@ export function monitorForm(type: MonitorType, definition?: MonitorDefinition | 
     auth: 'none',
     secrets: {},
     nodes: [],
+    parents: [],
     follow: true,
     verify: true,
     paused: false,
@@ -134,13 +136,14 @@ type DefinitionInput = inferRouterInputs<AppRouter>['monitors']['test']['definit
 
 /** The server converts and validates the texts. An empty field gets its default. */
 export function definitionOf(form: MonitorForm): DefinitionInput {
-  const { type, paused, nodes, follow, verify } = form;
+  const { type, paused, parents, nodes, follow, verify } = form;
   const target = form.target.trim();
   const texts = activeFields(form).filter((key) => form[key].trim() !== '' || key === form.timing);
   return {
     ...Object.fromEntries(texts.map((key) => [key, form[key]])),
     type,
     paused,
+    parents,
     title: titleOf(form),
     ...(type !== 'heartbeat' && { nodes, target }),
     ...(type === 'tls' && { verify, target: target.replace(/^https:\/\/([^/]+).*/i, '$1') }),

@@ -5,6 +5,7 @@ import { Pencil } from 'lucide-react';
 import { useRouter } from 'next/navigation';
 import { type ReactElement, useState } from 'react';
 import { AvailabilityCard } from '@/app/_components/availability-card';
+import { ParentsCard } from '@/app/_components/parents/parents-card';
 import { Badge } from '@/app/_components/ui/badge';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
@@ -69,6 +70,7 @@ export function MonitorPageView({ first }: { first: MonitorDetail }): ReactEleme
       {definition !== null && definition.type !== 'heartbeat' && (
         <LatencyChart monitor={monitor} interval={definition.interval} />
       )}
+      <ParentsCard subject={{ ref: `monitor:${name}`, name: title }} />
       <OutageList outages={outages} />
       <p className="text-small text-ink-3 [overflow-wrap:anywhere]">
         Routes and silences match this monitor as <code>monitors.{name}</code>.

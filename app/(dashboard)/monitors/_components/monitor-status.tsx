@@ -11,8 +11,11 @@ function StateLabel({ state }: { state: CheckState }) {
   return <Status kind={kind} word={WORDS[state] ?? word} />;
 }
 
-export function MonitorState({ monitor: { definition, status } }: { monitor: MonitorRow }) {
+export function MonitorState({ monitor }: { monitor: MonitorRow }) {
+  const { definition, status, unreachableBehind } = monitor;
   if (definition?.paused) return <Status kind="revoked" word="Paused" />;
+  if (unreachableBehind !== undefined && status?.state !== 'ok')
+    return <Status kind="stale" word="Unreachable" />;
   if (status?.state === 'ok' && status.isFlapping) return <Status kind="warning" word="Flapping" />;
   // A target that is down stays down while its probing node is being replaced.
   if (status !== null && status.failingSinceMs !== null && status.state !== 'critical')

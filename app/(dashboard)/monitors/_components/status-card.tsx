@@ -55,6 +55,9 @@ export function StatusCard({ monitor }: { monitor: MonitorDetail }): ReactElemen
           <MonitorState monitor={monitor} />
           <HeartbeatBar spans={spans} lastReportMs={Number.POSITIVE_INFINITY} />
         </div>
+        {monitor.unreachableBehind !== undefined && (
+          <p>Behind {monitor.unreachableBehind}, whose alert covers this monitor.</p>
+        )}
         <LastResult monitor={monitor} />
         {alerts?.rows.map(({ id, ack }) => (
           <p key={id}>

@@ -1,4 +1,5 @@
 import { AvailabilityCard } from '@/app/_components/availability-card';
+import { ParentsCard } from '@/app/_components/parents/parents-card';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { NodeVitals } from './_components/node-vitals';
@@ -19,6 +20,7 @@ export default async function NodePage({ params }: PageProps<'/nodes/[nodeId]'>)
       <NodeVitals first={node} />
       <SummaryCharts node={node} first={collectors} />
       <AvailabilityCard availability={availability} />
+      <ParentsCard subject={{ ref: `node:${node.id}`, name: node.name }} />
     </>
   );
 }

@@ -21,6 +21,7 @@ import { isFiltered, type NodeParams, nodeParams, nodeQueryOf, PAGE_SIZE } from 
 import { NodeTable } from './node-table';
 import { outOfOrder } from './prepare-order';
 import { sumOf } from './prepare-statuses';
+import { SetParentsButton } from './set-parents-button';
 import { useDensity } from './use-density';
 import { useNodeList } from './use-node-list';
 import { ViewMenu } from './view-menu';
@@ -61,6 +62,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
         note={noteOf(page, isFiltered(params))}
         actions={
           <>
+            {isFiltered(params) && page.total > 0 && <SetParentsButton query={query} />}
             <ViewMenu rows={rows} density={density} onDensity={setDensity} />
             {mayAdd && <AddNodeButton variant="primary" />}
           </>

@@ -64,8 +64,10 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps) 
             onExplain={(key) => void setOf(key)}
           />
           {incident.members.map(
-            ({ key, monitor, isGone }) =>
-              monitor && !isGone && <MonitorContext key={key} name={monitor.name} />,
+            ({ key, monitor, isGone, isUnreachable }) =>
+              monitor &&
+              !isGone &&
+              !isUnreachable && <MonitorContext key={key} name={monitor.name} />,
           )}
           {explained !== undefined && !explained.isGone && (
             <ExplainedCheck key={explained.key} member={explained} mayRun={mayAct} />

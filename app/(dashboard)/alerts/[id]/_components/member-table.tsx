@@ -4,6 +4,7 @@ import Link from 'next/link';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { subjectName } from '@/common/alerting/alert';
@@ -40,7 +41,11 @@ export function MemberTable({ members, total, explained, onExplain }: MemberTabl
               )}
             >
               <Td className="w-28 align-top">
-                <SeverityStatus severity={member.severity} isGone={member.isGone} />
+                {member.isUnreachable && member.severity !== 'ok' ? (
+                  <Status kind="stale" word="Unreachable" />
+                ) : (
+                  <SeverityStatus severity={member.severity} isGone={member.isGone} />
+                )}
               </Td>
               <RowTh className="align-top">
                 <Subject member={member} />

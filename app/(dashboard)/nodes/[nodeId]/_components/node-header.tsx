@@ -163,14 +163,18 @@ function OfflineBanner({ node }: { node: NodeDetail }) {
   const { id, lastReportMs } = node;
   const state = useNow((nowMs) => nodeState(node, nowMs));
   if (state === 'live' || lastReportMs === null) return null;
+  const reason =
+    node.unreachableBehind === null
+      ? (SILENCES[state] ?? 'No data from this node.')
+      : `This node is unreachable behind ${node.unreachableBehind}.`;
   return (
     <p
       role="status"
       className="rounded-md border border-line bg-stale-tint px-3 py-2 text-stale"
       suppressHydrationWarning
     >
-      {SILENCES[state] ?? 'No data from this node.'} Showing data as of {formatExact(lastReportMs)}.
-      The agent buffers data and sends it when it reconnects.{' '}
+      {reason} Showing data as of {formatExact(lastReportMs)}. The agent buffers data and sends it
+      when it reconnects.{' '}
       <Link
         href={`/nodes/${id}?from=${lastReportMs - HOUR_MS}&to=${lastReportMs}`}
         className="font-medium text-accent hover:underline"
