@@ -12,10 +12,8 @@ export function adoptChildren(parents: Parents, subjects: SubjectRegistry): void
   for (const key of parents.children()) {
     const [child, held] = [subjects.find(key), parents.find(key)];
     const home = held?.parent?.incident;
-    if (child === undefined || !home || isHandled(child)) continue;
-    if (child.incident === home && child.condition.isUnreachable) continue;
-    // A failure in the grace period does not reopen the parent's incident.
-    if (held.hold.untilMs !== null && !child.condition.isUnreachable) continue;
+    if (child === undefined || !home || !isToJoin(child, home, held.hold.untilMs !== null))
+      continue;
     if (child.incident !== home) leave(child, home);
     subjects.assign(child, home);
     child.condition = { ...child.condition, isUnreachable: true };
@@ -47,8 +45,14 @@ function isNotified({ condition, incident }: Subject): boolean {
   return [...(incident?.ledgers.values() ?? [])].some((log) => log.subjects.has(condition.key));
 }
 
-function isHandled(child: Subject): boolean {
-  return isNotified(child) || (!child.condition.isUnreachable && Boolean(child.incident?.ack));
+function isToJoin(child: Subject, home: OpenIncident, isInGracePeriod: boolean): boolean {
+  const { condition, incident } = child;
+  if (isNotified(child)) return false;
+  if (condition.isUnreachable) return incident !== home;
+  // A merged fallback log can drop the flag. The parent's acknowledgement must not then apply.
+  if (incident === home) return true;
+  // A failure in the grace period does not reopen the parent's incident.
+  return !isInGracePeriod && !incident?.ack;
 }
 
 /** An incident that loses its last own subject keeps a record of it, like a merged duplicate. */

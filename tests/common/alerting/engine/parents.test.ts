@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Condition, Severity } from '@/common/alerting/alert';
 import { DEFAULT_TEXTS } from '@/common/alerting/channels/text/default-texts';
 import { messageTexts } from '@/common/alerting/channels/text/message-texts';
+import { AlertEngine } from '@/common/alerting/engine/alert-engine';
 import type { AlertSettings } from '@/common/alerting/engine/alert-settings';
 import { suppressionText } from '@/common/alerting/engine/suppression';
 import { savedAlerts } from '@/common/protocol/saved-alerts';
@@ -357,6 +358,20 @@ describe.each([false, true])('after the parent recovers (with restarts: %s)', (r
     site.pass(MINUTE);
     expect(site.take()).toEqual([WEB_DOWN]);
   });
+});
+
+test('a child that stays down alerts after its state has passed through an agent', () => {
+  const site = new Site(BEHIND_ROUTER);
+  site.cut('web');
+  const ack = { by: 'ada', atMs: site.nowMs, comment: '', untilMs: null, isSticky: true };
+  site.engine.acknowledge('1', ack, site.nowMs);
+  site.pass(MINUTE);
+  const saved = savedAlerts.parse(site.store.load());
+  site.engine = new AlertEngine({ settings: site.settings, saved });
+  site.pass(MINUTE);
+  site.set('ok', 'Router');
+  site.pass(5 * MINUTE);
+  expect(site.take()).toEqual([ROUTER_DOWN, ROUTER_UP, WEB_DOWN]);
 });
 
 test('any history ends with each failure notified or behind a failed parent, and no false recovery', () => {
