@@ -82,6 +82,11 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
   const source = sourceOf(folder);
   const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout });
   printRevision(tools, options, pushed, `${draft.changes.length} changed`);
+  const removed = draft.changes.filter(({ text }) => text === null).map(({ path }) => path);
+  if (removed.length > 0 && !options.json) {
+    const undo = `To restore them, run "opsbro packs rollback ${draft.base}"`;
+    tools.out.line(`Removed, because ${folder} lacks them: ${removed.join(', ')}. ${undo}.`);
+  }
   await printPackWarnings(tools, options);
   await awaitDeployment(tools, options);
 }
