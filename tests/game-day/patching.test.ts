@@ -87,6 +87,7 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
     );
     await publish('1');
     for (const name of WEB) await fleet.act(name, 'apt-get update; apt-get install -y site');
+    await onServer('opsbro packs pull /srv/packs');
     cpSync('examples/balanced', join(fleet.host('h1').root, 'srv/packs'), { recursive: true });
     await onServer('opsbro packs push /srv/packs --reason site');
     await vi.waitFor(async () => {

@@ -60,7 +60,7 @@ export function RunView({ id }: { id: number }): ReactElement {
           )
         }
       />
-      <FormError>{error && `This page may be outdated: ${error.message}`}</FormError>
+      {error && <FormError>{`This page may be outdated: ${error.message}`}</FormError>}
       <Summary run={run} />
       {hosts.length > 0 && (
         <Card title="Hosts" note={countsText(counts)} flush>
