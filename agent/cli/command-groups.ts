@@ -38,6 +38,11 @@ export const COMMAND_GROUPS: Readonly<Record<string, CommandGroup>> = {
     summary: 'Inspect automatic group detection.',
     examples: ['detectors state', 'detectors explain system.os'],
   },
+  devices: {
+    summary: 'Test SNMP devices.',
+    examples: ['devices test 10.0.0.2 --community-file community.txt'],
+    isMinor: true,
+  },
   docker: { summary: 'Inspect containers and images.', examples: ['docker show'], isMinor: true },
   evaluator: {
     summary: 'Evaluate expressions.',

@@ -44,6 +44,7 @@ export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default:
   'detectors history': () => import('./commands/detectors/history'),
   'detectors wait-group': () => import('./commands/detectors/wait-group'),
   'detectors explain': () => import('./commands/detectors/explain'),
+  'devices test': () => import('./commands/devices/test'),
   'docker show': () => import('./commands/docker/show'),
   'handlers list': () => import('./commands/handlers/list'),
   'handlers state': () => import('./commands/handlers/state'),

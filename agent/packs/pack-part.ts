@@ -126,6 +126,7 @@ const FOLDERS: Readonly<Record<string, PackFileKind>> = {
   installors: 'compliance',
   installers: 'compliance',
   generators: 'generators',
+  devices: 'devices',
 };
 
 const PARAMETER_FILE = /^(?:parameters|parameters\/parameters)\.ya?ml$/;

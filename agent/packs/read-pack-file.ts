@@ -33,6 +33,7 @@ const ROOT_KEYS: Readonly<Record<PackFileKind, readonly string[]>> = {
   dashboards: ['dashboard'],
   compliance: ['compliance', 'installor'],
   generators: ['generator'],
+  devices: ['device'],
 };
 
 /** Release 1 did not read these folders, so a deployed pack can hold anything there. */

@@ -3,6 +3,7 @@ import { validateGenerator } from '@/agent/compliance/generators/compile-generat
 import { templateErrors } from '@/agent/compliance/generators/template-errors';
 import { validateCheck } from '@/agent/monitoring/checks/compiled-check';
 import { validateDetector } from '@/agent/monitoring/detection/compiled-detector';
+import { validateProfile } from '@/agent/monitoring/devices/compiled-profile';
 import { validateRole } from '@/agent/monitoring/roles/compiled-role';
 import { validateDashboard } from '@/agent/packs/dashboard-descriptor';
 import type { MakeValidators } from '@/agent/packs/pack-store';
@@ -15,5 +16,6 @@ export const packValidators: MakeValidators = (language) => ({
   dashboards: validateDashboard,
   compliance: validateRules(language),
   generators: validateGenerator(language),
+  devices: validateProfile(language),
   templates: (tree) => templateErrors(tree, language),
 });

@@ -14,6 +14,7 @@ export const PACK_FILE_KINDS = [
   'dashboards',
   'compliance',
   'generators',
+  'devices',
 ] as const;
 
 export type PackFileKind = (typeof PACK_FILE_KINDS)[number];

@@ -1,7 +1,7 @@
 import { packOfParameters } from './parameters/parameter-overrides';
 
 const MONITORING_FILE =
-  /^[^/]+\/(?:(?:checks|monitoring|dashboards|rules|targets|recordings)\/|pack\.ya?ml$|[^/]+\.md$)/;
+  /^[^/]+\/(?:(?:checks|monitoring|dashboards|devices|rules|targets|recordings)\/|pack\.ya?ml$|[^/]+\.md$)/;
 
 /**
  * Whether changing a pack file can modify hosts. Detectors and roles count, because rules and

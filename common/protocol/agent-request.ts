@@ -7,6 +7,7 @@ import { KV_LIMITS, kvDeletion, kvKey, kvWrite } from '@/common/fleet/kv';
 import { ignoredNames } from '@/common/fleet/patch';
 import { storedQuery } from '@/common/metrics/stored-samples';
 import { CHECK_OUTPUT_LENGTH, itemName } from '@/common/monitoring/check';
+import { snmpTarget } from '@/common/monitoring/devices/snmp-target';
 import { PROBES_PER_REQUEST, probe } from '@/common/monitoring/probe';
 import { packDraft } from '@/common/packs/pack-revision';
 
@@ -84,6 +85,8 @@ export const agentRequest = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('kv-delete'), ...kvDeletion.shape }),
   /** One `ProbeResult` per probe, for monitors. */
   z.strictObject({ ask: z.literal('probe'), probes: z.array(probe).max(PROBES_PER_REQUEST) }),
+  /** A `PollResult`. */
+  z.strictObject({ ask: z.literal('poll-device'), target: snmpTarget }),
   /** A `JobStatus`. The node verifies the request's signature and applies its own allowlist. */
   z.strictObject({ ask: z.literal('exec'), call: execCall }),
   /** A `PatchStatus`. With `verify`, the node also compares its health with that before its turn. */

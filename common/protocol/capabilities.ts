@@ -10,6 +10,7 @@ export const CAPABILITIES = {
   exec: 'remote commands and logs',
   patching: 'patch runs',
   modules: 'modules',
+  devices: 'SNMP devices',
   'check-items': 'check items',
   watches: 'log alerts and "must be running" checks',
   'node-parameters': 'stored secrets, and parameters for groups and nodes',
@@ -26,6 +27,7 @@ export const CAPABILITIES_PROTOCOL = 10;
 
 export const REQUEST_CAPABILITIES: Partial<Record<AgentRequest['ask'], Capability>> = {
   probe: 'monitors',
+  'poll-device': 'devices',
   'forget-item': 'check-items',
   'fix-rule': 'fix-rule',
   exec: 'exec',

@@ -75,6 +75,7 @@ export function readDocument<Kind extends DocumentKind>(
 
 const RULE_TITLES_PROTOCOL = 9;
 const PACK_WARNINGS_PROTOCOL = 10;
+const DEVICE_PROFILES_PROTOCOL = 11;
 
 /** Removes the fields that a server with an older protocol would reject. */
 export function documentForProtocol(protocol: number, document: NodeDocument): NodeDocument {
@@ -82,9 +83,18 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
     const faults = readDocument('pack-faults', document.json)?.faults;
     return faults === undefined ? document : { ...document, json: JSON.stringify({ faults }) };
   }
+  if (protocol < DEVICE_PROFILES_PROTOCOL && document.kind === 'pack')
+    return withoutDeviceProfiles(document);
   if (protocol >= RULE_TITLES_PROTOCOL || document.kind !== 'rules') return document;
   const content = readDocument('rules', document.json);
   if (content === undefined) return document;
   const rules = content.rules.map(({ title: _title, ...rule }) => rule);
   return { ...document, json: JSON.stringify({ ...content, rules }) };
+}
+
+function withoutDeviceProfiles(document: NodeDocument): NodeDocument {
+  const pack = readDocument('pack', document.json);
+  if (!pack?.files.some(({ kind }) => kind === 'devices')) return document;
+  const files = pack.files.filter(({ kind }) => kind !== 'devices');
+  return { ...document, json: JSON.stringify({ ...pack, files }) };
 }

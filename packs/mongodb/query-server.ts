@@ -8,8 +8,8 @@ import {
 } from '@/agent/collectors/network/service-address';
 import { serviceError } from '@/agent/collectors/network/service-error';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
-import { untilAborted } from '@/agent/collectors/network/until-aborted';
 import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
+import { untilAborted } from '@/common/base/until-aborted';
 import { databaseData, replicaData, serverData } from './mongodb-data';
 
 const DATABASES_MAX = 100;

@@ -1,6 +1,6 @@
 import type { Connection } from 'mysql2';
 import { ServiceError, serviceError } from '@/agent/collectors/network/service-error';
-import { untilAborted } from '@/agent/collectors/network/until-aborted';
+import { untilAborted } from '@/common/base/until-aborted';
 
 export interface SessionOptions {
   /** The address, for error messages. */

@@ -6,9 +6,9 @@ import {
   type ServiceAddress,
 } from '@/agent/collectors/network/service-address';
 import { ServiceError, serviceError } from '@/agent/collectors/network/service-error';
-import { untilAborted } from '@/agent/collectors/network/until-aborted';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
+import { untilAborted } from '@/common/base/until-aborted';
 
 type Row = Readonly<Record<string, unknown>>;
 

@@ -62,6 +62,12 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
         throw new AppError('FORBIDDEN', 'This agent accepts no monitors from a server.');
       return runProbeBatch(probes, host);
     },
+    async 'poll-device'({ target }) {
+      if (deps.withDraft === undefined)
+        throw new AppError('FORBIDDEN', 'This agent accepts no devices from a server.');
+      const { pollDevice } = await import('@/agent/monitoring/devices/poll-device');
+      return pollDevice(target, { packs: packs().packs, evaluator: evaluators.reserved });
+    },
     'preview-packs': (asked) => {
       const around = { ...deps.monitoring.planning(), evaluator: evaluators.reserved };
       return withDraft(asked, (draft) =>

@@ -41,6 +41,7 @@ const LIMITS_MS: { readonly [One in Ask]?: number } = {
   'run-check': 15_000,
   'run-collector': 15_000,
   probe: 15_000,
+  'poll-device': 30_000,
   'plan-rules': 15_000,
   'preview-packs': 15_000,
   'explain-draft': 15_000,
@@ -53,7 +54,8 @@ const MESSAGE_LENGTH = 2_048;
 /** Requests that carry user-written content instead of this node's definitions. */
 const USER_CONTENT_REQUESTS: readonly Ask[] = [
   ...(['evaluate', 'complete', 'preview-packs', 'explain-draft', 'probe'] as const),
-  ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec', 'patch-status'] as const),
+  ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec'] as const),
+  ...(['patch-status', 'poll-device'] as const),
 ];
 /** Requests with side effects, which are logged locally. */
 const MUTATING_REQUESTS: readonly Ask[] = [
@@ -111,6 +113,8 @@ export class RequestDispatcher {
     if (this.#open >= WAITING_MAX) return refused('BUSY', 'Too many requests to this agent.');
     this.#open += 1;
     try {
+      // A poll mostly waits for the network, and silent devices must not delay other requests.
+      if (request.ask === 'poll-device') return await this.#answerInTime(request);
       return await this.#slots.run(() => this.#answerInTime(request));
     } finally {
       this.#open -= 1;

@@ -14,6 +14,7 @@ export function packView({ collectors, files, parameters, ...pack }: Pack) {
     dashboards: filesOf('dashboards'),
     compliance: filesOf('compliance'),
     generators: filesOf('generators'),
+    devices: filesOf('devices'),
   };
 }
 
