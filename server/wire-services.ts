@@ -30,6 +30,7 @@ import { createNodeStore } from './fleet/nodes/node-store';
 import { openZoneModule } from './fleet/zones/zone-module';
 import { openHistoryModule } from './history/history-module';
 import type { AgentSessions } from './ingest/agent-sessions';
+import { openDevicesModule } from './ingest/devices/devices-module';
 import { openEnrolmentModule } from './ingest/enrolment/enrolment-module';
 import { openIngestModule } from './ingest/ingest-module';
 import type { ForwardConfig } from './metrics/forwarding/forwarding';
@@ -171,6 +172,8 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     enforcement: new AgentEnforcement(shared),
     requests: requestModule.endpoint,
   });
+  const removeNode = enrolment.services.admission.remove;
+  const devices = openDevicesModule({ ...topic('devices'), committer, removeNode });
   const health = openHealthModule({
     ...shared,
     committer,
@@ -195,6 +198,7 @@ export async function wireServices(deps: WireDeps): Promise<WiredServices> {
     ...storage.services,
     ...monitoring,
     agentBuilds,
+    devices,
     search: createSearchService(sources),
     summary: createSummaryService(sources),
     thresholds: createThresholdService(forms),

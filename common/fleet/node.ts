@@ -7,7 +7,7 @@ import type { PeerVerdict } from './peer-verdict';
  * Liveness states shared by all pages, alerts and commands. `nodeState` derives them from the last
  * report's age and peer observations.
  */
-const NODE_STATES = ['live', 'down', 'unreporting', 'stale', 'left', 'pending'] as const;
+export const NODE_STATES = ['live', 'down', 'unreporting', 'stale', 'left', 'pending'] as const;
 export type NodeState = (typeof NODE_STATES)[number];
 
 /** An agent reports at least this often, even if only as a heartbeat. */
@@ -19,15 +19,22 @@ export const RECONNECT_MS_MAX = 60_000;
 /** Time for an agent to back off, reconnect and report after a server outage. */
 export const RETURN_MS_MAX = RECONNECT_MS_MAX + STALE_AFTER_MS;
 
+/** A device's last result expires after three of the longest polling intervals. */
+export const DEVICE_STALE_AFTER_MS = 900_000;
+
 /** Greater clock skew needs attention. */
 export const CLOCK_SKEW_MS_MAX = 30_000;
 
 /**
  * `down` and `left`: declared by peers within seconds and confirmed by the server, with no report
  * since. `live`: reported within three intervals. After that, `unreporting` if reporting peers can
- * reach it, otherwise `stale`. `pending`: has never reported.
+ * reach it, otherwise `stale`. `pending`: has never reported. A device's state is decided by its polls.
  */
-export function nodeState({ lastReportMs, peers }: LivenessFields, nowMs: number): NodeState {
+export function nodeState(
+  { lastReportMs, peers, deviceState }: LivenessFields,
+  nowMs: number,
+): NodeState {
+  if (deviceState !== undefined) return unlessExpired(deviceState, nowMs - (lastReportMs ?? 0));
   if (lastReportMs === null) return 'pending';
   const isGone = (peers?.confirmedMs ?? Number.NEGATIVE_INFINITY) >= lastReportMs;
   if (isGone && peers?.state === 'dead') return 'down';
@@ -36,8 +43,22 @@ export function nodeState({ lastReportMs, peers }: LivenessFields, nowMs: number
   return peers?.state === 'alive' ? 'unreporting' : 'stale';
 }
 
+function unlessExpired(deviceState: NodeState, ageMs: number): NodeState {
+  return deviceState === 'live' && ageMs > DEVICE_STALE_AFTER_MS ? 'stale' : deviceState;
+}
+
 /** The fields that determine liveness. */
-type LivenessFields = Pick<NodeRow, 'lastReportMs' | 'peers'>;
+type LivenessFields = Pick<NodeRow, 'lastReportMs' | 'peers' | 'deviceState'>;
+
+/** The meaning of the states of an SNMP device. */
+export const DEVICE_STATE_TEXTS: Readonly<Record<NodeState, string>> = {
+  live: 'responds to SNMP',
+  down: 'does not respond to SNMP',
+  unreporting: 'responds to SNMP, but cannot be read',
+  stale: 'is not being polled; its status is unknown',
+  left: 'is not being polled',
+  pending: 'has not been polled yet',
+};
 
 /** A node's key metrics. Null means unknown. */
 export interface NodeVitals {
@@ -69,7 +90,7 @@ export const NODE_STATUSES = [...NODE_STATES, 'waiting', 'quarantined', 'revoked
 export type NodeStatusName = (typeof NODE_STATUSES)[number];
 
 /** The fields that determine a node's status. */
-export type NodeSigns = Pick<NodeRow, 'admission' | 'lastReportMs' | 'peers'>;
+export type NodeSigns = Pick<NodeRow, 'admission' | 'lastReportMs' | 'peers' | 'deviceState'>;
 
 export function nodeStatus(signs: NodeSigns, nowMs: number): NodeStatusName {
   const { admission } = signs;
@@ -126,6 +147,8 @@ export interface NodeRow {
   readonly lastReportMs: number | null;
   /** Its state according to peers; null if it reports and is not suspected. */
   readonly peers: PeerVerdict | null;
+  /** Only for an SNMP device: the state that its polls have confirmed. */
+  readonly deviceState?: NodeState;
   readonly vitals: NodeVitals;
   /** Such as `Debian GNU/Linux 12`; null until reported. */
   readonly os: string | null;

@@ -6,6 +6,7 @@ import {
   type Attention,
   CLOCK_SKEW_MS_MAX,
   collectorsText,
+  DEVICE_STATE_TEXTS,
   type NodeRow,
   type NodeState,
   nodeState,
@@ -53,7 +54,8 @@ function attentionOfNode(node: NodeRow, nowMs: number): Attention[] {
   const silence = SILENCES[state];
   // Planned maintenance needs no attention.
   if (silence !== undefined && (node.maintenance?.untilMs ?? 0) > nowMs) return [];
-  if (silence !== undefined) return [{ ...about, ...silence, sinceMs: node.lastReportMs }];
+  const text = node.deviceState && { text: DEVICE_STATE_TEXTS[state] };
+  if (silence !== undefined) return [{ ...about, ...silence, ...text, sinceMs: node.lastReportMs }];
   return state === 'live' ? complaintsOf(node).map((problem) => ({ ...problem, ...about })) : [];
 }
 

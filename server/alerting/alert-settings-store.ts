@@ -4,6 +4,7 @@ import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
 import type { AlertFleet, AlertSettings, FleetRole } from '@/common/alerting/engine/alert-settings';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
+import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 import { listChannels, type StoredChannel } from './channels/channel-store';
 import { channelCheck } from './external-condition-queries';
 import { listRoutes, type StoredRoute } from './route-store';
@@ -62,7 +63,7 @@ function failureRoutes(channels: readonly StoredChannel[]): readonly AlertRoute[
 async function readFleet(sql: Sql): Promise<AlertFleet> {
   const { rows } = await sql.query<{ nodes: number; zone: string | null; relays: string[] }>(
     `WITH node AS (
-       SELECT id, COALESCE(NULLIF(zone, ''), 'default') AS zone, through
+       SELECT id, COALESCE(NULLIF(zone, ''), 'default') AS zone, through, ${HAS_AGENT} AS "hasAgent"
        FROM "Node" WHERE admission = 'active'
      ), relayed AS (
        SELECT zone, array_agg(DISTINCT through) AS relays FROM node WHERE through <> '' GROUP BY zone
@@ -70,7 +71,8 @@ async function readFleet(sql: Sql): Promise<AlertFleet> {
      SELECT (SELECT count(*)::int4 FROM node) AS nodes, relayed.zone, relayed.relays
      FROM (SELECT 1) AS one LEFT JOIN relayed ON NOT EXISTS (
        SELECT 1 FROM node direct
-       WHERE direct.zone = relayed.zone AND direct.through = '' AND direct.id <> ALL (relayed.relays)
+       WHERE direct."hasAgent" AND direct.zone = relayed.zone AND direct.through = ''
+         AND direct.id <> ALL (relayed.relays)
      )`,
   );
   const relays = rows.flatMap(({ zone, relays }) => (zone === null ? [] : [[zone, relays]]));

@@ -1,5 +1,11 @@
 import { type Condition, type Severity, severityOfNode } from '@/common/alerting/alert';
-import { type NodeSigns, type NodeState, nodeState, STALE_AFTER_MS } from '@/common/fleet/node';
+import {
+  DEVICE_STATE_TEXTS,
+  type NodeSigns,
+  type NodeState,
+  nodeState,
+  STALE_AFTER_MS,
+} from '@/common/fleet/node';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { isLiveSql, statusColumns } from '@/server/fleet/nodes/status-sql';
@@ -13,6 +19,8 @@ export interface WatchedNode extends NodeSigns {
   readonly zone: string;
   readonly groups: readonly string[];
   readonly roles: readonly string[];
+  /** Why a device's last poll failed. */
+  readonly pollError: string | null;
 }
 
 interface StoredNode extends StoredStatusFields {
@@ -22,6 +30,8 @@ interface StoredNode extends StoredStatusFields {
   readonly zone: string;
   readonly memberOf: readonly string[];
   readonly roles: readonly string[];
+  /** Why a device's last poll failed. */
+  readonly pollError: string | null;
 }
 
 export async function findNodes(sql: Sql, nodeIds: readonly string[]) {
@@ -34,12 +44,13 @@ export async function findNodesNamed(sql: Sql, names: readonly string[]) {
   return readNodes(sql, `node.admission = 'active' AND ${isNamed}`, [names]);
 }
 
-/** Admitted nodes that have reported before but are now stale. */
+/** Admitted nodes that have reported before but are now stale, and devices whose polls fail. */
 export async function findStaleNodes(sql: Sql, nowMs: number) {
   const isLive = isLiveSql({ node: 'node', staleBefore: '$1' });
   return readNodes(
     sql,
-    `node.admission = 'active' AND node."lastReportAt" IS NOT NULL AND NOT ${isLive}`,
+    `node.admission = 'active' AND NOT ${isLive}
+     AND coalesce(node."deviceState" <> 'pending', node."lastReportAt" IS NOT NULL)`,
     [new Date(nowMs - STALE_AFTER_MS)],
   );
 }
@@ -52,12 +63,22 @@ async function readNodes(
   const { rows } = await sql.query<StoredNode>(
     `SELECT node.id, node.name, node.hostname, COALESCE(NULLIF(node.zone, ''), 'default') AS zone, node."memberOf",
        ${rolesSql('node')} AS roles,
+       (SELECT error FROM "Device" WHERE "nodeId" = node.id) AS "pollError",
        ${statusColumns('node')}
      FROM "Node" node WHERE ${condition}`,
     values,
   );
-  return rows.map(({ memberOf, id, name, hostname, zone, roles, ...signs }) => {
-    return { id, name, hostname, zone, groups: memberOf, roles, ...statusFieldsOf(signs) };
+  return rows.map(({ memberOf, id, name, hostname, zone, roles, pollError, ...signs }) => {
+    return {
+      id,
+      name,
+      hostname,
+      zone,
+      groups: memberOf,
+      roles,
+      pollError,
+      ...statusFieldsOf(signs),
+    };
   });
 }
 
@@ -74,15 +95,24 @@ const WORDS: Readonly<Record<NodeState, string>> = {
   pending: 'has not reported yet',
 };
 
-/** The output of a node alert at this severity. */
-export function nodeText(severity: Severity): string {
+const DEVICE_STATES = { critical: 'down', warning: 'unreporting', unknown: 'stale' } as const;
+
+/**
+ * The output of a node alert at this severity.
+ * @param last the alert's latest condition
+ */
+export function nodeText(severity: Severity, last: Pick<Condition, 'text'>): string {
+  if (Object.values(DEVICE_STATE_TEXTS).some((text) => last.text.startsWith(text)))
+    return DEVICE_STATE_TEXTS[DEVICE_STATES[severity]];
   return WORDS[severity === 'critical' ? 'down' : 'unreporting'];
 }
 
 /** A node's condition, derived from the shared node status rule. */
 export function nodeCondition(node: WatchedNode, nowMs: number): Condition {
   const state = nodeState(node, nowMs);
-  const severity = severityOfNode(state);
+  const isDevice = node.deviceState !== undefined;
+  const severity = isDevice && state === 'stale' ? 'unknown' : severityOfNode(state);
+  const reason = severity !== 'ok' && node.pollError ? `. ${node.pollError}` : '';
   return {
     key: nodeKey(node.id),
     kind: 'node',
@@ -90,7 +120,7 @@ export function nodeCondition(node: WatchedNode, nowMs: number): Condition {
     check: null,
     severity,
     sinceMs: severity === 'ok' ? nowMs : (node.lastReportMs ?? nowMs),
-    text: WORDS[state],
+    text: isDevice ? DEVICE_STATE_TEXTS[state] + reason : WORDS[state],
     isFlapping: false,
   };
 }

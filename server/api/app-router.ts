@@ -21,6 +21,7 @@ import { membershipRouter } from '@/server/fleet/membership/membership-router';
 import { nodeRouter } from '@/server/fleet/nodes/node-router';
 import { zoneRouter } from '@/server/fleet/zones/zone-router';
 import { historyRouter } from '@/server/history/history-router';
+import { deviceRouter } from '@/server/ingest/devices/device-router';
 import { enrolmentRouter } from '@/server/ingest/enrolment/enrolment-router';
 import { dashboardRouter } from '@/server/metrics/dashboards/dashboard-router';
 import { metricRouter } from '@/server/metrics/metric-router';
@@ -59,6 +60,7 @@ export const appRouter = router({
   demo: demoRouter,
   /** @deprecated Use `demo`. */
   demonstration: demonstrationRouter,
+  devices: deviceRouter,
   enrolment: enrolmentRouter,
   exec: execRouter,
   groups: groupRouter,

@@ -9,6 +9,7 @@ import type { MembershipService } from '@/server/fleet/membership/membership-ser
 import type { NodeService } from '@/server/fleet/nodes/node-service';
 import type { ZoneService } from '@/server/fleet/zones/zone-service';
 import type { HistoryService } from '@/server/history/history-service';
+import type { DeviceService } from '@/server/ingest/devices/device-service';
 import type { EnrolmentModule } from '@/server/ingest/enrolment/enrolment-module';
 import type { ExploreService } from '@/server/metrics/explore/explore-service';
 import type { Forwarding } from '@/server/metrics/forwarding/forwarding';
@@ -57,6 +58,7 @@ export interface Services
   readonly customChecks: CustomCheckService;
   readonly watches: WatchService;
   readonly demonstration: DemonstrationService;
+  readonly devices: DeviceService;
   readonly exec: ExecService;
   readonly explore: ExploreService;
   readonly forwarding: Forwarding;

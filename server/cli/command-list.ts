@@ -6,6 +6,7 @@ import { CONFIG_COMMANDS } from './commands/config';
 import { COPY_SAMPLES_COMMANDS } from './commands/copy-samples';
 import { CREATE_ADMIN_COMMANDS } from './commands/create-admin';
 import { DASHBOARD_COMMANDS } from './commands/dashboards';
+import { DEVICE_COMMANDS } from './commands/devices';
 import { EDIT_COMMANDS } from './commands/edit-pack';
 import { ENROLMENT_COMMANDS } from './commands/enrolment';
 import { MONITOR_COMMANDS } from './commands/monitors';
@@ -38,6 +39,7 @@ export const COMMANDS: readonly Command[] = [
   ...BUILD_COMMANDS,
   ...MONITOR_COMMANDS,
   ...PARENT_COMMANDS,
+  ...DEVICE_COMMANDS,
   ...PACK_COMMANDS,
   ...EDIT_COMMANDS,
   ...SECRET_COMMANDS,
@@ -62,6 +64,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   builds: 'Publish signed builds for agent upgrades.',
   monitors: 'Manage monitors.',
   parents: 'Manage the parents of nodes and monitors.',
+  devices: 'Manage SNMP devices.',
   packs: 'Deploy packs to nodes.',
   'packs parameters': 'Manage pack parameters for all nodes, zones, groups and nodes.',
   'packs secrets': 'Manage secret pack parameters.',

@@ -1,4 +1,5 @@
 import { RULE_STATUSES, WAIVABLE_STATES } from '@/common/compliance/compliance-view';
+import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 
 const WAIVABLE = WAIVABLE_STATES.map((state) => `'${state}'`).join(', ');
 
@@ -9,7 +10,7 @@ const WAIVABLE = WAIVABLE_STATES.map((state) => `'${state}'`).join(', ');
 export const RULE_STATUS_SQL = `(
   WITH reported AS MATERIALIZED (
     SELECT id, name, "memberOf", zone, ("lastReportAt" >= $1) IS TRUE AS reports
-    FROM "Node" WHERE admission = 'active'),
+    FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT}),
   waived AS MATERIALIZED (
     SELECT rules, rule, "nodeId", "group" FROM "RuleWaiver"
     WHERE "endedAt" IS NULL AND "expiresAt" > $2)

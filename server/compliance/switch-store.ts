@@ -1,6 +1,7 @@
 import type { FleetPause, FleetSwitchView } from '@/common/compliance/fleet-pause';
 import type { SwitchPosition } from '@/common/protocol/enforcement-config';
 import type { Sql } from '@/server/db/database';
+import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 
 const NAMED_MAX = 10;
 
@@ -44,7 +45,7 @@ export async function findSwitchView(sql: Sql): Promise<FleetSwitchView> {
     `WITH node AS (
        SELECT id, name, CASE WHEN $2 THEN serial IS NOT DISTINCT FROM $1::bigint
          ELSE "isPaused" IS NOT TRUE END AS follows
-       FROM "Node" LEFT JOIN "NodeSwitch" ON "nodeId" = id WHERE admission = 'active')
+       FROM "Node" LEFT JOIN "NodeSwitch" ON "nodeId" = id WHERE admission = 'active' AND ${HAS_AGENT})
      SELECT count(*)::int AS nodes, count(*) FILTER (WHERE follows)::int AS confirmed,
        (SELECT coalesce(json_agg(named), '[]') FROM (SELECT id, name FROM node WHERE NOT follows
           ORDER BY name COLLATE "C", id LIMIT $3) named) AS unconfirmed

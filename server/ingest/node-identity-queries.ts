@@ -24,10 +24,12 @@ export interface NodeRecord {
   readonly enrolmentTokenId: string;
   /** From the previous session; null if there was none. */
   readonly clockSkewMs: number | null;
+  readonly isDevice: boolean;
 }
 
 const COLUMNS = `id, name, hostname, "publicKey", "nextPublicKey", admission, "admissionReason", ticket,
-  "nextTicket", claimants, "machineId", "bootId", "lastAddress", "rotateKeyAsked", "enrolmentTokenId", "clockSkewMs"`;
+  "nextTicket", claimants, "machineId", "bootId", "lastAddress", "rotateKeyAsked", "enrolmentTokenId", "clockSkewMs",
+  "deviceState" IS NOT NULL AS "isDevice"`;
 
 /** Finds a node by its current or next key and locks its row. */
 export async function nodeOfKey(sql: Sql, key: Uint8Array): Promise<NodeRecord | undefined> {

@@ -5,6 +5,7 @@ import { LayeredParameters } from '@/common/packs/parameters/layered-parameters'
 import { type ScopedNode, splitScope } from '@/common/packs/parameters/parameter-scope';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
+import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import { shippedPacks } from './shipped-packs';
 
@@ -19,7 +20,8 @@ export async function findPackNodes(sql: Sql, nodeId?: string): Promise<readonly
   const { rows } = await sql.query<PackNode>(
     `SELECT id, name, ${ZONE_OF_NODE} AS zone, "memberOf" AS groups,
        (capabilities ? 'node-parameters') IS TRUE AS "isSupported"
-     FROM "Node" WHERE ${nodeId === undefined ? 'admission::text' : 'id'} = $1 ORDER BY name`,
+     FROM "Node" WHERE ${nodeId === undefined ? 'admission::text' : 'id'} = $1 AND ${HAS_AGENT}
+     ORDER BY name`,
     [nodeId ?? 'active'],
   );
   return rows;

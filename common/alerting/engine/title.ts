@@ -38,6 +38,14 @@ const SILENT: Verbs = {
   gone: DOWN.gone,
   was: ['stopped reporting', 'stopped reporting'],
 };
+/** Only a device can be unknown: no node is able to poll it. */
+const UNPOLLED: Verbs = {
+  now: ['is not being polled', 'are not being polled'],
+  still: ['is still not being polled', 'are still not being polled'],
+  over: ['is being polled again', 'are being polled again'],
+  gone: DOWN.gone,
+  was: ['was not polled', 'were not polled'],
+};
 const STOPPED: Verbs = {
   ...SILENT,
   now: [': agent stopped', ': agents stopped'],
@@ -214,6 +222,7 @@ function nodesTitle(group: readonly Named[], tense: Tense, relays: readonly stri
 function nodeVerbs(node: Named | undefined): Verbs {
   if (node?.isFlapping) return BOUNCING;
   if (node?.condition.isAgentStopped) return STOPPED;
+  if (node?.severity === 'unknown') return UNPOLLED;
   return node?.severity === 'critical' ? DOWN : SILENT;
 }
 

@@ -41,7 +41,7 @@ function atWorst(subject: IncidentSubject, { incident, outputs }: Known): Incide
   const { condition, worst } = subject;
   if (condition.severity === worst) return subject;
   const output = outputs.get(condition.key);
-  const words = { node: nodeText(worst), check: '', external: condition.text };
+  const words = { node: nodeText(worst, condition), check: '', external: condition.text };
   const then = {
     severity: worst,
     isFlapping: false,

@@ -113,7 +113,7 @@ function canAffect(path: string, checks: readonly string[]): boolean {
   const [pack, folder = '', ...rest] = path.replace(/\.ya?ml$/, '').split('/');
   if (folder === 'parameters' || isOverridesPath(path))
     return checks.some((check) => check.startsWith(`${pack}.`));
-  if (/^(?:checks|monitoring|watches|targets|rules|dashboards|pack)$/.test(folder))
+  if (/^(?:checks|monitoring|watches|targets|rules|dashboards|devices|pack)$/.test(folder))
     return checks.includes(`${pack}.${rest.join('/')}`);
   // Rules and generators can change anything on a host.
   return true;

@@ -4,7 +4,7 @@ import type { ProbedMonitor } from '@/common/monitoring/monitor';
 import type { Capability } from '@/common/protocol/capabilities';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
-import { isLiveSql } from '@/server/fleet/nodes/status-sql';
+import { HAS_AGENT, isLiveSql } from '@/server/fleet/nodes/status-sql';
 
 export interface ProbingNode {
   readonly id: string;
@@ -27,7 +27,7 @@ export interface ProbingOrder {
  */
 export async function findProbingNodes(
   sql: Sql,
-  { nodes, group, probes }: ProbedMonitor,
+  { nodes, group, probes }: Pick<ProbedMonitor, 'nodes' | 'group' | 'probes'>,
   { capability, preferred, avoided }: ProbingOrder,
   nowMs: number,
 ): Promise<readonly ProbingNode[]> {
@@ -36,7 +36,7 @@ export async function findProbingNodes(
       `SELECT DISTINCT COALESCE(node.id, wanted) AS id, COALESCE(node.name, wanted) AS name,
          capabilities, node.id IS NULL AS "isMissing"
        FROM unnest($1::text[]) AS wanted LEFT JOIN LATERAL (
-         SELECT id, name, capabilities FROM "Node" WHERE admission = 'active'
+         SELECT id, name, capabilities FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT}
            AND (wanted = id OR lower(wanted) = lower(name))
          ORDER BY wanted NOT IN (id, name), id LIMIT 1) node ON true
        ORDER BY name`,
@@ -53,7 +53,7 @@ export async function findProbingNodes(
   ];
   const inGroup = group === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const { rows } = await sql.query<ProbingNode>(
-    `SELECT id, name, capabilities FROM "Node" WHERE ${isLiveSql({ staleBefore: '$1' })} AND ${inGroup}
+    `SELECT id, name, capabilities FROM "Node" WHERE ${isLiveSql({ staleBefore: '$1' })} AND ${HAS_AGENT} AND ${inGroup}
      ORDER BY (capabilities ? $5) IS FALSE, id = ANY($2::text[]),
        id <> ALL($3::text[]), md5(id) LIMIT $4`,
     values,
@@ -77,7 +77,7 @@ export async function needsNode(
   const values: SqlValue[] = [nodeId, probes];
   const inGroup = group === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const { rows } = await sql.query(
-    `SELECT 1 FROM "Node" WHERE admission = 'active' AND ${inGroup} HAVING bool_or(id = $1) AND count(*) <= $2`,
+    `SELECT 1 FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT} AND ${inGroup} HAVING bool_or(id = $1) AND count(*) <= $2`,
     values,
   );
   return rows.length > 0;

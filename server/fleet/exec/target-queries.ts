@@ -2,6 +2,7 @@ import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import type { ExecTarget } from '@/common/fleet/exec';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
+import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 
 /** Active nodes by group expression or ID, including those that are not connected. */
 export async function findTargets(
@@ -14,7 +15,7 @@ export async function findTargets(
       ? groupSetSql(readGroupSet(selection), values, (name) => selectorSql(name, values))
       : 'id = ANY($1::text[])';
   const { rows } = await sql.query<ExecTarget>(
-    `SELECT id, name FROM "Node" WHERE admission = 'active' AND ${matches} ORDER BY name, id`,
+    `SELECT id, name FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT} AND ${matches} ORDER BY name, id`,
     values,
   );
   return rows;

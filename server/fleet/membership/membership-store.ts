@@ -7,7 +7,7 @@ import {
 import type { ZonePlace } from '@/common/fleet/zone-tree';
 import type { Database } from '@/server/db/database';
 import { type StoredStatusFields, statusFieldsOf } from '../nodes/node-row';
-import { isLiveSql, statusColumns } from '../nodes/status-sql';
+import { HAS_AGENT, isLiveSql, statusColumns } from '../nodes/status-sql';
 import type { EvidenceRow, ReachedRow } from './evidence';
 
 const NODES_MAX = 2_000;
@@ -102,6 +102,7 @@ const NODES = `SELECT node.id, node.name, ${statusColumns('node')}, node.zone AS
     doc.json ->> 'digest' AS digest, doc.json -> 'counts' AS counts
   FROM "Node" node LEFT JOIN "NodeDocument" doc
     ON doc."nodeId" = node.id AND doc.kind = 'membership' AND doc.key = ''
+  WHERE ${HAS_AGENT}
   ORDER BY lower(coalesce(doc.json ->> 'zone', node.zone)), lower(node.name), node.id
   LIMIT ${NODES_MAX}`;
 

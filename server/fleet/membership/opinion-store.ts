@@ -1,6 +1,6 @@
 import { MEMBER_STATES, type MemberState } from '@/common/fleet/member';
 import type { Database, Sql } from '@/server/db/database';
-import { isLiveSql } from '../nodes/status-sql';
+import { HAS_AGENT, isLiveSql } from '../nodes/status-sql';
 
 /** A node for which peers may have newer information than its last report. */
 export interface SuspectedNode {
@@ -89,7 +89,7 @@ const SUSPECTED = `WITH list AS MATERIALIZED (${LISTS}), gone AS (
   FROM "Node" node
   LEFT JOIN "NodeDocument" own
     ON own."nodeId" = node.id AND own.kind = 'membership' AND own.key = ''
-  WHERE node.admission = 'active' AND node."lastReportAt" IS NOT NULL
+  WHERE node.admission = 'active' AND ${HAS_AGENT} AND node."lastReportAt" IS NOT NULL
     AND (node."lastReportAt" < $2 OR node."peerState" <> '' OR node.id IN (SELECT id FROM gone))`;
 
 const OPINIONS = `WITH list AS MATERIALIZED (${LISTS}), gone AS (

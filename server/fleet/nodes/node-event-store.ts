@@ -3,7 +3,7 @@ import { SNAPSHOT_RETENTION_MS } from '@/common/fleet/node-snapshot';
 import type { StateSince } from '@/common/monitoring/availability';
 import type { Database, Sql } from '@/server/db/database';
 import { UNLESS_BUSY } from './staleness-store';
-import { statusSql } from './status-sql';
+import { recordedStatusSql } from './status-sql';
 
 /** Retention of node status history, about 80 bytes per change. */
 export const NODE_EVENTS_RETENTION_MS = SNAPSHOT_RETENTION_MS;
@@ -19,7 +19,7 @@ const SILENT = `('down', 'stale', 'unreporting', 'left')`;
  * @param before the staleness cutoff
  */
 export async function recordStatuses(sql: Sql, before: Date, now: Date): Promise<void> {
-  const state = statusSql({ staleBefore: '$1' });
+  const state = recordedStatusSql({ staleBefore: '$1' });
   await sql.query(
     `WITH standing AS MATERIALIZED (
        SELECT id, ${state} AS state, "recordedState" AS earlier FROM "Node" WHERE "recordedState" <> ${state}

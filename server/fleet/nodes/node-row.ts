@@ -1,6 +1,12 @@
 import { countsOf } from '@/common/base/check-counts';
 import { MEMBER_STATES } from '@/common/fleet/member';
-import { ADMISSIONS, type NodeDetail, type NodeRow, type NodeSigns } from '@/common/fleet/node';
+import {
+  ADMISSIONS,
+  NODE_STATES,
+  type NodeDetail,
+  type NodeRow,
+  type NodeSigns,
+} from '@/common/fleet/node';
 import { capabilityList } from '@/common/protocol/capabilities';
 import type { NodeModel } from '@/server/db/generated/models';
 import { duplicateIdentitiesOf, duplicateView } from './duplicate-identities';
@@ -8,7 +14,7 @@ import { duplicateIdentitiesOf, duplicateView } from './duplicate-identities';
 const ROW_COLUMNS = [
   ...(['id', 'name', 'hostname', 'groups', 'memberOf', 'os', 'agentVersion'] as const),
   ...(['agentCommit', 'admission', 'lastReportAt', 'peerState', 'peerConfirmedAt'] as const),
-  ...(['collectorsFailing', 'checkCounts', 'clockSkewMs', 'uptimeSeconds'] as const),
+  ...(['collectorsFailing', 'checkCounts', 'clockSkewMs', 'uptimeSeconds', 'deviceState'] as const),
   ...(['cpuPercent', 'cpuCount', 'load1', 'memoryPercent', 'memoryTotalBytes'] as const),
   ...(['diskPercent', 'diskTotalBytes', 'diskUsedBytes', 'diskMount'] as const),
 ];
@@ -53,6 +59,7 @@ export function statusFieldsOf({
   lastReportAt,
   peerState,
   peerConfirmedAt,
+  deviceState,
 }: StoredStatusFields): NodeSigns {
   const state = MEMBER_STATES.find((one) => one === peerState);
   const confirmedMs = peerConfirmedAt?.getTime() ?? null;
@@ -60,13 +67,16 @@ export function statusFieldsOf({
     admission: ADMISSIONS.find((one) => one === admission) ?? 'revoked',
     lastReportMs: lastReportAt?.getTime() ?? null,
     peers: state === undefined ? null : { state, confirmedMs },
+    ...(deviceState !== null && {
+      deviceState: NODE_STATES.find((one) => one === deviceState) ?? 'stale',
+    }),
   };
 }
 
 /** See `signColumns`. */
 export type StoredStatusFields = Pick<
   NodeModel,
-  'admission' | 'lastReportAt' | 'peerState' | 'peerConfirmedAt'
+  'admission' | 'lastReportAt' | 'peerState' | 'peerConfirmedAt' | 'deviceState'
 >;
 
 /** Data from related rows. */

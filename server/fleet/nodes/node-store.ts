@@ -22,7 +22,7 @@ import {
   type StoredRow,
   type Unmarked,
 } from './node-row';
-import { statusSql } from './status-sql';
+import { HAS_AGENT, statusSql } from './status-sql';
 
 export interface NewNode {
   readonly id: string;
@@ -68,7 +68,8 @@ function nodeChanges({ prisma }: Database) {
            "memberOf" = ${memberOfSql('$3::text[]')},
            name = CASE WHEN $2 <> '' THEN $2 WHEN "displayName" <> '' THEN hostname ELSE name END,
            "collectorIntervals" = $4::jsonb,
-           "desiredRevision" = greatest("desiredRevision", "appliedRevision") + 1
+           "desiredRevision" = CASE WHEN ${HAS_AGENT}
+             THEN greatest("desiredRevision", "appliedRevision") + 1 ELSE 0 END
          WHERE id = $1 RETURNING *`,
         [
           edit.nodeId,

@@ -1,5 +1,5 @@
 import type { Sql } from '@/server/db/database';
-import { statusSql } from './status-sql';
+import { HAS_AGENT, recordedStatusSql } from './status-sql';
 
 /** Defers locked nodes to the next round. Waiting while holding other row locks could deadlock. */
 export const UNLESS_BUSY = 'FOR NO KEY UPDATE SKIP LOCKED';
@@ -16,7 +16,7 @@ export interface ReturnedNode {
 }
 
 const NEWLY_STALE = `"silentToldAt" IS NULL AND "lastReportAt" < $1
-  AND admission = 'active' AND "admissionAt" < $1`;
+  AND admission = 'active' AND "admissionAt" < $1 AND ${HAS_AGENT}`;
 const RETURNED = '"silentToldAt" IS NOT NULL AND "lastReportAt" >= $1';
 /** Written while the server's clock was ahead, by more than servers may differ. */
 const FUTURE_DATED = `greatest("lastReportAt", "admissionAt") > $1::timestamptz + interval '10 minutes'`;
@@ -25,7 +25,7 @@ const FUTURE_DATED = `greatest("lastReportAt", "admissionAt") > $1::timestamptz 
 export async function hasStatusChanges(sql: Sql, before: Date): Promise<boolean> {
   const { rows } = await sql.query(
     `SELECT id FROM "Node" WHERE (${NEWLY_STALE}) OR (${RETURNED}) OR ${FUTURE_DATED}
-       OR "recordedState" <> ${statusSql({ staleBefore: '$1' })} LIMIT 1`,
+       OR "recordedState" <> ${recordedStatusSql({ staleBefore: '$1' })} LIMIT 1`,
     [before],
   );
   return rows.length > 0;

@@ -168,6 +168,8 @@ async function change(
   const { node, timeline } = await database.transaction(async (sql) => {
     const found = await nodeOfId(sql, nodeId);
     if (found === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
+    if (found.isDevice && wanted.kind !== 'node-removed')
+      throw new AppError('CONFLICT', `${found.name} is an SNMP device and has no agent or key.`);
     if (!wanted.from.includes(found.admission)) {
       throw new AppError(
         'CONFLICT',
@@ -185,14 +187,14 @@ async function change(
   bus.publish({ kind: 'enrolment', what: wanted.what, nodeId, name, tokenId });
 }
 
-/** Nodes that were never admitted or are already revoked hold no active key. */
+/** Devices, and nodes that were never admitted or are already revoked hold no active key. */
 async function changeKeys(
   sql: Sql,
   deps: NodeAdmissionDeps,
-  { id, admission }: NodeRecord,
+  { id, admission, isDevice }: NodeRecord,
   by: Actor,
 ): Promise<void> {
-  const hasKeys = admission === 'active' || admission === 'quarantined';
+  const hasKeys = !isDevice && (admission === 'active' || admission === 'quarantined');
   if (hasKeys) await rotateKeysOf(sql, deps, { id, by, nowMs: deps.clock.wallMs() });
 }
 

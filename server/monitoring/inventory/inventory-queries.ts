@@ -1,6 +1,7 @@
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
+import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 
 export interface InventoryNode {
   readonly id: string;
@@ -14,7 +15,7 @@ export async function findInventoryNodes(
   const values: SqlValue[] = [];
   const inGroup = group.trim() === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const { rows } = await sql.query<InventoryNode>(
-    `SELECT id, name FROM "Node" WHERE admission = 'active' AND ${inGroup} ORDER BY name, id`,
+    `SELECT id, name FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT} AND ${inGroup} ORDER BY name, id`,
     values,
   );
   return rows;

@@ -14,7 +14,7 @@ import {
 } from '@/common/packs/rollout-progress';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
-import { isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
+import { HAS_AGENT, isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { unsupportedText } from '../status/problem-text';
 import { findUnsupportedSettings } from '../status/unsupported-setting-queries';
 
@@ -44,7 +44,7 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
               OR ${isGone('left')} THEN 'gone'
             ELSE 'unsure' END AS presence
      FROM "Node" LEFT JOIN "NodePacks" taken ON taken."nodeId" = "Node".id AND taken.scope = $1
-     WHERE admission = 'active' AND ($1 = $4 OR $1 = $5 || ${ZONE_OF_NODE})
+     WHERE admission = 'active' AND ${HAS_AGENT} AND ($1 = $4 OR $1 = $5 || ${ZONE_OF_NODE})
        AND ($3::text[] IS NULL OR "Node".id = ANY($3::text[]))
      ORDER BY md5("Node".id)`,
     [scope, new Date(nowMs - STALE_AFTER_MS), nodeIds, GLOBAL_SCOPE, scopeOfZone('')],

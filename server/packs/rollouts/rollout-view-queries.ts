@@ -8,6 +8,7 @@ import {
 } from '@/common/packs/rollout';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
+import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 import { listRollouts, type StoredRollout } from './rollout-store';
 
 /** Rollouts with node names for display, newest first. */
@@ -78,7 +79,7 @@ async function reasonsOf(sql: Sql, scope: string): Promise<ReadonlyMap<number, s
 async function countFleet(sql: Sql, scope: string): Promise<number> {
   const { rows } = await sql.query<{ nodes: number }>(
     `SELECT count(*)::int4 AS nodes FROM "Node"
-     WHERE admission = 'active' AND ($1 = $2 OR $1 = $3 || ${ZONE_OF_NODE})`,
+     WHERE admission = 'active' AND ${HAS_AGENT} AND ($1 = $2 OR $1 = $3 || ${ZONE_OF_NODE})`,
     [scope, GLOBAL_SCOPE, scopeOfZone('')],
   );
   return rows[0]?.nodes ?? 0;

@@ -3,7 +3,7 @@ import { GLOBAL_SCOPE, type PackNodeRow, scopeOfZone } from '@/common/packs/pack
 import type { ScopeApplied } from '@/common/protocol/pack-deployments';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
-import { isLiveSql } from '@/server/fleet/nodes/status-sql';
+import { HAS_AGENT, isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { deployTargetSql } from '../rollouts/rollout-store';
 import { findWithheldSecrets } from '../secrets/secret-assignment';
 import { problemText, unsupportedText } from './problem-text';
@@ -31,7 +31,7 @@ export async function listNodes(
        target.revision AS desired, (${isLiveSql({ staleBefore: '$4' })}) IS TRUE AS "isLive"
      FROM "Node" LEFT JOIN "NodePacks" packs ON packs."nodeId" = "Node".id AND packs.scope = $1
        CROSS JOIN LATERAL (${deployTargetSql('"Node".id')}) target
-     WHERE admission = 'active' AND ($1 = $2 OR $1 = $3 || ${ZONE_OF_NODE})
+     WHERE admission = 'active' AND ${HAS_AGENT} AND ($1 = $2 OR $1 = $3 || ${ZONE_OF_NODE})
      ORDER BY COALESCE(packs.revision, 0), name COLLATE "C", "Node".id`,
     [scope, GLOBAL_SCOPE, scopeOfZone(''), new Date(nowMs - STALE_AFTER_MS)],
   );

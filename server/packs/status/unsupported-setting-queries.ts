@@ -14,6 +14,7 @@ import { matchingScopes } from '@/common/packs/parameters/parameter-scope';
 import { type Capability, lacks } from '@/common/protocol/capabilities';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql, ZONE_OF_NODE } from '@/server/db/node-sql';
+import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 import { watchIn } from '../forms/custom-check-files';
 import { overridesIn } from '../forms/threshold-files';
 import { findRevision, findTexts } from '../revision-store';
@@ -51,7 +52,7 @@ export async function findOutdatedNodes(sql: Sql, scope: string): Promise<readon
     `SELECT id, name, ${ZONE_OF_NODE} AS zone, "memberOf", capabilities, COALESCE(revision, 0) AS revision,
        ARRAY(SELECT "check" FROM "NodeCheck" WHERE "nodeId" = "Node".id AND NOT applies) AS "inactiveChecks"
      FROM "Node" LEFT JOIN "NodePacks" packs ON packs."nodeId" = id AND scope = $1
-     WHERE admission = 'active' AND NOT capabilities ?& $2::text[] ORDER BY name`,
+     WHERE admission = 'active' AND ${HAS_AGENT} AND NOT capabilities ?& $2::text[] ORDER BY name`,
     [scope, NEEDED_BY_PACKS],
   );
   return rows;
@@ -170,7 +171,7 @@ async function findNeededNodes(
   const values: SqlValue[] = [probes];
   const inGroup = group === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const { rows } = await sql.query<{ id: string }>(
-    `SELECT id FROM "Node" WHERE admission = 'active' AND ${inGroup}
+    `SELECT id FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT} AND ${inGroup}
      ORDER BY capabilities ? 'monitors' DESC NULLS LAST, md5(id) LIMIT $1`,
     values,
   );

@@ -65,6 +65,8 @@ export function openRequestModule(deps: RequestServiceDeps): RequestModule {
   async function ask(nodeId: string, request: AgentRequest, { timeoutMs }: RequestOptions = {}) {
     const node = await store.nodeOf(nodeId);
     if (node === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
+    if (node.isDevice)
+      throw new AppError('CONFLICT', `${node.name} is an SNMP device and has no agent.`);
     const needed = REQUEST_CAPABILITIES[request.ask];
     if (needed !== undefined && lacks(node.capabilities, needed)) {
       throw new AppError(

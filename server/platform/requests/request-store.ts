@@ -74,6 +74,7 @@ export function createRequestStore(database: Database, cipher: RequestCipher) {
       | {
           readonly name: string;
           readonly lastReportMs: number | null;
+          readonly isDevice: boolean;
           readonly capabilities: readonly string[] | null;
         }
       | undefined
@@ -82,12 +83,16 @@ export function createRequestStore(database: Database, cipher: RequestCipher) {
         name: string;
         lastReportAt: Date | null;
         capabilities: string[] | null;
-      }>('SELECT name, "lastReportAt", capabilities FROM "Node" WHERE id = $1', [nodeId]);
+        deviceState: string | null;
+      }>('SELECT name, "lastReportAt", capabilities, "deviceState" FROM "Node" WHERE id = $1', [
+        nodeId,
+      ]);
       const [row] = rows;
       return (
         row && {
           name: row.name,
           capabilities: row.capabilities,
+          isDevice: row.deviceState !== null,
           lastReportMs: row.lastReportAt?.getTime() ?? null,
         }
       );
@@ -96,6 +101,7 @@ export function createRequestStore(database: Database, cipher: RequestCipher) {
 }
 
 function hasSecrets(request: RequestEnvelope['question']): boolean {
+  if (request.ask === 'poll-device') return true;
   return (
     request.ask === 'probe' &&
     request.probes.some(

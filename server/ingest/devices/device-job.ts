@@ -1,0 +1,118 @@
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { Claim } from '@/server/platform/jobs/claims';
+import type { ScheduledDevice } from './device-store';
+import { FAILURES_TO_CONFIRM } from './poll-recorder';
+
+export interface DeviceJobDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly claim: Pick<Claim, 'isHeld'>;
+  list(): Promise<readonly ScheduledDevice[]>;
+  /** Polls a device and records the result, unless the signal aborts. */
+  poll(device: ScheduledDevice, signal: AbortSignal): Promise<void>;
+}
+
+interface LastPoll {
+  readonly startedMs: number;
+  readonly revision: number;
+}
+
+const ROUND_MS = 2_000;
+const IDLE_MS = 10_000;
+const RETRY_MS = 15_000;
+/**
+ * Failing devices wait for timeouts, so they have their own places. An agent accepts 16 requests,
+ * and monitors use three.
+ */
+const PARALLEL = { healthy: 8, failing: 4 } as const;
+
+/** Polls each device at its interval, on the server that holds the claim. */
+export class DeviceJob {
+  readonly #deps: DeviceJobDeps;
+  readonly #stop = new AbortController();
+  readonly #last = new Map<string, LastPoll>();
+  readonly #running = new Map<string, { lane: keyof typeof PARALLEL; done: Promise<void> }>();
+  /** Due devices, longest overdue first. */
+  #waiting: ScheduledDevice[] = [];
+  #round: Promise<void> = Promise.resolve();
+  #cancel: Cancel = () => undefined;
+
+  constructor(deps: DeviceJobDeps) {
+    this.#deps = deps;
+  }
+
+  /** Starts the polls that are due. Never rejects. */
+  wake(): Promise<void> {
+    this.#round = this.#round.then(() => this.#run());
+    return this.#round;
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    this.#cancel();
+    await this.#round;
+    await Promise.all([...this.#running.values()].map(({ done }) => done));
+  }
+
+  async #run(): Promise<void> {
+    const { clock, claim, log } = this.#deps;
+    this.#cancel();
+    if (this.#stop.signal.aborted) return;
+    let devices: readonly ScheduledDevice[] = [];
+    try {
+      if (claim.isHeld) devices = await this.#deps.list();
+      this.#schedule(devices);
+    } catch (error) {
+      log.warn('failed to list devices', { reason: messageOf(error) });
+    }
+    if (this.#stop.signal.aborted) return;
+    this.#cancel = clock.after(devices.length === 0 ? IDLE_MS : ROUND_MS, () => void this.wake());
+  }
+
+  #schedule(devices: readonly ScheduledDevice[]): void {
+    const ids = new Set(devices.map(({ nodeId }) => nodeId));
+    for (const nodeId of this.#last.keys()) if (!ids.has(nodeId)) this.#last.delete(nodeId);
+    const nowMs = this.#deps.clock.nowMs();
+    this.#waiting = devices
+      .filter((device) => !this.#running.has(device.nodeId) && this.#dueMs(device) <= nowMs)
+      .sort((a, b) => this.#dueMs(a) - this.#dueMs(b));
+    this.#fill();
+  }
+
+  #dueMs({ nodeId, revision, failures, settings }: ScheduledDevice): number {
+    const last = this.#last.get(nodeId);
+    if (last?.revision !== revision) return Number.MIN_SAFE_INTEGER;
+    const isUnconfirmed = failures > 0 && failures < FAILURES_TO_CONFIRM;
+    const waitMs = Math.min(settings.intervalSeconds * 1_000, isUnconfirmed ? RETRY_MS : Infinity);
+    return last.startedMs + waitMs - ROUND_MS / 2;
+  }
+
+  #fill(): void {
+    this.#waiting = this.#waiting.filter((device) => !this.#start(device));
+  }
+
+  /** @returns false if it has to wait */
+  #start(device: ScheduledDevice): boolean {
+    const { clock, log } = this.#deps;
+    const { nodeId, revision, failures } = device;
+    const { signal } = this.#stop;
+    const lane = failures === 0 ? 'healthy' : 'failing';
+    const busy = [...this.#running.values()].filter((one) => one.lane === lane).length;
+    if (signal.aborted || busy >= PARALLEL[lane]) return false;
+    this.#last.set(nodeId, { startedMs: clock.nowMs(), revision });
+    const done = this.#deps
+      .poll(device, signal)
+      .catch((error: unknown) => {
+        if (!signal.aborted)
+          log.warn('failed to record a poll', { nodeId, reason: messageOf(error) });
+      })
+      .finally(() => {
+        this.#running.delete(nodeId);
+        this.#fill();
+      });
+    this.#running.set(nodeId, { lane, done });
+    return true;
+  }
+}
