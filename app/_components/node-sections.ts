@@ -42,3 +42,10 @@ export const NODE_TABS: readonly NodeTab[] = [
     ],
   },
 ];
+
+export const DEVICE_TABS: readonly NodeTab[] = [
+  single('', 'Summary'),
+  single('/dashboards', 'Dashboards'),
+  single('/checks', 'Checks'),
+  single('/timeline', 'Timeline'),
+];

@@ -14,7 +14,7 @@ export function formErrors(
   const rest: string[] = [];
   for (const part of error?.message.split(/\n|; (?=[\w.]+: )/) ?? []) {
     const [, name = '', text = ''] =
-      /^(?:\w+\.)*([a-z_]+)(?:\.\d+)?: (.+?)\.?$/.exec(part.trim()) ?? [];
+      /^(?:\w+\.)*([a-z][a-zA-Z_]*)(?:\.\d+)?: (.+?)\.?$/.exec(part.trim()) ?? [];
     if (names.includes(name)) fields[name] ??= `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
     else rest.push(part);
   }

@@ -56,7 +56,7 @@ function Activity({ node }: { node: NodeRow }) {
             ? NOT_KNOWN
             : formatSeconds(node.vitals.uptimeSeconds)}
         </span>
-        <span>agent {node.agentVersion}</span>
+        <span>{node.deviceState === undefined ? `agent ${node.agentVersion}` : 'SNMP device'}</span>
         {sumOfCounts(node.checks) > 0 && (
           <Link
             href={`/nodes/${node.id}/checks`}

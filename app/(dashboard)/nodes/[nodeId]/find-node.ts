@@ -4,6 +4,7 @@ import { cache } from 'react';
 import { isMissing } from '@/app/_lib/is-missing';
 import { serverApi } from '@/app/_lib/server-api';
 import type { NodeDetail } from '@/common/fleet/node';
+import type { DeviceDetail } from '@/common/monitoring/devices/device';
 
 /** Loads the node in the URL, or responds with not found. */
 export async function findNode(nodeId: string): Promise<NodeDetail> {
@@ -19,4 +20,10 @@ export const lookUpNode = cache(async (nodeId: string): Promise<NodeDetail | und
     if (isMissing(error)) return undefined;
     throw error;
   }
+});
+
+/** Undefined for a node with an agent. Cached per request. */
+export const lookUpDevice = cache(async (nodeId: string): Promise<DeviceDetail | undefined> => {
+  if ((await lookUpNode(nodeId))?.deviceState === undefined) return undefined;
+  return (await serverApi()).devices.get({ nodeId });
 });

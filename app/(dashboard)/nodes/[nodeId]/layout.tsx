@@ -1,8 +1,9 @@
 import type { ReactNode } from 'react';
 import { requireUser } from '@/app/_lib/current-user';
+import { DeviceHeader } from './_components/device-header';
 import { NodeHeader } from './_components/node-header';
 import { NodeTabs } from './_components/node-tabs';
-import { findNode, lookUpNode } from './find-node';
+import { findNode, lookUpDevice, lookUpNode } from './find-node';
 
 interface NodeLayoutProps {
   readonly params: Promise<{ nodeId: string }>;
@@ -21,10 +22,16 @@ export default async function NodeLayout({ params, children }: NodeLayoutProps) 
   const { nodeId } = await params;
   const user = await requireUser(`/nodes/${nodeId}`);
   const node = await findNode(nodeId);
+  const device = await lookUpDevice(nodeId);
+  const [mayEdit, isAdmin] = [user.role !== 'viewer', user.role === 'admin'];
   return (
     <>
-      <NodeHeader first={node} mayEdit={user.role !== 'viewer'} mayDecide={user.role === 'admin'} />
-      <NodeTabs nodeId={node.id} />
+      {device === undefined ? (
+        <NodeHeader first={node} mayEdit={mayEdit} mayDecide={isAdmin} />
+      ) : (
+        <DeviceHeader firstNode={node} first={device} mayEdit={mayEdit} mayManage={isAdmin} />
+      )}
+      <NodeTabs nodeId={node.id} isDevice={device !== undefined} />
       {children}
     </>
   );

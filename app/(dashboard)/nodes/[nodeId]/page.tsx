@@ -3,22 +3,28 @@ import { ParentsCard } from '@/app/_components/parents/parents-card';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { NodeVitals } from './_components/node-vitals';
+import { PortTable } from './_components/port-table';
 import { SummaryCharts } from './_components/summary-charts';
-import { findNode } from './find-node';
+import { findNode, lookUpDevice } from './find-node';
 
 export default async function NodePage({ params }: PageProps<'/nodes/[nodeId]'>) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}`);
   const node = await findNode(nodeId);
   const api = await serverApi();
-  const [collectors, availability] = await Promise.all([
+  const [device, collectors, availability] = await Promise.all([
+    lookUpDevice(nodeId),
     api.collectors.list({ nodeId }),
     api.nodes.availability({ nodeId }),
   ]);
   return (
     <>
       <NodeVitals first={node} />
-      <SummaryCharts node={node} first={collectors} />
+      {device === undefined ? (
+        <SummaryCharts node={node} first={collectors} />
+      ) : (
+        <PortTable first={device} />
+      )}
       <AvailabilityCard availability={availability} />
       <ParentsCard subject={{ ref: `node:${node.id}`, name: node.name }} />
     </>

@@ -13,6 +13,7 @@ import { formatPlural } from '@/common/base/format';
 import type { NodePage, NodeRow } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
 import { AddNodeButton } from '../../_components/add-node/add-node-button';
+import { AddDeviceButton } from '../../_components/devices/add-device-button';
 import { WaitingForAgent } from '../../_components/waiting-for-agent';
 import { FleetTabs } from './fleet-tabs';
 import { NodeCards } from './node-cards';
@@ -49,7 +50,17 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
   if (page.total === 0 && !isFiltered(params)) {
     return (
       <>
-        <PageHeader title="Nodes" actions={mayAdd && <AddNodeButton />} />
+        <PageHeader
+          title="Nodes"
+          actions={
+            mayAdd && (
+              <>
+                <AddDeviceButton />
+                <AddNodeButton />
+              </>
+            )
+          }
+        />
         <WaitingForAgent />
       </>
     );

@@ -122,7 +122,7 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         <CollectorsFailing node={row} />
       </Td>
       <Td className="whitespace-nowrap">
-        {row.agentVersion || NOT_KNOWN}
+        {row.deviceState === undefined ? row.agentVersion || NOT_KNOWN : 'SNMP'}
         <span className="block text-small text-ink-3">{row.agentCommit}</span>
       </Td>
       <Td numeric className="whitespace-nowrap">

@@ -15,6 +15,7 @@ export function StatusReason({ node }: { node: NodeRow }) {
   const [anchor, setAnchor] = useState<HTMLElement | null>(null);
   const id = useId();
   const leave = () => setAnchor(null);
+  if (node.deviceState !== undefined) return <NodeStatus short signs={node} />;
   return (
     <Link
       href={`/nodes/${node.id}/cluster`}

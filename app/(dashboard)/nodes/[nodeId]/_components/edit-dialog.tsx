@@ -22,7 +22,7 @@ interface EditDialogProps {
 /** Edits node settings, which the agent applies without a restart. */
 export function EditDialog({ node, onClose }: EditDialogProps) {
   const [fields, setFields] = useState<EditFields>(() => fieldsOf(node));
-  const { save, sentRevision } = useSave(node);
+  const { save, sentRevision } = useSave(node, onClose);
   const edit = editOf(node.id, fields);
 
   function submit(event: FormEvent) {
@@ -63,14 +63,16 @@ export function EditDialog({ node, onClose }: EditDialogProps) {
           hint="Space-separated, for example: web canary par"
           onChange={({ target }) => setFields({ ...fields, groups: target.value })}
         />
-        <Intervals node={node} fields={fields} onChange={setFields} />
+        {node.deviceState === undefined && (
+          <Intervals node={node} fields={fields} onChange={setFields} />
+        )}
         <CopyAs path="nodes.edit" input={edit} />
       </DialogForm>
     </Dialog>
   );
 }
 
-function useSave(node: NodeDetail) {
+function useSave(node: NodeDetail, onClose: () => void) {
   const trpc = useTRPC();
   const cache = useQueryClient();
   const [sentRevision, setSentRevision] = useState<number>();
@@ -78,7 +80,8 @@ function useSave(node: NodeDetail) {
     trpc.nodes.edit.mutationOptions({
       onSuccess(saved) {
         cache.setQueryData(trpc.nodes.find.queryKey({ nodeId: node.id }), saved);
-        setSentRevision(saved.desiredRevision);
+        if (saved.deviceState === undefined) setSentRevision(saved.desiredRevision);
+        else onClose();
       },
     }),
   );

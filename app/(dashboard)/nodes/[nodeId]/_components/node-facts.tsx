@@ -43,7 +43,7 @@ export function NodeFacts({ node }: { node: NodeDetail }) {
   );
 }
 
-function Fact({ name, children }: { name: string; children: ReactNode }) {
+export function Fact({ name, children }: { name: string; children: ReactNode }) {
   return (
     <div className="min-w-0">
       <dt className="text-small text-ink-3">{name}</dt>

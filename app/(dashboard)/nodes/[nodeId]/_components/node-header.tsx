@@ -5,7 +5,6 @@ import Link from 'next/link';
 import { useState } from 'react';
 import { peerText } from '@/app/_components/membership/peer-text';
 import { useEvidence } from '@/app/_components/membership/use-evidence';
-import { Badge } from '@/app/_components/ui/badge';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
@@ -18,7 +17,6 @@ import { useNow } from '@/app/_lib/now';
 import { HOUR_MS } from '@/common/base/duration';
 import { formatElapsed, formatExact } from '@/common/base/format';
 import {
-  groupsInOrder,
   type NodeDetail,
   type NodeState,
   nodeState,
@@ -26,6 +24,7 @@ import {
   STALE_AFTER_MS,
 } from '@/common/fleet/node';
 import { AdmissionBanner } from './admission-banner';
+import { GroupLinks } from './group-links';
 import { NodeFacts } from './node-facts';
 import { NodeMenu } from './node-menu';
 import { useNode } from './use-node';
@@ -129,16 +128,7 @@ function Evidence({ node, detailsClass }: { node: NodeDetail; detailsClass: stri
           {lastSeen}
         </span>
         {node.admission === 'active' && <PeerEvidence node={node} />}
-        {groupsInOrder(node).map((group) => (
-          <Link
-            key={group}
-            href={`/nodes/groups/${encodeURIComponent(group)}`}
-            className="touch-target rounded-sm hover:brightness-95"
-            title={`Show members of ${group}`}
-          >
-            <Badge>{group}</Badge>
-          </Link>
-        ))}
+        <GroupLinks node={node} />
       </div>
     </div>
   );

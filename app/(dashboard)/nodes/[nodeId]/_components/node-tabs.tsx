@@ -1,23 +1,24 @@
 'use client';
 import Link from 'next/link';
 import { usePathname, useSearchParams } from 'next/navigation';
-import { NODE_TABS } from '@/app/_components/node-sections';
+import { DEVICE_TABS, NODE_TABS } from '@/app/_components/node-sections';
 import { useActiveTab } from '@/app/_lib/use-active-tab';
 
 /** Node page tabs. Links preserve the time range. */
-export function NodeTabs({ nodeId }: { nodeId: string }) {
+export function NodeTabs({ nodeId, isDevice }: { nodeId: string; isDevice: boolean }) {
+  const tabs = isDevice ? DEVICE_TABS : NODE_TABS;
   const path = usePathname();
   const kept = keptParams(useSearchParams());
   const container = useActiveTab(path);
   const base = `/nodes/${nodeId}`;
-  const open = NODE_TABS.find(({ sections }) => sections.some((one) => base + one.path === path));
+  const open = tabs.find(({ sections }) => sections.some((one) => base + one.path === path));
   return (
     <nav aria-label="Node sections" className="flex flex-col gap-3">
       <span
         ref={container}
         className="-mx-4 flex overflow-x-auto border-b border-line px-2.5 max-sm:justify-between max-sm:text-small sm:-mx-6 sm:gap-1 sm:px-6"
       >
-        {NODE_TABS.map((tab) => (
+        {tabs.map((tab) => (
           <Link
             key={tab.label}
             href={base + tab.sections[0].path + kept}
