@@ -2,6 +2,7 @@ import type { Pack } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
 import { formatDuration } from '@/common/base/duration';
 import { clipped } from '@/common/base/text';
+import type { RootScope } from '@/common/expression/scope';
 import {
   type DeviceReading,
   POLL_LIMITS,
@@ -22,11 +23,16 @@ export interface PollDeviceDeps {
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
 }
 
+interface PackProfile {
+  readonly profile: CompiledProfile;
+  readonly parameters: RootScope;
+}
+
 /** sysDescr, sysObjectID, sysUpTime, sysName and sysLocation. */
 const SYSTEM = [1, 2, 3, 5, 6].map((object) => `1.3.6.1.2.1.1.${object}.0`);
 
 /** A reload replaces the objects of changed packs. */
-const compiled = new WeakMap<Pack, readonly CompiledProfile[]>();
+const compiled = new WeakMap<Pack, readonly PackProfile[]>();
 
 /** Reads a device once. It keeps no state, so any agent can make the next poll. */
 export async function pollDevice(target: SnmpTarget, deps: PollDeviceDeps): Promise<PollResult> {
@@ -53,7 +59,7 @@ async function readDevice(reader: SnmpReader, deps: PollDeviceDeps): Promise<Dev
   const values = (await reader.get(SYSTEM)).map(({ value }) => value);
   const [description, objectId, ticks, name, location] = values;
   const ports = await readPorts(reader);
-  const profiles = await readProfiles(reader, deviceText(objectId), deps);
+  const { profiles, emptyProfiles } = await readProfiles(reader, deviceText(objectId), deps);
   if (values.every((value) => value === null) && ports.length + profiles.length === 0)
     throw new SnmpError('The device responds, but returns no data. Check its SNMP view.');
   return {
@@ -64,6 +70,7 @@ async function readDevice(reader: SnmpReader, deps: PollDeviceDeps): Promise<Dev
     uptimeSeconds: typeof ticks === 'number' && ticks >= 0 ? ticks / 100 : null,
     ports,
     profiles,
+    emptyProfiles,
   };
 }
 
@@ -71,27 +78,34 @@ async function readProfiles(
   reader: SnmpReader,
   objectId: string,
   { packs, evaluator }: PollDeviceDeps,
-): Promise<ProfileReading[]> {
-  const readings: ProfileReading[] = [];
-  for (const pack of packs.filter(({ files }) => files.devices.length > 0)) {
-    const profiles =
-      compiled.get(pack) ??
-      pack.files.devices
-        .filter(({ enabled }) => enabled)
-        .map((file) => compileProfile(file, evaluator.language));
-    compiled.set(pack, profiles);
-    const parameters = parameterScope(pack);
-    for (const profile of profiles.filter((one) => one.appliesTo(objectId))) {
-      const reading = await readProfile(reader, profile, (roots) =>
-        evaluator.surroundings({ ...roots, parameters }),
-      ).catch((error: unknown) => {
-        if (!(error instanceof SnmpError)) throw error;
-        throw new SnmpError(`Profile ${profile.check.id}: ${error.message}`);
-      });
-      if (reading !== undefined) readings.push(reading);
-    }
+): Promise<Pick<DeviceReading, 'profiles' | 'emptyProfiles'>> {
+  const profiles: ProfileReading[] = [];
+  const emptyProfiles: string[] = [];
+  const all = packs.flatMap((pack) => profilesOf(pack, evaluator));
+  for (const { profile, parameters } of all.filter((one) => one.profile.appliesTo(objectId))) {
+    const reading = await readProfile(reader, profile, (roots) =>
+      evaluator.surroundings({ ...roots, parameters }),
+    ).catch((error: unknown) => {
+      if (!(error instanceof SnmpError)) throw error;
+      throw new SnmpError(`Profile ${profile.check.id}: ${error.message}`);
+    });
+    if (reading === undefined) emptyProfiles.push(profile.check.id);
+    else if (reading.items.length > 0) profiles.push(reading);
   }
-  if (readings.length > POLL_LIMITS.profiles)
+  if (profiles.length > POLL_LIMITS.profiles)
     throw new SnmpError(`More than ${POLL_LIMITS.profiles} profiles apply to the device.`);
-  return readings;
+  return { profiles, emptyProfiles };
+}
+
+function profilesOf(pack: Pack, { language }: PollDeviceDeps['evaluator']): readonly PackProfile[] {
+  const profiles =
+    compiled.get(pack) ??
+    pack.files.devices
+      .filter(({ enabled }) => enabled)
+      .map((file) => ({
+        profile: compileProfile(file, language),
+        parameters: parameterScope(pack),
+      }));
+  compiled.set(pack, profiles);
+  return profiles;
 }

@@ -28,12 +28,13 @@ export async function readProfile(
   profile: CompiledProfile,
   contextOf: ProfileContext,
 ): Promise<ProfileReading | undefined> {
+  const rows = await readRows(reader, profile.columns);
+  if (rows.length === 0) return undefined;
   const items = [];
-  for (const row of await readRows(reader, profile.columns)) {
+  for (const row of rows) {
     const item = await evaluateRow(profile, row, contextOf);
     if (item !== undefined) items.push(item);
   }
-  if (items.length === 0) return undefined;
   if (items.length > POLL_LIMITS.rows)
     throw new SnmpError(`Found more than ${POLL_LIMITS.rows} rows. Narrow them with skip_if.`);
   const { id, file, definition } = profile.check;

@@ -18,7 +18,6 @@ import type { Overview } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { AddNodeButton } from './add-node/add-node-button';
 import { BroWall } from './bro/bro-wall';
-import { AddDeviceButton } from './devices/add-device-button';
 import { Fleet } from './fleet';
 import { FleetNumbers } from './fleet-numbers';
 import { fleetTotals } from './fleet-view';
@@ -122,7 +121,6 @@ export function OverviewLive({
                     Add monitor
                   </ButtonLink>
                 )}
-                {mayAdd && <AddDeviceButton />}
                 {mayAdd && <AddNodeButton />}
               </div>
             </div>

@@ -89,6 +89,8 @@ const deviceReading = z.strictObject({
   ports: z.array(portReading).max(POLL_LIMITS.rows),
   /** The profiles that the device has data for. */
   profiles: z.array(profileReading).max(POLL_LIMITS.profiles),
+  /** The IDs of the profiles that apply, but whose table is empty. */
+  emptyProfiles: z.array(profileReading.shape.id),
 });
 
 export type DeviceReading = z.output<typeof deviceReading>;

@@ -114,7 +114,7 @@ export class DeviceService {
         target: `node:${nodeId}`,
         targetName: name,
         ...(before && { before: { ...before.settings, version: before.version } }),
-        after: { ...settings, version: device.version, isLoginNew: given !== undefined },
+        after: { ...settings, version: device.version, hasNewCredentials: given !== undefined },
       });
     });
     await timeline.record({

@@ -29,7 +29,7 @@ export function evaluateReading(
   context: ReadingContext,
 ): EvaluatedReading {
   const { atMs, intervalMs } = context;
-  const { ports: readings, profiles, uptimeSeconds, ...system } = reading;
+  const { ports: readings, profiles, emptyProfiles, uptimeSeconds, ...system } = reading;
   const polled = { atMs, uptimeSeconds };
   const poll = portPollOf(before, polled, context);
   const restartedMs = poll.hasRestarted ? atMs : (before?.restartedMs ?? null);
@@ -39,7 +39,7 @@ export function evaluateReading(
     ...(ports.length === 0 ? [] : [portCheck(ports, sinceRestartMs)]),
     ...profiles.flatMap(profileCheck),
   ];
-  const checks = [...measured, ...lostChecks(before, measured)];
+  const checks = [...measured, ...lostChecks(before, emptyProfiles)];
   const advanced = checks.map((check) =>
     advanceCheck(
       before?.checks.find(({ id }) => id === check.id),
@@ -84,9 +84,12 @@ function profileCheck({ items, metrics: _metrics, ...profile }: ProfileReading):
 }
 
 /** A check whose data disappears is unknown for a while before it is removed. */
-function lostChecks(before: DeviceMemory | null, found: readonly MeasuredCheck[]): MeasuredCheck[] {
+function lostChecks(
+  before: DeviceMemory | null,
+  emptyProfiles: readonly string[],
+): MeasuredCheck[] {
   return (before?.checks ?? [])
-    .filter(({ id }) => id !== 'snmp.ports' && found.every((check) => check.id !== id))
+    .filter(({ id }) => emptyProfiles.includes(id))
     .filter(({ life }) => life.recent.slice(-LOST_POLLS).some((state) => state !== 'unknown'))
     .map(({ id, items }) => ({
       ...{ id, level: 'core', path: '', summary: '', attempts: 1, emptyOutput: '' },

@@ -25,7 +25,7 @@ export default defineCommand({
       { packs: tree.packs, evaluator: offlineEvaluator(added) },
     );
     if (result.outcome !== 'ok') throw new AppError('UNREACHABLE', result.error);
-    const { ports, profiles, ...system } = result.reading;
+    const { ports, profiles, emptyProfiles, ...system } = result.reading;
     const items = profiles.flatMap(itemsOf);
     const exitCode = tree.faults.length === 0 ? 0 : 1;
     if (options.json) {
@@ -33,7 +33,12 @@ export default defineCommand({
         const [inBytes, outBytes, inErrors, outErrors] = counters;
         return { ...port, counterBits: bits, inBytes, outBytes, inErrors, outErrors };
       });
-      out.json({ ...system, interfaces, items: items.map(({ text: _text, ...item }) => item) });
+      out.json({
+        ...system,
+        interfaces,
+        emptyProfiles,
+        items: items.map(({ text: _text, ...item }) => item),
+      });
       return exitCode;
     }
     out.line(out.paint('bold', system.name || given.arguments.address));

@@ -109,7 +109,8 @@ describe.skipIf(!hasSnmpTools)('polling', () => {
     expect(itemsOf(reading, 'snmp.net-snmp-memory')?.[0]?.values[0]).toBeLessThan(100);
   });
 
-  test.each(USERS)('SNMPv3 works as %s with %s and %s', async (user, _a, _p, auth, privacy) => {
+  test.each(USERS)('SNMPv3 works as %s with %s and %s', async (user, ...protocols) => {
+    const [auth, privacy] = protocols.slice(2);
     const credentials = v3({ user, authProtocol: auth, privacyProtocol: privacy });
     const { name, ports } = await read(snmpd.address, credentials);
     expect([name, ports[0]?.name]).toEqual(['nas-1', (await snmpd.walk(`${IF_X}.1`)).get('1')]);
@@ -133,13 +134,15 @@ describe.skipIf(!hasSnmpTools)('polling', () => {
       counters.push(await column(oid));
     expect(reading.name).toBe('Profiler3750');
     expect(reading.ports).toHaveLength(59);
-    for (const { index, name, status, bits, counters: found } of reading.ports) {
+    for (const { index, name, status } of reading.ports) {
       expect(name).toBe(names.get(index));
       const state = oper.get(index) === '1' ? 'up' : 'down';
       expect(status).toBe(admin.get(index) === '2' ? 'disabled' : state);
-      if (bits === 64) expect(found).toEqual(counters.map((one) => Number(one.get(index))));
     }
-    expect(reading.ports.filter(({ bits }) => bits === 64)).toHaveLength(55);
+    const wide = reading.ports.filter(({ bits }) => bits === 64);
+    expect(wide).toHaveLength(55);
+    for (const { index, counters: found } of wide)
+      expect(found).toEqual(counters.map((one) => Number(one.get(index))));
     expect(itemsOf(reading, 'snmp.cisco-cpu')?.[0]?.values).toEqual([53]);
     expect(itemsOf(reading, 'snmp.cisco-memory')?.[0]?.values[0]).toBeCloseTo(51.31, 2);
   });

@@ -16,6 +16,7 @@ const errors = (inErrors: number) => port({ counters: [0, 0, inErrors, 0] });
 /** A device whose memory passes through JSON between polls, as in the database. */
 class Device {
   uptimeSeconds = 30 * DAY_SECONDS;
+  emptyProfiles: string[] = [];
   readonly watches = new Map<string, boolean>();
   #atMs = Date.UTC(2026, 0, 1);
   #memory: DeviceMemory | null = null;
@@ -26,7 +27,13 @@ class Device {
     const system = { name: 'sw', description: '', location: '', objectId: '' };
     const result = evaluateReading(
       this.#memory,
-      { ...system, uptimeSeconds: this.uptimeSeconds, ports, profiles },
+      {
+        ...system,
+        uptimeSeconds: this.uptimeSeconds,
+        ports,
+        profiles,
+        emptyProfiles: this.emptyProfiles,
+      },
       { atMs: this.#atMs, intervalMs: 60_000, watches: this.watches },
     );
     this.#memory = JSON.parse(JSON.stringify(result.memory));
@@ -171,11 +178,15 @@ describe('ports', () => {
   });
 });
 
-test('a profile whose data disappears is unknown, not OK, until it is removed', () => {
+test.each([
+  ['whose data disappears is unknown, not OK, until it is removed', ['snmp.ups'], 20],
+  ['that is disabled is removed at once', [], 0],
+])('a profile %s', (_, emptyProfiles, polls) => {
   const device = new Device();
+  device.emptyProfiles = emptyProfiles;
   const result = { state: 'warning', output: 'UPS is on battery', holds: false } as const;
   const profile = { id: 'snmp.ups', level: 'core', path: '', summary: '', attempts: 1 } as const;
   device.poll([], 60, [{ ...profile, metrics: [], items: [{ name: 'UPS', values: [], result }] }]);
-  const states = Array.from({ length: 21 }, () => device.poll([]).check?.state);
-  expect(states).toEqual([...Array(20).fill('unknown'), undefined]);
+  const states = Array.from({ length: polls + 1 }, () => device.poll([]).check?.state);
+  expect(states).toEqual([...Array(polls).fill('unknown'), undefined]);
 });

@@ -83,15 +83,13 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
               <CheckDiagnosis
                 nodeId={row.nodeId}
                 check={row.check}
-                mayRun={mayRun && row.way !== 'passive' && row.deviceState === undefined}
+                mayRun={mayRun && row.way !== 'passive'}
               />
               {row.way === 'passive' && mayRun && (
                 <SubmitResult nodeId={row.nodeId} check={row.check} />
               )}
               <p className="flex flex-wrap items-center gap-x-4 gap-y-2">
-                {row.deviceState === undefined && (
-                  <EditThresholds check={row.check} nodeId={row.nodeId} />
-                )}
+                <EditThresholds check={row.check} nodeId={row.nodeId} />
                 <Link
                   href={`/checks/${encodeURIComponent(row.check)}?node=${row.nodeId}`}
                   className="text-accent hover:underline"
