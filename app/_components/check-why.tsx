@@ -46,6 +46,7 @@ export function CheckDiagnosis({ nodeId, check, item, mayRun }: CheckWhyProps) {
     );
   }
   if (data === undefined) return <Skeleton className="h-24 max-sm:h-96" />;
+  if (data.isDevice) return <CheckItems nodeId={nodeId} check={check} />;
   const service = serviceOfCheck(check);
   return (
     <div className="flex min-w-0 flex-col gap-3">

@@ -14,6 +14,8 @@ interface NodePickerProps {
   readonly placeholder?: string;
   /** In a filter row, the placeholder replaces the label. */
   readonly isInline?: boolean;
+  /** Omits SNMP devices. */
+  readonly agentsOnly?: boolean;
 }
 
 const OFFERED = 8;
@@ -27,7 +29,7 @@ export function NodePicker(props: NodePickerProps) {
   const trpc = useTRPC();
   const { data } = useQuery(
     trpc.nodes.list.queryOptions(
-      { query: query?.slice(0, 128) ?? '', pageSize: OFFERED },
+      { query: query?.slice(0, 128) ?? '', pageSize: OFFERED, agentsOnly: props.agentsOnly },
       {
         enabled: query !== undefined,
         placeholderData: keepPreviousData,

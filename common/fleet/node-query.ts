@@ -10,6 +10,8 @@ export const nodeQuery = z.strictObject({
   /** A group set expression: `debian & !db`. */
   group: machineText(GROUP_SET_LIMITS.length, 1).optional(),
   state: z.enum(NODE_STATUSES).optional(),
+  /** Omit SNMP devices. */
+  agentsOnly: z.boolean().optional(),
   sort: z.enum(NODE_SORTS).default('name'),
   descending: z.boolean().default(false),
   /** 0-based. */

@@ -95,6 +95,8 @@ export interface CheckHistoryRow {
 
 /** Explanation of a check's state. */
 export interface CheckWhy {
+  /** The check belongs to an SNMP device, and so has no explanation. */
+  readonly isDevice?: boolean;
   readonly state: CheckState;
   readonly output: string;
   readonly parts: readonly CheckExplanationPart[];

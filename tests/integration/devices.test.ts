@@ -126,8 +126,23 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
     ).rejects.toThrow('Polling node switch-1 not found');
     expect(await findTargets(server.database, [nodeId])).toEqual([]);
     expect(JSON.stringify(await api().membership.topology())).not.toContain(nodeId);
+    expect((await api().nodes.list({ agentsOnly: true })).total).toBe(2);
     const edit = { nodeId, displayName: '', groups: [], collectorIntervalsMs: {} };
     expect(await api().nodes.edit(edit)).toMatchObject({ desiredRevision: 0, memberOf: ['snmp'] });
+  });
+
+  test('is never polled by an agent that lacks the capability', async () => {
+    const key = new Uint8Array(32).fill(7);
+    await server.services.nodes.enrol({ id: 'old', hostname: 'old-1', publicKey: key });
+    await server.database.query(`UPDATE "Node" SET capabilities = '["monitors"]' WHERE id = 'old'`);
+    const input = { address: device.address, credentials };
+    expect(await api().devices.test({ ...input, nodes: ['old-1'] })).toMatchObject({
+      outcome: 'no-poller',
+      error: expect.stringContaining('does not support SNMP devices'),
+    });
+    expect(await api().devices.test({ ...input, nodes: ['old-1', 'web-1'] })).toMatchObject({
+      polledBy: 'web-1',
+    });
   });
 
   test('notifies a watched port by name, and not an unwatched one', async () => {
@@ -152,7 +167,9 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
   test('is down when it stops responding', async () => {
     device.signal('SIGSTOP');
     await pollNow();
-    await expect.poll(detail, WAIT).toMatchObject({ state: 'down', error: /No SNMP response/ });
+    await expect
+      .poll(detail, WAIT)
+      .toMatchObject({ state: 'down', error: expect.stringContaining('No SNMP response') });
     await expect.poll(nodeAlert, WAIT).toBe('critical');
   });
 

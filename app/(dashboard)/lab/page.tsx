@@ -8,7 +8,7 @@ export const metadata = { title: 'Lab' };
 export default async function LabPage() {
   await requireUser('/lab');
   const api = await serverApi();
-  const { rows } = await api.nodes.list({ pageSize: NODES_OFFERED, sort: 'age' });
+  const { rows } = await api.nodes.list({ pageSize: NODES_OFFERED, sort: 'age', agentsOnly: true });
   return <Lab nodes={rows} functions={describeFunctions(FUNCTIONS)} />;
 }
 

@@ -61,12 +61,14 @@ export function ItemRow({ row, item }: ItemRowProps) {
             onClick={() => setDialog('silence')}
           />
         )}
-        <EditThresholds
-          check={check}
-          nodeId={nodeId}
-          mount={name}
-          iconLabel={`Thresholds of ${name}`}
-        />
+        {row.deviceState === undefined && (
+          <EditThresholds
+            check={check}
+            nodeId={nodeId}
+            mount={name}
+            iconLabel={`Thresholds of ${name}`}
+          />
+        )}
       </div>
       {dialog === 'history' && (
         <ItemHistory nodeId={nodeId} check={check} item={name} onClose={close} />

@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Server } from 'lucide-react';
 import { useTRPC } from '@/app/_lib/trpc';
 import { queryWords } from '@/common/base/fuzzy';
-import { NODE_TABS } from '../node-sections';
+import { DEVICE_TABS, NODE_TABS } from '../node-sections';
 import type { PaletteItem } from './palette-item';
 
 const SECTIONS = NODE_TABS.flatMap(({ sections }) => sections);
@@ -20,9 +20,10 @@ export function useNodePages(query: string, go: (href: string) => void): readonl
     );
   const at = words.findLastIndex(sectionOf);
   const section = sectionOf(words[at] ?? '');
+  const agentsOnly = DEVICE_TABS.every(({ sections }) => sections[0].path !== section?.path);
   const { data } = useQuery(
     useTRPC().nodes.list.queryOptions(
-      { query: words.toSpliced(at, 1).join(' ').slice(0, 128), pageSize: NODES_MAX },
+      { query: words.toSpliced(at, 1).join(' ').slice(0, 128), pageSize: NODES_MAX, agentsOnly },
       { enabled: section !== undefined },
     ),
   );

@@ -75,7 +75,11 @@ export function ScopeFields({
         />
       )}
       {kind === 'nodeId' && (
-        <NodePicker node={node.data} onPick={({ id }) => onChange({ ...choice, nodeId: id })} />
+        <NodePicker
+          agentsOnly
+          node={node.data}
+          onPick={({ id }) => onChange({ ...choice, nodeId: id })}
+        />
       )}
       {hasItems && (
         <TextField

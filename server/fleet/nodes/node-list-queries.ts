@@ -5,7 +5,7 @@ import type { NodeQuery } from '@/common/fleet/node-query';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
 import { SERVER_ALERTS_SQL } from './node-problem-queries';
-import { isGone, isLiveSql, statusSql } from './status-sql';
+import { HAS_AGENT, isGone, isLiveSql, statusSql } from './status-sql';
 
 /** A page of nodes and the total number of matches. */
 export interface FoundNodes {
@@ -21,12 +21,12 @@ export interface FoundNodes {
  */
 export async function searchNodes(
   sql: Sql,
-  { query, group, state, sort, descending, page, pageSize }: NodeQuery,
+  { query, group, state, agentsOnly, sort, descending, page, pageSize }: NodeQuery,
   nowMs: number,
 ): Promise<FoundNodes> {
   const wanted: SqlValue[] = [query, state ?? null, new Date(nowMs - STALE_AFTER_MS)];
   const inGroups = group === undefined ? 'TRUE' : groupSetSql(readGroupSet(group), wanted);
-  const matches = `${MATCHES} AND ${inGroups}`;
+  const matches = `${MATCHES} AND ${inGroups} AND ${agentsOnly ? HAS_AGENT : 'TRUE'}`;
   const counted = await sql.query<{ total: number }>(
     `SELECT count(*)::int4 AS total FROM "Node" WHERE ${matches}`,
     wanted,

@@ -102,6 +102,7 @@ function storedExplanationOf({ row, explanation }: StoredCheckDetail, note: stri
     parts,
     atMs: row.sinceMs,
     isLive: false,
+    ...(row.deviceState !== undefined && { isDevice: true }),
     note,
   };
 }

@@ -94,7 +94,7 @@ export function createCustomCheckService(deps: CustomCheckServiceDeps): CustomCh
 }
 
 async function validateNode(database: Database, id: string): Promise<void> {
-  if ((await database.prisma.node.count({ where: { id } })) === 0)
+  if ((await database.prisma.node.count({ where: { id, deviceState: null } })) === 0)
     throw new AppError('NOT_FOUND', `Node ${id} not found.`);
   const outdated = await findOutdatedNodes(database, GLOBAL_SCOPE);
   const ignoring = outdated.find(({ capabilities }) => lacks(capabilities, 'check-overrides'));

@@ -270,6 +270,12 @@ async function validateScope(
 ): Promise<void> {
   const { nodeId, mount } = scope;
   if (enabled === null && Object.keys(values).length === 0) return;
+  const ofDevice = { check, node: { deviceState: { not: null } } };
+  if ((await database.prisma.nodeCheck.count({ where: ofDevice })) > 0)
+    throw new AppError(
+      'INVALID',
+      `${check} checks SNMP devices and has no overrides. Set the parameters of its pack, or add a silence.`,
+    );
   if (mount !== '' && !hasItems)
     throw new AppError('INVALID', `${check} does not check mounts or other items.`);
   if (hasMounts && !/^(?:$|\/|[a-z]:)/i.test(mount))

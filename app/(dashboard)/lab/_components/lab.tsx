@@ -97,7 +97,11 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
             }}
           >
             <div className="grid gap-4 sm:grid-cols-2">
-              <NodePicker node={node} onPick={({ id }) => void setParams({ node: id })} />
+              <NodePicker
+                agentsOnly
+                node={node}
+                onPick={({ id }) => void setParams({ node: id })}
+              />
               <SelectField
                 label="Pack parameters"
                 value={pack}

@@ -22,6 +22,7 @@ export function ProbingNodes(props: MonitorFieldsProps): ReactElement {
     <Section summary="Probing nodes" note={formatPlural(count, 'node')}>
       <div className="flex flex-col gap-2">
         <NodePicker
+          agentsOnly
           node={undefined}
           placeholder="Automatic, or add nodes"
           onPick={({ id }) => onChange({ nodes: [...new Set([...nodes, id])] })}

@@ -7,7 +7,7 @@ import type { NodeRow } from '@/common/fleet/node';
 export function CollectorsFailing({ node }: { node: NodeRow }): ReactNode {
   const { lastReportMs, collectorsFailing, collectorsUnconfigured } = node;
   const errors = collectorsFailing - collectorsUnconfigured;
-  if (lastReportMs === null) return NOT_KNOWN;
+  if (lastReportMs === null || node.deviceState !== undefined) return NOT_KNOWN;
   if (errors > 0) return <Status kind="warning" word={`${errors} failing`} />;
   if (collectorsFailing === 0) return <span className="text-ink-3">OK</span>;
   return <Status kind="unknown" word={`${collectorsUnconfigured} to set up`} />;

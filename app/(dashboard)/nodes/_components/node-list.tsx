@@ -50,17 +50,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
   if (page.total === 0 && !isFiltered(params)) {
     return (
       <>
-        <PageHeader
-          title="Nodes"
-          actions={
-            mayAdd && (
-              <>
-                <AddDeviceButton />
-                <AddNodeButton />
-              </>
-            )
-          }
-        />
+        <PageHeader title="Nodes" actions={mayAdd && <AddNodeButton />} />
         <WaitingForAgent />
       </>
     );
@@ -75,6 +65,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
           <>
             {isFiltered(params) && page.total > 0 && <SetParentsButton query={query} />}
             <ViewMenu rows={rows} density={density} onDensity={setDensity} />
+            {mayAdd && <AddDeviceButton />}
             {mayAdd && <AddNodeButton variant="primary" />}
           </>
         }

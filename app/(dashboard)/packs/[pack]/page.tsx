@@ -27,7 +27,7 @@ export default async function PackPage({ params }: PackPageProps) {
     api.checks.groups({ by: 'check', pack }),
     api.packs.catalogue(),
     api.zones.list(),
-    api.nodes.list({ pageSize: 1, sort: 'age' }),
+    api.nodes.list({ pageSize: 1, sort: 'age', agentsOnly: true }),
   ]);
   return (
     <PackView

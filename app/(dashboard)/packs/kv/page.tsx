@@ -11,7 +11,7 @@ const NODES_OFFERED = 50;
 export default async function KvPage() {
   const user = await requireUser('/packs/kv');
   const api = await serverApi();
-  const { rows } = await api.nodes.list({ pageSize: NODES_OFFERED, sort: 'age' });
+  const { rows } = await api.nodes.list({ pageSize: NODES_OFFERED, sort: 'age', agentsOnly: true });
   const mayWrite = mayActAs(user, 'operator') && user.grants.includes('enforce');
   return <KvView nodes={rows} mayWrite={mayWrite} />;
 }

@@ -22,7 +22,7 @@ export default async function RevisionsPage({ searchParams }: RevisionsPageProps
     api.rollouts.list({ scope }),
     api.zones.list(),
     api.rollouts.policy(),
-    api.nodes.list({ pageSize: 1, sort: 'age' }),
+    api.nodes.list({ pageSize: 1, sort: 'age', agentsOnly: true }),
   ]);
   return (
     <RevisionView

@@ -77,7 +77,10 @@ export function CheckPageView(props: CheckPageViewProps) {
         trail={[{ href: '/checks', label: 'Checks' }]}
         note={<Note detail={detail} page={page} />}
         actions={
-          isDefined && <EditThresholds check={check} nodeId={chosenId} startsOpen={startsOpen} />
+          isDefined &&
+          page.rows[0]?.deviceState === undefined && (
+            <EditThresholds check={check} nodeId={chosenId} startsOpen={startsOpen} />
+          )
         }
       />
       {nodeId !== undefined && (

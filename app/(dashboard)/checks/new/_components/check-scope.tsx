@@ -71,7 +71,11 @@ export function CheckScopeFields({
         />
       )}
       {kind === 'node' && (
-        <NodePicker node={node.data} onPick={({ id }) => onChange({ ...scope, nodeId: id })} />
+        <NodePicker
+          agentsOnly
+          node={node.data}
+          onPick={({ id }) => onChange({ ...scope, nodeId: id })}
+        />
       )}
       {isTried && targetsOf(scope) === '' && <FormError>Select a {kind}.</FormError>}
     </>

@@ -177,6 +177,7 @@ export function WatchDialog({ kind, saved, onSaved, onClose }: WatchDialogProps)
           )}
           {scope === 'node' && (
             <NodePicker
+              agentsOnly
               node={node.data}
               placeholder={nodes.join(', ') || 'Select a node'}
               onPick={({ id }) => setNodes([id])}

@@ -79,7 +79,12 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
           placeholder="Filter by key prefix…"
         />
         <div className="w-full sm:w-64">
-          <NodePicker node={node} onPick={({ id }) => void setParams({ node: id })} isInline />
+          <NodePicker
+            agentsOnly
+            node={node}
+            onPick={({ id }) => void setParams({ node: id })}
+            isInline
+          />
         </div>
       </div>
       <Card

@@ -65,7 +65,7 @@ function ExplainFile({ draft, path, node, onNode }: ExplainFileProps) {
   return (
     <section aria-label="Test on node" className="flex flex-col gap-3">
       <div className="flex flex-wrap items-end gap-2">
-        <NodePicker node={node} onPick={onNode} />
+        <NodePicker agentsOnly node={node} onPick={onNode} />
         <Button busy={asking.isPending} onClick={() => asking.mutate(wanted)}>
           Evaluate
         </Button>
