@@ -4,6 +4,7 @@ import { BellPlus } from 'lucide-react';
 import Link from 'next/link';
 import { useMayEdit } from '@/app/_lib/role';
 import type { Labels } from '@/common/base/metric';
+import { isDeviceMetric } from '@/common/monitoring/devices/device-metric';
 
 const METRICS_MAX = 12;
 
@@ -20,7 +21,7 @@ export function CreateAlert({
   /** The metric to preselect. Default: the first. */
   preferred?: string | undefined;
 }) {
-  if (!useMayEdit() || series.length === 0) return null;
+  if (!useMayEdit() || series.every(isDeviceMetric)) return null;
   const names = [preferred ?? [], series.map(({ metric }) => metric.slice(0, 300))].flat();
   const metrics = [...new Set(names)].slice(0, METRICS_MAX);
   const search = new URLSearchParams(metrics.map((metric) => ['metric', metric]));

@@ -14,7 +14,7 @@ export const POLL_LIMITS = {
   durationMs: 25_000,
 } as const;
 
-export const PORT_STATUSES = ['up', 'down', 'disabled', 'dormant', 'unknown'] as const;
+const PORT_STATUSES = ['up', 'down', 'disabled', 'dormant', 'unknown'] as const;
 
 const text = machineText(POLL_LIMITS.textLength);
 const amount = z.number().min(0).nullable();

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { formatNumber } from '@/common/base/format';
 import { machineText } from '@/common/base/text';
 import { groupName } from '@/common/fleet/desired-state';
 import type { NodeState } from '@/common/fleet/node';
@@ -86,14 +85,3 @@ export type PollAttempt = (
 ) & {
   readonly polledBy: string;
 };
-
-export function formatPortSpeed(speedMbps: number): string {
-  return speedMbps >= 1_000 ? `${speedMbps / 1_000} Gbit/s` : `${speedMbps} Mbit/s`;
-}
-
-/** Traffic in the unit of a port's speed. */
-export function formatBitRate(bytesPerSecond: number): string {
-  const bits = 8 * bytesPerSecond;
-  const step = Math.min(3, Math.floor(Math.log10(Math.max(1, bits)) / 3));
-  return `${formatNumber(bits / 1_000 ** step, step === 0 ? 0 : 1)} ${['', 'k', 'M', 'G'][step]}bit/s`;
-}

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
-import { type DeviceRow, formatBitRate, formatPortSpeed } from '@/common/monitoring/devices/device';
+import type { DeviceRow } from '@/common/monitoring/devices/device';
+import { formatBitRate, formatPortSpeed } from '@/common/monitoring/devices/port-format';
 import { readSnmpCredentials, SNMP_OPTIONS } from '@/common/node/cli/snmp-options';
 import { type Command, defineCommand } from '../define-command';
 import { duration, repeated, SERVER_OPTIONS, text } from '../options';

@@ -1,6 +1,7 @@
 import type { DashboardDescriptor, DashboardPanel } from '@/common/metrics/dashboard';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import { DEVICE_GROUP } from '@/common/monitoring/devices/device';
+import { DEVICE_METRIC_PREFIX } from '@/common/monitoring/devices/device-metric';
 import type { DeviceReading } from '@/common/monitoring/devices/device-reading';
 import { ALL_KEYS, type NodeDocument } from '@/common/protocol/node-document';
 import type { MeasuredCheck } from './advance-check';
@@ -69,7 +70,7 @@ function dashboardOf(
       help: '',
       kind: 'line',
       unit: null,
-      series: [{ metric: `snmp.${metric.name}`, labels: {}, name: '' }],
+      series: [{ metric: `${DEVICE_METRIC_PREFIX}${metric.name}`, labels: {}, name: '' }],
     }),
   );
   return { ...identityOf(definition), title, group: DEVICE_GROUP, panels, leftOut: [] };

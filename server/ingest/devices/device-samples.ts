@@ -1,4 +1,5 @@
 import { type SeriesDescription, seriesKey, type Unit } from '@/common/base/metric';
+import { DEVICE_METRIC_PREFIX } from '@/common/monitoring/devices/device-metric';
 import type { DeviceReading } from '@/common/monitoring/devices/device-reading';
 import { noVitals, type VitalValues } from '../vitals';
 import type { TrackedPort } from './device-memory';
@@ -41,7 +42,7 @@ export function deviceSamples(
   const add = (metric: Metric, labels: Record<string, string>, value: number | null) => {
     if (value === null) return;
     const series = {
-      metric: `snmp.${metric.name}`,
+      metric: `${DEVICE_METRIC_PREFIX}${metric.name}`,
       labels,
       path: ['snmp', ...Object.values(labels), metric.name].join('.'),
       unit: metric.unit,
@@ -67,7 +68,8 @@ export function deviceSamples(
 
 /** Profiles supply a node's key metrics by naming theirs accordingly. */
 export function deviceVitals(samples: readonly DeviceSample[]): VitalValues {
-  const named = (name: string) => samples.filter(({ series }) => series.metric === `snmp.${name}`);
+  const named = (name: string) =>
+    samples.filter(({ series }) => series.metric === `${DEVICE_METRIC_PREFIX}${name}`);
   const valuesOf = (name: string) => named(name).map(({ value }) => value);
   const [cpus, memory] = [valuesOf('cpu_percent'), valuesOf('memory_percent')];
   const [uptimeSeconds] = valuesOf(UPTIME.name);

@@ -1,7 +1,7 @@
 import type { ResultState } from '@/common/base/check-state';
 import { MINUTE_MS } from '@/common/base/duration';
 import { formatNumber } from '@/common/base/format';
-import { formatPortSpeed } from '@/common/monitoring/devices/device';
+import { formatPortSpeed } from '@/common/monitoring/devices/port-format';
 import type { ItemResult, MeasuredCheck } from './advance-check';
 import type { TrackedPort } from './device-memory';
 

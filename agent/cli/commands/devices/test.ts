@@ -1,8 +1,8 @@
 import { pollDevice } from '@/agent/monitoring/devices/poll-device';
 import { AppError } from '@/common/base/errors';
 import { formatValue } from '@/common/base/format';
-import { formatPortSpeed } from '@/common/monitoring/devices/device';
 import type { ProfileReading } from '@/common/monitoring/devices/device-reading';
+import { formatPortSpeed } from '@/common/monitoring/devices/port-format';
 import { deviceAddress } from '@/common/monitoring/devices/snmp-target';
 import { readSnmpCredentials, SNMP_OPTIONS } from '@/common/node/cli/snmp-options';
 import { defineCommand } from '../../define-command';

@@ -1,6 +1,7 @@
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { isDeviceMetric } from '@/common/monitoring/devices/device-metric';
 import { CustomChecks } from './_components/custom-checks';
 import { NewCheckForm } from './_components/new-check-form';
 import { Watches } from './_components/watches';
@@ -32,7 +33,7 @@ export default async function NewCheckPage({
         />
       )}
       <NewCheckForm
-        metrics={metrics}
+        metrics={metrics.filter((one) => !isDeviceMetric(one))}
         fromChart={fromChart}
         nodeId={typeof node === 'string' ? node : ''}
         labels={typeof cpu === 'string' ? { cpu } : {}}

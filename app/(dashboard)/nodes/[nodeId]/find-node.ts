@@ -1,5 +1,5 @@
 import 'server-only';
-import { notFound } from 'next/navigation';
+import { notFound, redirect } from 'next/navigation';
 import { cache } from 'react';
 import { isMissing } from '@/app/_lib/is-missing';
 import { serverApi } from '@/app/_lib/server-api';
@@ -9,6 +9,12 @@ import type { DeviceDetail } from '@/common/monitoring/devices/device';
 /** Loads the node in the URL, or responds with not found. */
 export async function findNode(nodeId: string): Promise<NodeDetail> {
   return (await lookUpNode(nodeId)) ?? notFound();
+}
+
+/** For a page that needs an agent. A device is redirected to its summary. */
+export async function findAgentNode(nodeId: string): Promise<NodeDetail> {
+  const node = await findNode(nodeId);
+  return node.deviceState === undefined ? node : redirect(`/nodes/${node.id}`);
 }
 
 /** Cached per request. */

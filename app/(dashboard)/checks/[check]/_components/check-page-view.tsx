@@ -41,7 +41,7 @@ interface CheckPageViewProps {
 
 /** A check's explanation, definition, status by node and history. */
 export function CheckPageView(props: CheckPageViewProps) {
-  const { detail, first, firstParams, historySize, mayRun } = props;
+  const { detail, first, firstParams, historySize } = props;
   const { check } = detail;
   const [params, setParams] = useQueryStates(checkPageParams, {
     history: 'push',
@@ -66,7 +66,8 @@ export function CheckPageView(props: CheckPageViewProps) {
   );
   const nodeId = params.node ?? (liveId || page.rows.find(({ applies }) => applies)?.nodeId);
   const chosenId = params.node ?? undefined;
-  const isDefined = detail.definitions.length > 0;
+  const isOfAgents = page.rows[0]?.deviceState === undefined;
+  const { hasThresholds, mayRun } = offersOf(props, isOfAgents);
   const startsOpen = useSearchParams().has('edit');
   const explained = page.rows.find((row) => row.nodeId === nodeId);
   const isPassive = detail.definitions.some(({ card }) => card.way === 'passive');
@@ -77,8 +78,7 @@ export function CheckPageView(props: CheckPageViewProps) {
         trail={[{ href: '/checks', label: 'Checks' }]}
         note={<Note detail={detail} page={page} />}
         actions={
-          isDefined &&
-          page.rows[0]?.deviceState === undefined && (
+          hasThresholds && (
             <EditThresholds check={check} nodeId={chosenId} startsOpen={startsOpen} />
           )
         }
@@ -97,8 +97,8 @@ export function CheckPageView(props: CheckPageViewProps) {
       <div className="grid items-start gap-5 xl:grid-cols-2">
         <CheckDefinitions detail={detail} />
         <div className="flex min-w-0 flex-col gap-5">
-          {isDefined && <CheckThresholds check={check} nodeId={chosenId} />}
-          <CheckParameters detail={detail} />
+          {hasThresholds && <CheckThresholds check={check} nodeId={chosenId} />}
+          {isOfAgents && <CheckParameters detail={detail} />}
           <AvailabilityCard
             availability={props.availability}
             note={params.node === null ? 'mean per node' : undefined}
@@ -124,6 +124,14 @@ export function CheckPageView(props: CheckPageViewProps) {
       />
     </>
   );
+}
+
+/** The checks of SNMP devices cannot be run or overridden. */
+function offersOf({ detail, mayRun }: CheckPageViewProps, isOfAgents: boolean) {
+  return {
+    hasThresholds: isOfAgents && detail.definitions.length > 0,
+    mayRun: isOfAgents && mayRun,
+  };
 }
 
 function Note({ detail, page }: { readonly detail: CheckDetail; readonly page: CheckPage }) {

@@ -11,12 +11,8 @@ import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatNumber, NOT_KNOWN } from '@/common/base/format';
-import {
-  type DeviceDetail,
-  formatBitRate,
-  formatPortSpeed,
-  type PortView,
-} from '@/common/monitoring/devices/device';
+import type { DeviceDetail, PortView } from '@/common/monitoring/devices/device';
+import { formatBitRate, formatPortSpeed } from '@/common/monitoring/devices/port-format';
 import { useDevice } from './use-device';
 
 const FILTERS = [
@@ -47,7 +43,7 @@ export function PortTable({ first }: { readonly first: DeviceDetail }): ReactEle
   if (ports.length === 0)
     return (
       <Card flush title="Ports">
-        <EmptyState title={system === null ? 'Waiting for the first poll' : 'No ports'}>
+        <EmptyState title={system === null ? 'Waiting for the first successful poll' : 'No ports'}>
           {system !== null && 'The device lists no interfaces in IF-MIB.'}
         </EmptyState>
       </Card>

@@ -1,6 +1,6 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { findNode } from '../find-node';
+import { findAgentNode } from '../find-node';
 import { NodeCluster } from './_components/node-cluster';
 import { NodeModules } from './_components/node-modules';
 
@@ -11,7 +11,7 @@ export const metadata = { title: 'Cluster' };
 export default async function NodeClusterPage({ params }: PageProps<'/nodes/[nodeId]/cluster'>) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/cluster`);
-  await findNode(nodeId);
+  await findAgentNode(nodeId);
   const api = await serverApi();
   const [first, events] = await Promise.all([
     api.membership.evidence({ nodeId }),

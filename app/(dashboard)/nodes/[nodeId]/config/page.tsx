@@ -1,6 +1,6 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { findNode } from '../find-node';
+import { findAgentNode } from '../find-node';
 import { ConfigView } from './_components/config-view';
 
 export const metadata = { title: 'Config' };
@@ -12,7 +12,7 @@ interface ConfigPageProps {
 export default async function ConfigPage({ params }: ConfigPageProps) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/config`);
-  const node = await findNode(nodeId);
+  const node = await findAgentNode(nodeId);
   const api = await serverApi();
   const first = await api.configuration.onNode({ nodeId });
   return <ConfigView node={node} first={first} />;

@@ -1,6 +1,6 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { findNode } from '../find-node';
+import { findAgentNode } from '../find-node';
 import { NodeContainers } from './_components/node-containers';
 
 export const metadata = { title: 'Containers' };
@@ -8,7 +8,7 @@ export const metadata = { title: 'Containers' };
 export default async function ContainersPage({ params }: { params: Promise<{ nodeId: string }> }) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/containers`);
-  await findNode(nodeId);
+  await findAgentNode(nodeId);
   const api = await serverApi();
   return <NodeContainers nodeId={nodeId} first={await api.collectors.list({ nodeId })} />;
 }

@@ -1,6 +1,6 @@
 import { MissingPermission } from '@/app/_components/missing-permission';
 import { requireUser } from '@/app/_lib/current-user';
-import { findNode } from '../find-node';
+import { findAgentNode } from '../find-node';
 import { NodeLogs } from './_components/node-logs';
 
 export const metadata = { title: 'Logs' };
@@ -12,7 +12,7 @@ export default async function NodeLogsPage({
   const { nodeId } = await params;
   const user = await requireUser(`/nodes/${nodeId}/logs`);
   const { role, grants } = user;
-  const node = await findNode(nodeId);
+  const node = await findAgentNode(nodeId);
   if (role === 'viewer' || !grants.includes('exec'))
     return <MissingPermission user={user} grant="exec" />;
   const { source = '', search = '', check = '' } = await searchParams;

@@ -1,6 +1,6 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { findNode } from '../find-node';
+import { findAgentNode } from '../find-node';
 import { NodeProcesses } from './_components/node-processes';
 
 export const metadata = { title: 'Processes' };
@@ -8,7 +8,7 @@ export const metadata = { title: 'Processes' };
 export default async function ProcessesPage({ params }: { params: Promise<{ nodeId: string }> }) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/processes`);
-  await findNode(nodeId);
+  await findAgentNode(nodeId);
   const api = await serverApi();
   return <NodeProcesses nodeId={nodeId} first={await api.collectors.list({ nodeId })} />;
 }

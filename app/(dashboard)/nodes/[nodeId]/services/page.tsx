@@ -1,6 +1,6 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { findNode } from '../find-node';
+import { findAgentNode } from '../find-node';
 import { NodeServices } from './_components/node-services';
 
 export const metadata = { title: 'Services' };
@@ -8,7 +8,7 @@ export const metadata = { title: 'Services' };
 export default async function ServicesPage({ params }: { params: Promise<{ nodeId: string }> }) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/services`);
-  await findNode(nodeId);
+  await findAgentNode(nodeId);
   const api = await serverApi();
   return <NodeServices nodeId={nodeId} first={await api.collectors.list({ nodeId })} />;
 }
