@@ -72,7 +72,7 @@ export class AlertDispatcher {
       .filter(({ severity, isFlapping }) => severity !== 'ok' || isFlapping);
     return new AlertDispatcher(deps, {
       engine: new AlertEngine({ settings, saved }),
-      feed: new ConditionFeed({ ...deps, known, listening, origin: source.url ?? '' }),
+      feed: new ConditionFeed({ ...deps, known, listening, origin: deps.source.url ?? '' }),
       parents,
       writer: new EffectsWriter(deps, saved.incidents),
     });
