@@ -98,10 +98,12 @@ export class ParentFeed {
 
   #requestProbes(keys: readonly string[]): void {
     const { clock, bus } = this.#deps;
-    const names = idsOf(keys, MONITOR_KEY_PREFIX);
-    if (names.length === 0 || clock.nowMs() < this.#requestDueMs) return;
+    if (keys.length === 0 || clock.nowMs() < this.#requestDueMs) return;
     this.#requestDueMs = clock.nowMs() + REQUEST_EVERY_MS;
-    for (const some of chunked(names, NAMES_PER_EVENT)) bus.publish({ kind: 'probe', names: some });
+    for (const names of chunked(idsOf(keys, MONITOR_KEY_PREFIX), NAMES_PER_EVENT))
+      bus.publish({ kind: 'probe', names });
+    for (const names of chunked(idsOf(keys, nodeKey('')), NAMES_PER_EVENT))
+      bus.publish({ kind: 'poll', names });
   }
 }
 

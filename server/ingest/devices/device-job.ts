@@ -17,6 +17,8 @@ export interface DeviceJobDeps {
 interface LastPoll {
   readonly startedMs: number;
   readonly revision: number;
+  /** Alerting waits for its next result. */
+  isAwaited?: boolean;
 }
 
 const ROUND_MS = 2_000;
@@ -47,6 +49,14 @@ export class DeviceJob {
   wake(): Promise<void> {
     this.#round = this.#round.then(() => this.#run());
     return this.#round;
+  }
+
+  /** Polls these devices again soon, whatever their interval. Other IDs are ignored. */
+  expedite(nodeIds: readonly string[]): void {
+    for (const nodeId of nodeIds) {
+      const last = this.#last.get(nodeId);
+      if (last !== undefined) last.isAwaited = true;
+    }
   }
 
   async stop(): Promise<void> {
@@ -84,8 +94,8 @@ export class DeviceJob {
   #dueMs({ nodeId, revision, failures, settings }: ScheduledDevice): number {
     const last = this.#last.get(nodeId);
     if (last?.revision !== revision) return Number.MIN_SAFE_INTEGER;
-    const isUnconfirmed = failures > 0 && failures < FAILURES_TO_CONFIRM;
-    const waitMs = Math.min(settings.intervalSeconds * 1_000, isUnconfirmed ? RETRY_MS : Infinity);
+    const isUrgent = last.isAwaited || (failures > 0 && failures < FAILURES_TO_CONFIRM);
+    const waitMs = Math.min(settings.intervalSeconds * 1_000, isUrgent ? RETRY_MS : Infinity);
     return last.startedMs + waitMs - ROUND_MS / 2;
   }
 

@@ -49,6 +49,14 @@ export function openDevicesModule(deps: DevicesModuleDeps): DeviceService {
     },
   });
   void job.wake();
-  deps.lifecycle.onStop(() => job.stop());
+  const stop = new AbortController();
+  void (async () => {
+    for await (const events of deps.bus.follow(['poll'], stop.signal))
+      job.expedite(events.flatMap(({ names }) => names));
+  })();
+  deps.lifecycle.onStop(() => {
+    stop.abort();
+    return job.stop();
+  });
   return new DeviceService({ ...deps, credentials, poller, wake: () => job.wake() });
 }

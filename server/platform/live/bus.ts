@@ -17,8 +17,9 @@ export type LiveEvent =
   | { readonly kind: 'checks'; readonly nodeId: string }
   /** A node's rule status or events. */
   | { readonly kind: 'rules'; readonly nodeId: string }
-  /** Alerting needs a new result of these monitors. */
+  /** Alerting needs a new result of these monitors, or of the devices with these node IDs. */
   | { readonly kind: 'probe'; readonly names: readonly string[] }
+  | { readonly kind: 'poll'; readonly names: readonly string[] }
   /** The kill switch or waivers changed. */
   | { readonly kind: 'enforcement' }
   /** A request for an agent that is connected to another server. */
@@ -147,7 +148,7 @@ function keyOf(event: LiveEvent): string {
   if (event.kind === 'enrolment') return `${event.nodeId} ${event.tokenId} ${event.what}`;
   if (event.kind === 'question') return event.id;
   if (event.kind === 'alerts') return `${event.what} ${event.id}`;
-  if (event.kind === 'probe') return event.names.join();
+  if ('names' in event) return event.names.join();
   if (event.kind === 'packs') return event.scope;
   if (event.kind === 'answer') return `${event.id} ${event.isTaken}`;
   if (event.kind !== 'access') return event.nodeId;

@@ -23,6 +23,7 @@ async function pollsOf(failures: Record<string, number>, seconds: number, isHeld
     },
   });
   for (let second = 0; second <= seconds; second++) {
+    job.expedite(['awaited', 'unknown']);
     await job.wake();
     await clock.advance(1_000);
   }
@@ -39,6 +40,11 @@ test('silent devices do not delay the others', async () => {
 test('only a first failure is retried early', async () => {
   const count = await pollsOf({ unconfirmed: 1, confirmed: 2 }, 20);
   expect([count('unconfirmed'), count('confirmed')]).toEqual([2, 1]);
+});
+
+test('a device that alerting waits for is polled every 15 seconds', async () => {
+  const count = await pollsOf({ awaited: 0, other: 0 }, 35);
+  expect([count('awaited'), count('other')]).toEqual([3, 1]);
 });
 
 test('a server without the claim polls nothing', async () => {
