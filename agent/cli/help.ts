@@ -22,6 +22,8 @@ export async function printHelp(out: HelpOutput, topic: string, hasServer: boole
   for (const command of await loadCommands()) {
     if (command.path.startsWith(`${topic} `)) out.line(`  ${describe(command, out)}`);
   }
+  if (hasServer && topic === 'patch')
+    out.line(`  ${row(out, 'patch run …', 'Patch the fleet. See "opsbro server patch --help".')}`);
   if (hasServer && topic === 'packs') {
     out.line(`  ${row(out, 'packs push …', 'Deploy packs. See "opsbro server packs --help".')}`);
   }

@@ -27,12 +27,14 @@ export class Patching {
     this.#deps = deps;
     this.#parts = parts;
     this.#store = new TurnStore(deps.config.dataDirectory, deps.log.part('patching'));
+    // Revoking the permission ends a drain, because the server can no longer do so.
+    if (this.#store.turn?.isDraining && !deps.config.updates.allow.includes('install'))
+      this.#store.clear();
   }
 
-  /** Groups that only gossip carries. Revoking the permission ends a drain. */
+  /** Groups that only gossip carries. */
   gossipGroups(): readonly string[] {
-    const isAllowed = this.#deps.config.updates.allow.includes('install');
-    return isAllowed && this.#store.turn?.isDraining ? [DRAINING_GROUP] : [];
+    return this.#store.turn?.isDraining ? [DRAINING_GROUP] : [];
   }
 
   async status(verify?: readonly string[]): Promise<PatchStatus> {

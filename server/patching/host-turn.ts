@@ -61,6 +61,10 @@ export class TurnPhaseRunner {
   /** @returns the changes to store */
   async advance(context: TurnContext): Promise<HostChange> {
     const { run, host } = context;
+    const isOver = run.untilMs !== null && this.#deps.clock.wallMs() >= run.untilMs;
+    // A host that is still in service steps back, and downloads again if the run continues.
+    if (!host.isOut && host.state !== 'releasing' && (run.state !== 'running' || isOver))
+      return { state: 'waiting', attempt: host.attempt + 1 };
     const phases: Record<TurnPhase | 'releasing', (step: Step) => Promise<HostChange>> = {
       downloading: (step) => this.#download(step),
       'checking-roles': (step) => this.#checkRoles(step),
@@ -76,6 +80,9 @@ export class TurnPhaseRunner {
       const status = await this.#deps.hosts.status(host.nodeId, verify);
       if (host.bootId !== '' && host.bootId !== status.bootId)
         return { bootId: status.bootId, needsReboot: false, wasRebooted: true };
+      const { install, upgrade } = status.refusals;
+      const refusal = run.plan.updates.kind === 'agent' ? upgrade : install;
+      if (refusal !== '') throw new AppError('FORBIDDEN', refusal);
       return await phases[host.state as TurnPhase]({ ...context, status });
     } catch (error) {
       if (!AppError.is(error)) throw error;
@@ -116,8 +123,6 @@ export class TurnPhaseRunner {
 
   async #checkRoles(step: Step): Promise<HostChange> {
     const { run, host, roles, out, hold, status } = step;
-    const isOver = run.untilMs !== null && this.#deps.clock.wallMs() >= run.untilMs;
-    if (!host.isOut && (run.state !== 'running' || isOver)) return { state: 'waiting' };
     if (hold !== undefined || status.pause !== '') return this.#paused(step);
     const own = host.isOut ? host.roles : roles.rolesOf(host.nodeId);
     if (run.plan.updates.kind === 'agent') return { state: 'draining', isOut: true, roles: own };
@@ -285,10 +290,11 @@ export class TurnPhaseRunner {
     return this.#deps.hosts.perform({ id: host.nodeId, name: host.name }, task, by);
   }
 
-  /** A pause does not count towards the timeout. */
-  #paused({ hold, status }: Step): HostChange {
+  /** A pause of the fleet has no timeout. One of a single host would stall the run unnoticed. */
+  #paused(step: Step): HostChange {
+    if (step.hold === undefined) return this.#wait(step, `On this host, ${step.status.pause}.`);
     this.#waitingMs = this.#deps.clock.nowMs();
-    return { reason: `${hold ?? `On this host, ${status.pause}`}.` };
+    return { reason: `${step.hold}.` };
   }
 
   #wait({ run }: TurnContext, reason: string): HostChange {

@@ -81,7 +81,7 @@ export class PatchDriver {
         saveRun(sql, { ...run, state: 'done', reason, changedMs: nowMs }),
       );
     }
-    const isBlocked = runs.some(({ scheduleId }) => scheduleId === id);
+    const isBlocked = runs.some(({ scheduleId, state }) => scheduleId === id && state !== 'cancelled' && state !== 'done');
     if (span.startMs > nowMs || isBlocked || clock.nowMs() - this.#startedMs < RECONNECT_MS) return;
     const [preview, error] = await this.#plan(schedule);
     await this.#change(id, async (sql, current) => {

@@ -131,6 +131,28 @@ describe('a run', () => {
     },
   );
 
+  test.each([
+    [{ pause: 'changes are paused' }, 'On this host, changes are paused. Gave up after 10 min.'],
+    [{ refusal: 'Not allowed.' }, 'Not allowed.'],
+  ])('stops instead of stalling at a host that changes to %j', async (change, reason) => {
+    await open();
+    const id = await fleet.start();
+    Object.assign(fleet.nodes.a, change);
+    await fleet.until(id, 'stopped');
+    expect(await reasonOf(id, 'a')).toBe(reason);
+    expect(fleet.steps).toEqual([]);
+  });
+
+  test('leaves a host in service if it is cancelled during the download', async () => {
+    await open();
+    const id = await fleet.start();
+    await fleet.until(id, 'a downloading');
+    await fleet.service.cancel(id, fleet.by);
+    await fleet.look(5);
+    expect(await fleet.states(id)).toEqual(['a skipped', 'b skipped', 'c skipped']);
+    expect(fleet.balancer.drainedMax).toBe(0);
+  });
+
   test('finishes the turn of a drained host after it is cancelled', async () => {
     await open();
     const id = await fleet.start();
