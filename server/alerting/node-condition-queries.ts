@@ -122,6 +122,8 @@ export function nodeCondition(node: WatchedNode, nowMs: number): Condition {
     sinceMs: severity === 'ok' ? nowMs : (node.lastReportMs ?? nowMs),
     text: isDevice ? DEVICE_STATE_TEXTS[state] + reason : WORDS[state],
     isFlapping: false,
+    // Its problem is often one of credentials or polling, which must not extend another incident.
+    ...(isDevice && { causes: [`device:${node.id}`] }),
   };
 }
 

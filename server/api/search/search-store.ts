@@ -3,7 +3,7 @@ import type { DocumentKind } from '@/common/protocol/node-document';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Database } from '@/server/db/database';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
-import { statusColumns } from '@/server/fleet/nodes/status-sql';
+import { HAS_AGENT, statusColumns } from '@/server/fleet/nodes/status-sql';
 
 /** The search terms and the candidate limit per kind. */
 export interface Wanted {
@@ -20,7 +20,8 @@ export function createSearchStore(database: Database) {
     async nodes(wanted: Wanted): Promise<SearchHit[]> {
       const { rows } = await database.query<NodeFound>(
         `SELECT id, name, hostname, ${statusColumns('"Node"')} FROM "Node"
-         WHERE lower(name || ' ' || hostname) LIKE ALL ($1::text[])
+         WHERE lower(name || ' ' || hostname || CASE WHEN ${HAS_AGENT} THEN '' ELSE ' ' || addresses[1] END)
+           LIKE ALL ($1::text[])
          ORDER BY strpos(lower(name), $2) = 0, length(name), lower(name), id LIMIT $3`,
         parametersOf(wanted),
       );

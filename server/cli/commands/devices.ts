@@ -10,7 +10,6 @@ import { duration, repeated, SERVER_OPTIONS, text } from '../options';
 const device = z.string().describe('Device name or ID.');
 
 const STATUSES: Readonly<Partial<Record<DeviceRow['state'], string>>> = {
-  live: 'up',
   unreporting: 'error',
   stale: 'unknown',
 };

@@ -15,7 +15,9 @@ import {
 import { parseDeviceAddress, type SnmpCredentials } from '@/common/monitoring/devices/snmp-target';
 import { nodeIdOf } from '@/common/node/node-id';
 import { findProbingNodes } from '@/server/alerting/monitors/probing-node-queries';
+import { findNodesNamed } from '@/server/alerting/node-condition-queries';
 import type { Database, Sql } from '@/server/db/database';
+import { findTargets } from '@/server/fleet/exec/target-queries';
 import type { DocumentStore } from '@/server/fleet/nodes/document-store';
 import { saveMemberOf } from '@/server/fleet/nodes/node-group-store';
 import type { Actor } from '@/server/platform/actor';
@@ -166,8 +168,12 @@ export class DeviceService {
     const others = await listDevices(sql);
     if (others.length >= DEVICES_MAX)
       throw new AppError('CONFLICT', `The limit of ${DEVICES_MAX} devices is reached.`);
-    if (others.some((other) => other.name.toLowerCase() === name.toLowerCase()))
-      throw new AppError('CONFLICT', `A device named ${name} already exists. Choose another name.`);
+    const namesakes = await findNodesNamed(sql, [name.toLowerCase()]);
+    if (namesakes.some((other) => other.name.toLowerCase() === name.toLowerCase()))
+      throw new AppError(
+        'CONFLICT',
+        `A node or device named ${name} already exists. Choose another name.`,
+      );
     const atMs = this.#deps.clock.wallMs();
     await addDevice(sql, { ...device, groups: [...new Set(groups)].sort(), now: new Date(atMs) });
     const memberships = [{ group: DEVICE_GROUP, source: 'detected', detector: '', sinceMs: atMs }];
@@ -180,6 +186,12 @@ export class DeviceService {
   }
 
   async #requirePollingNodes({ nodes, group }: DeviceSettings): Promise<void> {
+    if (
+      nodes.length === 0 &&
+      group !== '' &&
+      (await findTargets(this.#deps.database, group)).length === 0
+    )
+      throw new AppError('INVALID', `No node with an agent is in the polling group ${group}.`);
     if (nodes.length === 0) return;
     if (group !== '') throw new AppError('INVALID', 'Choose polling nodes or a group, not both.');
     const found = await findProbingNodes(

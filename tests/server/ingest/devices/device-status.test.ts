@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { causesOf } from '@/common/alerting/engine/cause';
 import { titleOf } from '@/common/alerting/engine/title';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import { deviceSettings } from '@/common/monitoring/devices/device';
@@ -54,4 +55,11 @@ test.each([
   expect(await markStale(database, cutoff, new Date(NOW_MS))).toEqual([]);
   if (title)
     expect(titleOf([{ condition, severity, isFlapping: false }], 'now')).toBe(`sw ${title}`);
+});
+
+test("a device does not share the incident of its zone's nodes", async () => {
+  const [node] = await findNodes(database, ['d']);
+  const causes = (one: typeof node) => causesOf(nodeCondition(one, NOW_MS), null);
+  expect(causes(node)).toEqual(['device:d']);
+  expect(causes({ ...node, deviceState: undefined })).toEqual(['node:default']);
 });
