@@ -1,7 +1,7 @@
 'use client';
 import type { ComponentProps, ReactElement } from 'react';
 import { CheckField } from '@/app/_components/ui/check-field';
-import { Disclosure } from '@/app/_components/ui/disclosure';
+import { FormSection } from '@/app/_components/ui/form-section';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
@@ -58,7 +58,11 @@ export function DeviceFields({
         />
       )}
       {form.hasCredentials && <CredentialFields {...props} />}
-      <Disclosure summary="Polling" note={`every ${form.intervalSeconds} s`} open={hasPollingError}>
+      <FormSection
+        summary="Polling"
+        note={`every ${form.intervalSeconds} s`}
+        hasError={hasPollingError}
+      >
         <div className={COLUMNS}>
           <Field
             {...props}
@@ -75,7 +79,7 @@ export function DeviceFields({
             hint="A polling node receives the credentials."
           />
         </div>
-      </Disclosure>
+      </FormSection>
     </>
   );
 }
