@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { LocalClient } from '@/agent/api/local/local-client';
+import { AppError } from '@/common/base/errors';
 import type { CommandTools, CommonOptions } from './define-command';
 import { joinText } from './format/join-text';
 import { openConfig } from './open-config';
@@ -36,7 +37,11 @@ export async function editList(
   const changed = change === 'add' ? `added ${word} to` : `removed ${word} from`;
   const unchanged = `${word} is ${change === 'add' ? 'already' : 'not'} in`;
   out.line(`${file.path}: ${isNew ? changed : unchanged} ${key}.`);
-  const client = await runningAgent(given);
+  const client = await runningAgent(given).catch((cause: unknown) => {
+    if (!AppError.is(cause)) throw cause;
+    const message = `The change is saved but not applied, so run this command again. ${cause.message}`;
+    throw new AppError(cause.code, message, { cause });
+  });
   if (client === undefined)
     out.line('The agent is not running. The change applies at its next start.');
   else if (key === 'groups') {

@@ -125,7 +125,7 @@ function notConnected({ name, lastReportMs }: Offline, nowMs: number): AppError 
   }
   return new AppError(
     'UNREACHABLE',
-    `${name} is reporting but not accepting requests. It is still connecting, or its agent must be updated.`,
+    `${name} is not connected: its agent is restarting, has just stopped, or is too old for requests.`,
   );
 }
 

@@ -170,7 +170,7 @@ describe('agents queried for their membership view', () => {
     const { views, disagreements, silent } = await meanwhile(service().partition('lan'));
     expect(views.map(({ problem }) => problem)).toEqual([
       '',
-      expect.stringContaining('web-2 is reporting but not accepting requests'),
+      expect.stringContaining('web-2 is not connected: its agent is restarting'),
     ]);
     expect([disagreements, silent]).toEqual([[], [{ id: idOf('db'), name: 'db' }]]);
   });
