@@ -80,7 +80,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, CommandGroup>> = {
   },
   patch: {
     summary: 'List and install updates. On the server, also start patch runs.',
-    examples: ['patch list --json', 'patch run web --security'],
+    examples: ['patch list --json', 'patch apply --security'],
+    isMinor: true,
   },
   raft: {
     summary: 'Manage leader election and locks.',

@@ -32,13 +32,14 @@ export interface ApplyOptions {
   readonly lockWaitMs: number;
 }
 
-const LOCK_RETRY_MS = 2_000;
+const LOCK_RETRY_MS = 10_000;
 
 /** Updates this host's packages. Expected failures are a result, with what did change. */
 export async function applyUpdates(options: ApplyOptions, deps: ApplyDeps): Promise<UpdateResult> {
+  const update = new Update(options, deps);
   let result: Omit<UpdateResult, 'rebootReasons'>;
   try {
-    result = await new Update(options, deps).apply();
+    result = await update.apply();
   } catch (error) {
     if (!AppError.is(error)) throw error;
     result = { outcome: 'failed', message: error.message, packages: [] };
@@ -54,11 +55,14 @@ export async function applyUpdates(options: ApplyOptions, deps: ApplyDeps): Prom
     outcome: result.outcome,
     message: clipped(result.message, PATCH_LIMITS.messageLength),
     packages: result.packages.slice(0, PATCH_LIMITS.listed),
+    ...(update.absent.length > 0 && { absent: update.absent }),
     rebootReasons: rebootReasons.slice(0, 20).map((reason) => clipped(reason, 200)),
   };
 }
 
 class Update {
+  /** Named packages that are not installed. */
+  absent: string[] = [];
   readonly #options: ApplyOptions;
   readonly #deps: ApplyDeps;
   readonly #query: Query = (...words) => this.#run(words, false);
@@ -125,6 +129,7 @@ class Update {
     const held = (await this.#deps.manager.held(this.#query)).filter(isSelected);
     const absent =
       updates.kind === 'packages' ? updates.packages.filter((name) => !installed.has(name)) : [];
+    this.absent = absent;
     return [
       held.length === 0 ? '' : ` Held: ${listed(held)}.`,
       absent.length === 0 ? '' : ` Not installed: ${listed(absent)}.`,
@@ -141,7 +146,7 @@ class Update {
     for (let waitedMs = 0; ; waitedMs += LOCK_RETRY_MS) {
       const end = await this.#deps.run(words, isShown);
       if (end.isOk || !isLocked(end.output) || waitedMs >= this.#options.lockWaitMs) return end;
-      await this.#deps.sleep(LOCK_RETRY_MS);
+      await this.#deps.sleep(Math.min(LOCK_RETRY_MS, this.#options.lockWaitMs - waitedMs));
     }
   }
 }

@@ -69,7 +69,9 @@ export function regressions(
       (lastResultMs ?? 0) < freshMs,
   );
   return [
-    ...worse.filter((signal) => isItem(signal) || !withItems.has(signal.name)),
+    ...worse
+      .filter((signal) => isItem(signal) || !withItems.has(signal.name))
+      .sort((one, other) => rankOf(one.state) - rankOf(other.state)),
     ...ended.map(({ id }) => ({ name: id, text: `${id} no longer applies to this host` })),
     ...outdated.map(({ id }) => ({ name: id, text: `${id} has no new result` })),
   ]

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { environmentVariables } from '@/agent/platform/env';
 import { spawnFailure } from '@/agent/platform/spawn-failure';
+import type { Clock } from '@/common/base/clock';
+import { repeat } from '@/common/base/repeat';
 import type { ProgramEnd } from './apply-updates';
 
 const POLL_MS = 250;
@@ -20,6 +22,7 @@ const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 export async function runToEnd(
   [program = '', ...words]: readonly string[],
   show: (text: string) => void,
+  clock: Clock,
 ): Promise<ProgramEnd> {
   const directory = mkdtempSync(join(existsSync('/run') ? '/run' : tmpdir(), 'opsbro-update-'));
   const file = openSync(join(directory, 'output'), 'a+', 0o600);
@@ -35,7 +38,11 @@ export async function runToEnd(
       if (text !== '') show(text);
     }
   };
-  const timer = setInterval(read, POLL_MS);
+  const stopReading = repeat(async () => read(), {
+    clock,
+    pauseMs: POLL_MS,
+    onError: () => undefined,
+  });
   try {
     const variables = { HOME: '/root', ...environmentVariables(), PATH, LC_ALL: 'C.UTF-8' };
     const env = { ...variables, LANGUAGE: '', NODE_OPTIONS: '' } as unknown as NodeJS.ProcessEnv;
@@ -46,7 +53,7 @@ export async function runToEnd(
   } catch (error) {
     return { isOk: false, output: spawnFailure(program, error) };
   } finally {
-    clearInterval(timer);
+    await stopReading();
     closeSync(file);
   }
 }

@@ -25,7 +25,7 @@ export async function syncGenerators(
   if (affected.length === 0 || member === undefined) return '';
   const isUp = member.state === 'alive' || member.state === 'suspect';
   const isListed = isUp && !member.metadata.groups.includes(DRAINING_GROUP);
-  if (isListed === isDraining) return 'gossip has not delivered the change';
+  if (isListed === isDraining) return 'it expects the change by gossip';
   // A run in progress may have read the earlier member list.
   await generators.settled();
   for (const { id } of affected) {

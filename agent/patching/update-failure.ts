@@ -18,7 +18,7 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /\/dev\/tty|end of file on stdin|EOF on stdin/i,
-    'A package asked a question. Install it interactively on the host.',
+    'A package asked a question. Finish it with "dpkg --configure -a" on the host.',
   ],
   [
     /Failed to (?:fetch|download)|index files failed|not signed|does not have a Release file|changed its '\w+' value/i,
@@ -26,7 +26,7 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /script subprocess returned error|scriptlet failed/i,
-    'A package script failed. If it asks for input, install the package interactively on the host.',
+    'A package script failed or asked for input. Finish the installation on the host, then retry.',
   ],
 ];
 
@@ -38,7 +38,9 @@ export function isLocked(output: string): boolean {
 export function failureText(output: string): string {
   const cause = CAUSES.find(([pattern]) => pattern.test(output))?.[1];
   const lines = output.split('\n').map((line) => line.trim());
-  const error = lines.find((line) => /^(?:E:|dpkg: error|error:)/i.test(line));
+  const at = lines.findIndex((line) => /^(?:E:|dpkg: error|error:)/i.test(line));
+  // After a colon, the cause is on the next line.
+  const error = lines[at]?.endsWith(':') ? `${lines[at]} ${lines[at + 1] ?? ''}` : lines[at];
   const detail = (error ?? lines.findLast(Boolean) ?? '').slice(0, 400);
   return `${cause ?? 'The package manager failed.'} ${detail}`.trim();
 }

@@ -80,6 +80,8 @@ export const updateResult = z.object({
   outcome: z.enum(['updated', 'current', 'downloaded', 'failed']),
   message: machineText(PATCH_LIMITS.messageLength),
   packages: z.array(packageChange).max(PATCH_LIMITS.listed),
+  /** Named packages that are not installed. */
+  absent: z.array(packageName).max(PATCH_LIMITS.packages).exactOptional(),
   /** Why the host needs a reboot. */
   rebootReasons: z.array(machineText(200)).max(20),
 });

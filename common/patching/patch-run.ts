@@ -3,11 +3,7 @@ import { formatDuration, HOUR_MS, MINUTE_MS } from '@/common/base/duration';
 import { machineText } from '@/common/base/text';
 import { buildVersion } from '@/common/fleet/agent-build';
 import { targetExpression } from '@/common/fleet/exec-view';
-import {
-  ignoredNames,
-  type PackageChange,
-  updateSelection,
-} from '@/common/fleet/patch';
+import { ignoredNames, type PackageChange, updateSelection } from '@/common/fleet/patch';
 import { timeWindow } from '@/common/packs/rollout-policy';
 
 export const REBOOT_POLICIES = ['if-needed', 'always', 'never'] as const;
@@ -99,6 +95,8 @@ export interface PatchHost {
   readonly roles: readonly string[];
   readonly attempt: number;
   readonly packages: readonly PackageChange[];
+  /** Named packages that it does not have. Unset until it has looked. */
+  readonly absent?: readonly string[];
   readonly needsReboot: boolean;
   readonly wasRebooted: boolean;
   /** The boot in which the updates were installed. */
@@ -163,6 +161,8 @@ export interface PatchPreview {
   /** Roles with one member. Each must be in the plan's `downtimeRoles`. */
   readonly singleRoles: readonly string[];
   readonly warnings: readonly string[];
+  /** The start of the first window; null without one. */
+  readonly nextMs: number | null;
 }
 
 /** `security updates`, `openssl, nginx`, `agent 0.2.1` */

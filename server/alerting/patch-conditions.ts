@@ -1,4 +1,5 @@
 import type { Condition } from '@/common/alerting/alert';
+import { clipped } from '@/common/base/text';
 import type { PatchRun } from '@/common/patching/patch-run';
 import type { Sql } from '@/server/db/database';
 import {
@@ -10,8 +11,8 @@ import {
 import { aboutNoNode } from './external-condition-queries';
 
 const KEY = 'external:patch-run-';
-const OUTPUT_LINES = 8;
-const OUTPUT_LENGTH_MAX = 600;
+const OUTPUT_LINES = 6;
+const LINE_LENGTH_MAX = 160;
 
 /**
  * One condition for each run that needs an operator, or has just stopped needing one. It names no
@@ -24,7 +25,8 @@ export async function findPatchConditions(
   known: ReadonlyMap<string, Condition> = new Map(),
 ): Promise<Condition[]> {
   const open = await findOpenRuns(sql);
-  const failed = open.length === 0 ? [] : (await findUnfinishedHosts(sql)).filter(isFailed);
+  const hosts = open.length === 0 ? [] : await findUnfinishedHosts(sql);
+  const failed = hosts.filter(isFailed);
   const subjectOf = ({ id, changedMs }: PatchRun) => ({
     ...aboutNoNode(`${KEY}${id}`, `patch.run-${id}`),
     ...(origin !== '' && { link: `${origin}/updates/${id}` }),
@@ -44,8 +46,7 @@ export async function findPatchConditions(
     const isOver = key.startsWith(KEY) && !conditions.some((one) => one.key === key);
     const run = isOver ? await findRun(sql, Number(key.slice(KEY.length))) : undefined;
     if (run === undefined) continue;
-    const text = `An operator ${run.state === 'cancelled' ? 'cancelled' : 'resumed'} patch run ${run.id}.`;
-    conditions.push({ ...subjectOf(run), severity: 'ok', text });
+    conditions.push({ ...subjectOf(run), severity: 'ok', text: endText(run, hosts) });
   }
   return conditions;
 }
@@ -54,11 +55,25 @@ function isFailed({ state }: HostOfRun): boolean {
   return state === 'failed';
 }
 
+/** The first sentence becomes the title. */
 function failureText({ runId, name, reason, isOut, output }: HostOfRun): string {
-  const end = output.trim().split('\n').slice(-OUTPUT_LINES).join('\n').slice(-OUTPUT_LENGTH_MAX);
+  const lines = [...new Set(output.trim().split('\n'))].filter(Boolean).slice(-OUTPUT_LINES);
+  const state = isOut
+    ? 'is out of service and keeps its turn until you retry or release it'
+    : 'was not changed';
   return [
-    `Patch run ${runId} stopped at ${name}: ${reason}`,
-    isOut ? `${name} keeps its turn until you retry or release it.` : `${name} was not changed.`,
-    ...(end === '' ? [] : ['Output:', end]),
+    `Patch run ${runId} stopped at ${name}. ${reason}`,
+    `${name} ${state}.`,
+    ...(lines.length === 0
+      ? []
+      : ['Output:', ...lines.map((line) => clipped(line, LINE_LENGTH_MAX))]),
   ].join('\n');
+}
+
+function endText({ id, state }: PatchRun, hosts: readonly HostOfRun[]): string {
+  const retried = hosts.find(({ runId, isOut, attempt }) => runId === id && isOut && attempt > 1);
+  if (retried) return `An operator is retrying ${retried.name}, which is not verified yet.`;
+  return state === 'cancelled'
+    ? `Patch run ${id} is cancelled, and no failed host remains.`
+    : `An operator continued patch run ${id}.`;
 }

@@ -95,8 +95,12 @@ export class TurnPhaseRunner {
     if (state === 'releasing')
       return RETRIED.includes(code) ? { reason: message } : { state: 'released', reason: message };
     if (!RETRIED.includes(code)) return { state: 'failed', reason: message };
-    const isDown = state === 'rebooting' && code === 'UNREACHABLE';
-    return this.#wait(context, isDown ? 'The host has not come back from its reboot.' : message);
+    if (state !== 'rebooting' || code !== 'UNREACHABLE') return this.#wait(context, message);
+    return this.#wait(
+      context,
+      'The host has not come back from its reboot.',
+      'Waiting for the host to restart.',
+    );
   }
 
   async #download(step: Step): Promise<HostChange> {
@@ -193,14 +197,20 @@ export class TurnPhaseRunner {
       await this.#perform(step, { do: 'reboot', job, bootId: host.bootId });
     }
     const output = status.turn?.job?.id === job ? status.turn.job.output.trim().slice(-300) : '';
-    return this.#wait(step, `The host has not rebooted yet. ${output}`.trim());
+    return this.#wait(
+      step,
+      `The host has not rebooted. ${output}`.trim(),
+      'Waiting for the host to restart.',
+    );
   }
 
   #verify(step: Step): HostChange {
     const { run, status } = step;
     if (status.turn?.id !== turnId(step))
       return { state: 'failed', reason: 'The host was returned to service during its turn.' };
-    const { problems, healthyMs } = status.health ?? { problems: ['no results yet'], healthyMs: 0 };
+    if (status.health === null)
+      return this.#wait(step, 'Its checks did not finish.', 'Running its checks.');
+    const { problems, healthyMs } = status.health;
     if (problems.length > 0)
       return this.#wait(step, `Not healthy: ${problems.slice(0, 3).join('; ')}`);
     if (healthyMs >= run.plan.holdMs) return { state: 'returning' };
@@ -251,8 +261,7 @@ export class TurnPhaseRunner {
     if (result === null) {
       const { installTimeoutMs } = run.plan;
       this.#waitingMs = this.#deps.clock.nowMs();
-      if (this.#elapsedMs(this.#startedMs) < installTimeoutMs)
-        return { output, reason: '' };
+      if (this.#elapsedMs(this.#startedMs) < installTimeoutMs) return { output, reason: '' };
       const reason = `The update is still running after ${formatDuration(installTimeoutMs)}. It was not interrupted.`;
       return { state: 'failed', reason, output };
     }
@@ -261,7 +270,8 @@ export class TurnPhaseRunner {
       ...host.packages.filter(({ name }) => !changed.some((one) => one.name === name)),
       ...changed,
     ];
-    if (result.outcome !== 'failed') return { packages, output, ...(await onSuccess(result)) };
+    if (result.outcome !== 'failed')
+      return { packages, output, absent: result.absent ?? [], ...(await onSuccess(result)) };
     const needsReboot = host.needsReboot || result.rebootReasons.length > 0;
     return { state: 'failed', reason: result.message, packages, output, needsReboot };
   }
@@ -297,9 +307,10 @@ export class TurnPhaseRunner {
     return { reason: `${step.hold}.` };
   }
 
-  #wait({ run }: TurnContext, reason: string): HostChange {
+  /** @param progress shown instead of the reason until the timeout */
+  #wait({ run }: TurnContext, reason: string, progress = reason): HostChange {
     const { timeoutMs } = run.plan;
-    if (this.#elapsedMs(this.#waitingMs) < timeoutMs) return { reason };
+    if (this.#elapsedMs(this.#waitingMs) < timeoutMs) return { reason: progress };
     return {
       state: 'failed',
       reason: `${reason.replace(/\.?$/, '.')} Gave up after ${formatDuration(timeoutMs)}.`,

@@ -2,7 +2,12 @@ import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { admit, holdsTurn } from '@/common/patching/patch-order';
-import { isInTurn, type PatchPreview, type PatchRun } from '@/common/patching/patch-run';
+import {
+  isInTurn,
+  type PatchHostRow,
+  type PatchPreview,
+  type PatchRun,
+} from '@/common/patching/patch-run';
 import type { Database, Sql } from '@/server/db/database';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Claim } from '@/server/platform/jobs/claims';
@@ -81,7 +86,9 @@ export class PatchDriver {
         saveRun(sql, { ...run, state: 'done', reason, changedMs: nowMs }),
       );
     }
-    const isBlocked = runs.some(({ scheduleId, state }) => scheduleId === id && state !== 'cancelled' && state !== 'done');
+    const isBlocked = runs.some(
+      ({ scheduleId, state }) => scheduleId === id && state !== 'cancelled' && state !== 'done',
+    );
     if (span.startMs > nowMs || isBlocked || clock.nowMs() - this.#startedMs < RECONNECT_MS) return;
     const [preview, error] = await this.#plan(schedule);
     await this.#change(id, async (sql, current) => {
@@ -121,7 +128,7 @@ export class PatchDriver {
       return [preview, emptyRunText(preview)];
     } catch (error) {
       if (!AppError.is(error)) throw error;
-      return [{ hosts: [], singleRoles: [], warnings: [] }, error.message];
+      return [{ hosts: [], singleRoles: [], warnings: [], nextMs: null }, error.message];
     }
   }
 
@@ -132,7 +139,7 @@ export class PatchDriver {
       await skipWaitingHosts(sql, run.id, { reason: 'The window closed.', sinceMs: nowMs });
     const hosts = await listHosts(sql, run.id);
     if (!hosts.some(({ state }) => state === 'waiting' || isInTurn(state))) {
-      await saveRun(sql, { ...run, state: 'done', reason: '', changedMs: nowMs });
+      await saveRun(sql, { ...run, state: 'done', reason: absentText(hosts), changedMs: nowMs });
       return this.#record(sql, run, 'patch.finish', {
         updated: hosts.filter(({ state }) => state === 'updated').length,
       });
@@ -228,4 +235,11 @@ export class PatchDriver {
     const target = { target: `patch-run:${id}`, targetName: `Patch run ${id}` };
     await this.#deps.audit.record(sql, { by: 'server', action, ...target, after });
   }
+}
+
+/** A package that no host has is probably mistyped, so the run must not look successful. */
+function absentText(hosts: readonly PatchHostRow[]): string {
+  const [first = [], ...others] = hosts.flatMap(({ absent }) => (absent ? [absent] : []));
+  const names = first.filter((name) => others.every((absent) => absent.includes(name)));
+  return names.length === 0 ? '' : `Not installed on any host: ${names.join(', ')}.`;
 }

@@ -62,6 +62,7 @@ export async function findPendingNodes(
      FROM "Node"
      LEFT JOIN "NodeCollector" updates ON updates."nodeId" = id AND updates.collector = 'package_updates'
      LEFT JOIN "NodeCollector" reboot ON reboot."nodeId" = id AND reboot.collector = 'reboot'
+       AND reboot.state = 'ok'
      WHERE id = ANY($1::text[]) ORDER BY security DESC, pending DESC NULLS LAST, name, id`,
     [nodeIds],
   );

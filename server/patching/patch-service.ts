@@ -83,7 +83,7 @@ export function createPatchService(deps: PatchServiceDeps) {
     async start(plan: PatchPlan, by: Actor): Promise<{ id: number }> {
       const planned = await preview(plan, by);
       const nowMs = clock.wallMs();
-      checkPlan(plan, planned, nowMs);
+      checkPlan(plan, planned);
       const isSchedule = plan.window !== null;
       return database.transaction(async (sql) => {
         await lockRuns(sql);
@@ -172,13 +172,15 @@ function runActions({ database, clock, audit, bus }: PatchServiceDeps) {
 
     /** Ends a failed host's turn without verification. The run stays stopped. */
     release: (id: number, node: string, by: Actor) =>
-      act({ id, by, verb: 'release' }, async (sql, _run, nowMs) => {
+      act({ id, by, verb: 'release' }, async (sql, run, nowMs) => {
         const host = await requireFailed(sql, id, node);
         await updateHost(sql, host, {
           state: host.isOut ? 'releasing' : 'skipped',
           isOut: false,
           sinceMs: nowMs,
         });
+        if (run.state === 'stopped' && run.counts.failed === 1)
+          await saveRun(sql, { ...run, reason: 'Resume or cancel it.', changedMs: nowMs });
         return { node: host.name };
       }),
   };
@@ -191,7 +193,7 @@ async function requireBuild({ builds }: PatchServiceDeps, version: string): Prom
   throw new AppError('INVALID', `Agent ${version} is not published for this server. ${fix}.`);
 }
 
-function checkPlan(plan: PatchPlan, preview: PatchPreview, nowMs: number): void {
+function checkPlan(plan: PatchPlan, preview: PatchPreview): void {
   const empty = emptyRunText(preview);
   if (empty !== undefined) throw new AppError('INVALID', empty);
   const single = preview.singleRoles.filter((role) => !plan.downtimeRoles.includes(role));
@@ -199,8 +201,6 @@ function checkPlan(plan: PatchPlan, preview: PatchPreview, nowMs: number): void 
     const fix = 'Allow its downtime (--allow-downtime, or downtimeRoles), or leave its host out';
     throw new AppError('INVALID', `Role ${single.join(', ')} has only one member. ${fix}.`);
   }
-  if (plan.window !== null && readCalendar(plan.window).next(nowMs) === null)
-    throw new AppError('INVALID', 'The window ends in the past.');
 }
 
 function nextMsOf({ state, plan, untilMs }: PatchRun, nowMs: number): number | null {

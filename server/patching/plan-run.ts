@@ -1,3 +1,4 @@
+import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { chunked } from '@/common/base/chunked';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -40,6 +41,9 @@ export async function findHold(sql: Sql, nowMs: number): Promise<string | undefi
  */
 export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPreview> {
   const { database, clock } = deps;
+  const nextMs = plan.window && (readCalendar(plan.window).next(clock.wallMs())?.startMs ?? null);
+  if (plan.window !== null && nextMs === null)
+    throw new AppError('INVALID', 'The window ends in the past.');
   const targets = await findTargets(database, plan.targets);
   checkTargetCount(targets.length);
   const candidates = await findCandidates(plan, targets, deps);
@@ -55,11 +59,17 @@ export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPre
     .sort((one, other) => (one.wave || targets.length + 1) - (other.wave || targets.length + 1));
   const hold = await findHold(database, clock.wallMs());
   const holds = hold === undefined ? [] : [`${hold}. No host starts until that ends.`];
-  if (plan.updates.kind === 'agent') return { hosts, singleRoles: [], warnings: holds };
+  if (plan.updates.kind === 'agent') return { hosts, nextMs, singleRoles: [], warnings: holds };
   return {
     hosts,
+    nextMs,
     singleRoles: [...new Set(included.flatMap((nodeId) => roles.singleRolesOf(nodeId)))],
-    warnings: [...holds, ...roleWarnings(included, roles), ...(await generatorWarnings(database))],
+    warnings: [
+      ...holds,
+      ...packageWarnings(plan, hosts),
+      ...roleWarnings(included, roles),
+      ...(await generatorWarnings(database)),
+    ],
   };
 }
 
@@ -119,6 +129,14 @@ function withCanaryFirst(candidates: readonly Candidate[], name: string): readon
   if (canary !== undefined) return [canary, ...included.filter((one) => one !== canary)];
   if (name === '') return included;
   throw new AppError('INVALID', `The canary ${name} is not among the hosts that can be updated.`);
+}
+
+function packageWarnings({ updates }: PatchPlan, hosts: readonly PreviewHost[]): string[] {
+  const named = updates.kind === 'packages' ? updates.packages : [];
+  const names = named.filter((name) => !hosts.some(({ packages }) => packages.includes(name)));
+  return names.length === 0
+    ? []
+    : [`No host reports an update of ${names.join(', ')}. Check the spelling.`];
 }
 
 function roleWarnings(nodeIds: readonly string[], roles: RoleMap): string[] {

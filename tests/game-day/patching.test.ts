@@ -190,7 +190,7 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
       expect(states(await ended(id))).toEqual(['h2 failed', 'h3 waiting']);
       await expect
         .poll(() => notified(id)[0]?.message, WAIT)
-        .toMatch(/stopped at h2: Not healthy.*Migration skipped/s);
+        .toMatch(/stopped at h2. Not healthy.*Migration skipped/s);
       expect(await versions()).toEqual(['2', '3', '2']);
       expect(await backends()).toBe('h1 h3');
 
@@ -229,7 +229,7 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
       expect(states(await ended(id))).toEqual(['h2 failed', 'h3 waiting']);
       await expect
         .poll(() => notified(id)[0]?.message, WAIT)
-        .toMatch(/h2: The host has not come back/);
+        .toMatch(/h2. The host has not come back/);
       const other = await start('node::h3 --all --reboot always');
       await expect
         .poll(() => onServer(`opsbro patch show ${other}`), WAIT)

@@ -107,6 +107,7 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     const { json } = await host.opsbro('apply library absent held tool- too.');
     expect(json.packages).toEqual([{ name: 'library', from: '1', to: '2' }]);
     expect(json.message).toBe('Updated 1 package. Held: held. Not installed: absent, tool-, too..');
+    expect(json.absent).toEqual(['absent', 'tool-', 'too.']);
     expect((await host.sh('apt-mark showauto')).output).toContain('library');
   });
 

@@ -192,7 +192,8 @@ function writeChange(
   const path = `/nodes/${encodeURIComponent(nodeId ?? '')}${kind === 'check' ? '/checks' : ''}`;
   const { item, monitor, isAgentStopped } = condition;
   const page = monitor === undefined ? nodeId && path : `/monitors/${monitor.name}`;
-  const link = url === null || page === null ? null : `${url}${page}`;
+  const own = condition.link?.startsWith(`${url}/`) ? condition.link : null;
+  const link = url === null || page === null ? own : `${url}${page}`;
   const place = { kind, nodeId, nodeName, zone, groups, check };
   const optional = {
     ...(item !== undefined && { item }),

@@ -37,7 +37,7 @@ type Given = ValuesOf<typeof PLAN_OPTIONS> & {
 };
 
 const OPTION_NAMES: Readonly<Record<string, string>> = {
-  ...{ updates: 'packages or --agent', ignore: '--ignore', window: 'window' },
+  ...{ ignore: '--ignore', window: 'window' },
   ...{ drainMs: '--drain', holdMs: '--hold', timeoutMs: '--timeout' },
   installTimeoutMs: '--install-timeout',
 };
@@ -59,8 +59,13 @@ export function planOf(given: Given, nowMs: number): PatchPlan {
   if (data !== undefined) return data;
   const [{ path = [], message = '' } = {}] = error.issues;
   const name = String(path[0]);
+  const what =
+    path[1] === 'packages' ? `package "${given.packages[Number(path[2])] ?? ''}"` : '--agent';
   const unit = name.endsWith('Ms') ? ' milliseconds' : '';
-  throw new AppError('INVALID', `Invalid ${OPTION_NAMES[name] ?? name}: ${message}${unit}`);
+  throw new AppError(
+    'INVALID',
+    `Invalid ${name === 'updates' ? what : (OPTION_NAMES[name] ?? name)}: ${message}${unit}`,
+  );
 }
 
 function windowOf(

@@ -27,7 +27,7 @@ const run = z
   .describe('Number of the run or schedule.');
 const node = z.string().describe('Node name or ID.');
 const targets = z.string().describe('Group expression. Also accepts *, node::NAME and role::ROLE.');
-const wait = flag('Wait until the run ends. Exits 1 if it stops or skips a host.');
+const wait = flag('Wait until the run ends. Exits 1 if it stops or is incomplete.');
 
 export const PATCH_COMMANDS: readonly Command[] = [
   defineCommand({
@@ -69,6 +69,8 @@ export const PATCH_COMMANDS: readonly Command[] = [
             [packages.join(', '), note].filter(Boolean).join('. '),
           ]),
         );
+        if (preview.nextMs !== null)
+          out.line(`First window: ${new Date(preview.nextMs).toISOString()}.`);
         for (const warning of preview.warnings) out.line(warning);
         for (const role of preview.singleRoles) out.line(`Role ${role} has only one member.`);
       }
@@ -154,13 +156,13 @@ async function show({ client, out }: CliTools, options: Options & { wait?: boole
   if (options.json) out.json(view);
   else print(view, out);
   const isWhole = view.hosts.every(({ state }) => state === 'updated' || state === 'current');
-  if (options.wait && (!isWhole || view.state === 'stopped'))
-    throw new AppError('CONFLICT', `Patch run ${id} did not update every host.`);
+  if (options.wait && (!isWhole || view.reason !== ''))
+    throw new AppError('CONFLICT', `Patch run ${id} is incomplete.`);
 }
 
 function print(view: PatchRunView, out: CliTools['out']): void {
   const { state, reason, plan, nextMs, hosts } = view;
-  out.line(`${runTitle(view)} is ${state}. ${planText(plan)}`);
+  out.line(`${runTitle(view)}: ${state}. ${planText(plan)}`);
   if (reason !== '') out.line(reason);
   if (nextMs !== null && plan.window !== null)
     out.line(`Next window: ${new Date(nextMs).toISOString()}, ${windowText(plan.window)}.`);

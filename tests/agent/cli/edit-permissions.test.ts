@@ -38,6 +38,7 @@ test.each(['', '# Settings.\n', '{}\n', '\uFEFF# Settings.\r\n'])(
     expect(parse(read('agent.yaml'))).toEqual({
       exec: { allow: [] },
       plugins: { privileged: [] },
+      updates: { allow: [] },
       logs: { units: [], files: [] },
     });
     expect(readAllowlist(directory)).toEqual(AUDIT_ONLY);

@@ -17,6 +17,7 @@ import { actorFor, admin } from '../../support/test-server';
 export class FakeHost {
   isOnline = true;
   hasUpdate = true;
+  absent: string[] = [];
   needsReboot = false;
   comesBack = true;
   isDraining = false;
@@ -48,6 +49,7 @@ export class FakeHost {
     return {
       outcome: packages.length > 0 ? outcome : 'current',
       message: 'Done.',
+      absent: this.absent,
       packages,
       rebootReasons,
     };
@@ -106,7 +108,10 @@ export async function openFleet(
   const base = { ...platform, database, clock, hosts, log: quietLog };
   const silences = createSilenceService(base);
   const deps = { ...base, claim: HELD, maintenance: turnMaintenance(silences, clock) };
-  const service = createPatchService({ ...deps, builds: { list: async () => [{ version: '0.2.1' }] } });
+  const service = createPatchService({
+    ...deps,
+    builds: { list: async () => [{ version: '0.2.1' }] },
+  });
   const by = actorFor(admin, clock);
   let driver = new PatchDriver(deps);
   const fleet = {

@@ -100,6 +100,18 @@ describe('a run', () => {
     await expect(fleet.start({ canary: 'a' })).rejects.toThrow('The canary a is not among');
   });
 
+  test('names a package that no host has', async () => {
+    await open({ a: [], b: [] });
+    fleet.nodes.a.absent = ['opnessl', 'nginx'];
+    fleet.nodes.b.absent = ['opnessl'];
+    const own = { updates: { kind: 'packages', packages: ['opnessl', 'nginx'] } };
+    const { warnings } = await fleet.service.preview(fleet.plan(own), fleet.by);
+    expect(warnings[0]).toContain('No host reports an update of opnessl');
+    const id = await fleet.start(own);
+    await fleet.until(id, 'done');
+    expect((await fleet.service.get(id)).reason).toBe('Not installed on any host: opnessl.');
+  });
+
   test('needs consent for a role with one member', async () => {
     await open({ a: ['site.db'] });
     await expect(fleet.start()).rejects.toThrow('Role site.db has only one member');
@@ -218,10 +230,10 @@ describe('a failure', () => {
       link: `https://ops.example.org/updates/${id}`,
     });
     expect(alert.text).toContain(text);
-    expect(alert.text).toMatch(/a keeps its turn.*Setting up site/s);
+    expect(alert.text).toMatch(/a is out of service and keeps its turn.*Setting up site/s);
     expect(
       titleOf([{ condition: alert, severity: 'critical', isFlapping: false }], 'now'),
-    ).toContain(`Patch run ${id} stopped at a: `);
+    ).toContain(`Patch run ${id} stopped at a (patch.run-${id})`);
     expect(await inMaintenance()).toEqual([]);
 
     await expect(fleet.service.resume(id, fleet.by)).rejects.toThrow('Retry or release');

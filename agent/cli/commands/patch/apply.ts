@@ -7,6 +7,7 @@ import { findUpdateManager } from '@/agent/patching/update-managers';
 import { AppError } from '@/common/base/errors';
 import { packageName, selectionOf } from '@/common/fleet/patch';
 import { requireRoot } from '@/common/node/require-root';
+import { systemClock } from '@/common/node/system-clock';
 import { type CommandTools, type CommonOptions, defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { readPendingUpdates } from '../../pending-updates';
@@ -42,7 +43,7 @@ export default defineCommand({
       { updates, downloadOnly, lockWaitMs, refresh: !skipRefresh },
       {
         ...{ manager, sleep },
-        run: (words, isShown) => runToEnd(words, isShown ? out.log : () => undefined),
+        run: (words, isShown) => runToEnd(words, isShown ? out.log : () => undefined, systemClock),
         rebootReasons: () => rebootReasons(given),
         async securityUpdates() {
           const { updates: pending, warnings } = await readPendingUpdates(given);

@@ -64,8 +64,8 @@ export function HostRow({ runId, host }: HostRowProps): ReactElement {
       {reason !== '' && <p className="text-ink-2">{reason}</p>}
       {state === 'failed' && isOut && (
         <p>
-          This host keeps its turn. No other member of its roles starts until you retry or release
-          it.
+          This host is out of service and keeps its turn. No other member of its roles starts until
+          you retry or release it.
         </p>
       )}
       {isOpen && <HostDetails key={state} runId={runId} host={host} />}

@@ -6,11 +6,12 @@ import { type ComponentProps, type FormEvent, type ReactElement, useState } from
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { CheckField } from '@/app/_components/ui/check-field';
-import { Disclosure } from '@/app/_components/ui/disclosure';
 import { FormError } from '@/app/_components/ui/form-error';
+import { FormSection } from '@/app/_components/ui/form-section';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { zoneName } from '@/app/_lib/local-time';
+import { shownNowMs } from '@/app/_lib/now';
 import { useTRPCClient } from '@/app/_lib/trpc';
 import type { PatchPlan } from '@/common/patching/patch-run';
 import { REPEATS } from '../../alerts/_components/silence-form';
@@ -59,7 +60,7 @@ export function PatchForm(): ReactElement {
 
   function submit(event: FormEvent): void {
     event.preventDefault();
-    const { plan, errors: found } = planOf(fields, Date.now());
+    const { plan, errors: found } = planOf(fields, shownNowMs());
     setErrors(found);
     if (plan !== undefined) preview.mutate(plan);
   }
@@ -140,9 +141,12 @@ export function PatchForm(): ReactElement {
               )}
             </div>
           )}
-          <Disclosure summary="Order and timing" open={ADVANCED.some((name) => name in errors)}>
+          <FormSection
+            summary="Order and timing"
+            hasError={ADVANCED.some((name) => name in errors)}
+          >
             <AdvancedFields field={field} isAgent={fields.kind === 'agent'} />
-          </Disclosure>
+          </FormSection>
           <FormError>{preview.error?.message}</FormError>
           <Button
             type="submit"

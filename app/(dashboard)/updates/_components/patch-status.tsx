@@ -30,8 +30,14 @@ const HOSTS: Readonly<Record<PatchHostState, Look>> = {
 };
 
 /** A finished run is OK only if it left no host out. */
-export function RunStatus({ run: { state, counts } }: { run: PatchRunRow }): ReactElement {
-  const isPartial = state === 'done' && (counts.skipped ?? counts.released) !== undefined;
+export function RunStatus({
+  run: { state, counts, reason, untilMs, scheduleId },
+}: {
+  run: PatchRunRow;
+}): ReactElement {
+  const hasGap = (counts.skipped ?? counts.released) !== undefined || reason !== '';
+  const isSchedule = untilMs !== null && scheduleId === null;
+  const isPartial = state === 'done' && hasGap && !isSchedule;
   const [kind, word] = isPartial ? (['warning', 'Partly done'] as const) : RUNS[state];
   return <Status kind={counts.failed === undefined ? kind : 'critical'} word={word} />;
 }

@@ -13,7 +13,7 @@ const ACTIONS = {
     effect:
       'No further host starts. Hosts that are out of service finish their turn, and a failed one stays out until you retry or release it.',
   },
-  resume: { label: 'Resume', effect: 'The waiting hosts receive the same updates.' },
+  resume: { label: 'Resume run', effect: 'Any waiting hosts receive the same updates.' },
   retry: {
     label: 'Retry',
     effect:
@@ -22,7 +22,7 @@ const ACTIONS = {
   release: {
     label: 'Release',
     effect:
-      'The host returns to DNS and generated files without any health check, and its turn ends. The run stays stopped.',
+      'The host returns to DNS and generated files without any health check, and its turn ends. This does not resume the run.',
   },
   skip: {
     label: 'Skip',

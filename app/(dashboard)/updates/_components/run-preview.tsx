@@ -7,6 +7,7 @@ import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { Disclosure } from '@/app/_components/ui/disclosure';
+import { ExactTime } from '@/app/_components/ui/exact-time';
 import { FormError } from '@/app/_components/ui/form-error';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { WarningList } from '@/app/_components/ui/warning-list';
@@ -61,6 +62,11 @@ export function RunPreview({
         {plan.updates.kind !== 'agent' && (
           <p className="text-ink-2">
             Each host refreshes its package lists first, so it may find further updates.
+          </p>
+        )}
+        {preview.nextMs !== null && (
+          <p>
+            First window: <ExactTime atMs={preview.nextMs} />
           </p>
         )}
         <WarningList warnings={warnings} />

@@ -5,14 +5,15 @@ import { PatchForm } from '../_components/patch-form';
 
 export const metadata = { title: 'New patch run' };
 
-export default async function NewPatchRunPage() {
+export default async function NewPatchRunPage({ searchParams }: PageProps<'/updates/new'>) {
+  const isAgent = (await searchParams).kind === 'agent';
   const user = await requireUser('/updates/new');
   return (
     <>
       <PageHeader
-        title="New patch run"
+        title={isAgent ? 'Upgrade agents' : 'New patch run'}
         trail={[{ href: '/updates', label: 'Updates' }]}
-        note="Hosts leave service, update, and return once they are healthy. The first failure stops the run."
+        note="Hosts update in waves, a canary first, and must end healthy. The first failure stops the run."
       />
       {user.role !== 'viewer' && user.grants.includes('enforce') ? (
         <PatchForm />
