@@ -61,6 +61,7 @@ export class HostTurn {
     if (baseline) this.#watch ??= new HealthWatch(this.#deps, baseline);
     return {
       refusals: hostRefusals(config),
+      upgradeKeys: [...config.upgrades.keys],
       pause: clipped(monitoring.enforcement.pause.reason() ?? '', PATCH_LIMITS.messageLength),
       ...{ bootId, version, isGossiping: this.#deps.isGossiping() },
       turn: turn === undefined ? null : { id: turn.id, job },
@@ -145,7 +146,10 @@ export class HostTurn {
     const options = ['--json', '--data', config.dataDirectory];
     if (step.do === 'upgrade-agent') {
       // The download needs the same trust as the agent's connection.
-      const trust = ['env', `NODE_EXTRA_CA_CERTS=${environmentVariables().NODE_EXTRA_CA_CERTS ?? ''}`];
+      const trust = [
+        'env',
+        `NODE_EXTRA_CA_CERTS=${environmentVariables().NODE_EXTRA_CA_CERTS ?? ''}`,
+      ];
       return [...trust, ...program, 'agent', 'upgrade', ...options, '--to', step.version];
     }
     if (existsSync(configPath)) options.push('--config', configPath);

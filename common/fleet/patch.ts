@@ -112,6 +112,8 @@ export type HostHealth = z.infer<typeof hostHealth>;
 export const patchStatus = z.object({
   /** Why the host refuses each action; empty if it is allowed. */
   refusals: z.object({ install: refusal, reboot: refusal, upgrade: refusal }),
+  /** The public keys whose agent builds it accepts. */
+  upgradeKeys: z.array(machineText(64)).max(256),
   /** Why changes are paused on the host, or empty. */
   pause: refusal,
   bootId: machineText(64),

@@ -28,11 +28,12 @@ import {
   skipWaitingHosts,
   updateHost,
 } from './patch-store';
-import { emptyRunText, findHold, hostsOf, planRun } from './plan-run';
+import { emptyRunText, findHold, hostsOf, type PlanDeps, planRun } from './plan-run';
 
 export interface PatchDriverDeps extends TurnDeps {
   readonly database: Database;
   readonly claim: Claim;
+  readonly builds: PlanDeps['builds'];
   readonly audit: Pick<AuditService, 'record'>;
   readonly timeline: Pick<TimelineService, 'record'>;
   readonly bus: Pick<Bus, 'publish'>;

@@ -10,7 +10,6 @@ import type {
   PendingNode,
 } from '@/common/patching/patch-run';
 import type { Database, Sql } from '@/server/db/database';
-import type { AgentBuildService } from '@/server/fleet/builds/agent-build-service';
 import { findTargets } from '@/server/fleet/exec/target-queries';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
@@ -37,7 +36,6 @@ export interface PatchServiceDeps extends PlanDeps {
   readonly database: Database;
   readonly audit: Pick<AuditService, 'record'>;
   readonly bus: Pick<Bus, 'publish'>;
-  readonly builds: Pick<AgentBuildService, 'list'>;
 }
 
 export type PatchService = ReturnType<typeof createPatchService>;
@@ -53,9 +51,8 @@ export function createPatchService(deps: PatchServiceDeps) {
     nextMs: nextMsOf(run, clock.wallMs()),
   });
 
-  async function preview(plan: PatchPlan, by: Actor): Promise<PatchPreview> {
+  function preview(plan: PatchPlan, by: Actor): Promise<PatchPreview> {
     limit.take(by.user.id);
-    if (plan.updates.kind === 'agent') await requireBuild(deps, plan.updates.version);
     return planRun(plan, deps);
   }
 
@@ -179,18 +176,16 @@ function runActions({ database, clock, audit, bus }: PatchServiceDeps) {
           isOut: false,
           sinceMs: nowMs,
         });
+        // With no host waiting, there is nothing left to decide.
+        const next =
+          run.counts.waiting === undefined
+            ? ({ state: 'running', reason: '' } as const)
+            : { reason: 'Resume or cancel it.' };
         if (run.state === 'stopped' && run.counts.failed === 1)
-          await saveRun(sql, { ...run, reason: 'Resume or cancel it.', changedMs: nowMs });
+          await saveRun(sql, { ...run, ...next, changedMs: nowMs });
         return { node: host.name };
       }),
   };
-}
-
-async function requireBuild({ builds }: PatchServiceDeps, version: string): Promise<void> {
-  const usable = (await builds.list()).filter(({ isNewerThanServer }) => !isNewerThanServer);
-  if (usable.some((build) => build.version === version)) return;
-  const fix = 'Sign it and run "opsbro server builds publish"';
-  throw new AppError('INVALID', `Agent ${version} is not published for this server. ${fix}.`);
 }
 
 function checkPlan(plan: PatchPlan, preview: PatchPreview): void {

@@ -4,7 +4,7 @@ import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { createHostClient, type HostClientDeps } from './host-client';
 import { PatchDriver, type PatchDriverDeps } from './patch-driver';
-import { createPatchService, type PatchService, type PatchServiceDeps } from './patch-service';
+import { createPatchService, type PatchService } from './patch-service';
 import { expireRuns } from './patch-store';
 import { type Silences, turnMaintenance } from './turn-maintenance';
 
@@ -12,7 +12,6 @@ export interface PatchingModuleDeps
   extends HostClientDeps,
     Omit<PatchDriverDeps, 'hosts' | 'maintenance' | 'claim'> {
   readonly silences: Silences;
-  readonly builds: PatchServiceDeps['builds'];
   readonly claims: Claims;
   readonly lifecycle: Lifecycle;
 }

@@ -10,6 +10,7 @@ import type { PatchHost, PatchPlan, PatchPreview, PreviewHost } from '@/common/p
 import { lacks } from '@/common/protocol/capabilities';
 import { findSwitch } from '@/server/compliance/switch-store';
 import type { Sql } from '@/server/db/database';
+import type { AgentBuildService } from '@/server/fleet/builds/agent-build-service';
 import { findTargets } from '@/server/fleet/exec/target-queries';
 import { readPolicy } from '@/server/packs/rollouts/rollout-store';
 import type { HostClient } from './host-client';
@@ -19,6 +20,7 @@ export interface PlanDeps {
   readonly database: Sql;
   readonly clock: Clock;
   readonly hosts: Pick<HostClient, 'status'>;
+  readonly builds: Pick<AgentBuildService, 'list'>;
 }
 
 interface Candidate extends Omit<PreviewHost, 'wave' | 'roles'> {
@@ -26,6 +28,7 @@ interface Candidate extends Omit<PreviewHost, 'wave' | 'roles'> {
 }
 
 const ASKED_AT_ONCE = 50;
+const UNTRUSTED = `This host does not trust the build's key. Run "opsbro agent allow --upgrade-key" on it with your public key.`;
 
 /** Why no host may start now, if so. */
 export async function findHold(sql: Sql, nowMs: number): Promise<string | undefined> {
@@ -93,28 +96,44 @@ async function findCandidates(plan: PatchPlan, targets: readonly ExecTarget[], d
   const { updates } = plan;
   const ids = targets.map(({ id }) => id);
   const pending = await findPendingNames(deps.database, ids, updates.kind === 'security');
+  const key = updates.kind === 'agent' ? signerOf(updates.version, deps) : '';
   const candidates: Candidate[] = [];
   for (const batch of chunked(targets, ASKED_AT_ONCE)) {
     const asked = batch.map(async ({ id: nodeId, name }): Promise<Candidate> => {
       const packages = (pending.get(nodeId) ?? []).filter(
         (one) => updates.kind !== 'packages' || updates.packages.includes(one),
       );
-      return { nodeId, name, packages, ...(await askHost(plan, nodeId, deps)) };
+      return { nodeId, name, packages, ...(await askHost(plan, nodeId, key, deps)) };
     });
     candidates.push(...(await Promise.all(asked)));
   }
   return candidates;
 }
 
-async function askHost({ updates, reboot }: PatchPlan, nodeId: string, { hosts }: PlanDeps) {
+/** @returns the public key that signed a published build */
+function signerOf(version: string, { builds }: PlanDeps): string {
+  const build = builds.list().find((one) => one.version === version && !one.isNewerThanServer);
+  if (build !== undefined) return build.publicKey;
+  const fix = 'Sign it and run "opsbro server builds publish"';
+  throw new AppError('INVALID', `Agent ${version} is not published for this server. ${fix}.`);
+}
+
+/** @param key the signer of the agent build, if any */
+async function askHost(
+  { updates, reboot }: PatchPlan,
+  nodeId: string,
+  key: string,
+  { hosts }: PlanDeps,
+) {
   try {
-    const { refusals, version } = await hosts.status(nodeId);
+    const { refusals, version, upgradeKeys } = await hosts.status(nodeId);
     const refusal = updates.kind === 'agent' ? refusals.upgrade : refusals.install;
     if (refusal !== '') return { isLeftOut: true, note: refusal, packages: [] };
     if (updates.kind !== 'agent')
       return { isLeftOut: false, note: reboot === 'never' ? '' : refusals.reboot };
-    const packages = version === updates.version ? [] : [`agent ${version} → ${updates.version}`];
-    return { isLeftOut: false, note: '', packages };
+    if (version === updates.version) return { isLeftOut: false, note: '', packages: [] };
+    if (!upgradeKeys.includes(key)) return { isLeftOut: true, note: UNTRUSTED, packages: [] };
+    return { isLeftOut: false, note: '', packages: [`agent ${version} → ${updates.version}`] };
   } catch (error) {
     if (!AppError.is(error)) throw error;
     return { isLeftOut: true, note: messageOf(error), packages: [] };

@@ -27,6 +27,7 @@ export class FakeHost {
   result: UpdateResult | null | undefined;
   problems: string[] = [];
   version = '0.2.0';
+  upgradeKeys = ['key'];
   boots = 1;
   turn: PatchStatus['turn'] = null;
 
@@ -92,6 +93,7 @@ export async function openFleet(
       return {
         refusals: { install: refusal, reboot: '', upgrade: refusal },
         ...{ pause, version, bootId: `boot-${boots}`, isGossiping: true },
+        upgradeKeys: nodes[name].upgradeKeys,
         turn: turn && { ...turn, job: job ?? null },
         health: { problems, healthyMs: 3_600_000 },
       };
@@ -107,11 +109,9 @@ export async function openFleet(
   };
   const base = { ...platform, database, clock, hosts, log: quietLog };
   const silences = createSilenceService(base);
-  const deps = { ...base, claim: HELD, maintenance: turnMaintenance(silences, clock) };
-  const service = createPatchService({
-    ...deps,
-    builds: { list: async () => [{ version: '0.2.1' }] },
-  });
+  const builds = { list: () => [{ version: '0.2.1', publicKey: 'key' }] };
+  const deps = { ...base, builds, claim: HELD, maintenance: turnMaintenance(silences, clock) };
+  const service = createPatchService(deps);
   const by = actorFor(admin, clock);
   let driver = new PatchDriver(deps);
   const fleet = {

@@ -185,7 +185,8 @@ describe('a run', () => {
   });
 
   test('upgrades agents without draining, and skips current ones', async () => {
-    await open({ a: ['site.db'], b: [] });
+    await open({ a: ['site.db'], b: [], c: [] });
+    fleet.nodes.c.upgradeKeys = ['other'];
     fleet.nodes.b.version = '0.2.1';
     const unknown = { updates: { kind: 'agent', version: '0.2.2' } };
     await expect(fleet.start(unknown)).rejects.toThrow('not published');
@@ -193,7 +194,8 @@ describe('a run', () => {
     await fleet.until(id, 'done');
     expect(fleet.steps).toEqual(['a begin', 'a upgrade-agent', 'a end']);
     expect(fleet.balancer.drainedMax).toBe(0);
-    expect(await fleet.states(id)).toEqual(['a updated', 'b current']);
+    expect(await fleet.states(id)).toEqual(['a updated', 'b current', 'c skipped']);
+    expect(await reasonOf(id, 'c')).toContain("does not trust the build's key");
   });
 });
 
@@ -262,6 +264,17 @@ describe('a failure', () => {
     await fleet.until(id, 'done');
     expect(await reasonOf(id, 'a')).toBe('Updated 1 package and rebooted.');
     expect(fleet.nodes.a.boots).toBe(2);
+  });
+
+  test('releasing the last host ends the run and its alert', async () => {
+    await open({ a: [] });
+    fleet.nodes.a.problems = ['site.port is critical'];
+    const id = await fleet.start();
+    await fleet.until(id, 'stopped');
+    await fleet.service.release(id, 'a', fleet.by);
+    await fleet.look(3);
+    expect(await fleet.service.get(id)).toMatchObject({ state: 'done', counts: { released: 1 } });
+    expect(await alerts()).toEqual([]);
   });
 
   test('a released host returns once it is reachable, and the run stays stopped', async () => {
