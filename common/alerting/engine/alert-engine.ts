@@ -81,7 +81,7 @@ export class AlertEngine {
     const nowMs = this.#read(wallMs);
     for (const condition of conditions) {
       const before = this.#subjects.find(condition.key)?.condition;
-      const subject = this.#subjects.note(condition, nowMs);
+      const subject = this.#subjects.note(condition, nowMs, this.#parents.isChild(condition.key));
       if (subject === undefined) continue;
       this.#nextMs = Math.min(this.#nextMs, nowMs + OBSERVE_MS);
       const { nodeId } = condition;

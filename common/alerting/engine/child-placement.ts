@@ -1,7 +1,7 @@
 import { endedKey } from './merge-saved';
 import type { OpenIncident, Subject } from './open-incident';
 import { displayName, type Parents } from './parents';
-import type { SubjectRegistry } from './subject-registry';
+import { isNotified, type SubjectRegistry } from './subject-registry';
 
 /**
  * Moves unreachable children into their parent's incident, and out again if they outlast the grace
@@ -39,10 +39,6 @@ export function releaseChildren(parents: Parents, subjects: SubjectRegistry): vo
       subjects.assign(child, null);
     }
   }
-}
-
-function isNotified({ condition, incident }: Subject): boolean {
-  return [...(incident?.ledgers.values() ?? [])].some((log) => log.subjects.has(condition.key));
 }
 
 function isToJoin(child: Subject, home: OpenIncident, isInGracePeriod: boolean): boolean {

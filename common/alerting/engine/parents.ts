@@ -25,6 +25,7 @@ export class Parents {
   /** Parents precede their children. */
   #links: readonly ChildLink[] = [];
   #parentKeys: ReadonlySet<string> = new Set();
+  #childKeys: ReadonlySet<string> = new Set();
   readonly #outages = new OutageRegistry();
   /** When each parent was last known not to have failed. */
   readonly #confirmedMs = new Map<string, number>();
@@ -52,6 +53,11 @@ export class Parents {
       this.#confirmedMs.delete(key);
     }
     this.#parentKeys = parentKeys;
+    this.#childKeys = new Set(this.children());
+  }
+
+  isChild(key: string): boolean {
+    return this.#childKeys.has(key);
   }
 
   /** As of the last review. */

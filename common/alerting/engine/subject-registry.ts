@@ -29,14 +29,16 @@ export class SubjectRegistry {
     return this.#subjects.get(key);
   }
 
-  /** @returns the subject if its status changed */
-  note(condition: Condition, nowMs: number): Subject | undefined {
+  /**
+   * @param isChild whether it has parents
+   * @returns the subject if its status changed
+   */
+  note(condition: Condition, nowMs: number, isChild = false): Subject | undefined {
     if (this.#isOvertaken(condition)) return undefined;
     const subject = this.#subjects.get(condition.key);
     if (subject === undefined) return this.#add(condition, nowMs);
     const before = subject.condition;
-    // A child's next failure may have nothing to do with the parent whose incident it was in.
-    if (before.isUnreachable && before.severity === 'ok' && condition.severity !== 'ok')
+    if (condition.severity !== 'ok' && startsAnew(subject, isChild))
       return this.#add(condition, nowMs);
     subject.condition = steadied(withPlacement(condition, before), before);
     const { severity } = subject.condition;
@@ -108,6 +110,21 @@ export class SubjectRegistry {
     this.#orders.set(key, order);
     return false;
   }
+}
+
+/**
+ * The next failure of a recovered child does not reopen its incident, because it may belong to a
+ * parent's. In the old one, an acknowledgement of the parent's outage would hide it afterwards.
+ */
+function startsAnew(subject: Subject, isChild: boolean): boolean {
+  const { severity, isUnreachable, isFlapping } = subject.condition;
+  if (severity !== 'ok') return false;
+  return isUnreachable === true || (isChild && !isFlapping && !isNotified(subject));
+}
+
+/** Whether a channel knows it as failing. */
+export function isNotified({ condition, incident }: Subject): boolean {
+  return [...(incident?.ledgers.values() ?? [])].some((log) => log.openOf(condition.key));
 }
 
 function isSameState(one: Condition, other: Condition): boolean {

@@ -59,6 +59,12 @@ class Site extends Watchroom {
     this.pass(0);
   }
 
+  acknowledgeAll(): void {
+    const ack = { by: 'Ada', atMs: this.nowMs, comment: '', untilMs: null, isSticky: false };
+    for (const { id } of this.store.open) this.engine.acknowledge(id, ack, this.nowMs);
+    this.pass(0);
+  }
+
   why(name: string): string {
     const hold = this.engine.problem(keyOf(name), this.nowMs)?.hold;
     return hold ? suppressionText(hold, () => 'T') : '';
@@ -360,6 +366,34 @@ describe.each([false, true])('after the parent recovers (with restarts: %s)', (r
   });
 });
 
+test.each([
+  { parent: 'Router', others: [] },
+  { parent: 'Router', others: ['db'] },
+  { parent: 'gateway', others: [] },
+  { parent: 'gateway', others: ['db'] },
+])('a child that had just recovered inherits no acknowledgement: %j', ({ parent, others }) => {
+  const site = new Site({ web: [parent] });
+  site.set('critical', 'web');
+  site.pass(SECOND);
+  site.confirm(parent);
+  site.pass(MINUTE);
+  site.set('ok', 'web');
+  site.pass(2 * MINUTE);
+  expect(site.take()).toEqual([WEB_DOWN, 'mail recovery: web is up again']);
+  site.set('critical', parent, ...others);
+  site.pass(5 * SECOND);
+  site.set('critical', 'web');
+  site.pass(2 * MINUTE);
+  expect(site.titles.join()).toContain('1 unreachable');
+  site.acknowledgeAll();
+  site.pass(MINUTE);
+  site.set('ok', parent, ...others);
+  site.pass(MINUTE);
+  site.take();
+  site.pass(5 * MINUTE);
+  expect(site.take().join()).toContain('web is down');
+});
+
 test('a child that stays down alerts after its state has passed through an agent', () => {
   const site = new Site(BEHIND_ROUTER);
   site.cut('web');
@@ -382,6 +416,7 @@ test('any history ends with each failure notified or behind a failed parent, and
     isDown: fc.boolean(),
     waitMs: fc.constantFrom(0, 5 * SECOND, 40 * SECOND, 2 * MINUTE, 7 * MINUTE),
     restarts: fc.boolean(),
+    acknowledges: fc.boolean(),
   });
   const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
     const site = new Site(parents);
@@ -395,12 +430,14 @@ test('any history ends with each failure notified or behind a failed parent, and
         notified[to === 'ok' ? 'delete' : 'add'](name);
       }
     };
-    for (const { name, isDown, waitMs, restarts } of steps) {
+    for (const { name, isDown, waitMs, restarts, acknowledges } of steps) {
       if (restarts) site.restart(site.settings);
       down[isDown ? 'add' : 'delete'](name);
       site.see(...names.map((one) => site.conditionOf(one, down.has(one) ? 'critical' : 'ok')));
       site.confirm(...names.filter((one) => !down.has(one)));
       pass(waitMs);
+      // By then, everything that is not behind a parent has been notified.
+      if (acknowledges && waitMs > 2 * MINUTE) site.acknowledgeAll();
     }
     pass(2 * HOUR);
     const isBehind = (name: string) =>
