@@ -38,7 +38,7 @@ type JobStep = Extract<PatchStep, { job: string }>;
 const START_MS_MAX = 60_000;
 /** Lets the response reach the server. */
 const REBOOT = ['sh', '-c', 'sleep 2; exec reboot'];
-const INTERRUPTED = 'Check the package database on the host, then retry.';
+const INTERRUPTED = 'Check the host, then retry. An agent upgrade rolls back by itself.';
 
 /** Performs the steps of a patch run on this host, and reports on them. */
 export class HostTurn {

@@ -91,6 +91,8 @@ export interface PatchHost {
   readonly reason: string;
   /** Its turn has begun and it has not returned. No other member of its roles starts. */
   readonly isOut: boolean;
+  /** An installation may have begun, so it returns only after verification. */
+  readonly isTouched?: boolean;
   /** Its roles when its turn began. A broken service may remove a role from the host. */
   readonly roles: readonly string[];
   readonly attempt: number;

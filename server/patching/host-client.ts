@@ -1,3 +1,4 @@
+import { chunked } from '@/common/base/chunked';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { EXIT_BUSY, type ExecTarget } from '@/common/fleet/exec';
@@ -26,6 +27,7 @@ export interface HostClient {
   isReachable(nodeId: string): Promise<boolean>;
 }
 
+const ASKED_AT_ONCE = 50;
 const STEP_TIMEOUT_MS = 45_000;
 const STATUS = { timeoutMs: 10_000 };
 
@@ -63,4 +65,12 @@ export function createHostClient({ ask, identity, clock }: HostClientDeps): Host
         (error) => AppError.is(error) && error.code !== 'UNREACHABLE',
       ),
   };
+}
+
+/** Limits how many nodes are asked at once. */
+export async function inBatches<Item>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<void>,
+): Promise<void> {
+  for (const batch of chunked(items, ASKED_AT_ONCE)) await Promise.all(batch.map(work));
 }

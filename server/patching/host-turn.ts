@@ -1,4 +1,3 @@
-import { chunked } from '@/common/base/chunked';
 import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/duration';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -8,8 +7,9 @@ import type { RoleMap } from '@/common/patching/patch-order';
 import type { PatchHost, PatchRun, TurnPhase } from '@/common/patching/patch-run';
 import { lacks } from '@/common/protocol/capabilities';
 import type { Sql } from '@/server/db/database';
-import type { HostClient } from './host-client';
+import { type HostClient, inBatches } from './host-client';
 import { findGeneratorNodes } from './patch-fleet-queries';
+import { findRoleRisk } from './role-risk';
 import type { TurnMaintenance } from './turn-maintenance';
 
 export interface TurnDeps {
@@ -34,7 +34,7 @@ export type HostChange = Partial<PatchHost>;
 
 type Step = TurnContext & { readonly status: PatchStatus };
 
-const ASKED_AT_ONCE = 50;
+const INSTALLING = { state: 'installing', isTouched: true } as const;
 const RETRIED = ['UNREACHABLE', 'BUSY'];
 
 /**
@@ -92,6 +92,11 @@ export class TurnPhaseRunner {
 
   #afterError(context: TurnContext, { code, message }: AppError): HostChange {
     const { state } = context.host;
+    if (code === 'NOT_FOUND')
+      return {
+        state: state === 'releasing' ? 'released' : 'failed',
+        reason: 'The node was removed.',
+      };
     if (state === 'releasing')
       return RETRIED.includes(code) ? { reason: message } : { state: 'released', reason: message };
     if (!RETRIED.includes(code)) return { state: 'failed', reason: message };
@@ -126,45 +131,38 @@ export class TurnPhaseRunner {
   }
 
   async #checkRoles(step: Step): Promise<HostChange> {
-    const { run, host, roles, out, hold, status } = step;
-    if (hold !== undefined || status.pause !== '') return this.#paused(step);
+    const { host, roles } = step;
     const own = host.isOut ? host.roles : roles.rolesOf(host.nodeId);
-    if (run.plan.updates.kind === 'agent') return { state: 'draining', isOut: true, roles: own };
-    const single = roles
-      .singleRolesOf(host.nodeId)
-      .filter((role) => !run.plan.downtimeRoles.includes(role));
-    if (single.length > 0)
-      return this.#wait(
-        step,
-        `Role ${single.join(', ')} has no other member, and the run does not allow its downtime.`,
-      );
-    // A peer that has just died still counts as live.
-    const peers = [...new Set(roles.peersOf(host.nodeId).map(({ nodeId }) => nodeId))];
-    const absent = new Set(out);
-    await inBatches(peers, async (nodeId) => {
-      if (!(await this.#deps.hosts.isReachable(nodeId))) absent.add(nodeId);
-    });
-    const risk = roles.risk(host.nodeId, absent);
-    return risk === undefined
-      ? { state: 'draining', isOut: true, roles: own }
-      : this.#wait(step, risk);
+    return (await this.#delay(step)) ?? { state: 'draining', isOut: true, roles: own };
+  }
+
+  /** Checked again before each change, because a peer may fail at any point of a turn. */
+  async #delay(step: Step): Promise<HostChange | undefined> {
+    if (isPaused(step)) return this.#paused(step);
+    const risk = await findRoleRisk(step, this.#deps.hosts);
+    return risk === undefined ? undefined : this.#wait(step, risk);
   }
 
   async #drain(step: Step): Promise<HostChange> {
-    const { run, host, status, hold } = step;
-    const { clock, maintenance } = this.#deps;
+    const { run, host, status } = step;
+    const { clock, maintenance, hosts } = this.#deps;
     const drain = run.plan.updates.kind !== 'agent';
-    if (hold !== undefined || status.pause !== '') return this.#paused(step);
+    if (isPaused(step)) return this.#paused(step);
+    if (!host.isTouched && (await findRoleRisk(step, hosts)) !== undefined) {
+      // The role needs this host, which is still unchanged.
+      await this.#perform(step, { do: 'end' });
+      return { state: 'checking-roles', isOut: false, attempt: host.attempt + 1 };
+    }
     if (!this.#hasBegun) {
       await maintenance.start(run, host);
       await this.#perform(step, { do: 'begin', drain });
       this.#hasBegun = true;
     }
-    if (!drain || !status.isGossiping) return { state: 'installing' };
+    if (!drain || !status.isGossiping) return INSTALLING;
     const unsynced = await this.#sync(step, true);
     if (unsynced !== undefined) return this.#wait(step, unsynced);
     this.#syncedMs ??= clock.nowMs();
-    if (clock.nowMs() - this.#syncedMs >= run.plan.drainMs) return { state: 'installing' };
+    if (clock.nowMs() - this.#syncedMs >= run.plan.drainMs) return INSTALLING;
     return { reason: `Waiting ${formatDuration(run.plan.drainMs)} for connections to end.` };
   }
 
@@ -189,12 +187,14 @@ export class TurnPhaseRunner {
   }
 
   async #reboot(step: Step): Promise<HostChange> {
-    const { host, status, hold } = step;
+    const { host, status } = step;
     if (!host.needsReboot) return { state: 'verifying' };
     const job = jobId(step, 'reboot');
     if (status.turn?.job?.id !== job) {
-      if (hold !== undefined || status.pause !== '') return this.#paused(step);
+      const delay = await this.#delay(step);
+      if (delay !== undefined) return delay;
       await this.#perform(step, { do: 'reboot', job, bootId: host.bootId });
+      this.#waitingMs = this.#deps.clock.nowMs();
     }
     const output = status.turn?.job?.id === job ? status.turn.job.output.trim().slice(-300) : '';
     return this.#wait(
@@ -249,14 +249,9 @@ export class TurnPhaseRunner {
     start: Extract<PatchStep, { job: string }>,
     onSuccess: (result: UpdateResult) => Promise<HostChange>,
   ): Promise<HostChange> {
-    const { run, host, status, hold } = step;
+    const { run, host, status } = step;
     const job = status.turn?.id === turnId(step) ? status.turn.job : null;
-    if (job?.id !== start.job) {
-      if (hold !== undefined || status.pause !== '') return this.#paused(step);
-      await this.#perform(step, start);
-      this.#startedMs = this.#deps.clock.nowMs();
-      return { reason: '' };
-    }
+    if (job?.id !== start.job) return this.#startJob(step, start);
     const { result, output } = job;
     if (result === null) {
       const { installTimeoutMs } = run.plan;
@@ -274,6 +269,15 @@ export class TurnPhaseRunner {
       return { packages, output, absent: result.absent ?? [], ...(await onSuccess(result)) };
     const needsReboot = host.needsReboot || result.rebootReasons.length > 0;
     return { state: 'failed', reason: result.message, packages, output, needsReboot };
+  }
+
+  async #startJob(step: Step, start: PatchStep): Promise<HostChange> {
+    if (isPaused(step)) return this.#paused(step);
+    const delay = start.do === 'download' ? undefined : await this.#delay(step);
+    if (delay !== undefined) return delay;
+    await this.#perform(step, start);
+    this.#startedMs = this.#deps.clock.nowMs();
+    return { reason: '' };
   }
 
   /** @returns what the generated files of the fleet still wait for */
@@ -331,6 +335,10 @@ function jobId(context: TurnContext, name: string): string {
   return `${turnId(context)}-${context.host.attempt}-${name}`;
 }
 
+function isPaused({ hold, status }: Step): boolean {
+  return hold !== undefined || status.pause !== '';
+}
+
 function reboots({ run: { plan }, status }: Step, needsReboot: boolean): boolean {
   if (plan.updates.kind === 'agent' || status.refusals.reboot !== '') return false;
   return plan.reboot === 'always' || (plan.reboot === 'if-needed' && needsReboot);
@@ -338,8 +346,4 @@ function reboots({ run: { plan }, status }: Step, needsReboot: boolean): boolean
 
 function withReboot(text: string, needsReboot: boolean): string {
   return needsReboot ? `${text} It still needs a reboot.` : text;
-}
-
-async function inBatches<Item>(items: readonly Item[], work: (item: Item) => Promise<void>) {
-  for (const batch of chunked(items, ASKED_AT_ONCE)) await Promise.all(batch.map(work));
 }

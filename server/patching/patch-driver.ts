@@ -204,7 +204,7 @@ export class PatchDriver {
     const next = { ...host, ...(isMoved && { reason: '', sinceMs: clock.wallMs() }), ...change };
     if (JSON.stringify(next) === JSON.stringify(host)) return;
     // First, so that a crash cannot leave a failed host silenced.
-    if (isMoved && host.isOut && !isInTurn(state)) await maintenance.end(run, host);
+    if (host.isOut && (!next.isOut || state === 'failed')) await maintenance.end(run, host);
     await this.#change(run.id, (sql, current) => this.#store(sql, current, host, next));
     if (state === 'failed') bus.publish({ kind: 'alerts', what: 'outside', id: '' });
     if (state !== 'updated') return;

@@ -155,6 +155,35 @@ describe('a run', () => {
     expect(fleet.steps).toEqual([]);
   });
 
+  test('returns an unchanged host to service if a peer fails during its drain', async () => {
+    await open();
+    const id = await fleet.start({ drainMs: 60_000 });
+    await fleet.look(5);
+    expect(fleet.nodes.a.isDraining).toBe(true);
+    fleet.nodes.c.isOnline = false;
+    await fleet.look(3);
+    expect([fleet.nodes.a.isDraining, await inMaintenance()]).toEqual([false, []]);
+    fleet.nodes.c.isOnline = true;
+    await fleet.until(id, 'a installing');
+    expect(await inMaintenance()).toEqual(['a']);
+    await fleet.until(id, 'done');
+  });
+
+  test.each([
+    ['installing', 'a install'],
+    ['rebooting', 'a reboot'],
+  ])('does not begin %s after a peer has failed', async (phase, step) => {
+    await open();
+    const id = await fleet.start({ reboot: 'always' });
+    await fleet.until(id, `a ${phase}`);
+    await database.query(
+      `UPDATE "NodeDocument" SET json = json || '{"health":"failing"}' WHERE "nodeId" = 'b'`,
+    );
+    await fleet.until(id, 'stopped');
+    expect(fleet.steps).not.toContain(step);
+    expect(await reasonOf(id, 'a')).toContain('b is failing');
+  });
+
   test('leaves a host in service if it is cancelled during the download', async () => {
     await open();
     const id = await fleet.start();
