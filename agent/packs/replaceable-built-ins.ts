@@ -30,6 +30,7 @@ export const REPLACEABLE_COLLECTORS: ReadonlySet<string> = new Set([
   'mdraid',
   'mongodb',
   'must_run',
+  'nut',
   'postfix',
   'reboot',
   'smart',
