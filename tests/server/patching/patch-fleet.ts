@@ -14,7 +14,7 @@ import { quietLog } from '../../support/test-database';
 import { actorFor, admin } from '../../support/test-server';
 
 /** A host that follows the protocol, with switches for its faults. */
-export class FakeHost {
+class FakeHost {
   isOnline = true;
   hasUpdate = true;
   absent: string[] = [];
