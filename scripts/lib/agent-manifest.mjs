@@ -78,7 +78,7 @@ function addBundles(directory, version, tar, runtimes) {
  * @param {AgentManifest} manifest
  */
 async function writeManifest(directory, manifest) {
-  await writeFile(join(directory, 'manifest.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+  await writeFile(join(directory, 'manifest.json'), `${JSON.stringify(manifest)}\n`);
 }
 
 /**
