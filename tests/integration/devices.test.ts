@@ -115,6 +115,13 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
     }
   });
 
+  test("is refused with a node's name, or with a polling group that has no agent", async () => {
+    const input = { address: '127.0.0.1:9', credentials };
+    const [agent] = (await api().nodes.list({ agentsOnly: true })).rows;
+    await expect(api().devices.save({ ...input, name: agent.name })).rejects.toThrow('exists');
+    await expect(api().devices.save({ ...input, group: 'none' })).rejects.toThrow('polling group');
+  });
+
   test('is skipped by features that need an agent', async () => {
     const { admission, requests } = server.services;
     const actor = { user: admin };

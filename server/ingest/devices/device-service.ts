@@ -101,8 +101,8 @@ export class DeviceService {
     const before = existing === undefined ? undefined : await this.#find(existing);
     if (before !== undefined && (givenName !== '' || groups.length > 0))
       throw new AppError('INVALID', 'Use nodes.edit to change the name or groups of a device.');
-    await this.#requirePollingNodes(settings);
     const credentials = given ?? (await this.#storedCredentials(existing, settings));
+    await this.#requirePollingNodes(settings);
     const nodeId = existing ?? nodeIdOf(randomBytes(32));
     const name = before?.name ?? (givenName || (parseDeviceAddress(settings.address)?.host ?? ''));
     const device = { nodeId, name, settings, version: credentials.version };

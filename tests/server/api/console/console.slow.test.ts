@@ -208,6 +208,7 @@ test('unsupported files in a repository are skipped and listed', async () => {
   expect(said).toEqual([
     'Skipped, because only definitions and text files can be pushed: linux/collectors/ours.ts, linux/logo.png.',
     expect.stringMatching(/^Revision \d+ of global/),
+    expect.stringMatching(/^Removed, because .*whole lacks them: .+"opsbro packs rollback \d+"/),
   ]);
   // A file that belongs in the push is never skipped.
   writeFileSync(join(folder, 'linux/größe.yaml'), 'a: 1');
