@@ -1,6 +1,7 @@
 import { AppError } from '@/common/base/errors';
 import { grouped } from '@/common/base/grouped';
-import { type ChildRow, type Relative, splitRef } from './parent';
+import type { ChildRow, Relative } from './parent';
+import { splitRef } from './parent-ref';
 
 /** A node or monitor with its parents as they are stored. */
 export interface GraphEntry extends Relative {

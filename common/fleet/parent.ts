@@ -46,10 +46,3 @@ export interface Relatives {
   readonly parents: readonly Relative[];
   readonly children: readonly Relative[];
 }
-
-export function splitRef(ref: string): { readonly kind: 'node' | 'monitor'; readonly id: string } {
-  return {
-    kind: ref.startsWith('node:') ? 'node' : 'monitor',
-    id: ref.slice(ref.indexOf(':') + 1),
-  };
-}

@@ -7,7 +7,8 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { Input } from '@/app/_components/ui/input';
 import { SuggestionList } from '@/app/_components/ui/suggestion-list';
 import { useTRPC } from '@/app/_lib/trpc';
-import { type Relative, splitRef } from '@/common/fleet/parent';
+import type { Relative } from '@/common/fleet/parent';
+import { splitRef } from '@/common/fleet/parent-ref';
 
 interface ParentFieldProps {
   readonly parents: readonly string[];

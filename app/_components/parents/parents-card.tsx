@@ -1,5 +1,6 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
+import dynamic from 'next/dynamic';
 import Link from 'next/link';
 import { type ReactElement, useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
@@ -7,8 +8,13 @@ import { Card } from '@/app/_components/ui/card';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import { type Relative, splitRef } from '@/common/fleet/parent';
-import { ParentsDialog } from './parents-dialog';
+import type { Relative } from '@/common/fleet/parent';
+import { splitRef } from '@/common/fleet/parent-ref';
+
+const ParentsDialog = dynamic(
+  () => import('./parents-dialog').then((module) => module.ParentsDialog),
+  { ssr: false },
+);
 
 const SHOWN_MAX = 50;
 

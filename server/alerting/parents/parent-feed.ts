@@ -3,7 +3,7 @@ import type { ChildLink } from '@/common/alerting/engine/alert-settings';
 import { chunked } from '@/common/base/chunked';
 import type { Clock } from '@/common/base/clock';
 import { nodeStatus } from '@/common/fleet/node';
-import { splitRef } from '@/common/fleet/parent';
+import { splitRef } from '@/common/fleet/parent-ref';
 import type { Database } from '@/server/db/database';
 import { hasNodeParents } from '@/server/fleet/nodes/node-parent-store';
 import type { Bus } from '@/server/platform/live/bus';

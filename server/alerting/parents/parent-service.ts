@@ -1,11 +1,6 @@
-import {
-  type ChildRow,
-  type ParentEdit,
-  type Relative,
-  type Relatives,
-  splitRef,
-} from '@/common/fleet/parent';
+import type { ChildRow, ParentEdit, Relative, Relatives } from '@/common/fleet/parent';
 import type { ParentGraph } from '@/common/fleet/parent-graph';
+import { splitRef } from '@/common/fleet/parent-ref';
 import type { Database, Sql } from '@/server/db/database';
 import { saveNodeParents } from '@/server/fleet/nodes/node-parent-store';
 import { readNewestGraph } from '@/server/packs/monitor-parents';

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { formatPlural } from '@/common/base/format';
-import { type Relative, splitRef } from '@/common/fleet/parent';
+import type { Relative } from '@/common/fleet/parent';
+import { splitRef } from '@/common/fleet/parent-ref';
 import { type Command, defineCommand } from '../define-command';
 import { repeated, SERVER_OPTIONS } from '../options';
 
