@@ -5,20 +5,24 @@ import type { PatchStatus } from '@/common/fleet/patch';
 import { findUpdateManager } from './update-managers';
 
 /** Why this host refuses each action of a patch run; empty where it is allowed. */
-export function hostRefusals(config: AgentConfig): PatchStatus['refusals'] {
+export function hostRefusals(
+  config: AgentConfig,
+  exists?: (path: string) => boolean,
+): PatchStatus['refusals'] {
   const allow = (what: string, permission: string) =>
     `This host does not allow ${what}. Run "opsbro agent allow ${permission}" on it.`;
   const { allow: actions } = config.updates;
   return {
-    install: unsupported() || (actions.includes('install') ? '' : allow('updates', 'updates')),
+    install:
+      unsupported(exists) || (actions.includes('install') ? '' : allow('updates', 'updates')),
     reboot: actions.includes('reboot') ? '' : allow('reboots', '--update-action reboot'),
     upgrade: allowsUpgrades(config) ? '' : allow('agent upgrades', '--upgrade-key KEY'),
   };
 }
 
-function unsupported(): string {
+function unsupported(exists?: (path: string) => boolean): string {
   try {
-    findUpdateManager();
+    findUpdateManager(exists);
     return '';
   } catch (error) {
     return messageOf(error);

@@ -29,6 +29,8 @@ export interface HostTurnDeps extends HealthWatchDeps {
   readonly monitoring: HealthWatchDeps['monitoring'] & Pick<Monitoring, 'enforcement'>;
   isGossiping(): boolean;
   onDrainChanged(): void;
+  /** Detects the package manager. Default: the file system. */
+  readonly exists?: (path: string) => boolean;
   readonly launcher?: JobLauncher | undefined;
 }
 
@@ -60,7 +62,7 @@ export class HostTurn {
     const baseline = verify === undefined || job?.result === null ? undefined : turn?.baseline;
     if (baseline) this.#watch ??= new HealthWatch(this.#deps, baseline);
     return {
-      refusals: hostRefusals(config),
+      refusals: hostRefusals(config, this.#deps.exists),
       upgradeKeys: [...config.upgrades.keys],
       pause: clipped(monitoring.enforcement.pause.reason() ?? '', PATCH_LIMITS.messageLength),
       ...{ bootId, version, isGossiping: this.#deps.isGossiping() },
@@ -102,7 +104,7 @@ export class HostTurn {
   }
 
   #permit(step: Exclude<PatchStep, { do: 'end' }>): void {
-    const { install, reboot, upgrade } = hostRefusals(this.#deps.config);
+    const { install, reboot, upgrade } = hostRefusals(this.#deps.config, this.#deps.exists);
     const isUpgrade = step.do === 'upgrade-agent' || (step.do === 'begin' && !step.drain);
     const refusal = step.do === 'reboot' ? reboot : isUpgrade ? upgrade : install;
     if (refusal !== '') throw new AppError('FORBIDDEN', refusal);

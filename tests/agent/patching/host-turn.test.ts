@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { HostTurn } from '@/agent/patching/host-turn';
 import type { JobState } from '@/agent/patching/job-launcher';
 import { TurnStore } from '@/agent/patching/turn-store';
@@ -9,17 +9,6 @@ import { findUpdateManager } from '@/agent/patching/update-managers';
 import { type PatchStep, patchTask } from '@/common/fleet/patch';
 import { FakeClock } from '../../support/fake-clock';
 import { quietLog } from '../../support/quiet-log';
-
-vi.mock('@/agent/compliance/package-managers', async (original) => {
-  const { MANAGERS } = await original<typeof import('@/agent/compliance/package-managers')>();
-  // The host that runs this test may have any package manager.
-  return {
-    MANAGERS: [
-      ...MANAGERS.slice(1).map((one) => ({ ...one, sign: `/none/${one.name}` })),
-      { ...MANAGERS[0], sign: '/' },
-    ],
-  };
-});
 
 const clock = new FakeClock();
 const INSTALL = {
@@ -48,6 +37,7 @@ function agent({ allow = ['install', 'reboot'], bootId = 'boot-1' } = {}) {
       roles: { descriptors: () => [] },
       enforcement: { pause: { reason: () => machine.pause } },
     },
+    exists: (path: string) => path === '/usr/bin/apt-get',
     isGossiping: () => true,
     onDrainChanged: () => undefined,
     launcher: {
@@ -144,8 +134,12 @@ test('the end of another turn does not return the host, and a returned host inst
   await expect(perform(INSTALL as never)).rejects.toThrow('returned to service');
 });
 
-test.each(['rpm-ostree', 'yum', 'zypper', 'apk', 'pacman'])('%s is refused by name', (name) => {
-  expect(() => findUpdateManager((path) => path === `/none/${name}`)).toThrow(
-    `this host uses ${name}`,
-  );
+test.each([
+  ['rpm-ostree', '/run/ostree-booted'],
+  ['yum', '/usr/bin/yum'],
+  ['zypper', '/usr/bin/zypper'],
+  ['apk', '/etc/apk/world'],
+  ['pacman', '/usr/bin/pacman'],
+])('%s is refused by name', (name, file) => {
+  expect(() => findUpdateManager((path) => path === file)).toThrow(`this host uses ${name}`);
 });
