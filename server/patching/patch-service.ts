@@ -167,7 +167,7 @@ function runActions({ database, clock, audit, bus }: PatchServiceDeps) {
         return { node: host.name };
       }),
 
-    /** Ends a failed host's turn without verification. The run stays stopped. */
+    /** Ends a failed host's turn without verification. Waiting hosts need a resume. */
     release: (id: number, node: string, by: Actor) =>
       act({ id, by, verb: 'release' }, async (sql, run, nowMs) => {
         const host = await requireFailed(sql, id, node);
