@@ -1,3 +1,4 @@
+// Covers: agent/compliance
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -13,17 +14,7 @@ import { makingRules, type Rules, UNMAKING_RULES } from './support/converging-ru
 import { startHost, type TestHost } from './support/host';
 import { type Network, openNetwork } from './support/network';
 import { PackageArchive } from './support/package-archive';
-import { must, run } from './support/run';
-
-/** git and exportfs are only unpacked: installed, they would bring Perl and Python. */
-const INSTALL = `set -e
-export DEBIAN_FRONTEND=noninteractive
-printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d
-apt-get update
-apt-get install -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io sudo openssh-server nftables kmod libxml2
-cd /tmp; apt-get download git nfs-kernel-server
-for file in *.deb; do dpkg-deb --fsys-tarfile "$file" | tar -x --keep-directory-symlink -C /; done
-rm /usr/sbin/policy-rc.d`;
+import { run } from './support/run';
 
 const PREPARE = `: >/etc/apt/sources.list
 systemctl daemon-reload
@@ -86,9 +77,7 @@ describe.skipIf(!canRunHosts)('on Debian with systemd', () => {
 
   beforeAll(async () => {
     network = await openNetwork(239);
-    host = await startHost({ network, name: 'converging' });
-    // Install from outside, since the host cannot reach the Debian archive.
-    await must('chroot', host.root, 'sh', '-c', INSTALL);
+    host = await startHost({ network, name: 'converging', kind: 'rules' });
     await sh(PREPARE);
     await buildRuleKeeper(join(host.root, 'srv'));
     const archive = await PackageArchive.open(join(host.root, 'srv/site'), join(host.root, 'gpg'));

@@ -8,7 +8,7 @@ import { must } from './run';
 /**
  * The init system, or a variant of systemd: `ssh` and `postgres` add that server and sudo,
  * `stock` has wget instead of curl, like a standard Debian installation, and `services` is a web
- * and database server. `balancer` has HAProxy.
+ * and database server. `balancer` has HAProxy, and `rules` the programs of every rule type.
  */
 export type RootKind =
   | 'systemd'
@@ -18,7 +18,8 @@ export type RootKind =
   | 'postgres'
   | 'stock'
   | 'services'
-  | 'balancer';
+  | 'balancer'
+  | 'rules';
 
 const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
 const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps'];
@@ -31,17 +32,21 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
     ...['iputils-ping', 'nftables', 'monitoring-plugins-basic'],
   ],
   balancer: ['dbus', 'haproxy'],
+  rules: ['nftables', 'kmod', 'libxml2'],
   // A final minus removes a package.
   stock: ['wget', 'curl-'],
   init: ['sysvinit-core'],
   openrc: ['openrc'],
 };
+/** Packages that are only unpacked: installed, they would bring Perl and Python. */
+const UNPACKED: Partial<Record<RootKind, string>> = { rules: 'git nfs-kernel-server' };
 /** Roots that extend another. */
 const BASE: Partial<Record<RootKind, RootKind>> = {
   ssh: 'systemd',
   postgres: 'systemd',
   services: 'postgres',
   balancer: 'systemd',
+  rules: 'ssh',
   stock: 'systemd',
   openrc: 'init',
 };
@@ -55,8 +60,17 @@ const patiently = promisify(execFile);
  * @returns its directory
  */
 export function debianRoot(kind: RootKind): Promise<string> {
-  return cachedRoot(kind, (draft) => extendRoot(draft, PACKAGES[kind], BASE[kind]));
+  return cachedRoot(kind, async (draft) => {
+    await extendRoot(draft, PACKAGES[kind], BASE[kind]);
+    if (UNPACKED[kind] === undefined) return;
+    const script = `cd /tmp; apt-get download ${UNPACKED[kind]}
+      for file in *.deb; do dpkg-deb --fsys-tarfile "$file" | tar -x --keep-directory-symlink -C /; done
+      rm *.deb`;
+    await patiently('chroot', [draft, 'sh', '-ec', script]);
+  });
 }
+
+export const ROOT_KINDS = Object.keys(PACKAGES) as RootKind[];
 
 export async function cachedRoot(
   name: string,

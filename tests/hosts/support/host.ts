@@ -178,6 +178,7 @@ const UP: Record<RootKind, string> = {
   postgres: SYSTEMD_UP,
   services: SYSTEMD_UP,
   balancer: SYSTEMD_UP,
+  rules: SYSTEMD_UP,
   ssh: 'systemctl is-active ssh',
   init: 'runlevel | grep -q " [2-5]$"',
   openrc: '[ "$(cat /run/openrc/softlevel)" = default ] && runlevel | grep -q " [2-5]$"',

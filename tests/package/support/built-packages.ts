@@ -19,9 +19,9 @@ export async function buildOnce(
   return directory;
 }
 
-/** Installs the tarball with npm, and copies the result to `/usr/local` of a host without npm. */
-export async function copyServer(packages: string, tarball: string, root: string): Promise<void> {
-  const prefix = await buildOnce(join(packages, 'server'), (draft) =>
+/** @returns the prefix into which npm has installed the tarball */
+export function installedServer(packages: string, tarball: string): Promise<string> {
+  return buildOnce(join(packages, 'server'), (draft) =>
     exec('npm', [
       'install',
       '--global',
@@ -33,14 +33,23 @@ export async function copyServer(packages: string, tarball: string, root: string
       tarball,
     ]),
   );
+}
+
+/** @returns the directory of the .deb, and the .rpm if it can be built */
+export function agentPackages(packages: string): Promise<string> {
+  const formats = hasRpm ? [] : ['--format', 'deb'];
+  return buildOnce(join(packages, 'agent'), (draft) =>
+    exec(process.execPath, ['scripts/build-linux-packages.mjs', '--out', draft, ...formats]),
+  );
+}
+
+/** Copies the installed server to `/usr/local` of a host without npm. */
+export async function copyServer(packages: string, tarball: string, root: string): Promise<void> {
+  const prefix = await installedServer(packages, tarball);
   await exec('cp', ['-a', join(prefix, 'bin'), join(prefix, 'lib'), join(root, 'usr/local')]);
 }
 
-/** Copies the .deb, and the .rpm if it can be built, to `/srv` of a host. */
+/** Copies the agent packages to `/srv` of a host. */
 export async function copyAgentPackages(packages: string, root: string): Promise<void> {
-  const formats = hasRpm ? [] : ['--format', 'deb'];
-  const directory = await buildOnce(join(packages, 'agent'), (draft) =>
-    exec(process.execPath, ['scripts/build-linux-packages.mjs', '--out', draft, ...formats]),
-  );
-  await exec('cp', ['-rT', directory, join(root, 'srv')]);
+  await exec('cp', ['-rT', await agentPackages(packages), join(root, 'srv')]);
 }

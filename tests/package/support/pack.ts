@@ -26,7 +26,8 @@ export default async function setup({ provide }: TestProject): Promise<() => voi
   };
 }
 
-async function pack(packages: string): Promise<string> {
+/** @returns the tarball, which is built unless the directory has it */
+export async function pack(packages: string): Promise<string> {
   const directory = await buildOnce(join(packages, 'tarball'), (draft) =>
     exec('npm', ['pack', '--loglevel=warn', '--pack-destination', draft]),
   );
