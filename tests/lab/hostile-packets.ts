@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { bundledProgram } from '../support/bundled-program';
 import { AttackedZone } from './attacked-zone';
 import { fuzzDecoders } from './fuzzed-decoders';
 import {
@@ -48,9 +48,9 @@ async function floodMember(options: HostilePacketsOptions): Promise<Finding[]> {
   try {
     await zone.open(folder);
     const before = await zone.status();
-    const program = join(import.meta.dirname, 'gossip-junk-program.ts');
+    const program = await bundledProgram('tests/lab/gossip-junk-program.ts');
     const words = [before.port, seed].map(String);
-    junk = fork(program, words, { execArgv: ['--import', 'tsx'], stdio: 'inherit' });
+    junk = fork(program, words, { execArgv: [], stdio: 'inherit' });
     await answerOf(junk);
     const datagrams = { kind: 'datagrams', perSecond: junkPerSecond, holdMs } as const;
     const streams = { kind: 'streams', count, holdMs: STREAMS_MS_MAX } as const;

@@ -5,6 +5,5 @@ export default suiteConfig({
   include: ['tests/lab/**/*.test.ts'],
   globalSetup: ['tests/e2e/support/build.ts'],
   fileParallelism: false,
-  maxConcurrency: 2,
   testTimeout: 900_000,
 });

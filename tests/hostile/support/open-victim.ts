@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { bundledProgram } from '../../support/bundled-program';
 
 export interface Victim extends AsyncDisposable {
   readonly url: string;
@@ -24,7 +25,7 @@ export interface Health {
 const ANSWER_MS_MAX = 30_000;
 
 export async function openVictim(): Promise<Victim> {
-  const words = ['--expose-gc', '--import', 'tsx', 'tests/hostile/support/victim.ts'];
+  const words = ['--expose-gc', await bundledProgram('tests/hostile/support/victim.ts')];
   const child = spawn(process.execPath, words, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const { port, token, directory } = await told<{ port: number; token: string; directory: string }>(
     child,

@@ -9,9 +9,14 @@ export interface Ran {
 const RUN_MS_MAX = 180_000;
 
 /** Runs a local program to completion. */
-export function run(program: string, words: readonly string[], input = ''): Promise<Ran> {
+export function run(
+  program: string,
+  words: readonly string[],
+  input = '',
+  signal = AbortSignal.timeout(RUN_MS_MAX),
+): Promise<Ran> {
   return new Promise((resolve, reject) => {
-    const child = spawn(program, words, { signal: AbortSignal.timeout(RUN_MS_MAX) });
+    const child = spawn(program, words, { signal });
     let output = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (text: string) => {

@@ -9,6 +9,7 @@ import { adoptOlderMajor } from '@/server/db/older-major/adopt-older-major';
 import { openDatabase } from '@/server/db/open-database';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { digestDatabase } from '@/server/db/transfer/read-database';
+import { bundledProgram } from '../../../support/bundled-program';
 import { quietLog } from '../../../support/test-database';
 import { testFolder } from '../transfer/transfer-rig';
 import { adopting, makeOlderDirectory } from './older-directory';
@@ -57,7 +58,7 @@ test('an upgrade killed at any point leaves the old or the new database intact',
   for (const moment of moments) {
     const child = spawn(
       process.execPath,
-      ['--import', 'tsx', 'tests/server/db/older-major/adopting.ts', directory],
+      [await bundledProgram('tests/server/db/older-major/adopting.ts'), directory],
       { stdio: ['ignore', 'pipe', 'inherit'] },
     );
     const exited = once(child, 'exit');

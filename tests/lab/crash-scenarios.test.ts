@@ -1,0 +1,17 @@
+// Covers: agent/uplink, server/ingest, server/db, server/metrics/storage
+import { SMALL, testShortRun } from './support/short-run';
+
+testShortRun('process-kills', 'kills cause no data loss or duplicates', ['--kills', '6', ...SMALL]);
+testShortRun('server-power-loss', 'acknowledged data survives power loss', [
+  '--cuts',
+  '2',
+  '--life',
+  '3',
+  ...SMALL,
+]);
+testShortRun('agent-power-loss', 'an outbox loses no more than its last second', [
+  '--cuts',
+  '4',
+  '--life',
+  '3',
+]);

@@ -1,0 +1,18 @@
+// Covers: agent/uplink, server/ingest
+import { SMALL, testShortRun } from './support/short-run';
+
+testShortRun('server-pause', 'a paused server loses no data', [
+  '--rounds',
+  '2',
+  '--hold',
+  '5',
+  ...SMALL,
+]);
+testShortRun('reconnect-storm', 'fleet reconnects are staggered', [
+  '--processes',
+  '2',
+  '--agents',
+  '130',
+  '--hold',
+  '3',
+]);
