@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { writeFileAtomic } from '@/common/node/atomic-file';
 import { auditFindings } from './audit-findings';
 import { atMost, between, type Finding, type GoalOptions, none, noted, within } from './goal';
 import { LabFleet } from './lab-fleet';
@@ -47,7 +48,8 @@ class FakeTime {
   }
 
   set(offsetSeconds: number): void {
-    writeFileSync(this.#file, `${offsetSeconds < 0 ? '' : '+'}${offsetSeconds.toFixed(3)}\n`);
+    // The library reads the file at every call, and must not find it empty.
+    writeFileAtomic(this.#file, `${offsetSeconds < 0 ? '' : '+'}${offsetSeconds.toFixed(3)}\n`);
   }
 }
 
@@ -78,11 +80,13 @@ export async function runClockJumps(options: ClockJumpOptions): Promise<Finding[
     await steady.stop();
     const result = await fleet.audit();
     const overwritten = overwrittenSamples(fleet, options.series);
-    const lost = Math.max(0, result.lostSamples - overwritten);
+    const expired = isOfAgents ? 0 : result.expiredSamples;
+    const lost = Math.max(0, result.lostSamples - overwritten - expired);
     return [
       atMost('collectors run too often or too seldom', Math.abs(cadence), CADENCE_PERCENT_MAX, '%'),
       ...(isOfAgents ? skewFindings(seenMs, result.clocksTold) : []),
       noted('two samples of a series at the same millisecond', String(overwritten)),
+      noted('samples dated a year back, of which only roll-ups remain', String(expired)),
       ...auditFindings({ ...result, lostSamples: lost }),
     ];
   } finally {

@@ -1,6 +1,9 @@
 import { GROUP } from '@/common/metrics/series/group-codec';
 import type { Database } from '@/server/db/database';
 import { readRow } from '@/server/metrics/storage/journal-row';
+import { HOUR_MS } from '@/server/metrics/storage/open-samples';
+import { DEFAULT_RETENTION } from '@/server/metrics/storage/retention';
+import { readRollUps } from '@/server/metrics/storage/sealed-roll-ups';
 import { readSealed } from '@/server/metrics/storage/sealed-samples';
 import { agentOf, metricOf, slotOf, tickOf } from './load-values';
 
@@ -72,6 +75,18 @@ export class StoredSamples {
     return missing;
   }
 
+  /** Missing samples that are dated before the retention period, and are in a roll-up instead. */
+  async expired(database: Database): Promise<number> {
+    const end = Math.floor((Date.now() - DEFAULT_RETENTION.samples.ageMsMax) / HOUR_MS);
+    const hours = { seriesIds: [...this.#places.keys()], first: 0, end };
+    let expired = 0;
+    for (const { rollUps } of await readRollUps(database, hours, rethrow))
+      expired += rollUps.count.reduce((sum, count) => sum + count, 0);
+    for (const times of [...this.#byNode.values()].flatMap(({ storedAtMs }) => storedAtMs))
+      expired -= times.filter((atMs) => atMs > 0 && atMs < end * HOUR_MS).length;
+    return Math.max(0, expired);
+  }
+
   async #readPlaces(database: Database): Promise<void> {
     const { rows } = await database.query<{ id: number; nodeId: string; metric: string }>(
       'SELECT id, "nodeId", metric FROM "Series"',
@@ -114,6 +129,10 @@ function roomFor({ storedAtMs, indexes }: Moments, slot: number, index: number):
   return larger;
 }
 
+function rethrow({ error }: { readonly error: unknown }): never {
+  throw error;
+}
+
 type Visit = (seriesId: number, atMs: number, value: number) => void;
 
 async function readJournal(database: Database, visit: Visit): Promise<void> {
@@ -146,9 +165,7 @@ async function readSamples(database: Database, visit: Visit): Promise<void> {
   );
   for (const { group, first, last } of rows) {
     const seriesIds = Array.from({ length: GROUP }, (_, place) => group * GROUP + place);
-    const sealed = await readSealed(database, { seriesIds, first, end: last + 1 }, ({ error }) => {
-      throw error;
-    });
+    const sealed = await readSealed(database, { seriesIds, first, end: last + 1 }, rethrow);
     for (const [id, { times, values }] of sealed) {
       for (const [index, atMs] of times.entries()) visit(id, atMs, values[index] ?? Number.NaN);
     }
