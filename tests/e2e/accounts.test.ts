@@ -1,3 +1,4 @@
+// Covers: app/(auth), app/(dashboard)/settings, server/access
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

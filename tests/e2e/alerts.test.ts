@@ -1,3 +1,5 @@
+// Covers: app/(dashboard)/alerts, app/(dashboard)/settings/channels, server/alerting/incidents
+// Covers: server/alerting/silences
 import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// Covers: app/(dashboard)/checks, server/monitoring/checks
 import { execFileSync } from 'node:child_process';
 import { hostname } from 'node:os';
 import { join } from 'node:path';

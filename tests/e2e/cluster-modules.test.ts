@@ -1,3 +1,4 @@
+// Covers: app/(dashboard)/exec, server/fleet/exec, agent/cluster/exec
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';

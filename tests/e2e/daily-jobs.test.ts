@@ -1,3 +1,5 @@
+// Covers: app/status, app/(dashboard)/monitors, app/(dashboard)/status-page
+// Covers: app/(dashboard)/reports, app/(dashboard)/checks, app/(dashboard)/nodes
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';

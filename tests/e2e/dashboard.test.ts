@@ -1,3 +1,5 @@
+// Covers: app/_components, app/_lib, app/(dashboard)/_components, app/(dashboard)/page.tsx
+// Covers: app/(dashboard)/nodes, scripts/lib/launcher.mjs
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';

@@ -1,3 +1,4 @@
+// Covers: server/ingest/devices, agent/monitoring/devices, packs/snmp
 import { expect, test } from 'vitest';
 import { COMMUNITY, hasSnmpTools, operStatus, startSwitch } from '../support/snmp-agents';
 import { openBrowser } from './support/browser';

@@ -1,3 +1,5 @@
+// Covers: app/(dashboard)/settings/enrolment, app/(dashboard)/nodes/_components
+// Covers: server/ingest/enrolment
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openBrowser } from './support/browser';

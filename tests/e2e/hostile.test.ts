@@ -1,3 +1,4 @@
+// Covers: app
 import { rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,3 +1,4 @@
+// Covers: app/(dashboard)/monitors, server/alerting/monitors
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,3 +1,4 @@
+// Covers: server/alerting/parents
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// Covers: app/(dashboard)/packs, server/packs, agent/packs
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';

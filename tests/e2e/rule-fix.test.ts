@@ -1,3 +1,4 @@
+// Covers: app/(dashboard)/compliance, server/compliance
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

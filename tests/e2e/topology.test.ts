@@ -1,3 +1,4 @@
+// Covers: app/(dashboard)/nodes/topology, server/fleet/membership
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openBrowser, overflowPx, seriousFaults } from './support/browser';

@@ -1,3 +1,4 @@
+// Covers: server/metrics/victoria
 import { hostname } from 'node:os';
 import { expect, test } from 'vitest';
 import { TestVictoria } from '../support/test-victoria';
@@ -21,8 +22,15 @@ test('charts read from VictoriaMetrics, and explain its outage', { timeout: 240_
     .getByRole('cell', { name: /\d\s?%/ })
     .first()
     .waitFor();
-  await page.goto(`${launched.url}/dashboards/explore?t=*.loadaverage.load1&range=15m`);
+  await page.goto(`${launched.url}/dashboards/explore?range=15m`);
+  await page.getByRole('button', { name: 'Load', exact: true }).waitFor();
+  await page.getByRole('searchbox', { name: 'Find a metric' }).fill('load5');
+  await page.getByRole('button', { name: 'load5', exact: true }).click();
   await page.locator('figure canvas').waitFor();
+  const promql = encodeURIComponent('max by (node) (changes(loadaverage_load1[30d]))');
+  await page.goto(`${launched.url}/dashboards/explore?t=${promql}&range=15m`);
+  await page.locator('figure canvas').waitFor();
+  await page.getByText('The result is incomplete').waitFor();
   expect(faults).toEqual([]);
 
   await engine.kill();

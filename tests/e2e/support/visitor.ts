@@ -12,7 +12,7 @@ export interface Look {
 
 interface Visitor {
   readonly browser: Browser;
-  readonly launched: Launched;
+  readonly launched: Pick<Launched, 'url'>;
   /** File with the session cookies. */
   readonly session: string;
 }

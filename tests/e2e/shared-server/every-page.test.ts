@@ -1,30 +1,18 @@
-import { hostname } from 'node:os';
+// Covers: app, public, next.config.ts
 import type { Browser, Locator, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { openBrowser, openPage, overflowPx, seriousFaults } from './support/browser';
-import { ada, makeFirstAccount } from './support/dashboard';
-import { type Launched, launch } from './support/launched';
-import { weighPage } from './support/page-weight';
-import { phone, until, visit, wide } from './support/visitor';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { openBrowser, openPage, overflowPx, seriousFaults } from '../support/browser';
+import { ada } from '../support/dashboard';
+import { weighPage } from '../support/page-weight';
+import { phone, until, visit, wide } from '../support/visitor';
 
-let launched: Launched;
+const { launched, session, nodePath } = inject('sharedServer');
 let browser: Browser;
-let session: string;
-let nodePath: string;
 
 beforeAll(async () => {
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await makeFirstAccount(browser, launched));
-  const { page } = await visit({ browser, launched, session }, '/nodes');
-  const link = page.getByRole('link', { name: hostname() }).first();
-  nodePath = (await link.getAttribute('href')) ?? '';
-  await page.context().close();
+  browser = await openBrowser();
 });
-
-afterAll(async () => {
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
-});
+afterAll(() => browser?.close());
 
 /** Time for charts to redraw and colour transitions to finish. */
 const SETTLED_MS = 400;

@@ -1,38 +1,21 @@
+// Covers: app/(dashboard)/dashboards, server/metrics/dashboards, server/metrics/explore
 import { readFileSync } from 'node:fs';
-import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { TestVictoria } from '../support/test-victoria';
-import { openBrowser } from './support/browser';
-import { makeFirstAccount } from './support/dashboard';
-import { type Launched, launch } from './support/launched';
-import { until, visit } from './support/visitor';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { openBrowser } from '../support/browser';
+import { until, visit } from '../support/visitor';
 
-describe.each(['the embedded store', 'VictoriaMetrics'])('charts from %s', (kind) => {
-  let engine: TestVictoria | undefined;
-  let launched: Launched;
-  let browser: Browser;
-  let session: string;
-  let nodePath: string;
-  const signedIn = (path: string) => visit({ browser, launched, session }, path);
+const { launched, session, nodePath } = inject('sharedServer');
+let browser: Browser;
 
-  beforeAll(async () => {
-    engine = kind === 'VictoriaMetrics' ? await TestVictoria.start() : undefined;
-    const environment = engine && { OPSBRO_VICTORIAMETRICS: engine.url };
-    [launched, browser] = await Promise.all([launch({ environment }), openBrowser()]);
-    ({ session } = await makeFirstAccount(browser, launched));
-    const { page } = await signedIn('/nodes');
-    const link = page.getByRole('link', { name: hostname() }).first();
-    nodePath = (await link.getAttribute('href')) ?? '';
-    await page.context().close();
-  });
+beforeAll(async () => {
+  browser = await openBrowser();
+});
+afterAll(() => browser?.close());
 
-  afterAll(async () => {
-    await browser?.close();
-    await launched?.[Symbol.asyncDispose]();
-    await engine?.[Symbol.asyncDispose]();
-  });
+const signedIn = (path: string) => visit({ browser, launched, session }, path);
 
+describe('charts', () => {
   test('have a table view and a linkable time range', async () => {
     const { page } = await signedIn(`${nodePath}?range=1h`);
     await page.locator('canvas').first().waitFor();

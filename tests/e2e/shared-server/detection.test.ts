@@ -1,24 +1,17 @@
+// Covers: app/(dashboard)/nodes/groups, agent/monitoring/detection, server/fleet/groups
 import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openBrowser } from './support/browser';
-import { makeFirstAccount } from './support/dashboard';
-import { type Launched, launch } from './support/launched';
-import { openPalette, visit } from './support/visitor';
+import { afterAll, beforeAll, expect, inject, test } from 'vitest';
+import { openBrowser } from '../support/browser';
+import { openPalette, visit } from '../support/visitor';
 
-let launched: Launched;
+const { launched, session } = inject('sharedServer');
 let browser: Browser;
-let session: string;
 
 beforeAll(async () => {
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await makeFirstAccount(browser, launched));
+  browser = await openBrowser();
 });
-
-afterAll(async () => {
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
-});
+afterAll(() => browser?.close());
 
 const open = (path: string) => visit({ browser, launched, session }, path);
 /** Detectors run every ten seconds, and an open page updates afterwards. */

@@ -1,22 +1,17 @@
+// Covers: app/(dashboard)/packs, server/fleet/kv
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openBrowser, overflowPx, seriousFaults } from './support/browser';
-import { ada, makeFirstAccount } from './support/dashboard';
-import { type Launched, launch } from './support/launched';
-import { phone, visit } from './support/visitor';
+import { afterAll, beforeAll, expect, inject, test } from 'vitest';
+import { openBrowser, overflowPx, seriousFaults } from '../support/browser';
+import { ada } from '../support/dashboard';
+import { phone, visit } from '../support/visitor';
 
-let launched: Launched;
+const { launched, session } = inject('sharedServer');
 let browser: Browser;
-let session: string;
 
 beforeAll(async () => {
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await makeFirstAccount(browser, launched));
+  browser = await openBrowser();
 });
-afterAll(async () => {
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
-});
+afterAll(() => browser?.close());
 
 const open = (path: string) => visit({ browser, launched, session }, path);
 

@@ -1,0 +1,39 @@
+import { hostname } from 'node:os';
+import type { TestProject } from 'vitest/node';
+import { openBrowser } from '../support/browser';
+import { makeFirstAccount } from '../support/dashboard';
+import { launch } from '../support/launched';
+import { visit } from '../support/visitor';
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    readonly sharedServer: {
+      readonly launched: { readonly url: string };
+      /** File with the admin's cookies. */
+      readonly session: string;
+      /** The page of the only node. */
+      readonly nodePath: string;
+    };
+  }
+}
+
+/**
+ * For `globalSetup`: one server for the files of this folder. They may run in any order, so they
+ * must not restart it, add nodes, or change packs or alerting.
+ */
+export default async function setup({ provide }: TestProject): Promise<() => PromiseLike<void>> {
+  await using browser = await openBrowser();
+  const launched = await launch();
+  const stop = () => launched[Symbol.asyncDispose]();
+  try {
+    const { session } = await makeFirstAccount(browser, launched);
+    const { page } = await visit({ browser, launched, session }, '/nodes');
+    const link = page.getByRole('link', { name: hostname() }).first();
+    const nodePath = (await link.getAttribute('href')) ?? '';
+    provide('sharedServer', { launched: { url: launched.url }, session, nodePath });
+    return stop;
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
