@@ -1,3 +1,4 @@
+// Covers: agent/cli/upgrade, server/fleet/builds
 import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
@@ -5,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { VERSION } from '@/common/base/version';
 import { newPrivateKey, signerOf } from '@/common/node/ed25519';
 import { type AgentBuilds, openAgentBuilds } from './support/agent-builds';
+import { agentOn } from './support/agent-on';
 import { canRunHosts } from './support/can-run-hosts';
 import { copyRpmInto } from './support/copy-rpm';
 import { sh, startHost, type TestHost } from './support/host';
@@ -12,7 +14,7 @@ import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
 
 const hasRpm = spawnSync('rpmbuild', ['--version']).status === 0;
-const EVENTUALLY = { timeout: 120_000, interval: 500 };
+const EVENTUALLY = { timeout: 120_000, interval: 1_500 };
 const UNIT = '/etc/systemd/system/opsbro-agent.service';
 
 async function upgrade(host: TestHost, words: string, program = 'opsbro') {
@@ -28,7 +30,7 @@ function outcome(name: string, message: string) {
 
 /** The running agent, and what an upgrade must keep or clean up. */
 async function stateOf(host: TestHost) {
-  const { version, pid, nodeId } = JSON.parse(await sh(host, 'opsbro agent info --json'));
+  const { version, pid, nodeId } = await agentOn(host).info();
   const leftovers = 'find /var/lib /etc/systemd/system -maxdepth 2 -name "opsbro-upgrade*"';
   return {
     version,
@@ -85,7 +87,7 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
   }
 
   async function connected(host: TestHost): Promise<void> {
-    const uplink = async () => JSON.parse(await sh(host, 'opsbro agent info --json')).uplink.state;
+    const uplink = async () => (await agentOn(host).info()).uplink.state;
     await expect.poll(uplink, EVENTUALLY).toBe('connected');
   }
 
@@ -162,7 +164,9 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
     ])('refuses a second upgrade, and rolls back if the first %s', async (_, interrupt) => {
       const before = await stateOf(host);
       await sh(host, 'systemd-run -G -u test-upgrade opsbro agent upgrade --to 90.1.0 --steady 1h');
-      await expect.poll(async () => (await stateOf(host)).version, EVENTUALLY).toBe('90.1.0');
+      await expect
+        .poll(async () => (await agentOn(host).info()).version, EVENTUALLY)
+        .toBe('90.1.0');
       expect(await upgrade(host, '--to 90.1.0')).toMatchObject(
         outcome('refused', 'Another agent upgrade is running'),
       );

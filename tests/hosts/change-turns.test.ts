@@ -1,3 +1,4 @@
+// Covers: agent/compliance
 import { randomInt } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// Covers: agent/cli/service, server/api/install
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

@@ -1,3 +1,4 @@
+// Covers: agent/compliance, agent/monitoring/roles, agent/cluster/dns
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

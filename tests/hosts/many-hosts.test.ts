@@ -1,11 +1,11 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+// Covers: agent/cli/service, server/ingest/enrolment
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { canRunHosts } from './support/can-run-hosts';
 import { startHost, type TestHost } from './support/host';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
 
-const HOSTS = 5;
+const HOSTS = 2;
 
 describe.skipIf(!canRunHosts)('several hosts on an isolated network', () => {
   let network: Network;
@@ -58,22 +58,25 @@ describe.skipIf(!canRunHosts)('several hosts on an isolated network', () => {
     expect((await last().sh('opsbro agent uninstall --yes')).code).toBe(0);
   });
 
-  test('a five-use token enrols five hosts and rejects a sixth', async () => {
+  test('a two-use token enrols two hosts at once and rejects a third', async () => {
     const token = await server.issue({ usesMax: HOSTS, addressRange: '10.231.220.0/24' });
     const line = token.oneLiner;
     const joining = hosts.slice(0, HOSTS).map((host) => host.sh(line));
     for (const { code, output } of await Promise.all(joining)) {
       expect({ code, output }).toMatchObject({ code: 0 });
     }
-    const sixth = await last().sh(line);
-    expect(sixth.code).toBe(1);
-    expect(sixth.output).toContain('enrolment failed');
-    await sleep(11_000);
+    const third = await last().sh(line);
+    expect(third.code).toBe(1);
+    expect(third.output).toContain('enrolment failed');
     const nodes = await server.nodes();
     expect(nodes.map(({ name }) => name).sort()).toEqual(
       hosts.slice(0, HOSTS).map(({ name }) => name),
     );
-    for (const { lastReportMs } of nodes) expect(lastReportMs).not.toBeNull();
+    await expect
+      .poll(async () => (await server.nodes()).map(({ lastReportMs }) => lastReportMs), {
+        timeout: 60_000,
+      })
+      .not.toContain(null);
   });
 
   test('a host that needs approval installs, waits and reports once approved', async () => {

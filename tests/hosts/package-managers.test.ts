@@ -1,3 +1,4 @@
+// Covers: agent/compliance
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// Covers: agent/cluster/transport, server/fleet/zones
 import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

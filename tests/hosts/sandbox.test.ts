@@ -1,7 +1,7 @@
+// Covers: agent/cli/service, agent/cli/permissions, packs/linux
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest';
-import { createLocalClient } from '@/agent/api/local/local-client';
-import { socketPath } from '@/agent/api/local/socket-path';
+import { agentOn } from './support/agent-on';
 import { canRunHosts } from './support/can-run-hosts';
 import { sh, startHost, type TestHost } from './support/host';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
@@ -63,8 +63,7 @@ describe.skipIf(!canRunHosts)('under the default unit', () => {
   let server: HostsServer;
   let host: TestHost;
 
-  const agentIn = (data: string) => createLocalClient(socketPath(join(host.root, data)));
-  const service = () => agentIn('/var/lib/opsbro');
+  const service = () => agentOn(host);
   const check = async (name: string) => await service().runCheck(`probe.${name}`);
 
   async function exec(line: string) {
@@ -97,7 +96,7 @@ describe.skipIf(!canRunHosts)('under the default unit', () => {
       OPSBRO_GOSSIP_ENABLED=false opsbro agent start --daemon --data /srv/shell
       opsbro agent wait-initialized --data /srv/shell`,
     );
-    const shell = agentIn('/srv/shell');
+    const shell = agentOn(host, '/srv/shell');
     for (const { collector } of await service().collectors()) {
       const read = async (agent: typeof shell) => {
         const { state, reason, data } = await agent.run(collector);

@@ -1,3 +1,4 @@
+// Covers: agent/compliance, agent/cli/service
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';

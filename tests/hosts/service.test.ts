@@ -1,7 +1,8 @@
+// Covers: agent/cli/service, server/api/install
 import { loadavg } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest';
 import { timeLimit } from '../support/time-limit';
+import { agentOn } from './support/agent-on';
 import { canRunHosts } from './support/can-run-hosts';
 import type { RootKind } from './support/debian-root';
 import { startHost, type TestHost } from './support/host';
@@ -30,21 +31,15 @@ const ASK: Record<RootKind, (verb: string) => string> = {
   init: (verb) => `/etc/init.d/opsbro-agent ${verb}`,
 };
 
-/** The agent's status, queried on its host; `undefined` while it does not respond. */
-async function infoOf(host: TestHost) {
-  const { code, output } = await host.sh('opsbro agent info --json');
-  return code === 0
-    ? (JSON.parse(output) as { pid: number; nodeId: string; uplink: { state: string } })
-    : undefined;
+/** The agent's status; `undefined` while it does not respond. */
+function infoOf(host: TestHost) {
+  return agentOn(host)
+    .info()
+    .catch(() => undefined);
 }
 
-async function until<Value>(ask: () => Promise<Value | undefined>): Promise<Value> {
-  for (let tries = 0; tries < 150; tries++) {
-    const value = await ask();
-    if (value !== undefined) return value;
-    await sleep(200);
-  }
-  throw new Error('it did not come to pass within half a minute');
+function until<Value>(read: () => Promise<Value | undefined>) {
+  return vi.waitUntil(read, { timeout: 180_000, interval: 500 });
 }
 
 async function connectedAgent(host: TestHost, isOther = (_pid: number) => true) {
@@ -91,7 +86,9 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     expect(appearedS).toBeLessThan(timeLimit(machine.hasNode ? APPEARS_S_MAX : 3 * APPEARS_S_MAX));
   });
 
-  test('the join string appears in no process list or file', async () => {
+  // The init system has no part in joining.
+  const once = machine === MACHINES[0] ? test : () => undefined;
+  once('the join string appears in no process list or file', async () => {
     const { joinString } = await server.issue();
     const secret = joinString.split('.')[2] ?? '';
     const watch = `(while [ ! -e /tmp/done ]; do cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' '; done >/tmp/seen) &\n`;

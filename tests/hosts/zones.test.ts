@@ -1,3 +1,4 @@
+// Covers: agent/cluster/gossip, agent/cluster/tunnel, server/fleet/zones
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
