@@ -122,10 +122,13 @@ test('the server receives a failing check with its explanation, and all packs an
   expect(explanation).toMatchObject([{ key: 'critical_if' }]);
   expect(JSON.stringify(explanation)).toContain('collector.memory.memtotal');
   const { prisma } = server.database;
-  const documents = await prisma.nodeDocument.findMany({ where: { nodeId } });
-  const own = documents.filter(({ key }) => key === 'own' || key === 'own.always');
-  expect(own.map(({ kind }) => kind).sort()).toEqual(['check', 'pack']);
-  expect(documents.filter(({ key }) => key === '*').length).toBeGreaterThanOrEqual(5);
+  // Documents are spread over several reports.
+  const kindsOf = async (...keys: string[]) =>
+    (await prisma.nodeDocument.findMany({ where: { nodeId, key: { in: keys } } }))
+      .map(({ kind }) => kind)
+      .sort();
+  await expect.poll(() => kindsOf('own', 'own.always')).toEqual(['check', 'pack']);
+  await expect.poll(async () => (await kindsOf('*')).length).toBeGreaterThanOrEqual(5);
   expect(log.lines.filter(({ message }) => message === 'failed to report a document')).toEqual([]);
   const told = await prisma.timelineEntry.findMany({ where: { nodeId, kind: 'check-state' } });
   expect(told.map(({ text }) => text)).toContainEqual(
