@@ -1,3 +1,4 @@
+// Covers: packs/linux, agent/monitoring/checks, agent/alerting, common/alerting
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

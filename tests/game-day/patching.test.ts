@@ -1,3 +1,4 @@
+// Covers: agent/patching, server/patching, app/(dashboard)/updates
 import { cpSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

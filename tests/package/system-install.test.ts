@@ -1,3 +1,5 @@
+// Covers: scripts/package, scripts/build-linux-packages.mjs, scripts/build-executable.mjs
+// Covers: server/cli, agent/cli/service
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';

@@ -1,3 +1,4 @@
+// Covers: scripts/package, scripts/lib, scripts/prepare.mjs, package.json, package-lock.json
 import { readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';

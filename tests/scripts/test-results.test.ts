@@ -1,62 +1,55 @@
 import { expect, test } from 'vitest';
-import {
-  filesToRetry,
-  mergeRetry,
-  summarize,
-  type TestResult,
-} from '@/scripts/lib/test-results.mjs';
+import { summarize } from '@/scripts/lib/test-results.mjs';
+import { report } from '@/scripts/test-queue/report.mjs';
 
-const result = (name: string, state: TestResult['state'], retries = 0) => ({
-  file: 'a.test.ts',
+const result = (name: string, state: string, file = 'a.test.ts') => ({
+  file,
   name,
   state,
-  retries,
   durationMs: 1,
 });
 
-test('the summary lists retries, failures and tests that no suite ran', () => {
+const outcome = (name: string, tests: ReturnType<typeof result>[], failure?: string) => ({
+  job: { name, command: [], needs: [], timing: { cpuSeconds: 1, seconds: 1 } },
+  tests,
+  failure,
+  timings: {},
+});
+
+test('the summary lists failures and tests that no suite ran', () => {
   const { text, skipped } = summarize([
     result('on PostgreSQL', 'skipped'),
     result('on PostgreSQL', 'passed'),
     result('never', 'skipped'),
-    result('flaky', 'passed', 1),
-    result('broken', 'failed', 1),
+    result('broken', 'failed'),
   ]);
   expect(skipped.map(({ name }) => name)).toEqual(['never']);
   expect(text.trimEnd().split('\n')).toEqual([
     'Skipped: a.test.ts > never',
-    'Retried: a.test.ts > flaky',
     'Failed: a.test.ts > broken',
-    '2 passed, 1 failed, 1 skipped',
+    '1 passed, 1 failed, 1 skipped',
   ]);
 });
 
-const inFile = (file: string, name: string, state: TestResult['state']) => ({
-  ...result(name, state),
-  file,
-});
+test.each(['NOT RUN: stopped after 1 minutes', 'exit status 1'])(
+  'a job that ends with "%s" fails the run, although no test failed',
+  (failure) => {
+    const outcomes = [outcome('quick', [result('one', 'passed')]), outcome('hosts', [], failure)];
+    const { text, hasPassed } = report(outcomes, { allowsSkips: true });
+    expect(hasPassed).toBe(false);
+    expect(text).toContain(`Failed: hosts > ${failure}\n1 passed, 1 failed, 0 skipped\n`);
+  },
+);
 
-test('only failed files are retried, and none if a retry cannot clear the suite', () => {
-  const results = [inFile('a', 'one', 'passed'), inFile('b', 'two', 'failed')];
-  expect(filesToRetry(results)).toEqual(['b']);
-  expect(filesToRetry([...results, inFile('', 'unhandled error', 'failed')])).toEqual([]);
-  expect(filesToRetry([...results, inFile('c', 'interrupted', 'pending')])).toEqual([]);
-  expect(filesToRetry([...'abcde'].map((file) => inFile(file, 'one', 'failed')))).toEqual([]);
-});
-
-test('a retry replaces the results of its files, and the first failures stay listed', () => {
-  const first = [
-    inFile('a', 'one', 'passed'),
-    inFile('b', 'two', 'skipped'),
-    inFile('b', 'import or hook', 'failed'),
-    inFile('c', 'three', 'failed'),
-  ];
-  const second = [inFile('b', 'two', 'passed'), inFile('c', 'three', 'failed')];
-  expect(summarize(mergeRetry(first, second)).text.trimEnd().split('\n')).toEqual([
-    'Retried: b > import or hook',
-    'Retried: c > three',
-    'Failed: c > three',
-    '2 passed, 1 failed, 0 skipped',
-  ]);
-  expect(mergeRetry(first, [])).toEqual(first);
+test('a complete run fails on a skip, unless another job ran the test or it is expected', () => {
+  const skip = outcome('quick', [result('one', 'skipped')]);
+  const complete = { allowsSkips: false };
+  expect(report([skip], complete)).toEqual({
+    hasPassed: false,
+    text: expect.stringContaining('Unexpected skips in a.test.ts'),
+  });
+  expect(report([skip], { allowsSkips: true }).hasPassed).toBe(true);
+  expect(report([skip, outcome('pg', [result('one', 'passed')])], complete).hasPassed).toBe(true);
+  const docker = outcome('docker', [result('one', 'skipped', 'tests/services/docker.test.ts')]);
+  expect(report([docker], complete).hasPassed).toBe(true);
 });

@@ -1,3 +1,4 @@
+// Covers: packs/memcached
 import { once } from 'node:events';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';

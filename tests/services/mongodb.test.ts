@@ -1,3 +1,4 @@
+// Covers: packs/mongodb
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MongoClient } from 'mongodb';

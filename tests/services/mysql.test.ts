@@ -1,3 +1,4 @@
+// Covers: packs/mysql
 import { execFileSync } from 'node:child_process';
 import { chownSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,3 +1,4 @@
+// Covers: packs/linux
 import { expect, test } from 'vitest';
 import { createSystemHost } from '@/agent/collectors/system-host';
 import { type Exposition, readExposition, readSeries } from '@/packs/prometheus/exposition';

@@ -1,3 +1,4 @@
+// Covers: packs/nut
 import { execFileSync } from 'node:child_process';
 import { existsSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// Covers: agent/packs, server/packs/secrets
 import { execFileSync, spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// Covers: packs/dns, packs/http, packs/tcp, packs/tls
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

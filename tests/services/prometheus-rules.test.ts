@@ -1,3 +1,4 @@
+// Covers: server/alerting/rules
 /** OpsBro evaluates a rule file, and `promtool test rules` must expect the same alerts and series. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

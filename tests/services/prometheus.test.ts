@@ -1,3 +1,4 @@
+// Covers: packs/prometheus
 import { describe, expect, test } from 'vitest';
 import { packOnMachine } from './support/pack-on-machine';
 import { freePort, hasPrograms, startService, succeeds } from './support/service-program';

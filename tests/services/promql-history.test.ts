@@ -1,3 +1,4 @@
+// Covers: common/metrics/promql
 /** Prometheus keeps every sample, while OpsBro has only rollups for the first two of three days. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

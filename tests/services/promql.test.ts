@@ -1,3 +1,4 @@
+// Covers: common/metrics/promql
 /** The same samples go to OpsBro and a real Prometheus, which must give the same results. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

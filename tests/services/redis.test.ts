@@ -1,3 +1,4 @@
+// Covers: packs/redis
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// Covers: packs/smart
 import { describe, expect, test } from 'vitest';
 import { packOnMachine } from './support/pack-on-machine';
 import { hasPrograms } from './support/service-program';

@@ -1,3 +1,4 @@
+// Covers: packs/sshd
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

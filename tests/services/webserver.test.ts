@@ -1,3 +1,4 @@
+// Covers: packs/webserver
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { DAY_MS } from '@/common/base/duration';

@@ -3,23 +3,38 @@ import { dirname, join, relative } from 'node:path';
 import { defineConfig, type TestUserConfig } from 'vitest/config';
 import type { Reporter } from 'vitest/node';
 import { summarize } from '../../scripts/lib/test-results.mjs';
+import { readUsage, usageSince } from '../../scripts/test-queue/cgroup.mjs';
+import type { Timing } from '../../scripts/test-queue/schedule.mjs';
 
 const ROOT = join(import.meta.dirname, '../..');
 
 function failure(file: string, name: string) {
-  return { file, name, state: 'failed' as const, retries: 0, durationMs: 0 };
+  return { file, name, state: 'failed' as const, durationMs: 0 };
 }
 
-/** Prints the summary, and saves each test's result and duration. */
+/** Set by the queue, which runs the files of a job one after another. */
+const CGROUP = process.env.OPSBRO_TEST_CGROUP;
+const timings: Record<string, Timing> = {};
+let usage: Timing | undefined;
+
+/** Prints the summary, and saves each test's result and duration, and each file's cost. */
 const resultsReporter: Reporter = {
+  onTestModuleQueued() {
+    if (CGROUP) usage ??= readUsage(CGROUP);
+  },
+  onTestModuleEnd({ relativeModuleId }) {
+    if (!CGROUP || !usage) return;
+    timings[relativeModuleId] = usageSince(CGROUP, usage);
+    usage = readUsage(CGROUP);
+  },
   onTestRunEnd(modules, unhandledErrors) {
     const results = modules.flatMap((module) => {
       const file = module.relativeModuleId;
       const tests = [...module.children.allTests()].map((test) => ({
         file,
         name: test.fullName,
-        state: test.result().state,
-        retries: test.diagnostic()?.retryCount ?? 0,
+        // A test that needed a retry has failed.
+        state: test.diagnostic()?.retryCount ? 'failed' : test.result().state,
         durationMs: test.diagnostic()?.duration ?? 0,
       }));
       if (module.state() === 'failed' && tests.every(({ state }) => state !== 'failed')) {
@@ -32,7 +47,7 @@ const resultsReporter: Reporter = {
     }
     const path = process.env.OPSBRO_TEST_RESULTS ?? join(ROOT, 'var/test-results/last.json');
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, JSON.stringify(results));
+    writeFileSync(path, JSON.stringify({ tests: results, timings }));
     process.stdout.write(summarize(results).text);
   },
 };
@@ -47,6 +62,10 @@ export function suiteConfig(test: TestUserConfig) {
     test: {
       reporters: ['default', resultsReporter],
       setupFiles: ['tests/support/seed.ts'],
+      // Modules hold no state, so a worker loads them once for all of its files.
+      isolate: false,
+      // Optimising PostgreSQL's WebAssembly costs a worker more CPU time than it saves.
+      execArgv: process.env.OPSBRO_TEST_TIMING === '1' ? [] : ['--liftoff-only'],
       experimental: { fsModuleCache: true },
       ...test,
     },

@@ -1,0 +1,118 @@
+// Everything that CI runs, as jobs for the queue.
+import { dirname } from 'node:path';
+import { batches, batchSecondsMax } from './batches.mjs';
+import { PACKAGES, QUICK_PROJECTS } from './suites.mjs';
+import { timingOf, totalTiming } from './timings.mjs';
+
+/** @typedef {import('./schedule.mjs').Job} Job */
+/** @typedef {import('./schedule.mjs').Timing} Timing */
+/** @typedef {import('./suites.mjs').Suite} Suite */
+/** @typedef {Omit<Job, 'timing' | 'needs'> & { needs?: readonly string[] }} Step */
+
+const VITEST = ['node', 'node_modules/vitest/vitest.mjs', 'run'];
+
+/** Files that race against the product's own timeouts. */
+const SENSITIVE = [
+  'tests/hosts/coordination.test.ts',
+  'tests/lab/clock-scenarios.test.ts',
+  'tests/lab/timed-scenarios.test.ts',
+];
+
+/** Artifacts that are built once for the jobs that need them. @type {readonly Step[]} */
+const PREPARATIONS = [
+  { name: 'build', command: ['npm', 'run', 'build'] },
+  preparation('roots', []),
+  preparation('releases', []),
+  preparation('packages', ['build']),
+];
+
+/** @type {(name: string, needs: readonly string[]) => Step} */
+function preparation(name, needs) {
+  return {
+    name,
+    command: ['node', '--import', 'tsx', 'tests/support/prepare.ts', name],
+    needs,
+    // These may need a registry.
+    environment: { ...PACKAGES, NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '' },
+  };
+}
+
+/** @type {readonly Step[]} */
+export const STATIC_CHECKS = [
+  { name: 'lint', command: ['npx', 'biome', 'ci', '--error-on-warnings', '.'] },
+  { name: 'types', command: ['npx', 'tsc', '-p', 'tsconfig.source.json'] },
+  { name: 'unused', command: ['npx', 'knip'] },
+  { name: 'migrations', command: ['node', 'scripts/migrate-diff.mjs', '--check'] },
+];
+
+/**
+ * @param {readonly string[]} [files] default: all
+ * @returns {Step}
+ */
+export function quickSuite(files = []) {
+  return { name: 'quick', command: ['npm', 'test', '--', ...files] };
+}
+
+/** What only a complete run includes. .ci/run installs the programs. @returns {Step[]} */
+export function completeRunSteps() {
+  const node24 = process.env.OPSBRO_TEST_NODE_24 ?? 'OPSBRO_TEST_NODE_24-is-not-set';
+  return [
+    { name: 'workflows', command: [process.env.OPSBRO_TEST_ACTIONLINT ?? 'actionlint'] },
+    {
+      name: 'quick on Node.js 24',
+      // `npm test` would install the dependencies again for another version.
+      command: [node24, ...VITEST.slice(1), ...QUICK_PROJECTS.map((name) => `--project=${name}`)],
+      environment: { PATH: `${dirname(node24)}:${process.env.PATH}` },
+    },
+    {
+      name: 'postgres',
+      command: ['npm', 'run', 'test:postgres'],
+      needs: ['build'],
+      isIsolated: true,
+      isSensitive: true,
+    },
+  ];
+}
+
+/**
+ * Jobs for the steps and files, and for the preparations that they need.
+ * @param {readonly Step[]} steps
+ * @param {ReadonlyMap<string, Suite>} files
+ * @param {Readonly<Record<string, Timing>>} timings
+ * @returns {Job[]}
+ */
+export function planJobs(steps, files, timings) {
+  /** @type {(step: Step) => Job} */
+  const timed = (step) => ({ needs: [], ...step, timing: timingOf(step.name, timings) });
+  const jobs = steps.map(timed);
+  const secondsMax = batchSecondsMax([...files.keys()], timings);
+  for (const suite of new Set(files.values())) {
+    const own = [...files.keys()].filter((file) => files.get(file) === suite);
+    const alone = own.filter((file) => SENSITIVE.includes(file));
+    const rest = own.filter((file) => !alone.includes(file));
+    const groups = batches(rest, timings, suite.isOneJob ? Number.POSITIVE_INFINITY : secondsMax);
+    for (const group of [...groups, ...alone.map((file) => [file])])
+      jobs.push(fileJob(group, suite, timings));
+  }
+  for (const step of PREPARATIONS.toReversed())
+    if (jobs.some(({ needs }) => needs.includes(step.name)))
+      jobs.push({ ...timed(step), isPreparation: true });
+  return jobs;
+}
+
+/** @type {(files: string[], suite: Suite, timings: Readonly<Record<string, Timing>>) => Job} */
+function fileJob(files, { name, config, project, needs, environment }, timings) {
+  const [first = ''] = files;
+  const selection = [`--config=${config}`, ...(project ? [`--project=${project}`] : [])];
+  return {
+    name: files.length > 1 ? `${first} and ${files.length - 1} more` : first,
+    suite: name,
+    command: [...VITEST, ...selection, '--maxWorkers=1', ...files],
+    environment,
+    needs,
+    files,
+    timing: totalTiming(files, timings),
+    isIsolated: true,
+    isSensitive: SENSITIVE.includes(first),
+  };
+}

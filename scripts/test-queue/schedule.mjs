@@ -1,0 +1,86 @@
+// Decides which jobs run together.
+
+/**
+ * @typedef {object} Timing
+ * @property {number} cpuSeconds
+ * @property {number} seconds duration without contention for the CPU
+ */
+
+/**
+ * @typedef {object} Job
+ * @property {string} name
+ * @property {string} [suite]
+ * @property {readonly string[]} command
+ * @property {Readonly<Record<string, string>>} [environment]
+ * @property {readonly string[]} needs jobs that must pass first
+ * @property {readonly string[]} [files] the test files, each of which must report a result
+ * @property {Timing} timing
+ * @property {boolean} [isIsolated] runs in its own process, network and mount namespaces
+ * @property {boolean} [isPreparation] other jobs wait for it
+ * @property {boolean} [isSensitive] meets the product's own timeouts, so it has priority
+ */
+
+/** Estimates are averages, so some overcommitment keeps the cores busy. */
+const LOAD_PER_CORE = 1.4;
+/** Waiting jobs have bursts too, which must not starve each other. */
+const JOBS_PER_CORE = 3.5;
+
+/**
+ * The cores that a job uses on average.
+ * @param {Job} job
+ */
+function loadOf({ timing }) {
+  return timing.cpuSeconds / Math.max(timing.seconds, 1);
+}
+
+/**
+ * The job's share of a busy CPU. A job that mostly waits is quickest if it never queues.
+ * @param {Job} job
+ */
+export function weightOf(job) {
+  if (job.isSensitive) return 2_000;
+  return job.isPreparation || loadOf(job) < 0.7 ? 300 : 100;
+}
+
+/**
+ * Sorts by the longest chain of work that starts with each job.
+ * @param {readonly Job[]} jobs
+ * @returns {Job[]}
+ */
+export function longestFirst(jobs) {
+  /** @type {(job: Job) => number} */
+  const chainSeconds = (job) =>
+    job.timing.seconds +
+    Math.max(0, ...jobs.filter(({ needs }) => needs.includes(job.name)).map(chainSeconds));
+  const seconds = new Map(jobs.map((job) => [job, chainSeconds(job)]));
+  return jobs.toSorted((a, b) => (seconds.get(b) ?? 0) - (seconds.get(a) ?? 0));
+}
+
+/**
+ * The first job that is ready and fits beside the running ones.
+ * @param {{ queued: readonly Job[], running: readonly Job[], passed: ReadonlySet<string> }} state
+ * @param {number} cores 0 to run one job at a time
+ * @returns {Job | undefined}
+ */
+export function nextJob({ queued, running, passed }, cores) {
+  if (running.length >= Math.max(cores * JOBS_PER_CORE, 1)) return undefined;
+  const load = running.reduce((sum, job) => sum + loadOf(job), 0);
+  const hasSensitive = running.some(({ isSensitive }) => isSensitive);
+  return queued.find(
+    (job) =>
+      job.needs.every((name) => passed.has(name)) &&
+      !(job.isSensitive && hasSensitive) &&
+      // Half of the job has to fit, so that small jobs do not overtake a large one forever.
+      (running.length === 0 || load + loadOf(job) / 2 <= cores * LOAD_PER_CORE),
+  );
+}
+
+/**
+ * The least time in which the cores can finish the jobs.
+ * @param {readonly Timing[]} timings
+ * @param {number} cores
+ */
+export function estimateSeconds(timings, cores) {
+  const cpuSeconds = timings.reduce((sum, timing) => sum + timing.cpuSeconds, 0);
+  return Math.max(cpuSeconds / cores, ...timings.map(({ seconds }) => seconds));
+}
