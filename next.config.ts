@@ -1,6 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import type { NextConfig } from 'next';
 
+const isBuild = process.env.NODE_ENV === 'production';
+
 const config: NextConfig = {
   agentRules: false,
   poweredByHeader: false,
@@ -16,8 +18,17 @@ const config: NextConfig = {
   images: { unoptimized: true },
   // Browsers request this path while a navigation replaces the icon link.
   rewrites: async () => [{ source: '/favicon.ico', destination: '/favicon.svg' }],
-  // A page is loaded on its first request, so unused pages take no memory.
-  experimental: { preloadEntriesOnStart: false },
+  // Through the package's index, every icon would be compiled three times to use a hundred.
+  modularizeImports: { 'lucide-react': { transform: 'lucide-react/icons/{{kebabCase member}}' } },
+  experimental: {
+    // A page is loaded on its first request, so unused pages take no memory.
+    preloadEntriesOnStart: false,
+    // Only development reads source maps.
+    turbopackSourceMaps: !isBuild,
+    turbopackInputSourceMaps: !isBuild,
+    // Writing the cache takes seconds and 100 MB, which pays only in a checkout that is rebuilt.
+    turbopackFileSystemCacheForBuild: process.env.IS_FIRST_BUILD !== 'true',
+  },
 };
 
 export default config;
