@@ -15,18 +15,20 @@ const TYPES: Readonly<Record<string, string>> = {
 
 /**
  * Serves precompressed scripts and styles to browsers that accept Brotli, which they do over TLS
- * and on localhost. Other requests go to `pages`.
+ * and on localhost. Other requests go to `pages`. So do those for a file that has no compressed copy
+ * yet, because a first start creates the copies while the server runs.
  * @param directory the directory that contains `.next/`
  */
 export function sendCompressed(directory: string, pages: Handler): Handler {
   const folder = join(directory, '.next/static/chunks');
   const found = existsSync(folder) ? readdirSync(folder) : [];
-  const names = new Set(found.filter((name) => name.endsWith(ENDING)));
+  const names = new Set(found.filter((name) => extname(name) in TYPES));
   return async (request, response) => {
     const path = pathOf(request);
     const name = path.startsWith(PATH) ? path.slice(PATH.length) : '';
-    if (!names.has(name + ENDING) || !takesBrotli(request)) return pages(request, response);
-    const body = await readFile(join(folder, name + ENDING));
+    if (!names.has(name) || !takesBrotli(request)) return pages(request, response);
+    const body = await readFile(join(folder, name + ENDING)).catch(() => undefined);
+    if (body === undefined) return pages(request, response);
     response.writeHead(200, {
       'content-type': TYPES[extname(name)],
       'content-encoding': 'br',

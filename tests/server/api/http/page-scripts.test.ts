@@ -11,6 +11,7 @@ const SCRIPT = 'console.log("a page");'.repeat(50);
 const directory = mkdtempSync(join(tmpdir(), 'opsbro-pages-'));
 const chunks = join(directory, '.next/static/chunks');
 mkdirSync(chunks, { recursive: true });
+for (const name of ['one.js', 'late.js']) writeFileSync(join(chunks, name), SCRIPT);
 writeFileSync(join(chunks, 'one.js.br'), brotliCompressSync(SCRIPT));
 writeFileSync(join(directory, '.next/secret.br'), 'secret');
 
@@ -56,4 +57,11 @@ test.each([
   ['/', 'br'],
 ])('%s with accepted encoding %s is passed to Next', async (path, encoding) => {
   expect((await ask(path, encoding)).body.toString()).toBe('by Next');
+});
+
+test('a script is passed to Next until its compressed copy appears', async () => {
+  const path = '/_next/static/chunks/late.js';
+  expect((await ask(path, 'br')).body.toString()).toBe('by Next');
+  writeFileSync(join(chunks, 'late.js.br'), brotliCompressSync(SCRIPT));
+  expect(brotliDecompressSync((await ask(path, 'br')).body).toString()).toBe(SCRIPT);
 });
