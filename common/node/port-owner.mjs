@@ -1,5 +1,6 @@
 // Plain JavaScript, because the launcher needs it before anything is installed or built.
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
 
 /**
  * Finds the process listening on a local TCP port, if visible to this user.
@@ -14,11 +15,18 @@ export function ownerOfPort(port) {
     for (const fd of names(`/proc/${pid}/fd`)) {
       const inode = /^socket:\[(\d+)\]$/.exec(link(`/proc/${pid}/fd/${fd}`))?.[1];
       if (inode !== undefined && inodes.has(inode)) {
-        return { pid: Number(pid), name: text(`/proc/${pid}/comm`).trim() };
+        return { pid: Number(pid), name: processName(pid) };
       }
     }
   }
   return undefined;
+}
+
+/** @param {string} pid */
+function processName(pid) {
+  const name = text(`/proc/${pid}/comm`).trim();
+  // Node.js 24 names its process after its main thread.
+  return name.endsWith('MainThread') ? basename(link(`/proc/${pid}/exe`)) : name;
 }
 
 /**
