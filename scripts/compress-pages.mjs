@@ -1,20 +1,11 @@
-// Precompresses UI scripts and styles at maximum Brotli quality, to be served unchanged. Next's
-// per-request compression gives files that are an eighth larger.
-import { readdirSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { brotliCompress } from 'node:zlib';
-import { root } from './lib/set-up.mjs';
+// Compresses the built dashboard in the given checkout; see lib/page-compression.mjs.
+import { availableParallelism } from 'node:os';
+import { compressAssets } from './lib/page-compression.mjs';
 
-const compress = promisify(brotliCompress);
-const folder = join(root, '.next/static/chunks');
-
-await Promise.all(
-  readdirSync(folder)
-    .filter((name) => /\.(js|css)$/.test(name))
-    .map(async (name) => {
-      const file = join(folder, name);
-      await writeFile(`${file}.br`, await compress(await readFile(file)));
-    }),
-);
+// Only the launcher opens a channel. It closes however the launcher ends.
+const isBackground = process.send !== undefined;
+if (isBackground) {
+  if (!process.connected) process.exit();
+  process.on('disconnect', () => process.exit()).channel?.unref();
+}
+await compressAssets(process.argv[2] ?? '.', isBackground ? 1 : availableParallelism());

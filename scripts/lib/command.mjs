@@ -19,6 +19,9 @@ export function command(program, words, { cwd, env = {}, failure }) {
       env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
+    // An orphaned build would collide with the next one.
+    const stop = () => child.kill();
+    process.on('exit', stop);
     /** @type {string[]} */
     const output = [];
     for (const stream of [child.stdout, child.stderr]) {
@@ -28,10 +31,21 @@ export function command(program, words, { cwd, env = {}, failure }) {
       reject(new ScriptError(`${failure} ${program}: ${error.message}`)),
     );
     child.on('close', (code) => {
+      process.off('exit', stop);
       if (code === 0) return resolve();
       reject(new ScriptError(`${failure}\n\n${shortened(output.join(''))}`));
     });
   });
+}
+
+/**
+ * Waits for all tasks before it reports the first failure, so that none is left running.
+ * @param {readonly Promise<unknown>[]} tasks
+ */
+export async function allFinished(tasks) {
+  for (const end of await Promise.allSettled(tasks)) {
+    if (end.status === 'rejected') throw end.reason;
+  }
 }
 
 /**

@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { agentPublicKey, keepAgent, stopProcess } from './agent-process.mjs';
 import { Demo } from './demo/demo.mjs';
 import { launchOptions, USAGE } from './launch-options.mjs';
+import { compressInBackground } from './page-compression.mjs';
 import { startServerProcess } from './server-process.mjs';
-import { checkNode, isCheckout, projectVersion, root, setUp } from './set-up.mjs';
+import { checkNode, isCheckout, projectVersion, root, setUpForStart } from './set-up.mjs';
 import { quietStages, run, stage } from './stages.mjs';
 
 /**
@@ -24,7 +25,7 @@ async function start(args) {
   const options = launchOptions(args);
   if (options.help) return void process.stdout.write(USAGE);
   process.stdout.write(`\nOpsBro ${projectVersion()}\n\n`);
-  if (isCheckout) await setUp();
+  if (isCheckout) await build();
 
   const agentDirectory = join(options.data, 'agent');
   const flags = JSON.parse(readFileSync(join(root, 'agent/v8-flags.json'), 'utf8'));
@@ -71,6 +72,7 @@ async function start(args) {
   printAddresses({ url, setUpLink, ownCertificate });
   process.stdout.write('  Stop        Ctrl-C\n\n');
   if (options.open) openBrowser(setUpLink ?? url);
+  if (isCheckout) compressInBackground(root);
 
   server.child.on('exit', (code, signal) => {
     if (stopping) return;
@@ -84,6 +86,14 @@ async function start(args) {
   });
 
   if (options.demo > 0) await demo.start({ ...options, server, agentUrl, serverKey, flags });
+}
+
+async function build() {
+  // Unlike the default action of the signal, an exit also stops the running builds.
+  const exit = () => process.exit(143);
+  process.on('SIGTERM', exit);
+  await setUpForStart();
+  process.off('SIGTERM', exit);
 }
 
 /** @param {{ url: string, setUpLink: string | undefined, ownCertificate: string | undefined }} place */

@@ -1,12 +1,14 @@
 // Installs and builds whatever is missing or outdated.
 // The default import lets a Node.js without `statfsSync` reach the version check.
-import fs, { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import fs, { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isSourceCheckout } from '../../common/node/install-layout.mjs';
 import { buildCommit } from './build-commit.mjs';
-import { command } from './command.mjs';
+import { allFinished, command } from './command.mjs';
 import { fingerprint } from './fingerprint.mjs';
+import { installGroups, removePackages } from './install-groups.mjs';
+import { uncompressedAssets } from './page-compression.mjs';
 import { ScriptError, stage } from './stages.mjs';
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
@@ -15,6 +17,7 @@ export const isCheckout = isSourceCheckout(root);
 
 export const NODE_MIN = [20, 19];
 const INSTALL_BYTES = 1_500 * 1024 * 1024;
+const PACKAGES_STAMP = 'node_modules/.opsbro-stamp';
 
 /**
  * A build product that is rebuilt when its sources change.
@@ -22,26 +25,9 @@ const INSTALL_BYTES = 1_500 * 1024 * 1024;
  * @property {string} name
  * @property {string} stamp file that holds the fingerprint of the sources that it was made from
  * @property {readonly string[]} sources
+ * @property {Product} [after] is built first, if it is outdated too
  * @property {() => Promise<void>} make
  */
-
-/** @type {Product} */
-const packages = {
-  name: 'dependencies',
-  stamp: 'node_modules/.opsbro-stamp',
-  sources: ['package-lock.json'],
-  make() {
-    checkSpace(INSTALL_BYTES, 'to install its dependencies');
-    // Overrides settings inherited from an outer `npm install -g` or `npm pack --dry-run`.
-    const local = ['--global=false', '--location=project', '--dry-run=false', '--include=dev'];
-    return command('npm', ['ci', '--no-audit', '--no-fund', '--ignore-scripts', ...local], {
-      cwd: root,
-      // The build needs dev dependencies, regardless of the environment.
-      env: { NODE_ENV: 'development' },
-      failure: 'Failed to install dependencies (npm ci).',
-    });
-  },
-};
 
 const databaseClient = scripted('database client', 'scripts/prisma-generate.mjs', [
   'prisma/schema.prisma',
@@ -55,33 +41,46 @@ const agent = scripted('agent', 'scripts/build-agent.mjs', [
   'scripts/lib',
 ]);
 
-const server = scripted('server', 'scripts/build-server.mjs', ['server', 'common', 'prisma']);
+/** @type {Product} */
+const server = {
+  ...scripted('server', 'scripts/build-server.mjs', ['server', 'common', 'prisma']),
+  after: databaseClient,
+};
 
-const client = scripted('client', 'scripts/build-client.mjs', [
-  'server/api/client',
-  'server/api/openapi/openapi.json',
-  'scripts/lib/client-types.mjs',
-]);
+/** @type {Product} */
+const client = {
+  ...scripted('client', 'scripts/build-client.mjs', [
+    'server/api/client',
+    'server/api/openapi/openapi.json',
+    'scripts/lib/client-types.mjs',
+  ]),
+  after: databaseClient,
+};
 
 /** @type {Product} */
 const pages = {
   name: 'dashboard',
-  stamp: 'dist/.pages-stamp',
+  stamp: '.next/.opsbro-stamp',
   sources: [
     ...['app', 'common', 'public', 'server', 'prisma/schema.prisma', 'next.config.ts'],
-    ...['postcss.config.ts', 'tsconfig.json', 'package-lock.json', 'scripts/compress-pages.mjs'],
+    ...[
+      'postcss.config.ts',
+      'tsconfig.json',
+      'package-lock.json',
+      'scripts/lib/page-compression.mjs',
+    ],
   ],
-  async make() {
-    await command(process.execPath, ['node_modules/next/dist/bin/next', 'build'], {
+  make: () =>
+    command(process.execPath, ['node_modules/next/dist/bin/next', 'build'], {
       cwd: root,
-      env: { NODE_ENV: 'production', NEXT_TELEMETRY_DISABLED: '1' },
+      env: {
+        NODE_ENV: 'production',
+        NEXT_TELEMETRY_DISABLED: '1',
+        // See next.config.ts.
+        IS_FIRST_BUILD: String(!existsSync(join(root, '.next'))),
+      },
       failure: 'Failed to build the dashboard (next build).',
-    });
-    await command(process.execPath, ['scripts/compress-pages.mjs'], {
-      cwd: root,
-      failure: 'Failed to compress the dashboard assets.',
-    });
-  },
+    }),
 };
 
 /**
@@ -118,9 +117,9 @@ export function checkNode() {
   );
 }
 
-/** Runs `npm ci` unless node_modules matches the lock file. */
+/** Installs all packages, unless node_modules matches the lock file. */
 export function installPackages() {
-  return makeTogether([packages]);
+  return install({ needsTools: true });
 }
 
 /** Installs and generates what the server needs to run from source. */
@@ -136,9 +135,53 @@ export function buildAgent() {
 
 /** Installs, generates and builds whatever is missing or outdated. */
 export async function setUp() {
-  await setUpSources();
-  await makeTogether([agent, server, client, pages]);
+  await installPackages();
+  await makeTogether([databaseClient, agent, server, client, pages]);
+  await compressPages();
   warnWithoutRuntime();
+}
+
+/** Like `setUp`, without test and lint tools, the API client and compressed dashboard assets. */
+export async function setUpForStart() {
+  await install({ needsTools: false });
+  await makeTogether([databaseClient, agent, server, pages]);
+  warnWithoutRuntime();
+}
+
+/** @param {{ needsTools: boolean }} options */
+async function install({ needsTools }) {
+  const withoutTools = fingerprint(root, ['package-lock.json']);
+  const withTools = `${withoutTools} tools`;
+  const found = readStamp(PACKAGES_STAMP);
+  const isCurrent = found === withoutTools;
+  if (found === withTools || (isCurrent && !needsTools)) return;
+  // A checkout that has the tools keeps them.
+  const hasTools = needsTools || existsSync(join(root, 'node_modules/vitest'));
+  /** @type {import('./package-groups.mjs').Group[]} */
+  const groups = isCurrent ? [] : ['dashboard', 'server'];
+  if (hasTools) groups.push('tools');
+  await stage(isCurrent ? 'test and lint tools' : 'dependencies', async (show) => {
+    if (!isCurrent) {
+      removeStamp(PACKAGES_STAMP);
+      removePackages(root);
+      checkSpace(INSTALL_BYTES, 'to install its dependencies');
+    }
+    await installGroups(root, groups, () => {
+      removeStamp(PACKAGES_STAMP);
+      show('retried with a single npm ci');
+    });
+    writeStamp(PACKAGES_STAMP, hasTools ? withTools : withoutTools);
+  });
+}
+
+async function compressPages() {
+  if (uncompressedAssets(root).length === 0) return;
+  await stage('compressed assets', () =>
+    command(process.execPath, ['scripts/compress-pages.mjs', root], {
+      cwd: root,
+      failure: 'Failed to compress the dashboard assets.',
+    }),
+  );
 }
 
 function warnWithoutRuntime() {
@@ -151,37 +194,63 @@ function warnWithoutRuntime() {
 
 /**
  * Builds all outdated `products` in one stage.
- * @param {readonly Product[]} products
+ * @param {readonly Product[]} products each after the one that it needs
  */
 async function makeTogether(products) {
+  /** @type {Map<string, string>} */
+  const digests = new Map();
+  const commit = buildCommit(root);
   const wanted = products
-    .map((product) => ({ product, mark: wantedMark(product) }))
-    .filter(({ product, mark }) => markOf(product) !== mark);
+    .map((product) => {
+      const containsCommit = product === agent || product === server;
+      const mark = fingerprint(root, product.sources, digests) + (containsCommit ? commit : '');
+      return { product, mark };
+    })
+    .filter(({ product, mark }) => readStamp(product.stamp) !== mark);
   if (wanted.length === 0) return;
   const names = wanted.map(({ product }) => product.name).join(', ');
-  await stage(names, async () => {
-    const makings = wanted.map(async ({ product, mark }) => {
-      await product.make();
-      const file = join(root, product.stamp);
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, mark);
-    });
-    // Wait for all builds before reporting a failure, so that none is left running.
-    const ends = await Promise.allSettled(makings);
-    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  await stage(names, () => {
+    /** @type {Map<Product | undefined, Promise<void>>} */
+    const builds = new Map();
+    for (const { product, mark } of wanted) {
+      builds.set(product, build(product, mark, builds.get(product.after)));
+    }
+    return allFinished([...builds.values()]);
   });
 }
 
-/** @param {Product} product */
-function wantedMark(product) {
-  const containsCommit = product === agent || product === server;
-  return fingerprint(root, product.sources) + (containsCommit ? buildCommit(root) : '');
+/**
+ * @param {Product} product
+ * @param {string} mark
+ * @param {Promise<void> | undefined} prerequisite
+ */
+async function build(product, mark, prerequisite) {
+  await prerequisite;
+  // An interrupted build must not pass for the previous one.
+  removeStamp(product.stamp);
+  await product.make();
+  writeStamp(product.stamp, mark);
 }
 
-/** @param {Product} product */
-function markOf({ stamp }) {
+/** @param {string} stamp */
+function readStamp(stamp) {
   const file = join(root, stamp);
   return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+}
+
+/**
+ * @param {string} stamp
+ * @param {string} mark
+ */
+function writeStamp(stamp, mark) {
+  const file = join(root, stamp);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, mark);
+}
+
+/** @param {string} stamp */
+function removeStamp(stamp) {
+  rmSync(join(root, stamp), { force: true });
 }
 
 /**

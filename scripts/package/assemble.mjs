@@ -15,7 +15,7 @@ const ASSETS = [
   'server/malloc-settings.json',
 ];
 const EXCLUDED = [
-  /^\.next\/(build|cache|dev|diagnostics|trace|trace-build|turbopack|types)$/,
+  /^\.next\/(\.opsbro-stamp|build|cache|dev|diagnostics|trace|trace-build|turbopack|types)$/,
   /^\.next\/.*\.(map|nft\.json)$/,
   // The output of build:executable.
   /^dist\/agent\/opsbro-\w+-\w+$/,
