@@ -1,6 +1,6 @@
 // Builds dist/agent/opsbro-<platform>, a single executable with the running Node.js binary and the
 // packs. The .deb and .rpm packages install it. See
-// https://nodejs.org/docs/latest-v20.x/api/single-executable-applications.html
+// https://nodejs.org/docs/latest-v24.x/api/single-executable-applications.html
 import { execFile } from 'node:child_process';
 import {
   chmod,

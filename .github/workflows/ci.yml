@@ -18,19 +18,24 @@ defaults:
 
 env:
   # Releases bundle this version.
-  NODE_VERSION: "20"
+  NODE_VERSION: "24"
 
 jobs:
   check:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest supported version, and the bundled one.
+        node: ["20.19", "24"]
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ env.NODE_VERSION }}
+          node-version: ${{ matrix.node }}
           cache: npm
       - run: npm run build
       - run: npm run check
