@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -21,19 +21,20 @@ export class Installation {
   readonly prefix = join(this.#directory, 'install dir');
   readonly home = join(this.#directory, 'home');
   readonly #options: InstallOptions;
-  readonly #path: string;
+  #path = '';
+  #nodeOptions = '';
   #launcher: ChildProcess | undefined;
   url = '';
   stderr = '';
 
   constructor(options: InstallOptions) {
     this.#options = options;
-    const bin = join(this.prefix, options.isGlobal ? 'bin' : 'node_modules/.bin');
-    this.#path = [bin, dirname(options.node ?? process.execPath), '/usr/bin', '/bin'].join(':');
   }
 
   async install(): Promise<void> {
     const { source, isGlobal } = this.#options;
+    const bin = join(this.prefix, isGlobal ? 'bin' : 'node_modules/.bin');
+    this.#path = [bin, await this.#nodeDirectory(), '/usr/bin', '/bin'].join(':');
     for (const directory of [this.prefix, this.home]) mkdirSync(directory);
     if (USER !== undefined) chownSync(this.home, USER.uid, USER.gid);
     if (!isGlobal) writeFileSync(join(this.prefix, 'package.json'), '{}');
@@ -91,8 +92,25 @@ export class Installation {
     rmSync(this.#directory, { recursive: true });
   }
 
+  /** Copies a Node.js that the user cannot run, such as one in root's home directory. */
+  async #nodeDirectory(): Promise<string> {
+    const node = this.#options.node ?? process.execPath;
+    if (spawnSync(node, ['--version'], { ...USER }).status === 0) return dirname(node);
+    const copy = join(this.#directory, 'node');
+    mkdirSync(copy);
+    await exec('cp', ['-a', dirname(node), join(dirname(node), '../lib'), copy]);
+    // conda-forge's build would read this file from its original directory.
+    this.#nodeOptions = '--openssl-config=/dev/null';
+    return join(copy, 'bin');
+  }
+
   #spawnOptions() {
-    const env = { PATH: this.#path, HOME: this.home, NODE_ENV: 'production' as const };
+    const env = {
+      PATH: this.#path,
+      HOME: this.home,
+      NODE_ENV: 'production' as const,
+      NODE_OPTIONS: this.#nodeOptions,
+    };
     return { ...USER, cwd: this.home, env };
   }
 }

@@ -1,0 +1,17 @@
+import { describe, expect, inject, test } from 'vitest';
+import { testFirstRun } from './support/first-run';
+
+/** The path of `bin/node` in an installation that includes npm. */
+const node = process.env.OPSBRO_TEST_NODE_24 ?? '';
+
+describe.skipIf(node === '')('Node.js 24, which releases bundle', () => {
+  const installed = testFirstRun({ source: inject('tarball'), isGlobal: true, node });
+
+  test('is the version in use', async () => {
+    expect(await installed().run('node', ['--version'])).toMatch(/^v24\./);
+  });
+
+  test.each(['agent info', 'server status'])('"opsbro %s" prints no warning', async (words) => {
+    expect(await installed().run('sh', ['-c', `opsbro ${words} 2>&1 >/dev/null`])).toBe('');
+  });
+});
