@@ -1,3 +1,4 @@
+// Covers: scripts/package, scripts/lib/launcher.mjs, agent/v8-flags.json, server/v8-flags.json
 import { describe, expect, inject, test } from 'vitest';
 import { testFirstRun } from './support/first-run';
 
