@@ -27,21 +27,27 @@ export interface Connection {
   guarded<Result>(work: () => Promise<Result>): Promise<Result>;
 }
 
+/**
+ * The transactions around the current code. Shared by all connections, because before Node.js 24
+ * each `AsyncLocalStorage` slows down every promise for the life of the process.
+ */
+const transactions = new AsyncLocalStorage<readonly { scope: TransactionScope; open: boolean }[]>();
+
 /** Detects requests for another session from inside a transaction. */
 export class TransactionScope {
-  readonly #scope = new AsyncLocalStorage<{ open: boolean }>();
-
   /** @throws {Error} if called from unfinished work inside `run` */
   assertOutside(): void {
-    if (this.#scope.getStore()?.open) throw new Error(WOULD_WAIT_FOR_ITSELF);
+    const isInside = transactions.getStore()?.some(({ scope, open }) => open && scope === this);
+    if (isInside) throw new Error(WOULD_WAIT_FOR_ITSELF);
   }
 
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
-    const scope = { open: true };
+    const outer = transactions.getStore()?.filter(({ open }) => open) ?? [];
+    const transaction = { scope: this, open: true };
     try {
-      return await this.#scope.run(scope, work);
+      return await transactions.run([...outer, transaction], work);
     } finally {
-      scope.open = false;
+      transaction.open = false;
     }
   }
 }
