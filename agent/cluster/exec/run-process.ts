@@ -54,10 +54,11 @@ export function runProcess(
     );
     for (const name of ['stdout', 'stderr'] as const) {
       child[name].setEncoding('utf8').on('data', (text: string) => job.write(name, text));
-      // The immediate lets pending reads finish first if the event loop was stalled.
-      child.once('exit', () =>
-        clock.after(DRAIN_MS, () => setImmediate(() => child[name].destroy())),
-      );
+      child.once('exit', () => {
+        // The immediate lets pending reads finish first if the event loop was stalled.
+        const cancel = clock.after(DRAIN_MS, () => setImmediate(() => child[name].destroy()));
+        child.once('close', cancel);
+      });
     }
     child.once('close', (exitCode, signal) => {
       const reason = signal === null ? '' : `terminated by ${signal}`;
