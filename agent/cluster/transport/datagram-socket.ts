@@ -52,6 +52,10 @@ export class DatagramSocket {
         socket.off('error', reject);
         resolve();
       });
+    }).catch((error) => {
+      // A failed bind leaves the descriptor open.
+      socket.close();
+      throw error;
     });
     enlarge(socket);
     return new DatagramSocket(socket, isVersion6, handlers);
