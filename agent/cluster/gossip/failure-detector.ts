@@ -1,3 +1,4 @@
+import { TimerGroup } from '@/common/base/timer-group';
 import type { Awareness } from './awareness';
 import { type SuspectBroadcast, suspectKey } from './broadcast';
 import type { GossipCounters } from './counters';
@@ -32,10 +33,12 @@ interface FailureDetectorParts {
 export class FailureDetector {
   readonly #deps: GossipDeps;
   readonly #parts: FailureDetectorParts;
+  readonly #timers: TimerGroup;
 
   constructor(deps: GossipDeps, parts: FailureDetectorParts) {
     this.#deps = deps;
     this.#parts = parts;
+    this.#timers = new TimerGroup(deps.clock);
   }
 
   /** Raises a suspicion after a local probe has failed. */
@@ -93,6 +96,7 @@ export class FailureDetector {
 
   /** Stops declaring members dead. */
   stop(): void {
+    this.#timers.cancelAll();
     for (const member of this.#parts.roster.all()) member.suspicion?.end();
   }
 
@@ -113,8 +117,8 @@ export class FailureDetector {
    * Randomly selected members probe the suspect, repeatedly until there are enough confirmations.
    */
   #witness(member: Member, suspicion: Suspicion): void {
-    const { clock, config, keys, random } = this.#deps;
-    clock.after(config.probeIntervalMs, () => {
+    const { config, keys, random } = this.#deps;
+    this.#timers.after(config.probeIntervalMs, () => {
       if (!suspicion.isOver && !suspicion.isConfirmed) this.#witness(member, suspicion);
     });
     const isWitness = random.next() * this.#parts.roster.presentCount < config.witnessesExpected;

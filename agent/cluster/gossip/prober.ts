@@ -1,4 +1,5 @@
 import type { Cancel } from '@/common/base/clock';
+import { TimerGroup } from '@/common/base/timer-group';
 import type { Awareness } from './awareness';
 import type { GossipCounters } from './counters';
 import type { GossipDeps } from './gossip-deps';
@@ -40,6 +41,7 @@ export class Prober {
   readonly #probes = new Map<Member, Probe>();
   readonly #askers = new Map<Member, Asker[]>();
   readonly #favours = new Set<number>();
+  readonly #timers: TimerGroup;
   #usual: RoundTrip | null = null;
   #returned: Member | undefined;
   #cancel: Cancel = () => {};
@@ -47,6 +49,7 @@ export class Prober {
   constructor(deps: GossipDeps, parts: ProberParts) {
     this.#deps = deps;
     this.#parts = parts;
+    this.#timers = new TimerGroup(deps.clock);
     this.#awaited = new PendingAcks(deps.random);
     const { clock, config, random, transport } = deps;
     this.#probeDeps = { clock, config, random, transport, awaited: this.#awaited, ...parts };
@@ -60,6 +63,7 @@ export class Prober {
 
   stop(): void {
     this.#cancel();
+    this.#timers.cancelAll();
     for (const member of this.#probes.keys()) this.end(member);
     this.#awaited.clear();
   }
@@ -108,7 +112,7 @@ export class Prober {
       },
       nack: () => {},
     });
-    clock.after(config.probeTimeoutMsMax * 2, () => this.#awaited.remove(sequence));
+    this.#timers.after(config.probeTimeoutMsMax * 2, () => this.#awaited.remove(sequence));
     const ping = { kind: 'ping', sequence, target: member.id } as const;
     this.#parts.mail.send(member.address, ping, this.#buddyBroadcasts(member));
   }
@@ -162,10 +166,9 @@ export class Prober {
       nack() {},
     });
     this.#favours.add(own);
-    const { clock, config } = this.#deps;
     // Send a nack on timeout, but forward a late ack while it is still useful.
-    const cancel = clock.after(this.#timeoutMs(member), () => finish('nack'));
-    clock.after(config.probeIntervalMs, () => this.#endFavour(own, cancel));
+    const cancel = this.#timers.after(this.#timeoutMs(member), () => finish('nack'));
+    this.#timers.after(this.#deps.config.probeIntervalMs, () => this.#endFavour(own, cancel));
     mail.send(
       member.address,
       { kind: 'ping', sequence: own, target },
