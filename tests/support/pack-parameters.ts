@@ -5,10 +5,13 @@ import { loadPackTree } from '@/agent/packs/pack-loader';
 import type { Pack } from '@/agent/packs/pack-tree';
 import type { ParameterValue } from '@/common/base/parameter';
 
-/** The built-in packs, as the agent loads them. */
+let shipped: readonly Pack[] | undefined;
+
+/** The built-in packs, as the agent loads them. Loaded once per worker, so do not modify them. */
 export function shippedPacks(): readonly Pack[] {
   const places = [{ level: 'core' as const, path: 'packs' }];
-  return loadPackTree({ places, memory: new LastGoodCache(), validators: {} }).packs;
+  shipped ??= loadPackTree({ places, memory: new LastGoodCache(), validators: {} }).packs;
+  return shipped;
 }
 
 export function shippedPack(name: string): Pack {
