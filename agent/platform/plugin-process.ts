@@ -33,7 +33,7 @@ const OUTPUT_BYTES_MAX = 65_536;
  * The delay between SIGTERM and SIGKILL, so that the program is gone within a second of its
  * timeout.
  */
-const KILL_GRACE_MS = 500;
+export const KILL_GRACE_MS = 500;
 /** Output may still be in transit after exit, and child processes may keep the pipes open. */
 const DRAIN_MS = 250;
 

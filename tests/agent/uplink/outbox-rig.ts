@@ -8,6 +8,7 @@ import type { Report } from '@/common/protocol/report';
 import { frameLength, packFrame } from '@/common/protocol/sample-frame';
 import { EMPTY_REPORT } from '../../support/empty-report';
 import { FakeClock } from '../../support/fake-clock';
+import { fileOperationsEnded } from '../../support/file-operations';
 import { QuietLog } from '../../support/quiet-log';
 import { upTo } from '../../support/up-to';
 
@@ -56,7 +57,8 @@ export class OutboxRig {
     return readdirSync(this.path(FIRST)).filter((name) => name.endsWith('.seg'));
   }
 
-  end(): void {
+  async end(): Promise<void> {
+    await fileOperationsEnded();
     rmSync(this.directory, { recursive: true, force: true });
   }
 }

@@ -7,6 +7,7 @@ import { PushedPacks } from '@/agent/uplink/pushed-packs/pushed-packs';
 import { readServerFile } from '@/agent/uplink/server-file';
 import type { User } from '@/common/admin/user';
 import { systemClock } from '@/common/node/system-clock';
+import { clockOfTest } from '../../support/clock-of-test';
 import { admin, startTestServer, type TestServer, viewer } from '../../support/test-server';
 import { Machine } from '../ingest/enrolment/machine';
 
@@ -15,6 +16,7 @@ const operator: User = { ...viewer, id: 'u3', name: 'Olga', role: 'operator' };
 const CHECK = 'summary: Ours\ncritical_if: "{{collector.memory.memtotal}} < 0"\n';
 const scope = 'global';
 
+const clock = clockOfTest(afterAll);
 let server: TestServer;
 let machine: Machine;
 let store: PackStore;
@@ -34,7 +36,7 @@ beforeAll(async () => {
   const uplink = machine.start(server.url);
   uplink.follow({
     packs: new PushedPacks({
-      ...{ clock: systemClock, log, packs: store, directory: pushedDirectory(dataDirectory) },
+      ...{ clock, log, packs: store, directory: pushedDirectory(dataDirectory) },
       pins: () => readServerFile(dataDirectory)?.keys ?? [],
       undo: async () => undefined,
     }),

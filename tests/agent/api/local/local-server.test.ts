@@ -301,7 +301,7 @@ describe('the socket', () => {
   });
 
   test('is left in place if its process is unresponsive', async () => {
-    const stranger = createServer((socket) => socket.end('hello\n'));
+    const stranger = createServer((socket) => socket.resume().end('hello\n'));
     await new Promise<void>((resolve) => stranger.listen(path, resolve));
     await expect(openLocalServer(path, silentLog)).rejects.toThrow('in use by another process');
     stranger.close();

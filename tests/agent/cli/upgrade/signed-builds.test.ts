@@ -13,6 +13,7 @@ import {
 import { readSigningKey } from '@/agent/cli/upgrade/signing-key';
 import { compareBuildVersions, SIGNED_BUILD_FILE } from '@/common/fleet/agent-build';
 import { readSignedBuild, signBuild } from '@/common/node/signed-build';
+import { fileOperationsEnded } from '../../../support/file-operations';
 
 const ARCHIVE = 'opsbro-agent-1.2.0-rc.1-0123456789ab.tar.gz';
 const RELEASE = {
@@ -51,7 +52,11 @@ beforeEach(async () => {
   ({ publicKey } = JSON.parse((await opsbro('builds', 'keygen', path('key'), '--json')).text));
   expect(await sign()).toMatchObject({ code: 0 });
 });
-afterEach(() => rmSync(root, { recursive: true }));
+afterEach(async () => {
+  // A failed download rejects before its file is closed.
+  await fileOperationsEnded();
+  rmSync(root, { recursive: true });
+});
 
 test("signing covers the agent's release files, which a host that trusts the key accepts", async () => {
   const { version, files } = readSignedBuild(path('release'));

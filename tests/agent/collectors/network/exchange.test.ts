@@ -1,4 +1,3 @@
-import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -29,7 +28,7 @@ test('a chunked response ends when its reader reports completion', async () => {
 });
 
 test('without a reader the response ends on close, and Unix sockets work', async () => {
-  const path = join(mkdtempSync(join(tmpdir(), 'exchange-')), 'socket');
+  const path = join(tmpdir(), `exchange-${process.pid}`);
   await using _server = await smallServer((socket) => socket.end('banner'), path);
   expect(String(await exchange({ to: { path }, request: '', signal }))).toBe('banner');
 });

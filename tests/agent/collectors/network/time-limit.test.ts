@@ -16,8 +16,7 @@ describe('a time limit', () => {
       collectGarbage();
       await delay(10);
     }
-    const ended = await Promise.race([Promise.all(ends), delay(5_000)]);
-    expect(ended).toHaveLength(50);
+    expect(await Promise.all(ends)).toHaveLength(50);
   });
 
   test('triggers no leak warning with many listeners', async () => {

@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { parseChannelUrl } from '@/common/alerting/channels/channel-settings';
 import { deliver } from '@/common/node/delivery/deliver';
 import { FakeClock } from '../../../support/fake-clock';
@@ -24,6 +24,7 @@ test('a program gets its exact arguments and the message, but not the environmen
     `printf '%s\\n' "$@" > ${folder}/argv; env > ${folder}/env; cat > ${folder}/stdin; echo told`,
   );
   vi.stubEnv('A_SECRET_OF_OURS', 'hush');
+  onTestFinished(() => void vi.unstubAllEnvs());
   const outcome = await send(`exec://${program} "a b" '$(id)' * c\\ d; e`, HOSTILE_MESSAGE);
   expect(outcome).toEqual({ is: 'delivered', response: 'told' });
   expect(readFileSync(`${folder}/argv`, 'utf8')).toBe('a b\n$(id)\n*\nc d;\ne\n');

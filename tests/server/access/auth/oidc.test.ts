@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -285,7 +285,9 @@ test('only allowlisted routes of the auth library are reachable', async () => {
 });
 
 describe('OIDC settings', () => {
-  const file = join(mkdtempSync(join(tmpdir(), 'opsbro-oidc-')), 'secret');
+  const directory = mkdtempSync(join(tmpdir(), 'opsbro-oidc-'));
+  afterAll(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'secret');
   writeFileSync(file, 'hush\n');
   const good = {
     issuer: 'https://id.example.org/realm',

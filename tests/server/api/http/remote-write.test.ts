@@ -242,7 +242,7 @@ test.each([
   [11_001, 400],
 ])('a range of %i intervals gives %i', async (end, status) => {
   const url = `${server.url}/api/prometheus/api/v1/query_range?query=1&start=0&end=${end}&step=1`;
-  expect((await fetch(url, { headers: { authorization: `Bearer ${reader}` } })).status).toBe(
-    status,
-  );
+  const response = await fetch(url, { headers: { authorization: `Bearer ${reader}` } });
+  await response.arrayBuffer();
+  expect(response.status).toBe(status);
 });

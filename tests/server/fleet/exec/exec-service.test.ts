@@ -8,12 +8,14 @@ import type { User } from '@/common/admin/user';
 import { fingerprintOf } from '@/common/node/ed25519';
 import { systemClock } from '@/common/node/system-clock';
 import { addEvidence } from '@/server/alerting/incidents/evidence-store';
+import { clockOfTest } from '../../../support/clock-of-test';
 import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
 import { startTestAgent, type TestAgent } from '../../ingest/test-agent';
 
 const operator: User = { ...viewer, id: 'u3', name: 'Olga', role: 'operator', grants: ['exec'] };
 const directory = mkdtempSync(join(tmpdir(), 'opsbro-exec-'));
 const logFile = join(directory, 'app.log');
+const clock = clockOfTest(afterAll);
 
 let server: TestServer;
 let agent: TestAgent;
@@ -26,7 +28,7 @@ beforeAll(async () => {
     'SELECT "publicKey" FROM "ServerKey"',
   );
   const executor = new Executor({
-    ...{ clock: systemClock, log, nodeId, searchPath: process.env.PATH ?? '' },
+    ...{ clock, log, nodeId, searchPath: process.env.PATH ?? '' },
     config: {
       dataDirectory: directory,
       exec: { allow: ['echo *', 'sleep *'], masterKeyFile: '' },

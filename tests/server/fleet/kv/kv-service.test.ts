@@ -96,5 +96,6 @@ test('a value of the maximum size is accepted, including from the UI', async () 
     headers: { cookie: browser.cookie, origin: server.url, 'content-type': 'application/json' },
     body: JSON.stringify({ json: { ...at('long'), value } }),
   });
+  await answer.arrayBuffer();
   expect([answer.status, member.store.get('long')?.value.length]).toEqual([200, value.length]);
 });

@@ -18,6 +18,7 @@ import { isCommandAllowed } from '@/common/fleet/exec-allowlist';
 import { fingerprintOf, newPrivateKey, signerOf } from '@/common/node/ed25519';
 import { ExecRun } from '@/common/node/exec-run';
 import { systemClock } from '@/common/node/system-clock';
+import { clockOfTest } from '../../../support/clock-of-test';
 import { memberIdOf } from '../../../support/member-view';
 import { QuietLog } from '../../../support/quiet-log';
 
@@ -34,7 +35,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function open(): Executor {
   return new Executor({
-    clock: { ...systemClock, wallMs: () => Date.now() + skewMs },
+    clock: { ...clockOfTest(), wallMs: () => Date.now() + skewMs },
     log: new QuietLog(),
     searchPath: `${directory}:${process.env.PATH}`,
     config: {
@@ -75,6 +76,10 @@ async function resultOf(run: ExecRun) {
   await run.finished;
   return run.groups()[0];
 }
+
+/** Waits until the commands that were started with `handle` have their results. */
+const expectNoneRunning = () =>
+  expect.poll(() => readdirSync(join(directory, 'exec/running'))).toEqual([]);
 
 const shell = (line: string): ExecTask => ({ kind: 'command', words: ['sh', '-c', line] });
 const log = (source: string, search = '') =>
@@ -118,12 +123,14 @@ test('a request needs a trusted signature, this node and a valid time', () => {
   expect(executor.counters).toEqual({ started: 0, refused: 6, malformed: 1 });
 });
 
-test('a request runs once, also after a restart and a clock that went back', () => {
+test('a request runs once, also after a restart and a clock that went back', async () => {
   const call = start();
   expect(open().handle('peer', call).state).toBe('running');
+  await expectNoneRunning();
   expect(open().handle('peer', call).reason).toContain('already used');
   skewMs = 600_000;
   expect(open().handle('peer', start()).state).toBe('running');
+  await expectNoneRunning();
   skewMs = 0;
   expect(open().handle('peer', call).reason).toMatch(
     /already used.*clock went back.*requests\.json/,
@@ -132,11 +139,12 @@ test('a request runs once, also after a restart and a clock that went back', () 
   expect(open).toThrow('is damaged');
 });
 
-test('only the caller that started a job can read it', () => {
+test('only the caller that started a job can read it', async () => {
   const executor = open();
   const id = 'a'.repeat(32);
   executor.handle('peer', start({ id }));
   expect(executor.handle('other', { call: 'poll', id, stdout: 0, stderr: 0 }).state).toBe('lost');
+  await expectNoneRunning();
 });
 
 test('output is bounded, and the exit code is reported and audited', async () => {

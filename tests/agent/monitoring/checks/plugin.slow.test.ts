@@ -1,9 +1,11 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import { runPluginCheck } from '@/agent/monitoring/checks/plugin-result';
+import { KILL_GRACE_MS } from '@/agent/platform/plugin-process';
 import type { Json } from '@/common/base/json';
 import { fromJson } from '@/common/expression/json';
 import { treeScope } from '@/common/expression/scope';
@@ -134,10 +136,15 @@ describe('a plugin', () => {
   });
 
   test('whose child keeps its output open does not block the check', async () => {
+    const groupFile = join(directory, 'group');
     const begunMs = systemClock.nowMs();
     const found = await run([
-      script('daemon', `(sleep 20; touch ${directory}/child-ended) & echo done`),
+      script(
+        'daemon',
+        `(sleep 20; touch ${directory}/child-ended) & echo $$ >${groupFile}; echo done`,
+      ),
     ]);
+    process.kill(-Number(readFileSync(groupFile, 'utf8')), 'SIGKILL');
     expect(found).toMatchObject({ state: 'ok', output: 'done' });
     expect(existsSync(join(directory, 'child-ended'))).toBe(false);
     benchmarkTarget(systemClock.nowMs() - begunMs, 10_000);
@@ -148,6 +155,7 @@ describe('a plugin', () => {
     const running = run([script('sleeps', 'exec sleep 60')], { signal: stop.signal });
     setImmediate(() => stop.abort());
     expect(await running).toMatchObject({ state: 'unknown' });
+    await delay(KILL_GRACE_MS);
   });
 });
 

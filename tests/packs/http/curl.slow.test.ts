@@ -55,7 +55,9 @@ const plainSite = createServer(site).on('connect', ({ url, headers }, socket) =>
   requests.push([url, headers.authorization, headers['proxy-authorization']]);
   if (!headers['proxy-authorization']) return void socket.end('HTTP/1.1 407 Denied\r\n\r\n');
   socket.write('HTTP/1.1 200 OK\r\n\r\n');
-  socket.pipe(connect(secure.port, '127.0.0.1').on('error', () => undefined)).pipe(socket);
+  const upstream = connect(secure.port, '127.0.0.1').on('error', () => undefined);
+  socket.on('close', () => upstream.destroy());
+  socket.pipe(upstream).pipe(socket);
 });
 const plain = await smallServer((socket) => plainSite.emit('connection', socket));
 const base = `http://127.0.0.1:${plain.port}`;

@@ -1,6 +1,8 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { flatten } from '@/agent/collectors/flatten';
 import { createSystemHost } from '@/agent/collectors/system-host';
+import { KILL_GRACE_MS } from '@/agent/platform/plugin-process';
 import { systemClock } from '@/common/node/system-clock';
 import programs from '@/packs/programs/collectors/programs';
 import { packParameters } from '../../support/pack-parameters';
@@ -45,6 +47,7 @@ test('a failing program reports why and does not affect others', async () => {
     expect.stringMatching(/^mute: exit code 2 and no metrics: .*No such file/),
     expect.stringMatching(/^bent: invalid JSON output: /),
   ]);
+  await delay(KILL_GRACE_MS);
 });
 
 test('decimal commas, comma separators, TiB and quoted numbers are read', async () => {
