@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { ShuffledFiles } from './tests/support/shuffled-files.ts';
 import { suiteConfig } from './tests/support/suite-config.ts';
 
 /** Changes process state that a library reads when it is loaded. */
@@ -28,7 +29,14 @@ export default suiteConfig({
   ],
   // Modules hold no state, so a worker loads them once for all of its files.
   isolate: false,
-  globalSetup: ['tests/support/test-database-setup.ts'],
+  globalSetup: [
+    'tests/support/test-database-setup.ts',
+    'tests/support/leaks/temporary-directory.ts',
+  ],
+  setupFiles: ['tests/support/seed.ts', 'tests/support/leaks/guard.ts'],
+  // Optimising PostgreSQL's WebAssembly costs each worker more than it saves.
+  execArgv: ['--liftoff-only'],
+  sequence: { sequencer: ShuffledFiles },
   // Many tests wait for the disk, so one extra worker keeps the cores busy.
   maxWorkers: availableParallelism() + 1,
   // These timeouts detect a hang; they are not speed limits.

@@ -8,7 +8,6 @@ import {
   renameSync,
   rmSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AppError } from '@/common/base/errors';
@@ -18,6 +17,10 @@ import type { Database } from '@/server/db/database';
 import { lockDirectory } from '@/server/db/directory-lock';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
 import { type OpenDatabaseOptions, openDatabase } from '@/server/db/open-database';
+import { DatabasePool } from './database-pool';
+import { emptyTables } from './empty-tables';
+import { isGuarded } from './leaks/owner';
+import { cacheDirectory, databaseDirectory } from './leaks/temporary-directory';
 import { createTestPostgres, onPostgres } from './test-postgres';
 
 /** A database that is closed and removed at the end of its scope. */
@@ -29,25 +32,35 @@ export interface TestDatabase extends Database, AsyncDisposable {
 }
 
 /**
- * A real database of its own, empty and migrated, in some 0.5 s: a copy of a template that is made
- * once per set of migrations. It is the embedded one, or one on the PostgreSQL that
- * `OPSBRO_TEST_DATABASE_URL` names.
+ * A real database, empty and migrated: a copy of a template that is made once per set of
+ * migrations. It is the embedded one, or one on the PostgreSQL that `OPSBRO_TEST_DATABASE_URL`
+ * names. Without `options`, the tests of a worker reuse an embedded one, one after another.
  *
  *     await using database = await openTestDatabase();
  *
  * Or one for a whole file, opened in `beforeAll`, emptied by `reset` and closed in `afterAll`.
  */
 export async function openTestDatabase(
+  options?: Partial<OpenDatabaseOptions>,
+): Promise<TestDatabase> {
+  if (onPostgres) return await openAt(await postgresPlace(), options);
+  const leased = options === undefined && isGuarded() ? await pool.lease() : undefined;
+  return leased ?? (await openAt(await pglitePlace(), options));
+}
+
+const pool = new DatabasePool(async (clock) => openAt(await pglitePlace(), { clock }));
+
+async function openAt(
+  { place, remove }: Place,
   options: Partial<OpenDatabaseOptions> = {},
 ): Promise<TestDatabase> {
-  const { place, remove } = onPostgres ? await postgresPlace() : await pglitePlace();
   const database = await openDatabase({ ...place, clock: systemClock, log: quietLog, ...options });
   const closeDatabase = database.close;
   async function close(): Promise<void> {
     await closeDatabase();
     await remove();
   }
-  const reset = () => truncate(database);
+  const reset = () => emptyTables(database);
   return { ...database, place, reset, close, [Symbol.asyncDispose]: close };
 }
 
@@ -58,7 +71,7 @@ interface Place {
 
 async function pglitePlace(): Promise<Place> {
   const template = await findTestTemplate();
-  const folder = mkdtempSync(join(tmpdir(), 'opsbro-test-'));
+  const folder = mkdtempSync(join(databaseDirectory(), 'opsbro-test-'));
   const directory = join(folder, 'db');
   cpSync(template, directory, { recursive: true });
   return { place: { directory }, remove: async () => rmSync(folder, { recursive: true }) };
@@ -67,15 +80,6 @@ async function pglitePlace(): Promise<Place> {
 async function postgresPlace(): Promise<Place> {
   const { url, drop } = await createTestPostgres();
   return { place: { directory: '', url }, remove: drop };
-}
-
-async function truncate(database: Database): Promise<void> {
-  const { rows } = await database.query<{ name: string }>(
-    `SELECT quote_ident(tablename)::text AS name FROM pg_tables
-     WHERE schemaname = 'public' AND tablename <> '_prisma_migrations'`,
-  );
-  const names = rows.map(({ name }) => name).join(', ');
-  await database.query(`TRUNCATE ${names} RESTART IDENTITY CASCADE`);
 }
 
 export const quietLog: Log = {
@@ -90,7 +94,7 @@ export const quietLog: Log = {
 export async function findTestTemplate(): Promise<string> {
   // Only its owner can read a data directory, so each user has a template.
   const template = join(
-    tmpdir(),
+    cacheDirectory(),
     `opsbro-test-template-${process.getuid?.() ?? 0}-${templateKey()}`,
   );
   while (!existsSync(template)) {

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { User } from '@/common/admin/user';
 import type { Clock } from '@/common/base/clock';
@@ -30,6 +29,7 @@ import type { AddressRange } from '@/server/platform/address-range';
 import type { BackupConfig } from '@/server/platform/backups/backup-module';
 import { createClientAddress } from '@/server/platform/client-address';
 import { type WiredServices, wireServices } from '@/server/wire-services';
+import { runDirectory } from './leaks/temporary-directory';
 import { openTestDatabase, quietLog } from './test-database';
 
 export interface TestServer extends AsyncDisposable {
@@ -195,15 +195,15 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   };
 }
 
-/** A server restarted on the same database keeps its keys. */
 function copyKeys(from: Database, directory: string): void {
   cpSync(join(directoryOf(from), 'keys'), join(directory, 'keys'), { recursive: true });
 }
 
+/** Outlives the server, so that one restarted on the same database keeps its keys. */
 function directoryOf(database: Database): string {
   const known = directories.get(database);
   if (known !== undefined) return known;
-  const directory = mkdtempSync(join(tmpdir(), 'opsbro-test-server-'));
+  const directory = mkdtempSync(join(runDirectory(), 'opsbro-test-server-'));
   directories.set(database, directory);
   return directory;
 }
