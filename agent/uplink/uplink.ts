@@ -229,7 +229,7 @@ class LinkedUplink implements Uplink {
   async stop(): Promise<void> {
     this.#stopping = true;
     this.#collector.stop();
-    await Promise.race([this.#reconnector.drained(), this.#afterMs(STOP_MS_MAX)]);
+    await this.#drain(STOP_MS_MAX);
     await this.#reconnector.stop();
     await this.#outbox.close();
   }
@@ -290,9 +290,12 @@ class LinkedUplink implements Uplink {
     this.#collector.event({ kind, atMs: this.#options.clock.wallMs(), text });
   }
 
-  #afterMs(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#options.clock.after(delayMs, resolve);
+  async #drain(limitMs: number): Promise<void> {
+    let cancel: (() => void) | undefined;
+    const expired = new Promise<void>((resolve) => {
+      cancel = this.#options.clock.after(limitMs, resolve);
     });
+    await Promise.race([this.#reconnector.drained(), expired]);
+    cancel?.();
   }
 }
