@@ -13,6 +13,11 @@ const SLOW = [
   'tests/{hostile,integration,simulation}/**/*.test.ts',
   'tests/**/*.slow.test.ts',
 ];
+/** The server's topics that spend the most CPU time in the database. */
+const SERVER = [
+  'tests/server/{alerting,db,ingest,metrics,packs,patching}/**/*.test.ts',
+  'tests/server/trpc-roles.test.ts',
+];
 
 export default suiteConfig({
   projects: [
@@ -21,10 +26,11 @@ export default suiteConfig({
       test: {
         name: 'unit',
         include: ['tests/**/*.test.ts'],
-        exclude: [OTHER_SUITES, ISOLATED, ...SLOW],
+        exclude: [OTHER_SUITES, ISOLATED, ...SERVER, ...SLOW],
       },
     },
     { extends: true, test: { name: 'unit-isolated', include: [ISOLATED], isolate: true } },
+    { extends: true, test: { name: 'server', include: SERVER, exclude: SLOW } },
     { extends: true, test: { name: 'slow', include: SLOW } },
   ],
   // Modules hold no state, so a worker loads them once for all of its files.

@@ -53,7 +53,7 @@ export function runDirectory(): string {
   return process.env.OPSBRO_TEST_RUN_DIR ?? tmpdir();
 }
 
-/** For embedded databases. The quick suite keeps them in memory, where fsync is free. */
+/** For embedded databases. In memory, where fsync is free, except in the slow suite. */
 export function databaseDirectory(): string {
   return process.env.OPSBRO_TEST_DATABASE_DIR ?? tmpdir();
 }
