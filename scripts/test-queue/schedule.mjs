@@ -21,9 +21,9 @@
  */
 
 /** Estimates are averages, so some overcommitment keeps the cores busy. */
-const LOAD_PER_CORE = 1.4;
+const LOAD_PER_CORE = 1.25;
 /** Waiting jobs have bursts too, which must not starve each other. */
-const JOBS_PER_CORE = 3.5;
+const JOBS_PER_CORE = 3;
 
 /**
  * The cores that a job uses on average.

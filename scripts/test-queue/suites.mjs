@@ -21,6 +21,7 @@ export const PACKAGES = { OPSBRO_TEST_PACKAGES: join(root, 'var/test-packages') 
 
 /** @type {readonly Suite[]} */
 const SUITES = [
+  { name: 'server', config: 'vitest.config.ts', project: 'server', needs: [] },
   { name: 'slow', config: 'vitest.config.ts', project: 'slow', needs: ['build'] },
   { name: 'e2e', config: 'tests/e2e/vitest.config.ts', project: 'own-server', needs: ['build'] },
   {
