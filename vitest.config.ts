@@ -33,15 +33,11 @@ export default suiteConfig({
     { extends: true, test: { name: 'server', include: SERVER, exclude: SLOW } },
     { extends: true, test: { name: 'slow', include: SLOW } },
   ],
-  // Modules hold no state, so a worker loads them once for all of its files.
-  isolate: false,
   globalSetup: [
     'tests/support/test-database-setup.ts',
     'tests/support/leaks/temporary-directory.ts',
   ],
   setupFiles: ['tests/support/seed.ts', 'tests/support/leaks/guard.ts'],
-  // Optimising PostgreSQL's WebAssembly costs each worker more than it saves.
-  execArgv: ['--liftoff-only'],
   sequence: { sequencer: ShuffledFiles },
   // Many tests wait for the disk, so one extra worker keeps the cores busy.
   maxWorkers: availableParallelism() + 1,

@@ -107,8 +107,9 @@ function fileJob(files, { name, config, project, needs, environment }, timings) 
   return {
     name: files.length > 1 ? `${first} and ${files.length - 1} more` : first,
     suite: name,
-    command: [...VITEST, ...selection, '--maxWorkers=1', ...files],
-    environment,
+    command: [...VITEST, ...selection, ...files],
+    // Unlike --maxWorkers, this also applies to projects.
+    environment: { ...environment, VITEST_MAX_WORKERS: '1' },
     needs,
     files,
     timing: totalTiming(files, timings),
