@@ -71,6 +71,7 @@ class GossipingAgent {
     const uplink = machine.start(server.url);
     const choice = this.#choice;
     const clock = systemClock;
+    this.#between?.stop();
     this.#between = new ClusterUplink({ clock, log, dataDirectory, choice, cluster, uplink });
     this.#between.start();
   }

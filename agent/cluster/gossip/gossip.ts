@@ -220,6 +220,8 @@ export class Gossip implements Membership {
   }
 
   #evicted(): void {
+    // One message may carry the order twice.
+    if (this.#isGone) return;
     const { history, own } = this.#parts;
     this.#isGone = true;
     history.add(own.metadata, 'left', 'alive → left: removed with the zone master key');

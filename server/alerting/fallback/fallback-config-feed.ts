@@ -65,11 +65,24 @@ export class FallbackConfigFeed {
     const { bus, clock } = this.#deps;
     for await (const _ of bus.follow(['alerts', 'zones', 'resync'], signal)) {
       const pauseMs = this.#pausedUntilMs - clock.nowMs() - BATCH_DELAY_MS;
-      if (pauseMs > 0) await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
+      if (pauseMs > 0) await this.#pause(pauseMs, signal);
       const changedMs = clock.nowMs();
-      do await new Promise<void>((resolve) => clock.after(BATCH_DELAY_MS, resolve));
+      do await this.#pause(BATCH_DELAY_MS, signal);
       while (!signal.aborted && !(await this.#renew(changedMs)));
     }
+  }
+
+  #pause(delayMs: number, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return Promise.resolve();
+    return new Promise((resolve) => {
+      const end = () => {
+        cancel();
+        signal.removeEventListener('abort', end);
+        resolve();
+      };
+      const cancel = this.#deps.clock.after(delayMs, end);
+      signal.addEventListener('abort', end);
+    });
   }
 
   /** @returns false if a retry is needed */
