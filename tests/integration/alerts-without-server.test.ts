@@ -24,7 +24,7 @@ let port = 0;
 let key = '';
 
 async function startServer(...publicKeys: string[]): Promise<void> {
-  server = new OtherProcess(PROGRAM, folder, String(port), receiver.url, ...publicKeys);
+  server = await OtherProcess.start(PROGRAM, folder, String(port), receiver.url, ...publicKeys);
   await server.said(1);
   ({ port, key } = JSON.parse(server.lines[0] ?? ''));
 }

@@ -55,7 +55,7 @@ describe('committed data', () => {
 
     const acknowledged: number[] = [];
     for (let round = 1; round <= 3; round += 1) {
-      await using writer = new OtherProcess(
+      await using writer = await OtherProcess.start(
         new URL('./writer.ts', import.meta.url),
         directory,
         String(round),

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface, type Interface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { bundledProgram } from '../../support/bundled-program';
 
 /** Runs a TypeScript file in another Node process and collects its output lines. */
 export class OtherProcess implements AsyncDisposable {
@@ -10,10 +11,13 @@ export class OtherProcess implements AsyncDisposable {
   readonly #reader: Interface;
   #isOver = false;
 
-  constructor(script: URL, ...values: string[]) {
-    const path = fileURLToPath(script);
+  static async start(script: URL, ...values: string[]): Promise<OtherProcess> {
+    return new OtherProcess(await bundledProgram(fileURLToPath(script)), values);
+  }
+
+  private constructor(path: string, values: string[]) {
     const stdio = ['ignore', 'pipe', 'inherit'] as const;
-    this.child = spawn(process.execPath, ['--import', 'tsx', path, ...values], {
+    this.child = spawn(process.execPath, [path, ...values], {
       stdio: [...stdio],
     });
     if (this.child.stdout === null) throw new Error('expected a pipe');

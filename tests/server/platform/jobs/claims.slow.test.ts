@@ -93,7 +93,7 @@ describe.skipIf(!onPostgres)('with several servers', () => {
 
   test('another takes over within ten seconds of a kill -9', { timeout: 60_000 }, async () => {
     const script = new URL('./claim-holder.ts', import.meta.url);
-    await using victim = new OtherProcess(script, database.place.url ?? '');
+    await using victim = await OtherProcess.start(script, database.place.url ?? '');
     await victim.said(1);
     const { all, samples } = await contend();
     expect(holders(samples)).toBe(0);
