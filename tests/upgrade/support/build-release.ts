@@ -6,7 +6,12 @@ import { CURRENT, RELEASES, type Release } from './paths';
 // These are names in the release commits. They do not follow moves in the working tree.
 const FOLDERS = ['agent', 'common', 'packs', 'prisma', 'scripts', 'server'];
 const FILES = ['package.json', 'package-lock.json', 'prisma.config.ts', 'tsconfig.json'];
-const BUILD_SCRIPTS = ['prisma-generate', 'build-agent', 'build-server'];
+const BUILD_COMMANDS = [
+  ['scripts/prisma-generate.mjs'],
+  // With an explicit directory, the build does not compress a Node.js runtime, which no test reads.
+  ['scripts/build-agent.mjs', 'dist/agent'],
+  ['scripts/build-server.mjs'],
+];
 /** Development tools and dashboard libraries, whose versions do not affect these builds. */
 const NOT_RUN =
   /^(@(biomejs|types|tailwindcss|tanstack|fontsource-variable|opentelemetry|seriousme)\/|(ajv|axe-core|fast-check|knip|lucide-react|next|nuqs|pglite-17|playwright-core|postject|react|react-dom|smtp-server|tailwindcss|tsx|typescript|uplot|vite|vitest)$)/;
@@ -29,8 +34,7 @@ function build(release: Release): void {
       '--no-audit',
       '--no-fund',
     ]);
-  for (const name of BUILD_SCRIPTS)
-    run(installation, process.execPath, [join('scripts', `${name}.mjs`)]);
+  for (const args of BUILD_COMMANDS) run(installation, process.execPath, args);
   disableDashboard(installation);
   writeFileSync(stamp, '');
 }
