@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -8,7 +9,8 @@ import { Deployment } from './support/deployment';
 import { ManualHost, manual } from './support/manual-host';
 import { CURRENT, RELEASES } from './support/paths';
 import { ADMIN, depthChange, type Populated, populate } from './support/populate';
-import { cliPath, eventually, freePort, startProgram } from './support/processes';
+import { cliPath, eventually, startProgram } from './support/processes';
+import { reservePort } from './support/reserve-port';
 import { PASSWORD, type ServerUnderTest } from './support/server-under-test';
 import { storedSamples } from './support/stored-state';
 
@@ -174,7 +176,7 @@ describe('recovery', () => {
     await host.setUpPostgres();
     await host.run(...manual('postgresql', 'Move existing data'));
     const second = await newHost(CURRENT, 'second');
-    const balancer = `127.0.0.1:${await freePort()}`;
+    const balancer = `127.0.0.1:${await reservePort()}`;
     const [onFirst = '', onSecond = ''] = manual('postgresql', 'Run multiple servers');
     await host.run(onFirst.replace('https://ops.example.org:7788', `http://${balancer}`));
     const config = manual('postgresql', 'Run multiple servers', 'haproxy')
@@ -187,7 +189,11 @@ describe('recovery', () => {
       cwd: host.home,
       stdio: 'ignore',
     });
-    onTestFinished(() => void haproxy.kill());
+    const closed = once(haproxy, 'close');
+    onTestFinished(async () => {
+      haproxy.kill();
+      await closed;
+    });
     await eventually(() => fetch(`http://${balancer}/readyz`));
     const balanced = deployment.agent(CURRENT, 'web-3');
     await balanced.join(await joinString());

@@ -8,7 +8,6 @@ import {
   type CliResult,
   cliJson,
   cliPath,
-  freePort,
   type Program,
   runCli,
   startProgram,
@@ -16,6 +15,7 @@ import {
   untilReady,
   type Variables,
 } from './processes';
+import { reservePort } from './reserve-port';
 
 /**
  * An agent data directory that either version can run on. It loads only the fixture packs, so
@@ -38,9 +38,9 @@ export class AgentUnderTest {
   /** Creates the data directory and the configuration file. */
   async configure(settings: object = {}): Promise<void> {
     const { directory } = this;
-    const port = await freePort();
+    const port = await reservePort();
     this.url = `http://127.0.0.1:${port}`;
-    this.gossipAddress = `127.0.0.1:${await freePort()}`;
+    this.gossipAddress = `127.0.0.1:${await reservePort()}`;
     const packs = `${directory}-packs`;
     const gossip = { listen: this.gossipAddress };
     const config = {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import pg from 'pg';
 import { AgentUnderTest } from './agent-under-test';
-import { freePort } from './processes';
+import { reservePort } from './reserve-port';
 import { ServerUnderTest } from './server-under-test';
 
 /** Owns the temporary directory, processes and webhook receiver of one test file. */
@@ -24,7 +24,11 @@ export class Deployment {
   }
 
   async server(installation: string, name: string): Promise<ServerUnderTest> {
-    const server = new ServerUnderTest(installation, join(this.directory, name), await freePort());
+    const server = new ServerUnderTest(
+      installation,
+      join(this.directory, name),
+      await reservePort(),
+    );
     if (this.#postgresUrl !== undefined)
       server.variables.DATABASE_URL = await createDatabase(this.#postgresUrl);
     this.#running.push(server);
