@@ -26,6 +26,9 @@ export interface PublicTypes {
   clientError: Omit<OpsbroError, keyof Error>;
 }
 
+/** The compiler's name for a private field. */
+const PRIVATE = /^__#/;
+
 /** The members and literal values of `PublicTypes`. */
 export function publicTypePaths(): string[] {
   const api = new API({ cwd: CURRENT });
@@ -52,9 +55,8 @@ export function publicTypePaths(): string[] {
         )
       )
         return [];
-      return checker
-        .getPropertiesOfType(type)
-        .map((member) => [`${path}.${member.name}`, checker.getTypeOfSymbol(member)]);
+      const members = checker.getPropertiesOfType(type).filter(({ name }) => !PRIVATE.test(name));
+      return members.map((member) => [`${path}.${member.name}`, checker.getTypeOfSymbol(member)]);
     };
     const walk = (path: string, type: Type | undefined, seen: readonly number[]): string[] => {
       if (type === undefined || seen.includes(type.id)) return [path];
