@@ -1,8 +1,8 @@
-import { readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Deployment } from './support/deployment';
-import { CURRENT, FIXTURE_PACKS, RELEASE_1, RELEASE_2 } from './support/paths';
+import { CURRENT, FIXTURE_PACKS, RELEASE_1, RELEASE_2, RELEASE_3 } from './support/paths';
 import { cliJson, eventually, runCli, type Untyped } from './support/processes';
 import { writeFiles } from './support/write-files';
 
@@ -99,6 +99,20 @@ describe('packs that release 1 accepts', () => {
   });
 });
 
+test('watches written for release 3 load beside the built-in packs', async () => {
+  const variables = { OPSBRO_DATA: join(deployment.directory, 'watches') };
+  const packs = join(variables.OPSBRO_DATA, 'packs/local');
+  mkdirSync(packs, { recursive: true, mode: 0o700 });
+  cpSync(join(RELEASE_3.fixtures, 'local'), packs, { recursive: true });
+  expect(await cliJson(CURRENT, ['packs', 'check'], variables)).toMatchObject({
+    faults: [],
+    warnings: [],
+    notLoaded: [],
+  });
+  const { stdout } = await runCli(CURRENT, ['packs', 'show', 'services'], variables);
+  for (const name of ['cron-errors', 'daemons']) expect(stdout).toContain(name);
+});
+
 test.each([
   ['local.json', '{"comment": "mine", "name": "web-9"}', /^web-9$/m],
   ['local.json', '{"name": "web-9", "display_name": "other", "port": "x"}', /^web-9$/m],
@@ -118,6 +132,7 @@ test.each([
 test.each([
   { release: RELEASE_1, dormant: ['if', 'installer', 'linked/rule', 'unit', 'variable'] },
   { release: RELEASE_2, dormant: [] },
+  { release: RELEASE_3, dormant: [] },
 ])(
   'only rules that release $release.number did not run stop at auditing',
   async ({ release, dormant }) => {

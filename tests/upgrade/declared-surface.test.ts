@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command as Commander } from 'commander';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -25,10 +25,12 @@ import * as functionApi from '@/common/expression/pack-function';
 import { dashboardDefinition } from '@/common/metrics/dashboard';
 import { serverDashboard, targetPanel } from '@/common/metrics/dashboard-view';
 import { monitorDefinition } from '@/common/monitoring/monitor';
+import { watch } from '@/common/monitoring/watch';
 import { systemClock } from '@/common/node/system-clock';
 import { packRecording } from '@/common/packs/pack-recording';
-import { openApiDocument } from '@/scripts/api/openapi-document';
+import { overridesFile } from '@/common/packs/parameters/parameter-overrides';
 import { AUTH_PATHS } from '@/server/access/auth/auth-paths';
+import { configSchema } from '@/server/alerting/provisioning/config-schema';
 import { createCliOutput } from '@/server/cli/cli-output';
 import { readCliEnvironment } from '@/server/cli/env';
 import { runServerProgram } from '@/server/cli/program';
@@ -54,7 +56,10 @@ test('a snapshot rejects a removal and accepts an addition', () => {
 });
 
 test('tRPC procedures, their fields and enum values', () => {
-  const document: Untyped = openApiDocument(CURRENT, '0').document;
+  // tests/server/api/openapi compares this file with the router.
+  const document = JSON.parse(
+    readFileSync(join(CURRENT, 'server/api/openapi/openapi.json'), 'utf8'),
+  );
   const body = (part: Untyped) => part?.content['application/json'].schema.properties;
   const entries = (kind: string, name: string, input: Untyped, output: Untyped) => [
     `${name} ${kind}`,
@@ -183,6 +188,9 @@ test('YAML keys, rule types and channel fields', () => {
     ...zodPaths('pack', packManifest),
     ...zodPaths('parameter', parameterDefinition),
     ...zodPaths('monitor', monitorDefinition),
+    ...zodPaths('watch', watch),
+    ...zodPaths('parameter overrides', overridesFile),
+    ...zodPaths('server config', configSchema),
     ...[...RENAMED_SETTINGS.keys()].map((key) => `agent.${key}`),
     ...zodPaths('recording', packRecording),
     ...zodPaths('generator', generatorSchema(undefined)),
@@ -217,12 +225,18 @@ test('agent environment variables', () => {
 });
 
 test('server environment variables', () => {
-  // The authorization file is ignored without a URL. The configuration is parsed, never used.
-  const base = { OPSBRO_FORWARD_WRITE: 'https://metrics.invalid/' };
-  const unchanged = JSON.stringify(serverConfig(base));
+  // Some variables are ignored without a URL. The configuration is parsed, never used.
+  const base = {
+    OPSBRO_FORWARD_WRITE: 'https://metrics.invalid/',
+    OPSBRO_VICTORIAMETRICS: 'https://victoria.invalid/',
+  };
+  // A warning about an unknown variable is no sign that it is read.
+  const configOf = (variables: Record<string, string>) =>
+    JSON.stringify({ ...serverConfig({ ...base, ...variables }), warnings: [] });
+  const unchanged = configOf({});
   const read = released('server-variables').filter((name) => {
     try {
-      return JSON.stringify(serverConfig({ ...base, [name]: 'probe' })) !== unchanged;
+      return configOf({ [name]: 'probe' }) !== unchanged;
     } catch {
       // A variable that is validated is still read.
       return true;

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -9,6 +9,7 @@ import { FUNCTIONS } from '@/common/expression/function-table';
 import { CURRENT, FIXTURE_PACKS, RELEASE_1, RELEASES } from './support/paths';
 import { cliJson, cliPath } from './support/processes';
 import { expectNothingRemoved, fixtureTexts } from './support/snapshot';
+import { writeFiles } from './support/write-files';
 
 const directory = mkdtempSync(join(tmpdir(), 'opsbro-upgrade-'));
 const variables = { OPSBRO_DATA: directory };
@@ -88,9 +89,9 @@ test('keys of pack files are accepted, and are not silently ignored', async () =
   cpSync(FIXTURE_PACKS, packs, { recursive: true });
   let count = 0;
   const write = (folder: string, document: unknown) => {
-    const file = join(packs, 'shop', folder, `case-${count++}.yaml`);
-    writeFileSync(file, JSON.stringify(document));
-    return file;
+    const file = join('shop', folder, `case-${count++}.yaml`);
+    writeFiles(packs, { [file]: JSON.stringify(document) });
+    return join(packs, file);
   };
   const definitions = fixtureTexts('definitions.yaml')
     .flatMap((text) => Object.entries<object[]>(parse(text)))

@@ -1,15 +1,10 @@
-import { afterAll, expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { AgentUnderTest } from './support/agent-under-test';
 import { Deployment } from './support/deployment';
 import { jsonPaths } from './support/field-paths';
-import { CURRENT, RELEASE_2 } from './support/paths';
+import { CURRENT, RELEASE_2, RELEASE_3 } from './support/paths';
 import { eventually } from './support/processes';
 import { expectNothingRemoved } from './support/snapshot';
-
-const deployment = new Deployment();
-const voter = (name: string) => deployment.agent(RELEASE_2.installation, name);
-
-afterAll(() => deployment.close());
 
 /** Returns the fencing token. */
 async function acquireLock(agent: AgentUnderTest): Promise<number> {
@@ -26,27 +21,33 @@ async function acquireLock(agent: AgentUnderTest): Promise<number> {
   return Number(stdout);
 }
 
-test('a voter keeps the log of release 2 and forms a quorum with an old voter', async () => {
-  const [upgraded, old, stopped] = [voter('upgraded'), voter('old'), voter('stopped')];
-  for (const agent of [upgraded, old, stopped]) {
-    await agent.configure({ raft: { enabled: true } });
-    await agent.start();
-    if (agent !== upgraded) await agent.cli('gossip', 'join', upgraded.gossipAddress);
-  }
-  const voters = JSON.stringify({ voters: ['upgraded', 'old', 'stopped'] });
-  await eventually(() => upgraded.api('/v1/raft/bootstrap', 'POST', voters));
-  const before = await acquireLock(upgraded);
+test.each([RELEASE_2, RELEASE_3])(
+  'a voter keeps the log of release $number and forms a quorum with an old voter',
+  async ({ installation }) => {
+    const deployment = new Deployment();
+    onTestFinished(() => deployment.close());
+    const voter = (name: string) => deployment.agent(installation, name);
+    const [upgraded, old, stopped] = [voter('upgraded'), voter('old'), voter('stopped')];
+    for (const agent of [upgraded, old, stopped]) {
+      await agent.configure({ raft: { enabled: true } });
+      await agent.start();
+      if (agent !== upgraded) await agent.cli('gossip', 'join', upgraded.gossipAddress);
+    }
+    const voters = JSON.stringify({ voters: ['upgraded', 'old', 'stopped'] });
+    await eventually(() => upgraded.api('/v1/raft/bootstrap', 'POST', voters));
+    const before = await acquireLock(upgraded);
 
-  // A voter that cannot read its log does not vote, which would leave no quorum.
-  await Promise.all([upgraded.stop(), stopped.stop()]);
-  upgraded.installation = CURRENT;
-  await upgraded.start();
-  await upgraded.cli('gossip', 'join', old.gossipAddress);
-  const after = await acquireLock(upgraded);
-  expect(after).toBeGreaterThan(before);
-  expect(await acquireLock(old)).toBeGreaterThan(after);
-  expectNothingRemoved('raft-json', [
-    ...jsonPaths('raft state $', await upgraded.cli('raft', 'state')),
-    ...jsonPaths('/raft/state $', await upgraded.api('/raft/state')),
-  ]);
-});
+    // A voter that cannot read its log does not vote, which would leave no quorum.
+    await Promise.all([upgraded.stop(), stopped.stop()]);
+    upgraded.installation = CURRENT;
+    await upgraded.start();
+    await upgraded.cli('gossip', 'join', old.gossipAddress);
+    const after = await acquireLock(upgraded);
+    expect(after).toBeGreaterThan(before);
+    expect(await acquireLock(old)).toBeGreaterThan(after);
+    expectNothingRemoved('raft-json', [
+      ...jsonPaths('raft state $', await upgraded.cli('raft', 'state')),
+      ...jsonPaths('/raft/state $', await upgraded.api('/raft/state')),
+    ]);
+  },
+);

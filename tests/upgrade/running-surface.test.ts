@@ -3,11 +3,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
+import { COMMUNITY } from '../support/snmp-agents';
 import { Deployment } from './support/deployment';
 import { jsonPaths } from './support/field-paths';
-import { CURRENT } from './support/paths';
+import { CURRENT, RELEASE_3 } from './support/paths';
 import { ADMIN, type Populated, populate } from './support/populate';
 import { populateRelease2 } from './support/populate-release-2';
+import { populateRelease3 } from './support/populate-release-3';
 import { cliJson, eventually } from './support/processes';
 import type { ServerUnderTest } from './support/server-under-test';
 import { expectNothingRemoved, fixtureLines, released } from './support/snapshot';
@@ -17,7 +19,10 @@ const agent = deployment.agent(CURRENT, 'web-1');
 const notifier = join(deployment.directory, 'notify.sh');
 let server: ServerUnderTest;
 let data: Populated;
+/** The values of the placeholders in routes and commands. */
+let placeholders: Record<string, string>;
 
+const expand = (text: string) => text.replace(/\b[A-Z]+\b/g, (name) => placeholders[name] ?? name);
 const keysOf = (name: string, value: unknown) =>
   jsonPaths(name, value, [data.nodeId, deployment.directory]);
 
@@ -27,8 +32,16 @@ beforeAll(async () => {
   server.variables.OPSBRO_ALERTS_PROGRAMS = notifier;
   data = await populate(server, agent, await deployment.receiveWebhooks());
   await populateRelease2(server, agent);
+  const { version, device } = await populateRelease3(deployment, server, agent);
+  writeFileSync(join(deployment.directory, 'community'), COMMUNITY, { mode: 0o600 });
+  placeholders = {
+    TMP: deployment.directory,
+    FIXTURES: RELEASE_3.fixtures,
+    DEVICE: device.address,
+    VERSION: version,
+  };
   await eventually(async () => {
-    expect(deployment.webhooks).not.toEqual([]);
+    expect(deployment.webhooks.map(({ body }) => body).join()).toContain('"item":');
     expect(await agent.api('/v1/history/compliance')).not.toEqual([]);
     expect(await agent.api('/v1/history/generators')).not.toEqual([]);
   });
@@ -42,12 +55,12 @@ test.each([
 ])('HTTP status of %s', async (area, origin) => {
   const entries = [];
   for (const entry of released(area)) {
-    const [method = '', path] = entry.split(' ');
+    const [method = '', path = ''] = entry.split(' ');
     const headers = {
       authorization: `Bearer ${data.token}`,
       'content-type': 'application/x-www-form-urlencoded',
     };
-    const response = await fetch(origin() + path, { method, headers, redirect: 'manual' });
+    const response = await fetch(origin() + expand(path), { method, headers, redirect: 'manual' });
     await response.arrayBuffer();
     entries.push(`${method} ${path} ${response.status}`);
   }
@@ -67,7 +80,7 @@ test('the subscription WebSocket', async () => {
 test('JSON keys of commands', async () => {
   const entries = keysOf('agent join $', data.joined);
   for (const line of fixtureLines('json-commands.txt')) {
-    const args = line.split(' ').map((word) => word.replace('TMP', deployment.directory));
+    const args = line.split(' ').map(expand);
     const output = await (args[0] === 'server' ? server.cli(...args.slice(1)) : agent.cli(...args));
     entries.push(...keysOf(`${line} $`, output));
   }

@@ -7,14 +7,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import pg from 'pg';
+import { startSwitch } from '../../support/snmp-agents';
 import { AgentUnderTest } from './agent-under-test';
 import { reservePort } from './reserve-port';
 import { ServerUnderTest } from './server-under-test';
 
-/** Owns the temporary directory, processes and webhook receiver of one test file. */
+export interface ReceivedRequest {
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
+
+/** Owns the temporary directory, processes and HTTP receivers of one test file. */
 export class Deployment {
   readonly directory = realpathSync(mkdtempSync(join(tmpdir(), 'opsbro-upgrade-')));
-  readonly webhooks: { headers: IncomingHttpHeaders; body: string }[] = [];
+  readonly webhooks: ReceivedRequest[] = [];
   readonly #running: { stop(): Promise<unknown> }[] = [];
   readonly #postgresUrl: string | undefined;
 
@@ -42,16 +48,28 @@ export class Deployment {
   }
 
   /** Returns the receiver's URL. */
-  async receiveWebhooks(): Promise<string> {
+  receiveWebhooks(): Promise<string> {
+    return this.receive(this.webhooks);
+  }
+
+  /** Returns a URL whose requests are added to the list. */
+  async receive(requests: ReceivedRequest[]): Promise<string> {
     const receiver = createServer((request, response) => {
       void text(request).then((body) => {
-        this.webhooks.push({ headers: request.headers, body });
+        requests.push({ headers: request.headers, body });
         response.end();
       });
     }).listen(0, '127.0.0.1');
     await once(receiver, 'listening');
     this.#running.push({ stop: () => once(receiver.close(), 'close') });
     return `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`;
+  }
+
+  /** Returns the address of an SNMP agent with these ports. */
+  async snmpSwitch(ports: readonly string[]): Promise<string> {
+    const device = await startSwitch(ports);
+    this.#running.push({ stop: async () => device[Symbol.asyncDispose]() });
+    return device.address;
   }
 
   async close(): Promise<void> {

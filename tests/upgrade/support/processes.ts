@@ -73,8 +73,8 @@ export async function cliJson(
   }
 }
 
-export function eventually<Value>(attempt: () => Promise<Value>): Promise<Value> {
-  return vi.waitFor(attempt, { timeout: 180_000, interval: 250 });
+export function eventually<Value>(attempt: () => Promise<Value>, intervalMs = 250): Promise<Value> {
+  return vi.waitFor(attempt, { timeout: 180_000, interval: intervalMs });
 }
 
 /** Fails with the program's output if it exits before the probe succeeds. */

@@ -8,6 +8,7 @@ const VOLATILE = new Set([
   'lastUsedMs',
   'lastAddress',
   'lastReportMs',
+  'isLive',
   'peers',
   'vitals',
   'clockSkewMs',
@@ -16,6 +17,9 @@ const VOLATILE = new Set([
   // The stopped agent raises a new alert, which a route matches and a channel delivers.
   'matching',
   'deliveredMs',
+  'serverAlert',
+  // No node polls the device while the agent is stopped.
+  'deviceState',
 ]);
 
 /** Drops volatile fields and generated sentences. The values that `populate` writes have no spaces. */
