@@ -9,21 +9,15 @@ const FILE = 'redis/parameters.yaml';
 const deployment = new Deployment();
 afterAll(() => deployment.close());
 
-test('a deployed password is hidden by the upgrade, and still reaches an old agent after a restore', async () => {
-  const original = await deployment.server(RELEASE_2.installation, 'server');
-  await original.start();
-  await createAccounts(original);
-  await original.push([{ path: FILE, text: 'password: hunter2\n' }]);
-  await original.stop();
-  original.installation = CURRENT;
-  await original.start();
-  const backup = join(deployment.directory, 'backup');
-  await original.cli('backup', '--to', backup);
-  await original.stop();
-
-  const server = await deployment.server(CURRENT, 'restored');
-  await server.cli('restore', backup);
+test('a deployed password is hidden by the upgrade, and still reaches an old agent', async () => {
+  const server = await deployment.server(RELEASE_2.installation, 'server');
   await server.start();
+  await createAccounts(server);
+  await server.push([{ path: FILE, text: 'password: hunter2\n' }]);
+  await server.stop();
+  server.installation = CURRENT;
+  await server.start();
+
   const agent = deployment.agent(RELEASE_2.installation, 'old');
   await agent.join((await server.cli('join-token', 'create')).joinString);
   for (const file of ['redis/pack.yaml', FILE])

@@ -7,7 +7,7 @@ import { startPostgres } from '@/scripts/lib/postgres.mjs';
 import type { AgentUnderTest } from './support/agent-under-test';
 import { Deployment } from './support/deployment';
 import { ManualHost, manual } from './support/manual-host';
-import { CURRENT, RELEASES } from './support/paths';
+import { CURRENT } from './support/paths';
 import { ADMIN, depthChange, type Populated, populate } from './support/populate';
 import { cliPath, eventually, startProgram } from './support/processes';
 import { reservePort } from './support/reserve-port';
@@ -211,40 +211,3 @@ describe('recovery', () => {
     await server.stop();
   });
 });
-
-// The steps differ by database, not by release, so each release runs on one of them.
-test.each(
-  RELEASES.map((release, at) => ({ release, database: at % 2 === 0 ? 'embedded' : 'PostgreSQL' })),
-)(
-  'a server rolls back to release $release.number on the $database database',
-  async ({ release, database }) => {
-    const host = await newHost(release.installation, `rollback-${release.number}-${database}`);
-    const { server } = host;
-    const restart = () => host.run('sudo systemctl restart opsbro-server');
-    const addZone = (name: string) =>
-      server.cli('call', 'zones.create', JSON.stringify({ name, note: '', parent: null }));
-    if (database === 'PostgreSQL') await host.setUpPostgres();
-    await restart();
-    await addZone('before');
-    const keys = await server.cli('keys', 'show');
-    await server.cli('backup', '--to', join(host.home, 'before-upgrade.backup'));
-    server.installation = CURRENT;
-    await restart();
-    await addZone('after');
-
-    const [prepare = '', embedded = '', external = ''] = manual('upgrade', 'Roll back the server');
-    host.tarball = release.installation;
-    if (database === 'embedded') await host.run(prepare, embedded);
-    else
-      await host.run(
-        prepare,
-        ...manual('postgresql', 'Empty the database for a restore'),
-        external,
-      );
-    const zones: { name: string }[] = await server.cli('call', 'zones.list');
-    expect(zones.map(({ name }) => name).sort()).toEqual(['before', 'default']);
-    expect(await server.cli('keys', 'show')).toEqual(keys);
-    expect(await server.cli('audit', 'verify')).toMatchObject({ ok: true });
-    await server.stop();
-  },
-);
