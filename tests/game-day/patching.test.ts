@@ -16,7 +16,7 @@ import { describeChange } from './support/webhook';
 const RESULTS = 'var/test-results/patching';
 /** The server runs on h1, and HAProxy on h4. */
 const WEB = ['h1', 'h2', 'h3'] as const;
-const WAIT = { timeout: 180_000, interval: 1_000 };
+const WAIT = { timeout: 300_000, interval: 4_000 };
 const TIMING = '--drain 2s --hold 5s --ignore linux.clock-sync';
 const TEST_MS = 900_000;
 const REQUESTS_MAX = 30_000;
@@ -104,6 +104,7 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
     await requests;
     await browser?.close();
     await fleet.stop();
+    await archive?.close();
     rmSync(directory, { recursive: true, force: true });
   });
 

@@ -14,8 +14,9 @@ import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
 
 const hasRpm = spawnSync('rpmbuild', ['--version']).status === 0;
-const EVENTUALLY = { timeout: 120_000, interval: 1_500 };
+const EVENTUALLY = { timeout: 300_000, interval: 1_500 };
 const UNIT = '/etc/systemd/system/opsbro-agent.service';
+const LEFTOVERS = 'find /var/lib /etc/systemd/system -maxdepth 2 -name "opsbro-upgrade*"';
 
 async function upgrade(host: TestHost, words: string, program = 'opsbro') {
   const command = `${program} agent upgrade --steady 3s --json ${words} 2>/dev/null`;
@@ -31,7 +32,6 @@ function outcome(name: string, message: string) {
 /** The running agent, and what an upgrade must keep or clean up. */
 async function stateOf(host: TestHost) {
   const { version, pid, nodeId } = await agentOn(host).info();
-  const leftovers = 'find /var/lib /etc/systemd/system -maxdepth 2 -name "opsbro-upgrade*"';
   return {
     version,
     pid,
@@ -40,7 +40,7 @@ async function stateOf(host: TestHost) {
     processes: await sh(host, 'pgrep -fc "[a]gent start"'),
     config: await sh(host, 'cat /etc/opsbro/agent.yaml'),
     unit: await sh(host, `cat ${UNIT}`),
-    leftovers: await sh(host, leftovers),
+    leftovers: await sh(host, LEFTOVERS),
   };
 }
 
@@ -50,14 +50,20 @@ function restarted(before: Awaited<ReturnType<typeof stateOf>>, version: string)
   return { ...before, ...clean, version, installed: version, pid: expect.any(Number) };
 }
 
+/** Waits for an upgrade or a rollback to end. The whole state is too costly to poll meanwhile. */
+async function expectState(host: TestHost, state: ReturnType<typeof restarted>): Promise<void> {
+  await expect.poll(() => sh(host, LEFTOVERS), EVENTUALLY).toBe('');
+  await expect.poll(() => stateOf(host), EVENTUALLY).toEqual(state);
+}
+
 /** Stops the unit of an upgrade while dpkg waits in a hook, then lets dpkg continue. */
 async function stopDuringDpkg(host: TestHost, version: string): Promise<void> {
   await sh(
     host,
     `set -e
-    echo 'pre-invoke=touch /run/began; until [ -e /run/go ]; do sleep 0.1; done' >/etc/dpkg/dpkg.cfg.d/wait
+    echo 'pre-invoke=touch /run/began; until [ -e /run/go ]; do sleep 0.5; done' >/etc/dpkg/dpkg.cfg.d/wait
     systemd-run -G -u test-upgrade opsbro agent upgrade --to ${version}
-    until [ -e /run/began ]; do sleep 0.1; done
+    until [ -e /run/began ]; do sleep 0.5; done
     systemctl stop test-upgrade
     touch /run/go`,
   );
@@ -151,13 +157,6 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
       expect(result).toMatchObject(outcome('refused', 'free, but the upgrade needs'));
     });
 
-    test('rolls back a build that crashes', async () => {
-      await builds.publish(server, '90.0.6', { fault: 'crashes' });
-      const before = await stateOf(host);
-      expect(await upgrade(host, '--to 90.0.6')).toMatchObject(outcome('rolled-back', 'it exited'));
-      expect(await stateOf(host)).toEqual(restarted(before, VERSION));
-    });
-
     test.each([
       ['is killed', () => sh(host, 'systemctl kill --signal=KILL test-upgrade')],
       ['loses power', () => host.powerOff().then(host.powerOn)],
@@ -171,23 +170,12 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
         outcome('refused', 'Another agent upgrade is running'),
       );
       await interrupt();
-      await expect.poll(() => stateOf(host), EVENTUALLY).toEqual(restarted(before, VERSION));
+      await expectState(host, restarted(before, VERSION));
     });
 
-    test('upgrades to a good build, regenerates its unit and reconnects', async () => {
+    test('rolls back a crashing build in a patch run, and upgrades to the repaired one on a retry', async () => {
       await connected(host);
       const before = await stateOf(host);
-      await sh(host, `echo '# outdated' >>${UNIT}`);
-      expect(await upgrade(host, '--to 90.1.0')).toEqual({
-        ...outcome('upgraded', 'Upgraded'),
-        from: VERSION,
-        to: '90.1.0',
-      });
-      expect(await stateOf(host)).toEqual(restarted(before, '90.1.0'));
-      expect(await server.nodes()).toMatchObject([{ agentVersion: '90.1.0' }]);
-    });
-
-    test('stops a patch run with a crashing build, and follows a retry to the repaired one', async () => {
       const { patches } = server.admin();
       await builds.publish(server, '90.1.1', { fault: 'crashes' });
       const { id } = await patches.start({
@@ -200,21 +188,28 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
       const state = async () => (await patches.get({ id })).state;
       await expect.poll(state, EVENTUALLY).toBe('stopped');
       expect((await patches.get({ id })).reason).toContain('it exited');
-      expect(await sh(host, 'opsbro version')).toBe('90.1.0');
+      await expectState(host, restarted(before, VERSION));
       await builds.publish(server, '90.1.1');
       await patches.retry({ id, node: host.name });
       await expect.poll(state, EVENTUALLY).not.toBe('running');
       expect((await patches.get({ id })).hosts).toMatchObject([{ reason: 'Upgraded to 90.1.1.' }]);
+      await expectState(host, restarted(before, '90.1.1'));
+      expect(await server.nodes()).toMatchObject([{ agentVersion: '90.1.1' }]);
     });
   });
 
-  test('a host without Node.js opts in during installation and upgrades from local files', async () => {
+  test('a host without Node.js opts in during installation, upgrades from local files and regenerates its unit', async () => {
     await using host = await startHost({ network, name: 'h-233-bundle', hasNode: false });
     await install(host, `--upgrade-key=${builds.publicKey}`);
     const build = await builds.make('90.2.0', { kinds: ['archive', 'bundle'] });
     cpSync(build, join(host.root, 'srv/build'), { recursive: true });
     const before = await stateOf(host);
-    expect(await upgrade(host, '--from /srv/build')).toMatchObject(outcome('upgraded', '90.2.0'));
+    await sh(host, `echo '# outdated' >>${UNIT}`);
+    expect(await upgrade(host, '--from /srv/build')).toEqual({
+      ...outcome('upgraded', 'Upgraded'),
+      from: VERSION,
+      to: '90.2.0',
+    });
     expect(await stateOf(host)).toEqual(restarted(before, '90.2.0'));
   });
 
@@ -278,7 +273,7 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
         for (const version of [old, good]) await builds.publish(server, version, { kinds });
         if (kind === 'deb') {
           await stopDuringDpkg(host, good);
-          await expect.poll(() => stateOf(host), EVENTUALLY).toEqual(restarted(before, old));
+          await expectState(host, restarted(before, old));
           expect(await sh(host, `grep -c 'status installed .* ${good}' /var/log/dpkg.log`)).toBe(
             '1',
           );

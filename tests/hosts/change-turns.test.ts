@@ -56,7 +56,7 @@ test.runIf(isRoot)(
     for (const name of NAMES.slice(1)) await start(name, '--gossip-seeds', address);
     const allSince = async (sinceMs: number) => {
       const all = () => Promise.all(NAMES.map((name) => fixedMs(name, sinceMs)));
-      const options = { timeout: ALL_MS, interval: 2_000 };
+      const options = { timeout: 2 * ALL_MS, interval: 10_000 };
       await expect.poll(async () => (await all()).includes(undefined), options).toBe(false);
       return all();
     };
@@ -67,5 +67,5 @@ test.runIf(isRoot)(
     );
     expect(new Set(turns).size).toBe(NAMES.length);
   },
-  3 * ALL_MS,
+  5 * ALL_MS,
 );

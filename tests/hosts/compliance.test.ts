@@ -30,7 +30,7 @@ describe.skipIf(!canRunHosts)('apt of a real Debian', () => {
     await archive.publish('site-tool', '1.0');
   });
   afterAll(async () => {
-    await run('gpgconf', ['--homedir', join(directory, 'gpg'), '--kill', 'all']);
+    await archive?.close();
     await run('umount', [root]);
     rmSync(directory, { recursive: true, force: true });
   });

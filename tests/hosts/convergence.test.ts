@@ -14,7 +14,6 @@ import { makingRules, type Rules, UNMAKING_RULES } from './support/converging-ru
 import { startHost, type TestHost } from './support/host';
 import { type Network, openNetwork } from './support/network';
 import { PackageArchive } from './support/package-archive';
-import { run } from './support/run';
 
 const PREPARE = `: >/etc/apt/sources.list
 systemctl daemon-reload
@@ -73,6 +72,7 @@ async function converges(rules: Rules): Promise<void> {
 describe.skipIf(!canRunHosts)('on Debian with systemd', () => {
   const tar = () => readFileSync(join(host.root, 'srv/site.tar'));
   const web = createServer((_, response) => response.end(tar()));
+  let archive: PackageArchive;
   let rules: Rules;
 
   beforeAll(async () => {
@@ -80,7 +80,7 @@ describe.skipIf(!canRunHosts)('on Debian with systemd', () => {
     host = await startHost({ network, name: 'converging', kind: 'rules' });
     await sh(PREPARE);
     await buildRuleKeeper(join(host.root, 'srv'));
-    const archive = await PackageArchive.open(join(host.root, 'srv/site'), join(host.root, 'gpg'));
+    archive = await PackageArchive.open(join(host.root, 'srv/site'), join(host.root, 'gpg'));
     await archive.publish('site-tool', '1.0');
     await once(web.listen(0, network.address), 'listening');
     rules = makingRules({
@@ -93,7 +93,7 @@ describe.skipIf(!canRunHosts)('on Debian with systemd', () => {
   });
   afterAll(async () => {
     web.close();
-    if (host) await run('gpgconf', ['--homedir', join(host.root, 'gpg'), '--kill', 'all']);
+    await archive?.close();
     await host?.[Symbol.asyncDispose]();
     await network?.[Symbol.asyncDispose]();
   });

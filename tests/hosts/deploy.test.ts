@@ -60,7 +60,7 @@ describe.skipIf(!canRunHosts)('opsbro deploy', () => {
     expect((await opsbro(`deploy root@${target.address}`)).output).toContain('needs a zone key');
     await opsbro('zone key generate');
     await expect
-      .poll(async () => (await opsbro(`deploy root@${target.address}`)).output, { timeout: 60_000 })
+      .poll(async () => (await opsbro(`deploy root@${target.address}`)).output, { interval: 3_000 })
       .toContain('The host key is unknown');
     const guest = await opsbro(`deploy guest@${target.address} --accept-new-host-keys`);
     expect(guest).toMatchObject({ code: 1, output: expect.stringContaining('passwordless sudo') });

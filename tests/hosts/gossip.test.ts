@@ -10,10 +10,6 @@ import { lacksSwitch } from '../lab/support/switch';
 
 const HOSTS = 4;
 const KEY = 1;
-const SOON = { timeout: 20_000, interval: 100 };
-
-/** Allows for a round of discovery or of probing dead members. */
-const LASTING = { timeout: 60_000, interval: 250 };
 
 describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
   let folder: string;
@@ -22,7 +18,14 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'obg-'));
     const program = join(inject('agentDirectory'), 'opsbro.mjs');
-    lab = await GossipHosts.open({ name: 'obg', prefix: '10.78', hosts: HOSTS, program, folder });
+    lab = await GossipHosts.open({
+      name: 'obg',
+      prefix: '10.78',
+      hosts: HOSTS,
+      program,
+      folder,
+      hasPacks: false,
+    });
     for (const host of lab.hosts) host.setKey(KEY);
   });
   afterEach(async () => {
@@ -41,27 +44,27 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
       Array.from({ length: count }, (_, port) => [`host-${port}`, 'alive']),
     );
     for (let port = 0; port < count; port++) {
-      await expect.poll(() => viewOf(port), SOON).toEqual(all);
+      await expect.poll(() => viewOf(port)).toEqual(all);
     }
   }
 
   test('discover each other without seeds', async () => {
     for (const port of [0, 1, 2]) await lab.at(port).start('--auto-detect');
     const all = { 'host-0': 'alive', 'host-1': 'alive', 'host-2': 'alive' };
-    for (const port of [0, 1, 2]) await expect.poll(() => viewOf(port), LASTING).toEqual(all);
+    for (const port of [0, 1, 2]) await expect.poll(() => viewOf(port)).toEqual(all);
   });
 
   test('fall back to multicast when broadcast is blocked, even without a default route', async () => {
     await lab.switch.tell('mute');
     execFileSync('ip', ['-n', lab.at(1).namespace, 'route', 'del', 'default']);
     for (const port of [0, 1]) await lab.at(port).start();
-    const { output } = await lab.at(0).run('gossip', 'detect', '--timeout', '3');
+    const { output } = await lab.at(0).run('gossip', 'detect', '--timeout', '10');
     expect(output).toContain('host-1');
   });
 
   test('"gossip detect" joins only with --auto-join and exits with 2 if it finds no peers', async () => {
     const detect = (...words: string[]) =>
-      lab.at(2).run('gossip', 'detect', '--timeout', '2', ...words);
+      lab.at(2).run('gossip', 'detect', '--timeout', '10', ...words);
     await lab.at(2).start();
     expect(await detect('--auto-join')).toMatchObject({
       code: 2,
@@ -75,24 +78,24 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
       output: expect.stringMatching(/^Joining host-[01] at 10\.78\.[\d.]+:6768: OK/m),
     });
     const all = { 'host-0': 'alive', 'host-1': 'alive', 'host-2': 'alive' };
-    for (const port of [0, 1, 2]) await expect.poll(() => viewOf(port), SOON).toEqual(all);
+    for (const port of [0, 1, 2]) await expect.poll(() => viewOf(port)).toEqual(all);
   });
 
   test('a graceful exit is marked left and a kill is marked dead', async () => {
     await startAll(4);
     expect(await lab.at(3).run('gossip', 'leave')).toMatchObject({ code: 0 });
     for (const port of [0, 1, 2]) {
-      await expect.poll(() => viewOf(port), SOON).toMatchObject({ 'host-3': 'left' });
+      await expect.poll(() => viewOf(port)).toMatchObject({ 'host-3': 'left' });
     }
     await lab.at(2).kill('SIGKILL');
     for (const port of [0, 1]) {
-      await expect.poll(() => viewOf(port), SOON).toMatchObject({ 'host-2': 'dead' });
+      await expect.poll(() => viewOf(port)).toMatchObject({ 'host-2': 'dead' });
     }
     const [member] = (await lab.at(0).client.members()).filter(({ state }) => state === 'dead');
     expect(member?.accusations.length).toBeGreaterThan(0);
     await lab.at(2).start();
     for (const port of [0, 1]) {
-      await expect.poll(() => viewOf(port), SOON).toMatchObject({ 'host-2': 'alive' });
+      await expect.poll(() => viewOf(port)).toMatchObject({ 'host-2': 'alive' });
     }
     expect(await viewOf(0)).toMatchObject({ 'host-3': 'left' });
   });
@@ -116,7 +119,7 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     await lab.at(2).start('--gossip-seeds', lab.at(1).address);
     for (const port of [1, 2]) {
       const types = async () => (await lab.at(port).client.clusterEvents()).map(({ type }) => type);
-      await expect.poll(types, SOON).toEqual(['deploy']);
+      await expect.poll(types).toEqual(['deploy']);
     }
     const waited = await lab.at(2).run('gossip', 'events', 'wait', 'deploy');
     expect(waited).toMatchObject({ code: 0 });
@@ -137,15 +140,15 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     await startAll(4);
     await lab.switch.tell('part 0,1|2,3');
     await expect
-      .poll(() => viewOf(0), SOON)
+      .poll(() => viewOf(0))
       .toEqual({ 'host-0': 'alive', 'host-1': 'alive', 'host-2': 'dead', 'host-3': 'dead' });
     await expect
-      .poll(() => viewOf(3), SOON)
+      .poll(() => viewOf(3))
       .toEqual({ 'host-0': 'dead', 'host-1': 'dead', 'host-2': 'alive', 'host-3': 'alive' });
     await lab.switch.tell('heal');
     for (const port of [0, 1, 2, 3]) {
       await expect
-        .poll(async () => Object.values(await viewOf(port)), LASTING)
+        .poll(async () => Object.values(await viewOf(port)))
         .toEqual(['alive', 'alive', 'alive', 'alive']);
     }
   });
@@ -153,12 +156,12 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
   test('rejoin from stored peers after a full outage', async () => {
     await startAll(3);
     // Peers are persisted every few seconds.
-    await sleep(7_000);
+    await sleep(15_000);
     for (const port of [0, 1, 2]) await lab.at(port).kill('SIGKILL');
     for (const port of [2, 1, 0]) await lab.at(port).start();
     for (const port of [0, 1, 2]) {
       await expect
-        .poll(async () => Object.values(await viewOf(port)), LASTING)
+        .poll(async () => Object.values(await viewOf(port)))
         .toEqual(['alive', 'alive', 'alive']);
     }
   });

@@ -73,7 +73,7 @@ test.runIf(canTrace)(
       // A command of the killed agent may still be running, and is not restarted until it exits.
       const next = async () =>
         (await keepOnce(machine.root, machine.at('/data'), rules()))[0]?.reason;
-      await expect.poll(next, { timeout: 30_000 }).toBe('');
+      await expect.poll(next).toBe('');
       expect(machine.text(FILE) === NEW).toBe(true);
       expect(machine.text('/read') === NEW).toBe(true);
       expect(machine.names('/etc')).toEqual(['group', 'passwd', 'site.conf']);

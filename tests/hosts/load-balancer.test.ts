@@ -9,7 +9,7 @@ import { lacksSwitch } from '../lab/support/switch';
 import { must, run } from './support/run';
 
 const canBalance = lacksSwitch() === undefined && existsSync('/usr/sbin/haproxy');
-const LASTING = { timeout: 90_000, interval: 250 };
+const LASTING = { timeout: 180_000, interval: 500 };
 /** Location of the enforcement allowlist. */
 const OWNER = '/etc/opsbro';
 

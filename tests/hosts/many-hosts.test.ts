@@ -73,9 +73,7 @@ describe.skipIf(!canRunHosts)('several hosts on an isolated network', () => {
       hosts.slice(0, HOSTS).map(({ name }) => name),
     );
     await expect
-      .poll(async () => (await server.nodes()).map(({ lastReportMs }) => lastReportMs), {
-        timeout: 60_000,
-      })
+      .poll(async () => (await server.nodes()).map(({ lastReportMs }) => lastReportMs))
       .not.toContain(null);
   });
 
@@ -88,9 +86,7 @@ describe.skipIf(!canRunHosts)('several hosts on an isolated network', () => {
     expect(pending).toMatchObject({ admission: 'pending', lastReportMs: null });
     await server.approve(pending?.id ?? '');
     await expect
-      .poll(async () => (await server.nodes()).find(({ name }) => name === last().name), {
-        timeout: 60_000,
-      })
+      .poll(async () => (await server.nodes()).find(({ name }) => name === last().name))
       .toMatchObject({ admission: 'active', lastReportMs: expect.any(Number) });
   });
 });

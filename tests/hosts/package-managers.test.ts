@@ -12,7 +12,7 @@ import { otherRoot } from './support/other-root';
 import { PacmanArchive } from './support/pacman-archive';
 import { RpmArchive } from './support/rpm-archive';
 import { rulesOn } from './support/rules-on';
-import { run } from './support/run';
+import { unmountRoot } from './support/unmount-root';
 
 const MANAGERS = ['dnf', 'zypper', 'pacman'] as const;
 
@@ -24,9 +24,7 @@ describe.skipIf(!canRunHosts)('the package managers of other distributions', () 
     root = await mountRoot(directory, await otherRoot());
   });
   afterEach(async () => {
-    await run('chroot', [root, 'env', 'HOME=/root', 'gpgconf', '--kill', 'all']);
-    // zypper leaves a gpg-agent behind, which ends by itself.
-    await run('umount', ['--lazy', root]);
+    await unmountRoot(root);
     rmSync(directory, { recursive: true, force: true });
   });
 

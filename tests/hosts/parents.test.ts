@@ -12,7 +12,7 @@ import { openNetwork } from './support/network';
 import { openRouter } from './support/router';
 import { startJoined } from './support/start-joined';
 
-const EVENTUALLY = { timeout: 150_000, interval: 1_000 };
+const EVENTUALLY = { timeout: 300_000, interval: 1_000 };
 const GROUP_WAIT_MS = 2_000;
 const SERVICES = [1, 2, 3, 4, 5].map((number) => `service-${number}`);
 

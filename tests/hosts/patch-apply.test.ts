@@ -10,6 +10,7 @@ import { otherRoot } from './support/other-root';
 import { PackageArchive } from './support/package-archive';
 import { RpmArchive } from './support/rpm-archive';
 import { must, run } from './support/run';
+import { unmountRoot } from './support/unmount-root';
 
 /** A root with the agent. Each script runs in new mount and network namespaces. */
 async function openRoot(lower: string) {
@@ -48,8 +49,7 @@ async function openRoot(lower: string) {
       return { code, output, json: JSON.parse(text) };
     },
     async close() {
-      await run('chroot', [root, 'env', 'HOME=/root', 'gpgconf', '--kill', 'all']);
-      await run('umount', ['--lazy', root]);
+      await unmountRoot(root);
       rmSync(directory, { recursive: true, force: true });
     },
   };
@@ -84,7 +84,9 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     await main.publish('conf', '2', { conffile: 'two\n' });
     await security.publish('ssl', '2', { postinst: 'touch /run/reboot-required' });
   });
-  afterAll(() => host?.close());
+  afterAll(async () => {
+    for (const resource of [main, security, host]) await resource?.close();
+  });
 
   test('a download changes nothing, and the pending updates are listed without a server', async () => {
     const { json } = await host.opsbro('apply --all --download-only');

@@ -13,7 +13,7 @@ const LOSS = 0.25;
 const CHANGES = 3;
 /** Maximum time for an offline member to rejoin. */
 const BACK_MS_MAX = 60_000;
-const LASTING = { timeout: 90_000, interval: 250 };
+const LASTING = { timeout: 180_000, interval: 1_000 };
 
 /** Five enrolled agents, and a sixth host for an attacker with an old key. */
 describe.skipIf(lacksSwitch() !== undefined)('zone key rotation under packet loss', () => {
@@ -24,7 +24,14 @@ describe.skipIf(lacksSwitch() !== undefined)('zone key rotation under packet los
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'obr-'));
     const program = join(inject('agentDirectory'), 'opsbro.mjs');
-    lab = await GossipHosts.open({ name: 'obr', prefix: '10.75', hosts: HOSTS, program, folder });
+    lab = await GossipHosts.open({
+      name: 'obr',
+      prefix: '10.75',
+      hosts: HOSTS,
+      program,
+      folder,
+      hasPacks: false,
+    });
     const { ownAddress } = lab.switch;
     server = await startHostsServer(ownAddress, inject('agentDirectory'), 21_630);
     await server.admin().zones.switchGossip({ name: 'default', isOn: true });
@@ -68,7 +75,7 @@ describe.skipIf(lacksSwitch() !== undefined)('zone key rotation under packet los
 
     await offline.start();
     await expect
-      .poll(views, { timeout: BACK_MS_MAX, interval: 250 })
+      .poll(views, { timeout: BACK_MS_MAX, interval: 1_000 })
       .toEqual(members().map(() => allAlive()));
     expect(await thief().view()).toEqual({ [thief().name]: 'alive' });
     for (const host of others) {
@@ -76,5 +83,5 @@ describe.skipIf(lacksSwitch() !== undefined)('zone key rotation under packet los
       const died = history.filter(({ change }) => change === 'died').map(({ name }) => name);
       expect([...new Set(died)]).toEqual([offline.name]);
     }
-  }, 300_000);
+  });
 });

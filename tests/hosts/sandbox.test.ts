@@ -7,7 +7,7 @@ import { sh, startHost, type TestHost } from './support/host';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
 
-const PATIENT = { timeout: 120_000, interval: 500 };
+const PATIENT = { timeout: 180_000, interval: 2_000 };
 const NAGIOS = '/usr/lib/nagios/plugins';
 
 const ORDINARY = {
@@ -94,7 +94,7 @@ describe.skipIf(!canRunHosts)('under the default unit', () => {
       `set -e
       opsbro packs parameters set prometheus node_metrics true --data /srv/shell
       OPSBRO_GOSSIP_ENABLED=false opsbro agent start --daemon --data /srv/shell
-      opsbro agent wait-initialized --data /srv/shell`,
+      opsbro agent wait-initialized --timeout 300 --data /srv/shell`,
     );
     const shell = agentOn(host, '/srv/shell');
     for (const { collector } of await service().collectors()) {

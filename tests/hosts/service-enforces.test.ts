@@ -41,7 +41,7 @@ describe.skipIf(!canRunHosts)('an agent that systemd runs', () => {
     if (code !== 0) throw new Error(`${script}: code ${code}\n${output}`);
     return output;
   };
-  const install = () => must(`${OPSBRO} agent service-install ${DATA} --wait 60s`);
+  const install = () => must(`${OPSBRO} agent service-install ${DATA} --wait 5m`);
   /** Runs a rule and returns its status and reason. */
   const keep = async (name: keyof typeof RULES) => {
     const { output } = await host.sh(`${OPSBRO} compliance launch site.${name} --json ${DATA}`);

@@ -18,7 +18,7 @@ interface Machine {
   readonly hasNode: boolean;
 }
 
-// The package suite covers systemd without Node.
+// The package suite covers systemd without Node, and reinstalling over a running agent.
 const MACHINES: readonly (Machine & { readonly title: string; readonly id: number })[] = [
   { id: 216, kind: 'systemd', hasNode: true, title: 'systemd, with Node' },
   { id: 218, kind: 'openrc', hasNode: false, title: 'OpenRC, without Node' },
@@ -31,6 +31,9 @@ const ASK: Record<RootKind, (verb: string) => string> = {
   init: (verb) => `/etc/init.d/opsbro-agent ${verb}`,
 };
 
+/** Records the arguments of all processes until `/tmp/done` exists. */
+const WATCH = `(while [ ! -e /tmp/done ]; do cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' '; sleep 0.05; done >/tmp/seen) &`;
+
 /** The agent's status; `undefined` while it does not respond. */
 function infoOf(host: TestHost) {
   return agentOn(host)
@@ -39,7 +42,7 @@ function infoOf(host: TestHost) {
 }
 
 function until<Value>(read: () => Promise<Value | undefined>) {
-  return vi.waitUntil(read, { timeout: 180_000, interval: 500 });
+  return vi.waitUntil(read, { timeout: 300_000, interval: 500 });
 }
 
 async function connectedAgent(host: TestHost, isOther = (_pid: number) => true) {
@@ -86,36 +89,9 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     expect(appearedS).toBeLessThan(timeLimit(machine.hasNode ? APPEARS_S_MAX : 3 * APPEARS_S_MAX));
   });
 
-  // The init system has no part in joining.
-  const once = machine === MACHINES[0] ? test : () => undefined;
-  once('the join string appears in no process list or file', async () => {
-    const { joinString } = await server.issue();
-    const secret = joinString.split('.')[2] ?? '';
-    const watch = `(while [ ! -e /tmp/done ]; do cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' '; done >/tmp/seen) &\n`;
-    const line = (await server.issue()).oneLiner;
-    const withSecret = line.replace(/ops1\.[^']*/, joinString);
-    await host.sh(`${watch}sleep 0.3\n${withSecret}\ntouch /tmp/done\nsleep 0.3`);
-    const { output } = await host.sh(
-      `grep -c 'agent join' /tmp/seen; grep -c -- '${secret}' /tmp/seen; rm /tmp/seen /tmp/done; grep -rl -- '${secret}' /etc /usr/local /var/lib/opsbro /root`,
-    );
-    const [seenJoin, seenSecret, ...files] = output.trim().split('\n');
-    expect(Number(seenJoin)).toBeGreaterThan(0);
-    // Even the shell that runs the script does not have it in its arguments.
-    expect(Number(seenSecret)).toBe(0);
-    expect(files).toEqual([]);
-  });
-
-  test('reinstalling preserves the node identity', async () => {
-    const { nodeId, pid } = await connectedAgent(host);
-    const { code, output } = await host.sh((await server.issue()).oneLiner);
-    expect(output).toContain('is already installed');
-    expect(code).toBe(0);
-    const again = await connectedAgent(host, (other) => other !== pid);
-    expect(again.nodeId).toBe(nodeId);
-    expect(await server.nodes()).toHaveLength(1);
-  });
-
-  test('agent allow restarts the service with the new permissions', async () => {
+  // The package suite and sandbox.test.ts cover this on systemd.
+  const unlessSystemd = machine.kind === 'systemd' ? () => undefined : test;
+  unlessSystemd('agent allow restarts the service with the new permissions', async () => {
     expect(await host.sh('opsbro agent allow logs remediation')).toMatchObject({ code: 0 });
     await connectedAgent(host);
     expect((await host.sh('opsbro logs /var/log/dpkg.log')).output).toContain('status installed');
@@ -143,15 +119,33 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     await connectedAgent(host);
   });
 
-  test('the service can be removed and reinstalled separately', async () => {
+  test('the service can be removed separately', async () => {
     expect((await host.sh('opsbro agent service-remove')).output).toContain('Removed /etc/');
     expect(await infoOf(host)).toBeUndefined();
     expect((await host.sh('opsbro agent service-remove')).output).toContain(
       'is not installed as a',
     );
-    const words = '--data /var/lib/opsbro --config /etc/opsbro/agent.yaml --wait 30s';
-    expect((await host.sh(`opsbro agent service-install ${words}`)).code).toBe(0);
-    await connectedAgent(host);
+  });
+
+  test('reinstalling preserves the node identity, and leaves the join string in no process list or file', async () => {
+    const [node] = await server.nodes();
+    const { joinString, oneLiner } = await server.issue();
+    const secret = joinString.split('.')[2] ?? '';
+    const installed = await host.sh(
+      `${WATCH}\n${oneLiner}\ncode=$?; touch /tmp/done; wait; exit $code`,
+    );
+    expect(installed).toEqual({ code: 0, output: expect.stringContaining('is already installed') });
+    expect((await connectedAgent(host)).nodeId).toBe(node?.id);
+    expect(await server.nodes()).toHaveLength(1);
+
+    const { output } = await host.sh(
+      `grep -c 'agent join' /tmp/seen; grep -c -- '${secret}' /tmp/seen; rm /tmp/seen /tmp/done; grep -rl -- '${secret}' /etc /usr/local /var/lib/opsbro /root`,
+    );
+    const [seenJoin, seenSecret, ...files] = output.trim().split('\n');
+    expect(Number(seenJoin)).toBeGreaterThan(0);
+    // Even the shell that runs the script does not have it in its arguments.
+    expect(Number(seenSecret)).toBe(0);
+    expect(files).toEqual([]);
   });
 
   test('uninstalling leaves the machine as it was', async () => {

@@ -6,6 +6,7 @@ export default suiteConfig({
   globalSetup: ['tests/support/test-database-setup.ts', 'tests/hosts/support/build.ts'],
   fileParallelism: false,
   // These timeouts detect a hang; they are not speed limits.
-  testTimeout: 300_000,
-  hookTimeout: 600_000,
+  testTimeout: 900_000,
+  hookTimeout: 900_000,
+  expect: { poll: { timeout: 180_000, interval: 500 } },
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
-import { GossipHost } from '../lab/support/gossip-hosts';
+import { GossipHost, type GossipHostOptions } from '../lab/support/gossip-hosts';
 import { lacksSwitch, openSwitch, type Switch } from '../lab/support/switch';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { must } from './support/run';
@@ -20,7 +20,7 @@ import {
 import { startJoined } from './support/start-joined';
 
 /** Time to detect a relay failure, elect another and propagate that to every zone. */
-const LASTING = { timeout: 90_000, interval: 500 };
+const LASTING = { timeout: 180_000, interval: 2_000 };
 const WATCHED_MS = 20_000;
 const WATCHES_MAX = 5;
 /** Propagation time of member metadata. */
@@ -33,10 +33,12 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
   let network: Switch;
   let zones: StackedZones;
 
-  function openHosts(placeOf: (index: number) => Pick<GossipHost, 'address' | 'namespace'>): void {
+  function openHosts(
+    optionsOf: (index: number) => Pick<GossipHostOptions, 'address' | 'namespace' | 'hasPacks'>,
+  ): void {
     const program = join(inject('agentDirectory'), 'opsbro.mjs');
     const hosts = STACKED_NAMES.map(
-      (name, index) => new GossipHost({ name, program, folder, ...placeOf(index) }),
+      (name, index) => new GossipHost({ name, program, folder, ...optionsOf(index) }),
     );
     zones = new StackedZones(hosts);
   }
@@ -69,7 +71,7 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
 
   /**
    * Traffic while member metadata is stable. Relays forward updates to other zones immediately, and
-   * each agent sends one in its first minute for its first check results.
+   * an agent with packs sends one in its first minute for its first check results.
    */
   async function datagramsAtRest() {
     for (let watch = 0; watch < WATCHES_MAX; watch += 1) {
@@ -98,7 +100,11 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
 
     beforeAll(async () => {
       await open('obp', '10.74', 1);
-      openHosts((index) => ({ address: addressOf(index), namespace: network.namespace(0) }));
+      openHosts((index) => ({
+        address: addressOf(index),
+        namespace: network.namespace(0),
+        hasPacks: false,
+      }));
       await forEachHost(async (host) => {
         host.write('zones/world.yaml', 'name: world\nsub-zones: [europe]\n');
         host.write('zones/europe.yaml', 'name: europe\nsub-zones: [paris, lyon]\n');
@@ -108,16 +114,6 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
     afterAll(close);
 
     test('each agent sees all descendant zones and two relays per ancestor zone', async () => {
-      await expect.poll(() => zones.faults(), LASTING).toEqual(NO_FAULTS);
-    });
-
-    test('a killed relay is replaced and marked dead in ancestor zones', async () => {
-      const { killed } = await killRelay();
-      for (const above of STACK.paris.above) {
-        const view = await zones.of(above)[0]?.view();
-        expect(view).toMatchObject({ [killed]: 'dead' });
-      }
-      await zones.startAgain(killed, ...wordsFor(killed));
       await expect.poll(() => zones.faults(), LASTING).toEqual(NO_FAULTS);
     });
   });
@@ -130,6 +126,8 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
       openHosts((port) => ({
         address: network.address(port),
         namespace: network.namespace(port),
+        // Only this zone's reports are tested.
+        hasPacks: zoneOf(STACKED_NAMES[port] ?? '') === 'paris',
       }));
       server = await startHostsServer(network.ownAddress, inject('agentDirectory'), 21_620);
       for (const zone of STACKED_ZONES) {

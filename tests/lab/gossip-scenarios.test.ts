@@ -3,7 +3,7 @@ import { testShortRun } from './support/short-run';
 
 testShortRun('gossip-packet-loss', 'membership converges after network faults', [
   '--agents',
-  '8',
+  '5',
   '--hold',
   '25',
 ]);

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '@/common/base/errors';
@@ -54,6 +54,7 @@ export async function runGossipStorm(options: GossipStormOptions): Promise<Findi
     hosts: agents,
     program: PROGRAM,
     folder,
+    hasPacks: false,
   });
   const storm = new Storm(options, lab);
   const metMs = await storm.meet();
@@ -86,7 +87,6 @@ class Storm {
   readonly #memoryBefore = new Map<number, number>();
   /** Killed and not yet restarted. */
   readonly #killed = new Set<GossipHost>();
-  readonly #noPacks: string;
   /** Mean idle CPU usage, as a percentage of one core. */
   idlePercent = 0;
   #isOver = false;
@@ -97,8 +97,6 @@ class Storm {
     this.#options = options;
     this.#lab = lab;
     this.#random = options.random;
-    this.#noPacks = join(options.folder, 'no-packs');
-    mkdirSync(this.#noPacks);
   }
 
   async meet(): Promise<number> {
@@ -168,8 +166,7 @@ class Storm {
     const seeds = this.#lab.hosts.slice(0, SEEDS).map(({ address }) => address);
     // With collectors or LAN timing, a hundred agents would overload the lab host. They would
     // declare each other dead from CPU starvation instead of the injected faults.
-    const sparing = ['--packs', this.#noPacks, '--gossip-profile', 'wan'];
-    await host.start('--gossip-seeds', seeds.join(','), ...sparing);
+    await host.start('--gossip-seeds', seeds.join(','), '--gossip-profile', 'wan');
   }
 
   async #killOne(): Promise<void> {

@@ -13,6 +13,8 @@ interface Told {
 }
 
 const PATIENCE_MS = 300_000;
+/** In a short run, optimising the database's WebAssembly costs more CPU time than it saves. */
+const INHERITED_FLAGS = process.execArgv.filter((flag) => flag === '--liftoff-only');
 
 /** The built server in a process of its own, which may be killed and started again. */
 export class LabServer {
@@ -53,7 +55,7 @@ export class LabServer {
   async start(): Promise<number> {
     const startedMs = performance.now();
     const flags = JSON.parse(readFileSync(join(PROJECT, 'server/v8-flags.json'), 'utf8'));
-    const child = spawn(process.execPath, [...flags, 'dist/server/main.mjs'], {
+    const child = spawn(process.execPath, [...flags, ...INHERITED_FLAGS, 'dist/server/main.mjs'], {
       cwd: PROJECT,
       env: {
         ...bareEnvironment(),

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { agentOn } from '../hosts/support/agent-on';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
 import { copyRpmInto } from '../hosts/support/copy-rpm';
 import { sh, startHost, type TestHost } from '../hosts/support/host';
@@ -58,7 +59,7 @@ describe.skipIf(!canRunHosts)('system installation', () => {
   async function expectMetricsAfter(uptime: number): Promise<void> {
     const memoryKb = Number(await sh(agent, "awk '/MemTotal/ { print $2 }' /proc/meminfo"));
     await expect
-      .poll(async () => (await call('nodes.find', { nodeId })).vitals, { interval: 2_000 })
+      .poll(async () => (await call('nodes.find', { nodeId })).vitals, { interval: 5_000 })
       .toMatchObject({
         uptimeSeconds: expect.toSatisfy((seconds) => seconds > uptime),
         memoryTotalBytes: memoryKb * 1_024,
@@ -67,7 +68,7 @@ describe.skipIf(!canRunHosts)('system installation', () => {
   }
 
   async function runFromServer(...words: string[]) {
-    await expect.poll(() => sh(agent, 'opsbro agent info')).toContain('● connected');
+    await expect.poll(async () => (await agentOn(agent).info()).uplink.state).toBe('connected');
     const { id } = await call('exec.start', { nodeIds: [nodeId], words });
     await expect.poll(() => call('exec.get', { id })).toMatchObject({ isFinished: true });
     return (await call('exec.get', { id })).groups[0];

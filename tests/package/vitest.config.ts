@@ -4,10 +4,11 @@ import { suiteConfig } from '../support/suite-config.ts';
 export default suiteConfig({
   projects: [project('package', 'tests/package'), project('matrix', 'tests/package/matrix')],
   fileParallelism: false,
-  testTimeout: 600_000,
+  testTimeout: 900_000,
   // An install from a git URL includes a full build.
   hookTimeout: 1_800_000,
-  expect: { poll: { timeout: 120_000, interval: 500 } },
+  // Most polls run a command, which costs up to a second of CPU time.
+  expect: { poll: { timeout: 300_000, interval: 3_000 } },
 });
 
 function project(name: string, folder: string) {

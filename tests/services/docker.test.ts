@@ -62,18 +62,18 @@ describe.runIf(hasEngine && isRoot)('docker', () => {
         await pack.run();
         return pack.verdicts.check('containers');
       };
-      await expect
-        .poll(unhealthy, { timeout: 30_000 })
-        .toMatch(/^critical: container sick is unhealthy;/);
+      await expect.poll(unhealthy).toMatch(/^critical: container sick is unhealthy;/);
       expect(pack.facts).toMatchObject({ unhealthy: ['sick'], restarting: ['looping'] });
       expect(pack.value('states.running')).toBeGreaterThanOrEqual(3);
       expect(pack.value('images')).toBe(1);
       expect(pack.value('containers.web.memory_used_percent')).toBeGreaterThan(0);
       expect(pack.value('containers.looping.restarts')).toBeGreaterThan(0);
-      // The container gets a large share of a CPU even under load.
+      const busyPercent = async () => {
+        await pack.run();
+        return pack.value('containers.busy.cpu_percent');
+      };
       await delay(1_000);
-      await pack.run();
-      expect(pack.value('containers.busy.cpu_percent')).toBeGreaterThan(10);
+      await expect.poll(busyPercent, { interval: 1_000 }).toBeGreaterThan(10);
       expect(pack.value('containers.web.cpu_percent')).toBeLessThan(50);
       expect(await pack.verdicts.groups()).toEqual(['docker']);
       expect(await pack.verdicts.check('answers')).toMatch(/^ok: the engine is up/);

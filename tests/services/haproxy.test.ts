@@ -51,7 +51,7 @@ describe.runIf(hasPrograms(SERVER))('haproxy', () => {
       return pack.verdicts.check('servers');
     };
     await expect
-      .poll(servers, { timeout: 10_000 })
+      .poll(servers)
       .toBe('warning: server shop/web-2 is down; server shop/web-3 is down');
     for (let count = 0; count < 20; count += 1) await answers(ports.front);
     expect(await pack.run()).toMatchObject({ state: 'ok', reason: '' });
@@ -67,7 +67,7 @@ describe.runIf(hasPrograms(SERVER))('haproxy', () => {
     site.close();
     site.closeAllConnections();
     await expect
-      .poll(servers, { timeout: 10_000 })
+      .poll(servers)
       .toBe(
         'critical: no server available for backend shop; server shop/web-1 is down; server shop/web-2 is down; server shop/web-3 is down',
       );

@@ -164,7 +164,7 @@ describe.runIf(isReady)('mysql', () => {
       await pack.run();
       return pack.value('replica_running');
     };
-    await expect.poll(running, { timeout: 20_000 }).toBe(1);
+    await expect.poll(running).toBe(1);
     await expect
       .poll(async () => {
         await pack.run();
@@ -176,10 +176,10 @@ describe.runIf(isReady)('mysql', () => {
 
     source.sql('CREATE DATABASE shop; CREATE TABLE shop.goods (id INT PRIMARY KEY)');
     const hasTable = () => succeeds(CLIENT, '-S', replica.socket, '-e', 'SELECT 1 FROM shop.goods');
-    await expect.poll(hasTable, { timeout: 20_000 }).toBe(true);
+    await expect.poll(hasTable).toBe(true);
     replica.sql('INSERT INTO shop.goods VALUES (1)');
     source.sql('INSERT INTO shop.goods VALUES (1)');
-    await expect.poll(running, { timeout: 20_000 }).toBe(0);
+    await expect.poll(running).toBe(0);
     expect(await pack.verdicts.check('replication')).toMatch(
       /^critical: replication channel default is stopped or lagging: .*Duplicate entry/,
     );

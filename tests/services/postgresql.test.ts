@@ -95,7 +95,7 @@ describe.runIf(isReady)('postgresql', () => {
       await allowed.run();
       return allowed.value('tup_inserted/s');
     };
-    await expect.poll(inserted, { timeout: 10_000 }).toBeGreaterThan(0);
+    await expect.poll(inserted).toBeGreaterThan(0);
     expect(allowed.value('max_connections')).toBe(30);
     expect(allowed.value('xid_age')).toBe(
       Number(sql('SELECT max(age(datfrozenxid)) FROM pg_database')),
@@ -163,10 +163,13 @@ describe.runIf(isReady)('postgresql', () => {
     const shop = { host: '127.0.0.1', port, user: 'shop', password: 'x', database: 'postgres' };
     // These sessions end with the server.
     const connect = () =>
-      vi.waitFor(() => new pg.Client(shop).on('error', () => undefined).connect(), 10_000);
+      vi.waitFor(() => new pg.Client(shop).on('error', () => undefined).connect(), {
+        timeout: 120_000,
+        interval: 250,
+      });
     for (let count = 0; count < 4; count += 1) await connect();
     const connections = () => right.run().then(() => right.verdicts.check('connections'));
-    await expect.poll(connections, { timeout: 10_000 }).toMatch(/^warning: 5 of 6/);
+    await expect.poll(connections).toMatch(/^warning: 5 of 6/);
     expect(right.value('oldest_transaction_seconds')).toBeUndefined();
     expect(await right.verdicts.check('permissions')).toMatch(/^warning: .*GRANT pg_monitor/);
     await connect();
@@ -195,7 +198,7 @@ describe.runIf(isReady)('postgresql', () => {
       await other.run();
       return other.value('standby_receiving');
     };
-    await expect.poll(receiving, { timeout: 20_000 }).toBe(1);
+    await expect.poll(receiving).toBe(1);
     expect(other.facts).toMatchObject({ is_standby: true });
     expect(await other.verdicts.check('replication')).toMatch(/^ok: [\d.]+ s behind/);
 
@@ -204,7 +207,7 @@ describe.runIf(isReady)('postgresql', () => {
       await pack.run();
       return pack.value('archive_failing');
     };
-    await expect.poll(failing, { timeout: 20_000 }).toBe(1);
+    await expect.poll(failing).toBe(1);
     expect(pack.value('replicas')).toBe(1);
     expect(pack.value('slots_inactive')).toBe(1);
     expect(pack.value('slot_retained_bytes')).toBeGreaterThan(1_000_000);
@@ -212,7 +215,7 @@ describe.runIf(isReady)('postgresql', () => {
     expect(await pack.verdicts.check('slots')).toMatch(/^ok: 0\.0 GB/);
 
     await primary.server.kill();
-    await expect.poll(receiving, { timeout: 20_000 }).toBe(0);
+    await expect.poll(receiving).toBe(0);
     expect(await other.verdicts.check('replication')).toMatch(/^warning: /);
   });
 

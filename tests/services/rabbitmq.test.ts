@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { packOnMachine } from './support/pack-on-machine';
 import { freePort, hasPrograms, startService, succeeds } from './support/service-program';
 
@@ -28,6 +28,8 @@ async function startRabbit({ hasManagement }: { readonly hasManagement: boolean 
     RABBITMQ_DIST_PORT: String(distPort),
     ERL_EPMD_PORT: String(epmdPort),
     ERL_EPMD_ADDRESS: '127.0.0.1',
+    // Idle schedulers sleep instead of spinning.
+    ERL_FLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none',
   });
   const server = await startService({
     user: 'rabbitmq',
@@ -57,8 +59,15 @@ async function startRabbit({ hasManagement }: { readonly hasManagement: boolean 
     kill: () => server.kill(),
     async [Symbol.asyncDispose]() {
       await server[Symbol.asyncDispose]();
-      // Erlang's port mapper is a separate process that outlives the server.
-      succeeds('epmd', '-port', String(epmdPort), '-kill');
+      // Erlang's port mapper outlives the server, and refuses to exit while that is registered.
+      const epmd = (flag: string) => succeeds('epmd', '-port', String(epmdPort), flag);
+      await vi.waitUntil(
+        () => {
+          epmd('-kill');
+          return !epmd('-names');
+        },
+        { timeout: 60_000, interval: 500 },
+      );
     },
   };
 }
@@ -106,7 +115,7 @@ describe.runIf(isReady)('rabbitmq', () => {
       await pack.run();
       return pack.value('queues.orders.messages');
     };
-    await expect.poll(waiting, { timeout: 30_000 }).toBe(7);
+    await expect.poll(waiting).toBe(7);
     expect(ctl('list_queues', '-s', 'name', 'messages')).toMatch(/^orders\t7$/m);
     expect(pack.value('queues.short.messages')).toBeUndefined();
     expect(pack.value('queue_count')).toBe(2);
@@ -118,7 +127,7 @@ describe.runIf(isReady)('rabbitmq', () => {
       await pack.run();
       return pack.verdicts.check('alarms');
     };
-    await expect.poll(alarms, { timeout: 30_000 }).toMatch(/^ok: \d/);
+    await expect.poll(alarms).toMatch(/^ok: \d/);
     expect(await pack.verdicts.check('cluster')).toMatch(/^ok: \S+ is running$/);
     expect(await pack.verdicts.check('files')).toMatch(/^ok/);
     expect(await pack.verdicts.check('queues')).toBe('ok: orders has 7 messages');
@@ -128,7 +137,7 @@ describe.runIf(isReady)('rabbitmq', () => {
       await pack.run();
       return pack.value('memory_alarm');
     };
-    await expect.poll(alarm, { timeout: 30_000 }).toBe(1);
+    await expect.poll(alarm).toBe(1);
     expect(await pack.verdicts.check('alarms')).toMatch(/^critical: publishers are blocked/);
 
     using wrong = await packOnMachine('rabbitmq', { port, password: 'tr0ub4dor' });
@@ -170,7 +179,7 @@ describe.runIf(isReady)('rabbitmq', () => {
       return await pack.verdicts.check('answers');
     };
     // The kernel takes a moment to end a process with so much memory.
-    await expect.poll(answer, { timeout: 10_000 }).toMatch(/^critical: .*connection refused$/);
+    await expect.poll(answer).toMatch(/^critical: .*connection refused$/);
   });
 
   test('a missing management plugin is reported with setup instructions', async () => {

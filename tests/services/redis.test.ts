@@ -67,7 +67,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     mkdirSync(`${redis.directory}/dump.rdb`);
     redisCli(port, 'bgsave');
     const persistence = () => pack.run().then(() => pack.verdicts.check('persistence'));
-    await expect.poll(persistence, { timeout: 20_000 }).toMatch(/^critical/);
+    await expect.poll(persistence).toMatch(/^critical/);
     using _clients = await holdConnections(port, 8);
     await pack.run();
     expect(await pack.verdicts.check('answers')).toMatch(
@@ -143,13 +143,13 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
       await replica.run();
       return replica.value('master_link_up');
     };
-    await expect.poll(link, { timeout: 20_000 }).toBe(1);
+    await expect.poll(link).toBe(1);
     expect(replica.facts).toMatchObject({ role: 'slave', master: `127.0.0.1:${port}` });
     expect(await replica.verdicts.check('replication')).toBe(`ok: connected to 127.0.0.1:${port}`);
     await pack.run();
     expect(pack.value('connected_slaves')).toBe(1);
     await primary.kill();
-    await expect.poll(link, { timeout: 20_000 }).toBe(0);
+    await expect.poll(link).toBe(0);
     expect(await replica.verdicts.check('replication')).toMatch(/^critical: the connection to 127/);
   });
 

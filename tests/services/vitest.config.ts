@@ -6,4 +6,5 @@ export default suiteConfig({
   fileParallelism: false,
   testTimeout: 400_000,
   hookTimeout: 400_000,
+  expect: { poll: { timeout: 120_000, interval: 250 } },
 });

@@ -97,9 +97,7 @@ test.each(Object.keys(SERVERS).filter((name) => hasPrograms(SERVERS[name].comman
 
     await ofErrors.check('errors');
     await request('/bad', 10);
-    await expect
-      .poll(() => ofErrors.check('errors'), { timeout: 10_000 })
-      .toMatch(/^critical: .* 5xx for 10 of/);
+    await expect.poll(() => ofErrors.check('errors')).toMatch(/^critical: .* 5xx for 10 of/);
     await request('/', 30);
     expect(await ofErrors.check('errors')).toMatch(/^ok/);
 

@@ -67,7 +67,8 @@ export class Fleet {
       await this.#installAgent(name);
     }
     for (const { host, configure } of setUps) await this.act(host, configure);
-    for (const name of this.#hosts.keys()) await this.act(name, 'opsbro agent wait-initialized');
+    for (const name of this.#hosts.keys())
+      await this.act(name, 'opsbro agent wait-initialized --timeout 300');
   }
 
   async stop(): Promise<void> {
@@ -121,8 +122,8 @@ export class Fleet {
     for (const check of ['linux.cpu', 'linux.load-average']) {
       const edit = { check, scope: {}, enabled: false };
       await vi.waitFor(() => this.call('packs.setThresholds', edit), {
-        timeout: 60_000,
-        interval: 2_000,
+        timeout: 300_000,
+        interval: 5_000,
       });
     }
   }

@@ -50,7 +50,7 @@ export interface HostOptions {
 
 /** Exit code of systemd-nspawn for a reboot request, when it has no unit of its own. */
 const BOOT_AGAIN = 133;
-const BOOT_MS_MAX = 120_000;
+const BOOT_MS_MAX = 300_000;
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 export async function startHost(options: HostOptions): Promise<TestHost> {
@@ -192,7 +192,7 @@ async function until(isSo: () => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + BOOT_MS_MAX;
   while (!(await isSo())) {
     if (performance.now() > endMs) throw new Error(`a host was not up after ${BOOT_MS_MAX} ms`);
-    await sleep(100);
+    await sleep(500);
   }
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { must } from './run';
+import { must, run } from './run';
 
 interface PackageParts {
   /** Further control fields, each ending with a newline. */
@@ -56,6 +56,11 @@ export class PackageArchive {
     const file = join(this.#folder, `${name}_${version}_all.deb`);
     await must('dpkg-deb', '--build', '--root-owner-group', draft, file);
     await this.#index();
+  }
+
+  /** Stops the gpg-agent that signing has started. */
+  async close(): Promise<void> {
+    await run('gpgconf', ['--homedir', this.#home, '--kill', 'all']);
   }
 
   async #index(): Promise<void> {

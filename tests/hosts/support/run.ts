@@ -6,7 +6,7 @@ export interface Ran {
   readonly output: string;
 }
 
-const RUN_MS_MAX = 180_000;
+const RUN_MS_MAX = 600_000;
 
 /** Runs a local program to completion. */
 export function run(

@@ -11,7 +11,7 @@ import type { MemberState } from '@/common/fleet/member';
 import { openSwitch, type Switch } from './switch';
 
 const START_MS_MAX = 180_000;
-const LOOK_MS = 50;
+const LOOK_MS = 250;
 
 export interface GossipHostsOptions {
   /** Short namespace prefix. */
@@ -22,6 +22,8 @@ export interface GossipHostsOptions {
   /** Path of the built agent. */
   readonly program: string;
   readonly folder: string;
+  /** Default: true. Without the shipped packs, an agent runs no collectors and needs less CPU. */
+  readonly hasPacks?: boolean;
 }
 
 /** Hosts on a programmable switch, each running the real agent as its service would. */
@@ -56,7 +58,8 @@ export class GossipHosts implements AsyncDisposable {
   }
 }
 
-export interface GossipHostOptions extends Pick<GossipHostsOptions, 'folder' | 'program'> {
+export interface GossipHostOptions
+  extends Pick<GossipHostsOptions, 'folder' | 'program' | 'hasPacks'> {
   /** The agent's name. */
   readonly name: string;
   /** The address that peers use. */
@@ -72,9 +75,10 @@ export class GossipHost {
   readonly client: LocalClient;
   readonly #program: string;
   readonly #data: string;
+  readonly #packFlags: string[] = [];
   #child: ChildProcess | undefined;
 
-  constructor({ address, folder, name, namespace, program }: GossipHostOptions) {
+  constructor({ address, folder, name, namespace, program, hasPacks = true }: GossipHostOptions) {
     this.name = name;
     this.address = address;
     this.namespace = namespace;
@@ -82,6 +86,11 @@ export class GossipHost {
     this.#data = join(folder, this.name);
     mkdirSync(this.#data, { recursive: true, mode: 0o700 });
     this.client = createLocalClient(socketPath(this.#data));
+    if (!hasPacks) {
+      const empty = join(folder, 'no-packs');
+      mkdirSync(empty, { recursive: true });
+      this.#packFlags.push('--packs', empty);
+    }
   }
 
   get pid(): number | undefined {
@@ -110,7 +119,16 @@ export class GossipHost {
    * @param words agent arguments
    */
   async start(...words: string[]): Promise<void> {
-    const start = ['agent', 'start', '--data', this.#data, '--name', this.name, ...words];
+    const start = [
+      'agent',
+      'start',
+      '--data',
+      this.#data,
+      '--name',
+      this.name,
+      ...this.#packFlags,
+      ...words,
+    ];
     const child = spawn('ip', this.#inside(start), { stdio: ['ignore', 'pipe', 'pipe'] });
     const log = createWriteStream(join(this.#data, 'lab.log'), { flags: 'a' });
     child.stdout.pipe(log, { end: false });

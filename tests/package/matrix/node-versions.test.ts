@@ -8,8 +8,7 @@ import { testFirstRun } from '../support/first-run';
 
 const hasMicromamba = spawnSync('micromamba', ['--version']).status === 0;
 
-// Node.js 24 is covered by ../node-24.test.ts.
-describe.skipIf(!hasMicromamba).each(['20.19', '22'])('Node.js %s', (version) => {
+describe.skipIf(!hasMicromamba).each(['20.19', '22', '24'])('Node.js %s', (version) => {
   const prefix = join(tmpdir(), `opsbro-node-${crypto.randomUUID()}`);
   beforeAll(async () => {
     await exec('micromamba', [

@@ -45,8 +45,12 @@ export function agentPackages(packages: string): Promise<string> {
 
 /** Copies the installed server to `/usr/local` of a host without npm. */
 export async function copyServer(packages: string, tarball: string, root: string): Promise<void> {
-  const prefix = await installedServer(packages, tarball);
-  await exec('cp', ['-a', join(prefix, 'bin'), join(prefix, 'lib'), join(root, 'usr/local')]);
+  await copyPrefix(await installedServer(packages, tarball), join(root, 'usr/local'));
+}
+
+/** Copies a global installation to another prefix. */
+export async function copyPrefix(from: string, to: string): Promise<void> {
+  await exec('cp', ['-a', join(from, 'bin'), join(from, 'lib'), to]);
 }
 
 /** Copies the agent packages to `/srv` of a host. */

@@ -33,7 +33,7 @@ export function testFirstRun(options: InstallOptions): () => Installation {
     );
     await vi.waitUntil(
       async () => typeof (await liveNodes(installation))[0]?.vitals.cpuPercent === 'number',
-      { timeout: 300_000, interval: 1_000 },
+      { timeout: 300_000, interval: 5_000 },
     );
   });
   afterAll(() => installation.remove());

@@ -2,12 +2,15 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { copyPrefix } from './built-packages';
 import { exec, temporaryDirectory } from './commands';
 
 export interface InstallOptions {
   /** A tarball or a git URL. */
   readonly source: string;
   readonly isGlobal?: boolean;
+  /** Provides the prefix of a global installation of `source`, which is copied to save time. */
+  readonly copyOf?: () => Promise<string>;
   /** The Node.js binary; npm is taken from the same directory. */
   readonly node?: string;
 }
@@ -32,21 +35,13 @@ export class Installation {
   }
 
   async install(): Promise<void> {
-    const { source, isGlobal } = this.#options;
+    const { isGlobal, copyOf } = this.#options;
     const bin = join(this.prefix, isGlobal ? 'bin' : 'node_modules/.bin');
     this.#path = [bin, await this.#nodeDirectory(), '/usr/bin', '/bin'].join(':');
     for (const directory of [this.prefix, this.home]) mkdirSync(directory);
     if (USER !== undefined) chownSync(this.home, USER.uid, USER.gid);
-    if (!isGlobal) writeFileSync(join(this.prefix, 'package.json'), '{}');
-    const target = isGlobal ? ['--global', '--prefix', this.prefix] : [];
-    // A tarball must install without a registry and with an empty cache.
-    const offline = source.startsWith('git+')
-      ? []
-      : ['--offline', '--cache', join(this.#directory, 'cache')];
-    await exec('npm', ['install', '--no-audit', ...target, ...offline, source], {
-      cwd: this.prefix,
-      env: { ...process.env, PATH: this.#path },
-    });
+    if (copyOf) await copyPrefix(await copyOf(), this.prefix);
+    else await this.#installWithNpm();
     await exec('chmod', ['-R', 'a-w', this.prefix]);
   }
 
@@ -90,6 +85,20 @@ export class Installation {
     await this.stop();
     await exec('chmod', ['-R', 'u+w', this.#directory]);
     rmSync(this.#directory, { recursive: true });
+  }
+
+  async #installWithNpm(): Promise<void> {
+    const { source, isGlobal } = this.#options;
+    if (!isGlobal) writeFileSync(join(this.prefix, 'package.json'), '{}');
+    const target = isGlobal ? ['--global', '--prefix', this.prefix] : [];
+    // A tarball must install without a registry and with an empty cache.
+    const offline = source.startsWith('git+')
+      ? []
+      : ['--offline', '--cache', join(this.#directory, 'cache')];
+    await exec('npm', ['install', '--no-audit', ...target, ...offline, source], {
+      cwd: this.prefix,
+      env: { ...process.env, PATH: this.#path },
+    });
   }
 
   /** Copies a Node.js that the user cannot run, such as one in root's home directory. */

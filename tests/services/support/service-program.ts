@@ -87,7 +87,7 @@ async function untilReady(child: ChildProcess, isReady: ServiceStart['isReady'])
   while (!(await isReady())) {
     if (child.exitCode !== null) throw new Error(`it ended with ${child.exitCode}`);
     if (performance.now() > endMs) throw new Error(`it took longer than ${READY_MS} ms`);
-    await delay(100);
+    await delay(500);
   }
 }
 
@@ -111,7 +111,7 @@ export async function freePort(): Promise<number> {
 /** Whether a command succeeds, such as a ping by the service's client. */
 export function succeeds(program: string, ...words: string[]): boolean {
   try {
-    execFileSync(program, words, { stdio: 'ignore', timeout: 5_000 });
+    execFileSync(program, words, { stdio: 'ignore', timeout: 60_000 });
     return true;
   } catch {
     return false;
