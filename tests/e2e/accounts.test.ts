@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { OidcProvider } from '../server/access/auth/oidc-provider';
-import { openBrowser, openPage } from './support/browser';
+import { hydrated, load, openBrowser, openPage } from './support/browser';
 import { ada, makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
 import { totpOf } from './support/totp';
@@ -45,6 +45,7 @@ const grace = {
 };
 
 async function signIn(page: Page, email: string, password: string): Promise<void> {
+  await hydrated(page);
   await page.getByLabel('Email').fill(email);
   await page.getByLabel('Password', { exact: true }).fill(password);
   await page.getByRole('button', { name: 'Sign in', exact: true }).click();
@@ -54,7 +55,7 @@ describe('an invited user', () => {
   test('sets a password, enables 2FA, signs in with it and uses a token until it is revoked', async () => {
     const link = await invite(grace);
     const { page, faults } = await openPage(browser, launched.url);
-    await page.goto(link);
+    await load(page, link);
     await page.getByText(grace.email).waitFor();
     await page.getByLabel('Password', { exact: true }).fill(grace.password);
     await page.getByRole('button', { name: 'Create account' }).click();
@@ -107,7 +108,7 @@ async function invite({ name, email }: { name: string; email: string }): Promise
 
 /** @returns the TOTP secret in base 32 */
 async function turnTwoStepOn(page: Page): Promise<string> {
-  await page.goto(`${launched.url}/settings/account`);
+  await load(page, `${launched.url}/settings/account`);
   await page.getByRole('button', { name: 'Turn on' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Password', { exact: true }).fill(grace.password);
@@ -124,7 +125,7 @@ async function turnTwoStepOn(page: Page): Promise<string> {
 }
 
 async function makeToken(page: Page): Promise<string> {
-  await page.goto(`${launched.url}/settings/tokens`);
+  await load(page, `${launched.url}/settings/tokens`);
   await page.getByRole('button', { name: 'New token' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name', { exact: true }).fill('nightly report');
@@ -158,7 +159,7 @@ describe('single sign-on', () => {
 
   test('signs in and returns to the requested page', async () => {
     const { page, faults } = await openPage(browser, launched.url);
-    await page.goto(`${launched.url}/settings/about`);
+    await load(page, `${launched.url}/settings/about`);
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
     expect(provider.requests).toEqual([]);
     await press(page);
@@ -175,7 +176,7 @@ describe('single sign-on', () => {
     const { person } = provider;
     provider.person = { ...person, ...hedy, sub: 'p-3' };
     const { page } = await openPage(browser, launched.url);
-    await page.goto(`${launched.url}/login?next=/settings/account`);
+    await load(page, `${launched.url}/login?next=/settings/account`);
     await press(page);
     await page.getByText('Your account uses single sign-on and has no password').waitFor();
     provider.person = person;
@@ -197,7 +198,7 @@ describe('single sign-on', () => {
     const { person } = provider;
     provider.person = { ...person, sub: 'p-2', email: 'mallory@example.org' };
     const { page } = await openPage(browser, launched.url);
-    await page.goto(`${launched.url}/login`);
+    await load(page, `${launched.url}/login`);
     await press(page);
     await page.waitForURL(/\/login\?error=/);
     await page.getByRole('alert').getByText('No account exists for that email address').waitFor();
@@ -224,7 +225,7 @@ describe('the audit log', () => {
 describe('a wrong password', () => {
   test('shows the wait time after repeated attempts', async () => {
     const { page } = await openPage(browser, launched.url);
-    await page.goto(`${launched.url}/login`);
+    await load(page, `${launched.url}/login`);
     const alert = page.locator('form [role=alert]');
     for (let tries = 0; tries < 14; tries += 1) {
       await signIn(page, 'nobody@example.org', 'wrong horse battery');

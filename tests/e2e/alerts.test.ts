@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startReceiver } from '../common/node/delivery/receiver';
-import { openBrowser, overflowPx, seriousFaults } from './support/browser';
-import { ada, makeFirstAccount } from './support/dashboard';
+import { load, openBrowser } from './support/browser';
+import { ada, signUp } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
 import { type Mailbox, openMailbox } from './support/mailbox';
 import { PassiveCheck } from './support/passive-check';
-import { phone, until, visit, wide } from './support/visitor';
+import { closeWindows, faultsInEveryLook, revisit, until, visit } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -32,7 +32,7 @@ beforeAll(async () => {
   ]);
   backup = new PassiveCheck(launched, 'backup');
   queue = new PassiveCheck(launched, 'queue');
-  ({ session } = await makeFirstAccount(browser, launched));
+  ({ session } = await signUp(browser, launched));
 });
 
 afterAll(async () => {
@@ -43,7 +43,7 @@ afterAll(async () => {
   await mailbox?.[Symbol.asyncDispose]();
 });
 
-const open = (path: string) => visit({ browser, launched, session }, path);
+const open = (path: string) => revisit({ browser, launched, session }, path);
 
 /** Received notifications in order: `alert.problem box: no backup (own.backup)`. */
 function told(): readonly string[] {
@@ -68,147 +68,120 @@ async function openWindow(page: Page, button: Locator): Promise<Locator> {
   return dialog;
 }
 
-/** Accessibility problems of a page on desktop and phone. */
+/** Accessibility problems of a page on desktop and phone, checked in a second window. */
 async function faultsOf(path: string): Promise<readonly string[]> {
-  const found: string[] = [];
-  for (const look of [{ viewport: wide }, { viewport: phone, colorScheme: 'dark' as const }]) {
-    const { page } = await visit({ browser, launched, session }, path, look);
-    await page.getByRole('heading', { level: 1 }).waitFor();
-    found.push(...(await seriousFaults(page)));
-    const widerPx = await overflowPx(page);
-    if (widerPx > 0) found.push(`${widerPx} pixels wider than its window`);
-    await page.context().close();
-  }
+  const { page } = await visit({ browser, launched, session }, path);
+  await page.getByRole('heading', { level: 1 }).waitFor();
+  const found = await faultsInEveryLook(page);
+  await page.context().close();
   return found;
 }
 
-/** Enough for this whole file on two busy CPUs. */
-const WAY_MS_MAX = 240_000;
+test('a channel is tested against a real receiver before saving, and missing fields are reported', async () => {
+  const { page, faults } = await open('/settings/channels');
+  const dialog = await openWindow(page, page.getByRole('button', { name: 'New channel' }));
+  await dialog.getByLabel('Type').selectOption('webhook');
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await dialog.getByText('Enter a name').waitFor();
+  await dialog.getByText(/expected a URL such as/i).waitFor();
+  await dialog.getByLabel('Name').fill('Ops room');
+  await dialog.getByLabel('URL', { exact: true }).fill(`http://127.0.0.1:${receiver.port}/alerts`);
+  await dialog.getByRole('button', { name: 'Send a test alert' }).click();
+  await dialog.getByText(/^Delivered after/).waitFor();
+  expect(told()).toEqual([expect.stringMatching(/^alert\.test /)]);
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('row', { name: /Ops room/ }).waitFor();
+  // The next dialog opens only after this one has closed.
+  await dialog.waitFor({ state: 'hidden' });
 
-test(
-  'a channel is tested against a real receiver before saving, and missing fields are reported',
-  async () => {
-    const { page, faults } = await open('/settings/channels');
-    const dialog = await openWindow(page, page.getByRole('button', { name: 'New channel' }));
-    await dialog.getByLabel('Type').selectOption('webhook');
-    await dialog.getByRole('button', { name: 'Save' }).click();
-    await dialog.getByText('Enter a name').waitFor();
-    await dialog.getByText(/expected a URL such as/i).waitFor();
-    await dialog.getByLabel('Name').fill('Ops room');
-    await dialog
-      .getByLabel('URL', { exact: true })
-      .fill(`http://127.0.0.1:${receiver.port}/alerts`);
-    await dialog.getByRole('button', { name: 'Send a test alert' }).click();
-    await dialog.getByText(/^Delivered after/).waitFor();
-    expect(told()).toEqual([expect.stringMatching(/^alert\.test /)]);
-    await dialog.getByRole('button', { name: 'Save' }).click();
-    await page.getByRole('row', { name: /Ops room/ }).waitFor();
-    // The next dialog opens only after this one has closed.
-    await dialog.waitFor({ state: 'hidden' });
+  await openWindow(page, page.getByRole('button', { name: 'New channel' }));
+  await dialog.getByLabel('Name').fill('On call');
+  await dialog.getByLabel('To', { exact: true }).fill('ops@example.org');
+  await dialog.getByLabel('From').fill('opsbro@example.org');
+  await dialog.getByLabel('Server').fill('127.0.0.1');
+  await dialog.getByLabel(/^Port/).fill(String(mailbox.port));
+  await dialog.getByLabel('Security').selectOption('none');
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('row', { name: /On call/ }).waitFor();
+  expect(faults).toEqual([]);
+});
 
-    await openWindow(page, page.getByRole('button', { name: 'New channel' }));
-    await dialog.getByLabel('Name').fill('On call');
-    await dialog.getByLabel('To', { exact: true }).fill('ops@example.org');
-    await dialog.getByLabel('From').fill('opsbro@example.org');
-    await dialog.getByLabel('Server').fill('127.0.0.1');
-    await dialog.getByLabel(/^Port/).fill(String(mailbox.port));
-    await dialog.getByLabel('Security').selectOption('none');
-    await dialog.getByRole('button', { name: 'Save' }).click();
-    await page.getByRole('row', { name: /On call/ }).waitFor();
-    expect(faults).toEqual([]);
-    await page.context().close();
-  },
-  WAY_MS_MAX,
-);
+test('a route previews its matching alerts and recipients', async () => {
+  const { page, faults } = await open('/settings/routing');
+  const dialog = await openWindow(page, page.getByRole('button', { name: 'New route' }));
+  await dialog.getByLabel('Name').fill('Backups');
+  await dialog.getByLabel('Checks').fill('own.*');
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await dialog.getByText('Select at least one channel.').waitFor();
+  await dialog.getByRole('button', { name: 'On call' }).click();
+  await dialog.getByRole('button', { name: 'Ops room' }).click();
+  await dialog.getByText('Timing').click();
+  await dialog.getByLabel('Group wait').fill('0s');
+  await dialog.getByLabel('Group interval').fill('10s');
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  const route = page.getByRole('listitem').filter({ hasText: 'Backups' });
+  await route.getByText('On call, Ops room immediately').waitFor();
+  await route.getByText('No current problems match').waitFor();
 
-test(
-  'a route previews its matching alerts and recipients',
-  async () => {
-    const { page, faults } = await open('/settings/routing');
-    const dialog = await openWindow(page, page.getByRole('button', { name: 'New route' }));
-    await dialog.getByLabel('Name').fill('Backups');
-    await dialog.getByLabel('Checks').fill('own.*');
-    await dialog.getByRole('button', { name: 'Save' }).click();
-    await dialog.getByText('Select at least one channel.').waitFor();
-    await dialog.getByRole('button', { name: 'On call' }).click();
-    await dialog.getByRole('button', { name: 'Ops room' }).click();
-    await dialog.getByText('Timing').click();
-    await dialog.getByLabel('Group wait').fill('0s');
-    await dialog.getByLabel('Group interval').fill('10s');
-    await dialog.getByRole('button', { name: 'Save' }).click();
-    const route = page.getByRole('listitem').filter({ hasText: 'Backups' });
-    await route.getByText('On call, Ops room immediately').waitFor();
-    await route.getByText('No current problems match').waitFor();
+  await backup.tell('warning', 'the last backup is old');
+  await route.getByText('1 problem currently matches').waitFor();
+  await page.getByRole('combobox', { name: 'Alert to route' }).click();
+  await page.getByRole('option', { name: /the last backup is old/ }).click();
+  const byRoute = page.getByText('immediately, via “Backups”');
+  await until(
+    () => byRoute.count(),
+    (channels) => channels === 2,
+  );
+  await page.getByText('“Backups” matches: applies to own.*').waitFor();
+  expect(faults).toEqual([]);
+});
 
-    await backup.tell('warning', 'the last backup is old');
-    await route.getByText('1 problem currently matches').waitFor();
-    await page.getByRole('combobox', { name: 'Alert to route' }).click();
-    await page.getByRole('option', { name: /the last backup is old/ }).click();
-    const byRoute = page.getByText('immediately, via “Backups”');
-    await until(
-      () => byRoute.count(),
-      (channels) => channels === 2,
-    );
-    await page.getByText('“Backups” matches: applies to own.*').waitFor();
-    expect(faults).toEqual([]);
-    await page.context().close();
-  },
-  WAY_MS_MAX,
-);
+test('an alert opens live, notifies, is acknowledged and silenced, and moves to history when resolved', async () => {
+  const title = `${hostname()}: no backup since Tuesday (${backup.id})`;
+  const { page, faults } = await open(`/alerts?check=${backup.id}`);
+  await backup.tell('critical', 'no backup since Tuesday');
+  const link = page.getByRole('link', { name: title });
+  await link.waitFor();
+  await until(
+    async () => told(),
+    (titles) => titles.includes(`alert.update ${title}`),
+  );
 
-test(
-  'an alert opens live, notifies, is acknowledged and silenced, and moves to history when resolved',
-  async () => {
-    const title = `${hostname()}: no backup since Tuesday (${backup.id})`;
-    const { page, faults } = await open(`/alerts?check=${backup.id}`);
-    await backup.tell('critical', 'no backup since Tuesday');
-    const link = page.getByRole('link', { name: title });
-    await link.waitFor();
-    await until(
-      async () => told(),
-      (titles) => titles.includes(`alert.update ${title}`),
-    );
+  await page.keyboard.press('j');
+  await page.keyboard.press('e');
+  await page.getByLabel('Comment').fill('starting it by hand');
+  await page.keyboard.press('Enter');
+  await page.getByRole('rowgroup').filter({ hasText: 'Acknowledged' }).getByText(title).waitFor();
 
-    await page.keyboard.press('j');
-    await page.keyboard.press('e');
-    await page.getByLabel('Comment').fill('starting it by hand');
-    await page.keyboard.press('Enter');
-    await page.getByRole('rowgroup').filter({ hasText: 'Acknowledged' }).getByText(title).waitFor();
+  await link.click();
+  await page.getByRole('heading', { level: 1, name: title }).waitFor();
+  await page.getByText(`Acknowledged by ${ada.name}`).first().waitFor();
+  await page.getByText('Ops room received the alert').waitFor();
+  await page.getByText('On call received the alert').waitFor();
+  for (const path of ['/alerts', new URL(page.url()).pathname]) {
+    expect([path, await faultsOf(path)]).toEqual([path, []]);
+  }
+  await page.keyboard.press('s');
+  await page.getByLabel('Reason').fill('the disk is being changed');
+  await page.getByText(/Suppresses 1 current problem/).waitFor();
+  await page.getByRole('button', { name: 'Create silence' }).click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
 
-    await link.click();
-    await page.getByRole('heading', { level: 1, name: title }).waitFor();
-    await page.getByText(`Acknowledged by ${ada.name}`).first().waitFor();
-    await page.getByText('Ops room received the alert').waitFor();
-    await page.getByText('On call received the alert').waitFor();
-    for (const path of ['/alerts', new URL(page.url()).pathname]) {
-      expect([path, await faultsOf(path)]).toEqual([path, []]);
-    }
-    await page.keyboard.press('s');
-    await page.getByLabel('Reason').fill('the disk is being changed');
-    await page.getByText(/Suppresses 1 current problem/).waitFor();
-    await page.getByRole('button', { name: 'Create silence' }).click();
-    await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await backup.tell('ok', 'done');
+  await page.getByText(/^resolved/).waitFor();
+  await page.getByText('Ops room received the resolved notification').waitFor();
+  await page.goto(`${launched.url}/alerts/history?check=${backup.id}`);
+  await page
+    .getByRole('link', { name: /own\.backup/ })
+    .first()
+    .waitFor();
+  expect(faults).toEqual([]);
+});
 
-    await backup.tell('ok', 'done');
-    await page.getByText(/^resolved/).waitFor();
-    await page.getByText('Ops room received the resolved notification').waitFor();
-    await page.goto(`${launched.url}/alerts/history?check=${backup.id}`);
-    await page
-      .getByRole('link', { name: /own\.backup/ })
-      .first()
-      .waitFor();
-    expect(faults).toEqual([]);
-    await page.context().close();
-  },
-  WAY_MS_MAX,
-);
-
-test(
-  "an item's incident opens on its chart and evidence, and silences only that item",
-  async () => {
-    writeFileSync(
-      join(launched.data, 'agent/packs/local/own/checks/root.yaml'),
-      `summary: The root file system
+test("an item's incident opens on its chart and evidence, and silences only that item", async () => {
+  writeFileSync(
+    join(launched.data, 'agent/packs/local/own/checks/root.yaml'),
+    `summary: The root file system
 for_each: "{{collector.diskusage}}"
 skip_if: "{{item.name}} != '/'"
 critical_if: "{{item.pct_used}} >= 0 and {{collector.processes.count}} > 0"
@@ -216,75 +189,57 @@ critical_output: "{{item.name}} is in use"
 interval: 5s
 attempts: 1
 `,
-    );
-    const { page, faults } = await open('/alerts?check=own.root');
-    await page.getByRole('link', { name: `${hostname()}: / is in use` }).click();
-    await page.getByRole('heading', { name: 'diskusage./.pct_used' }).waitFor();
-    await page
-      .getByRole('table', { name: 'Processes by memory' })
-      .getByRole('row')
-      .nth(1)
-      .waitFor();
-    const dialog = await openWindow(
-      page,
-      page.getByRole('button', { name: 'Silence', exact: true }),
-    );
-    expect(await dialog.getByLabel('Items').inputValue()).toBe('/');
-    await dialog.getByLabel('Reason').fill('expected');
-    await dialog.getByText(/Suppresses 1 current problem/).waitFor();
-    expect(faults).toEqual([]);
-    await page.context().close();
-  },
-  WAY_MS_MAX,
-);
+  );
+  const { page, faults } = await open('/alerts?check=own.root');
+  await page.getByRole('link', { name: `${hostname()}: / is in use` }).click();
+  await page.getByRole('heading', { name: 'diskusage./.pct_used' }).waitFor();
+  await page.getByRole('table', { name: 'Processes by memory' }).getByRole('row').nth(1).waitFor();
+  const dialog = await openWindow(page, page.getByRole('button', { name: 'Silence', exact: true }));
+  expect(await dialog.getByLabel('Items').inputValue()).toBe('/');
+  await dialog.getByLabel('Reason').fill('expected');
+  await dialog.getByText(/Suppresses 1 current problem/).waitFor();
+  expect(faults).toEqual([]);
+});
 
-test(
-  'each alert page can be copied as an API call',
-  async () => {
-    const { page, faults } = await open(`/alerts/history?check=${backup.id}`);
-    const link = page.getByRole('link', { name: /own\.backup/ }).first();
-    const alert = (await link.getAttribute('href')) ?? 'the history has no alert';
-    const asked = {
-      '/alerts': 'alerts.list',
-      [alert]: 'alerts.one',
-      '/alerts/silences': 'silences.list',
-      '/alerts/history': 'alerts.history',
-      '/alerts/noise': 'alerts.noise',
-      '/settings/channels': 'channels.list',
-      '/settings/routing': 'routes.list',
-    };
-    for (const [path, call] of Object.entries(asked)) {
-      await page.goto(`${launched.url}${path}`);
-      const copy = await openWindow(page, page.getByRole('button', { name: 'Copy this page' }));
-      await copy.getByText(`opsbro server call ${call}`).waitFor();
-    }
-    expect(faults).toEqual([]);
-    await page.context().close();
-  },
-  WAY_MS_MAX,
-);
+test('each alert page can be copied as an API call', async () => {
+  const { page, faults } = await open(`/alerts/history?check=${backup.id}`);
+  const link = page.getByRole('link', { name: /own\.backup/ }).first();
+  const alert = (await link.getAttribute('href')) ?? 'the history has no alert';
+  const asked = {
+    '/alerts': 'alerts.list',
+    [alert]: 'alerts.one',
+    '/alerts/silences': 'silences.list',
+    '/alerts/history': 'alerts.history',
+    '/alerts/noise': 'alerts.noise',
+    '/settings/channels': 'channels.list',
+    '/settings/routing': 'routes.list',
+  };
+  for (const [path, call] of Object.entries(asked)) {
+    await load(page, `${launched.url}${path}`);
+    const copy = await openWindow(page, page.getByRole('button', { name: 'Copy this page' }));
+    await copy.getByText(`opsbro server call ${call}`).waitFor();
+  }
+  expect(faults).toEqual([]);
+});
 
-test(
-  'a notification pending at a server kill is sent once after restart, as is its resolution',
-  async () => {
-    const about = (titles: readonly string[]) => titles.filter((one) => one.includes(queue.id));
-    await queue.tell('critical', '10,000 wait');
-    process.kill(launched.processId('dist/server/main.mjs'), 'SIGKILL');
-    await launched.stop();
-    again = await launch({ data: launched.data });
-    await until(
-      async () => about(mailbox.subjects),
-      (subjects) => subjects.length > 0,
-    );
-    await queue.tell('ok', 'none waits');
-    await until(
-      async () => about(mailbox.subjects),
-      (subjects) => subjects.some((one) => one.includes('OK again')),
-    );
-    const problem = `${hostname()}: 10,000 wait (${queue.id})`;
-    const recovery = `${queue.id} is OK again on ${hostname()}`;
-    expect(about(mailbox.subjects)).toEqual([problem, recovery]);
-    expect(about(told())).toEqual([`alert.problem ${problem}`, `alert.recovery ${recovery}`]);
-  },
-  WAY_MS_MAX,
-);
+test('a notification pending at a server kill is sent once after restart, as is its resolution', async () => {
+  const about = (titles: readonly string[]) => titles.filter((one) => one.includes(queue.id));
+  await closeWindows(browser);
+  await queue.tell('critical', '10,000 wait');
+  process.kill(launched.processId('dist/server/main.mjs'), 'SIGKILL');
+  await launched.stop();
+  again = await launch({ data: launched.data });
+  await until(
+    async () => about(mailbox.subjects),
+    (subjects) => subjects.length > 0,
+  );
+  await queue.tell('ok', 'none waits');
+  await until(
+    async () => about(mailbox.subjects),
+    (subjects) => subjects.some((one) => one.includes('OK again')),
+  );
+  const problem = `${hostname()}: 10,000 wait (${queue.id})`;
+  const recovery = `${queue.id} is OK again on ${hostname()}`;
+  expect(about(mailbox.subjects)).toEqual([problem, recovery]);
+  expect(about(told())).toEqual([`alert.problem ${problem}`, `alert.recovery ${recovery}`]);
+});

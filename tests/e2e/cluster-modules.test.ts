@@ -2,14 +2,14 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFailed, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, onTestFailed, test } from 'vitest';
 import { AgentZone } from '../agent/cli/agent-zone';
 import { openBrowser } from './support/browser';
 import { ada, makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
 import { personApi } from './support/person-api';
 import { secondAgent } from './support/second-agent';
-import { expectAccessible, open, until, visit } from './support/visitor';
+import { expectAccessible, open, RELOAD_MS, until, visit } from './support/visitor';
 
 const NODES = ['web-1', 'web-2', 'web-3'];
 
@@ -38,8 +38,6 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
-beforeEach(() => openAt('/nodes'));
-
 afterEach(async () => {
   await page.context().close();
   // The browser logs error responses, such as the request to confirm the password.
@@ -48,7 +46,6 @@ afterEach(async () => {
 
 async function openAt(path: string): Promise<void> {
   ({ page, faults } = await visit({ browser, launched, session }, path));
-  page.setDefaultTimeout(120_000);
   // A sign-in is recent enough for five minutes, which a loaded machine can exceed.
   await page.addLocatorHandler(page.getByLabel('Password', { exact: true }), async (field) => {
     await field.fill(ada.password);
@@ -91,13 +88,18 @@ async function startNodes(): Promise<void> {
   await zone.converged();
 }
 
+const hasAllNodes = (text: string) => NODES.every((name) => text.includes(name));
+
 async function runCommand(command: string, batchSize: number): Promise<void> {
+  await openAt('/nodes?group=shop&state=live');
   await until(
     async () => {
-      await page.goto(`${launched.url}/nodes?group=shop&state=live`);
-      return page.locator('main').innerText();
+      const text = await page.locator('main').innerText();
+      if (!hasAllNodes(text)) await page.reload();
+      return text;
     },
-    (text) => NODES.every((name) => text.includes(name)),
+    hasAllNodes,
+    RELOAD_MS,
   );
   await link('Run a command').click();
   const groups = page.getByRole('combobox', { name: 'Target groups' });
@@ -139,6 +141,7 @@ test('output appears while a command runs, and cancelling skips later batches', 
 });
 
 test('a failing check links to the logs of its node, which are searched and shown as text', async () => {
+  await openAt('/nodes');
   await link('web-1').click();
   await page.getByRole('navigation', { name: 'Node sections' }).getByText('Health').click();
   await open(page.getByRole('button', { name: /\.orders/, expanded: false }), link('View logs'));
@@ -154,6 +157,7 @@ test('a failing check links to the logs of its node, which are searched and show
 });
 
 test('the Cluster tab shows each module, and why one fails', async () => {
+  await openAt('/nodes');
   await link('web-1').click();
   await link('Agent').click();
   await link('Cluster').click();
@@ -167,7 +171,7 @@ test('the Cluster tab shows each module, and why one fails', async () => {
 
 test('a DNS monitor compares the records that three nodes receive', async () => {
   const address = zone.address('web-1');
-  await page.goto(`${launched.url}/monitors?add=dns`);
+  await openAt('/monitors?add=dns');
   await open(page.getByText('Options', { exact: true }), page.getByLabel('DNS server'));
   await page.getByLabel('Domain name').fill('web-1.node.opsbro');
   await page.getByLabel('DNS server').fill(`${address}:6766`);
@@ -186,12 +190,14 @@ test('a DNS monitor compares the records that three nodes receive', async () => 
 });
 
 test('the topology page shows the Raft leader, and the loss of a voter', async () => {
+  await openAt('/nodes');
   await link('Topology').click();
   await open(page.getByText('Raft', { exact: true }), page.getByLabel('Reported by'));
   await page.getByLabel('Reported by').selectOption({ label: 'web-1 (default)' });
   await until(
     () => zone.run('web-1', 'raft', 'bootstrap', ...NODES),
     ({ code, stderr }) => code === 0 || stderr.includes('already has'),
+    2_000,
   );
   await shows('Raft', /has been the leader.*tolerates 1 more voter failure/);
   await expectAccessible(page);

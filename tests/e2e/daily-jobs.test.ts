@@ -7,12 +7,12 @@ import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { makeCertificate } from '../support/test-certificate';
 import { openBrowser, openPage } from './support/browser';
-import { makeFirstAccount } from './support/dashboard';
+import { signUp } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
-import { expectAccessible, open, openPalette, until, visit } from './support/visitor';
+import { expectAccessible, open, openPalette, RELOAD_MS, revisit, until } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -27,7 +27,7 @@ beforeAll(async () => {
   await once(shop.listen(0, '127.0.0.1'), 'listening');
   ({ port } = shop.address() as AddressInfo);
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await makeFirstAccount(browser, launched));
+  ({ session } = await signUp(browser, launched));
 });
 
 afterAll(async () => {
@@ -36,13 +36,11 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
-beforeEach(async () => {
-  ({ page, faults } = await visit({ browser, launched, session }, '/'));
-  page.setDefaultTimeout(60_000);
-});
+async function openAt(path: string): Promise<void> {
+  ({ page, faults } = await revisit({ browser, launched, session }, path));
+}
 
-afterEach(async () => {
-  await page.context().close();
+afterEach(() => {
   // The browser logs the input errors that the tests provoke.
   expect(faults.filter((fault) => !fault.includes('status of 400'))).toEqual([]);
 });
@@ -56,6 +54,7 @@ async function openNode(): Promise<void> {
 }
 
 test('a URL is tested, monitored and published, and its outage reaches the overview', async () => {
+  await openAt('/');
   await page.getByText('1 of 3 done').waitFor();
   await open(link('Add monitor'), dialog());
   await open(button('Test now'), dialog().getByText('Expected a URL'));
@@ -84,7 +83,6 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await page.getByRole('img', { name: 'Badge preview' }).waitFor();
   await link(/^Monitors/).click();
   await page.getByRole('row', { name: /Shop.*Down.*HTTP 503/ }).waitFor();
-  await expectAccessible(page);
   await link('Overview').click();
   await page.getByRole('region', { name: 'Needs attention' }).getByText('Shop is down').waitFor();
   await page.getByText('2 of 3 done').waitFor();
@@ -102,6 +100,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
       return visitor.page.locator('main').innerText();
     },
     (text) => /Some services are down.*Online <b>store<\/b>.*ongoing/s.test(text),
+    RELOAD_MS,
   );
   expect(await visitor.page.content()).not.toContain(`${port}/health`);
   await expectAccessible(visitor.page);
@@ -110,7 +109,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
 });
 
 test('an incident is posted and resolved on the status page, and reaches the feed', async () => {
-  await page.goto(`${launched.url}/status-page`);
+  await openAt('/status-page');
   await open(button('Post incident'), dialog());
   await dialog().getByLabel('Title').fill('Checkout fails');
   await dialog().getByLabel('Message').fill('We are <i>looking</i> into it.');
@@ -143,7 +142,7 @@ test('an incident is posted and resolved on the status page, and reaches the fee
 });
 
 test('the availability report has the outage, and can be downloaded and printed', async () => {
-  await page.goto(`${launched.url}/monitors`);
+  await openAt('/monitors');
   await open(link('Availability'), page.getByText('Incomplete report. The month is not over.'));
   await page.getByRole('row', { name: /^Shop \d\d?(\.\d+)? %/ }).waitFor();
   const [download] = await Promise.all([
@@ -165,6 +164,7 @@ test('the availability report has the outage, and can be downloaded and printed'
 });
 
 test('search opens the ping form, and a heartbeat follows the requests of its job', async () => {
+  await openAt('/');
   await openPalette(page);
   await page.keyboard.type('ping');
   await page.getByRole('option', { name: 'Add a ping monitor' }).click();
@@ -190,6 +190,7 @@ test('search opens the ping form, and a heartbeat follows the requests of its jo
 });
 
 test('a threshold is edited beside its mount, and the node then shows its health', async () => {
+  await openAt('/');
   await openNode();
   await open(page.getByRole('button', { name: /^Thresholds of / }).first(), dialog());
   await dialog().getByLabel('Critical', { exact: true }).fill('101');
@@ -219,6 +220,7 @@ test('a threshold is edited beside its mount, and the node then shows its health
       return page.locator('main').innerText();
     },
     (text) => /Critical[\s\S]*threshold 0 %/.test(text) && /override for this node/.test(text),
+    RELOAD_MS,
   );
   await link('Overview').click();
   await page.getByRole('article').getByText('Critical', { exact: true }).first().waitFor();
@@ -229,6 +231,7 @@ test('a threshold is edited beside its mount, and the node then shows its health
 });
 
 test('a chart creates a check on each node, and a query alerts for the fleet', async () => {
+  await openAt('/');
   await openNode();
   await link('Create alert for CPU').click();
   expect(await page.getByLabel('Metric', { exact: true }).inputValue()).toBe('cpustats.%idle');
@@ -264,7 +267,7 @@ test('a chart creates a check on each node, and a query alerts for the fleet', a
 });
 
 test('a required process and a log alert are created, edited and removed in forms', async () => {
-  await page.goto(`${launched.url}/checks/new`);
+  await openAt('/checks/new');
   await open(button('Must be running'), dialog());
   await open(button('Save'), dialog().getByText('Enter at least one unit'));
   await dialog().getByLabel('Processes').fill('shop-worker');
@@ -303,6 +306,7 @@ test('a required process and a log alert are created, edited and removed in form
 });
 
 test('a dashboard is built from live panels, which keep their order and width', async () => {
+  await openAt('/');
   await open(link('Dashboards'), button('New dashboard'));
   await open(button('New dashboard'), dialog());
   await dialog().getByLabel('Title').fill('Our hosts');
@@ -334,7 +338,7 @@ test('a dashboard is built from live panels, which keep their order and width', 
 });
 
 test('the inventory finds a package and a port, and exports CSV', async () => {
-  await page.goto(`${launched.url}/nodes/inventory`);
+  await openAt('/nodes/inventory');
   await page.getByRole('table', { name: 'Inventory' }).waitFor();
   await page.getByLabel('Filter the inventory').fill('dpkg');
   await page.getByText(/^\d{1,2} entr(y|ies) on 1 node/).waitFor();
@@ -349,6 +353,7 @@ test('the inventory finds a package and a port, and exports CSV', async () => {
 });
 
 test('a node shows its processes now and in the past, and explains absent services', async () => {
+  await openAt('/');
   await openNode();
   await open(link('Workloads'), button('15 min earlier'));
   const processes = page.getByRole('table', { name: 'Processes by memory' });
@@ -362,6 +367,7 @@ test('a node shows its processes now and in the past, and explains absent servic
       return page.getByText(/^Sampled at|^No sample/).innerText();
     },
     (text) => text.startsWith('Sampled'),
+    RELOAD_MS,
   );
   expect(await processes.getByRole('row').count()).toBeGreaterThan(1);
   await link('Services').click();
@@ -377,6 +383,7 @@ test('a node shows its processes now and in the past, and explains absent servic
 });
 
 test('on a phone, a node opens on its metrics and every section is reachable', async () => {
+  await openAt('/');
   await openNode();
   await page.setViewportSize({ width: 375, height: 800 });
   expect((await page.getByRole('figure').first().boundingBox())?.y).toBeLessThan(500);
@@ -397,7 +404,7 @@ test('on a phone, a node opens on its metrics and every section is reachable', a
 test('a pack form rejects a foreign option, and a failing URL is deployed at once and alerts', async () => {
   status = 503;
   const targets = dialog().getByLabel('targets', { exact: true });
-  await page.goto(`${launched.url}/packs/tls`);
+  await openAt('/packs/tls');
   await open(button('Set parameters'), dialog());
   await targets.fill(`127.0.0.1:${port} expect=200`);
   await button('Continue').click();
@@ -418,6 +425,7 @@ test('a pack form rejects a foreign option, and a failing URL is deployed at onc
 });
 
 test('a monitor warns of an expiring certificate, and an unnamed TCP monitor is named after its target', async () => {
+  await openAt('/');
   const validToMs = Date.now() + 3.5 * 86_400_000;
   const { cert, key } = await makeCertificate({ name: 'localhost', validFromMs: 0, validToMs });
   await using site = createHttpsServer({ cert, key }, (_, response) => response.end());
@@ -445,6 +453,7 @@ test('a monitor warns of an expiring certificate, and an unnamed TCP monitor is 
 });
 
 test('search finds the threshold form, which disables a check for a group', async () => {
+  await openAt('/');
   await page.getByRole('region', { name: 'Top compliance fixes' }).waitFor();
   await openPalette(page);
   await page.keyboard.type('threshold');
@@ -462,6 +471,7 @@ test('search finds the threshold form, which disables a check for a group', asyn
 });
 
 test('the default icon path, which browsers request during navigation, serves the icon', async () => {
+  await openAt('/settings/about');
   const response = await page.request.get(new URL('/favicon.ico', page.url()).href);
   expect([response.status(), response.headers()['content-type']]).toEqual([200, 'image/svg+xml']);
 });

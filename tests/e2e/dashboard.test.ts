@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { openBrowser, openPage } from './support/browser';
-import { ada, type FirstVisit, makeFirstAccount } from './support/dashboard';
+import { hydrated, load, openBrowser, openPage } from './support/browser';
+import { ada, type FirstVisit, signUp } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
-import { type Look, openPalette, visit as openVisit, until } from './support/visitor';
+import { openPalette, revisit, until, visit } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -16,11 +16,10 @@ let nodePath: string;
 
 beforeAll(async () => {
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  first = await makeFirstAccount(browser, launched);
+  first = await signUp(browser, launched);
   const { page } = await signedIn('/nodes');
   const link = page.getByRole('link', { name: hostname() }).first();
   nodePath = (await link.getAttribute('href')) ?? '';
-  await page.context().close();
 });
 
 afterAll(async () => {
@@ -28,8 +27,8 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
-const signedIn = (path: string, look?: Look) =>
-  openVisit({ browser, launched, session: first.session }, path, look);
+const signedIn = (path: string) => revisit({ browser, launched, session: first.session }, path);
+const inNewWindow = (path: string) => visit({ browser, launched, session: first.session }, path);
 
 describe('the first visit', () => {
   test('ends on real metrics from this host', () => {
@@ -48,9 +47,9 @@ describe('the first visit', () => {
 });
 
 describe('signing in', () => {
-  test('is required on every page and returns to that page', async () => {
+  test('is required on every page, returns to that page and ends with signing out', async () => {
     const { page } = await openPage(browser, launched.url);
-    await page.goto(`${launched.url}/settings/health`);
+    await load(page, `${launched.url}/settings/health`);
     await page.getByLabel('Email').fill(ada.email);
     await page.getByLabel('Password', { exact: true }).fill('wrong horse battery');
     await page.keyboard.press('Enter');
@@ -58,16 +57,7 @@ describe('signing in', () => {
     await page.getByLabel('Password', { exact: true }).fill(ada.password);
     await page.keyboard.press('Enter');
     await page.waitForURL(`${launched.url}/settings/health`);
-    await page.context().close();
-  });
-
-  test('ends with signing out', async () => {
-    const { page } = await openPage(browser, launched.url);
-    await page.goto(`${launched.url}/login`);
-    await page.getByLabel('Email').fill(ada.email);
-    await page.getByLabel('Password', { exact: true }).fill(ada.password);
-    await page.keyboard.press('Enter');
-    await page.getByRole('heading', { name: 'Overview' }).waitFor();
+    await hydrated(page);
     await page.getByRole('button', { name: ada.name }).click();
     await page.getByRole('menuitem', { name: 'Sign out' }).click();
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
@@ -87,7 +77,6 @@ describe('a page', () => {
         () => page.title(),
         (title) => /not found|no such/i.test(title),
       );
-      await page.context().close();
     }
   });
 });
@@ -103,7 +92,6 @@ describe('displayed data', () => {
     const totalKib = Number(/MemTotal:\s+(\d+)/.exec(readFileSync('/proc/meminfo', 'utf8'))?.[1]);
     expect(body).toContain(kernel);
     expect(body).toContain(`${(totalKib / 1024 / 1024).toFixed(1)} GiB`);
-    await page.context().close();
   });
 
   test('updates live, resetting the age of the last report', async () => {
@@ -112,7 +100,6 @@ describe('displayed data', () => {
     const ageOf = async () => Number(/(\d+) s\b/.exec(await row.innerText())?.[1] ?? '0');
     const before = await until(ageOf, (age) => age >= 3);
     await until(ageOf, (age) => age < before);
-    await page.context().close();
   });
 });
 
@@ -125,7 +112,6 @@ describe('the shell', () => {
     await page.getByRole('option', { name: hostname(), selected: true }).waitFor();
     await page.keyboard.press('Enter');
     await page.waitForURL(`${launched.url}${nodePath}`);
-    await page.context().close();
   });
 
   test('copies a page as a link, a command, curl and TypeScript, by keyboard alone', async () => {
@@ -142,17 +128,16 @@ describe('the shell', () => {
     await copy.getByText('opsbro.nodes.list.query(').waitFor();
     await page.keyboard.press('Escape');
     await copy.waitFor({ state: 'detached' });
-    await page.context().close();
   });
 
   test('applies the selected theme from the first paint', async () => {
-    const { page } = await signedIn('/', { colorScheme: 'dark' });
-    const atOnce = await page.evaluate(() => document.documentElement.dataset.theme);
-    expect(atOnce).toBe('dark');
-    const { page: light } = await signedIn('/', { colorScheme: 'light' });
-    expect(await light.evaluate(() => document.documentElement.dataset.theme)).toBe('light');
+    const { page } = await openPage(browser, launched.url, { storageState: first.session });
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await page.emulateMedia({ colorScheme });
+      await page.goto(`${launched.url}/`);
+      expect(await page.evaluate(() => document.documentElement.dataset.theme)).toBe(colorScheme);
+    }
     await page.context().close();
-    await light.context().close();
   });
 
   test('stops updating while paused, then catches up', async () => {
@@ -169,7 +154,6 @@ describe('the shell', () => {
       () => row.innerText(),
       (text) => text !== held,
     );
-    await page.context().close();
   });
 });
 
@@ -187,7 +171,6 @@ describe('the list of nodes', () => {
     expect(await page.locator('[data-filter]').inputValue()).toBe('no-such-node');
     await page.goto(`${launched.url}/nodes?sort=cpu&dir=desc`);
     await page.locator('th[aria-sort="descending"]', { hasText: 'CPU' }).waitFor();
-    await page.context().close();
   });
 });
 
@@ -203,7 +186,6 @@ describe('configuration', () => {
     await page.getByRole('heading', { name: 'the machine here' }).waitFor();
     await page.goto(`${launched.url}/nodes?group=canary`);
     await page.getByRole('link', { name: 'the machine here' }).first().waitFor();
-    await page.context().close();
   });
 });
 
@@ -217,19 +199,18 @@ describe('when live updates stop', () => {
     const server = launched.processId('dist/server/main.mjs');
     process.kill(server, 'SIGSTOP');
     try {
-      await page.getByText(/Live updates lost/).waitFor({ timeout: 60_000 });
+      await page.getByText(/Live updates lost/).waitFor();
       expect(await page.getByText(/\d %|\d%/).count()).toBeGreaterThan(0);
     } finally {
       process.kill(server, 'SIGCONT');
     }
-    await page.getByText(/Live updates lost/).waitFor({ state: 'detached', timeout: 60_000 });
-    await page.context().close();
+    await page.getByText(/Live updates lost/).waitFor({ state: 'detached' });
   });
 });
 
 describe('when the server does not answer', () => {
   test('a list shows an error and keeps its data', async () => {
-    const { page } = await signedIn('/nodes');
+    const { page } = await inNewWindow('/nodes');
     await page.getByRole('row', { name: /GiB/ }).waitFor();
     await page.route('**/api/trpc/**', (route) => route.abort());
     await page.getByRole('columnheader', { name: 'CPU' }).getByRole('button').click();
@@ -242,7 +223,7 @@ describe('when the server does not answer', () => {
   });
 
   test('a dialog whose code fails to load shows an error page that recovers', async () => {
-    const { page } = await signedIn('/settings/users');
+    const { page } = await inNewWindow('/settings/users');
     const invite = page.getByRole('button', { name: 'Invite' });
     await invite.waitFor();
     await page.route('**/*', (route) => route.abort());
@@ -261,7 +242,7 @@ describe('when the server does not answer', () => {
 describe('a node that stops reporting', () => {
   test('is shown as stale with its last values and recovers automatically', async () => {
     const { page } = await signedIn('/nodes');
-    const { page: timeline } = await signedIn(`${nodePath}/timeline`);
+    const { page: timeline } = await inNewWindow(`${nodePath}/timeline`);
     const agent = launched.processId('dist/agent/opsbro.mjs');
     const row = page.getByRole('row', { name: /GiB/ });
     process.kill(agent, 'SIGSTOP');
@@ -285,7 +266,6 @@ describe('a node that stops reporting', () => {
       .getByText(/resumed reporting/)
       .first()
       .waitFor();
-    await page.context().close();
     await timeline.context().close();
   });
 });

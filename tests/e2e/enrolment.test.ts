@@ -2,11 +2,11 @@
 // Covers: server/ingest/enrolment
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { openBrowser } from './support/browser';
-import { makeFirstAccount } from './support/dashboard';
+import { load, openBrowser } from './support/browser';
+import { signUp } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
 import { secondAgent } from './support/second-agent';
-import { until, visit } from './support/visitor';
+import { revisit, until, visit } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -14,7 +14,7 @@ let session: string;
 
 beforeAll(async () => {
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await makeFirstAccount(browser, launched));
+  ({ session } = await signUp(browser, launched));
 });
 
 afterAll(async () => {
@@ -22,7 +22,7 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
-const open = (path: string) => visit({ browser, launched, session }, path);
+const open = (path: string) => revisit({ browser, launched, session }, path);
 
 /** Fills in the dialog and returns its join string. */
 async function joinStringOf(page: Page, fill: (dialog: Locator) => Promise<void>): Promise<string> {
@@ -58,7 +58,6 @@ describe('the dialog that adds a node', () => {
       (text) => /Live/.test(text) && /canary/.test(text),
     );
     expect(faults).toEqual([]);
-    await page.context().close();
   });
 
   test('offers to approve a pending host, as does the enrolment page', async () => {
@@ -70,12 +69,11 @@ describe('the dialog that adds a node', () => {
     await agent.join(joinString);
     agent.start();
     await page.getByRole('dialog').getByText('is awaiting approval').waitFor();
-    const { page: list } = await open('/settings/enrolment');
+    const { page: list } = await visit({ browser, launched, session }, '/settings/enrolment');
     await list.getByRole('button', { name: /^Approve / }).waitFor();
     await page.getByRole('button', { name: 'Approve', exact: true }).click();
     await page.getByText(/has joined\./).waitFor();
     await list.getByText('No pending nodes.').waitFor();
-    await page.context().close();
     await list.context().close();
   });
 });
@@ -94,10 +92,10 @@ describe('a cloned host', () => {
       (text) => /Live/.test(text),
     );
     copy.start();
-    await page.getByRole('region', { name: 'Quarantined' }).waitFor({ timeout: 60_000 });
-    const { page: list } = await open('/');
+    await page.getByRole('region', { name: 'Quarantined' }).waitFor();
+    const { page: list } = await visit({ browser, launched, session }, '/');
     await list.getByRole('heading', { name: /^Quarantined/ }).waitFor();
-    await list.goto(`${launched.url}/settings/enrolment`);
+    await load(list, `${launched.url}/settings/enrolment`);
     const choices = list.getByRole('button', { name: /^Keep as / });
     await until(
       () => choices.count(),
@@ -112,7 +110,6 @@ describe('a cloned host', () => {
       () => page.locator('main').innerText(),
       (text) => !/Quarantined/.test(text) && /Live/.test(text),
     );
-    await page.context().close();
     await list.context().close();
   });
 });
@@ -137,6 +134,5 @@ describe('a node', () => {
     await page.getByLabel(/to confirm$/).fill(name);
     await remove.click();
     await page.waitForURL(`${launched.url}/nodes`);
-    await page.context().close();
   });
 });

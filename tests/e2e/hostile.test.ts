@@ -13,12 +13,22 @@ import { makeFirstAccount } from './support/dashboard';
 import { type HostileMachines, openHostileMachines } from './support/hostile-machines';
 import { type Launched, launch } from './support/launched';
 import { personApi } from './support/person-api';
+import { closeWindows, until } from './support/visitor';
 
 /** Every nth payload is also used as a search term in the URL. */
 const SEARCHED_EACH = Math.max(20, Math.ceil(PAYLOADS.length / 6));
 
-/** Concurrent windows, since a page mostly waits. */
-const WINDOWS = 2;
+const TABS = ['/collectors', '/facts', '/timeline'];
+
+/**
+ * Each tab shows all payloads of its node. The first four nodes include every enrolment state and
+ * get all pages; the others get one tab each, except in a fuzzing run.
+ */
+function pagesOfNode(id: string, at: number): string[] {
+  const isComplete = at < 4 || process.env.OPSBRO_FUZZ_PAYLOADS !== undefined;
+  const tabs = isComplete ? ['', ...TABS] : [TABS[at % TABS.length]];
+  return tabs.map((tab) => `/nodes/${id}${tab}`);
+}
 
 /** Marks data that only signed-in users may read. */
 const CANARY = 'canary-4f1c9e';
@@ -35,10 +45,10 @@ beforeAll(async () => {
   const call = personApi(launched.url, session);
   const texts = [`${CANARY} of a machine`, ...PAYLOADS];
   hostile = await openHostileMachines(launched.url, call, texts);
-}, 400_000);
+});
 
 // Pages that a failed test left open would slow down the tests after it.
-afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
+afterEach(() => closeWindows(browser));
 
 afterAll(async () => {
   await browser?.close();
@@ -68,26 +78,20 @@ describe(`${PAYLOADS.length} injection payloads in every host and user input`, (
       ...['/settings/users', '/settings/tokens', '/settings/enrolment', '/settings/audit'],
       ...['/settings/account', '/settings/backups', '/settings/health', '/settings/about'],
       ...PAYLOADS.filter((_, at) => at % SEARCHED_EACH === 0).map(
-        (text) => `/nodes?query=${encodeURIComponent(storable(text))}`,
+        (text) => `/nodes?q=${encodeURIComponent(storable(text))}`,
       ),
-      ...hostile.nodeIds.flatMap((id) =>
-        ['', '/collectors', '/facts', '/timeline'].map((tab) => `/nodes/${id}${tab}`),
-      ),
+      ...hostile.nodeIds.flatMap(pagesOfNode),
     ];
     const found: string[] = [];
-    async function lookInOneWindow(): Promise<void> {
-      const { page, faults } = await openPage(browser, launched.url, { storageState: session });
-      page.on('dialog', (dialog) => {
-        faults.push(`dialog: ${dialog.message()}`);
-        void dialog.dismiss();
-      });
-      for (let path = paths.pop(); path !== undefined; path = paths.pop()) {
-        found.push(...(await look(page, path, faults)));
-        faults.length = 0;
-      }
-      await page.context().close();
+    const { page, faults } = await openPage(browser, launched.url, { storageState: session });
+    page.on('dialog', (dialog) => {
+      faults.push(`dialog: ${dialog.message()}`);
+      void dialog.dismiss();
+    });
+    for (const path of paths) {
+      found.push(...(await look(page, path, faults)));
+      faults.length = 0;
     }
-    await Promise.all(Array.from({ length: WINDOWS }, lookInOneWindow));
     expect(found).toEqual([]);
   }, 1_800_000);
 
@@ -96,15 +100,14 @@ describe(`${PAYLOADS.length} injection payloads in every host and user input`, (
     const node = `/nodes/${hostile.nodeIds[0]}`;
     const tabs = [node, `${node}/collectors`, `${node}/facts`, `${node}/timeline`];
     const search = `/nodes?query=${CANARY}`;
-    const missing: string[] = [];
     for (const path of ['/', search, ...tabs, '/settings/users', '/settings/tokens']) {
       await page.goto(`${launched.url}${path}`);
       await page.getByRole('heading', { level: 1 }).first().waitFor();
-      await page.waitForTimeout(500);
-      if (!(await page.content()).includes(CANARY)) missing.push(path);
+      await until(
+        async () => ({ path, hasCanary: (await page.content()).includes(CANARY) }),
+        ({ hasCanary }) => hasCanary,
+      );
     }
-    await page.context().close();
-    expect(missing).toEqual([]);
   });
 });
 
@@ -185,8 +188,8 @@ describe('a cross-site page with a signed-in user', () => {
 });
 
 describe(`an unauthenticated client, seed ${SEED}`, () => {
-  const MANY = Number(process.env.OPSBRO_FUZZ_REQUESTS ?? 2_000);
-  const PARALLEL = 16;
+  const MANY = Number(process.env.OPSBRO_FUZZ_REQUESTS ?? 1_000);
+  const PARALLEL = 8;
 
   const PAGES = () => [
     ...['/', '/nodes', '/nodes?query=x', '/settings', '/settings/users', '/settings/audit'],

@@ -13,9 +13,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createConsoleClient } from '@/server/api/console/console-client';
 import { makeCertificate } from '../support/test-certificate';
 import { openBrowser } from './support/browser';
-import { ada, makeFirstAccount } from './support/dashboard';
+import { ada, signUp } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
-import { expectAccessible, open, visit } from './support/visitor';
+import { expectAccessible, open, revisit } from './support/visitor';
 
 const TOKEN = 'hush-7Qe';
 const DAY_MS = 86_400_000;
@@ -136,9 +136,8 @@ async function setHealthy(healthy: boolean) {
 
 beforeAll(async () => {
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  const { session } = await makeFirstAccount(browser, launched);
-  ({ page, faults } = await visit({ browser, launched, session }, '/monitors'));
-  page.setDefaultTimeout(60_000);
+  const { session } = await signUp(browser, launched);
+  ({ page, faults } = await revisit({ browser, launched, session }, '/monitors'));
   const { api } = createConsoleClient(join(launched.data, 'server'), 'ci');
   await api.channels.save.mutate({
     name: 'ops',

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createConsoleClient } from '@/server/api/console/console-client';
-import { openBrowser } from './support/browser';
-import { makeFirstAccount } from './support/dashboard';
+import { openBrowser, WAIT_MS_MAX } from './support/browser';
+import { signUp } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
-import { visit } from './support/visitor';
+import { RELOAD_MS, revisit } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -14,7 +14,7 @@ let session: string;
 
 beforeAll(async () => {
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await makeFirstAccount(browser, launched));
+  ({ session } = await signUp(browser, launched));
 });
 
 afterAll(async () => {
@@ -25,7 +25,7 @@ afterAll(async () => {
 const CHECK = 'summary: Ours\ncritical_if: "{{collector.memory.memtotal}} < 0"\n';
 
 test('a file is edited in the UI, runs on the node, is rejected when invalid and is restored', async () => {
-  const { page, faults } = await visit({ browser, launched, session }, '/packs/revisions');
+  const { page, faults } = await revisit({ browser, launched, session }, '/packs/revisions');
   await page.getByText('Nothing deployed yet').waitFor();
   await page.getByRole('button', { name: 'New file' }).click();
   const dialog = page.getByRole('dialog');
@@ -90,7 +90,7 @@ test('UI edits are compared with the source folder', async () => {
     ...{ scope, base: newest?.number ?? 0, reason: 'From git' },
     ...{ source: 'a1b2c3d4e5f6 of our-packs', changes: [{ path, text: 'As in git.\n' }] },
   });
-  const { page, faults } = await visit({ browser, launched, session }, '/packs/revisions');
+  const { page, faults } = await revisit({ browser, launched, session }, '/packs/revisions');
   const card = page.getByRole('region', { name: 'From a1b2c3d4e5f6 of our-packs' });
   await card.getByText('matches the source').waitFor();
   await page.getByRole('row', { name: path }).getByRole('button', { name: 'Edit' }).click();
@@ -106,7 +106,7 @@ test('UI edits are compared with the source folder', async () => {
 });
 
 test('a parameter is set in a typed form and applied on the node', async () => {
-  const { page, faults } = await visit({ browser, launched, session }, '/packs/linux');
+  const { page, faults } = await revisit({ browser, launched, session }, '/packs/linux');
   await page.getByRole('button', { name: 'Set parameters' }).click();
   const dialog = page.getByRole('dialog');
   const field = dialog.getByLabel('cpu_warning');
@@ -123,12 +123,12 @@ test('a parameter is set in a typed form and applied on the node', async () => {
     await page.reload();
     return page.getByRole('row', { name: /^cpu_warning.*42/ }).count();
   };
-  await expect.poll(rows, { timeout: 60_000 }).toBe(1);
+  await expect.poll(rows, { timeout: WAIT_MS_MAX, interval: RELOAD_MS }).toBe(1);
   expect(faults).toEqual([]);
 });
 
 test('backtested values are deployed to all nodes', async () => {
-  const { page, faults } = await visit({ browser, launched, session }, '/checks/linux.memory');
+  const { page, faults } = await revisit({ browser, launched, session }, '/checks/linux.memory');
   await page.getByLabel('memory_warning', { exact: true }).fill('91.5');
   await page.getByRole('button', { name: 'Run backtest' }).click();
   await page.getByRole('link', { name: 'Use these values' }).click();
@@ -143,12 +143,12 @@ test('backtested values are deployed to all nodes', async () => {
     await page.reload();
     return page.getByRole('row', { name: /^memory_warning.*91\.5/ }).count();
   };
-  await expect.poll(rows, { timeout: 60_000 }).toBe(1);
+  await expect.poll(rows, { timeout: WAIT_MS_MAX, interval: RELOAD_MS }).toBe(1);
   expect(faults).toEqual([]);
 });
 
 test('a multi-line secret is stored with its target, withheld from another, and removed', async () => {
-  const { page, faults } = await visit({ browser, launched, session }, '/packs/http');
+  const { page, faults } = await revisit({ browser, launched, session }, '/packs/http');
   const dialog = page.getByRole('dialog');
   const secrets = page.getByRole('list', { name: 'Secrets' });
   const click = (name: string) => dialog.getByRole('button', { name, exact: true }).click();
@@ -162,7 +162,7 @@ test('a multi-line secret is stored with its target, withheld from another, and 
   await dialog.getByText('is encrypted and stored separately').waitFor();
   expect(await page.content()).not.toContain('hunter');
   await click('Deploy');
-  await secrets.getByText(/^Sent to/).waitFor({ timeout: 60_000 });
+  await secrets.getByText(/^Sent to/).waitFor();
 
   await secrets.getByRole('button', { name: 'Replace' }).click();
   await fill('targets', `${launched.url}/b bearer=\${B}`);

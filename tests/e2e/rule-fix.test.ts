@@ -3,14 +3,14 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { createConsoleClient } from '@/server/api/console/console-client';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { allowedByOwner } from '../support/allowed-by-owner';
-import { openBrowser, overflowPx, seriousFaults } from './support/browser';
+import { load, openBrowser, overflowPx, seriousFaults } from './support/browser';
 import { ada, makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
-import { phone, until, visit } from './support/visitor';
+import { closeWindows, phone, until, visit } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -38,16 +38,16 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const FIRST_RUN_MS = 75_000;
+afterEach(() => closeWindows(browser));
 
 /** Opens the rule page with the remediation preview. */
 async function previewFix(launched: Launched) {
   const { page, faults } = await visit({ browser, launched, session }, '/compliance');
   const link = page.getByRole('link', { name: 'greeting' }).first();
-  await link.waitFor({ timeout: 60_000 });
-  await page.goto(new URL((await link.getAttribute('href')) ?? '', launched.url).href);
+  await link.waitFor();
+  await load(page, new URL((await link.getAttribute('href')) ?? '', launched.url).href);
   // Rules of a new file run for the first time within a minute.
-  await page.getByText('Changes before this result').click({ timeout: FIRST_RUN_MS });
+  await page.getByText('Changes before this result').click();
   await page.getByRole('button', { name: 'Preview fix' }).click();
   return { page, faults, dialog: page.getByRole('dialog', { name: /^Fix/ }) };
 }

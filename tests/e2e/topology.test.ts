@@ -1,4 +1,5 @@
 // Covers: app/(dashboard)/nodes/topology, server/fleet/membership
+import { rmSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openBrowser, overflowPx, seriousFaults } from './support/browser';
@@ -6,7 +7,7 @@ import { makeFirstAccount } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
 import { personApi } from './support/person-api';
 import { seedCluster } from './support/seeded-cluster';
-import { phone, until, visit, wide } from './support/visitor';
+import { phone, revisit, until, wide } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -29,60 +30,54 @@ beforeAll(async () => {
 afterAll(async () => {
   await browser?.close();
   await launched?.[Symbol.asyncDispose]();
+  if (launched !== undefined) rmSync(launched.data, { recursive: true, force: true });
 });
 
-const SOON = { timeout: 30_000 };
-const open = (path: string, look = {}) => visit({ browser, launched, session }, path, look);
+const open = (path: string, look = {}) => revisit({ browser, launched, session }, path, look);
 
 const VIEWS = ['map', 'table', 'views', 'history'];
 
 test.each(VIEWS)('the topology as %s is accessible on wide and narrow screens', async (view) => {
   for (const viewport of [wide, phone]) {
     const { page, faults } = await open(`/nodes/topology?view=${view}`, { viewport });
-    await page.getByRole('heading', { level: 1, name: 'Topology' }).waitFor(SOON);
+    await page.getByRole('heading', { level: 1, name: 'Topology' }).waitFor();
     expect(await seriousFaults(page)).toEqual([]);
     expect(await overflowPx(page)).toBeLessThanOrEqual(0);
     expect(faults).toEqual([]);
-    await page.context().close();
   }
 });
 
 test('the table lists the zones, relays and states of the map', async () => {
   const { page } = await open('/nodes/topology?view=table');
   const lyon = page.getByRole('region', { name: 'Zone lyon' });
-  await lyon.getByRole('link').first().waitFor(SOON);
+  await lyon.getByRole('link').first().waitFor();
   expect(await lyon.getByText('relay', { exact: true }).count()).toBe(2);
   const row = page.getByRole('row').filter({ hasText: down.name });
-  await row.getByText('Down').waitFor(SOON);
-  await page.context().close();
+  await row.getByText('Down').waitFor();
 });
 
 test('a partitioned zone shows two views, and unresponsive agents are identified', async () => {
   const { page } = await open('/nodes/topology?view=views');
   const paris = page.getByRole('region', { name: 'Zone paris' });
-  await paris.getByText('2 views of this zone').waitFor(SOON);
-  await paris.getByText('no response').first().waitFor(SOON);
+  await paris.getByText('2 views of this zone').waitFor();
+  await paris.getByText('no response').first().waitFor();
   await page
     .getByRole('region', { name: 'Zone lyon' })
     .getByText('reporting agents agree')
-    .waitFor(SOON);
-  await page.context().close();
+    .waitFor();
 });
 
 test('a down node shows which peers detected it and by which probes', async () => {
   const { page, faults } = await open(`/nodes/${down.id}/cluster`);
-  await page.getByText('This node is down').waitFor(SOON);
-  await page
-    .getByText(/\d+ peers consider it dead. The first failed probe was from \S+/)
-    .waitFor(SOON);
+  await page.getByText('This node is down').waitFor();
+  await page.getByText(/\d+ peers consider it dead. The first failed probe was from \S+/).waitFor();
   const probes = page.getByRole('region', { name: 'Failed probes' });
-  await probes.getByText('no response').first().waitFor(SOON);
+  await probes.getByText('no response').first().waitFor();
   await page
     .getByRole('link', { name: /^dead according to \d+ peers.* could not reach it/ })
-    .waitFor(SOON);
+    .waitFor();
   expect(await seriousFaults(page)).toEqual([]);
   expect(faults).toEqual([]);
-  await page.context().close();
 });
 
 test('the node list shows the failure evidence on hovering over the status', async () => {
@@ -93,7 +88,7 @@ test('the node list shows the failure evidence on hovering over the status', asy
   await until(
     async () => {
       await page.mouse.move(0, 0);
-      await row.getByRole('link', { name: 'Down' }).hover(SOON);
+      await row.getByRole('link', { name: 'Down' }).hover();
       return why.waitFor({ timeout: 3_000 }).then(
         () => true,
         () => false,
@@ -102,17 +97,15 @@ test('the node list shows the failure evidence on hovering over the status', asy
     (isTold) => isTold,
   );
   expect(faults).toEqual([]);
-  await page.context().close();
 });
 
 test('the topology updates live', async () => {
   const { page, faults } = await open('/nodes/topology?view=table');
-  await page.getByRole('link', { name: down.name }).first().waitFor(SOON);
+  await page.getByRole('link', { name: down.name }).first().waitFor();
   const edit = { nodeId: down.id, displayName: 'renamed', groups: [], collectorIntervalsMs: {} };
   await personApi(launched.url, session)('nodes.edit', edit);
-  await page.getByRole('link', { name: 'renamed' }).first().waitFor(SOON);
+  await page.getByRole('link', { name: 'renamed' }).first().waitFor();
   expect(faults).toEqual([]);
-  await page.context().close();
 });
 
 test('the first screen of the overview shows 15 nodes beside their problems', async () => {
@@ -120,7 +113,7 @@ test('the first screen of the overview shows 15 nodes beside their problems', as
   await page
     .getByRole('region', { name: 'Needs attention' })
     .locator(`a[href$="${down.id}"]`)
-    .waitFor(SOON);
+    .waitFor();
   const box = await page
     .getByRole('table', { name: 'Fleet' })
     .getByRole('row')
@@ -128,5 +121,4 @@ test('the first screen of the overview shows 15 nodes beside their problems', as
     .boundingBox();
   expect(box.y + box.height).toBeLessThanOrEqual(900);
   expect(await seriousFaults(page)).toEqual([]);
-  await page.context().close();
 });

@@ -2,42 +2,42 @@
 import { hostname } from 'node:os';
 import { expect, test } from 'vitest';
 import { TestVictoria } from '../support/test-victoria';
-import { openBrowser } from './support/browser';
-import { makeFirstAccount } from './support/dashboard';
+import { load, openBrowser } from './support/browser';
+import { signUp } from './support/dashboard';
 import { launch } from './support/launched';
-import { visit } from './support/visitor';
+import { revisit } from './support/visitor';
 
-test('charts read from VictoriaMetrics, and explain its outage', { timeout: 240_000 }, async () => {
+test('charts read from VictoriaMetrics, and explain its outage', async () => {
   await using engine = await TestVictoria.start();
   await using launched = await launch({ environment: { OPSBRO_VICTORIAMETRICS: engine.url } });
   await using browser = await openBrowser();
-  const { session } = await makeFirstAccount(browser, launched);
-  const { page, faults } = await visit({ browser, launched, session }, '/nodes');
+  const { session } = await signUp(browser, launched);
+  const { page, faults } = await revisit({ browser, launched, session }, '/nodes');
   const nodePath = await page.getByRole('link', { name: hostname() }).first().getAttribute('href');
-  await page.goto(`${launched.url}${nodePath}?range=15m`);
+  await load(page, `${launched.url}${nodePath}?range=15m`);
   const chart = page.getByRole('figure').first();
-  await chart.locator('canvas').first().waitFor({ timeout: 60_000 });
+  await chart.locator('canvas').first().waitFor();
   await chart.getByRole('button', { name: /as a table/i }).click();
   await chart
     .getByRole('cell', { name: /\d\s?%/ })
     .first()
     .waitFor();
-  await page.goto(`${launched.url}/dashboards/explore?range=15m`);
+  await load(page, `${launched.url}/dashboards/explore?range=15m`);
   await page.getByRole('button', { name: 'Load', exact: true }).waitFor();
   await page.getByRole('searchbox', { name: 'Find a metric' }).fill('load5');
   await page.getByRole('button', { name: 'load5', exact: true }).click();
   await page.locator('figure canvas').waitFor();
   const promql = encodeURIComponent('max by (node) (changes(loadaverage_load1[30d]))');
-  await page.goto(`${launched.url}/dashboards/explore?t=${promql}&range=15m`);
+  await load(page, `${launched.url}/dashboards/explore?t=${promql}&range=15m`);
   await page.locator('figure canvas').waitFor();
   await page.getByText('The result is incomplete').waitFor();
   expect(faults).toEqual([]);
 
   await engine.kill();
-  await page.goto(`${launched.url}${nodePath}`);
+  await load(page, `${launched.url}${nodePath}`);
   await chart.getByText(/VictoriaMetrics at .* is unavailable: connection refused/).waitFor();
   await page
     .getByRole('alert')
     .getByText(/metric rules are paused/)
-    .waitFor({ timeout: 60_000 });
+    .waitFor();
 });

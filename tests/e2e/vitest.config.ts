@@ -16,6 +16,6 @@ export default suiteConfig({
   globalSetup: ['tests/e2e/support/build.ts'],
   fileParallelism: false,
   // These timeouts detect a hang; they are not speed limits.
-  testTimeout: 300_000,
-  hookTimeout: 400_000,
+  testTimeout: 600_000,
+  hookTimeout: 600_000,
 });

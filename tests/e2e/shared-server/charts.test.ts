@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { openBrowser } from '../support/browser';
-import { until, visit } from '../support/visitor';
+import { revisit, until } from '../support/visitor';
 
 const { launched, session, nodePath } = inject('sharedServer');
 let browser: Browser;
@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-const signedIn = (path: string) => visit({ browser, launched, session }, path);
+const signedIn = (path: string) => revisit({ browser, launched, session }, path);
 
 describe('charts', () => {
   test('have a table view and a linkable time range', async () => {
@@ -24,7 +24,6 @@ describe('charts', () => {
     await page.getByRole('table').first().waitFor();
     await page.getByText('15m', { exact: true }).first().click();
     await page.waitForURL(/range=15m|\/nodes\/[a-z0-9]+$/);
-    await page.context().close();
   });
 
   test('zoom together on drag, and the back button undoes it', async () => {
@@ -41,13 +40,11 @@ describe('charts', () => {
     await page.waitForURL(/from=\d+.*to=\d+/);
     await page.goBack();
     await page.waitForURL((url) => !url.search.includes('from='));
-    await page.context().close();
   });
 
   test('lead from Explore to a custom dashboard with a shared crosshair and wall mode', async () => {
-    const { page } = await signedIn('/');
     for (const metric of ['load1', 'load5']) {
-      await page.goto(`${launched.url}/dashboards/explore?t=*.loadaverage.${metric}&range=15m`);
+      const { page } = await signedIn(`/dashboards/explore?t=*.loadaverage.${metric}&range=15m`);
       await page.locator('figure canvas').waitFor();
       await page.getByRole('button', { name: 'Add to a dashboard' }).click();
       await page.getByLabel('Panel title').fill(metric);
@@ -55,7 +52,7 @@ describe('charts', () => {
       await page.getByRole('button', { name: 'Add', exact: true }).click();
       await page.waitForURL(/dashboards\/wall/);
     }
-    await page.goto(`${launched.url}/dashboards/wall?kiosk=true`);
+    const { page } = await signedIn('/dashboards/wall?kiosk=true');
     const other = page.getByRole('figure', { name: 'load5' });
     await other.locator('canvas').waitFor();
     await page.getByRole('banner').waitFor({ state: 'hidden' });
@@ -66,7 +63,6 @@ describe('charts', () => {
       .waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('banner').waitFor();
-    await page.context().close();
   });
 
   test('are found by metric name and export their numbers, by keyboard alone', async () => {
@@ -82,7 +78,6 @@ describe('charts', () => {
     const csv = readFileSync(await (await saved).path(), 'utf8');
     expect(csv).toMatch(/^time,.*\r\n\d{4}-\d\d-\d\dT/);
     expect(faults).toEqual([]);
-    await page.context().close();
   });
 
   test('accept PromQL in Explore and in a panel, and show its warnings', async () => {
@@ -105,6 +100,5 @@ describe('charts', () => {
     await panel.locator('canvas').waitFor();
     await panel.getByText('The result is incomplete').waitFor();
     expect(faults).toEqual([]);
-    await page.context().close();
   });
 });

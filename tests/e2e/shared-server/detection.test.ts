@@ -3,9 +3,9 @@ import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { openBrowser } from '../support/browser';
-import { openPalette, visit } from '../support/visitor';
+import { openPalette, revisit } from '../support/visitor';
 
-const { launched, session } = inject('sharedServer');
+const { launched, session, nodePath } = inject('sharedServer');
 let browser: Browser;
 
 beforeAll(async () => {
@@ -13,27 +13,24 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-const open = (path: string) => visit({ browser, launched, session }, path);
-/** Detectors run every ten seconds, and an open page updates afterwards. */
-const SOON = { timeout: 60_000 };
+const open = (path: string) => revisit({ browser, launched, session }, path);
 
 test('detected groups are listed, and the node explains them', async () => {
   const { page, faults } = await open('/nodes/groups');
-  await page.getByRole('link', { name: 'linux', exact: true }).click(SOON);
+  await page.getByRole('link', { name: 'linux', exact: true }).click();
   await page.getByRole('heading', { level: 1, name: 'linux' }).waitFor();
   await page.getByRole('link', { name: hostname() }).first().waitFor();
   await page.getByRole('button', { name: 'Explain' }).first().click();
-  await page.getByText('because').first().waitFor(SOON);
+  await page.getByText('because').first().waitFor();
   expect(await page.getByText('{{collector.').count()).toBeGreaterThan(1);
   expect(faults).toEqual([]);
-  await page.context().close();
 });
 
 test('a group expression shows its node count and error position while typing', async () => {
   const { page } = await open('/nodes');
   const field = page.getByRole('combobox', { name: 'In groups' });
   await field.fill('linux & !nowhere');
-  await page.getByText(`matches 1 of 1 node: ${hostname()}`).waitFor(SOON);
+  await page.getByText(`matches 1 of 1 node: ${hostname()}`).waitFor();
   await field.fill('linux nowhere');
   await page.getByText('column 7: expected & or | after linux, found nowhere.').waitFor();
   await field.fill('!linux');
@@ -41,26 +38,24 @@ test('a group expression shows its node count and error position while typing', 
   await field.press('Enter');
   await page.getByText('No matching nodes').waitFor();
   await page.waitForURL(/group=!linux/);
-  await page.context().close();
 });
 
 test('the Lab evaluates on the node, offers completions and marks errors', async () => {
   const { page, faults } = await open('/lab');
   const field = page.getByRole('combobox', { name: 'Expression' });
   await field.pressSequentially('{{collector.memory.phys');
-  await page.getByRole('listbox', { name: 'Completions' }).waitFor(SOON);
+  await page.getByRole('listbox', { name: 'Completions' }).waitFor();
   await field.press('Tab');
   await field.pressSequentially(' >= 0');
   await field.press('Enter');
-  await page.getByText('True').first().waitFor(SOON);
+  await page.getByText('True').first().waitFor();
   await page.getByText('collector memory').first().waitFor();
   await field.fill('1 +');
   await field.press('Enter');
   const wrong = page.getByRole('main').getByRole('alert');
-  await wrong.getByText('Invalid expression').waitFor(SOON);
+  await wrong.getByText('Invalid expression').waitFor();
   expect(await wrong.innerText()).toMatch(/\^/);
   expect(faults.filter((fault) => !/status of 400/.test(fault))).toEqual([]);
-  await page.context().close();
 });
 
 test('the palette finds a check by fuzzy match', async () => {
@@ -68,18 +63,14 @@ test('the palette finds a check by fuzzy match', async () => {
   await page.getByRole('heading', { level: 1 }).first().waitFor();
   await openPalette(page);
   await page.getByRole('combobox').fill('linmem');
-  await page.getByRole('option', { name: 'linux.memory' }).first().waitFor(SOON);
+  await page.getByRole('option', { name: 'linux.memory' }).first().waitFor();
   await page.keyboard.press('Enter');
   await page.waitForURL(/\/checks\/linux\.memory/);
-  await page.context().close();
 });
 
 test('the node shows its active packs and their parameters', async () => {
-  const { page } = await open('/nodes');
-  const path = await page.getByRole('link', { name: hostname() }).first().getAttribute('href');
-  await page.goto(`${launched.url}${path}/config`);
+  const { page } = await open(`${nodePath}/config`);
   await page.getByText('Active packs').waitFor();
-  await page.locator('summary', { hasText: 'linux' }).first().click(SOON);
+  await page.locator('summary', { hasText: 'linux' }).first().click();
   await page.getByRole('columnheader', { name: 'Parameter' }).first().waitFor();
-  await page.context().close();
 });

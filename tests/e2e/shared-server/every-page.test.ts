@@ -1,10 +1,10 @@
 // Covers: app, public, next.config.ts
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
-import { openBrowser, openPage, overflowPx, seriousFaults } from '../support/browser';
+import { animationsFinished, openBrowser, openPage } from '../support/browser';
 import { ada } from '../support/dashboard';
 import { weighPage } from '../support/page-weight';
-import { phone, until, visit, wide } from '../support/visitor';
+import { faultsInEveryLook, open, phone, revisit } from '../support/visitor';
 
 const { launched, session, nodePath } = inject('sharedServer');
 let browser: Browser;
@@ -13,42 +13,6 @@ beforeAll(async () => {
   browser = await openBrowser();
 });
 afterAll(() => browser?.close());
-
-/** Time for charts to redraw and colour transitions to finish. */
-const SETTLED_MS = 400;
-
-/** Each width and colour scheme once, since overflow does not depend on colours. */
-const looks = [
-  { name: 'wide and light', viewport: wide, colorScheme: 'light' as const },
-  { name: '375 pixels and dark', viewport: phone, colorScheme: 'dark' as const },
-];
-
-/** Problems on an open page, each with its width and colour scheme. */
-async function faultsInEveryLook(page: Page): Promise<string[]> {
-  const found: string[] = [];
-  for (const { name, viewport, colorScheme } of looks) {
-    await page.setViewportSize(viewport);
-    await page.emulateMedia({ colorScheme });
-    // Contrast is too low in the middle of a colour transition.
-    await page.waitForTimeout(SETTLED_MS);
-    const overflow = await overflowPx(page);
-    const all = await seriousFaults(page);
-    if (overflow > 0) all.push(`${overflow} px too wide`);
-    found.push(...all.map((fault) => `${name}: ${fault}`));
-  }
-  return found;
-}
-
-/** A click before hydration is lost. */
-async function opened(button: Locator, what: Locator): Promise<void> {
-  await until(
-    async () => {
-      if (!(await what.isVisible())) await button.click({ timeout: 5_000 }).catch(() => undefined);
-      return what.isVisible();
-    },
-    (isOpen) => isOpen,
-  );
-}
 
 describe('every page', () => {
   /** Node pages use the host that runs the test. */
@@ -119,13 +83,12 @@ describe('every page', () => {
   test.each(paths)(
     '%s has no errors, serious axe violations or horizontal overflow across widths and themes',
     async (path) => {
-      const { page, faults } = await visit(
+      const { page, faults } = await revisit(
         { browser, launched, session },
         path.replace('{node}', nodePath),
       );
       await page.getByRole('heading', { level: 1 }).first().waitFor();
       const found = await faultsInEveryLook(page);
-      await page.context().close();
       expect([...faults, ...found]).toEqual([]);
     },
   );
@@ -161,12 +124,13 @@ describe('every page', () => {
     ] as const;
     const found: string[] = [];
     for (const [path, name] of dialogs) {
-      const { page } = await visit({ browser, launched, session }, path, { viewport: phone });
+      const { page } = await revisit({ browser, launched, session }, path, { viewport: phone });
       const button = page.getByRole('button', { name, exact: true }).first();
       const dialog = page.getByRole('dialog');
-      await opened(button, dialog);
-      // Wait for the slide-in animation.
+      await open(button, dialog);
+      // The content of a dialog may load after its frame.
       await page.waitForTimeout(500);
+      await animationsFinished(page);
       const box = await dialog.evaluate((element) => {
         const { left, top, right, bottom } = element.getBoundingClientRect();
         const inner = [...element.querySelectorAll('*')].filter((one) => {
@@ -180,10 +144,9 @@ describe('every page', () => {
       await dialog.waitFor({ state: 'detached' });
       const hasFocus = await button.evaluate((element) => element === document.activeElement);
       if (!hasFocus) found.push(`${path}: ${name} did not get the focus back`);
-      await page.context().close();
     }
     expect(found).toEqual([]);
-  }, 180_000);
+  });
 
   test('opens menus that fit a phone', async () => {
     const menus = [
@@ -192,14 +155,13 @@ describe('every page', () => {
       ['/', ada.name],
     ] as const;
     for (const [path, name] of menus) {
-      const { page } = await visit({ browser, launched, session }, path, { viewport: phone });
+      const { page } = await revisit({ browser, launched, session }, path, { viewport: phone });
       const menu = page.getByRole('menu');
-      await opened(page.getByRole('button', { name }).first(), menu);
+      await open(page.getByRole('button', { name }).first(), menu);
       const box = await menu.boundingBox();
       expect(box?.x, name).toBeGreaterThanOrEqual(0);
       expect((box?.x ?? 0) + (box?.width ?? 0), name).toBeLessThanOrEqual(phone.width);
       await page.keyboard.press('Escape');
-      await page.context().close();
     }
   });
 

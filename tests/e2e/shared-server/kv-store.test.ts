@@ -3,7 +3,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { openBrowser, overflowPx, seriousFaults } from '../support/browser';
 import { ada } from '../support/dashboard';
-import { phone, visit } from '../support/visitor';
+import { phone, revisit, visit } from '../support/visitor';
 
 const { launched, session } = inject('sharedServer');
 let browser: Browser;
@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-const open = (path: string) => visit({ browser, launched, session }, path);
+const open = (path: string) => revisit({ browser, launched, session }, path);
 
 /** KV values can change hosts through generated files. */
 async function allowToEnforce(): Promise<void> {
@@ -23,7 +23,6 @@ async function allowToEnforce(): Promise<void> {
   await dialog.getByLabel('Enforce rules').check();
   await dialog.getByRole('button', { name: 'Save' }).click();
   await dialog.waitFor({ state: 'detached' });
-  await page.context().close();
 }
 
 test('a value is written in the UI, and a conflicting write shows both versions', async () => {
@@ -37,7 +36,7 @@ test('a value is written in the UI, and a conflicting write shows both versions'
   const dialog = page.getByRole('dialog', { name: 'web/weight' });
   await dialog.getByLabel('Value').fill('30');
 
-  const { page: other } = await open('/packs/kv?key=web%2Fweight');
+  const { page: other } = await visit({ browser, launched, session }, '/packs/kv?key=web%2Fweight');
   const faster = other.getByRole('dialog', { name: 'web/weight' });
   await faster.getByLabel('Value').fill('20');
   await faster.getByRole('button', { name: 'Save' }).click();

@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
 import type { TestProject } from 'vitest/node';
 import { openBrowser } from '../support/browser';
-import { makeFirstAccount } from '../support/dashboard';
+import { signUp } from '../support/dashboard';
 import { launch } from '../support/launched';
-import { visit } from '../support/visitor';
+import { revisit } from '../support/visitor';
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -26,8 +26,8 @@ export default async function setup({ provide }: TestProject): Promise<() => Pro
   const launched = await launch();
   const stop = () => launched[Symbol.asyncDispose]();
   try {
-    const { session } = await makeFirstAccount(browser, launched);
-    const { page } = await visit({ browser, launched, session }, '/nodes');
+    const { session } = await signUp(browser, launched);
+    const { page } = await revisit({ browser, launched, session }, '/nodes');
     const link = page.getByRole('link', { name: hostname() }).first();
     const nodePath = (await link.getAttribute('href')) ?? '';
     provide('sharedServer', { launched: { url: launched.url }, session, nodePath });

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 
@@ -28,6 +29,9 @@ export function openBrowser(): Promise<Browser> {
   });
 }
 
+/** Detects a hang. Beside the other suites, a step can take longer than Playwright's 30 s. */
+export const WAIT_MS_MAX = 120_000;
+
 export interface WatchedPage {
   readonly page: Page;
   /** Script errors, CSP violations and third-party requests. */
@@ -41,8 +45,7 @@ export async function openPage(
   options: BrowserContextOptions = {},
 ): Promise<WatchedPage> {
   const context = await browser.newContext(options);
-  // This detects a hang. Beside the other suites, a page can take longer than the default 30 s.
-  context.setDefaultNavigationTimeout(120_000);
+  context.setDefaultTimeout(WAIT_MS_MAX);
   const page = await context.newPage();
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(`error: ${error.message}`));
@@ -57,23 +60,54 @@ export async function openPage(
   return { page, faults };
 }
 
+/** Waits until the page handles input. Next adds this element in an effect of its root. */
+export function hydrated(page: Page): Promise<void> {
+  return page.locator('next-route-announcer').first().waitFor({ state: 'attached' });
+}
+
+/** Loads a page and waits until it handles input. */
+export async function load(page: Page, url: string): Promise<void> {
+  await page.goto(url);
+  await hydrated(page);
+}
+
+/** Waits for transitions and finite animations, which affect contrast and positions. */
+export async function animationsFinished(page: Page): Promise<void> {
+  await page.evaluate(`(async () => {
+    await new Promise((resolve) => requestAnimationFrame(resolve));
+    const finite = document.getAnimations()
+      .filter(({ effect }) => effect.getComputedTiming().endTime !== Infinity);
+    // An animation in content that is not rendered may never finish.
+    const limit = new Promise((resolve) => setTimeout(resolve, 5000));
+    await Promise.race([Promise.allSettled(finite.map(({ finished }) => finished)), limit]);
+  })()`);
+}
+
 const axeFile = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
+
+/** Skips the rules whose violations are never serious. The public rule list omits the impact. */
+const AXE_RUN = `axe.run({
+  reporter: 'no-passes',
+  rules: Object.fromEntries(axe._audit.rules
+    .filter(({ impact }) => impact === 'minor' || impact === 'moderate')
+    .map(({ id }) => [id, { enabled: false }])),
+})`;
 
 interface AxeResult {
   readonly violations: readonly {
     readonly id: string;
     readonly impact: string;
-    readonly nodes: readonly { readonly html: string; readonly failureSummary: string }[];
+    readonly nodes: readonly { readonly html: string }[];
   }[];
 }
 
 /** Serious and critical axe violations, one per line. */
 export async function seriousFaults(page: Page): Promise<string[]> {
   // Injected through the DevTools protocol, which is not subject to the CSP.
-  await page.evaluate(
-    await import('node:fs').then(({ readFileSync }) => readFileSync(axeFile, 'utf8')),
-  );
-  const { violations } = await page.evaluate<AxeResult>('axe.run()');
+  if (await page.evaluate<boolean>('window.axe?.run === undefined'))
+    await page.evaluate(`${readFileSync(axeFile, 'utf8')}\n;undefined`);
+  await animationsFinished(page);
+  const { violations } = await page.evaluate<AxeResult>(AXE_RUN);
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
     .flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 160)}`));

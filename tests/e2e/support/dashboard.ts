@@ -2,8 +2,9 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { openPage } from './browser';
+import { load, openPage, type WatchedPage } from './browser';
 import type { Launched } from './launched';
+import { keepWindow } from './visitor';
 
 export const ada = {
   name: 'Ada Lovelace',
@@ -19,17 +20,36 @@ export interface FirstVisit {
   readonly faults: readonly string[];
 }
 
-/** Follows the setup link as a user would: three fields, then the node page. */
+type NewServer = Pick<Launched, 'url' | 'setUpLink' | 'startSeconds'>;
+
+/** Creates the first account in a window of its own. */
 export async function makeFirstAccount(
   browser: Browser,
-  launched: Pick<Launched, 'url' | 'setUpLink' | 'startSeconds'>,
+  launched: NewServer,
   stepMsMax?: number,
+): Promise<FirstVisit> {
+  const opened = await openPage(browser, launched.url);
+  if (stepMsMax !== undefined) opened.page.setDefaultTimeout(stepMsMax);
+  const first = await followSetUpLink(opened, launched);
+  await opened.page.context().close();
+  return first;
+}
+
+/** Creates the first account, and keeps the window for `revisit`. */
+export async function signUp(browser: Browser, launched: NewServer): Promise<FirstVisit> {
+  const opened = await openPage(browser, launched.url);
+  keepWindow(browser, opened);
+  return followSetUpLink(opened, launched);
+}
+
+/** Follows the setup link as a user would: three fields, then the overview. */
+async function followSetUpLink(
+  { page, faults }: WatchedPage,
+  launched: NewServer,
 ): Promise<FirstVisit> {
   if (launched.setUpLink === undefined) throw new Error('the launcher printed no set-up link');
   const launchedMs = performance.now() - launched.startSeconds * 1_000;
-  const { page, faults } = await openPage(browser, launched.url);
-  if (stepMsMax !== undefined) page.setDefaultTimeout(stepMsMax);
-  await page.goto(launched.setUpLink);
+  await load(page, launched.setUpLink);
   await page.getByLabel('Name').fill(ada.name);
   await page.getByLabel('Email').fill(ada.email);
   await page.getByLabel('Password', { exact: true }).fill(ada.password);
@@ -42,6 +62,5 @@ export async function makeFirstAccount(
   const firstMetricSeconds = (performance.now() - launchedMs) / 1_000;
   const session = join(mkdtempSync(join(tmpdir(), 'opsbro-e2e-session-')), 'state.json');
   await page.context().storageState({ path: session });
-  await page.context().close();
-  return { session, firstMetricSeconds, faults };
+  return { session, firstMetricSeconds, faults: [...faults] };
 }

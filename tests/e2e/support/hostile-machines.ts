@@ -12,7 +12,7 @@ export interface HostileMachines extends AsyncDisposable {
 
 /** Payloads that a node carries in all of its texts. */
 const PER_NODE = 12;
-const PATIENCE_MS = 60_000;
+const PATIENCE_MS = 180_000;
 
 /**
  * Injects payloads through every regular input: hosts that enrol and report, and a user who edits,
@@ -131,7 +131,7 @@ class HostileMachine extends Machine {
     const endMs = performance.now() + PATIENCE_MS;
     while (this.uplink.status().outbox.reports > 0) {
       if (performance.now() > endMs) throw new Error(JSON.stringify(this.uplink.status()));
-      await sleep(50);
+      await sleep(250);
     }
     const refused = this.log.lines.filter(({ message }) => message === 'report rejected');
     if (refused.length > 0) throw new Error(JSON.stringify(refused[0]));

@@ -42,7 +42,7 @@ export async function launch(given: Given = {}): Promise<Launched> {
   if (url === undefined) throw new Error(`no address in what the launcher printed:\n${output}`);
 
   async function stop(): Promise<number | null> {
-    if (child.exitCode !== null) return child.exitCode;
+    if (child.exitCode !== null || child.signalCode !== null) return child.exitCode;
     const gone = once(child, 'exit');
     child.kill('SIGTERM');
     const [code] = (await gone) as [number | null];

@@ -23,7 +23,7 @@ export function secondAgent(name: string, directory = newDirectory()): SecondAge
   async function stop(): Promise<void> {
     const child = running;
     running = undefined;
-    if (child === undefined || child.exitCode !== null) return;
+    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
     const gone = once(child, 'exit');
     child.kill('SIGTERM');
     await gone;

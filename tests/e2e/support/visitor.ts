@@ -1,11 +1,18 @@
 import type { Browser, Locator, Page } from 'playwright-core';
-import { openPage, overflowPx, seriousFaults, type WatchedPage } from './browser';
+import {
+  load,
+  openPage,
+  overflowPx,
+  seriousFaults,
+  WAIT_MS_MAX,
+  type WatchedPage,
+} from './browser';
 import type { Launched } from './launched';
 
 export const wide = { width: 1440, height: 900 };
 export const phone = { width: 375, height: 812 };
 
-export interface Look {
+interface Look {
   readonly viewport?: typeof wide;
   readonly colorScheme?: 'light' | 'dark';
 }
@@ -28,20 +35,84 @@ export async function visit(
     viewport,
     colorScheme,
   });
-  await opened.page.goto(`${launched.url}${path}`);
+  await load(opened.page, `${launched.url}${path}`);
   return opened;
 }
 
-const POLL_MS = 200;
-const WAIT_MS_MAX = 60_000;
+const keptWindows = new WeakMap<Browser, WatchedPage>();
+
+/** Makes a signed-in window the one that `revisit` uses. */
+export function keepWindow(browser: Browser, opened: WatchedPage): void {
+  keptWindows.set(browser, opened);
+}
+
+/** Scripts cannot see the session cookie, so it remains. */
+const CLEAR_PREFERENCES = `{
+  localStorage.clear();
+  sessionStorage.clear();
+  for (const cookie of document.cookie.split('; ').filter(Boolean))
+    document.cookie = cookie + '; path=/; max-age=0';
+}`;
+
+/**
+ * Like `visit`, but replaces the page in one window that stays open until the browser closes. This
+ * saves a renderer process, and downloading and compiling the scripts. Preferences and faults are
+ * reset; routes and listeners are not.
+ */
+export async function revisit(
+  visitor: Visitor,
+  path: string,
+  look: Look = {},
+): Promise<WatchedPage> {
+  const kept = keptWindows.get(visitor.browser);
+  if (kept === undefined || !(await reset(kept.page, look))) {
+    await kept?.page.context().close();
+    const opened = await visit(visitor, path, look);
+    keepWindow(visitor.browser, opened);
+    return opened;
+  }
+  kept.page.once('framenavigated', () => kept.faults.splice(0));
+  await load(kept.page, `${visitor.launched.url}${path}`);
+  return kept;
+}
+
+/** @returns false if the window is unusable, for example after a failed navigation */
+async function reset(
+  page: Page,
+  { viewport = wide, colorScheme = 'light' }: Look,
+): Promise<boolean> {
+  try {
+    await page.evaluate(CLEAR_PREFERENCES);
+    await page.mouse.move(0, 0);
+    await page.setViewportSize(viewport);
+    await page.emulateMedia({ colorScheme, media: null });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Closes all windows, because a live page uses CPU for as long as it is open. */
+export async function closeWindows(browser: Browser): Promise<void> {
+  keptWindows.delete(browser);
+  await Promise.all(browser.contexts().map((context) => context.close()));
+}
+
+const POLL_MS = 500;
+/** The pause between polls that each load a page. */
+export const RELOAD_MS = 2_000;
 
 /** Polls until the condition holds. A failure includes the last value. */
-export async function until<Value>(read: () => Promise<Value>, right: (value: Value) => boolean) {
+export async function until<Value>(
+  read: () => Promise<Value>,
+  right: (value: Value) => boolean,
+  pauseMs = POLL_MS,
+) {
   const deadlineMs = performance.now() + WAIT_MS_MAX;
   let last = await read();
   while (!right(last)) {
     if (performance.now() > deadlineMs) throw new Error(`still ${JSON.stringify(last)}`);
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
     last = await read();
   }
   return last;
@@ -83,4 +154,32 @@ export async function expectAccessible(page: Page): Promise<void> {
     (found) => found.length === 0,
   );
   if (size !== null) await page.setViewportSize(size);
+}
+
+/** Each width and colour scheme once, since overflow does not depend on colours. */
+const LOOKS = [
+  { name: 'wide and light', viewport: wide, colorScheme: 'light' },
+  { name: '375 pixels and dark', viewport: phone, colorScheme: 'dark' },
+] as const;
+
+/** Time for a page to load its data and to react to a new width. */
+const SETTLED_MS = 400;
+/** Charts shrink some frames after the window, which takes longer under load. */
+const OVERFLOW_POLLS = 20;
+
+/** Accessibility violations and overflow of an open page, each with its width and colour scheme. */
+export async function faultsInEveryLook(page: Page): Promise<string[]> {
+  const found: string[] = [];
+  for (const { name, viewport, colorScheme } of LOOKS) {
+    await page.setViewportSize(viewport);
+    await page.emulateMedia({ colorScheme });
+    await page.waitForTimeout(SETTLED_MS);
+    for (let polls = 0; polls < OVERFLOW_POLLS && (await overflowPx(page)) > 0; polls++)
+      await page.waitForTimeout(POLL_MS);
+    const overflow = await overflowPx(page);
+    const all = await seriousFaults(page);
+    if (overflow > 0) all.push(`${overflow} px too wide`);
+    found.push(...all.map((fault) => `${name}: ${fault}`));
+  }
+  return found;
 }

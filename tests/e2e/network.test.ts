@@ -1,22 +1,36 @@
 // Covers: server/alerting/parents
+// Covers: server/ingest/devices, agent/monitoring/devices, packs/snmp
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createConsoleClient } from '@/server/api/console/console-client';
+import { COMMUNITY, hasSnmpTools, operStatus, startSwitch } from '../support/snmp-agents';
 import { openBrowser } from './support/browser';
-import { makeFirstAccount } from './support/dashboard';
-import { launch } from './support/launched';
-import { expectAccessible, open, until, visit } from './support/visitor';
+import { signUp } from './support/dashboard';
+import { type Launched, launch } from './support/launched';
+import { expectAccessible, open, revisit, until } from './support/visitor';
+
+let launched: Launched;
+let browser: Browser;
+let session: string;
+
+beforeAll(async () => {
+  [launched, browser] = await Promise.all([launch(), openBrowser()]);
+  ({ session } = await signUp(browser, launched));
+});
+
+afterAll(async () => {
+  await browser?.close();
+  await launched?.[Symbol.asyncDispose]();
+});
 
 test('parents are set in the browser and the CLI, and a failed one makes children unreachable', async () => {
-  await using launched = await launch();
-  await using browser = await openBrowser();
-  const { session } = await makeFirstAccount(browser, launched);
   const { api } = createConsoleClient(join(launched.data, 'server'), 'ci');
   const heartbeat = { type: 'heartbeat', period: '1d' } as const;
   await api.monitors.save.mutate({ name: 'router', definition: { ...heartbeat, title: 'Router' } });
   await api.monitors.save.mutate({ name: 'backup', definition: { ...heartbeat, title: 'Backup' } });
-  const { page, faults } = await visit({ browser, launched, session }, '/monitors/backup');
+  const { page, faults } = await revisit({ browser, launched, session }, '/monitors/backup');
   const dialog = page.getByRole('dialog');
   const button = (name: string) => page.getByRole('button', { name, exact: true });
   const addParent = async (name: string) => {
@@ -77,6 +91,42 @@ test('parents are set in the browser and the CLI, and a failed one makes childre
     await page.getByText('Unreachable', { exact: true }).waitFor();
     await expectAccessible(page);
   }
+  // A failed parent of the node would affect the device that it polls.
+  cli('clear', `node:${name}`, 'monitor:backup');
   // The refused cycle is logged as a failed request.
   expect(faults.filter((fault) => !fault.includes('400'))).toEqual([]);
 });
+
+test.skipIf(!hasSnmpTools)(
+  'a device added in the browser shows its ports and alerts on one',
+  async () => {
+    await using device = await startSwitch(['Gi1', 'Gi2']);
+    const { page, faults } = await revisit({ browser, launched, session }, '/nodes');
+    const dialog = page.getByRole('dialog');
+    const button = (name: string) => dialog.getByRole('button', { name, exact: true });
+
+    await open(page.getByRole('button', { name: 'Add device' }), dialog);
+    await dialog.getByLabel('Address').fill(device.address);
+    await dialog.getByLabel('Community').fill(COMMUNITY);
+    await button('Test').click();
+    await dialog.getByText('switch-1 responds, with 2 ports.').waitFor();
+    await button('Save').click();
+
+    const uplink = page.getByRole('row', { name: 'Gi1 <b>uplink</b>' });
+    await uplink.getByText('1 Gbit/s').waitFor();
+    await device.set(operStatus(1), 2);
+    // A change starts the next poll at once.
+    await page.getByLabel('Watch Gi2').uncheck();
+    await uplink.getByText('Down').waitFor();
+    await expectAccessible(page);
+    expect(await page.content()).not.toContain(COMMUNITY);
+
+    const summary = page.url();
+    await page.goto(`${summary}/collectors`);
+    await page.waitForURL(summary);
+
+    await page.goto(`${launched.url}/alerts`);
+    await page.getByText('switch-1: port Gi1 (<b>uplink</b>) is down').first().waitFor();
+    expect(faults).toEqual([]);
+  },
+);
