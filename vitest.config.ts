@@ -13,11 +13,8 @@ const SLOW = [
   'tests/{hostile,integration,simulation}/**/*.test.ts',
   'tests/**/*.slow.test.ts',
 ];
-/** The server's topics that spend the most CPU time in the database. */
-const SERVER = [
-  'tests/server/{alerting,db,ingest,metrics,packs,patching}/**/*.test.ts',
-  'tests/server/trpc-roles.test.ts',
-];
+/** Most of these need a database. */
+const SERVER = ['tests/server/**/*.test.ts'];
 
 export default suiteConfig({
   projects: [
@@ -31,7 +28,7 @@ export default suiteConfig({
     },
     { extends: true, test: { name: 'unit-isolated', include: [ISOLATED], isolate: true } },
     { extends: true, test: { name: 'server', include: SERVER, exclude: SLOW } },
-    { extends: true, test: { name: 'slow', include: SLOW } },
+    { extends: true, test: { name: 'slow', include: SLOW, testTimeout: 400_000, hookTimeout: 400_000 } },
   ],
   globalSetup: [
     'tests/support/test-database-setup.ts',

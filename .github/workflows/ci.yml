@@ -41,6 +41,7 @@ jobs:
       - run: npm run check
       - run: npm run migrate -- --check
       - run: npm test
+      - run: npm run test:server
 
   release:
     if: github.ref_type == 'tag'

@@ -39,7 +39,7 @@ function loadOf({ timing }) {
  */
 export function weightOf(job) {
   if (job.isSensitive) return 2_000;
-  return job.isPreparation || loadOf(job) < 0.7 ? 300 : 100;
+  return job.isPreparation || loadOf(job) < 0.7 ? 200 : 100;
 }
 
 /**

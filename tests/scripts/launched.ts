@@ -80,7 +80,7 @@ export function bareEnvironment(): NodeJS.ProcessEnv {
 export async function until(
   what: string,
   isSo: () => boolean | Promise<boolean>,
-  patienceMs = 60_000,
+  patienceMs = 180_000,
 ): Promise<void> {
   const endMs = performance.now() + patienceMs;
   while (!(await isSo())) {

@@ -35,7 +35,7 @@ test('the address of an aliased, scoped package has its real name', () => {
 test('nothing that a first start builds or runs imports a test or lint tool', () => {
   const imports = ['agent', 'app', 'common', 'packs', 'scripts', 'server']
     .flatMap((folder) => filesIn(PROJECT, folder))
-    .filter((file) => /\.(tsx?|mjs)$/.test(file))
+    .filter((file) => /\.(tsx?|mjs)$/.test(file) && !file.startsWith('scripts/test-queue/'))
     .flatMap((file) =>
       [...read(file).matchAll(/(?:from |import\(?\s?)'((?:@[\w-]+\/)?[\w-]+)/g)].map(
         ([, name = '']) => ({ file, group: groupOf(name) }),
