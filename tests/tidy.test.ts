@@ -124,6 +124,10 @@ test('top-level folders import only what they may', () => {
   expect(found).toEqual([]);
 });
 
+test('nothing uses URL.canParse, whose results are wrong on Node.js 20', () => {
+  expect(matching(/URL\.canParse/)).toEqual([]);
+});
+
 function rankOf(path: string): number | undefined {
   const [tree = '', topic = '', file] = path.split('/');
   return TOPIC_ORDER[tree]?.split(' ').indexOf(file === undefined ? '.' : topic);

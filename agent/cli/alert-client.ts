@@ -5,6 +5,7 @@ import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import type { IncidentPage, IncidentRow } from '@/common/alerting/incident';
 import type { SilenceRow } from '@/common/alerting/silence-view';
 import { AppError } from '@/common/base/errors';
+import { isUrl } from '@/common/base/parse-url';
 import type { NodeMaintenance, NodeRow } from '@/common/fleet/node';
 import { systemClock } from '@/common/node/system-clock';
 import { nodeAlertRequest } from '@/common/protocol/node-alerts';
@@ -187,7 +188,7 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
 function serverByToken({ opsbro }: Environment): CallServer | undefined {
   const { TOKEN: token, URL: url } = opsbro;
   if (token === undefined) return undefined;
-  if (url === undefined || !/^https?:\/\//.test(url) || !URL.canParse(url)) {
+  if (url === undefined || !/^https?:\/\//.test(url) || !isUrl(url)) {
     throw new AppError('INVALID', 'Set OPSBRO_URL to the server address when using a token.');
   }
   return serverCall(url, token);

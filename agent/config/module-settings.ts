@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path';
 import { z } from 'zod';
+import { parseUrl } from '@/common/base/parse-url';
 import { BUILD_KEY } from '@/common/fleet/agent-build';
 import { listenAddress, port } from './http-settings';
 import { duration, oneOf, setting, text, yesOrNo } from './setting-schemas';
@@ -53,7 +54,7 @@ const websocket = z.strictObject({
   port: port.default(6769).describe('Port. Default: 6769.'),
   origins: listOf(
     'origins such as https://status.example.org',
-    (item) => URL.canParse(item) && new URL(item).origin === item,
+    (item) => parseUrl(item)?.origin === item,
   )
     .default([])
     .describe('Origins of web pages that may connect. Default: none.'),

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { DURATION_FORM, parseConfiguredDuration } from '@/common/base/duration';
+import { isUrl } from '@/common/base/parse-url';
 import { coerceBoolean } from '@/common/base/typed-values';
 import { GROUP_NAME_FORM, isGroupName } from '@/common/expression/group-set/group-set';
 import { memberId, zoneName } from '@/common/fleet/member';
@@ -93,7 +94,7 @@ export const serverAddress = setting(
 );
 
 function socketAddress(text: string): string | undefined {
-  if (!URL.canParse(text)) return undefined;
+  if (!isUrl(text)) return undefined;
   const url = new URL(text.replace(/^http(s?):/, 'ws$1:'));
   if (url.username !== '' || url.search !== '' || url.hash !== '') return undefined;
   if (url.protocol === 'wss:' || (url.protocol === 'ws:' && isLoopback(url.hostname))) {

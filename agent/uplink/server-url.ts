@@ -1,5 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { AppError } from '@/common/base/errors';
+import { parseUrl } from '@/common/base/parse-url';
 
 const AGENT_PATH = '/agent';
 const SCHEMES: Record<string, string> = {
@@ -14,7 +15,7 @@ const SCHEMES: Record<string, string> = {
  * @throws {AppError} INVALID for an invalid URL, or an unencrypted one that is not on loopback
  */
 export function agentSocketUrl(serverUrl: string): string {
-  const url = URL.canParse(serverUrl) ? new URL(serverUrl) : undefined;
+  const url = parseUrl(serverUrl);
   const scheme = SCHEMES[url?.protocol ?? ''];
   if (url === undefined || scheme === undefined) {
     throw new AppError(

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { messageOf } from '@/common/base/errors';
+import { isUrl } from '@/common/base/parse-url';
 import { parseJsonAssertion } from './json-assertion';
 import { parseStatuses } from './probe-expectations';
 import {
@@ -76,7 +77,7 @@ const httpFields = z.strictObject({
     .string('expected a URL such as https://shop.example/health')
     .regex(/^https?:\/\/[\S ]+$/i)
     .max(2 * TEXT_LENGTH_MAX, `expected at most ${2 * TEXT_LENGTH_MAX} characters`)
-    .refine(URL.canParse, 'expected a valid URL; check its host name and port')
+    .refine(isUrl, 'expected a valid URL; check its host name and port')
     .refine(
       (url) => !/ (?:https?:\/\/|\w+=)/i.test(url),
       'expected one URL without options; write a space as %20',
@@ -103,7 +104,7 @@ const httpFields = z.strictObject({
   password: secret,
   bearer: secret,
   proxy: optional(
-    (url) => /^http:\/\/[^@]+$/.test(url) && URL.canParse(url),
+    (url) => /^http:\/\/[^@]+$/.test(url) && isUrl(url),
     'expected a URL without credentials, such as http://proxy.example:3128',
   ),
   proxy_user: user,

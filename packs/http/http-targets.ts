@@ -2,6 +2,7 @@ import type { CollectContext } from '@/agent/collectors/define-collector';
 import type { HttpProbe } from '@/agent/collectors/probe/http-probe';
 import { prepareHttp } from '@/agent/collectors/probe/prepare-probe';
 import { readProbeTargets, type TimedTarget } from '@/agent/collectors/probe/read-probe-targets';
+import { isUrl } from '@/common/base/parse-url';
 import { type ProbeSecrets, secretNamesOf } from '@/common/monitoring/probe-secrets';
 
 /** @throws {Error} naming the target and what was expected */
@@ -59,7 +60,7 @@ function pickSecrets(names: readonly string[], read: () => string): ProbeSecrets
 
 /** Omits the query, which may contain secrets, because all users can see names. */
 function nameOfUrl(target: string): string {
-  if (!URL.canParse(target)) return target;
+  if (!isUrl(target)) return target;
   const { host, pathname } = new URL(target);
   return pathname === '/' ? host : `${host}${pathname}`;
 }

@@ -2,6 +2,7 @@ import { isThisMachine } from '@/agent/collectors/network/service-address';
 import { partitionTargets } from '@/agent/collectors/probe/partition-targets';
 import { type ProbeTarget, readTargets } from '@/agent/collectors/probe/probe-target';
 import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from '@/agent/collectors/probe/run-probes';
+import { parseUrl } from '@/common/base/parse-url';
 
 export interface ScrapeTarget {
   readonly name: string;
@@ -66,7 +67,7 @@ function readLine(
 
 function urlOf({ target, fault }: ProbeTarget): URL {
   const text = /^\d{1,5}$/.test(target) ? `http://127.0.0.1:${target}` : target;
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = parseUrl(text);
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.hostname === '') {
     throw fault('expected a port such as 9100, or a URL such as http://127.0.0.1:9100/metrics');
   }

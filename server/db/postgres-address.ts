@@ -1,5 +1,6 @@
 import type { ClientConfig } from 'pg';
 import { AppError } from '@/common/base/errors';
+import { parseUrl } from '@/common/base/parse-url';
 
 /** A PostgreSQL connection target. */
 export interface PostgresAddress {
@@ -46,7 +47,7 @@ export function postgresAddress(connectionString: string): PostgresAddress {
 }
 
 function parsed(connectionString: string): URL {
-  const url = URL.canParse(connectionString) ? new URL(connectionString) : undefined;
+  const url = parseUrl(connectionString);
   if (url === undefined || !/^postgres(ql)?:$/.test(url.protocol) || url.pathname.length < 2) {
     throw new AppError(
       'INVALID',

@@ -1,3 +1,4 @@
+import { parseUrl } from '@/common/base/parse-url';
 import { redactCredentials } from '@/common/base/redact';
 import type { ServiceAddress } from './service-address';
 
@@ -13,7 +14,7 @@ export interface ServiceUrl {
  * @throws {Error} if it is not an HTTP URL or contains credentials
  */
 export function readServiceUrl(text: string, parameter: string): ServiceUrl {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = parseUrl(text);
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.hostname === '') {
     throw new Error(
       `The parameter ${parameter} is ${JSON.stringify(redactCredentials(text))}: expected an address such as http://127.0.0.1/status.`,

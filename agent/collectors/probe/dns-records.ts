@@ -1,4 +1,5 @@
 import { asciiHost } from '@/common/base/ascii-host';
+import { parseUrl } from '@/common/base/parse-url';
 import type { DnsRecordType } from '@/common/monitoring/probe-definition';
 
 const QUOTED = /"((?:\\.|[^"\\])*)"/g;
@@ -64,7 +65,7 @@ function unquote(text: string): string {
 function canonical(type: DnsRecordType, data: string): string {
   if (type === 'AAAA') {
     const url = `http://[${asciiHost(data)}]`;
-    return URL.canParse(url) ? new URL(url).hostname : data;
+    return parseUrl(url)?.hostname ?? data;
   }
   return data
     .replaceAll('"', '')

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { parseUrl } from '@/common/base/parse-url';
 import { type JsonAssertion, jsonProblem } from '@/common/monitoring/json-assertion';
 import { serviceError } from '../network/service-error';
 import { decodeText } from './charset';
@@ -72,7 +73,7 @@ function redirected(
   location: string,
 ): HttpRequest | undefined {
   const from = new URL(request.url);
-  const to = URL.canParse(location, from) ? new URL(location, from) : undefined;
+  const to = parseUrl(location, from);
   if (to === undefined || !/^https?:$/.test(to.protocol)) return undefined;
   const becomesGet =
     status === 303 ? request.method !== 'HEAD' : status < 303 && request.method === 'POST';

@@ -1,4 +1,5 @@
 import { messageOf } from '@/common/base/errors';
+import { isUrl } from '@/common/base/parse-url';
 import { normalizeMonitor } from '@/common/monitoring/monitor-spelling';
 import {
   type ProbeOfType,
@@ -69,7 +70,7 @@ function definitionOf<Type extends ProbeType>(
     // A pack's threshold may be below a millisecond.
     .filter((name) => name !== 'slow')
     .flatMap((name) => values(name).map((value): ProbeOption => [name, value]));
-  const address = type === 'http' && URL.canParse(target) ? new URL(target).href : target;
+  const address = type === 'http' && isUrl(target) ? new URL(target).href : target;
   const parsed = probeDefinition.safeParse(
     normalizeMonitor({ ...defaults, ...fieldsOfOptions(type, given), target: address }),
   );

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { AppError, messageOf } from '@/common/base/errors';
+import { parseUrl } from '@/common/base/parse-url';
 import type { OidcConfig } from './oidc';
 
 /** OIDC settings from the environment. Unset values are empty. */
@@ -36,7 +37,7 @@ export function openOidc(settings: OidcSettings): OidcConfig | undefined {
 
 /** An attacker who can alter the issuer's responses can sign in as any user. */
 function checkIssuer(issuer: string): void {
-  const url = URL.canParse(issuer) ? new URL(issuer) : undefined;
+  const url = parseUrl(issuer);
   const isLocal =
     url !== undefined && /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])$/.test(url.hostname);
   if (url?.protocol === 'https:' || (url?.protocol === 'http:' && isLocal)) return;

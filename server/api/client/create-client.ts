@@ -1,3 +1,4 @@
+import { parseUrl } from '@/common/base/parse-url';
 import type { ClientApi } from './client-api';
 import type { CallOptions, ClientOptions } from './client-options';
 import { httpCall } from './http-call';
@@ -54,7 +55,7 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
 
 /** A token must not cross a network in the clear. */
 function originOf(text: string): string {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = parseUrl(text);
   if (url?.protocol === 'https:') return url.origin;
   if (url?.protocol === 'http:' && LOOPBACK.test(url.hostname)) return url.origin;
   const expected = 'Expected an https:// server address, or http:// on localhost';

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { isUrl } from '@/common/base/parse-url';
 
 /**
  * The allowed host names. A DNS rebinding attack can point another site's name at this server but
@@ -44,14 +45,14 @@ export function isSameOrigin(
   host: string | undefined,
   scheme: string,
 ): boolean {
-  if (origin === undefined || host === undefined || !URL.canParse(origin)) return false;
+  if (origin === undefined || host === undefined || !isUrl(origin)) return false;
   const url = new URL(origin);
   if (url.protocol !== scheme) return false;
   return url.host === host.toLowerCase() && url.origin === origin.toLowerCase();
 }
 
 function hostName(host: string | undefined): string | undefined {
-  if (host === undefined || !URL.canParse(`http://${host}/`)) return undefined;
+  if (host === undefined || !isUrl(`http://${host}/`)) return undefined;
   const url = new URL(`http://${host}/`);
   if (url.username !== '' || url.pathname !== '/') return undefined;
   return url.hostname.replace(/^\[|\]$/g, '');

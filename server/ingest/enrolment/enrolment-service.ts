@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import { isUrl } from '@/common/base/parse-url';
 import type {
   EnrolmentTokenRow,
   IssuedEnrolmentToken,
@@ -205,7 +206,7 @@ function newTokenId(): string {
  */
 function withHost(origin: string, host: string): string {
   const url = `${new URL(origin).protocol}//${host}`;
-  if (!URL.canParse(url) || isLoopbackHost(plainHost(new URL(url)))) return origin;
+  if (!isUrl(url) || isLoopbackHost(plainHost(new URL(url)))) return origin;
   return new URL(url).origin;
 }
 

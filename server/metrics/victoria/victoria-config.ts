@@ -1,3 +1,5 @@
+import { isUrl } from '@/common/base/parse-url';
+
 /** Base URLs, to which `/api/v1/…` is appended. */
 export interface VictoriaUrls {
   readonly writeUrl: string;
@@ -17,7 +19,7 @@ export interface VictoriaConfig extends VictoriaUrls {
 export function parseVictoriaUrls(text: string): VictoriaUrls | undefined {
   const urls = text.split(',').map((url) => url.trim().replace(/\/+$/, ''));
   const isBase = (url: string): boolean =>
-    /^https?:\/\/[^\s@?#]+$/.test(url) && URL.canParse(url) && !url.includes('/api/v1');
+    /^https?:\/\/[^\s@?#]+$/.test(url) && isUrl(url) && !url.includes('/api/v1');
   if (urls.length > 2 || !urls.every(isBase)) return undefined;
   const [writeUrl = '', readUrl = writeUrl] = urls;
   if (/\/select\/\d/.test(writeUrl) || /\/insert\/\d/.test(readUrl)) return undefined;
