@@ -486,8 +486,11 @@ test('the matrix has every outcome, so allowing or denying everything cannot pas
 });
 
 describe('over HTTP', () => {
-  const ask = (paths: string, headers: Record<string, string>, query = '') =>
-    fetch(`${server.url}/api/trpc/${paths}${query}`, { headers });
+  /** Reads the whole response, because an unread one keeps its socket open. */
+  async function ask(paths: string, headers: Record<string, string>, query = '') {
+    const response = await fetch(`${server.url}/api/trpc/${paths}${query}`, { headers });
+    return new Response(await response.arrayBuffer(), response);
+  }
 
   test.each([
     ['nodes.overview', 'viewer', 200],

@@ -78,7 +78,8 @@ describe('a call', () => {
   });
 
   test('can be aborted', async () => {
-    const silent = createServer().listen(0, '127.0.0.1');
+    // A socket that is not read would not notice that the client has left.
+    const silent = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
     await new Promise((resolve) => silent.once('listening', resolve));
     const address = silent.address();
     const port = typeof address === 'object' ? address?.port : 0;
