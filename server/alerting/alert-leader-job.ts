@@ -18,6 +18,8 @@ const ROUND_MS = 2_000;
 const BATCH_DELAY_MS = 50;
 /** After a longer gap between rounds, reports may have been missed too. */
 const STALL_MS = 15_000;
+/** An evaluation that stalled must not suspend alerting for as long again. */
+const PAUSE_MS_MAX = 10_000;
 
 /** Runs alerting, from reports to the notification queue, on the server that holds the claim. */
 export class AlertLeaderJob {
@@ -32,7 +34,7 @@ export class AlertLeaderJob {
   #looking: Promise<void> = Promise.resolve();
   #cancel: Cancel = () => undefined;
   #dueMs = Number.POSITIVE_INFINITY;
-  /** The duration of the last evaluation, which is also the pause before the next. */
+  /** The duration of the last evaluation, up to a limit, which is the pause before the next. */
   #spentMs = 0;
 
   constructor(deps: AlertLeaderJobDeps) {
@@ -87,7 +89,7 @@ export class AlertLeaderJob {
       this.#dispatcher = undefined;
       log.warn('failed to evaluate alerts', { reason: messageOf(error) });
     }
-    this.#spentMs = clock.nowMs() - startMs;
+    this.#spentMs = Math.min(clock.nowMs() - startMs, PAUSE_MS_MAX);
     const nextMs = this.#dispatcher?.nextMs ?? Number.POSITIVE_INFINITY;
     const restMs = Math.min(ROUND_MS, nextMs - clock.wallMs());
     this.#arm(Math.max(BATCH_DELAY_MS, this.#spentMs, restMs));
