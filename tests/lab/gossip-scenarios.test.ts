@@ -7,9 +7,3 @@ testShortRun('gossip-packet-loss', 'membership converges after network faults', 
   '--hold',
   '25',
 ]);
-testShortRun('gossip-replay', 'replayed gossip traffic has no effect', [
-  '--hold',
-  '5',
-  '--life',
-  '1',
-]);

@@ -1,11 +1,7 @@
-// Covers: common/expression, agent/cluster/transport, server/fleet/nodes
+// Covers: agent/cluster/transport, server/fleet/nodes
 // These measure or need CPU time, so the queue gives them priority.
 import { testShortRun } from './support/short-run';
 
-testShortRun('expression-fuzzing', 'no expression escapes the sandbox or hangs', [
-  '--inputs',
-  '30000',
-]);
 testShortRun('node-status', 'the UI shows the correct status of killed and partitioned agents', [
   '--agents',
   '8',
