@@ -28,13 +28,18 @@ export default suiteConfig({
     },
     { extends: true, test: { name: 'unit-isolated', include: [ISOLATED], isolate: true } },
     { extends: true, test: { name: 'server', include: SERVER, exclude: SLOW } },
-    { extends: true, test: { name: 'slow', include: SLOW, testTimeout: 400_000, hookTimeout: 400_000 } },
+    {
+      extends: true,
+      test: { name: 'slow', include: SLOW, testTimeout: 400_000, hookTimeout: 400_000 },
+    },
   ],
   globalSetup: [
     'tests/support/test-database-setup.ts',
     'tests/support/leaks/temporary-directory.ts',
   ],
   setupFiles: ['tests/support/seed.ts', 'tests/support/leaks/guard.ts'],
+  // These workers run the database for long enough to profit from optimising it.
+  execArgv: [],
   sequence: { sequencer: ShuffledFiles },
   // Many tests wait for the disk, so one extra worker keeps the cores busy.
   maxWorkers: availableParallelism() + 1,

@@ -65,7 +65,7 @@ export function suiteConfig(test: TestUserConfig) {
       // Modules hold no state, so a worker loads them once for all of its files.
       isolate: false,
       // Optimising PostgreSQL's WebAssembly costs a worker more CPU time than it saves.
-      execArgv: process.env.OPSBRO_TEST_TIMING === '1' ? [] : ['--liftoff-only'],
+      execArgv: ['--liftoff-only'],
       experimental: { fsModuleCache: true },
       ...test,
     },

@@ -22,6 +22,8 @@ declare module 'vitest' {
  * must not restart it, add nodes, or change packs or alerting.
  */
 export default async function setup({ provide }: TestProject): Promise<() => PromiseLike<void>> {
+  // Playwright reads stack traces, which Vite cannot map for cached modules in this process.
+  Reflect.deleteProperty(Error, 'prepareStackTrace');
   await using browser = await openBrowser();
   const launched = await launch();
   const stop = () => launched[Symbol.asyncDispose]();

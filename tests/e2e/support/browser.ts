@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 
@@ -12,10 +12,15 @@ const DISABLED_FEATURES = [
   'DestroyProfileOnBrowserClose,ThirdPartyStoragePartitioning',
 ];
 
+/** The same engine without the browser's own windows, which is Playwright's default too. */
+const SHELL = '/usr/bin/chromium-headless-shell';
+export const CHROMIUM =
+  process.env.OPSBRO_CHROMIUM ?? (existsSync(SHELL) ? SHELL : '/usr/bin/chromium');
+
 /** Debian's Chromium, with background network requests disabled. */
 export function openBrowser(): Promise<Browser> {
   return chromium.launch({
-    executablePath: process.env.OPSBRO_CHROMIUM ?? '/usr/bin/chromium',
+    executablePath: CHROMIUM,
     args: [
       '--no-sandbox',
       '--disable-gpu',

@@ -8,13 +8,14 @@ import { socketPath } from '@/agent/api/local/socket-path';
 import { stopProcess } from '../../../scripts/lib/agent-process.mjs';
 import { type DemoAgent, startDemoFleet } from '../../../scripts/lib/demo/demo-fleet.mjs';
 import { type ServerProcess, startServerProcess } from '../../../scripts/lib/server-process.mjs';
+import { CHROMIUM } from '../../e2e/support/browser';
 import { PROJECT } from '../../scripts/launched';
 
 /** Why network partitions cannot be simulated here. */
 export function lacksCuts(): string | undefined {
   if (process.getuid?.() !== 0) return 'needs root';
   if (!existsSync('/usr/sbin/nft')) return 'needs nftables';
-  return existsSync('/usr/bin/chromium') ? undefined : 'needs Chromium';
+  return existsSync(CHROMIUM) ? undefined : 'needs Chromium';
 }
 
 const RULES = `

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -16,10 +16,10 @@ const tsc = join(root, 'node_modules/typescript/bin/tsc');
 
 let directory: string;
 let client: string;
-beforeAll(async () => {
+beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), 'opsbro-test-client-'));
   client = join(directory, 'client');
-  await run(process.execPath, ['scripts/build-client.mjs', client]);
+  cpSync(join(root, 'dist/client'), client, { recursive: true });
   writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   mkdirSync(join(directory, 'node_modules'));
   symlinkSync(client, join(directory, 'node_modules/opsbro'));
