@@ -190,12 +190,19 @@ test('failing monitors are counted as down', async () => {
   await expectAccessible(page);
 });
 
-test.each(MONITORS)(
+test.each(MONITORS)('a $type monitor notifies with its cause', async ({ title, target, cause }) => {
+  const { text, changes } = await notification(`${title} is down: ${cause}`);
+  expect(text).toContain(`${title} (${target}): up → down`);
+  expect(changes[0].url).toBe(`${launched.url}/monitors/${title.toLowerCase()}`);
+});
+
+/** The pages differ only between monitors that probe and those that are called. */
+const KINDS = MONITORS.filter(({ type }) => type === 'HTTP' || type === 'Heartbeat');
+
+test.each(KINDS)(
   'the notification of a $type monitor leads to its cause, and is acknowledged',
   async ({ title, target, cause }) => {
-    const { url, text, changes } = await notification(`${title} is down: ${cause}`);
-    expect(text).toContain(`${title} (${target}): up → down`);
-    expect(changes[0].url).toBe(`${launched.url}/monitors/${title.toLowerCase()}`);
+    const { url } = await notification(`${title} is down: ${cause}`);
     await page.goto(url);
     await page.getByRole('heading', { level: 1, name: `${title} is down: ${cause}` }).waitFor();
     await region('Problems').getByText(target, { exact: true }).waitFor();
@@ -256,8 +263,11 @@ test('removing a node names the monitors that need it', async () => {
   await dialog().getByRole('link', { name: 'Bastion' }).waitFor();
 });
 
-test.each(MONITORS)('a $type monitor recovers and is removed', async ({ title, cause }) => {
+test.each(MONITORS)('a $type monitor recovers', async ({ title }) => {
   expect(await notification(`${title} is up again`)).toMatchObject({ severity: 'ok' });
+});
+
+test.each(KINDS)('a $type monitor shows its ended outage and is removed', async ({ title, cause }) => {
   await show(title);
   await state('Up');
   expect(await region('Outages').getByRole('row', { name: cause }).innerText()).not.toContain(
