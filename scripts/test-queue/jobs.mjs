@@ -16,6 +16,8 @@ const SENSITIVE = [
   'tests/e2e/rule-fix.test.ts',
   'tests/hosts/coordination.test.ts',
   'tests/lab/clock-scenarios.test.ts',
+  'tests/lab/crash-scenarios.test.ts',
+  'tests/lab/disk-scenarios.test.ts',
   'tests/lab/timed-scenarios.test.ts',
 ];
 
@@ -41,7 +43,8 @@ function preparation(name, needs) {
 /** @type {readonly Step[]} */
 export const STATIC_CHECKS = [
   { name: 'lint', command: ['npx', 'biome', 'ci', '--error-on-warnings', '.'] },
-  { name: 'types', command: ['npx', 'tsc', '-p', 'tsconfig.source.json'] },
+  // The dashboard's build generates the types of its pages.
+  { name: 'types', command: ['npx', 'tsc', '-p', 'tsconfig.source.json'], needs: ['build'] },
   { name: 'unused', command: ['npx', 'knip'] },
   { name: 'migrations', command: ['node', 'scripts/migrate-diff.mjs', '--check'] },
 ];

@@ -1,5 +1,4 @@
 // Covers: agent/cli/service, agent/cli/permissions, packs/linux
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest';
 import { agentOn } from './support/agent-on';
 import { canRunHosts } from './support/can-run-hosts';

@@ -25,7 +25,7 @@ export const RELEASE_1 = release(1, 'eaac8416');
 export const RELEASE_2 = release(2, '0e43cffc');
 export const RELEASE_3 = release(3, 'dfa1dc3d');
 export const RELEASES = [RELEASE_1, RELEASE_2, RELEASE_3];
-export const NEWEST_RELEASE = RELEASE_3;
+export const NEWEST_RELEASE = RELEASES.at(-1) as Release;
 
 /** A custom pack that every version loads. */
 export const FIXTURE_PACKS = join(RELEASE_1.fixtures, 'packs');
