@@ -188,7 +188,8 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
     'a package that breaks the service stops at the first host, and a retry survives kills during dpkg',
     async () => {
       await publish('3', 'systemctl stop nginx; echo Migration skipped');
-      const id = await start(`'node::h2 | node::h3' site --timeout 30s`);
+      // The timeout outlasts the minute for which agents back off when the server is killed.
+      const id = await start(`'node::h2 | node::h3' site --timeout 90s`);
       expect(states(await ended(id))).toEqual(['h2 failed', 'h3 waiting']);
       await expect
         .poll(() => notified(id)[0]?.message, WAIT)
