@@ -2,6 +2,7 @@
 // and files whose names contain a NAME. --record saves their costs in tests/timings.tsv.
 // npm run test:changed [-- --since COMMIT] [--minutes N]: runs what a change touches.
 // --list prints the jobs instead of running them.
+import { setMaxListeners } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { checkNode, root, setUpSources } from './lib/set-up.mjs';
 import { run, ScriptError } from './lib/stages.mjs';
 import { planJobs } from './test-queue/jobs.mjs';
 import { report } from './test-queue/report.mjs';
+import { filesToRetry, mergeRetry } from './test-queue/retry.mjs';
 import { canIsolate, runJob } from './test-queue/run-job.mjs';
 import { runQueue } from './test-queue/run-queue.mjs';
 import { longestFirst } from './test-queue/schedule.mjs';
@@ -36,10 +38,20 @@ run(async () => {
     return;
   }
 
-  const outcomes = await runJobs(jobs, deadlineMinutes);
-  const measured = outcomes.flatMap((outcome) => (outcome.failure ? [] : [outcome.timings]));
-  writeTimings(Object.assign({}, ...measured), join(RESULTS, 'timings.tsv'));
+  const runJobs = startRun(deadlineMinutes);
+  const first = await runJobs(jobs, availableParallelism());
   const isComplete = !values.changed && positionals.length === 0;
+  const failed = isComplete ? filesToRetry(first) : [];
+  const retries = planJobs(
+    [],
+    new Map([...files].filter(([file]) => failed.includes(file))),
+    timings,
+  )
+    .filter(({ isPreparation }) => !isPreparation)
+    .map((job) => ({ ...job, name: `retry ${job.name}`, needs: [] }));
+  const outcomes = mergeRetry(first, await runJobs(retries, 0));
+  const measured = first.flatMap((outcome) => (outcome.failure ? [] : [outcome.timings]));
+  writeTimings(Object.assign({}, ...measured), join(RESULTS, 'timings.tsv'));
   if (values.record) writeTimings(Object.assign(isComplete ? {} : timings, ...measured));
   // Many tests need root, and some run only in the PostgreSQL job.
   const allowsSkips = !isComplete || process.getuid?.() !== 0;
@@ -74,15 +86,18 @@ function positive(name, text) {
 }
 
 /**
- * @param {readonly Job[]} jobs
+ * Empties the results, and starts the deadline.
  * @param {number} deadlineMinutes
+ * @returns {(jobs: readonly Job[], cores: number) => ReturnType<typeof runQueue>}
  */
-function runJobs(jobs, deadlineMinutes) {
+function startRun(deadlineMinutes) {
   for (const directory of [RESULTS, PACKAGES.OPSBRO_TEST_PACKAGES])
     rmSync(directory, { recursive: true, force: true });
   mkdirSync(RESULTS, { recursive: true });
   const controller = new AbortController();
   const { signal } = controller;
+  // Each running job listens.
+  setMaxListeners(0, signal);
   const late = `stopped after ${deadlineMinutes} minutes (OPSBRO_CI_MINUTES)`;
   setTimeout(() => controller.abort(late), deadlineMinutes * 60_000).unref();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'])
@@ -90,21 +105,17 @@ function runJobs(jobs, deadlineMinutes) {
   const hasNamespaces = canIsolate();
   if (!hasNamespaces)
     console.log('Jobs cannot be isolated without root, so they run one at a time.');
-  let ended = 0;
-  return runQueue(jobs, {
-    cores: hasNamespaces ? availableParallelism() : 0,
-    signal,
-    async run(job) {
-      const startedMs = performance.now();
-      const isIsolated = job.isIsolated && hasNamespaces;
-      const outcome = await runJob({ ...job, isIsolated }, RESULTS, signal);
-      const seconds = Math.round((performance.now() - startedMs) / 1_000);
-      const minute = (performance.now() / 60_000).toFixed(1).padStart(5);
-      const verdict = outcome.failure === undefined ? 'passed' : `FAILED (${outcome.failure})`;
-      console.log(
-        `${minute} min  ${++ended}/${jobs.length}  ${job.name}: ${verdict} in ${seconds} s`,
-      );
-      return { ...outcome, job };
-    },
-  });
+
+  /** @param {Job} job */
+  async function run(job) {
+    const startedMs = performance.now();
+    const isIsolated = job.isIsolated && hasNamespaces;
+    const outcome = await runJob({ ...job, isIsolated }, RESULTS, signal);
+    const seconds = Math.round((performance.now() - startedMs) / 1_000);
+    const minute = (performance.now() / 60_000).toFixed(1).padStart(5);
+    const verdict = outcome.failure === undefined ? 'passed' : `FAILED (${outcome.failure})`;
+    console.log(`${minute} min  ${job.name}: ${verdict} in ${seconds} s`);
+    return { ...outcome, job };
+  }
+  return (jobs, cores) => runQueue(jobs, { cores: hasNamespaces ? cores : 0, signal, run });
 }

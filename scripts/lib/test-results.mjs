@@ -2,7 +2,7 @@
  * @typedef {object} TestResult
  * @property {string} file
  * @property {string} name
- * @property {string} state `passed`, `failed`, `skipped` or `pending`
+ * @property {string} state `passed`, `failed`, `skipped`, `pending` or `retried`
  * @property {number} durationMs
  */
 
@@ -18,9 +18,11 @@ export function summarize(results) {
   const passed = results.filter(({ state }) => state === 'passed');
   const failed = results.filter(({ state }) => state === 'failed');
   const ran = new Set([...passed, ...failed].map(titleOf));
-  const skipped = results.filter((result) => !ran.has(titleOf(result)));
+  const retried = results.filter(({ state }) => state === 'retried');
+  const skipped = results.filter((result) => result.state !== 'retried' && !ran.has(titleOf(result)));
   const lines = [
     ...skipped.map((result) => `Skipped: ${titleOf(result)}`),
+    ...retried.map((result) => `Retried: ${titleOf(result)}`),
     ...failed.map((result) => `Failed: ${titleOf(result)}`),
     `${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`,
   ];

@@ -267,16 +267,19 @@ test.each(MONITORS)('a $type monitor recovers', async ({ title }) => {
   expect(await notification(`${title} is up again`)).toMatchObject({ severity: 'ok' });
 });
 
-test.each(KINDS)('a $type monitor shows its ended outage and is removed', async ({ title, cause }) => {
-  await show(title);
-  await state('Up');
-  expect(await region('Outages').getByRole('row', { name: cause }).innerText()).not.toContain(
-    'ongoing',
-  );
-  await open(opener('Remove'), dialog());
-  await dialog().getByRole('button', { name: 'Remove' }).click();
-  await page.getByRole('heading', { name: 'Monitors' }).waitFor();
-  await page.getByRole('link', { name: title, exact: true }).waitFor({ state: 'hidden' });
-  expect(JSON.stringify(messages)).not.toContain('no longer monitored');
-  expect(faults.filter((fault) => !/status of 40[04]/.test(fault))).toEqual([]);
-});
+test.each(KINDS)(
+  'a $type monitor shows its ended outage and is removed',
+  async ({ title, cause }) => {
+    await show(title);
+    await state('Up');
+    expect(await region('Outages').getByRole('row', { name: cause }).innerText()).not.toContain(
+      'ongoing',
+    );
+    await open(opener('Remove'), dialog());
+    await dialog().getByRole('button', { name: 'Remove' }).click();
+    await page.getByRole('heading', { name: 'Monitors' }).waitFor();
+    await page.getByRole('link', { name: title, exact: true }).waitFor({ state: 'hidden' });
+    expect(JSON.stringify(messages)).not.toContain('no longer monitored');
+    expect(faults.filter((fault) => !/status of 40[04]/.test(fault))).toEqual([]);
+  },
+);

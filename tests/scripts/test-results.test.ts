@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { summarize } from '@/scripts/lib/test-results.mjs';
 import { report } from '@/scripts/test-queue/report.mjs';
+import { filesToRetry, mergeRetry } from '@/scripts/test-queue/retry.mjs';
 
 const result = (name: string, state: string, file = 'a.test.ts') => ({
   file,
@@ -52,4 +53,40 @@ test('a complete run fails on a skip, unless another job ran the test or it is e
   expect(report([skip, outcome('pg', [result('one', 'passed')])], complete).hasPassed).toBe(true);
   const docker = outcome('docker', [result('one', 'skipped', 'tests/services/docker.test.ts')]);
   expect(report([docker], complete).hasPassed).toBe(true);
+});
+
+/** A job whose files each have one test, in the given state. */
+function batch(states: Record<string, string>, suite = 'hosts') {
+  const tests = Object.entries(states).map(([file, state]) => result('one', state, file));
+  const failure = Object.values(states).includes('failed') ? 'a test failed' : undefined;
+  const { job, ...rest } = outcome('batch', tests, failure);
+  return { ...rest, job: { ...job, suite, files: Object.keys(states) } };
+}
+
+test('failed files are retried only if that can clear every failure', () => {
+  const flaky = batch({ a: 'passed', b: 'failed' });
+  expect(filesToRetry([flaky, batch({ c: 'passed' })])).toEqual(['b']);
+  for (const other of [
+    outcome('lint', [], 'exit status 1'),
+    outcome('quick', [result('one', 'failed')], 'a test failed'),
+    { ...batch({ c: 'passed' }), failure: 'exit status 1' },
+    { ...batch({ c: 'failed', d: 'passed' }), tests: [result('one', 'failed', 'c')] },
+    batch({ c: 'failed' }, 'server'),
+    batch({ c: 'failed', d: 'pending' }),
+    batch({ 'tests/hosts/coordination.test.ts': 'failed' }),
+    batch({ c: 'failed', d: 'failed', e: 'failed', f: 'failed' }),
+  ]) {
+    expect(filesToRetry([flaky, other])).toEqual([]);
+  }
+});
+
+test('a retry decides the verdict, and the first failure stays listed', () => {
+  const first = [batch({ a: 'passed', b: 'failed' })];
+  const after = (...second) => report(mergeRetry(first, second), { allowsSkips: false });
+  expect(after(batch({ b: 'passed' }))).toEqual({
+    hasPassed: true,
+    text: expect.stringContaining('Retried: b > one\n2 passed, 0 failed, 0 skipped'),
+  });
+  expect(after(batch({ b: 'failed' })).hasPassed).toBe(false);
+  expect(after().hasPassed).toBe(false);
 });
