@@ -16,7 +16,7 @@ import { type Network, openNetwork } from './support/network';
 import { PackageArchive } from './support/package-archive';
 
 const PREPARE = `: >/etc/apt/sources.list
-systemctl daemon-reload
+systemctl stop ssh
 mount --bind /proc/sys/net /proc/sys/net; mount -o remount,bind,rw /proc/sys/net
 mkdir -p /var/lib/keeper/owner /var/lib/nfs; touch /var/lib/nfs/etab
 echo '{enforce: ["*"], files: [/], exec: [touch, rm]}' >/var/lib/keeper/owner/allowlist.yaml
