@@ -35,18 +35,6 @@ afterAll(async () => {
 
 const open = (path: string, look = {}) => revisit({ browser, launched, session }, path, look);
 
-const VIEWS = ['map', 'table', 'views', 'history'];
-
-test.each(VIEWS)('the topology as %s is accessible on wide and narrow screens', async (view) => {
-  for (const viewport of [wide, phone]) {
-    const { page, faults } = await open(`/nodes/topology?view=${view}`, { viewport });
-    await page.getByRole('heading', { level: 1, name: 'Topology' }).waitFor();
-    expect(await seriousFaults(page)).toEqual([]);
-    expect(await overflowPx(page)).toBeLessThanOrEqual(0);
-    expect(faults).toEqual([]);
-  }
-});
-
 test('the table lists the zones, relays and states of the map', async () => {
   const { page } = await open('/nodes/topology?view=table');
   const lyon = page.getByRole('region', { name: 'Zone lyon' });
@@ -121,4 +109,16 @@ test('the first screen of the overview shows 15 nodes beside their problems', as
     .boundingBox();
   expect(box.y + box.height).toBeLessThanOrEqual(900);
   expect(await seriousFaults(page)).toEqual([]);
+});
+
+const VIEWS = ['map', 'table', 'views', 'history'];
+
+test.each(VIEWS)('the topology as %s is accessible on wide and narrow screens', async (view) => {
+  for (const viewport of [wide, phone]) {
+    const { page, faults } = await open(`/nodes/topology?view=${view}`, { viewport });
+    await page.getByRole('heading', { level: 1, name: 'Topology' }).waitFor();
+    expect(await seriousFaults(page)).toEqual([]);
+    expect(await overflowPx(page)).toBeLessThanOrEqual(0);
+    expect(faults).toEqual([]);
+  }
 });

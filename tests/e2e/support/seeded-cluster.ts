@@ -17,7 +17,8 @@ export interface SeededCluster {
   readonly isCut?: boolean;
 }
 
-const DAY_MS = 86_400_000;
+/** The server resets a report time that is more than ten minutes ahead. */
+const AHEAD_MS = 590_000;
 
 interface SeededNode {
   readonly id: string;
@@ -28,7 +29,7 @@ interface SeededNode {
   readonly reports: boolean;
 }
 
-/** Seeds the database of a stopped server. Reporting nodes stay live for a day. */
+/** Seeds the database of a stopped server. Reporting nodes stay live for ten minutes. */
 export async function seedCluster(
   data: string,
   wanted: SeededCluster,
@@ -66,7 +67,7 @@ async function addNode(
   database: Database,
   { id, name, reports, state }: SeededNode,
 ): Promise<void> {
-  const lastReportMs = Date.now() + (reports ? DAY_MS : -60_000);
+  const lastReportMs = Date.now() + (reports ? AHEAD_MS : -60_000);
   const isDown = state === 'dead';
   await database.query(
     `INSERT INTO "Node" (id, "publicKey", hostname, name, "agentVersion", "lastReportAt",
