@@ -41,8 +41,10 @@ async function openAt(path: string): Promise<void> {
 }
 
 afterEach(() => {
-  // The browser logs the input errors that the tests provoke.
-  expect(faults.filter((fault) => !fault.includes('status of 400'))).toEqual([]);
+  // The browser logs the input errors that the tests provoke. The page of a removed monitor may
+  // also refresh before it is left.
+  const expected = /status of 400|status of 404 .*\/monitors\.get\?/;
+  expect(faults.filter((fault) => !expected.test(fault))).toEqual([]);
 });
 
 const dialog = () => page.getByRole('dialog');
