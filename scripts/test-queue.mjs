@@ -34,7 +34,8 @@ run(async () => {
     : await selectAll(positionals);
   const jobs = planJobs(steps, files, timings);
   if (values.list) {
-    for (const job of longestFirst(jobs)) console.log((job.files ?? [job.name]).join('\n'));
+    const names = longestFirst(jobs).flatMap((job) => job.files ?? job.name);
+    console.log(names.join('\n'));
     return;
   }
 
