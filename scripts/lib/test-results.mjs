@@ -19,7 +19,9 @@ export function summarize(results) {
   const failed = results.filter(({ state }) => state === 'failed');
   const ran = new Set([...passed, ...failed].map(titleOf));
   const retried = results.filter(({ state }) => state === 'retried');
-  const skipped = results.filter((result) => result.state !== 'retried' && !ran.has(titleOf(result)));
+  const skipped = results.filter(
+    (result) => result.state !== 'retried' && !ran.has(titleOf(result)),
+  );
   const lines = [
     ...skipped.map((result) => `Skipped: ${titleOf(result)}`),
     ...retried.map((result) => `Retried: ${titleOf(result)}`),
