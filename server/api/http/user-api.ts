@@ -160,7 +160,8 @@ async function socketContext(
     close() {
       socket.close(CLOSE_RIGHTS, 'permissions changed');
       // Do not wait indefinitely for the close handshake.
-      services.clock.after(1_000, () => socket.terminate());
+      const cancel = services.clock.after(1_000, () => socket.terminate());
+      socket.once('close', cancel);
     },
     onEnd: (ended) => socket.once('close', ended),
   });
