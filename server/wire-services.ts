@@ -49,6 +49,7 @@ import { openPacksModule } from './packs/packs-module';
 import { openPatchingModule } from './patching/patching-module';
 import { type BackupConfig, openBackupModule } from './platform/backups/backup-module';
 import { RetentionJob } from './platform/jobs/retention-job';
+import { WatchedClock } from './platform/jobs/watched-clock';
 import { openPlatformModule } from './platform/platform-module';
 import { openRequestModule } from './platform/requests/request-service';
 import type { TimelineService } from './platform/timeline/timeline-service';
@@ -102,7 +103,8 @@ function createStores(database: Database) {
 }
 
 /** Opens the topics, each after those that it uses. They register their shutdown and retention. */
-export async function wireServices(deps: WireDeps): Promise<WiredServices> {
+export async function wireServices(given: WireDeps): Promise<WiredServices> {
+  const deps = { ...given, clock: new WatchedClock(given.clock) };
   const { database, clock, log } = deps;
   const platform = await openPlatformModule(deps);
   const { lifecycle, claims, audit, timeline } = platform;

@@ -11,7 +11,8 @@ export const retentionTime = z.object({
 
 export type RetentionTime = z.infer<typeof retentionTime>;
 
-const TOLERANCE_MS = 600_000;
+/** Smaller differences between clocks are ignored. */
+export const TOLERANCE_MS = 600_000;
 /** The time for an operator to correct a wrong clock. */
 const HOLD_MS_MAX = 7 * 86_400_000;
 

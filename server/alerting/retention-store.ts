@@ -1,5 +1,6 @@
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import type { Database } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 import { EXTERNAL_ALERT_TTL_MS } from './external-condition-queries';
 
 const DAY_MS = 86_400_000;
@@ -13,7 +14,7 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
   const old = new Date(nowMs - INCIDENTS_MS);
   await inBatches(database, {
     text: `DELETE FROM "AlertIncident" WHERE id IN (
-      SELECT id FROM "AlertIncident" WHERE "isSettled" AND "closedAt" < $1
+      SELECT id FROM "AlertIncident" WHERE "isSettled" AND ${isExpired('"closedAt"', INCIDENTS_MS)}
         AND id <> (SELECT coalesce(max(id) FILTER (WHERE id < ${AGENT_NUMBERS.first}), 0) FROM "AlertIncident")
       LIMIT $2)`,
     before: old,
@@ -31,17 +32,19 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
   }
   await inBatches(database, {
     text: `DELETE FROM "CheckEvidence" WHERE id IN (
-      SELECT id FROM "CheckEvidence" WHERE at < $1 LIMIT $2)`,
+      SELECT id FROM "CheckEvidence" WHERE ${isExpired('at', INCIDENTS_MS)} LIMIT $2)`,
     before: old,
   });
   await inBatches(database, {
     text: `DELETE FROM "AlertSilence" WHERE ctid IN (
-      SELECT ctid FROM "AlertSilence" WHERE least("endedAt", "overAt") < $1 LIMIT $2)`,
+      SELECT ctid FROM "AlertSilence"
+      WHERE ${isExpired('least("endedAt", "overAt")', INCIDENTS_MS)} LIMIT $2)`,
     before: old,
   });
   await inBatches(database, {
     text: `DELETE FROM "AlertDelivery" WHERE id IN (
-      SELECT id FROM "AlertDelivery" WHERE "createdAt" < $1 AND state <> 'waiting' LIMIT $2)`,
+      SELECT id FROM "AlertDelivery"
+      WHERE ${isExpired('"createdAt"', DELIVERIES_MS)} AND state <> 'waiting' LIMIT $2)`,
     before: new Date(nowMs - DELIVERIES_MS),
   });
   await inBatches(database, {
@@ -51,9 +54,13 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
   });
   await inBatches(database, {
     text: `DELETE FROM "AlertThread" WHERE ctid IN (
-      SELECT ctid FROM "AlertThread" WHERE at < $1 LIMIT $2)`,
+      SELECT ctid FROM "AlertThread" WHERE ${isExpired('at', DELIVERIES_MS)} LIMIT $2)`,
     before: new Date(nowMs - DELIVERIES_MS),
   });
+}
+
+function isExpired(at: string, retentionMs: number): string {
+  return `${at} < $1 AND NOT ${isMisdated(at, retentionMs)}`;
 }
 
 /** Releases the connection between batches. */

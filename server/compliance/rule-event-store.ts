@@ -3,6 +3,7 @@ import { COMPLIANCE_STATES, type ComplianceState } from '@/common/compliance/com
 import type { RuleHistoryRow } from '@/common/compliance/compliance-view';
 import type { ReportedRuleEvent } from '@/common/compliance/reported-rules';
 import type { Database, Sql, SqlValue } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 
 export const RULE_EVENTS_RETENTION_MS = 90 * DAY_MS;
 
@@ -87,7 +88,9 @@ export async function expireRuleEvents(database: Database, beforeMs: number): Pr
   for (;;) {
     const { affected } = await database.query(
       `DELETE FROM "RuleEvent" WHERE id IN (
-         SELECT id FROM "RuleEvent" WHERE at < $1 ORDER BY at LIMIT $2)`,
+         SELECT id FROM "RuleEvent"
+         WHERE at < $1 AND NOT ${isMisdated('at', RULE_EVENTS_RETENTION_MS)}
+         ORDER BY at LIMIT $2)`,
       [new Date(beforeMs), ROWS_AT_ONCE],
     );
     if (affected < ROWS_AT_ONCE) return;

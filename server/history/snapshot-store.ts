@@ -7,6 +7,7 @@ import {
   type SnapshotPart,
 } from '@/common/fleet/node-snapshot';
 import type { Database, Sql } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 
 /** Maximum deltas between full snapshots, to keep reads cheap. */
 const CHANGES_MAX = 40;
@@ -135,7 +136,11 @@ export async function expireSnapshots(database: Database, nowMs: number): Promis
            AND at <= greatest($3::timestamptz, (SELECT at FROM "NodePast"
              WHERE "nodeId" = $1 AND part = wanted.part ORDER BY at DESC OFFSET ${ROWS_MAX} LIMIT 1))
          ORDER BY at DESC LIMIT 1) kept
-       WHERE old."nodeId" = $1 AND old.part = wanted.part AND old.at < kept."wholeAt"`,
+       WHERE old."nodeId" = $1 AND old.part = wanted.part AND old.at < kept."wholeAt"
+         AND NOT EXISTS (
+           SELECT FROM "NodePast" link WHERE link."nodeId" = $1 AND link.part = old.part
+             AND link."wholeAt" = old."wholeAt" AND link.at BETWEEN old."wholeAt" AND $3
+             AND ${isMisdated('link.at', SNAPSHOT_RETENTION_MS)})`,
       [id, SNAPSHOT_PARTS, new Date(nowMs - SNAPSHOT_RETENTION_MS)],
     );
   }

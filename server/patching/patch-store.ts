@@ -7,6 +7,7 @@ import {
   TURN_PHASES,
 } from '@/common/patching/patch-run';
 import type { Sql, SqlValue } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 
 export type CountedRun = Omit<PatchRunRow, 'nextMs'>;
 
@@ -146,7 +147,8 @@ export async function skipWaitingHosts(
 }
 
 export async function expireRuns(sql: Sql, nowMs: number): Promise<void> {
-  await sql.query(`DELETE FROM "PatchRun" WHERE "changedAt" < $1 AND NOT ${IS_OPEN}`, [
+  const isKept = `${IS_OPEN} OR ${isMisdated('"changedAt"', RETENTION_MS)}`;
+  await sql.query(`DELETE FROM "PatchRun" WHERE "changedAt" < $1 AND NOT (${isKept})`, [
     new Date(nowMs - RETENTION_MS),
   ]);
 }

@@ -4,6 +4,7 @@ import type { MemberEventView } from '@/common/fleet/membership-view';
 import type { NameOf } from '@/common/fleet/suspicion-text';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { Database, Sql } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 import { CLUSTER_SUBJECT, type TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { memberEntry } from './member-entry';
 
@@ -194,5 +195,8 @@ const RECORD = `
 
 /** Deletes expired membership events. */
 export async function expireMemberEvents(database: Database, beforeMs: number): Promise<void> {
-  await database.query('DELETE FROM "MemberEvent" WHERE at < $1', [new Date(beforeMs)]);
+  await database.query(
+    `DELETE FROM "MemberEvent" WHERE at < $1 AND NOT ${isMisdated('at', MEMBER_EVENTS_RETENTION_MS)}`,
+    [new Date(beforeMs)],
+  );
 }

@@ -2,6 +2,7 @@ import type { PastStanding } from '@/common/admin/history-view';
 import { SNAPSHOT_RETENTION_MS } from '@/common/fleet/node-snapshot';
 import type { StateSince } from '@/common/monitoring/availability';
 import type { Database, Sql } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 import { UNLESS_BUSY } from './staleness-store';
 import { recordedStatusSql } from './status-sql';
 
@@ -100,7 +101,8 @@ export async function findStatusesAt(
 /** Deletes expired events, except the last, which defines the start of the retained period. */
 export async function expireNodeEvents(database: Database, beforeMs: number): Promise<void> {
   await database.query(
-    `DELETE FROM "NodeEvent" event WHERE at < $1 AND EXISTS (
+    `DELETE FROM "NodeEvent" event
+     WHERE at < $1 AND NOT ${isMisdated('at', NODE_EVENTS_RETENTION_MS)} AND EXISTS (
        SELECT FROM "NodeEvent" later WHERE later."nodeId" = event."nodeId" AND later.at < $1
          AND (later.at, later.id) > (event.at, event.id))`,
     [new Date(beforeMs)],

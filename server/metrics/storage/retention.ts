@@ -1,5 +1,6 @@
-import { weekOf } from '@/common/metrics/series/week-roll-ups';
+import { WEEK_HOURS, weekOf } from '@/common/metrics/series/week-roll-ups';
 import type { Database } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 import { expireLegacyChunks } from './legacy-chunks';
 import { HOUR_MS } from './open-samples';
 
@@ -27,8 +28,8 @@ export const DEFAULT_RETENTION: Retention = {
   rollUps: { ageMsMax: 400 * DAY_MS },
 };
 
-const SAMPLES = { table: 'SampleGroup', key: 'group', time: 'hour' } as const;
-const ROLL_UPS = { table: 'SampleWeek', key: 'seriesId', time: 'week' } as const;
+const SAMPLES = { table: 'SampleGroup', key: 'group', time: 'hour', hours: 1 } as const;
+const ROLL_UPS = { table: 'SampleWeek', key: 'seriesId', time: 'week', hours: WEEK_HOURS } as const;
 
 type Tier = typeof SAMPLES | typeof ROLL_UPS;
 
@@ -52,8 +53,8 @@ export async function expireSamples(
 ): Promise<number> {
   const hour = Math.floor((nowMs - samples.ageMsMax) / HOUR_MS);
   const week = weekOf(Math.floor((nowMs - rollUps.ageMsMax) / HOUR_MS));
-  const byAge = await deleteBefore(database, SAMPLES, hour);
-  await deleteBefore(database, ROLL_UPS, week);
+  const byAge = await deleteBefore(database, SAMPLES, hour, samples.ageMsMax);
+  await deleteBefore(database, ROLL_UPS, week, rollUps.ageMsMax);
   await expireLegacyChunks(database, hour);
   const bySize = await shrink(database, SAMPLES, samples.sizeBytesMax);
   await shrink(database, ROLL_UPS, rollUps.sizeBytesMax);
@@ -67,20 +68,27 @@ export async function sizeCutMs(database: Database, { samples }: Retention): Pro
   return (first ?? 0) * HOUR_MS;
 }
 
-/** @returns the hour or week after the last deleted one, or 0 */
+/**
+ * @param ageMsMax keeps misdated rows that are younger; omitted for a size limit
+ * @returns the hour or week after the last deleted one, or 0
+ */
 async function deleteBefore(
   database: Database,
-  { table, key, time }: Tier,
+  { table, key, time, hours }: Tier,
   before: number,
+  ageMsMax?: number,
 ): Promise<number> {
+  const start = `to_timestamp("${time}" * 3600.0 * ${hours})`;
+  const isKept = ageMsMax === undefined ? 'false' : isMisdated(start, ageMsMax + hours * HOUR_MS);
+  const isExpired = `"${time}" < $1 AND NOT ${isKept}`;
   const { rows } = await database.query<{ last: number | null }>(
-    `SELECT max("${time}") AS last FROM "${table}" WHERE "${time}" < $1`,
+    `SELECT max("${time}") AS last FROM "${table}" WHERE ${isExpired}`,
     [before],
   );
   for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE; ) {
     ({ affected } = await database.query(
       `DELETE FROM "${table}" WHERE ("${key}", "${time}") IN (
-         SELECT "${key}", "${time}" FROM "${table}" WHERE "${time}" < $1 ORDER BY "${time}" LIMIT $2
+         SELECT "${key}", "${time}" FROM "${table}" WHERE ${isExpired} ORDER BY "${time}" LIMIT $2
        )`,
       [before, ROWS_AT_ONCE],
     ));

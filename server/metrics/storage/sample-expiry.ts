@@ -33,7 +33,10 @@ export class SampleExpiry {
   /** @see SampleStore.beginMs */
   beginMs(): number {
     const { clock, retention } = this.#deps;
-    return Math.max(this.#cutMs, clock.wallMs() - retention.samples.ageMsMax);
+    const wallMs = clock.wallMs();
+    // A clock that is behind dates new samples before the cut.
+    const cutMs = this.#cutMs <= wallMs ? this.#cutMs : 0;
+    return Math.max(cutMs, wallMs - retention.samples.ageMsMax);
   }
 
   /** @returns the nodes and sources whose series were deleted */
@@ -44,6 +47,6 @@ export class SampleExpiry {
       await deletedUntilMs.save(database, untilMs);
     await this.open();
     const { samples, rollUps } = retention;
-    return expireSeries(database, nowMs - Math.max(samples.ageMsMax, rollUps.ageMsMax));
+    return expireSeries(database, nowMs, Math.max(samples.ageMsMax, rollUps.ageMsMax));
   }
 }

@@ -1,4 +1,5 @@
 import type { Database } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 import { deleteSamples } from './delete-samples';
 
 const DAY_MS = 86_400_000;
@@ -11,20 +12,23 @@ const SCAN_BATCH_SIZE = 5_000;
 interface EndedRow {
   readonly id: number;
   readonly nodeId: string;
-  readonly liveDay: number;
+  readonly isExpired: boolean;
 }
 
 /**
- * Deletes series without samples since `beforeMs` and series of removed nodes and sources, with
+ * Deletes series without samples for `retentionMs` and series of removed nodes and sources, with
  * their samples. Then deletes Graphite sources without series.
  * @returns the affected nodes and sources
  */
 export async function expireSeries(
   database: Database,
-  beforeMs: number,
+  nowMs: number,
+  retentionMs: number,
 ): Promise<ReadonlySet<string>> {
   const bereft = new Set<string>();
-  const beforeDay = Math.floor(beforeMs / DAY_MS);
+  const beforeDay = Math.floor((nowMs - retentionMs) / DAY_MS);
+  const isKept = isMisdated('to_timestamp("liveDay" * 86400.0)', retentionMs + DAY_MS);
+  const expired = `"liveDay" < $3 AND NOT ${isKept}`;
   for (let after = 0; ; ) {
     const { rows: looked } = await database.query<{ last: number | null }>(
       'SELECT max(id) AS last FROM (SELECT id FROM "Series" WHERE id > $1 ORDER BY id LIMIT $2) s',
@@ -33,15 +37,15 @@ export async function expireSeries(
     const last = looked[0]?.last ?? null;
     if (last === null) return new Set([...bereft, ...(await deleteLineSources(database))]);
     const { rows } = await database.query<EndedRow>(
-      `SELECT id, "nodeId", "liveDay" FROM "Series" s
-       WHERE id > $1 AND id <= $2 AND ("liveDay" < $3 OR
+      `SELECT id, "nodeId", ${expired} AS "isExpired" FROM "Series" s
+       WHERE id > $1 AND id <= $2 AND (${expired} OR
          NOT EXISTS (SELECT FROM "Node" n WHERE n.id = s."nodeId") AND
          NOT EXISTS (SELECT FROM "SampleSource" o WHERE o.id = s."nodeId"))`,
       [after, last, beforeDay],
     );
     for (const { nodeId } of rows) bereft.add(nodeId);
     // Delete samples first, so that a retry finds the series again. Expired series have none.
-    const recent = rows.filter(({ liveDay }) => liveDay >= beforeDay);
+    const recent = rows.filter(({ isExpired }) => !isExpired);
     await deleteSamples(
       database,
       recent.map(({ id }) => id),

@@ -2,6 +2,7 @@ import { DAY_MS } from '@/common/base/duration';
 import type { Json } from '@/common/base/json';
 import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
 import type { Database, Sql } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 
 /** Retention of check events, about 200 bytes each. */
 export const CHECK_EVENTS_RETENTION_MS = 90 * DAY_MS;
@@ -46,7 +47,9 @@ export async function expireCheckEvents(database: Database, beforeMs: number): P
   for (;;) {
     const { affected } = await database.query(
       `DELETE FROM "CheckEvent" WHERE id IN (
-         SELECT id FROM "CheckEvent" WHERE at < $1 ORDER BY at LIMIT $2)`,
+         SELECT id FROM "CheckEvent"
+         WHERE at < $1 AND NOT ${isMisdated('at', CHECK_EVENTS_RETENTION_MS)}
+         ORDER BY at LIMIT $2)`,
       [new Date(beforeMs), ROWS_AT_ONCE],
     );
     if (affected < ROWS_AT_ONCE) return;

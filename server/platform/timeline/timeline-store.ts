@@ -1,5 +1,6 @@
 import type { TimelineEntry, TimelineFilter, TimelineKind } from '@/common/fleet/timeline';
 import type { Database, Sql, SqlValue } from '@/server/db/database';
+import { isMisdated } from '../jobs/misdated-store';
 import { timelineFilterSql } from './timeline-filter-sql';
 
 export interface NewEntry {
@@ -170,7 +171,9 @@ export async function expireEntries(database: Database, beforeMs: number): Promi
   for (;;) {
     const { affected } = await database.query(
       `DELETE FROM "TimelineEntry" WHERE id IN (
-         SELECT id FROM "TimelineEntry" WHERE at < $1 ORDER BY at LIMIT $2)`,
+         SELECT id FROM "TimelineEntry"
+         WHERE at < $1 AND NOT ${isMisdated('at', ENTRIES_RETENTION_MS)}
+         ORDER BY at LIMIT $2)`,
       [new Date(beforeMs), ROWS_AT_ONCE],
     );
     if (affected < ROWS_AT_ONCE) return;

@@ -73,12 +73,20 @@ test('a clock far ahead deletes nothing until it has lasted for seven days', asy
     );
   }
   expect(await run(database, START_MS + 3 * HOUR_MS)).not.toContain('ahead');
-  expect(await run(database, START_MS + 4 * HOUR_MS, { jumpMs: DECADE_MS })).toContain('ahead');
-  await run(database, START_MS + DECADE_MS, { runningMs: 4 * DAY_MS });
+  await run(database, START_MS + DECADE_MS);
+  await run(database, START_MS + DECADE_MS + HOUR_MS, { runningMs: 4 * DAY_MS });
   expect(await counts(database)).toEqual([1, 1, 1, 1]);
 
   await run(database, START_MS + DECADE_MS + 5 * DAY_MS, { runningMs: 4 * DAY_MS });
   expect(await counts(database)).toEqual([0, 0, 0, 0]);
+});
+
+test('after a step forward, recent data keeps its full retention', async () => {
+  await using database = await openTestDatabase();
+  await fill(database);
+  expect(await run(database, START_MS + 4 * HOUR_MS, { jumpMs: DECADE_MS })).toContain('ahead');
+  await run(database, START_MS + DECADE_MS + 5 * HOUR_MS, { runningMs: 8 * DAY_MS });
+  expect(await counts(database)).toEqual([0, 1, 1, 1]);
 });
 
 test('a node that last reported while the clock was ahead still becomes stale', async () => {
