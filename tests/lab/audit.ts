@@ -32,8 +32,6 @@ export interface AuditResult {
   readonly lostAccepted: number;
   /** Samples of accepted reports that are in no chunk and no journal row. */
   readonly lostSamples: number;
-  /** Those of them that a wrong server clock dated so early that only their roll-ups remain. */
-  readonly expiredSamples: number;
   readonly lostEvents: number;
   /** Samples stored under a second timestamp, and duplicate timeline events. */
   readonly duplicates: number;
@@ -75,7 +73,6 @@ async function audit(database: Database, options: AuditOptions): Promise<AuditRe
     lostAcknowledged: [...promised].filter((key) => !received.has(key)).length,
     lostAccepted: accepted.filter((entry) => !received.has(keyOf(entry))).length,
     lostSamples: samples.missing(),
-    expiredSamples: await samples.expired(database),
     lostEvents: told.filter((key) => !events.has(key)).length,
     duplicates:
       samples.duplicates + [...events.values()].reduce((sum, count) => sum + count - 1, 0),

@@ -80,13 +80,11 @@ export async function runClockJumps(options: ClockJumpOptions): Promise<Finding[
     await steady.stop();
     const result = await fleet.audit();
     const overwritten = overwrittenSamples(fleet, options.series);
-    const expired = isOfAgents ? 0 : result.expiredSamples;
-    const lost = Math.max(0, result.lostSamples - overwritten - expired);
+    const lost = Math.max(0, result.lostSamples - overwritten);
     return [
       atMost('collectors run too often or too seldom', Math.abs(cadence), CADENCE_PERCENT_MAX, '%'),
       ...(isOfAgents ? skewFindings(seenMs, result.clocksTold) : []),
       noted('two samples of a series at the same millisecond', String(overwritten)),
-      noted('samples dated a year back, of which only roll-ups remain', String(expired)),
       ...auditFindings({ ...result, lostSamples: lost }),
     ];
   } finally {

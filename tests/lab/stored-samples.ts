@@ -1,9 +1,6 @@
 import { GROUP } from '@/common/metrics/series/group-codec';
 import type { Database } from '@/server/db/database';
 import { readRow } from '@/server/metrics/storage/journal-row';
-import { HOUR_MS } from '@/server/metrics/storage/open-samples';
-import { DEFAULT_RETENTION } from '@/server/metrics/storage/retention';
-import { readRollUps } from '@/server/metrics/storage/sealed-roll-ups';
 import { readSealed } from '@/server/metrics/storage/sealed-samples';
 import { agentOf, metricOf, slotOf, tickOf } from './load-values';
 
@@ -73,18 +70,6 @@ export class StoredSamples {
       }
     }
     return missing;
-  }
-
-  /** Missing samples that are dated before the retention period, and are in a roll-up instead. */
-  async expired(database: Database): Promise<number> {
-    const end = Math.floor((Date.now() - DEFAULT_RETENTION.samples.ageMsMax) / HOUR_MS);
-    const hours = { seriesIds: [...this.#places.keys()], first: 0, end };
-    let expired = 0;
-    for (const { rollUps } of await readRollUps(database, hours, rethrow))
-      expired += rollUps.count.reduce((sum, count) => sum + count, 0);
-    for (const times of [...this.#byNode.values()].flatMap(({ storedAtMs }) => storedAtMs))
-      expired -= times.filter((atMs) => atMs > 0 && atMs < end * HOUR_MS).length;
-    return Math.max(0, expired);
   }
 
   async #readPlaces(database: Database): Promise<void> {
