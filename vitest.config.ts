@@ -30,7 +30,14 @@ export default suiteConfig({
     { extends: true, test: { name: 'server', include: SERVER, exclude: SLOW } },
     {
       extends: true,
-      test: { name: 'slow', include: SLOW, testTimeout: 400_000, hookTimeout: 400_000 },
+      test: {
+        name: 'slow',
+        include: SLOW,
+        testTimeout: 400_000,
+        hookTimeout: 400_000,
+        // Many of these polls start a process.
+        expect: { poll: { timeout: 60_000, interval: 250 } },
+      },
     },
   ],
   globalSetup: [

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { endProcess } from '../lab/end-process';
 import { bareEnvironment, PROJECT } from '../scripts/launched';
+import { SHORT_RUN_FLAGS } from '../support/short-run-flags';
 
 const AGENT = join(PROJECT, 'dist/agent/opsbro.mjs');
 
@@ -33,7 +34,7 @@ export class AgentProcess {
   start({ url, serverKey }: ServerPlace): void {
     const server = ['--server', url.replace(/^http/, 'ws'), '--server-key', serverKey];
     const words = [AGENT, 'agent', 'start', ...server, ...this.#flags, '--data', this.directory];
-    this.#child = spawn(process.execPath, words, {
+    this.#child = spawn(process.execPath, [...SHORT_RUN_FLAGS, ...words], {
       cwd: PROJECT,
       env: bareEnvironment(),
       stdio: ['ignore', 'ignore', 'inherit'],

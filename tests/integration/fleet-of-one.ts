@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { endProcess } from '../lab/end-process';
 import { bareEnvironment, PROJECT } from '../scripts/launched';
+import { SHORT_RUN_FLAGS } from '../support/short-run-flags';
 import { AgentProcess } from './agent-process';
 
 const PATIENCE_MS = 60_000;
@@ -32,7 +33,7 @@ export class FleetOfOne {
 
   /** Starts the server, after the first time on the same port, and waits until it is ready. */
   async startServer(): Promise<void> {
-    const server = spawn(process.execPath, ['dist/server/main.mjs'], {
+    const server = spawn(process.execPath, [...SHORT_RUN_FLAGS, 'dist/server/main.mjs'], {
       cwd: PROJECT,
       env: {
         ...bareEnvironment(),

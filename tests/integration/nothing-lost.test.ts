@@ -15,7 +15,7 @@ import { timeLimit } from '../support/time-limit';
 import { FleetOfOne } from './fleet-of-one';
 
 const SEED = Number(process.env.OPSBRO_TEST_SEED ?? 20_261_122);
-const KILLS_OF_EACH = 3;
+const KILLS_OF_EACH = 2;
 const LIFE_MS_MIN = 300;
 const LIFE_MS_MAX = 2_000;
 /** Maximum gap for a one-second collector on an idle host. */

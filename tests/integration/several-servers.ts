@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bareEnvironment, PROJECT } from '../scripts/launched';
+import { SHORT_RUN_FLAGS } from '../support/short-run-flags';
 
 const SERVER = 'dist/server/main.mjs';
 const AGENT = join(PROJECT, 'dist/agent/opsbro.mjs');
@@ -38,7 +39,7 @@ export class ServerProcess {
 
   async start(databaseUrl: string, environment: Record<string, string> = {}): Promise<void> {
     const places = { OPSBRO_PORT: '0', OPSBRO_DATA: this.#folder, DATABASE_URL: databaseUrl };
-    this.#child = spawn(process.execPath, [SERVER], {
+    this.#child = spawn(process.execPath, [...SHORT_RUN_FLAGS, SERVER], {
       cwd: PROJECT,
       env: { ...bareEnvironment(), ...places, ...environment },
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
@@ -86,7 +87,7 @@ export class AgentProcess {
     const steady = ['--collector', 'loadaverage.interval=1s'];
     this.#child = spawn(
       process.execPath,
-      [AGENT, 'agent', 'start', ...server, ...steady, '--data', this.#folder],
+      [...SHORT_RUN_FLAGS, AGENT, 'agent', 'start', ...server, ...steady, '--data', this.#folder],
       { cwd: PROJECT, env: bareEnvironment(), stdio: ['ignore', 'ignore', 'inherit'] },
     );
   }

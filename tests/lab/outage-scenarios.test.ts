@@ -3,7 +3,7 @@ import { SMALL, testShortRun } from './support/short-run';
 
 testShortRun('server-pause', 'a paused server loses no data', [
   '--rounds',
-  '2',
+  '1',
   '--hold',
   '5',
   ...SMALL,

@@ -83,9 +83,10 @@ export async function until(
   patienceMs = 180_000,
 ): Promise<void> {
   const endMs = performance.now() + patienceMs;
-  while (!(await isSo())) {
+  for (let startedMs = performance.now(); !(await isSo()); startedMs = performance.now()) {
     if (performance.now() > endMs) throw new Error(`waited in vain until ${what}`);
-    await sleep(50);
+    // An expensive condition must not use the CPU time of the program that it waits for.
+    await sleep(Math.min(Math.max(3 * (performance.now() - startedMs), 50), 2_000));
   }
 }
 

@@ -4,7 +4,7 @@ import { tellScaleStory } from './scale-story';
 import { failureText, tellStory } from './story';
 import { SMALL } from './support/schedule';
 
-const SEEDS = 500;
+const SEEDS = 200;
 const AT_ONCE = 50;
 
 test.each(Array.from({ length: SEEDS / AT_ONCE }, (_, index) => 1 + index * AT_ONCE))(

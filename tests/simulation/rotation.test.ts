@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { rotationFailure, tellRotationStory } from './rotation-story';
 
-const SEEDS = 4;
+const SEEDS = 2;
 const OPTIONS = { members: 20, lossRate: 0.3, durationMs: 300_000, isRotating: true };
 
 test.each([

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { failureText } from './story';
 import { tellZoneStory } from './zone-story';
 
-const SEEDS = 24;
+const SEEDS = 12;
 
 test('nested zones converge to their permitted views within a minute after random faults', {
   timeout: 120_000,

@@ -7,5 +7,5 @@ export default suiteConfig({
   maxWorkers: 2,
   testTimeout: 600_000,
   hookTimeout: 600_000,
-  expect: { poll: { timeout: 60_000, interval: 250 } },
+  expect: { poll: { timeout: 60_000, interval: 500 } },
 });

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { socketPath } from '@/agent/api/local/socket-path';
+import { SHORT_RUN_FLAGS } from '../../support/short-run-flags';
 
 const ROOT = join(import.meta.dirname, '../../..');
 
@@ -23,7 +24,7 @@ export class BuiltAgent {
   /** Wrapper command, such as `nice`. */
   through: readonly string[] = [];
   /** Options of Node.js itself, such as the V8 flags of the installed service. */
-  nodeFlags: readonly string[] = [];
+  nodeFlags: readonly string[] = SHORT_RUN_FLAGS;
   readonly #running = new Set<ChildProcess>();
 
   /** Copies the agent that `npm run build` made. */

@@ -25,7 +25,11 @@ export interface Health {
 const ANSWER_MS_MAX = 30_000;
 
 export async function openVictim(): Promise<Victim> {
-  const words = ['--expose-gc', await bundledProgram('tests/hostile/support/victim.ts')];
+  const words = [
+    '--expose-gc',
+    '--liftoff-only',
+    await bundledProgram('tests/hostile/support/victim.ts'),
+  ];
   const child = spawn(process.execPath, words, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const { port, token, directory } = await told<{ port: number; token: string; directory: string }>(
     child,

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createInterface, type Interface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { bundledProgram } from '../../support/bundled-program';
+import { SHORT_RUN_FLAGS } from '../../support/short-run-flags';
 
 /** Runs a TypeScript file in another Node process and collects its output lines. */
 export class OtherProcess implements AsyncDisposable {
@@ -17,7 +18,7 @@ export class OtherProcess implements AsyncDisposable {
 
   private constructor(path: string, values: string[]) {
     const stdio = ['ignore', 'pipe', 'inherit'] as const;
-    this.child = spawn(process.execPath, [path, ...values], {
+    this.child = spawn(process.execPath, [...SHORT_RUN_FLAGS, path, ...values], {
       stdio: [...stdio],
     });
     if (this.child.stdout === null) throw new Error('expected a pipe');

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { parseEnv } from 'node:util';
 import { expect } from 'vitest';
+import { SHORT_RUN_FLAGS } from '../../support/short-run-flags';
 import { CURRENT } from './paths';
 import { cliPath, eventually, type Variables } from './processes';
 import type { ServerUnderTest } from './server-under-test';
@@ -95,7 +96,7 @@ export class ManualHost {
       .replace('-o opsbro', `-o ${userInfo().uid}`)
       .replace(
         'opsbro server',
-        `'${process.execPath}' '${cliPath(this.server.installation)}' server`,
+        `'${process.execPath}' ${SHORT_RUN_FLAGS.join(' ')} '${cliPath(this.server.installation)}' server`,
       )
       .replaceAll('/var/lib/opsbro-server', this.data)
       .replaceAll('/etc/opsbro', `${this.data}-etc`);

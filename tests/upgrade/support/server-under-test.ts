@@ -31,9 +31,7 @@ export class ServerUnderTest {
   }
 
   async start(): Promise<void> {
-    // Optimising PGlite's WebAssembly costs more CPU time than it saves in a run this short.
-    const args = ['--liftoff-only', join(this.installation, 'dist/server/main.mjs')];
-    this.#program = startProgram(args, this.variables);
+    this.#program = startProgram([join(this.installation, 'dist/server/main.mjs')], this.variables);
     await untilReady(this.#program, async () => {
       expect((await fetch(`${this.url}/readyz`)).status).toBe(200);
     });

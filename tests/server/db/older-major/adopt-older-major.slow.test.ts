@@ -10,6 +10,7 @@ import { openDatabase } from '@/server/db/open-database';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { digestDatabase } from '@/server/db/transfer/read-database';
 import { bundledProgram } from '../../../support/bundled-program';
+import { SHORT_RUN_FLAGS } from '../../../support/short-run-flags';
 import { quietLog } from '../../../support/test-database';
 import { testFolder } from '../transfer/transfer-rig';
 import { adopting, makeOlderDirectory } from './older-directory';
@@ -58,7 +59,11 @@ test('an upgrade killed at any point leaves the old or the new database intact',
   for (const moment of moments) {
     const child = spawn(
       process.execPath,
-      [await bundledProgram('tests/server/db/older-major/adopting.ts'), directory],
+      [
+        ...SHORT_RUN_FLAGS,
+        await bundledProgram('tests/server/db/older-major/adopting.ts'),
+        directory,
+      ],
       { stdio: ['ignore', 'pipe', 'inherit'] },
     );
     const exited = once(child, 'exit');
