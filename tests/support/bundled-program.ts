@@ -11,7 +11,7 @@ const bundles = new Map<string, Promise<string>>();
 const sourceLocations: Plugin = {
   name: 'source-locations',
   setup({ onLoad }) {
-    onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+    onLoad({ filter: /\.(ts|mjs)$/ }, async ({ path }) => {
       const text = readFileSync(path, 'utf8');
       if (!text.includes('import.meta')) return undefined;
       const define = {
