@@ -55,7 +55,11 @@ export class Fleet {
       const devices = await Promise.all(disks.map(() => this.#createDisk()));
       const hasNode = name === 'h1';
       const kind = kindOf(own);
-      this.#hosts.set(name, this.#own(await startHost({ network, name, kind, hasNode, devices })));
+      const host = await startHost({
+        ...{ network, name, kind, hasNode, devices },
+        hasFullPackageLists: name === 'h1',
+      });
+      this.#hosts.set(name, this.#own(host));
       await this.act(name, `echo '127.0.1.1 ${name}' >>/etc/hosts; : >/etc/resolv.conf`);
       for (const [at, { path, inFstab }] of disks.entries()) {
         await this.act(name, `mkdir ${path}; mount ${devices[at]} ${path}`);

@@ -16,6 +16,7 @@ import { debianRoot, type RootKind } from './debian-root';
 import { hostCgroup } from './host-cgroup';
 import type { Network } from './network';
 import { must, type Ran, run } from './run';
+import { shortenPackageLists } from './shorten-package-lists';
 
 /** A Debian container booted with its own init, on an isolated network. */
 export interface TestHost extends AsyncDisposable {
@@ -44,6 +45,8 @@ export interface HostOptions {
   readonly kind?: RootKind;
   /** Whether it has the Node that runs this test, as `/usr/local/bin/node`. */
   readonly hasNode?: boolean;
+  /** Whether apt's lists have their real size. Default: false. */
+  readonly hasFullPackageLists?: boolean;
   /** Block devices that it may mount. */
   readonly devices?: readonly string[];
 }
@@ -57,7 +60,9 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
   const { network, name, kind = 'systemd', hasNode = true, devices = [] } = options;
   const { namespace, address } = await network.addHost();
   const directory = await mkdtemp(join(tmpdir(), 'opsbro-host-'));
-  const root = await mountRoot(directory, await debianRoot(kind));
+  const lower = await debianRoot(kind);
+  const root = await mountRoot(directory, lower);
+  if (!options.hasFullPackageLists) shortenPackageLists(lower, root);
   writeFileSync(join(root, 'etc/hostname'), `${name}\n`);
   writeFileSync(join(root, 'etc/machine-id'), `${machineId()}\n`);
   if (hasNode) copyFileSync(process.execPath, join(root, 'usr/local/bin/node'));
