@@ -8,7 +8,7 @@ import { canRunHosts } from '../hosts/support/can-run-hosts';
 import { copyRpmInto } from '../hosts/support/copy-rpm';
 import { sh, startHost, type TestHost } from '../hosts/support/host';
 import { type Network, openNetwork } from '../hosts/support/network';
-import { copyAgentPackages, copyServer, hasRpm } from './support/built-packages';
+import { copyAgentPackages, hasRpm, serverLayer } from './support/built-packages';
 
 const AGENT_UNIT = 'etc/systemd/system/opsbro-agent.service';
 const AGENT_KEY = 'var/lib/opsbro/identity/agent.key';
@@ -43,8 +43,8 @@ describe.skipIf(!canRunHosts)('system installation', () => {
       network: { ...network, addHost: async () => serverSlot },
       name: 'package-server',
       kind: 'postgres',
+      layer: await serverLayer(inject('packages'), inject('tarball')),
     });
-    await copyServer(inject('packages'), inject('tarball'), server.root);
   }
 
   const call = async (procedure: string, input: object) =>

@@ -6,7 +6,7 @@ import type { RootKind } from '../../hosts/support/debian-root';
 import { sh, startHost, type TestHost } from '../../hosts/support/host';
 import { openNetwork } from '../../hosts/support/network';
 import { must } from '../../hosts/support/run';
-import { copyAgentPackages, copyServer } from '../../package/support/built-packages';
+import { copyAgentPackages, serverLayer } from '../../package/support/built-packages';
 import { temporaryDirectory } from '../../package/support/commands';
 import type { Action, Fault } from './fault';
 import { type Notified, startWebhook } from './webhook';
@@ -31,6 +31,13 @@ function kindOf(setUps: readonly HostSetUp[]): RootKind {
   return setUps.find(({ kind }) => kind)?.kind ?? 'services';
 }
 
+/** Only the server's host has Node.js and the installed server. */
+async function optionsOf(name: HostName) {
+  if (name !== 'h1') return { hasNode: false };
+  const layer = await serverLayer(inject('packages'), inject('tarball'));
+  return { layer, hasNode: true, hasFullPackageLists: true };
+}
+
 const NETWORK_ID = Number(process.env.OPSBRO_GAME_DAY_NETWORK ?? 247);
 
 /** Debian hosts with nginx, Redis, PostgreSQL, cron and sshd, installed as the manual describes. */
@@ -53,12 +60,8 @@ export class Fleet {
       const own = setUps.filter(({ host }) => host === name);
       const disks = own.flatMap(({ disk }) => disk ?? []);
       const devices = await Promise.all(disks.map(() => this.#createDisk()));
-      const hasNode = name === 'h1';
-      const kind = kindOf(own);
-      const host = await startHost({
-        ...{ network, name, kind, hasNode, devices },
-        hasFullPackageLists: name === 'h1',
-      });
+      const extras = await optionsOf(name);
+      const host = await startHost({ network, name, kind: kindOf(own), devices, ...extras });
       this.#hosts.set(name, this.#own(host));
       await this.act(name, `echo '127.0.1.1 ${name}' >>/etc/hosts; : >/etc/resolv.conf`);
       for (const [at, { path, inFstab }] of disks.entries()) {
@@ -96,7 +99,6 @@ export class Fleet {
   }
 
   async #installServer(address: string): Promise<void> {
-    await copyServer(inject('packages'), inject('tarball'), this.host('h1').root);
     await this.act(
       'h1',
       `opsbro server service-install --host 0.0.0.0

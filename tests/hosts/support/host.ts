@@ -47,6 +47,8 @@ export interface HostOptions {
   readonly hasNode?: boolean;
   /** Whether apt's lists have their real size. Default: false. */
   readonly hasFullPackageLists?: boolean;
+  /** A directory whose files appear in its root without being copied. */
+  readonly layer?: string;
   /** Block devices that it may mount. */
   readonly devices?: readonly string[];
 }
@@ -61,7 +63,7 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
   const { namespace, address } = await network.addHost();
   const directory = await mkdtemp(join(tmpdir(), 'opsbro-host-'));
   const lower = await debianRoot(kind);
-  const root = await mountRoot(directory, lower);
+  const root = await mountRoot(directory, options.layer ? `${options.layer}:${lower}` : lower);
   if (!options.hasFullPackageLists) shortenPackageLists(lower, root);
   writeFileSync(join(root, 'etc/hostname'), `${name}\n`);
   writeFileSync(join(root, 'etc/machine-id'), `${machineId()}\n`);
@@ -128,6 +130,7 @@ export async function sh(host: TestHost, script: string): Promise<string> {
 
 /**
  * Mounts a writable overlay on the cached root.
+ * @param lower one directory, or several separated by colons, topmost first
  * @returns the mount point
  */
 export async function mountRoot(directory: string, lower: string): Promise<string> {

@@ -3,6 +3,8 @@ import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { exec } from './commands';
 
+const PREFIX = 'usr/local';
+
 export const hasRpm = spawnSync('rpmbuild', ['--version']).status === 0;
 
 /** Fills a directory unless it exists. An interrupted build is not reused. */
@@ -19,20 +21,20 @@ export async function buildOnce(
   return directory;
 }
 
+/** @returns a `layer` for a host, in whose `/usr/local` npm has installed the tarball */
+export async function serverLayer(packages: string, tarball: string): Promise<string> {
+  const directory = await buildOnce(join(packages, 'server-layer'), (draft) => {
+    const prefix = join(draft, 'root', PREFIX);
+    mkdirSync(prefix, { recursive: true });
+    const places = ['--prefix', prefix, '--cache', join(draft, 'cache')];
+    return exec('npm', ['install', '--global', '--offline', ...places, tarball]);
+  });
+  return join(directory, 'root');
+}
+
 /** @returns the prefix into which npm has installed the tarball */
-export function installedServer(packages: string, tarball: string): Promise<string> {
-  return buildOnce(join(packages, 'server'), (draft) =>
-    exec('npm', [
-      'install',
-      '--global',
-      '--offline',
-      '--prefix',
-      draft,
-      '--cache',
-      join(draft, 'cache'),
-      tarball,
-    ]),
-  );
+export async function installedServer(packages: string, tarball: string): Promise<string> {
+  return join(await serverLayer(packages, tarball), PREFIX);
 }
 
 /** @returns the directory of the .deb, and the .rpm if it can be built */
@@ -41,11 +43,6 @@ export function agentPackages(packages: string): Promise<string> {
   return buildOnce(join(packages, 'agent'), (draft) =>
     exec(process.execPath, ['scripts/build-linux-packages.mjs', '--out', draft, ...formats]),
   );
-}
-
-/** Copies the installed server to `/usr/local` of a host without npm. */
-export async function copyServer(packages: string, tarball: string, root: string): Promise<void> {
-  await copyPrefix(await installedServer(packages, tarball), join(root, 'usr/local'));
 }
 
 /** Copies a global installation to another prefix. */
