@@ -3,14 +3,20 @@ import { readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, inject, test } from 'vitest';
+import { installedServer } from './support/built-packages';
 import { exec } from './support/commands';
 import { ADMIN, liveNodes, testFirstRun } from './support/first-run';
 
-const installed = testFirstRun({ source: inject('tarball') });
+const MODULES = 'lib/node_modules';
+
+const source = inject('tarball');
+const copyOf = () => installedServer(inject('packages'), source);
+const installed = testFirstRun({ source, isGlobal: true, copyOf });
 
 test('the package has no tests, sources or compilers, and installs no other package', async () => {
-  const modules = join(installed().prefix, 'node_modules');
+  const modules = join(installed().prefix, MODULES);
   expect(readdirSync(modules).filter((name) => !name.startsWith('.'))).toEqual(['opsbro']);
+  expect(readdirSync(join(modules, 'opsbro'))).not.toContain('node_modules');
   const unwanted =
     /(^|\/)tests\/|(?<!\.d)\.tsx?$|node_modules\/(typescript|esbuild|prisma|vitest|@next\/swc[^/]*)\//;
   const files = readdirSync(modules, { recursive: true, encoding: 'utf8' });
@@ -25,7 +31,7 @@ test('a typed script uses opsbro/client with a token from the console', async ()
   const { id, token } = JSON.parse(
     await tokens('create', 'ci', '--user', ADMIN.email, '--scope', 'nodes:read', '--json'),
   );
-  symlinkSync(join(prefix, 'node_modules'), join(home, 'node_modules'));
+  symlinkSync(join(prefix, MODULES), join(home, 'node_modules'));
   writeFileSync(
     join(home, 'script.mts'),
     `import { createClient } from 'opsbro/client';

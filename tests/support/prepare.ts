@@ -15,9 +15,8 @@ async function buildRoots(): Promise<void> {
 async function buildPackages(): Promise<void> {
   const packages = String(process.env.OPSBRO_TEST_PACKAGES);
   const tarball = await pack(packages);
-  if (!canRunHosts) return;
   await installedServer(packages, tarball);
-  await agentPackages(packages);
+  if (canRunHosts) await agentPackages(packages);
 }
 
 const PREPARATIONS = { roots: buildRoots, packages: buildPackages, releases: buildReleases };
