@@ -64,8 +64,9 @@ test.each([
   });
 });
 
-test('--demo starts additional agents', async () => {
-  await installed().stop();
+test('it stops cleanly, and --demo starts additional agents', async () => {
+  expect(await installed().stop()).toBe(0);
+  expect(installed().stderr).toBe('');
   await installed().start('--demo', '2');
   await expect.poll(() => liveNodes(installed())).toHaveLength(3);
 });

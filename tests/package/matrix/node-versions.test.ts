@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { exec } from '../support/commands';
-import { testFirstRun } from '../support/first-run';
+import { testFirstRun, testRestore } from '../support/first-run';
 
 const hasMicromamba = spawnSync('micromamba', ['--version']).status === 0;
 
@@ -28,6 +28,7 @@ describe.skipIf(!hasMicromamba).each(['20.19', '22', '24'])('Node.js %s', (versi
     isGlobal: true,
     node: join(prefix, 'bin/node'),
   });
+  testRestore(installed);
 
   test('is the version in use', async () => {
     expect(await installed().run('node', ['--version'])).toContain(`v${version}.`);

@@ -74,7 +74,13 @@ export function testFirstRun(options: InstallOptions): () => Installation {
     expect(readdirSync(installation.home)).toEqual(['.local']);
   });
 
+  return () => installation;
+}
+
+/** Declares a test of backup, shutdown and restore for an installation of `testFirstRun`. */
+export function testRestore(installed: () => Installation): void {
   test('a backup can be restored after a clean shutdown', async () => {
+    const installation = installed();
     const file = join(installation.home, 'backup');
     await installation.opsbro('server', 'backup', '--to', file);
     expect(await installation.stop()).toBe(0);
@@ -83,6 +89,4 @@ export function testFirstRun(options: InstallOptions): () => Installation {
     expect(await installation.opsbro('server', 'users', 'list')).toContain(ADMIN.email);
     expect(installation.stderr).toBe('');
   });
-
-  return () => installation;
 }
