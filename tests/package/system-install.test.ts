@@ -55,9 +55,14 @@ describe.skipIf(!canRunHosts)('system installation', () => {
 
   const readUptime = async () => Number.parseFloat(await sh(agent, 'cat /proc/uptime'));
 
+  const expectConnected = () =>
+    expect.poll(async () => (await agentOn(agent).info()).uplink.state).toBe('connected');
+
   /** Waits for a sample from after `uptime`, which no earlier report or backup contains. */
   async function expectMetricsAfter(uptime: number): Promise<void> {
     const memoryKb = Number(await sh(agent, "awk '/MemTotal/ { print $2 }' /proc/meminfo"));
+    // An agent backs off for up to a minute, and its socket is cheaper to poll than the command.
+    await expectConnected();
     await expect
       .poll(async () => (await call('nodes.find', { nodeId })).vitals, { interval: 5_000 })
       .toMatchObject({
@@ -68,7 +73,7 @@ describe.skipIf(!canRunHosts)('system installation', () => {
   }
 
   async function runFromServer(...words: string[]) {
-    await expect.poll(async () => (await agentOn(agent).info()).uplink.state).toBe('connected');
+    await expectConnected();
     const { id } = await call('exec.start', { nodeIds: [nodeId], words });
     await expect.poll(() => call('exec.get', { id })).toMatchObject({ isFinished: true });
     return (await call('exec.get', { id })).groups[0];
