@@ -9,6 +9,7 @@ import { type AgentBuilds, openAgentBuilds } from './support/agent-builds';
 import { agentOn } from './support/agent-on';
 import { canRunHosts } from './support/can-run-hosts';
 import { copyRpmInto } from './support/copy-rpm';
+import { dropPacks } from './support/drop-packs';
 import { sh, startHost, type TestHost } from './support/host';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
@@ -247,6 +248,7 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
         const [old, crashing, good] = [`${series}.0`, `${series}.1`, `${series}.2`];
         await using host = await startHost({ network, name: `h-233-${kind}` });
         await prepare(host);
+        await dropPacks(host);
         const kinds = [kind];
         cpSync(await builds.make(old, { kinds }), join(host.root, 'srv/old'), { recursive: true });
         await sh(
