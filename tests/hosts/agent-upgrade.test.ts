@@ -250,7 +250,8 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
         await prepare(host);
         await dropPacks(host);
         const kinds = [kind];
-        cpSync(await builds.make(old, { kinds }), join(host.root, 'srv/old'), { recursive: true });
+        const oldBuild = await builds.make(old, { kinds });
+        cpSync(oldBuild, join(host.root, 'srv/old'), { recursive: true });
         await sh(
           host,
           `set -e; ${add}
@@ -272,7 +273,8 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
         expect(await stateOf(host)).toEqual(restarted(before, old));
         expect(await sh(host, check)).toBe(`${old}-1`);
 
-        for (const version of [old, good]) await builds.publish(server, version, { kinds });
+        await builds.upload(server, oldBuild);
+        await builds.publish(server, good, { kinds });
         if (kind === 'deb') {
           await stopDuringDpkg(host, good);
           await expectState(host, restarted(before, old));

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describeRelease } from '@/agent/cli/upgrade/release-files';
 import { type BuildKind, SIGNED_BUILD_FILE } from '@/common/fleet/agent-build';
@@ -48,6 +48,8 @@ export interface AgentBuilds extends Disposable {
    * @returns its directory on the server
    */
   publish(server: HostsServer, version: string, options?: BuildOptions): Promise<string>;
+  /** Publishes a directory that `make` has returned. */
+  upload(server: HostsServer, build: string): Promise<void>;
 }
 
 const FAULTS = {
@@ -72,23 +74,29 @@ export function openAgentBuilds(agentDirectory: string): AgentBuilds {
     const input = { work, out, version, release: '1' };
     if (kinds.includes('deb')) await buildDeb({ ...input, payload: payloadOf(program) });
     if (kinds.includes('rpm')) await buildRpm({ ...input, payload: payloadOf(program) });
-    await packAgent(program, version, kinds.includes('bundle') ? runtimesOf(original) : new Map());
+    if (kinds.includes('bundle')) await packAgent(program, version, runtimesOf(original));
+    else if (kinds.includes('archive')) await packAgent(program, version);
     for (const name of archivesIn(program, kinds)) renameSync(join(program, name), join(out, name));
     writeFileSync(join(out, SIGNED_BUILD_FILE), signBuild(await describeRelease(out), signer));
     return out;
   }
 
   return {
+    upload,
     publicKey: Buffer.from(ownSigner.publicKey).toString('base64'),
     make,
     async publish(server, version, options) {
-      const upload = join(buildsDirectory(server.directory), `${UPLOAD_PREFIX}test`);
-      cpSync(await make(version, options), upload, { recursive: true });
-      await server.admin().agentBuilds.publish({ upload: basename(upload) });
-      return join(dirname(upload), version);
+      await upload(server, await make(version, options));
+      return join(buildsDirectory(server.directory), version);
     },
     [Symbol.dispose]: () => rmSync(root, { recursive: true, force: true }),
   };
+}
+
+async function upload(server: HostsServer, build: string): Promise<void> {
+  const name = `${UPLOAD_PREFIX}test`;
+  cpSync(build, join(buildsDirectory(server.directory), name), { recursive: true });
+  await server.admin().agentBuilds.publish({ upload: name });
 }
 
 function archivesIn(program: string, kinds: readonly BuildKind[]): string[] {
