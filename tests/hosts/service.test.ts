@@ -5,6 +5,7 @@ import { timeLimit } from '../support/time-limit';
 import { agentOn } from './support/agent-on';
 import { canRunHosts } from './support/can-run-hosts';
 import type { RootKind } from './support/debian-root';
+import { dropPacks } from './support/drop-packs';
 import { startHost, type TestHost } from './support/host';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
@@ -19,10 +20,10 @@ interface Machine {
 }
 
 // The package suite covers systemd without Node, and reinstalling over a running agent.
-const MACHINES: readonly (Machine & { readonly title: string; readonly id: number })[] = [
-  { id: 216, kind: 'systemd', hasNode: true, title: 'systemd, with Node' },
-  { id: 218, kind: 'openrc', hasNode: false, title: 'OpenRC, without Node' },
-  { id: 219, kind: 'init', hasNode: true, title: 'System V init' },
+const MACHINES: readonly (Machine & { readonly title: string })[] = [
+  { kind: 'systemd', hasNode: true, title: 'systemd, with Node' },
+  { kind: 'openrc', hasNode: false, title: 'OpenRC, without Node' },
+  { kind: 'init', hasNode: true, title: 'System V init' },
 ];
 
 const ASK: Record<RootKind, (verb: string) => string> = {
@@ -52,31 +53,41 @@ async function connectedAgent(host: TestHost, isOther = (_pid: number) => true) 
   });
 }
 
+let network: Network;
+let server: HostsServer;
+
+beforeAll(async () => {
+  if (!canRunHosts) return;
+  network = await openNetwork(216);
+  server = await startHostsServer(network.address, inject('agentDirectory'), 21_600);
+});
+afterAll(async () => {
+  await server?.[Symbol.asyncDispose]();
+  await network?.[Symbol.asyncDispose]();
+});
+
+// The tests of each machine build on each other.
 describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machine) => {
-  let network: Network;
-  let server: HostsServer;
   let host: TestHost;
   let before: string[];
 
+  const nodes = async () => (await server.nodes()).filter(({ name }) => name === host.name);
+  const onSystemd = machine.kind === 'systemd' ? test : () => undefined;
+  const unlessSystemd = machine.kind === 'systemd' ? () => undefined : test;
+
   beforeAll(async () => {
-    network = await openNetwork(machine.id);
-    server = await startHostsServer(network.address, inject('agentDirectory'), 21_600);
-    host = await startHost({ network, name: `h-${machine.id}`, ...machine });
+    host = await startHost({ network, name: `h-216-${machine.kind}`, ...machine });
     before = host.files();
   });
-  afterAll(async () => {
-    await host?.[Symbol.asyncDispose]();
-    await server?.[Symbol.asyncDispose]();
-    await network?.[Symbol.asyncDispose]();
-  });
+  afterAll(() => host?.[Symbol.asyncDispose]());
 
   test('the install command creates a reporting node within seconds', async () => {
     const startedMs = performance.now();
     const seconds = () => (performance.now() - startedMs) / 1_000;
     const installing = host.sh((await server.issue()).oneLiner);
-    await until(async () => (await server.nodes())[0]);
+    await until(async () => (await nodes())[0]);
     const appearedS = seconds();
-    await until(async () => (await server.nodes())[0]?.lastReportMs ?? undefined);
+    await until(async () => (await nodes())[0]?.lastReportMs ?? undefined);
     const reportedS = seconds();
     const { code, output } = await installing;
     expect(output).toContain('Connected to wss://');
@@ -87,24 +98,24 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     );
     // Without Node a hundred megabytes are fetched and unpacked.
     expect(appearedS).toBeLessThan(timeLimit(machine.hasNode ? APPEARS_S_MAX : 3 * APPEARS_S_MAX));
+    await dropPacks(host);
   });
 
-  // The package suite and sandbox.test.ts cover this on systemd.
-  const unlessSystemd = machine.kind === 'systemd' ? () => undefined : test;
+  // On systemd, the package suite and the patch runs of the game day cover the next three tests.
   unlessSystemd('agent allow restarts the service with the new permissions', async () => {
     expect(await host.sh('opsbro agent allow logs remediation')).toMatchObject({ code: 0 });
     await connectedAgent(host);
     expect((await host.sh('opsbro logs /var/log/dpkg.log')).output).toContain('status installed');
   });
 
-  test('an agent that is killed is started again', async () => {
+  unlessSystemd('an agent that is killed is started again', async () => {
     const { pid } = await connectedAgent(host);
     await host.sh(`kill -9 ${pid}`);
     const { pid: next } = await connectedAgent(host, (other) => other !== pid);
     expect(next).not.toBe(pid);
   });
 
-  test('after a boot it runs again', async () => {
+  unlessSystemd('after a boot it runs again', async () => {
     await host.reboot();
     expect((await connectedAgent(host)).uplink.state).toBe('connected');
   });
@@ -119,7 +130,8 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     await connectedAgent(host);
   });
 
-  test('the service can be removed separately', async () => {
+  // On the other machines, `agent allow` installs the service again and uninstalling removes it.
+  onSystemd('the service can be removed separately', async () => {
     expect((await host.sh('opsbro agent service-remove')).output).toContain('Removed /etc/');
     expect(await infoOf(host)).toBeUndefined();
     expect((await host.sh('opsbro agent service-remove')).output).toContain(
@@ -127,26 +139,32 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     );
   });
 
-  test('reinstalling preserves the node identity, and leaves the join string in no process list or file', async () => {
-    const [node] = await server.nodes();
-    const { joinString, oneLiner } = await server.issue();
-    const secret = joinString.split('.')[2] ?? '';
-    const installed = await host.sh(
-      `${WATCH}\n${oneLiner}\ncode=$?; touch /tmp/done; wait; exit $code`,
-    );
-    expect(installed).toEqual({ code: 0, output: expect.stringContaining('is already installed') });
-    expect((await connectedAgent(host)).nodeId).toBe(node?.id);
-    expect(await server.nodes()).toHaveLength(1);
+  onSystemd(
+    'reinstalling preserves the node identity, and leaves the join string in no process list or file',
+    async () => {
+      const [node] = await nodes();
+      const { joinString, oneLiner } = await server.issue();
+      const secret = joinString.split('.')[2] ?? '';
+      const installed = await host.sh(
+        `${WATCH}\n${oneLiner}\ncode=$?; touch /tmp/done; wait; exit $code`,
+      );
+      expect(installed).toEqual({
+        code: 0,
+        output: expect.stringContaining('is already installed'),
+      });
+      expect((await connectedAgent(host)).nodeId).toBe(node?.id);
+      expect(await server.nodes()).toHaveLength(1);
 
-    const { output } = await host.sh(
-      `grep -c 'agent join' /tmp/seen; grep -c -- '${secret}' /tmp/seen; rm /tmp/seen /tmp/done; grep -rl -- '${secret}' /etc /usr/local /var/lib/opsbro /root`,
-    );
-    const [seenJoin, seenSecret, ...files] = output.trim().split('\n');
-    expect(Number(seenJoin)).toBeGreaterThan(0);
-    // Even the shell that runs the script does not have it in its arguments.
-    expect(Number(seenSecret)).toBe(0);
-    expect(files).toEqual([]);
-  });
+      const { output } = await host.sh(
+        `grep -c 'agent join' /tmp/seen; grep -c -- '${secret}' /tmp/seen; rm /tmp/seen /tmp/done; grep -rl -- '${secret}' /etc /usr/local /var/lib/opsbro /root`,
+      );
+      const [seenJoin, seenSecret, ...files] = output.trim().split('\n');
+      expect(Number(seenJoin)).toBeGreaterThan(0);
+      // Even the shell that runs the script does not have it in its arguments.
+      expect(Number(seenSecret)).toBe(0);
+      expect(files).toEqual([]);
+    },
+  );
 
   test('uninstalling leaves the machine as it was', async () => {
     const refused = await host.sh('opsbro agent uninstall');
