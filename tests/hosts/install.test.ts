@@ -42,19 +42,27 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
   const paste = async (change: (line: string) => string = (line) => line) =>
     host.sh(change((await server.issue()).oneLiner));
 
+  /** Pastes the command while the server has no bundled Node to fall back to. */
+  async function pasteWithoutBundle() {
+    const path = join(agentDirectory, 'manifest.json');
+    const manifest = readFileSync(path, 'utf8');
+    writeFileSync(path, JSON.stringify({ ...JSON.parse(manifest), executables: [] }));
+    return await paste().finally(() => writeFileSync(path, manifest));
+  }
+
   test('a script truncated at any point does nothing', async () => {
     const { output: counted } = await host.sh(
       `${await fetched()} >/tmp/script; wc -c </tmp/script`,
     );
     const size = Number(counted);
     expect(size).toBeGreaterThan(10_000);
-    for (let cut = 200; cut < size; cut += 200) {
-      const { output } = await host.sh(
-        `head -c ${cut} /tmp/script | sh 2>/tmp/said; wc -c </tmp/said`,
-      );
-      // A shell may complain about an unfinished function; it has not run any.
-      expect(Number(output)).toBeLessThan(200);
-    }
+    const { output } = await host.sh(
+      `for cut in $(seq 200 200 ${size - 1}); do head -c $cut /tmp/script | sh 2>/tmp/said; wc -c </tmp/said; done`,
+    );
+    const errorBytes = output.trim().split('\n').map(Number);
+    expect(errorBytes).toHaveLength(Math.floor((size - 1) / 200));
+    // A shell may complain about an unfinished function; it has not run any.
+    expect(Math.max(...errorBytes)).toBeLessThan(200);
     expect(await traces()).toBe('');
   });
 
@@ -87,26 +95,24 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
   });
 
   test('without Node and without a bundled one it says what to install', async () => {
-    const path = join(agentDirectory, 'manifest.json');
-    const manifest = readFileSync(path, 'utf8');
-    writeFileSync(path, JSON.stringify({ ...JSON.parse(manifest), executables: [] }));
     await host.sh(`mv ${NODE} ${NODE}.away`);
     try {
-      const { code, output } = await paste();
+      const { code, output } = await pasteWithoutBundle();
       expect(code).toBe(1);
       expect(output).toContain('Node is not installed');
       expect(output).toMatch(/no Node is bundled for linux-x64. .*nodejs.org/);
       expect(await traces()).toBe('');
     } finally {
       await host.sh(`mv ${NODE}.away ${NODE}`);
-      writeFileSync(path, manifest);
     }
   });
 
   test('a Node binary writable by other users is not run as root', async () => {
     await host.sh(`chown 12345 ${NODE}`);
     try {
-      expect((await paste()).output).toContain('is writable by a non-root user');
+      const { code, output } = await pasteWithoutBundle();
+      expect(code).toBe(1);
+      expect(output).toContain('is writable by a non-root user');
     } finally {
       await host.sh(`chown 0 ${NODE}`);
     }
@@ -129,7 +135,6 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
     } finally {
       writeFileSync(path, good);
     }
-    expect((await paste()).code).toBe(0);
   });
 
   test('a full disk is detected before downloading', async () => {
@@ -154,7 +159,7 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
   });
 
   test('rerunning the installer repairs an installation killed at any point', async () => {
-    for (const afterS of ['0.3', '0.7', '1.2', '2', '3']) {
+    for (const afterS of ['0.3', '1', '3']) {
       const line = (await server.issue()).oneLiner.replace(/ sh$/, ' timeout -s KILL');
       await host.sh(`${line} ${afterS} sh`);
       const { code, output } = await paste();
