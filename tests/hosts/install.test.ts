@@ -1,4 +1,4 @@
-// Covers: agent/cli/service, server/api/install
+// Covers: agent/cli/service, server/api/install, server/ingest/enrolment
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -10,7 +10,7 @@ import { type Network, openNetwork } from './support/network';
 
 const NODE = '/usr/local/bin/node';
 
-describe.skipIf(!canRunHosts)('installation failures', () => {
+describe.skipIf(!canRunHosts)('the install command', () => {
   let network: Network;
   let server: HostsServer;
   let host: TestHost;
@@ -50,6 +50,14 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
     return await paste().finally(() => writeFileSync(path, manifest));
   }
 
+  test('the host reaches the server and nothing else', async () => {
+    const { output } = await host.sh(
+      'ip route; ip route get 192.0.2.1 2>&1; cat /etc/resolv.conf 2>/dev/null',
+    );
+    expect(output).not.toContain('default');
+    expect(output).toContain('Network is unreachable');
+  });
+
   test('a script truncated at any point does nothing', async () => {
     const { output: counted } = await host.sh(
       `${await fetched()} >/tmp/script; wc -c </tmp/script`,
@@ -77,6 +85,41 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
     const { output } = await paste((line) => line.replace(/@[\d.]+:\d+'/, "'"));
     expect(output).toContain('the join string is incomplete');
     expect(await traces()).toBe('');
+  });
+
+  // The next tests expect that no node has enrolled yet.
+  test('a server with another key than the pinned one installs nothing', async () => {
+    const token = await server.issue();
+    const wrong = `${server.spkiPin.startsWith('A') ? 'B' : 'A'}${server.spkiPin.slice(1)}`;
+    const line = token.oneLiner.replace(server.spkiPin, wrong);
+    expect(line).not.toBe(token.oneLiner);
+    const { output } = await host.sh(line);
+    expect(output).toContain('does not match pinned public key');
+    expect(await traces()).toBe('');
+    expect(await server.nodes()).toEqual([]);
+  });
+
+  test('a token for another address range is rejected with an error', async () => {
+    const token = await server.issue({ addressRange: '10.231.99.0/24' });
+    const { code, output } = await host.sh(token.oneLiner);
+    expect(code).toBe(1);
+    expect(output).toContain('it is restricted to 10.231.99.0/24');
+    expect(output).toContain('enrolment failed');
+    expect(await server.nodes()).toEqual([]);
+    expect((await host.sh('opsbro agent uninstall --yes')).code).toBe(0);
+  });
+
+  test('a host that needs approval installs, waits and reports once approved', async () => {
+    const token = await server.issue({ needsApproval: true });
+    const { code, output } = await host.sh(token.oneLiner);
+    expect(output).toContain('Waiting for approval');
+    expect(code).toBe(0);
+    const pending = (await server.nodes()).find(({ name }) => name === host.name);
+    expect(pending).toMatchObject({ admission: 'pending', lastReportMs: null });
+    await server.approve(pending?.id ?? '');
+    await expect
+      .poll(async () => (await server.nodes()).find(({ name }) => name === host.name))
+      .toMatchObject({ admission: 'active', lastReportMs: expect.any(Number) });
   });
 
   test('an outdated Node falls back to the bundled one, with the reason', async () => {
@@ -181,5 +224,22 @@ describe.skipIf(!canRunHosts)('installation failures', () => {
     const wrong = script.replace(/^opsbro_pin='.(.*)'$/m, "opsbro_pin='_$1'");
     expect((await run(wrong)).output).toContain('the server key does not match');
     expect((await run(script)).output).toContain('Connected to wss://');
+  });
+
+  test('a two-use token enrols two nodes at once and rejects a third', async () => {
+    const { joinString } = await server.issue({ usesMax: 2, addressRange: '10.231.221.0/24' });
+    cpSync(agentDirectory, join(host.root, 'srv/agent'), { recursive: true });
+    const enrol = (data: string) =>
+      host.sh(
+        `mkdir -m 700 ${data} && echo '${joinString}' | node /srv/agent/opsbro.mjs agent join --data ${data}`,
+      );
+    const before = (await server.nodes()).length;
+    const joined = { code: 0, output: expect.stringContaining('has joined') };
+    expect(await Promise.all(['/srv/one', '/srv/two'].map(enrol))).toEqual([joined, joined]);
+    const third = await enrol('/srv/three');
+    expect(third.code).not.toBe(0);
+    expect(third.output).toContain('its use limit is reached');
+    expect(await server.nodes()).toHaveLength(before + 2);
+    rmSync(join(host.root, 'srv/agent'), { recursive: true });
   });
 });
