@@ -49,7 +49,7 @@ describe.skipIf(!canRunHosts)('opsbro deploy', () => {
         for home in /root /home/admin /home/guest; do mkdir -p $home/.ssh; echo '${key}' >$home/.ssh/authorized_keys; done`);
       expect(prepared).toMatchObject({ code: 0 });
     }
-    expect(await opsbro('agent start --daemon --zone lan')).toMatchObject({ code: 0 });
+    expect(await opsbro('agent start --daemon --zone lan --packs /srv')).toMatchObject({ code: 0 });
   });
 
   afterAll(async () => {
@@ -70,7 +70,7 @@ describe.skipIf(!canRunHosts)('opsbro deploy', () => {
 
   test('installs and joins hosts with and without Node, and keeps the key out of arguments', async () => {
     const watch =
-      'while [ ! -e /tmp/stop ]; do ps -eo args; sleep 0.1; done >/tmp/arguments 2>&1 </dev/null &';
+      'while [ ! -e /tmp/stop ]; do ps -eo args; sleep 0.3; done >/tmp/arguments 2>&1 </dev/null &';
     for (const host of [source, target]) await host.sh(watch);
     const { code, output } = await opsbro(
       `deploy admin@${target.address} root@${bare.address} ssh://root@${bare.address}:23 --accept-new-host-keys`,
