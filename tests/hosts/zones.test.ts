@@ -34,11 +34,12 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
   let zones: StackedZones;
 
   function openHosts(
-    optionsOf: (index: number) => Pick<GossipHostOptions, 'address' | 'namespace' | 'hasPacks'>,
+    optionsOf: (index: number) => Pick<GossipHostOptions, 'address' | 'namespace'>,
   ): void {
     const program = join(inject('agentDirectory'), 'opsbro.mjs');
     const hosts = STACKED_NAMES.map(
-      (name, index) => new GossipHost({ name, program, folder, ...optionsOf(index) }),
+      (name, index) =>
+        new GossipHost({ name, program, folder, hasPacks: false, ...optionsOf(index) }),
     );
     zones = new StackedZones(hosts);
   }
@@ -69,10 +70,7 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
     return { killed, before };
   }
 
-  /**
-   * Traffic while member metadata is stable. Relays forward updates to other zones immediately, and
-   * an agent with packs sends one in its first minute for its first check results.
-   */
+  /** Traffic while member metadata is stable. Relays forward updates to other zones immediately. */
   async function datagramsAtRest() {
     for (let watch = 0; watch < WATCHES_MAX; watch += 1) {
       const cards = await zones.incarnations();
@@ -103,7 +101,6 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
       openHosts((index) => ({
         address: addressOf(index),
         namespace: network.namespace(0),
-        hasPacks: false,
       }));
       await forEachHost(async (host) => {
         host.write('zones/world.yaml', 'name: world\nsub-zones: [europe]\n');
@@ -126,8 +123,6 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
       openHosts((port) => ({
         address: network.address(port),
         namespace: network.namespace(port),
-        // Only this zone's reports are tested.
-        hasPacks: zoneOf(STACKED_NAMES[port] ?? '') === 'paris',
       }));
       server = await startHostsServer(network.ownAddress, inject('agentDirectory'), 21_620);
       for (const zone of STACKED_ZONES) {
