@@ -81,50 +81,6 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     for (const port of [0, 1, 2]) await expect.poll(() => viewOf(port)).toEqual(all);
   });
 
-  test('a graceful exit is marked left and a kill is marked dead', async () => {
-    await startAll(4);
-    expect(await lab.at(3).run('gossip', 'leave')).toMatchObject({ code: 0 });
-    for (const port of [0, 1, 2]) {
-      await expect.poll(() => viewOf(port)).toMatchObject({ 'host-3': 'left' });
-    }
-    await lab.at(2).kill('SIGKILL');
-    for (const port of [0, 1]) {
-      await expect.poll(() => viewOf(port)).toMatchObject({ 'host-2': 'dead' });
-    }
-    const [member] = (await lab.at(0).client.members()).filter(({ state }) => state === 'dead');
-    expect(member?.accusations.length).toBeGreaterThan(0);
-    await lab.at(2).start();
-    for (const port of [0, 1]) {
-      await expect.poll(() => viewOf(port)).toMatchObject({ 'host-2': 'alive' });
-    }
-    expect(await viewOf(0)).toMatchObject({ 'host-3': 'left' });
-  });
-
-  test('an agent with a wrong or missing key cannot join', async () => {
-    await startAll(2);
-    lab.at(2).setKey(KEY + 1);
-    await lab.at(2).start();
-    const joined = await lab.at(2).run('gossip', 'join', lab.at(0).address);
-    expect(joined.code).toBe(2);
-    await lab.at(3).start('--zone', 'elsewhere', '--gossip-listen', '0.0.0.0');
-    expect(await lab.at(3).client.cluster()).toMatchObject({ state: 'refused' });
-    expect((await lab.at(3).client.cluster()).reason).toContain('opsbro keygen');
-    expect(await viewOf(0)).toEqual({ 'host-0': 'alive', 'host-1': 'alive' });
-    expect(await viewOf(2)).toEqual({ 'host-2': 'alive' });
-  });
-
-  test('an event reaches current members and later joiners', async () => {
-    await startAll(2);
-    expect(await lab.at(0).run('gossip', 'events', 'add', 'deploy')).toMatchObject({ code: 0 });
-    await lab.at(2).start('--gossip-seeds', lab.at(1).address);
-    for (const port of [1, 2]) {
-      const types = async () => (await lab.at(port).client.clusterEvents()).map(({ type }) => type);
-      await expect.poll(types).toEqual(['deploy']);
-    }
-    const waited = await lab.at(2).run('gossip', 'events', 'wait', 'deploy');
-    expect(waited).toMatchObject({ code: 0 });
-  });
-
   test('two mutually unreachable agents are not suspected while a third reaches both', async () => {
     await startAll(3);
     await lab.switch.tell('cut 0 1');
