@@ -3,7 +3,8 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { RuleEvent } from '@/common/compliance/compliance';
+import { createLocalClient } from '@/agent/api/local/local-client';
+import { socketPath } from '@/agent/api/local/socket-path';
 import { BuiltAgent } from '../agent/cli/built-agent';
 import { allowedByOwner } from '../support/allowed-by-owner';
 
@@ -20,6 +21,7 @@ const data = (name: string) => join(built.directory, name);
 beforeAll(() => {
   if (!isRoot) return;
   built = new BuiltAgent().build();
+  built.nodeFlags = ['--no-opt'];
   mkdirSync(built.packs);
   built.through = allowedByOwner(`enforce: [file-content]\nfiles: [${built.directory}/]\n`);
 });
@@ -39,11 +41,9 @@ async function start(name: string, ...words: string[]): Promise<void> {
 
 /** Time of the last remediation, if after `sinceMs`. */
 async function fixedMs(name: string, sinceMs: number): Promise<number | undefined> {
-  const words = ['compliance', 'history', '--json', '--data', data(name)];
-  const { code, stdout } = await built.run(words);
+  const agent = createLocalClient(socketPath(data(name)));
   // A busy agent is polled again.
-  if (code !== 0) return undefined;
-  const events: readonly RuleEvent[] = JSON.parse(stdout);
+  const events = await agent.complianceHistory().catch(() => []);
   return events.findLast(({ to, atMs }) => to === 'fixed' && atMs > sinceMs)?.atMs;
 }
 
