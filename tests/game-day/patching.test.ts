@@ -20,6 +20,8 @@ const WAIT = { timeout: 300_000, interval: 4_000 };
 const TIMING = '--drain 2s --hold 5s --ignore linux.clock-sync';
 const TEST_MS = 900_000;
 const REQUESTS_MAX = 30_000;
+/** Each backend gets several requests in the two seconds for which `RESTART` stops it. */
+const REQUEST_PAUSE_MS = 200;
 
 const RESTART = 'systemctl stop nginx; sleep 2; systemctl start nginx';
 
@@ -47,7 +49,7 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
         signal: AbortSignal.timeout(20_000),
       }).then(async (response) => (await response.text()) && response.status, String);
       if (result !== 200) traffic.failures.push(`${new Date().toISOString()} ${result}`);
-      await sleep(100);
+      await sleep(REQUEST_PAUSE_MS);
     }
   }
 
