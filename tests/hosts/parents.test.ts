@@ -36,7 +36,8 @@ test.skipIf(lacksSwitch() !== undefined)(
     await router.announceTo(office.namespace);
     await api.zones.switchGossip({ name: 'default', isOn: true });
     for (const place of [office, ...branch]) {
-      const host = new GossipHost({ ...place, folder, program: join(agents, 'opsbro.mjs') });
+      const program = join(agents, 'opsbro.mjs');
+      const host = new GossipHost({ ...place, folder, program, hasPacks: place === office });
       onTestFinished(() => host.kill('SIGKILL'));
       await startJoined(host, server, '');
     }
