@@ -90,7 +90,7 @@ function nodeClient({ agent }: Pick<CommandTools, 'agent'>): AlertClient {
     async silence({ node, roles, group, checks, items = [], times = NOW, ...request }) {
       const isLater = times.startsMs !== undefined || times.recurrence !== null;
       const isPart = roles.length + checks.length + items.length > 0 || group !== '';
-      if (node === undefined || isLater || isPart) throw needsToken();
+      if (node === undefined || isLater || isPart) throw needsToken(SILENCE_NEEDS_TOKEN);
       return (await clientOf(node)).askAlerts({ ask: 'silence', ...request });
     },
     async unsilence(id) {
@@ -127,10 +127,12 @@ const ASKS: Readonly<Record<string, 'acknowledge' | 'unacknowledge'>> = {
   'alerts.unacknowledge': 'unacknowledge',
 };
 
-function needsToken(): AppError {
-  const help =
-    'This needs a server and an API token. Without them, a node can only silence itself entirely, starting now. Set OPSBRO_TOKEN and OPSBRO_URL, or use "opsbro server call" on the server host.';
-  return new AppError('FORBIDDEN', help);
+const NEEDS_TOKEN = 'This needs a server and an API token.';
+const SILENCE_NEEDS_TOKEN = `${NEEDS_TOKEN} Without them, a node can only silence itself entirely, starting now.`;
+
+function needsToken(reason = NEEDS_TOKEN): AppError {
+  const help = 'Set OPSBRO_TOKEN and OPSBRO_URL, or use "opsbro server call" on the server host.';
+  return new AppError('FORBIDDEN', `${reason} ${help}`);
 }
 
 function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): AlertClient {

@@ -42,7 +42,7 @@ export async function configureService(
   mkdirSync(config.dataDirectory, { recursive: true, mode: 0o700 });
   const { definition, ofRules, unconfinedBy } = planService(config, out);
   await installService(manager, definition);
-  out.line(`The agent is running as a service under ${manager.name} (${manager.file}).`);
+  out.line(`The agent is starting as a service under ${manager.name} (${manager.file}).`);
   out.line(whatRulesMay(ofRules));
   if (unconfinedBy !== '') out.line(`The service has no sandbox because ${unconfinedBy} is set.`);
 }

@@ -50,7 +50,7 @@ export default defineCommand({
     const { removed, left } = await installation.remove();
     for (const path of removed) out.line(`Removed ${path}`);
     for (const path of left) out.line(`Skipped ${path}, which does not belong to the agent`);
-    out.line('Remove the node on the server too, or it will alert as stopped.');
+    out.line('Revoke the node on the server if you have not yet, or it will alert as stopped.');
     return 0;
   },
 });
