@@ -1,10 +1,9 @@
 'use client';
 import { createContext, type ReactNode, useContext, useSyncExternalStore } from 'react';
+import { clockSkewMs } from './clock-skew';
 import { onPauseChange, pausedAtMs } from './live-store';
 
 const TICK_MS = 1_000;
-/** Smaller skew is ignored. */
-const SKEW_MS_MIN = 1_500;
 
 const NowAtServer = createContext(0);
 
@@ -75,11 +74,12 @@ function start(): void {
   }, TICK_MS);
 }
 
-/** Server time minus browser time, measured at the start of the response. */
+/** Server time minus browser time, measured on the request for this document. */
 function measureSkew(serverNowMs: number): number {
   tickMs ||= Date.now();
   const [navigation] = performance.getEntriesByType('navigation');
   if (!(navigation instanceof PerformanceNavigationTiming)) return 0;
-  const skew = serverNowMs - (performance.timeOrigin + navigation.responseStart);
-  return Math.abs(skew) < SKEW_MS_MIN ? 0 : Math.round(skew);
+  const { timeOrigin } = performance;
+  const { requestStart, responseStart } = navigation;
+  return clockSkewMs(serverNowMs, timeOrigin + requestStart, timeOrigin + responseStart);
 }
