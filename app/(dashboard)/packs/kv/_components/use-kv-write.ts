@@ -27,7 +27,8 @@ export function useKvWrite(place: Place, first: KvRecord | null, onDone: () => v
     onSuccess: onDone,
     async onError({ data }: Refusal) {
       if (data?.code !== 'CONFLICT') return;
-      setKnown(await client.fetchQuery(kv.get.queryOptions(place, { staleTime: 0 })));
+      // A cached record would be shown again when the dialog next opens.
+      setKnown(await client.fetchQuery(kv.get.queryOptions(place, { staleTime: 0, gcTime: 0 })));
       setIsBeaten(true);
     },
   };
