@@ -77,6 +77,18 @@ export async function load(page: Page, url: string): Promise<void> {
   await hydrated(page);
 }
 
+/**
+ * Follows a path as a link does, which costs much less than loading a document. The current page,
+ * or one outside the app, is loaded again so that it starts without state.
+ */
+export async function navigate(page: Page, url: string): Promise<void> {
+  const { pathname } = new URL(url);
+  const hasRouter = await page.evaluate<boolean>('window.next?.router !== undefined');
+  if (!hasRouter || new URL(page.url()).pathname === pathname) return load(page, url);
+  await page.evaluate(`window.next.router.push(${JSON.stringify(url)})`);
+  await page.waitForURL((now) => now.pathname === pathname);
+}
+
 /** Waits for transitions and finite animations, which affect contrast and positions. */
 export async function animationsFinished(page: Page): Promise<void> {
   await page.evaluate(`(async () => {
@@ -99,6 +111,37 @@ const AXE_RUN = `axe.run({
     .map(({ id }) => [id, { enabled: false }])),
 })`;
 
+const axeRunOnly = (rules: readonly string[]) =>
+  `axe.run(${JSON.stringify({ reporter: 'no-passes', runOnly: rules })})`;
+
+/**
+ * Contrast is by far the most expensive rule, and the rows of a list repeat their styles. This
+ * limits the next run to one element of each combination of font, colour and backgrounds.
+ */
+const SKIP_REPEATED_STYLES = `{
+  const rule = axe._audit.getRule('color-contrast');
+  rule.matchesAny ??= rule.matches;
+  const backdrops = new Map();
+  const backdropOf = (element) => {
+    if (element === null) return '';
+    if (!backdrops.has(element)) {
+      const { background, opacity } = getComputedStyle(element);
+      const own = [element.getAttribute('class'), background, opacity];
+      backdrops.set(element, backdropOf(element.parentElement) + own);
+    }
+    return backdrops.get(element);
+  };
+  const seen = new Set();
+  rule.matches = (element, ...rest) => {
+    const { color, fontSize, fontWeight } = getComputedStyle(element);
+    const key = [element.checkVisibility(), color, fontSize, fontWeight, backdropOf(element)].join();
+    if (seen.has(key) || !rule.matchesAny(element, ...rest)) return false;
+    seen.add(key);
+    return true;
+  };
+  undefined;
+}`;
+
 interface AxeResult {
   readonly violations: readonly {
     readonly id: string;
@@ -107,13 +150,17 @@ interface AxeResult {
   }[];
 }
 
-/** Serious and critical axe violations, one per line. */
-export async function seriousFaults(page: Page): Promise<string[]> {
+/**
+ * Serious and critical axe violations, one per line.
+ * @param rules default: all
+ */
+export async function seriousFaults(page: Page, rules?: readonly string[]): Promise<string[]> {
   // Injected through the DevTools protocol, which is not subject to the CSP.
   if (await page.evaluate<boolean>('window.axe?.run === undefined'))
     await page.evaluate(`${readFileSync(axeFile, 'utf8')}\n;undefined`);
   await animationsFinished(page);
-  const { violations } = await page.evaluate<AxeResult>(AXE_RUN);
+  await page.evaluate(SKIP_REPEATED_STYLES);
+  const { violations } = await page.evaluate<AxeResult>(rules ? axeRunOnly(rules) : AXE_RUN);
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
     .flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 160)}`));

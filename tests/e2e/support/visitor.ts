@@ -1,6 +1,7 @@
 import type { Browser, Locator, Page } from 'playwright-core';
 import {
   load,
+  navigate,
   openPage,
   overflowPx,
   seriousFaults,
@@ -73,6 +74,17 @@ export async function revisit(
   }
   kept.page.once('framenavigated', () => kept.faults.splice(0));
   await load(kept.page, `${visitor.launched.url}${path}`);
+  return kept;
+}
+
+/** Like `revisit`, but navigates inside the app, which keeps its preferences and cached data. */
+export async function goTo(visitor: Visitor, path: string): Promise<WatchedPage> {
+  const kept = keptWindows.get(visitor.browser);
+  if (kept === undefined) return revisit(visitor, path);
+  await kept.page.setViewportSize(wide);
+  await kept.page.emulateMedia({ colorScheme: 'light', media: null });
+  kept.faults.splice(0);
+  await navigate(kept.page, `${visitor.launched.url}${path}`);
   return kept;
 }
 
@@ -156,10 +168,13 @@ export async function expectAccessible(page: Page): Promise<void> {
   if (size !== null) await page.setViewportSize(size);
 }
 
+/** The axe rules whose result depends on colours, or on what a narrow screen hides or scrolls. */
+const LOOK_RULES = ['color-contrast', 'button-name', 'link-name', 'scrollable-region-focusable'];
+
 /** Each width and colour scheme once, since overflow does not depend on colours. */
 const LOOKS = [
-  { name: 'wide and light', viewport: wide, colorScheme: 'light' },
-  { name: '375 pixels and dark', viewport: phone, colorScheme: 'dark' },
+  { name: 'wide and light', viewport: wide, colorScheme: 'light', rules: undefined },
+  { name: '375 pixels and dark', viewport: phone, colorScheme: 'dark', rules: LOOK_RULES },
 ] as const;
 
 /** Time for a page to load its data and to react to a new width. */
@@ -170,14 +185,14 @@ const OVERFLOW_POLLS = 20;
 /** Accessibility violations and overflow of an open page, each with its width and colour scheme. */
 export async function faultsInEveryLook(page: Page): Promise<string[]> {
   const found: string[] = [];
-  for (const { name, viewport, colorScheme } of LOOKS) {
+  for (const { name, viewport, colorScheme, rules } of LOOKS) {
     await page.setViewportSize(viewport);
     await page.emulateMedia({ colorScheme });
     await page.waitForTimeout(SETTLED_MS);
     for (let polls = 0; polls < OVERFLOW_POLLS && (await overflowPx(page)) > 0; polls++)
       await page.waitForTimeout(POLL_MS);
     const overflow = await overflowPx(page);
-    const all = await seriousFaults(page);
+    const all = await seriousFaults(page, rules);
     if (overflow > 0) all.push(`${overflow} px too wide`);
     found.push(...all.map((fault) => `${name}: ${fault}`));
   }
