@@ -1,17 +1,30 @@
-// Covers: app/(dashboard)/packs, server/fleet/kv
+// Covers: app/(dashboard)/packs/kv, app/(dashboard)/settings/users, server/fleet/kv
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { openBrowser, overflowPx, seriousFaults } from '../support/browser';
+import { consoleApi } from '../support/console-api';
 import { ada } from '../support/dashboard';
-import { phone, revisit, visit } from '../support/visitor';
+import { personApi } from '../support/person-api';
+import { phone, revisit } from '../support/visitor';
 
-const { launched, session } = inject('sharedServer');
+const { launched, session, nodePath } = inject('sharedServer');
+const nodeId = nodePath.replace('/nodes/', '');
+const call = personApi(launched.url, session);
 let browser: Browser;
 
 beforeAll(async () => {
   browser = await openBrowser();
+  // Editing users and values needs a recent sign-in, and other files may have run since.
+  await call('account.reauthenticate', { password: ada.password });
 });
-afterAll(() => browser?.close());
+
+afterAll(async () => {
+  await browser?.close();
+  // The permission adds controls to pages that other files check.
+  const api = consoleApi(launched);
+  for (const { id, role } of await api.users.list.query())
+    await api.users.edit.mutate({ userId: id, role, grants: [], disabled: false });
+});
 
 const open = (path: string) => revisit({ browser, launched, session }, path);
 
@@ -36,13 +49,7 @@ test('a value is written in the UI, and a conflicting write shows both versions'
   const dialog = page.getByRole('dialog', { name: 'web/weight' });
   await dialog.getByLabel('Value').fill('30');
 
-  const { page: other } = await visit({ browser, launched, session }, '/packs/kv?key=web%2Fweight');
-  const faster = other.getByRole('dialog', { name: 'web/weight' });
-  await faster.getByLabel('Value').fill('20');
-  await faster.getByRole('button', { name: 'Save' }).click();
-  await other.getByRole('cell', { name: '20', exact: true }).waitFor();
-  await other.context().close();
-
+  await call('kv.put', { nodeId, key: 'web/weight', value: '20' });
   await dialog.getByRole('button', { name: 'Save' }).click();
   await dialog.getByText(/^\S+ changed this value while you were editing/).waitFor();
   expect(await dialog.locator('pre').first().innerText()).toBe('20');
@@ -52,6 +59,11 @@ test('a value is written in the UI, and a conflicting write shows both versions'
   expect(await overflowPx(page)).toBeLessThanOrEqual(0);
   await dialog.getByRole('button', { name: 'Overwrite' }).click();
   await page.getByRole('cell', { name: '30', exact: true }).waitFor();
+  await page.getByRole('button', { name: 'web/weight' }).click();
+  expect(await dialog.getByLabel('Value').inputValue()).toBe('30');
+  await dialog.getByRole('button', { name: 'Delete' }).click();
+  await dialog.waitFor({ state: 'detached' });
+  expect(await consoleApi(launched).kv.get.query({ nodeId, key: 'web/weight' })).toBeNull();
   // The browser also logs the conflict response.
   expect(faults.filter((fault) => !fault.includes('409'))).toEqual([]);
 });

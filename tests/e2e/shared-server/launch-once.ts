@@ -1,14 +1,11 @@
-import { hostname } from 'node:os';
 import type { TestProject } from 'vitest/node';
-import { openBrowser } from '../support/browser';
-import { signUp } from '../support/dashboard';
+import { createAdmin } from '../support/first-admin';
 import { launch } from '../support/launched';
-import { revisit } from '../support/visitor';
 
 declare module 'vitest' {
   interface ProvidedContext {
     readonly sharedServer: {
-      readonly launched: { readonly url: string };
+      readonly launched: { readonly url: string; readonly data: string };
       /** File with the admin's cookies. */
       readonly session: string;
       /** The page of the only node. */
@@ -19,20 +16,18 @@ declare module 'vitest' {
 
 /**
  * For `globalSetup`: one server for the files of this folder. They may run in any order, so they
- * must not restart it, add nodes, or change packs or alerting.
+ * must not restart it, add nodes, or change packs or alerting. The admin's sign-in may be older
+ * than five minutes, so a test must reauthenticate before a sensitive action.
  */
 export default async function setup({ provide }: TestProject): Promise<() => PromiseLike<void>> {
   // Playwright reads stack traces, which Vite cannot map for cached modules in this process.
   Reflect.deleteProperty(Error, 'prepareStackTrace');
-  await using browser = await openBrowser();
   const launched = await launch();
   const stop = () => launched[Symbol.asyncDispose]();
   try {
-    const { session } = await signUp(browser, launched);
-    const { page } = await revisit({ browser, launched, session }, '/nodes');
-    const link = page.getByRole('link', { name: hostname() }).first();
-    const nodePath = (await link.getAttribute('href')) ?? '';
-    provide('sharedServer', { launched: { url: launched.url }, session, nodePath });
+    const { session, nodeId } = await createAdmin(launched);
+    const { url, data } = launched;
+    provide('sharedServer', { launched: { url, data }, session, nodePath: `/nodes/${nodeId}` });
     return stop;
   } catch (error) {
     await stop();
