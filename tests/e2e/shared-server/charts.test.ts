@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { openBrowser } from '../support/browser';
-import { revisit, until } from '../support/visitor';
+import { goTo, until } from '../support/visitor';
 
 const { launched, session, nodePath } = inject('sharedServer');
 let browser: Browser;
@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-const signedIn = (path: string) => revisit({ browser, launched, session }, path);
+const signedIn = (path: string) => goTo({ browser, launched, session }, path);
 
 describe('charts', () => {
   test('have a table view and a linkable time range', async () => {

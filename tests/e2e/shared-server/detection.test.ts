@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { openBrowser } from '../support/browser';
-import { openPalette, revisit } from '../support/visitor';
+import { goTo, openPalette } from '../support/visitor';
 
 const { launched, session, nodePath } = inject('sharedServer');
 let browser: Browser;
@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-const open = (path: string) => revisit({ browser, launched, session }, path);
+const open = (path: string) => goTo({ browser, launched, session }, path);
 
 test('detected groups are listed, and the node explains them', async () => {
   const { page, faults } = await open('/nodes/groups');

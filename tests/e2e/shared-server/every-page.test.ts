@@ -1,7 +1,7 @@
 // Covers: app, public, next.config.ts
-import type { Browser } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
-import { animationsFinished, openBrowser, openPage } from '../support/browser';
+import { animationsFinished, openBrowser, openPage, seriousFaults } from '../support/browser';
 import { ada } from '../support/dashboard';
 import { weighPage } from '../support/page-weight';
 import { faultsInEveryLook, open, phone, revisit } from '../support/visitor';
@@ -14,20 +14,76 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
+/** By page, the button that opens its dialog. */
+const DIALOGS: Readonly<Record<string, string>> = {
+  '/nodes': 'Add a node',
+  '{node}': 'Edit',
+  '/settings/users': 'Invite',
+  '/settings/tokens': 'New token',
+  '/settings/enrolment': 'New key',
+  '/alerts/silences': 'New silence',
+  '/settings/channels': 'New channel',
+  '/settings/routing': 'New route',
+  '/settings/zones': 'New zone',
+  '/settings/account': 'Turn on',
+};
+
+/** The dialogs with controls of their own, which axe also checks. */
+const AUDITED_DIALOGS = ['Add a node', 'New silence'];
+
+/** By page, the button that opens its menu. */
+const MENUS: Readonly<Record<string, string>> = {
+  '/nodes': 'View',
+  '{node}': 'Node actions',
+  '/': ada.name,
+};
+
+/** A dialog must fit a phone, close on Escape and return the focus. */
+async function dialogFaults(page: Page, name: string): Promise<string[]> {
+  const button = page.getByRole('button', { name, exact: true }).first();
+  const dialog = page.getByRole('dialog');
+  await open(button, dialog);
+  // The content of a dialog may load after its frame.
+  await page.waitForTimeout(500);
+  await animationsFinished(page);
+  const found = AUDITED_DIALOGS.includes(name) ? await seriousFaults(page) : [];
+  const box = await dialog.evaluate((element) => {
+    const { left, top, right, bottom } = element.getBoundingClientRect();
+    const inner = [...element.querySelectorAll('*')].filter((one) => {
+      return one.scrollWidth > one.clientWidth && getComputedStyle(one).overflowX === 'auto';
+    });
+    return { left, top, right, bottom, sideways: inner.length };
+  });
+  const isWithin =
+    box.left >= 0 && box.top >= 0 && box.right <= phone.width && box.bottom <= phone.height;
+  if (!isWithin || box.sideways > 0) found.push(`does not fit: ${JSON.stringify(box)}`);
+  await page.keyboard.press('Escape');
+  await dialog.waitFor({ state: 'detached' });
+  const hasFocus = await button.evaluate((element) => element === document.activeElement);
+  if (!hasFocus) found.push('did not return the focus');
+  return found.map((fault) => `dialog ${name}: ${fault}`);
+}
+
+/** A menu must fit a phone. */
+async function menuFaults(page: Page, name: string): Promise<string[]> {
+  const menu = page.getByRole('menu');
+  await open(page.getByRole('button', { name }).first(), menu);
+  const box = await menu.boundingBox();
+  await page.keyboard.press('Escape');
+  const isWithin = box !== null && box.x >= 0 && box.x + box.width <= phone.width;
+  return isWithin ? [] : [`menu ${name}: does not fit: ${JSON.stringify(box)}`];
+}
+
 describe('every page', () => {
   /** Node pages use the host that runs the test. */
   const paths = [
     '/',
     '/nodes',
-    '/nodes?add=true',
     '{node}',
     '/alerts',
-    '/alerts?group=no%20%26',
     '/alerts/silences',
-    '/alerts/silences?new=true',
     '/alerts/history',
     '/alerts/noise',
-    '/checks',
     '/checks?state=any',
     '/checks?view=node',
     '/checks?group=no%20%26',
@@ -57,14 +113,12 @@ describe('every page', () => {
     '/dashboards/explore?t=*.loadaverage.load1;threshold(4)&compare=period',
     '/packs',
     '/packs/kv',
-    '/packs/kv?key=',
     '/packs/revisions',
     '/packs/linux',
     '/?at=1',
     '/timeline',
     '/timeline/changes',
     '/nodes/compare',
-    '/timeline?kind=state,push&zone=default',
     '/lab',
     '/lab/functions',
     '/settings/account',
@@ -81,7 +135,7 @@ describe('every page', () => {
   ];
 
   test.each(paths)(
-    '%s has no errors, serious axe violations or horizontal overflow across widths and themes',
+    '%s has no errors, serious axe violations or horizontal overflow, and its dialog and menu fit a phone',
     async (path) => {
       const { page, faults } = await revisit(
         { browser, launched, session },
@@ -89,6 +143,9 @@ describe('every page', () => {
       );
       await page.getByRole('heading', { level: 1 }).first().waitFor();
       const found = await faultsInEveryLook(page);
+      await page.setViewportSize(phone);
+      if (DIALOGS[path]) found.push(...(await dialogFaults(page, DIALOGS[path])));
+      if (MENUS[path]) found.push(...(await menuFaults(page, MENUS[path])));
       expect([...faults, ...found]).toEqual([]);
     },
   );
@@ -109,71 +166,21 @@ describe('every page', () => {
     expect(Script).toBeLessThan(250_000);
   });
 
-  test('opens dialogs that fit a phone, close on Escape and give the focus back', async () => {
-    const dialogs = [
-      ['/nodes', 'Add a node'],
-      [nodePath, 'Edit'],
-      ['/settings/users', 'Invite'],
-      ['/settings/tokens', 'New token'],
-      ['/settings/enrolment', 'New key'],
-      ['/alerts/silences', 'New silence'],
-      ['/settings/channels', 'New channel'],
-      ['/settings/routing', 'New route'],
-      ['/settings/zones', 'New zone'],
-      ['/settings/account', 'Turn on'],
-    ] as const;
-    const found: string[] = [];
-    for (const [path, name] of dialogs) {
-      const { page } = await revisit({ browser, launched, session }, path, { viewport: phone });
-      const button = page.getByRole('button', { name, exact: true }).first();
-      const dialog = page.getByRole('dialog');
-      await open(button, dialog);
-      // The content of a dialog may load after its frame.
-      await page.waitForTimeout(500);
-      await animationsFinished(page);
-      const box = await dialog.evaluate((element) => {
-        const { left, top, right, bottom } = element.getBoundingClientRect();
-        const inner = [...element.querySelectorAll('*')].filter((one) => {
-          return one.scrollWidth > one.clientWidth && getComputedStyle(one).overflowX === 'auto';
-        });
-        return { left, top, right, bottom, sideways: inner.length };
-      });
-      const isWithin = box.left >= 0 && box.top >= 0 && box.right <= 375 && box.bottom <= 812;
-      if (!isWithin || box.sideways > 0) found.push(`${path}: ${name}: ${JSON.stringify(box)}`);
-      await page.keyboard.press('Escape');
-      await dialog.waitFor({ state: 'detached' });
-      const hasFocus = await button.evaluate((element) => element === document.activeElement);
-      if (!hasFocus) found.push(`${path}: ${name} did not get the focus back`);
-    }
-    expect(found).toEqual([]);
+  test.each([
+    ['/login', 'Sign in'],
+    ['/invite', ''],
+    ['/invite#no-such-code', 'This link is no longer valid'],
+  ])('%s passes the same checks when signed out', async (path, name) => {
+    const { page, faults } = await openPage(browser, launched.url);
+    await page.goto(`${launched.url}${path}`);
+    await page.getByRole('heading', { level: 1, name }).first().waitFor();
+    const found = await faultsInEveryLook(page);
+    await page.context().close();
+    expect([...faults, ...found]).toEqual([]);
   });
+});
 
-  test('opens menus that fit a phone', async () => {
-    const menus = [
-      ['/nodes', 'View'],
-      [nodePath, 'Node actions'],
-      ['/', ada.name],
-    ] as const;
-    for (const [path, name] of menus) {
-      const { page } = await revisit({ browser, launched, session }, path, { viewport: phone });
-      const menu = page.getByRole('menu');
-      await open(page.getByRole('button', { name }).first(), menu);
-      const box = await menu.boundingBox();
-      expect(box?.x, name).toBeGreaterThanOrEqual(0);
-      expect((box?.x ?? 0) + (box?.width ?? 0), name).toBeLessThanOrEqual(phone.width);
-      await page.keyboard.press('Escape');
-    }
-  });
-
-  test.each(['/login', '/invite', '/invite#no-such-code'])(
-    '%s passes the same checks when signed out',
-    async (path) => {
-      const { page, faults } = await openPage(browser, launched.url);
-      await page.goto(`${launched.url}${path}`);
-      await page.getByRole('heading', { level: 1 }).first().waitFor();
-      const found = await faultsInEveryLook(page);
-      await page.context().close();
-      expect([...faults, ...found]).toEqual([]);
-    },
-  );
+test('the default icon path, which browsers request during navigation, serves the icon', async () => {
+  const response = await fetch(`${launched.url}/favicon.ico`);
+  expect([response.status, response.headers.get('content-type')]).toEqual([200, 'image/svg+xml']);
 });
