@@ -3,18 +3,20 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { createConsoleClient } from '@/server/api/console/console-client';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { allowedByOwner } from '../support/allowed-by-owner';
-import { load, openBrowser, overflowPx, seriousFaults } from './support/browser';
-import { ada, makeFirstAccount } from './support/dashboard';
+import { navigate, openBrowser, overflowPx, seriousFaults } from './support/browser';
+import { consoleApi } from './support/console-api';
+import { ada } from './support/dashboard';
+import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
-import { closeWindows, phone, until, visit } from './support/visitor';
+import { closeWindows, goTo, phone, revisit, until } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
 let session: string;
+let nodeId: string;
 let folder: string;
 
 beforeAll(async () => {
@@ -27,9 +29,10 @@ beforeAll(async () => {
   chmodSync(folder, 0o755);
   writeFileSync(join(folder, 'greeting'), 'good bye\n');
   const rule = `  name: greeting\n  file-line: {file: ${folder}/greeting, line: hello}\n`;
-  const text = `summary: The greeting.\nmode: enforce\nrule:\n${rule}`;
+  // The agent never remediates an audit-only rule on its own, so only the UI changes the file.
+  const text = `summary: The greeting.\nmode: audit\nrule:\n${rule}`;
   writeFileSync(join(pack, 'compliance/greeting.yaml'), text);
-  ({ session } = await makeFirstAccount(browser, launched));
+  ({ session, nodeId } = await createAdmin(launched));
 });
 
 afterAll(async () => {
@@ -38,22 +41,19 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-afterEach(() => closeWindows(browser));
-
 /** Opens the rule page with the remediation preview. */
-async function previewFix(launched: Launched) {
-  const { page, faults } = await visit({ browser, launched, session }, '/compliance');
-  const link = page.getByRole('link', { name: 'greeting' }).first();
-  await link.waitFor();
-  await load(page, new URL((await link.getAttribute('href')) ?? '', launched.url).href);
+async function previewFix() {
+  const { page, faults } = await goTo({ browser, launched, session }, '/compliance');
   // Rules of a new file run for the first time within a minute.
+  const path = await page.getByRole('link', { name: 'greeting' }).first().getAttribute('href');
+  await navigate(page, `${launched.url}${path}`);
   await page.getByText('Changes before this result').click();
   await page.getByRole('button', { name: 'Preview fix' }).click();
   return { page, faults, dialog: page.getByRole('dialog', { name: /^Fix/ }) };
 }
 
 test('a remediation is previewed as a diff, with the commands that apply or allow it', async () => {
-  const { page, faults, dialog } = await previewFix(launched);
+  const { page, faults, dialog } = await previewFix();
   await dialog.getByText('+hello').waitFor();
   await dialog
     .getByText(`sudo opsbro agent allow --rule-type file-line --rule-path ${folder}/greeting`)
@@ -68,7 +68,7 @@ test('a remediation is previewed as a diff, with the commands that apply or allo
 });
 
 test('pausing the fleet in the UI shows the user, the reason and node confirmations', async () => {
-  const { page, faults } = await visit({ browser, launched, session }, '/compliance');
+  const { page, faults } = await goTo({ browser, launched, session }, '/compliance');
   await page.getByRole('button', { name: 'Pause all changes' }).click();
   await page.getByLabel('Reason').fill('a bad push');
   await page.getByRole('button', { name: 'Pause the fleet' }).click();
@@ -76,7 +76,7 @@ test('pausing the fleet in the UI shows the user, the reason and node confirmati
   await notice.getByText('1 of 1 node confirmed').waitFor();
   expect(await notice.textContent()).toMatch(/By Ada.*a bad push.*enforce permission/);
   expect(await seriousFaults(page)).toEqual([]);
-  await createConsoleClient(join(launched.data, 'server'), 'root').api.compliance.resume.mutate();
+  await consoleApi(launched).compliance.resume.mutate();
   await notice.waitFor({ state: 'detached' });
   expect(faults).toEqual([]);
 });
@@ -91,7 +91,7 @@ test.each(VIEWS)(
   async (view) => {
     const look = { viewport: A4, colorScheme: 'dark' } as const;
     const path = `/compliance?view=${view}`;
-    const { page } = await visit({ browser, launched, session }, path, look);
+    const { page } = await revisit({ browser, launched, session }, path, look);
     await page
       .getByRole('table', { name: view === 'rules' ? 'Rules' : 'Rule results by node' })
       .waitFor();
@@ -129,27 +129,20 @@ test.runIf(process.getuid?.() === 0)(
   'remediation runs from the UI once the host allows it and the user reauthenticates',
   async () => {
     const file = join(folder, 'greeting');
+    await closeWindows(browser);
     await launched.stop();
-    writeFileSync(file, 'good bye\n');
     await anHourLater(launched.data);
     const through = allowedByOwner(`enforce: [file-line]\nfiles: [${folder}/]\n`);
     const port = new URL(launched.url).port;
     await using allowed = await launch({ data: launched.data, port, through });
-    const { page, dialog } = await previewFix(allowed);
-    const make = dialog.getByRole('button', { name: 'Fix now' });
-    // The agent has just started. It may not be connected yet, and remediates on its own in 30 s.
-    const isOffered = async () => {
-      const isThere = await make.waitFor({ timeout: 3_000 }).then(
-        () => true,
-        () => false,
-      );
-      if (isThere) return true;
-      await page.keyboard.press('Escape');
-      await page.getByRole('button', { name: 'Preview fix' }).click();
-      return false;
-    };
-    await until(isOffered, Boolean);
-    await make.click();
+    // The preview needs the agent, which may not have connected yet.
+    await until(
+      () =>
+        consoleApi(allowed).compliance.plan.query({ nodeId, rules: 'own.greeting' }).catch(String),
+      Array.isArray,
+    );
+    const { page, dialog } = await previewFix();
+    await dialog.getByRole('button', { name: 'Fix now' }).click();
     const proof = page.getByRole('dialog', { name: 'Confirm your identity' });
     const password = proof.getByLabel('Password', { exact: true });
     await password.fill('not this one');
