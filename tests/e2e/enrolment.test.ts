@@ -1,12 +1,14 @@
 // Covers: app/(dashboard)/settings/enrolment, app/(dashboard)/nodes/_components
-// Covers: server/ingest/enrolment
+// Covers: server/ingest/enrolment, server/ingest/devices, agent/monitoring/devices, packs/snmp
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { load, openBrowser } from './support/browser';
-import { signUp } from './support/dashboard';
+import { COMMUNITY, hasSnmpTools, operStatus, startSwitch } from '../support/snmp-agents';
+import { navigate, openBrowser } from './support/browser';
+import { consoleApi } from './support/console-api';
+import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
 import { secondAgent } from './support/second-agent';
-import { revisit, until, visit } from './support/visitor';
+import { expectAccessible, goTo, open, until, visit } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -14,7 +16,7 @@ let session: string;
 
 beforeAll(async () => {
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await signUp(browser, launched));
+  ({ session } = await createAdmin(launched));
 });
 
 afterAll(async () => {
@@ -22,7 +24,7 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
-const open = (path: string) => revisit({ browser, launched, session }, path);
+const openAt = (path: string) => goTo({ browser, launched, session }, path);
 
 /** Fills in the dialog and returns its join string. */
 async function joinStringOf(page: Page, fill: (dialog: Locator) => Promise<void>): Promise<string> {
@@ -35,10 +37,44 @@ async function joinStringOf(page: Page, fill: (dialog: Locator) => Promise<void>
   return page.locator('code', { hasText: /^ops1\./ }).innerText();
 }
 
+test.skipIf(!hasSnmpTools)(
+  'a device added in the browser shows its ports and alerts on one',
+  async () => {
+    await using device = await startSwitch(['Gi1', 'Gi2']);
+    const { page, faults } = await openAt('/nodes');
+    const dialog = page.getByRole('dialog');
+    const button = (name: string) => dialog.getByRole('button', { name, exact: true });
+
+    await open(page.getByRole('button', { name: 'Add device' }), dialog);
+    await dialog.getByLabel('Address').fill(device.address);
+    await dialog.getByLabel('Community').fill(COMMUNITY);
+    await button('Test').click();
+    await dialog.getByText('switch-1 responds, with 2 ports.').waitFor();
+    await button('Save').click();
+
+    const uplink = page.getByRole('row', { name: 'Gi1 <b>uplink</b>' });
+    await uplink.getByText('1 Gbit/s').waitFor();
+    await device.set(operStatus(1), 2);
+    // A change starts the next poll at once.
+    await page.getByLabel('Watch Gi2').uncheck();
+    await uplink.getByText('Down').waitFor();
+    await expectAccessible(page);
+    expect(await page.content()).not.toContain(COMMUNITY);
+
+    const summary = page.url();
+    await page.goto(`${summary}/collectors`);
+    await page.waitForURL(summary);
+
+    await navigate(page, `${launched.url}/alerts`);
+    await page.getByText('switch-1: port Gi1 (<b>uplink</b>) is down').first().waitFor();
+    expect(faults).toEqual([]);
+  },
+);
+
 describe('the dialog that adds a node', () => {
-  test('shows a real second agent by name as soon as it joins', async () => {
+  test('shows a real second agent by name as soon as it joins, which is removed only after its name is typed', async () => {
     await using agent = secondAgent('second-machine');
-    const { page, faults } = await open('/nodes');
+    const { page, faults } = await openAt('/nodes');
     const joinString = await joinStringOf(page, async (dialog) => {
       await dialog.getByLabel('Groups').fill('web canary');
       for (const label of ['Remediate drift', 'Run commands', 'Read logs'])
@@ -58,11 +94,25 @@ describe('the dialog that adds a node', () => {
       (text) => /Live/.test(text) && /canary/.test(text),
     );
     expect(faults).toEqual([]);
+
+    // The node uses its hostname until its first session reports a name.
+    const name = await until(
+      () => page.getByRole('heading', { level: 1 }).innerText(),
+      (text) => text === agent.name,
+    );
+    await agent.stop();
+    await page.getByRole('button', { name: 'Node actions' }).click();
+    await page.getByRole('menuitem', { name: /^Remove/ }).click();
+    const remove = page.getByRole('button', { name: 'Remove node and history' });
+    expect(await remove.isDisabled()).toBe(true);
+    await page.getByLabel(/to confirm$/).fill(name);
+    await remove.click();
+    await page.waitForURL(`${launched.url}/nodes`);
   });
 
   test('offers to approve a pending host, as does the enrolment page', async () => {
     await using agent = secondAgent('careful-machine');
-    const { page } = await open('/');
+    const { page } = await openAt('/');
     const joinString = await joinStringOf(page, (dialog) =>
       dialog.getByLabel('Require approval').check(),
     );
@@ -81,12 +131,15 @@ describe('the dialog that adds a node', () => {
 describe('a cloned host', () => {
   test('is quarantined, shown beside the original and resumes once the conflict is resolved', async () => {
     await using agent = secondAgent('cloned-machine');
-    const { page } = await open('/nodes');
-    await agent.join(await joinStringOf(page, async () => {}));
+    const api = consoleApi(launched);
+    await agent.join((await api.enrolment.create.mutate({})).joinString);
     await using copy = agent.copy();
     agent.start();
-    await page.getByText(/has joined\./).waitFor();
-    await page.getByRole('link', { name: /^Open / }).click();
+    const nodeId = await until(async () => {
+      const { rows } = await api.nodes.list.query({});
+      return rows.find(({ name }) => name === agent.name)?.id;
+    }, Boolean);
+    const { page } = await openAt(`/nodes/${nodeId}`);
     await until(
       () => page.locator('main').innerText(),
       (text) => /Live/.test(text),
@@ -95,7 +148,7 @@ describe('a cloned host', () => {
     await page.getByRole('region', { name: 'Quarantined' }).waitFor();
     const { page: list } = await visit({ browser, launched, session }, '/');
     await list.getByRole('heading', { name: /^Quarantined/ }).waitFor();
-    await load(list, `${launched.url}/settings/enrolment`);
+    await navigate(list, `${launched.url}/settings/enrolment`);
     const choices = list.getByRole('button', { name: /^Keep as / });
     await until(
       () => choices.count(),
@@ -111,28 +164,5 @@ describe('a cloned host', () => {
       (text) => !/Quarantined/.test(text) && /Live/.test(text),
     );
     await list.context().close();
-  });
-});
-
-describe('a node', () => {
-  test('is removed with its history only after its name is typed', async () => {
-    await using agent = secondAgent('short-lived');
-    const { page } = await open('/nodes');
-    await agent.join(await joinStringOf(page, async () => {}));
-    agent.start();
-    await page.getByRole('link', { name: /^Open / }).click();
-    // The node uses its hostname until its first session reports a name.
-    const name = await until(
-      () => page.getByRole('heading', { level: 1 }).innerText(),
-      (text) => text === agent.name,
-    );
-    await agent.stop();
-    await page.getByRole('button', { name: 'Node actions' }).click();
-    await page.getByRole('menuitem', { name: /^Remove/ }).click();
-    const remove = page.getByRole('button', { name: 'Remove node and history' });
-    expect(await remove.isDisabled()).toBe(true);
-    await page.getByLabel(/to confirm$/).fill(name);
-    await remove.click();
-    await page.waitForURL(`${launched.url}/nodes`);
   });
 });

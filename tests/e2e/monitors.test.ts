@@ -1,21 +1,21 @@
-// Covers: app/(dashboard)/monitors, server/alerting/monitors
+// Covers: app/(dashboard)/monitors, server/alerting/monitors, server/alerting/parents
+import { execFileSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
-import { hostname } from 'node:os';
-import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { createServer as createTlsServer } from 'node:tls';
 import packet from 'dns-packet';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createConsoleClient } from '@/server/api/console/console-client';
 import { makeCertificate } from '../support/test-certificate';
-import { openBrowser } from './support/browser';
-import { ada, signUp } from './support/dashboard';
+import { load, navigate, openBrowser } from './support/browser';
+import { consoleApi } from './support/console-api';
+import { ada } from './support/dashboard';
+import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
-import { expectAccessible, open, revisit } from './support/visitor';
+import { expectAccessible, open, until, visit } from './support/visitor';
 
 const TOKEN = 'hush-7Qe';
 const DAY_MS = 86_400_000;
@@ -25,6 +25,8 @@ let launched: Launched;
 let browser: Browser;
 let page: Page;
 let faults: string[];
+let nodeId: string;
+let api: ReturnType<typeof consoleApi>;
 let isHealthy = true;
 let heartbeatUrl = '';
 const messages = [];
@@ -110,7 +112,8 @@ const field = (label: string) => dialog().getByLabel(label, { exact: true });
 const button = (name: string) => page.getByRole('button', { name, exact: true }).last();
 const opener = (name: string) => page.getByRole('button', { name, exact: true }).first();
 const region = (name: string) => page.getByRole('region', { name, exact: true });
-const show = (title: string) => page.goto(`${launched.url}/monitors/${title.toLowerCase()}`);
+const go = (path: string) => navigate(page, `${launched.url}${path}`);
+const show = (title: string) => go(`/monitors/${title.toLowerCase()}`);
 const state = (word: string) => region('Status').getByText(word, { exact: true }).waitFor();
 
 async function notification(start: string) {
@@ -127,18 +130,20 @@ async function setHealthy(healthy: boolean) {
   mail.setSecureContext(await certificate(healthy ? 90 : -1));
   await fetch(`${heartbeatUrl}/${healthy ? 0 : 1}`);
   // Dropping ICMP needs root and is in the game day suite. This name fails without a DNS query.
-  await show('Gateway');
-  await open(button('Edit'), dialog());
-  await field('Host').fill(healthy ? '127.0.0.1' : 'gateway..invalid');
-  await button('Save').click();
-  await dialog().waitFor({ state: 'hidden' });
+  const target = healthy ? '127.0.0.1' : 'gateway..invalid';
+  const definition = { type: 'ping', title: 'Gateway', target, interval: '5s' } as const;
+  await api.monitors.save.mutate({ name: 'gateway', replace: true, definition });
 }
 
 beforeAll(async () => {
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  const { session } = await signUp(browser, launched);
-  ({ page, faults } = await revisit({ browser, launched, session }, '/monitors'));
-  const { api } = createConsoleClient(join(launched.data, 'server'), 'ci');
+  const admin = await createAdmin(launched);
+  ({ nodeId } = admin);
+  ({ page, faults } = await visit(
+    { browser, launched, session: admin.session },
+    '/settings/about',
+  ));
+  api = consoleApi(launched);
   await api.channels.save.mutate({
     name: 'ops',
     kind: 'webhook',
@@ -154,7 +159,7 @@ afterAll(async () => {
 });
 
 test.each(MONITORS)('a $type monitor is created and is up', async ({ type, title, fields }) => {
-  await page.goto(`${launched.url}/monitors`);
+  await go('/monitors');
   await open(button('Add monitor'), dialog());
   await dialog().getByText(type, { exact: true }).click();
   for (const section of await dialog().locator('summary').all()) await section.click();
@@ -172,7 +177,8 @@ test.each(MONITORS)('a $type monitor is created and is up', async ({ type, title
 });
 
 test('a stored token is not shown, and another URL needs it again', async () => {
-  await show('Shop');
+  // A document includes the data that the server rendered it from.
+  await load(page, `${launched.url}/monitors/shop`);
   await page.getByRole('figure', { name: 'Latency' }).locator('canvas').waitFor();
   await open(button('Edit'), dialog());
   await dialog().getByRole('button', { name: 'Test now' }).click();
@@ -185,7 +191,7 @@ test('a stored token is not shown, and another URL needs it again', async () => 
 
 test('failing monitors are counted as down', async () => {
   await setHealthy(false);
-  await page.goto(`${launched.url}/monitors`);
+  await go('/monitors');
   await page.getByRole('button', { name: 'down 6' }).waitFor();
   await expectAccessible(page);
 });
@@ -203,7 +209,7 @@ test.each(KINDS)(
   'the notification of a $type monitor leads to its cause, and is acknowledged',
   async ({ title, target, cause }) => {
     const { url } = await notification(`${title} is down: ${cause}`);
-    await page.goto(url);
+    await navigate(page, url);
     await page.getByRole('heading', { level: 1, name: `${title} is down: ${cause}` }).waitFor();
     await region('Problems').getByText(target, { exact: true }).waitFor();
     await open(opener('Acknowledge'), dialog());
@@ -229,16 +235,16 @@ test('pasted CSV is previewed with errors by line, then filtered, paused and clo
     { length: 30 },
     (_, n) => `Page <b>${n},http://${at(site)}/${n},${n < 3 ? 'blog' : 'docs'}`,
   );
-  await page.goto(`${launched.url}/monitors`);
+  await go('/monitors');
   await open(button('Import'), dialog());
   await field('Targets').fill(['name,url,tags', ...rows, 'Files,ftp://127.0.0.1'].join('\n'));
   await button('Preview').click();
   await dialog().getByRole('row', { name: '32 target: expected a URL' }).waitFor();
   await dialog().getByText('30 new, 0 skipped, 1 invalid.').waitFor();
   await expectAccessible(page);
-  await field('Targets').fill(['name,url,tags', ...rows].join('\n'));
+  await field('Targets').fill(['name,url,tags', ...rows.slice(0, 4)].join('\n'));
   await button('Preview').click();
-  await button('Add 30 monitors').click();
+  await button('Add 4 monitors').click();
   await page.getByLabel('Tag', { exact: true }).selectOption('blog');
   await page.getByLabel('Select all 3 monitors').check();
   await button('Pause').click();
@@ -255,12 +261,13 @@ test('pasted CSV is previewed with errors by line, then filtered, paused and clo
 });
 
 test('removing a node names the monitors that need it', async () => {
-  await page.goto(`${launched.url}/nodes`);
-  await page.getByRole('link', { name: hostname(), exact: true }).first().click();
+  await go(`/nodes/${nodeId}`);
   await open(button('Node actions'), page.getByRole('menu'));
   await page.getByRole('menuitem', { name: 'Remove' }).click();
-  await dialog().getByText('This node is needed to probe 36 monitors.').waitFor();
+  await dialog().getByText('This node is needed to probe 10 monitors.').waitFor();
   await dialog().getByRole('link', { name: 'Bastion' }).waitFor();
+  // The next tests only wait, and the node's charts use CPU.
+  await go('/settings/about');
 });
 
 test.each(MONITORS)('a $type monitor recovers', async ({ title }) => {
@@ -279,7 +286,79 @@ test.each(KINDS)(
     await dialog().getByRole('button', { name: 'Remove' }).click();
     await page.getByRole('heading', { name: 'Monitors' }).waitFor();
     await page.getByRole('link', { name: title, exact: true }).waitFor({ state: 'hidden' });
+    if (title === 'Backup') expect((await fetch(heartbeatUrl)).status).toBe(404);
     expect(JSON.stringify(messages)).not.toContain('no longer monitored');
     expect(faults.filter((fault) => !/status of 40[04]/.test(fault))).toEqual([]);
   },
 );
+
+test('parents are set in the browser and the CLI, and a failed one makes children unreachable', async () => {
+  const heartbeat = { type: 'heartbeat', period: '1d' } as const;
+  await api.monitors.save.mutate({ name: 'router', definition: { ...heartbeat, title: 'Router' } });
+  await api.monitors.save.mutate({ name: 'job', definition: { ...heartbeat, title: 'Job' } });
+  faults.length = 0;
+  const addParent = async (name: string) => {
+    await dialog().getByLabel('Add a parent').fill(name);
+    await dialog().getByRole('option', { name }).click();
+  };
+  const cli = (...words: string[]) =>
+    execFileSync(
+      process.execPath,
+      ['dist/agent/opsbro.mjs', 'server', 'parents', ...words, '--data', launched.data],
+      { encoding: 'utf8' },
+    );
+
+  await show('Job');
+  await open(button('Edit'), dialog());
+  await dialog().locator('summary', { hasText: 'Parents' }).click();
+  await addParent('Router');
+  await expectAccessible(page);
+  await button('Save').click();
+  await page.getByText('Reached through:Router').waitFor();
+
+  await show('Router');
+  await open(button('Set parents'), dialog());
+  await addParent('Job');
+  await button('Save').click();
+  await dialog().getByText('Parents must not form a cycle').waitFor();
+
+  await go('/nodes?state=live');
+  await open(button('Set parents'), dialog());
+  await addParent('Router');
+  await expectAccessible(page);
+  await button('Save').click();
+  await dialog().waitFor({ state: 'hidden' });
+  const { name } = (await api.nodes.list.query({})).rows[0] ?? expect.unreachable();
+  expect(cli('list')).toMatch(new RegExp(`node:${name} +monitor:router`));
+  expect(cli('clear', `node:${name}`, 'monitor:job')).toContain('of 2 children');
+  expect(await api.parents.list.query()).toEqual([]);
+  cli('set', `node:${name}`, 'monitor:job', '--parent', 'monitor:router');
+
+  const late = { type: 'heartbeat', period: '1s', grace: '0s' } as const;
+  await api.monitors.save.mutate({
+    name: 'router',
+    replace: true,
+    definition: { ...late, title: 'Router' },
+  });
+  await until(
+    () => api.monitors.get.query({ name: 'router' }),
+    ({ status }) => status?.state === 'critical',
+  );
+  await api.monitors.save.mutate({
+    name: 'job',
+    replace: true,
+    definition: { ...late, title: 'Job', parents: ['monitor:router'] },
+  });
+  await until(
+    () => api.monitors.get.query({ name: 'job' }),
+    ({ unreachableBehind }) => unreachableBehind === 'Router',
+  );
+  const [incident] = (await api.alerts.list.query({ check: 'monitors.router' })).rows;
+  for (const path of ['monitors', 'monitors/job', `alerts/${incident?.id}`]) {
+    await load(page, `${launched.url}/${path}`);
+    await page.getByText('Unreachable', { exact: true }).waitFor();
+    await expectAccessible(page);
+  }
+  // The refused cycle is logged as a failed request.
+  expect(faults.filter((fault) => !fault.includes('400'))).toEqual([]);
+});

@@ -1,20 +1,26 @@
 // Covers: app/(dashboard)/packs, server/packs, agent/packs
+// Covers: app/(dashboard)/checks, server/monitoring/checks
+import { execFileSync } from 'node:child_process';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
-import type { Browser } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createConsoleClient } from '@/server/api/console/console-client';
-import { openBrowser, WAIT_MS_MAX } from './support/browser';
-import { signUp } from './support/dashboard';
+import { load, navigate, openBrowser } from './support/browser';
+import { consoleApi } from './support/console-api';
+import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
-import { RELOAD_MS, revisit } from './support/visitor';
+import { goTo, until } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
 let session: string;
+let nodeId: string;
+let api: ReturnType<typeof consoleApi>;
 
 beforeAll(async () => {
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await signUp(browser, launched));
+  ({ session, nodeId } = await createAdmin(launched));
+  api = consoleApi(launched);
 });
 
 afterAll(async () => {
@@ -22,10 +28,39 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
+const open = (path: string) => goTo({ browser, launched, session }, path);
+
+/** Deploys a file to all nodes, as from a source folder if one is named. */
+async function deploy(path: string, text: string, origin: { source?: string } = {}): Promise<void> {
+  const scope = 'global';
+  const [newest] = await api.packs.history.query({ scope });
+  const base = newest?.number ?? 0;
+  await api.packs.push.mutate({
+    scope,
+    base,
+    reason: 'A test',
+    changes: [{ path, text }],
+    ...origin,
+  });
+}
+
+/** Waits until the node reports a value of the `linux` pack, and the pack's page lists it. */
+async function expectApplied(page: Page, name: string, value: number): Promise<void> {
+  await until(
+    async () => {
+      const { parameters } = await api.configuration.pack.query({ pack: 'linux' });
+      return parameters.find(({ parameter }) => parameter.name === name)?.parameter.value;
+    },
+    (reported) => Number(reported) === value,
+  );
+  await load(page, `${launched.url}/packs/linux`);
+  expect(await page.getByRole('row', { name: new RegExp(`^${name}.*${value}`) }).count()).toBe(1);
+}
+
 const CHECK = 'summary: Ours\ncritical_if: "{{collector.memory.memtotal}} < 0"\n';
 
 test('a file is edited in the UI, runs on the node, is rejected when invalid and is restored', async () => {
-  const { page, faults } = await revisit({ browser, launched, session }, '/packs/revisions');
+  const { page, faults } = await open('/packs/revisions');
   await page.getByText('Nothing deployed yet').waitFor();
   await page.getByRole('button', { name: 'New file' }).click();
   const dialog = page.getByRole('dialog');
@@ -82,15 +117,9 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
 });
 
 test('UI edits are compared with the source folder', async () => {
-  const { api } = createConsoleClient(join(launched.data, 'server'), 'ci');
-  const scope = 'global';
-  const [newest] = await api.packs.history.query({ scope });
   const path = 'linux/notes.md';
-  await api.packs.push.mutate({
-    ...{ scope, base: newest?.number ?? 0, reason: 'From git' },
-    ...{ source: 'a1b2c3d4e5f6 of our-packs', changes: [{ path, text: 'As in git.\n' }] },
-  });
-  const { page, faults } = await revisit({ browser, launched, session }, '/packs/revisions');
+  await deploy(path, 'As in git.\n', { source: 'a1b2c3d4e5f6 of our-packs' });
+  const { page, faults } = await open('/packs/revisions');
   const card = page.getByRole('region', { name: 'From a1b2c3d4e5f6 of our-packs' });
   await card.getByText('matches the source').waitFor();
   await page.getByRole('row', { name: path }).getByRole('button', { name: 'Edit' }).click();
@@ -106,7 +135,7 @@ test('UI edits are compared with the source folder', async () => {
 });
 
 test('a parameter is set in a typed form and applied on the node', async () => {
-  const { page, faults } = await revisit({ browser, launched, session }, '/packs/linux');
+  const { page, faults } = await open('/packs/linux');
   await page.getByRole('button', { name: 'Set parameters' }).click();
   const dialog = page.getByRole('dialog');
   const field = dialog.getByLabel('cpu_warning');
@@ -119,16 +148,12 @@ test('a parameter is set in a typed form and applied on the node', async () => {
   await dialog.getByLabel('Gradual rollout').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await page.getByText('linux/parameters.yaml').first().waitFor();
-  const rows = async () => {
-    await page.reload();
-    return page.getByRole('row', { name: /^cpu_warning.*42/ }).count();
-  };
-  await expect.poll(rows, { timeout: WAIT_MS_MAX, interval: RELOAD_MS }).toBe(1);
+  await expectApplied(page, 'cpu_warning', 42);
   expect(faults).toEqual([]);
 });
 
 test('backtested values are deployed to all nodes', async () => {
-  const { page, faults } = await revisit({ browser, launched, session }, '/checks/linux.memory');
+  const { page, faults } = await open('/checks/linux.memory');
   await page.getByLabel('memory_warning', { exact: true }).fill('91.5');
   await page.getByRole('button', { name: 'Run backtest' }).click();
   await page.getByRole('link', { name: 'Use these values' }).click();
@@ -138,17 +163,116 @@ test('backtested values are deployed to all nodes', async () => {
   await dialog.getByLabel('Gradual rollout').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await dialog.waitFor({ state: 'detached' });
-  // The node applies and reports them within seconds.
-  const rows = async () => {
-    await page.reload();
-    return page.getByRole('row', { name: /^memory_warning.*91\.5/ }).count();
+  await expectApplied(page, 'memory_warning', 91.5);
+  expect(faults).toEqual([]);
+});
+
+/** Changes a threshold at the local level of the host, as a user would. */
+function setParameter(name: string, value: number): void {
+  const words = ['packs', 'parameters', 'set', 'linux', name, String(value)];
+  const data = ['--data', join(launched.data, 'agent')];
+  execFileSync(process.execPath, ['dist/agent/opsbro.mjs', ...words, ...data]);
+}
+
+/** Runs the memory check until the page shows a result, because its interval is 30 seconds. */
+async function runUntilShown(result: Locator): Promise<void> {
+  const isShown = async () => {
+    await api.checks.run.mutate({ nodeId, check: 'linux.memory' });
+    return result.isVisible();
   };
-  await expect.poll(rows, { timeout: WAIT_MS_MAX, interval: RELOAD_MS }).toBe(1);
+  await until(isShown, Boolean, 1_000);
+}
+
+test('a check fails live, its page shows the value and source, and it recovers', async () => {
+  const { page, faults } = await open('/checks?state=any');
+  const row = page.getByRole('row').filter({ hasText: 'linux.memory' });
+  await runUntilShown(row.getByText('OK', { exact: true }));
+
+  setParameter('memory_critical', 1);
+  setParameter('memory_warning', 1);
+  await runUntilShown(row.getByText('Critical', { exact: true }));
+  await page
+    .getByRole('navigation', { name: 'Main' })
+    .getByText(/\d failing/)
+    .waitFor();
+
+  await row.getByRole('link', { name: 'linux.memory' }).click();
+  await page.getByRole('heading', { level: 1, name: 'linux.memory' }).waitFor();
+  const why = page.getByRole('region', { name: `Explanation on ${hostname()}` });
+  const sentence = why.getByText(/^Critical because .*collector\.memory.*level local/);
+  await runUntilShown(sentence);
+  const parameters = page.getByRole('region', { name: 'Effective parameters' });
+  await parameters.getByText('memory_critical', { exact: true }).waitFor();
+  await parameters
+    .getByTitle(/parameters\.yaml:\d+/)
+    .first()
+    .waitFor();
+  await page.getByRole('region', { name: 'History' }).getByText('Critical').first().waitFor();
+
+  setParameter('memory_critical', 97);
+  setParameter('memory_warning', 92);
+  await runUntilShown(why.getByText(/^OK because/));
+  await navigate(page, `${launched.url}/`);
+  const needsYou = page.getByRole('region', { name: 'Needs attention' });
+  await until(
+    () => needsYou.textContent(),
+    (text) => text?.includes('linux.memory') === false,
+  );
+  expect(faults).toEqual([]);
+});
+
+test('a numeric alert charts the value and the threshold it crossed', async () => {
+  const check = `summary: More than nothing
+interval: 5s
+attempts: 1
+critical_if: "{{collector.memory.phys_used}} >= 0.1"
+`;
+  await deploy('linux/checks/shown.yaml', check);
+  const { page, faults } = await open('/alerts?check=linux.shown');
+  await page.getByRole('link', { name: /is true: .*\(linux\.shown\)/ }).click();
+  const chart = page.getByRole('figure').filter({ hasText: 'memory.phys_used' });
+  await chart.getByRole('rowheader', { name: 'critical threshold' }).waitFor();
+  await chart.locator('canvas').first().waitFor();
+  expect(faults).toEqual([]);
+});
+
+test('each item has its own threshold and history, and a missing one can be forgotten', async () => {
+  const define = (names: string) =>
+    deploy(
+      'linux/checks/queues.yaml',
+      `summary: Queues\ninterval: 1s\nfor_each: [${names}]\nwhen_missing: critical\nwarning_if: "{{parameters.load_warning}} < 5"\nwarning_output: too long\n`,
+    );
+  await define('mail, "<b>pdf</b>"');
+  const { page, faults } = await open('/checks');
+  await page.getByRole('link', { name: 'linux.queues' }).click();
+  const items = page.getByRole('list', { name: 'Items' }).getByRole('listitem');
+  await items.getByText('<b>pdf</b>: too long').waitFor();
+  await define('mail');
+  await items.getByText('<b>pdf</b> is missing').waitFor();
+
+  await page.getByRole('button', { name: 'Thresholds of mail' }).click();
+  await page.locator('input[name=load_warning]').fill('9');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await items.filter({ hasText: 'mail' }).getByText('OK', { exact: true }).waitFor();
+  await page.getByRole('button', { name: 'History of mail' }).click();
+  await page.getByRole('dialog').getByText('mail: too long').waitFor();
+  expect(await page.getByRole('dialog').textContent()).not.toContain('pdf');
+  await page.keyboard.press('Escape');
+
+  await page.getByRole('button', { name: 'Forget <b>pdf</b>' }).click();
+  const confirmation = page.getByRole('dialog', { name: 'Forget <b>pdf</b>' });
+  await confirmation.getByText('<b>pdf</b> will no longer be monitored').waitFor();
+  expect(await items.count()).toBe(2);
+  await confirmation.getByRole('button', { name: 'Forget' }).click();
+  await until(
+    () => items.count(),
+    (count) => count === 1,
+  );
   expect(faults).toEqual([]);
 });
 
 test('a multi-line secret is stored with its target, withheld from another, and removed', async () => {
-  const { page, faults } = await revisit({ browser, launched, session }, '/packs/http');
+  const { page, faults } = await open('/packs/http');
   const dialog = page.getByRole('dialog');
   const secrets = page.getByRole('list', { name: 'Secrets' });
   const click = (name: string) => dialog.getByRole('button', { name, exact: true }).click();
