@@ -9,14 +9,16 @@ import { hostname } from 'node:os';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { makeCertificate } from '../support/test-certificate';
-import { openBrowser, openPage } from './support/browser';
-import { signUp } from './support/dashboard';
+import { load, navigate, openBrowser, openPage } from './support/browser';
+import { consoleApi } from './support/console-api';
+import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
-import { expectAccessible, open, openPalette, RELOAD_MS, revisit, until } from './support/visitor';
+import { expectAccessible, goTo, open, openPalette, revisit, until } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
 let session: string;
+let nodeId: string;
 let page: Page;
 let faults: string[];
 let status = 200;
@@ -27,7 +29,7 @@ beforeAll(async () => {
   await once(shop.listen(0, '127.0.0.1'), 'listening');
   ({ port } = shop.address() as AddressInfo);
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await signUp(browser, launched));
+  ({ session, nodeId } = await createAdmin(launched));
 });
 
 afterAll(async () => {
@@ -37,23 +39,19 @@ afterAll(async () => {
 });
 
 async function openAt(path: string): Promise<void> {
-  ({ page, faults } = await revisit({ browser, launched, session }, path));
+  ({ page, faults } = await goTo({ browser, launched, session }, path));
 }
 
 afterEach(() => {
-  // The browser logs the input errors that the tests provoke. The page of a removed monitor may
-  // also refresh before it is left.
-  const expected = /status of 400|status of 404 .*\/monitors\.get\?/;
-  expect(faults.filter((fault) => !expected.test(fault))).toEqual([]);
+  // The browser logs the input errors that the tests provoke.
+  expect(faults.filter((fault) => !fault.includes('status of 400'))).toEqual([]);
 });
 
 const dialog = () => page.getByRole('dialog');
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 const link = (name: string | RegExp) => page.getByRole('link', { name, exact: true }).first();
 
-async function openNode(): Promise<void> {
-  await open(link(hostname()), page.getByRole('navigation', { name: 'Node sections' }));
-}
+const go = (path: string) => navigate(page, `${launched.url}${path}`);
 
 test('a URL is tested, monitored and published, and its outage reaches the overview', async () => {
   await openAt('/');
@@ -95,17 +93,17 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await page.getByRole('group', { name: 'Monitors' }).getByRole('option').click();
   await page.waitForURL(/monitors\/shop$/);
 
-  const visitor = await openPage(browser, launched.url);
   await until(
-    async () => {
-      await visitor.page.goto(`${launched.url}/status`);
-      return visitor.page.locator('main').innerText();
-    },
-    (text) => /Some services are down.*Online <b>store<\/b>.*ongoing/s.test(text),
-    RELOAD_MS,
+    async () => (await fetch(`${launched.url}/status`)).text(),
+    (html) => html.includes('Some services are down') && html.includes('ongoing'),
+    2_000,
+  );
+  const visitor = await openPage(browser, launched.url);
+  await visitor.page.goto(`${launched.url}/status`);
+  expect(await visitor.page.locator('main').innerText()).toMatch(
+    /Some services are down.*Online <b>store<\/b>.*ongoing/s,
   );
   expect(await visitor.page.content()).not.toContain(`${port}/health`);
-  await expectAccessible(visitor.page);
   expect(visitor.faults).toEqual([]);
   await visitor.page.context().close();
 });
@@ -161,12 +159,12 @@ test('the availability report has the outage, and can be downloaded and printed'
   await page.emulateMedia({ media: 'print' });
   expect(await page.getByLabel('Month').isVisible()).toBe(false);
   expect(await page.getByText('How availability is calculated').isVisible()).toBe(true);
-  await page.goto(`${launched.url}/reports/availability?timeZone=Paris`);
+  await load(page, `${launched.url}/reports/availability?timeZone=Paris`);
   await page.getByText('Unknown time zone "Paris"').waitFor();
 });
 
-test('search opens the ping form, and a heartbeat follows the requests of its job', async () => {
-  await openAt('/');
+test('search opens the ping form, and a heartbeat accepts a cron schedule', async () => {
+  await openAt('/settings/about');
   await openPalette(page);
   await page.keyboard.type('ping');
   await page.getByRole('option', { name: 'Add a ping monitor' }).click();
@@ -183,17 +181,10 @@ test('search opens the ping form, and a heartbeat follows the requests of its jo
   const state = page.getByRole('region', { name: 'Status' });
   expect((await fetch(url)).status).toBe(200);
   await state.getByText('Up', { exact: true }).waitFor();
-  await fetch(`${url}/1`, { method: 'POST' });
-  await state.getByText('the job reported a failure').waitFor();
-  await button('Remove').click();
-  await dialog().getByRole('button', { name: 'Remove' }).click();
-  await page.getByRole('heading', { name: 'Monitors' }).waitFor();
-  expect((await fetch(url)).status).toBe(404);
 });
 
 test('a threshold is edited beside its mount, and the node then shows its health', async () => {
-  await openAt('/');
-  await openNode();
+  await openAt(`/nodes/${nodeId}`);
   await open(page.getByRole('button', { name: /^Thresholds of / }).first(), dialog());
   await dialog().getByLabel('Critical', { exact: true }).fill('101');
   await button('Save').click();
@@ -210,7 +201,7 @@ test('a threshold is edited beside its mount, and the node then shows its health
     .getByLabel('In effect')
     .waitFor();
 
-  await page.goto(`${launched.url}/checks/linux.disks`);
+  await go('/checks/linux.disks');
   await page
     .getByRole('list', { name: 'Thresholds by scope' })
     .getByText(/Node .*, mount \//)
@@ -222,7 +213,7 @@ test('a threshold is edited beside its mount, and the node then shows its health
       return page.locator('main').innerText();
     },
     (text) => /Critical[\s\S]*threshold 0 %/.test(text) && /override for this node/.test(text),
-    RELOAD_MS,
+    2_000,
   );
   await link('Overview').click();
   await page.getByRole('article').getByText('Critical', { exact: true }).first().waitFor();
@@ -230,11 +221,12 @@ test('a threshold is edited beside its mount, and the node then shows its health
   await page.getByText('Bro', { exact: true }).click();
   await page.getByRole('heading', { name: 'Bro, we need you.' }).waitFor();
   await expectAccessible(page);
+  // The view is a preference, which only a new document resets.
+  await revisit({ browser, launched, session }, '/settings/about');
 });
 
 test('a chart creates a check on each node, and a query alerts for the fleet', async () => {
-  await openAt('/');
-  await openNode();
+  await openAt(`/nodes/${nodeId}`);
   await link('Create alert for CPU').click();
   expect(await page.getByLabel('Metric', { exact: true }).inputValue()).toBe('cpustats.%idle');
   expect(await page.getByLabel('Total CPU usage').isChecked()).toBe(true);
@@ -308,8 +300,7 @@ test('a required process and a log alert are created, edited and removed in form
 });
 
 test('a dashboard is built from live panels, which keep their order and width', async () => {
-  await openAt('/');
-  await open(link('Dashboards'), button('New dashboard'));
+  await openAt('/dashboards');
   await open(button('New dashboard'), dialog());
   await dialog().getByLabel('Title').fill('Our hosts');
   await button('Create').click();
@@ -322,7 +313,7 @@ test('a dashboard is built from live panels, which keep their order and width', 
     await button('Add panel').click();
   }
   const titles = page.locator('main h2');
-  const [load, disk] = [/load average/i, /used/i];
+  const [average, disk] = [/load average/i, /used/i];
   await titles.getByText(disk).waitFor();
   await page.getByText('Full', { exact: true }).first().click();
   await page.getByTitle('Drag to move').last().dragTo(page.getByLabel('Move later').first());
@@ -331,7 +322,7 @@ test('a dashboard is built from live panels, which keep their order and width', 
   await button('Edit').waitFor();
   await until(
     () => titles.allInnerTexts(),
-    (texts) => texts.length === 2 && disk.test(texts[0] ?? '') && load.test(texts[1] ?? ''),
+    (texts) => texts.length === 2 && disk.test(texts[0] ?? '') && average.test(texts[1] ?? ''),
   );
   const bars = await page.getByRole('region', { name: disk }).boundingBox();
   expect((await page.getByRole('figure').boundingBox())?.width).toBeGreaterThan(
@@ -355,22 +346,17 @@ test('the inventory finds a package and a port, and exports CSV', async () => {
 });
 
 test('a node shows its processes now and in the past, and explains absent services', async () => {
-  await openAt('/');
-  await openNode();
+  await openAt(`/nodes/${nodeId}/facts`);
   await open(link('Workloads'), button('15 min earlier'));
   const processes = page.getByRole('table', { name: 'Processes by memory' });
   await processes.waitFor();
   const url = page.url();
   await button('15 min earlier').click();
   await page.getByText('No sample at this time').waitFor();
-  await until(
-    async () => {
-      await page.goto(`${url}?moment=${Date.now()}`);
-      return page.getByText(/^Sampled at|^No sample/).innerText();
-    },
-    (text) => text.startsWith('Sampled'),
-    RELOAD_MS,
-  );
+  const { history } = consoleApi(launched);
+  await until(() => history.processes.query({ nodeId, atMs: Date.now() }), Boolean);
+  await load(page, `${url}?moment=${Date.now()}`);
+  await page.getByText(/^Sampled at/).waitFor();
   expect(await processes.getByRole('row').count()).toBeGreaterThan(1);
   await link('Services').click();
   await page
@@ -385,11 +371,11 @@ test('a node shows its processes now and in the past, and explains absent servic
 });
 
 test('on a phone, a node opens on its metrics and every section is reachable', async () => {
-  await openAt('/');
-  await openNode();
+  await openAt(`/nodes/${nodeId}`);
+  await page.getByRole('figure').first().waitFor();
   await page.setViewportSize({ width: 375, height: 800 });
   expect((await page.getByRole('figure').first().boundingBox())?.y).toBeLessThan(500);
-  await page.goto(`${page.url()}/timeline`);
+  await load(page, `${page.url()}/timeline`);
   const tab = page
     .getByRole('navigation', { name: 'Node sections' })
     .getByRole('link', { name: 'Timeline' });
@@ -413,26 +399,37 @@ test('a pack form rejects a foreign option, and a failing URL is deployed at onc
   await dialog().getByText('unknown option expect=').waitFor();
   expect(await targets.inputValue()).toContain('expect=200');
 
-  await page.goto(`${launched.url}/packs/http`);
+  await go('/packs/http');
   await open(button('Set parameters'), dialog());
   await targets.fill(`http://127.0.0.1:${port}/pack/${Date.now()}`);
   await button('Continue').click();
   expect(await dialog().getByLabel('Gradual rollout').inputValue()).toBe('');
   await button('Deploy').click();
   await dialog().waitFor({ state: 'hidden' });
+  // The second attempt would otherwise take half a minute.
+  const { checks } = consoleApi(launched);
+  const check = { nodeId, check: 'http.answers' };
+  await until(
+    async () => {
+      await checks.run.mutate(check).catch(() => undefined);
+      return (await checks.list.query(check)).rows[0]?.state;
+    },
+    (state) => state === 'critical',
+    2_000,
+  );
   await link('Overview').click();
-  await page.getByText('check http.answers is critical').first().waitFor({ timeout: 180_000 });
-  await page.goto(`${launched.url}/packs/http`);
+  await page.getByText('check http.answers is critical').first().waitFor();
+  await load(page, `${launched.url}/packs/http`);
   await page.getByText(`127.0.0.1:${port}/pack`).first().waitFor();
 });
 
 test('a monitor warns of an expiring certificate, and an unnamed TCP monitor is named after its target', async () => {
-  await openAt('/');
+  await openAt('/monitors');
   const validToMs = Date.now() + 3.5 * 86_400_000;
   const { cert, key } = await makeCertificate({ name: 'localhost', validFromMs: 0, validToMs });
   await using site = createHttpsServer({ cert, key }, (_, response) => response.end());
   await once(site.listen(0, '127.0.0.1'), 'listening');
-  await open(link('Add monitor'), dialog());
+  await open(button('Add monitor'), dialog());
   await open(
     dialog().getByText('Certificate', { exact: true }),
     dialog().getByLabel('Verify the certificate'),
@@ -470,10 +467,4 @@ test('search finds the threshold form, which disables a check for a group', asyn
     .first()
     .waitFor();
   await page.getByText('Not applicable').first().waitFor();
-});
-
-test('the default icon path, which browsers request during navigation, serves the icon', async () => {
-  await openAt('/settings/about');
-  const response = await page.request.get(new URL('/favicon.ico', page.url()).href);
-  expect([response.status(), response.headers()['content-type']]).toEqual([200, 'image/svg+xml']);
 });

@@ -4,10 +4,11 @@ import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hydrated, load, openBrowser, openPage } from './support/browser';
+import { hydrated, load, navigate, openBrowser, openPage } from './support/browser';
+import { consoleApi } from './support/console-api';
 import { ada, type FirstVisit, signUp } from './support/dashboard';
 import { type Launched, launch } from './support/launched';
-import { openPalette, revisit, until, visit } from './support/visitor';
+import { goTo, openPalette, revisit, until, visit } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -17,9 +18,8 @@ let nodePath: string;
 beforeAll(async () => {
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
   first = await signUp(browser, launched);
-  const { page } = await signedIn('/nodes');
-  const link = page.getByRole('link', { name: hostname() }).first();
-  nodePath = (await link.getAttribute('href')) ?? '';
+  const { rows } = await consoleApi(launched).nodes.list.query({});
+  nodePath = `/nodes/${rows[0]?.id}`;
 });
 
 afterAll(async () => {
@@ -27,7 +27,8 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
-const signedIn = (path: string) => revisit({ browser, launched, session: first.session }, path);
+const loaded = (path: string) => revisit({ browser, launched, session: first.session }, path);
+const signedIn = (path: string) => goTo({ browser, launched, session: first.session }, path);
 const inNewWindow = (path: string) => visit({ browser, launched, session: first.session }, path);
 
 describe('the first visit', () => {
@@ -37,18 +38,13 @@ describe('the first visit', () => {
     );
     expect(first.faults).toEqual([]);
   });
-
-  test('works once: the link leads to the sign-in afterwards', async () => {
-    const { page } = await openPage(browser, launched.url);
-    await page.goto(launched.setUpLink ?? '');
-    await page.getByRole('heading', { name: 'Sign in' }).waitFor();
-    await page.context().close();
-  });
 });
 
 describe('signing in', () => {
-  test('is required on every page, returns to that page and ends with signing out', async () => {
+  test('replaces the used setup link, returns to the requested page and ends with signing out', async () => {
     const { page } = await openPage(browser, launched.url);
+    await page.goto(launched.setUpLink ?? '');
+    await page.getByRole('heading', { name: 'Sign in' }).waitFor();
     await load(page, `${launched.url}/settings/health`);
     await page.getByLabel('Email').fill(ada.email);
     await page.getByLabel('Password', { exact: true }).fill('wrong horse battery');
@@ -70,7 +66,7 @@ describe('signing in', () => {
 describe('a page', () => {
   test('that does not exist shows an error inside the app shell', async () => {
     for (const path of ['/nowhere', '/nodes/aaaaaaaaaaaaaaaaaaaaaaaaaa']) {
-      const { page } = await signedIn(path);
+      const { page } = await loaded(path);
       await page.getByRole('heading', { name: 'Page not found' }).waitFor();
       expect(await page.getByRole('link', { name: 'Overview' }).count()).toBeGreaterThan(0);
       await until(
@@ -94,12 +90,23 @@ describe('displayed data', () => {
     expect(body).toContain(`${(totalKib / 1024 / 1024).toFixed(1)} GiB`);
   });
 
-  test('updates live, resetting the age of the last report', async () => {
+  test('updates live, resetting the age of the last report, except while paused', async () => {
     const { page } = await signedIn('/nodes');
     const row = page.getByRole('row', { name: new RegExp(hostname()) });
     const ageOf = async () => Number(/(\d+) s\b/.exec(await row.innerText())?.[1] ?? '0');
     const before = await until(ageOf, (age) => age >= 3);
     await until(ageOf, (age) => age < before);
+
+    await page.getByRole('button', { name: 'Live', exact: true }).click();
+    const held = await row.innerText();
+    // Longer than the report interval.
+    await page.waitForTimeout(12_000);
+    expect(await row.innerText()).toBe(held);
+    await page.getByRole('button', { name: /^Paused/ }).click();
+    await until(
+      () => row.innerText(),
+      (text) => text !== held,
+    );
   });
 });
 
@@ -131,35 +138,19 @@ describe('the shell', () => {
   });
 
   test('applies the selected theme from the first paint', async () => {
-    const { page } = await openPage(browser, launched.url, { storageState: first.session });
+    const { page } = await signedIn('/settings/about');
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });
-      await page.goto(`${launched.url}/`);
+      await page.reload();
       expect(await page.evaluate(() => document.documentElement.dataset.theme)).toBe(colorScheme);
     }
-    await page.context().close();
-  });
-
-  test('stops updating while paused, then catches up', async () => {
-    const { page } = await signedIn('/nodes');
-    const row = page.getByRole('row', { name: /GiB/ });
-    await row.waitFor();
-    await page.getByRole('button', { name: 'Live', exact: true }).click();
-    const held = await row.innerText();
-    // Longer than the report interval.
-    await page.waitForTimeout(12_000);
-    expect(await row.innerText()).toBe(held);
-    await page.getByRole('button', { name: /^Paused/ }).click();
-    await until(
-      () => row.innerText(),
-      (text) => text !== held,
-    );
+    await hydrated(page);
   });
 });
 
 describe('the list of nodes', () => {
   test('keeps its filter and sort order in the URL', async () => {
-    const { page } = await signedIn('/nodes');
+    const { page } = await loaded('/nodes');
     await page.keyboard.press('/');
     await page.keyboard.type('no-such-node');
     await page.waitForURL(/q=no-such-node/);
@@ -184,7 +175,7 @@ describe('configuration', () => {
     await page.getByText(/The agent is running revision \d+\./).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('heading', { name: 'the machine here' }).waitFor();
-    await page.goto(`${launched.url}/nodes?group=canary`);
+    await navigate(page, `${launched.url}/nodes?group=canary`);
     await page.getByRole('link', { name: 'the machine here' }).first().waitFor();
   });
 });
@@ -210,7 +201,7 @@ describe('when live updates stop', () => {
 
 describe('when the server does not answer', () => {
   test('a list shows an error and keeps its data', async () => {
-    const { page } = await inNewWindow('/nodes');
+    const { page } = await loaded('/nodes');
     await page.getByRole('row', { name: /GiB/ }).waitFor();
     await page.route('**/api/trpc/**', (route) => route.abort());
     await page.getByRole('columnheader', { name: 'CPU' }).getByRole('button').click();
@@ -219,7 +210,7 @@ describe('when the server does not answer', () => {
       .waitFor();
     expect(await page.getByText('Failed to fetch').count()).toBe(0);
     expect(await page.getByRole('row', { name: /GiB/ }).count()).toBe(1);
-    await page.context().close();
+    await page.unroute('**/api/trpc/**');
   });
 
   test('a dialog whose code fails to load shows an error page that recovers', async () => {

@@ -1,51 +1,56 @@
 // Covers: app/(dashboard)/nodes/topology, server/fleet/membership
-import { rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openBrowser, overflowPx, seriousFaults } from './support/browser';
-import { makeFirstAccount } from './support/dashboard';
+import { openBrowser, seriousFaults } from './support/browser';
+import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
 import { personApi } from './support/person-api';
 import { seedCluster } from './support/seeded-cluster';
-import { phone, revisit, until, wide } from './support/visitor';
+import { faultsInEveryLook, goTo, until, wide } from './support/visitor';
 
+const data = mkdtempSync(join(tmpdir(), 'opsbro-e2e-'));
 let launched: Launched;
 let browser: Browser;
 let session: string;
 let down: { readonly id: string; readonly name: string };
 
 beforeAll(async () => {
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await makeFirstAccount(browser, launched));
-  await launched.stop();
-  const { data } = launched;
   const cut = { nodes: 25, zones: ['paris', 'lyon'], dead: 1, silent: 2, isCut: true };
-  const told = await seedCluster(data, cut);
-  const last = told.at(-1);
-  if (last === undefined) throw new Error('nobody was told');
-  down = last;
-  launched = await launch({ data, port: new URL(launched.url).port });
+  down = (await seedCluster(data, cut)).at(-1) ?? expect.unreachable();
+  [launched, browser] = await Promise.all([launch({ data }), openBrowser()]);
+  ({ session } = await createAdmin(launched));
 });
 
 afterAll(async () => {
   await browser?.close();
   await launched?.[Symbol.asyncDispose]();
-  if (launched !== undefined) rmSync(launched.data, { recursive: true, force: true });
+  rmSync(data, { recursive: true, force: true });
 });
 
-const open = (path: string, look = {}) => revisit({ browser, launched, session }, path, look);
+const open = (path: string) => goTo({ browser, launched, session }, path);
 
-test('the table lists the zones, relays and states of the map', async () => {
-  const { page } = await open('/nodes/topology?view=table');
+test('the table lists the zones, relays and states of the map, and updates live', async () => {
+  const { page, faults } = await open('/nodes/topology?view=table');
   const lyon = page.getByRole('region', { name: 'Zone lyon' });
   await lyon.getByRole('link').first().waitFor();
   expect(await lyon.getByText('relay', { exact: true }).count()).toBe(2);
   const row = page.getByRole('row').filter({ hasText: down.name });
   await row.getByText('Down').waitFor();
+  expect(await faultsInEveryLook(page)).toEqual([]);
+
+  await page.setViewportSize(wide);
+  down = { ...down, name: 'renamed' };
+  const edit = { nodeId: down.id, displayName: down.name, groups: [], collectorIntervalsMs: {} };
+  await personApi(launched.url, session)('nodes.edit', edit);
+  await page.getByRole('link', { name: down.name }).first().waitFor();
+  expect(faults).toEqual([]);
 });
 
 test('a partitioned zone shows two views, and unresponsive agents are identified', async () => {
-  const { page } = await open('/nodes/topology?view=views');
+  const { page, faults } = await open('/nodes/topology?view=views');
   const paris = page.getByRole('region', { name: 'Zone paris' });
   await paris.getByText('2 views of this zone').waitFor();
   await paris.getByText('no response').first().waitFor();
@@ -53,6 +58,7 @@ test('a partitioned zone shows two views, and unresponsive agents are identified
     .getByRole('region', { name: 'Zone lyon' })
     .getByText('reporting agents agree')
     .waitFor();
+  expect([...(await faultsInEveryLook(page)), ...faults]).toEqual([]);
 });
 
 test('a down node shows which peers detected it and by which probes', async () => {
@@ -87,17 +93,8 @@ test('the node list shows the failure evidence on hovering over the status', asy
   expect(faults).toEqual([]);
 });
 
-test('the topology updates live', async () => {
-  const { page, faults } = await open('/nodes/topology?view=table');
-  await page.getByRole('link', { name: down.name }).first().waitFor();
-  const edit = { nodeId: down.id, displayName: 'renamed', groups: [], collectorIntervalsMs: {} };
-  await personApi(launched.url, session)('nodes.edit', edit);
-  await page.getByRole('link', { name: 'renamed' }).first().waitFor();
-  expect(faults).toEqual([]);
-});
-
 test('the first screen of the overview shows 15 nodes beside their problems', async () => {
-  const { page } = await open('/', { viewport: { width: 1440, height: 900 } });
+  const { page } = await open('/');
   await page
     .getByRole('region', { name: 'Needs attention' })
     .locator(`a[href$="${down.id}"]`)
@@ -107,18 +104,15 @@ test('the first screen of the overview shows 15 nodes beside their problems', as
     .getByRole('row')
     .nth(15)
     .boundingBox();
-  expect(box.y + box.height).toBeLessThanOrEqual(900);
+  expect(box.y + box.height).toBeLessThanOrEqual(wide.height);
   expect(await seriousFaults(page)).toEqual([]);
 });
 
-const VIEWS = ['map', 'table', 'views', 'history'];
-
-test.each(VIEWS)('the topology as %s is accessible on wide and narrow screens', async (view) => {
-  for (const viewport of [wide, phone]) {
-    const { page, faults } = await open(`/nodes/topology?view=${view}`, { viewport });
+test.each(['map', 'history'])(
+  'the topology as %s is accessible on wide and narrow screens',
+  async (view) => {
+    const { page, faults } = await open(`/nodes/topology?view=${view}`);
     await page.getByRole('heading', { level: 1, name: 'Topology' }).waitFor();
-    expect(await seriousFaults(page)).toEqual([]);
-    expect(await overflowPx(page)).toBeLessThanOrEqual(0);
-    expect(faults).toEqual([]);
-  }
-});
+    expect([...(await faultsInEveryLook(page)), ...faults]).toEqual([]);
+  },
+);
