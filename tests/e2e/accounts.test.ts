@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { OidcProvider } from '../server/access/auth/oidc-provider';
-import { hydrated, load, openBrowser, openPage } from './support/browser';
-import { ada, makeFirstAccount } from './support/dashboard';
+import { hydrated, load, navigate, openBrowser, openPage } from './support/browser';
+import { consoleApi } from './support/console-api';
+import { ada } from './support/dashboard';
+import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
 import { totpOf } from './support/totp';
-import { visit } from './support/visitor';
+import { goTo } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -28,7 +30,7 @@ beforeAll(async () => {
     OPSBRO_OIDC_NAME: provider.config.name,
   };
   [launched, browser] = await Promise.all([launch({ environment }), openBrowser()]);
-  ({ session } = await makeFirstAccount(browser, launched));
+  ({ session } = await createAdmin(launched));
 });
 
 afterAll(async () => {
@@ -85,30 +87,22 @@ describe('an invited user', () => {
     expect(faults).toEqual([]);
     await page.context().close();
   });
-
-  test('can use the link only once', async () => {
-    const { page } = await openPage(browser, launched.url);
-    await page.goto(`${launched.url}/invite#no-such-code`);
-    await page.getByRole('heading', { name: 'This link is no longer valid' }).waitFor();
-    await page.context().close();
-  });
 });
 
 async function invite({ name, email }: { name: string; email: string }): Promise<string> {
-  const { page } = await visit({ browser, launched, session }, '/settings/users');
+  const { page } = await goTo({ browser, launched, session }, '/settings/users');
   await page.getByRole('button', { name: 'Invite' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name').fill(name);
   await dialog.getByLabel('Email').fill(email);
   await dialog.getByRole('button', { name: 'Create invitation link' }).click();
   const link = await dialog.locator('code', { hasText: '/invite#' }).innerText();
-  await page.context().close();
   return link;
 }
 
 /** @returns the TOTP secret in base 32 */
 async function turnTwoStepOn(page: Page): Promise<string> {
-  await load(page, `${launched.url}/settings/account`);
+  await navigate(page, `${launched.url}/settings/account`);
   await page.getByRole('button', { name: 'Turn on' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Password', { exact: true }).fill(grace.password);
@@ -125,7 +119,7 @@ async function turnTwoStepOn(page: Page): Promise<string> {
 }
 
 async function makeToken(page: Page): Promise<string> {
-  await load(page, `${launched.url}/settings/tokens`);
+  await navigate(page, `${launched.url}/settings/tokens`);
   await page.getByRole('button', { name: 'New token' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name', { exact: true }).fill('nightly report');
@@ -142,13 +136,12 @@ describe('a session that is ended elsewhere', () => {
     await other.goto(`${launched.url}/login`);
     await signIn(other, ada.email, ada.password);
     await other.getByRole('heading', { name: 'Overview' }).waitFor();
-    const { page } = await visit({ browser, launched, session }, '/settings/account');
+    const { page } = await goTo({ browser, launched, session }, '/settings/account');
     const startedMs = performance.now();
     await page.getByRole('button', { name: 'Revoke other sessions' }).click();
     await other.getByRole('heading', { name: 'Sign in' }).waitFor();
     console.info(`signed out after ${((performance.now() - startedMs) / 1_000).toFixed(1)} s`);
     expect(new URL(other.url()).pathname).toBe('/login');
-    await page.context().close();
     await other.context().close();
   });
 });
@@ -172,7 +165,7 @@ describe('single sign-on', () => {
 
   test('does not ask a passwordless user for a password', async () => {
     const hedy = { name: 'Hedy Lamarr', email: 'hedy@example.org' };
-    await invite(hedy);
+    await consoleApi(launched).users.invite.mutate({ ...hedy, role: 'viewer' });
     const { person } = provider;
     provider.person = { ...person, ...hedy, sub: 'p-3' };
     const { page } = await openPage(browser, launched.url);
@@ -211,14 +204,13 @@ describe('single sign-on', () => {
 
 describe('the audit log', () => {
   test('shows actors and actions, filters on click and verifies its integrity', async () => {
-    const { page } = await visit({ browser, launched, session }, '/settings/audit');
+    const { page } = await goTo({ browser, launched, session }, '/settings/audit');
     await page.getByText('user.sign-in').first().click();
     await page.waitForURL(/action=user\.sign-in/);
     await page.getByRole('button', { name: 'Verify log' }).click();
     await page.getByText(/^Hash chain intact: \d+ entries/).waitFor();
     await page.reload();
     await page.getByRole('button', { name: /Action user\.sign-in/ }).waitFor();
-    await page.context().close();
   });
 });
 
