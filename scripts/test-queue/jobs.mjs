@@ -13,7 +13,6 @@ const VITEST = ['node', 'node_modules/vitest/vitest.mjs', 'run'];
 
 /** Files that race against the product's own timeouts. */
 const SENSITIVE = [
-  'tests/e2e/rule-fix.test.ts',
   'tests/hosts/coordination.test.ts',
   'tests/lab/clock-scenarios.test.ts',
   'tests/lab/crash-scenarios.test.ts',

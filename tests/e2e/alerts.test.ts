@@ -6,12 +6,13 @@ import { join } from 'node:path';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startReceiver } from '../common/node/delivery/receiver';
-import { load, openBrowser } from './support/browser';
-import { ada, signUp } from './support/dashboard';
+import { navigate, openBrowser } from './support/browser';
+import { ada } from './support/dashboard';
+import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
 import { type Mailbox, openMailbox } from './support/mailbox';
 import { PassiveCheck } from './support/passive-check';
-import { closeWindows, faultsInEveryLook, revisit, until, visit } from './support/visitor';
+import { closeWindows, faultsInEveryLook, goTo, until, wide } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -32,7 +33,7 @@ beforeAll(async () => {
   ]);
   backup = new PassiveCheck(launched, 'backup');
   queue = new PassiveCheck(launched, 'queue');
-  ({ session } = await signUp(browser, launched));
+  ({ session } = await createAdmin(launched));
 });
 
 afterAll(async () => {
@@ -43,7 +44,7 @@ afterAll(async () => {
   await mailbox?.[Symbol.asyncDispose]();
 });
 
-const open = (path: string) => revisit({ browser, launched, session }, path);
+const open = (path: string) => goTo({ browser, launched, session }, path);
 
 /** Received notifications in order: `alert.problem box: no backup (own.backup)`. */
 function told(): readonly string[] {
@@ -68,13 +69,9 @@ async function openWindow(page: Page, button: Locator): Promise<Locator> {
   return dialog;
 }
 
-/** Accessibility problems of a page on desktop and phone, checked in a second window. */
-async function faultsOf(path: string): Promise<readonly string[]> {
-  const { page } = await visit({ browser, launched, session }, path);
-  await page.getByRole('heading', { level: 1 }).waitFor();
-  const found = await faultsInEveryLook(page);
-  await page.context().close();
-  return found;
+async function expectEveryLook(page: Page): Promise<void> {
+  expect(await faultsInEveryLook(page)).toEqual([]);
+  await page.setViewportSize(wide);
 }
 
 test('a channel is tested against a real receiver before saving, and missing fields are reported', async () => {
@@ -152,15 +149,14 @@ test('an alert opens live, notifies, is acknowledged and silenced, and moves to 
   await page.getByLabel('Comment').fill('starting it by hand');
   await page.keyboard.press('Enter');
   await page.getByRole('rowgroup').filter({ hasText: 'Acknowledged' }).getByText(title).waitFor();
+  await expectEveryLook(page);
 
   await link.click();
   await page.getByRole('heading', { level: 1, name: title }).waitFor();
   await page.getByText(`Acknowledged by ${ada.name}`).first().waitFor();
   await page.getByText('Ops room received the alert').waitFor();
   await page.getByText('On call received the alert').waitFor();
-  for (const path of ['/alerts', new URL(page.url()).pathname]) {
-    expect([path, await faultsOf(path)]).toEqual([path, []]);
-  }
+  await expectEveryLook(page);
   await page.keyboard.press('s');
   await page.getByLabel('Reason').fill('the disk is being changed');
   await page.getByText(/Suppresses 1 current problem/).waitFor();
@@ -170,7 +166,7 @@ test('an alert opens live, notifies, is acknowledged and silenced, and moves to 
   await backup.tell('ok', 'done');
   await page.getByText(/^resolved/).waitFor();
   await page.getByText('Ops room received the resolved notification').waitFor();
-  await page.goto(`${launched.url}/alerts/history?check=${backup.id}`);
+  await navigate(page, `${launched.url}/alerts/history?check=${backup.id}`);
   await page
     .getByRole('link', { name: /own\.backup/ })
     .first()
@@ -215,9 +211,11 @@ test('each alert page can be copied as an API call', async () => {
     '/settings/routing': 'routes.list',
   };
   for (const [path, call] of Object.entries(asked)) {
-    await load(page, `${launched.url}${path}`);
+    await navigate(page, `${launched.url}${path}`);
     const copy = await openWindow(page, page.getByRole('button', { name: 'Copy this page' }));
     await copy.getByText(`opsbro server call ${call}`).waitFor();
+    await page.keyboard.press('Escape');
+    await copy.waitFor({ state: 'detached' });
   }
   expect(faults).toEqual([]);
 });

@@ -5,11 +5,13 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, onTestFailed, test } from 'vitest';
 import { AgentZone } from '../agent/cli/agent-zone';
 import { openBrowser } from './support/browser';
-import { ada, makeFirstAccount } from './support/dashboard';
+import { consoleApi } from './support/console-api';
+import { ada } from './support/dashboard';
+import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
 import { personApi } from './support/person-api';
 import { secondAgent } from './support/second-agent';
-import { expectAccessible, open, RELOAD_MS, until, visit } from './support/visitor';
+import { expectAccessible, goTo, open, until } from './support/visitor';
 
 const NODES = ['web-1', 'web-2', 'web-3'];
 
@@ -27,7 +29,7 @@ const region = (name: string) => page.getByRole('region', { name, exact: true })
 beforeAll(async () => {
   zone = new AgentZone();
   [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await makeFirstAccount(browser, launched));
+  ({ session } = await createAdmin(launched));
   await grantExec();
   await startNodes();
 });
@@ -38,25 +40,23 @@ afterAll(async () => {
   await launched?.[Symbol.asyncDispose]();
 });
 
-afterEach(async () => {
-  await page.context().close();
+afterEach(() => {
   // The browser logs error responses, such as the request to confirm the password.
   expect(faults.filter((fault) => !fault.includes('responded with a status'))).toEqual([]);
 });
 
 async function openAt(path: string): Promise<void> {
-  ({ page, faults } = await visit({ browser, launched, session }, path));
+  ({ page, faults } = await goTo({ browser, launched, session }, path));
+}
+
+async function grantExec(): Promise<void> {
+  await openAt('/exec');
   // A sign-in is recent enough for five minutes, which a loaded machine can exceed.
   await page.addLocatorHandler(page.getByLabel('Password', { exact: true }), async (field) => {
     await field.fill(ada.password);
     await field.press('Enter');
   });
-}
-
-async function grantExec(): Promise<void> {
-  await openAt('/exec');
   await open(button('Grant it to my account'), region('New run'));
-  await page.context().close();
 }
 
 /** All nodes can vote. web-1 has every module, and web-3 does not allow `echo`. */
@@ -86,21 +86,15 @@ async function startNodes(): Promise<void> {
     });
   }
   await zone.converged();
+  await until(
+    () => consoleApi(launched).nodes.list.query({ group: 'shop' }),
+    ({ rows }) =>
+      NODES.every((name) => rows.some((row) => row.name === name && row.lastReportMs !== null)),
+  );
 }
-
-const hasAllNodes = (text: string) => NODES.every((name) => text.includes(name));
 
 async function runCommand(command: string, batchSize: number): Promise<void> {
   await openAt('/nodes?group=shop&state=live');
-  await until(
-    async () => {
-      const text = await page.locator('main').innerText();
-      if (!hasAllNodes(text)) await page.reload();
-      return text;
-    },
-    hasAllNodes,
-    RELOAD_MS,
-  );
   await link('Run a command').click();
   const groups = page.getByRole('combobox', { name: 'Target groups' });
   // Suggestions appear only after hydration.

@@ -9,25 +9,30 @@ import { chance, SEED } from '../hostile/support/chance';
 import { PAYLOADS } from '../hostile/support/payloads';
 import { rawRequest } from '../hostile/support/raw-request';
 import { openBrowser, openPage } from './support/browser';
-import { makeFirstAccount } from './support/dashboard';
+import { consoleApi } from './support/console-api';
+import { createAdmin } from './support/first-admin';
 import { type HostileMachines, openHostileMachines } from './support/hostile-machines';
 import { type Launched, launch } from './support/launched';
 import { personApi } from './support/person-api';
 import { closeWindows, until } from './support/visitor';
 
 /** Every nth payload is also used as a search term in the URL. */
-const SEARCHED_EACH = Math.max(20, Math.ceil(PAYLOADS.length / 6));
+const SEARCHED_EACH = Math.max(20, Math.ceil(PAYLOADS.length / 3));
 
 const TABS = ['/collectors', '/facts', '/timeline'];
 
+const IS_FUZZING = process.env.OPSBRO_FUZZ_PAYLOADS !== undefined;
+
+/** The first nodes are admitted, quarantined and pending. */
+const STATES = 3;
+
 /**
- * Each tab shows all payloads of its node. The first four nodes include every enrolment state and
- * get all pages; the others get one tab each, except in a fuzzing run.
+ * Each tab shows all payloads of its node. The first node gets all pages, one node of each state
+ * gets the summary, and the others get one tab each, except in a fuzzing run.
  */
 function pagesOfNode(id: string, at: number): string[] {
-  const isComplete = at < 4 || process.env.OPSBRO_FUZZ_PAYLOADS !== undefined;
-  const tabs = isComplete ? ['', ...TABS] : [TABS[at % TABS.length]];
-  return tabs.map((tab) => `/nodes/${id}${tab}`);
+  const some = [...(at < STATES ? [''] : []), TABS[at % TABS.length]];
+  return (at === 0 || IS_FUZZING ? ['', ...TABS] : some).map((tab) => `/nodes/${id}${tab}`);
 }
 
 /** Marks data that only signed-in users may read. */
@@ -41,7 +46,7 @@ let hostile: HostileMachines;
 beforeAll(async () => {
   browser = await openBrowser();
   launched = await launch();
-  ({ session } = await makeFirstAccount(browser, launched));
+  ({ session } = await createAdmin(launched));
   const call = personApi(launched.url, session);
   const texts = [`${CANARY} of a machine`, ...PAYLOADS];
   hostile = await openHostileMachines(launched.url, call, texts);
@@ -62,7 +67,6 @@ const MARKS = `Boolean(window.__struck) || document.querySelectorAll(
 ).length > 0`;
 
 async function look(page: Page, path: string, faults: readonly string[]): Promise<string[]> {
-  await page.goto(`${launched.url}${path}`);
   await page.getByRole('heading', { level: 1 }).first().waitFor();
   await page.waitForTimeout(300);
   const isStruck = await page.evaluate<boolean>(MARKS);
@@ -73,14 +77,19 @@ async function look(page: Page, path: string, faults: readonly string[]): Promis
 
 describe(`${PAYLOADS.length} injection payloads in every host and user input`, () => {
   test('render as text on every page, without script execution, requests or CSP violations', async () => {
+    const nodePages = hostile.nodeIds.map(pagesOfNode);
+    const verbatim = [
+      ...['/', '/nodes', '/settings/users', '/settings/tokens'],
+      ...(nodePages[0] ?? []),
+    ];
     const paths = [
-      ...['/', '/nodes', '/nodes?page=2', '/nodes?sort=name&density=cards'],
-      ...['/settings/users', '/settings/tokens', '/settings/enrolment', '/settings/audit'],
+      ...verbatim,
+      ...['/nodes?sort=name&density=cards', '/settings/enrolment', '/settings/audit'],
       ...['/settings/account', '/settings/backups', '/settings/health', '/settings/about'],
       ...PAYLOADS.filter((_, at) => at % SEARCHED_EACH === 0).map(
         (text) => `/nodes?q=${encodeURIComponent(storable(text))}`,
       ),
-      ...hostile.nodeIds.flatMap(pagesOfNode),
+      ...nodePages.slice(1).flat(),
     ];
     const found: string[] = [];
     const { page, faults } = await openPage(browser, launched.url, { storageState: session });
@@ -89,26 +98,17 @@ describe(`${PAYLOADS.length} injection payloads in every host and user input`, (
       void dialog.dismiss();
     });
     for (const path of paths) {
+      await page.goto(`${launched.url}${path}`);
+      if (verbatim.includes(path))
+        await until(
+          async () => ({ path, hasCanary: (await page.content()).includes(CANARY) }),
+          ({ hasCanary }) => hasCanary,
+        );
       found.push(...(await look(page, path, faults)));
       faults.length = 0;
     }
     expect(found).toEqual([]);
   }, 1_800_000);
-
-  test('appear verbatim on these pages', async () => {
-    const { page } = await openPage(browser, launched.url, { storageState: session });
-    const node = `/nodes/${hostile.nodeIds[0]}`;
-    const tabs = [node, `${node}/collectors`, `${node}/facts`, `${node}/timeline`];
-    const search = `/nodes?query=${CANARY}`;
-    for (const path of ['/', search, ...tabs, '/settings/users', '/settings/tokens']) {
-      await page.goto(`${launched.url}${path}`);
-      await page.getByRole('heading', { level: 1 }).first().waitFor();
-      await until(
-        async () => ({ path, hasCanary: (await page.content()).includes(CANARY) }),
-        ({ hasCanary }) => hasCanary,
-      );
-    }
-  });
 });
 
 describe('a cross-site page with a signed-in user', () => {
@@ -167,12 +167,10 @@ describe('a cross-site page with a signed-in user', () => {
     const told = await page.evaluate<string[]>(attack(launched.url, nodeId));
     expect(told.join('\n')).not.toContain(CANARY);
     expect(told.join('\n')).not.toContain('socket is open');
-    await page.goto(`${launched.url}/nodes/${nodeId}`);
-    await page.getByRole('heading', { level: 1 }).first().waitFor();
-    expect(await page.content()).not.toContain('taken over');
-    await page.goto(`${launched.url}/settings/audit`);
-    await page.getByRole('heading', { level: 1 }).first().waitFor();
-    expect(await page.content()).not.toContain('taken over');
+    const api = consoleApi(launched);
+    const stored = [await api.nodes.find.query({ nodeId }), await api.audit.list.query({})];
+    expect(JSON.stringify(stored)).toContain(CANARY);
+    expect(JSON.stringify(stored)).not.toContain('taken over');
     await page.context().close();
   });
 

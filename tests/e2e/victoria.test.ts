@@ -1,20 +1,18 @@
 // Covers: server/metrics/victoria
-import { hostname } from 'node:os';
 import { expect, test } from 'vitest';
 import { TestVictoria } from '../support/test-victoria';
-import { load, openBrowser } from './support/browser';
-import { signUp } from './support/dashboard';
+import { load, navigate, openBrowser } from './support/browser';
+import { createAdmin } from './support/first-admin';
 import { launch } from './support/launched';
-import { revisit } from './support/visitor';
+import { visit } from './support/visitor';
 
 test('charts read from VictoriaMetrics, and explain its outage', async () => {
   await using engine = await TestVictoria.start();
   await using launched = await launch({ environment: { OPSBRO_VICTORIAMETRICS: engine.url } });
   await using browser = await openBrowser();
-  const { session } = await signUp(browser, launched);
-  const { page, faults } = await revisit({ browser, launched, session }, '/nodes');
-  const nodePath = await page.getByRole('link', { name: hostname() }).first().getAttribute('href');
-  await load(page, `${launched.url}${nodePath}?range=15m`);
+  const { session, nodeId } = await createAdmin(launched);
+  const nodePath = `/nodes/${nodeId}`;
+  const { page, faults } = await visit({ browser, launched, session }, `${nodePath}?range=15m`);
   const chart = page.getByRole('figure').first();
   await chart.locator('canvas').first().waitFor();
   await chart.getByRole('button', { name: /as a table/i }).click();
@@ -22,7 +20,7 @@ test('charts read from VictoriaMetrics, and explain its outage', async () => {
     .getByRole('cell', { name: /\d\s?%/ })
     .first()
     .waitFor();
-  await load(page, `${launched.url}/dashboards/explore?range=15m`);
+  await navigate(page, `${launched.url}/dashboards/explore?range=15m`);
   await page.getByRole('button', { name: 'Load', exact: true }).waitFor();
   await page.getByRole('searchbox', { name: 'Find a metric' }).fill('load5');
   await page.getByRole('button', { name: 'load5', exact: true }).click();

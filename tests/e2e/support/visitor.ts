@@ -111,8 +111,6 @@ export async function closeWindows(browser: Browser): Promise<void> {
 }
 
 const POLL_MS = 500;
-/** The pause between polls that each load a page. */
-export const RELOAD_MS = 2_000;
 
 /** Polls until the condition holds. A failure includes the last value. */
 export async function until<Value>(
