@@ -70,6 +70,7 @@ export function completeRunSteps() {
     {
       name: 'postgres',
       command: ['npm', 'run', 'test:postgres'],
+      environment: { VITEST_MAX_WORKERS: '1' },
       needs: ['build'],
       isIsolated: true,
       isSensitive: true,
