@@ -26,7 +26,7 @@ const RESULTS = join(root, 'var/test-results');
 run(async () => {
   checkNode();
   const { values, positionals } = readOptions();
-  const deadlineMinutes = positive('OPSBRO_CI_MINUTES', process.env.OPSBRO_CI_MINUTES ?? '85');
+  const deadlineMinutes = positive('OPSBRO_CI_MINUTES', process.env.OPSBRO_CI_MINUTES ?? '87');
   await setUpSources();
   const timings = readTimings();
   const { steps, files } = values.changed
