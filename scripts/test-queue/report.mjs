@@ -6,8 +6,6 @@ import { summarize } from '../lib/test-results.mjs';
 
 /** Test files that need something that .ci/run cannot install. */
 const MAY_SKIP = [
-  // A Docker engine.
-  'tests/services/docker.test.ts',
   // A network interface besides loopback.
   'tests/server/api/http/listen.test.ts',
   'tests/server/api/http/public-urls.test.ts',

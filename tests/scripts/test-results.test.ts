@@ -51,8 +51,8 @@ test('a complete run fails on a skip, unless another job ran the test or it is e
   });
   expect(report([skip], { allowsSkips: true }).hasPassed).toBe(true);
   expect(report([skip, outcome('pg', [result('one', 'passed')])], complete).hasPassed).toBe(true);
-  const docker = outcome('docker', [result('one', 'skipped', 'tests/services/docker.test.ts')]);
-  expect(report([docker], complete).hasPassed).toBe(true);
+  const expected = result('one', 'skipped', 'tests/server/api/http/listen.test.ts');
+  expect(report([outcome('server', [expected])], complete).hasPassed).toBe(true);
 });
 
 /** A job whose files each have one test, in the given state. */
