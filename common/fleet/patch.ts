@@ -52,7 +52,13 @@ const patchStep = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('download'), job: id, updates: updateSelection }),
   /** Records the host's health and, if `drain` is set, leaves DNS and generated files. */
   z.strictObject({ do: z.literal('begin'), drain: z.boolean() }),
-  z.strictObject({ do: z.literal('install'), job: id, updates: updateSelection }),
+  z.strictObject({
+    do: z.literal('install'),
+    job: id,
+    updates: updateSelection,
+    /** Also restarts the services that use replaced files. Needs the `patch-restart` capability. */
+    restart: z.literal(true).exactOptional(),
+  }),
   z.strictObject({ do: z.literal('upgrade-agent'), job: id, version: buildVersion }),
   /** Has no effect in another boot. */
   z.strictObject({ do: z.literal('reboot'), job: id, bootId: machineText(64) }),
@@ -74,6 +80,20 @@ const packageChange = z.object({
 
 export type PackageChange = z.infer<typeof packageChange>;
 
+/** A selected update that was not installed, or a repository whose updates cannot be selected. */
+const unappliedUpdate = z.object({ name: machineText(200, 1), reason: machineText(400) });
+
+export type UnappliedUpdate = z.infer<typeof unappliedUpdate>;
+
+/** A service or program that still uses a file that an update replaced. */
+const staleProgram = z.object({
+  name: machineText(200, 1),
+  /** False if only a reboot or an operator can restart it. */
+  isRestartable: z.boolean(),
+});
+
+export type StaleProgram = z.infer<typeof staleProgram>;
+
 /** The output of `opsbro patch apply --json`. */
 export const updateResult = z.object({
   /** `current`: nothing to do. `downloaded`: `packages` are ready to install. */
@@ -82,6 +102,12 @@ export const updateResult = z.object({
   packages: z.array(packageChange).max(PATCH_LIMITS.listed),
   /** Named packages that are not installed. */
   absent: z.array(packageName).max(PATCH_LIMITS.packages).exactOptional(),
+  /** Agents before 0.3.0 omit this and the next two fields. */
+  unapplied: z.array(unappliedUpdate).max(PATCH_LIMITS.packages).exactOptional(),
+  /** At the end of the job. */
+  stale: z.array(staleProgram).max(PATCH_LIMITS.packages).exactOptional(),
+  /** The services that the job restarted. */
+  restarted: z.array(machineText(200, 1)).max(PATCH_LIMITS.packages).exactOptional(),
   /** Why the host needs a reboot. */
   rebootReasons: z.array(machineText(200)).max(20),
 });

@@ -9,6 +9,7 @@ export const CAPABILITIES = {
   'probe-definitions': 'TLS monitors, authentication and other monitor options',
   exec: 'remote commands and logs',
   patching: 'patch runs',
+  'patch-restart': 'finding and restarting services that use replaced files',
   modules: 'modules',
   devices: 'SNMP devices',
   'check-items': 'check items',
