@@ -109,6 +109,13 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
   const platform = await openPlatformModule(deps);
   const { lifecycle, claims, audit, timeline } = platform;
   const base = { ...deps, ...platform, ...createStores(database) };
+  const retention = new RetentionJob({
+    ...base,
+    // Samples must expire on the server that seals them.
+    claim: claims.claim('samples'),
+    log: log.part('retention'),
+  });
+  await retention.watchClock();
   const storage = await openMetricsModule({ ...base, log: log.part('samples') });
   const stored = { ...base, samples: storage.samples, metrics: storage.metrics };
   const backups = await openBackupModule({
@@ -160,9 +167,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     queryRules,
     deployedMonitors: new DeployedMonitors(database),
   };
-  // Samples must expire on the server that seals them.
-  const retention = new RetentionJob({ ...topic('retention'), claim: claims.claim('samples') });
-  await retention.start();
+  retention.start();
   // Out of order: the jobs above would otherwise wait for their requests to time out.
   lifecycle.onStop(() => requestModule.stop());
   const { sessions, committer } = openIngestModule({

@@ -1,6 +1,7 @@
 import { decodeChunk } from '@/common/metrics/series/chunk-codec';
 import type { Samples } from '@/common/metrics/series/samples';
 import type { Database, Sql } from '@/server/db/database';
+import { isMisdated } from '@/server/platform/jobs/misdated-store';
 import { HOUR_MS } from './open-samples';
 import type { SeriesHours } from './sealed-cache';
 import type { DamageReport, SealedChunk } from './sealed-samples';
@@ -62,11 +63,16 @@ export async function takeLegacyChunks(
 }
 
 /** Deletes those of hours before `hour`. */
-export async function expireLegacyChunks(database: Database, hour: number): Promise<void> {
+export async function expireLegacyChunks(
+  database: Database,
+  hour: number,
+  retentionMs: number,
+): Promise<void> {
+  const isKept = isMisdated('to_timestamp("endMs" / 1000.0)', retentionMs);
   for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE; ) {
     ({ affected } = await database.query(
       `DELETE FROM "SampleChunk" WHERE ("seriesId", "startMs") IN (
-         SELECT "seriesId", "startMs" FROM "SampleChunk" WHERE "endMs" < $1
+         SELECT "seriesId", "startMs" FROM "SampleChunk" WHERE "endMs" < $1 AND NOT ${isKept}
          ORDER BY "endMs" LIMIT $2
        )`,
       [hour * HOUR_MS, ROWS_AT_ONCE],

@@ -55,7 +55,7 @@ export async function expireSamples(
   const week = weekOf(Math.floor((nowMs - rollUps.ageMsMax) / HOUR_MS));
   const byAge = await deleteBefore(database, SAMPLES, hour, samples.ageMsMax);
   await deleteBefore(database, ROLL_UPS, week, rollUps.ageMsMax);
-  await expireLegacyChunks(database, hour);
+  await expireLegacyChunks(database, hour, samples.ageMsMax);
   const bySize = await shrink(database, SAMPLES, samples.sizeBytesMax);
   await shrink(database, ROLL_UPS, rollUps.sizeBytesMax);
   return Math.max(byAge, bySize) * HOUR_MS;
@@ -69,7 +69,7 @@ export async function sizeCutMs(database: Database, { samples }: Retention): Pro
 }
 
 /**
- * @param ageMsMax keeps misdated rows that are younger; omitted for a size limit
+ * @param ageMsMax keeps rows that are younger by running time; omitted for a size limit
  * @returns the hour or week after the last deleted one, or 0
  */
 async function deleteBefore(

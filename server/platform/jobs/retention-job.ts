@@ -2,20 +2,15 @@ import { z } from 'zod';
 import { formatDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import {
-  advanceRetentionTime,
-  retentionTime,
-  retentionTimeAt,
-  TOLERANCE_MS,
-} from '@/common/base/retention-time';
+import { advanceRetentionTime, retentionTime, retentionTimeAt } from '@/common/base/retention-time';
 import type { Sql } from '@/server/db/database';
 import type { Claim } from './claims';
 import { jobStateStore } from './job-state-store';
 import { findLastActivityMs } from './last-activity-queries';
 import type { Lifecycle } from './lifecycle';
-import { saveMisdatedRange, trimMisdatedRanges } from './misdated-store';
+import { saveClockReading, trimClockReadings } from './misdated-store';
 import { repeat } from './repeat';
-import type { ClockPeriod, WatchedClock } from './watched-clock';
+import type { WatchedClock } from './watched-clock';
 
 export interface RetentionJobDeps {
   readonly database: Sql;
@@ -33,14 +28,10 @@ const DAY_MS = 86_400_000;
 const SUSPICIOUS_GAP_MS = 30 * DAY_MS;
 /** Downtime cannot explain a clock that is behind, so a smaller gap is reported. */
 const SUSPICIOUS_BEHIND_MS = 3_600_000;
-/** Data is dated before its arrival: by a week of agent backlog, and to the start of its week. */
-const BACKDATED_MS_MAX = 14 * DAY_MS;
 
 const retentionState = retentionTime.extend({
-  /** The total running time, by which misdated data ages. */
+  /** The total running time, by which data ages. Releases before 0.3.0 do not store it. */
   runningMs: z.number().optional(),
-  /** Like `trustedMs`, but never set back. A clock before it may still be corrected. */
-  expectedMs: z.number().optional(),
 });
 
 type RetentionState = z.infer<typeof retentionState>;
@@ -62,7 +53,7 @@ async function readTime(sql: Sql, wallMs: number): Promise<RetentionState> {
 
 /**
  * Applies every topic's retention each hour, by a time that a wrong clock does not advance. Records
- * the dates of a clock that is behind, so that its correction does not expire their data.
+ * the clock against the running time, so that correcting the clock expires nothing.
  */
 export class RetentionJob {
   readonly #deps: RetentionJobDeps;
@@ -70,8 +61,6 @@ export class RetentionJob {
   #dueMs = 0;
   #gapMs = 0;
   #behindMs = 0;
-  /** Ended clock periods that are not yet recorded. */
-  readonly #ended: ClockPeriod[] = [];
   /** The tail of the queue that serialises access to the stored state. */
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -80,18 +69,20 @@ export class RetentionJob {
     this.#advancedMs = deps.clock.nowMs();
   }
 
-  /** Call before this run stores reports, whose times may be wrong. */
-  async start(): Promise<void> {
+  /** Call before this run stores data, whose dates may be wrong. */
+  async watchClock(): Promise<void> {
     const { clock, lifecycle } = this.#deps;
-    clock.onStep((ended) => {
-      this.#ended.push(ended);
-      void this.#checkClock();
-    });
+    clock.onStep(() => void this.#checkClock());
     lifecycle.onStop(async () => {
       clock.onStep(() => undefined);
       await this.#queue;
     });
     await this.#checkClock();
+  }
+
+  /** Call once every topic has registered its expiry. */
+  start(): void {
+    const { clock, lifecycle } = this.#deps;
     lifecycle.onStop(repeat(clock, POLL_INTERVAL_MS, () => this.poll()));
   }
 
@@ -109,7 +100,7 @@ export class RetentionJob {
       const nowMs = await this.#exclusive(() => this.#advance());
       for (const [data, expire] of lifecycle.expiries)
         await this.#attempt(data, () => expire(nowMs));
-      await trimMisdatedRanges(database);
+      await trimClockReadings(database);
     });
   }
 
@@ -123,23 +114,19 @@ export class RetentionJob {
     }
     if (this.#gapMs < SUSPICIOUS_GAP_MS) return [];
     return [
-      `The clock is ${Math.round(this.#gapMs / DAY_MS)} days ahead of the server's earlier activity. If it is wrong, correct it: after seven days, data expires by the new time.`,
+      `The clock is ${Math.round(this.#gapMs / DAY_MS)} days ahead of the server's earlier activity. If it is wrong, correct it and check time synchronisation (NTP): until then, new data is stored under the wrong date.`,
     ];
   }
 
   async #advance(): Promise<number> {
     const { database, clock, log } = this.#deps;
+    await this.#recordClock();
     const [nowMs, wallMs] = [clock.nowMs(), clock.wallMs()];
-    const before = await this.#recordMisdated();
+    const before = await readTime(database, wallMs);
     const elapsedMs = nowMs - this.#advancedMs;
     const time = advanceRetentionTime(before, wallMs, elapsedMs);
-    const expectedMs = (before.expectedMs ?? before.trustedMs) + elapsedMs;
     this.#advancedMs = nowMs;
-    await store.save(database, {
-      ...time,
-      runningMs: (before.runningMs ?? 0) + elapsedMs,
-      expectedMs: expectedMs - time.trustedMs > TOLERANCE_MS ? expectedMs : time.trustedMs,
-    });
+    await store.save(database, { ...time, runningMs: (before.runningMs ?? 0) + elapsedMs });
     this.#gapMs = time.gapMs;
     if (time.gapMs !== 0 && time.heldMs === 0) {
       log.info('downtime or clock change, retention follows running time', { gapMs: time.gapMs });
@@ -148,29 +135,21 @@ export class RetentionJob {
   }
 
   #checkClock(): Promise<void> {
-    return this.#attempt('retention time', () => this.#exclusive(() => this.#recordMisdated()));
+    return this.#attempt('retention time', () => this.#exclusive(() => this.#recordClock()));
   }
 
-  /** Records the clock periods that were or may be behind, and returns the stored state. */
-  async #recordMisdated(): Promise<RetentionState> {
-    const { database, clock } = this.#deps;
-    const current = clock.period();
-    const periods = [...this.#ended, current];
-    const state = await readTime(database, current.toMs);
-    const { trustedMs, expectedMs = trustedMs, runningMs = 0 } = state;
-    this.#behindMs = trustedMs - (this.#advancedMs + current.originMs);
-    for (const { id, fromMs, toMs, originMs, isSuspect } of periods) {
-      const advancedWallMs = this.#advancedMs + originMs;
-      if (!isSuspect && expectedMs - advancedWallMs <= TOLERANCE_MS) continue;
-      // The extra interval covers writes until a crash, and the age of another server's state.
-      await saveMisdatedRange(database, id, {
-        fromMs: fromMs - BACKDATED_MS_MAX,
-        toMs: toMs + RUN_INTERVAL_MS,
-        offsetMs: runningMs + RUN_INTERVAL_MS - advancedWallMs,
-      });
-    }
-    this.#ended.splice(0, periods.length - 1);
-    return state;
+  #recordClock(): Promise<void> {
+    const { database, clock, claim } = this.#deps;
+    return clock.adopt(async (wallMs, nowMs) => {
+      const { trustedMs, runningMs } = await readTime(database, wallMs);
+      const elapsedMs = nowMs - this.#advancedMs;
+      this.#behindMs = trustedMs + elapsedMs - wallMs;
+      // What is already stored ages from the last activity.
+      if (runningMs === undefined) await saveClockReading(database, trustedMs, 0);
+      // Another server stores its running time once per interval.
+      const unsavedMs = claim.isHeld ? elapsedMs : RUN_INTERVAL_MS;
+      await saveClockReading(database, wallMs, (runningMs ?? 0) + unsavedMs);
+    });
   }
 
   #exclusive<Result>(work: () => Promise<Result>): Promise<Result> {

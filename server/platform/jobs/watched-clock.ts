@@ -1,30 +1,21 @@
 import { AsyncResource } from 'node:async_hooks';
-import { randomUUID } from 'node:crypto';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { TOLERANCE_MS } from '@/common/base/retention-time';
 
-/** A period in which the wall clock did not step. */
-export interface ClockPeriod {
-  readonly id: string;
-  /** The first and the latest reading. */
-  readonly fromMs: number;
-  toMs: number;
-  /** Wall time minus monotonic time. */
-  originMs: number;
-  /** The period began with a step back, or ended with a step forward. */
-  isSuspect: boolean;
-}
-
-/** Detects steps as the wall clock is read, so that even a brief one cannot date data unnoticed. */
+/**
+ * Detects steps as the wall clock is read. A step back takes effect once it is recorded, so that
+ * not even a crash leaves data with an early date that nothing explains.
+ */
 export class WatchedClock implements Clock {
   readonly #clock: Clock;
-  #period: ClockPeriod;
-  #onStep: (ended: ClockPeriod) => void = (ended) => void this.#unreported.push(ended);
-  readonly #unreported: ClockPeriod[] = [];
+  /** Wall time minus monotonic time. */
+  #originMs: number;
+  #isReported = false;
+  #onStep: () => void = () => undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#period = this.#periodFrom(clock.wallMs(), false);
+    this.#originMs = clock.wallMs() - clock.nowMs();
   }
 
   nowMs(): number {
@@ -33,38 +24,31 @@ export class WatchedClock implements Clock {
 
   wallMs(): number {
     const wallMs = this.#clock.wallMs();
-    const period = this.#period;
-    const stepMs = wallMs - this.nowMs() - period.originMs;
-    if (Math.abs(stepMs) <= TOLERANCE_MS) {
-      period.toMs = wallMs;
-      period.originMs += stepMs;
-    } else {
-      period.isSuspect ||= stepMs > 0;
-      this.#period = this.#periodFrom(wallMs, stepMs < 0);
-      this.#onStep(period);
+    const stepMs = wallMs - this.nowMs() - this.#originMs;
+    const isHeld = stepMs < -TOLERANCE_MS;
+    if (!isHeld) this.#originMs += stepMs;
+    if (Math.abs(stepMs) > TOLERANCE_MS && !this.#isReported) {
+      this.#isReported = true;
+      this.#onStep();
     }
-    return wallMs;
+    return isHeld ? Math.round(wallMs - stepMs) : wallMs;
   }
 
   after(delayMs: number, callback: () => void): Cancel {
     return this.#clock.after(delayMs, callback);
   }
 
-  /** The current period, up to now. */
-  period(): ClockPeriod {
-    this.wallMs();
-    return { ...this.#period };
+  /** Adopts the host's time, once `record` has succeeded for it. */
+  async adopt(record: (wallMs: number, nowMs: number) => Promise<void>): Promise<void> {
+    const [wallMs, nowMs] = [this.#clock.wallMs(), this.nowMs()];
+    await record(wallMs, nowMs);
+    this.#originMs = wallMs - nowMs;
+    this.#isReported = false;
   }
 
-  /** Sets the only listener, and reports earlier steps to it. */
-  onStep(listener: (ended: ClockPeriod) => void): void {
+  /** Sets the only listener. It is called again only after `adopt`. */
+  onStep(listener: () => void): void {
     // The clock may be read inside a transaction, whose context forbids other statements.
     this.#onStep = AsyncResource.bind(listener);
-    for (const ended of this.#unreported.splice(0)) listener(ended);
-  }
-
-  #periodFrom(wallMs: number, isSuspect: boolean): ClockPeriod {
-    const originMs = wallMs - this.nowMs();
-    return { id: randomUUID(), fromMs: wallMs, toMs: wallMs, originMs, isSuspect };
   }
 }

@@ -35,7 +35,7 @@ async function boot(database: TestDatabase, wallMs: number) {
   lifecycle.onExpire('samples', (nowMs) => store.expire(nowMs));
   const claim = { isHeld: true };
   const job = new RetentionJob({ database, clock, log: quietLog, claim, lifecycle });
-  await job.start();
+  await job.watchClock();
   const [id = 0] = await store.resolve(database, NODE, cores(1));
   return {
     time,
@@ -44,6 +44,10 @@ async function boot(database: TestDatabase, wallMs: number) {
     claim,
     store,
     write: (value: number) => ingest(store, database, frameOf(clock.wallMs(), { [id]: value })),
+    async step(byMs: number) {
+      time.jumpWall(byMs);
+      await expect.poll(() => clock.wallMs()).toBe(time.wallMs());
+    },
     /** Runs the maintenance tasks after `durationMs`, and returns the stored values. */
     async run(durationMs: number): Promise<number[]> {
       time.freeze(durationMs);
@@ -72,7 +76,7 @@ async function usedDatabase(): Promise<TestDatabase> {
 test('a step back between two runs of the job does not shorten retention', async () => {
   await using database = await usedDatabase();
   await using server = await boot(database, START_MS);
-  server.time.jumpWall(-YEAR_MS);
+  await server.step(-YEAR_MS);
   await server.write(1);
   server.time.jumpWall(YEAR_MS);
   expect(await server.run(20 * DAY_MS - MINUTE_MS)).toEqual([1]);
@@ -141,6 +145,7 @@ test('a step that is first seen inside a transaction is recorded', async () => {
     await using server = await boot(database, START_MS);
     server.time.jumpWall(-YEAR_MS);
     await database.transaction((sql) => sql.query('SELECT $1::float8', [server.clock.wallMs()]));
+    await server.step(0);
     await server.write(1);
   }
   await using server = await boot(database, START_MS + MINUTE_MS);
@@ -152,7 +157,7 @@ test('a server that does not run the job also protects its misdated samples', as
   {
     await using server = await boot(database, START_MS);
     server.claim.isHeld = false;
-    server.time.jumpWall(-YEAR_MS);
+    await server.step(-YEAR_MS);
     await server.write(1);
     await server.run(MINUTE_MS);
     expect(server.job.problems().join()).toContain('365 days behind');
@@ -167,11 +172,57 @@ test('raw samples are queried while the clock is before the last expiry', async 
   await using server = await boot(database, START_MS);
   await server.write(1);
   expect(await server.run(21 * DAY_MS)).toEqual([]);
-  server.time.jumpWall(-YEAR_MS);
+  await server.step(-YEAR_MS);
   expect(server.store.beginMs()).toBe(server.time.wallMs() - 20 * DAY_MS);
 });
 
-test('downtime and small steps do not change retention', async () => {
+test.each([
+  ['a new installation that starts a year behind', openTestDatabase, START_MS - YEAR_MS],
+  ['a machine that is restored with its old date', usedDatabase, START_MS],
+  ['a clock that is behind by less than the downtime', usedDatabase, START_MS + 100 * DAY_MS],
+])('%s loses nothing when the clock is corrected during a stop', async (_, open, wrongMs) => {
+  await using database = await open();
+  if (open === openTestDatabase) await addNode(database);
+  {
+    await using server = await boot(database, wrongMs);
+    await server.write(1);
+    await server.run(DAY_MS);
+  }
+  await using server = await boot(database, START_MS + YEAR_MS);
+  await server.run(HOUR_MS);
+  expect(await server.run(18 * DAY_MS)).toEqual([1]);
+  expect(await server.run(2 * DAY_MS)).toEqual([]);
+});
+
+test('a crash before a step back is recorded loses nothing', async () => {
+  await using database = await usedDatabase();
+  {
+    await using server = await boot(database, START_MS);
+    await database.query('ALTER TABLE "JobState" ADD CONSTRAINT crashed CHECK (false) NOT VALID');
+    server.time.jumpWall(-YEAR_MS);
+    await server.write(1);
+  }
+  await database.query('ALTER TABLE "JobState" DROP CONSTRAINT crashed');
+  await using server = await boot(database, START_MS + MINUTE_MS);
+  expect(await server.run(19 * DAY_MS)).toEqual([1]);
+  expect(await server.run(2 * DAY_MS)).toEqual([]);
+});
+
+test('the data of an earlier release outlasts a clock that stays ahead', async () => {
+  await using database = await usedDatabase();
+  {
+    await using server = await boot(database, START_MS);
+    await server.write(1);
+    await server.run(3 * HOUR_MS);
+  }
+  await database.query('DELETE FROM "JobState"');
+  await using server = await boot(database, START_MS + YEAR_MS);
+  await server.run(HOUR_MS);
+  expect(await server.run(19 * DAY_MS)).toEqual([1]);
+  expect(await server.run(2 * DAY_MS)).toEqual([]);
+});
+
+test('small steps do not change retention, and downtime does not count towards it', async () => {
   await using database = await usedDatabase();
   {
     await using server = await boot(database, START_MS);
@@ -184,8 +235,17 @@ test('downtime and small steps do not change retention', async () => {
   }
   await using server = await boot(database, START_MS + 3 * DAY_MS);
   await server.run(HOUR_MS);
-  expect(await server.run(16 * DAY_MS)).toEqual([1, 1]);
+  expect(await server.run(19 * DAY_MS)).toEqual([1, 1]);
   expect(await server.run(DAY_MS + HOUR_MS)).toEqual([]);
+});
+
+test('a crash loop does not fill the clock records', async () => {
+  await using database = await usedDatabase();
+  const before = await database.prisma.jobState.count();
+  for (let restart = 0; restart < 20; restart++) {
+    await using _ = await boot(database, START_MS + restart * MINUTE_MS);
+  }
+  expect(await database.prisma.jobState.count()).toBeLessThanOrEqual(before + 2);
 });
 
 test('a server reports a clock that is behind, and keeps the events of that time', async () => {

@@ -64,7 +64,7 @@ async function run(
   return (await server.as(admin).health.server()).problems.join();
 }
 
-test('a clock far ahead deletes nothing until it has lasted for seven days', async () => {
+test('a clock far ahead deletes nothing before the server has run for its retention', async () => {
   await using database = await openTestDatabase();
   await fill(database);
   for (const restart of [0, 1, 2]) {
@@ -78,6 +78,8 @@ test('a clock far ahead deletes nothing until it has lasted for seven days', asy
   expect(await counts(database)).toEqual([1, 1, 1, 1]);
 
   await run(database, START_MS + DECADE_MS + 5 * DAY_MS, { runningMs: 4 * DAY_MS });
+  expect(await counts(database)).toEqual([0, 1, 1, 1]);
+  await run(database, START_MS + DECADE_MS + 9 * DAY_MS, { runningMs: 800 * DAY_MS });
   expect(await counts(database)).toEqual([0, 0, 0, 0]);
 });
 
