@@ -4,7 +4,8 @@ import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import { clipped } from '@/common/base/text';
 import type { HostHealth } from '@/common/fleet/patch';
-import { type Baseline, type HealthNow, regressions } from './health-baseline';
+import type { Baseline } from '@/common/monitoring/health-signals';
+import { type HealthNow, regressions } from './health-baseline';
 
 export interface HealthWatchDeps {
   readonly clock: Clock;

@@ -1,19 +1,11 @@
+import {
+  type Baseline,
+  baselineOf,
+  type HealthSignal,
+  worseSignals,
+} from '@/common/monitoring/health-signals';
 import type { RolloutNodeState, RolloutPlan, RolloutState } from './rollout';
 import { type Candidate, readWave } from './wave';
-
-/** A confirmed or possible problem on a node. */
-export interface HealthSignal {
-  /** `check:linux.memory`, `rule:linux.passwd.owner`. */
-  readonly key: string;
-  /** Lower is more severe. */
-  readonly rank: number;
-  /** False for an unconfirmed result or a check without one. */
-  readonly isSure: boolean;
-  /** Display text: `linux.memory is critical: 97 % used`. */
-  readonly text: string;
-  /** A rule is about to change the node, so the outcome is not yet visible. */
-  readonly isAhead?: boolean;
-}
 
 /** The server's current view of a node. */
 export interface ObservedNode {
@@ -38,7 +30,7 @@ export interface RolloutNode {
   readonly sinceMs: number;
   readonly reason: string;
   /** Ranks of pre-existing problems by key. They are not attributed to the revision. */
-  readonly known: Readonly<Record<string, number>>;
+  readonly known: Baseline;
   /** The earlier number of this rollout that the node keeps until the rollout ends. */
   readonly pinned?: number | null;
 }
@@ -157,7 +149,7 @@ function status(
 ): Status {
   if (presence === 'gone') return ['failed', 'stopped reporting after applying the revision'];
   if (presence === 'unsure') return ['taken', 'no recent reports'];
-  const fresh = signs.filter(({ key, rank }) => rank < (known[key] ?? Number.POSITIVE_INFINITY));
+  const fresh = worseSignals(known, signs, 'ok');
   const worse = fresh.find(({ isSure }) => isSure);
   if (worse !== undefined) return ['failed', worse.text];
   const isWaitedFor = nowMs - sinceMs < FIRST_RESULT_MS_MAX;
@@ -216,7 +208,6 @@ function enter(seen: ObservedNode, wave: number, nowMs: number): RolloutNode {
 }
 
 function markSent(node: RolloutNode, { signs }: ObservedNode, nowMs: number): RolloutNode {
-  const known: Record<string, number> = {};
-  for (const { key, rank } of signs) known[key] = Math.min(rank, known[key] ?? rank);
+  const known = baselineOf(signs);
   return { ...node, state: 'handed', sinceMs: nowMs, reason: NOT_APPLIED, known };
 }

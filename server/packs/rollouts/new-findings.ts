@@ -19,5 +19,8 @@ export function withoutNewFindings(
     .map(({ path }) => path.replace(CHECK_FILE, 'check:$1.$2'));
   const isNew = (key: string) =>
     added.includes(key) || probes.some((pack) => key.startsWith(`check:${pack}.`));
-  return nodes.map((node) => ({ ...node, signs: node.signs.filter(({ key }) => !isNew(key)) }));
+  return nodes.map((node) => ({
+    ...node,
+    signs: node.signs.filter(({ key, parent }) => !isNew(parent ?? key)),
+  }));
 }

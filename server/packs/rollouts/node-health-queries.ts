@@ -6,12 +6,13 @@ import {
   WAITS_FOR_TURN,
 } from '@/common/compliance/compliance';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
-import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import {
+  type CheckHealth,
+  checkSignals,
   type HealthSignal,
-  type ObservedNode,
-  RANK_OF_NO_RESULT,
-} from '@/common/packs/rollout-progress';
+} from '@/common/monitoring/health-signals';
+import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
+import { type ObservedNode, RANK_OF_NO_RESULT } from '@/common/packs/rollout-progress';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { HAS_AGENT, isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
@@ -49,7 +50,9 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
      ORDER BY md5("Node".id)`,
     [scope, new Date(nowMs - STALE_AFTER_MS), nodeIds, GLOBAL_SCOPE, scopeOfZone('')],
   );
-  const signs = await healthSignalsOf(sql, asked);
+  const signs = new Map<string, HealthSignal[]>(rows.map(({ nodeId }) => [nodeId, []]));
+  const found = [...(await findCheckSignals(sql, nodeIds)), ...(await findRuleSignals(sql, asked))];
+  for (const { nodeId, ...sign } of found) signs.get(nodeId)?.push(sign);
   const unsupported = await findUnsupportedSettings(sql, scope);
   return rows.map(({ memberOf, zone, ...node }) => ({
     ...node,
@@ -65,6 +68,27 @@ function unsupportedSignal(setting: string): HealthSignal {
   return { key: `unsupported:${setting}`, rank: 0, isSure: true, text: unsupportedText([setting]) };
 }
 
+type NodeSignal = HealthSignal & { readonly nodeId: string };
+
+/** The checks and items that fail or may fail. */
+async function findCheckSignals(
+  sql: Sql,
+  nodeIds: readonly string[] | null,
+): Promise<NodeSignal[]> {
+  const { rows } = await sql.query<CheckHealth & { nodeId: string }>(
+    `SELECT "nodeId", "check" AS id, state, output, items,
+       CASE WHEN "softState" IS NOT NULL THEN jsonb_build_object('state', "softState") END AS soft
+     FROM "NodeCheck" WHERE applies AND (rank <= ${RANK_OF_NO_RESULT} OR "softState" IS NOT NULL)
+       AND ($1::text[] IS NULL OR "nodeId" = ANY($1::text[]))`,
+    [nodeIds],
+  );
+  return rows.flatMap(({ nodeId, ...check }) =>
+    checkSignals(check)
+      .filter(({ rank }) => rank <= RANK_OF_NO_RESULT)
+      .map((signal) => ({ ...signal, nodeId })),
+  );
+}
+
 /** The last reported reason why recent drift was not remediated. */
 const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN (
   SELECT reported ->> 'reason' FROM "NodeDocument" file, jsonb_array_elements(file.json -> 'rules') AS reported
@@ -72,30 +96,19 @@ const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN (
     AND reported ->> 'name' = rule.rule LIMIT 1) END`;
 
 /**
- * Health signals: failing or possibly failing checks, and rules that cannot be satisfied, have
- * drifted from compliance or are about to change their node. Findings of a new rule are expected
- * and not blamed on the revision. A generator with a missing template value does count, because it
- * writes nothing.
+ * The rules that cannot be satisfied, have drifted from compliance or are about to change their
+ * node. Findings of a new rule are expected and not blamed on the revision. A generator with a
+ * missing template value does count, because it writes nothing.
  */
-async function healthSignalsOf(sql: Sql, { nodeIds = null, sinceMs, nowMs }: Observed) {
-  const { rows } = await sql.query<HealthSignal & { nodeId: string }>(
-    `SELECT "nodeId", 'check:' || "check" AS key, rank::int4 AS rank,
-       rank < ${RANK_OF_NO_RESULT} AS "isSure", false AS "isAhead",
-       "check" || ' is ' || state || ': ' || left(output, 200) AS text
-     FROM "NodeCheck" WHERE applies AND rank <= ${RANK_OF_NO_RESULT}
-       AND ($1::text[] IS NULL OR "nodeId" = ANY($1::text[]))
-     UNION ALL
-     SELECT "nodeId", 'check:' || "check", array_position(ARRAY['critical', 'warning', 'unknown'], "softState") - 1,
-       false, false, "check" || ' may be ' || "softState" || ': rechecking'
-     FROM "NodeCheck" WHERE applies AND "softState" IN ('critical', 'warning', 'unknown')
-       AND ($1::text[] IS NULL OR "nodeId" = ANY($1::text[]))
-     UNION ALL
-     SELECT rule."nodeId", 'rule:' || rule.rules || '.' || rule.rule,
-       CASE rule.state WHEN 'error' THEN 0 WHEN 'drifted' THEN 1 ELSE 2 END,
-       NOT "isAhead" AND (rule.state <> 'unknown' OR rule.since < $3), "isAhead",
+async function findRuleSignals(sql: Sql, asked: Observed): Promise<readonly NodeSignal[]> {
+  const { nodeIds = null, sinceMs, nowMs } = asked;
+  const { rows } = await sql.query<NodeSignal>(
+    `SELECT rule."nodeId", 'rule:' || rule.rules || '.' || rule.rule AS key,
+       CASE rule.state WHEN 'error' THEN 0 WHEN 'drifted' THEN 1 ELSE 2 END AS rank,
+       NOT "isAhead" AND (rule.state <> 'unknown' OR rule.since < $3) AS "isSure", "isAhead",
        'the rule “' || rule.rule || '” of ' || rule.rules || CASE WHEN "isAhead" THEN ': ' || left(why.reason, 300)
          ELSE CASE rule.state WHEN 'error' THEN ' fails: ' WHEN 'drifted' THEN ' has drifted: '
-           ELSE ' writes nothing: ' END || left(COALESCE(event.text, ''), 300) END
+           ELSE ' writes nothing: ' END || left(COALESCE(event.text, ''), 300) END AS text
      FROM "NodeRule" rule LEFT JOIN LATERAL (
        SELECT text, "from", at FROM "RuleEvent" event
        WHERE event.rules = rule.rules AND event.rule = rule.rule AND event."nodeId" = rule."nodeId"
@@ -117,9 +130,5 @@ async function healthSignalsOf(sql: Sql, { nodeIds = null, sinceMs, nowMs }: Obs
       LEGACY_IS_WAIVED,
     ],
   );
-  const byNode = new Map<string, HealthSignal[]>();
-  for (const { nodeId, ...sign } of rows) {
-    byNode.set(nodeId, [...(byNode.get(nodeId) ?? []), sign]);
-  }
-  return byNode;
+  return rows;
 }

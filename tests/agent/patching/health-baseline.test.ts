@@ -35,7 +35,7 @@ test.each([
   [
     'fails without confirmation',
     check('a.b', 'ok', { soft: { state: 'warning' } }),
-    'a.b is warning',
+    'a.b may be warning',
   ],
   ['is unknown', check('a.b', 'unknown'), 'a.b is unknown'],
   ['has not run', check('a.b', 'pending'), 'a.b is pending'],

@@ -96,6 +96,75 @@ async function turnRed(nodeId: string, check = 'linux.memory'): Promise<void> {
   );
 }
 
+/** Sets a check on all nodes. `ok>critical` is an unconfirmed failure. */
+async function setItems(states: Record<string, string>, check = 'linux.services'): Promise<void> {
+  const items = Object.entries(states).map(([name, text]) => {
+    const [state, soft] = text.split('>');
+    return { name, state, output: `${name} is down`, soft: soft ? { state: soft } : null };
+  });
+  await server.database.query('DELETE FROM "NodeCheck"');
+  await server.database.query(
+    `INSERT INTO "NodeCheck" ("nodeId", "check", pack, state, rank, since, applies, reason, output,
+       "isFlapping", "changePercent", epoch, sequence, items)
+     SELECT id, $1, 'linux', 'critical', 0, now(), true, '', 'shop is down', false, 0, '', 0,
+       nullif($2, '[]')::jsonb FROM "Node"`,
+    [check, JSON.stringify(items)],
+  );
+}
+
+const SHOP = { shop: 'critical' };
+
+test.each([
+  ['fails', { ...SHOP, billing: 'ok' }, { ...SHOP, billing: 'critical' }, 'critical'],
+  ['warns', { ...SHOP, billing: 'ok' }, { ...SHOP, billing: 'warning' }, 'warning'],
+  ['is unknown', { ...SHOP, billing: 'ok' }, { ...SHOP, billing: 'unknown' }, 'unknown'],
+  ['worsens', { ...SHOP, billing: 'warning' }, { ...SHOP, billing: 'critical' }, 'critical'],
+  ['appears failed', SHOP, { ...SHOP, billing: 'critical' }, 'critical'],
+  ['fails as the first recovers', SHOP, { shop: 'ok', billing: 'critical' }, 'critical'],
+])('a rollout is rolled back when a second item %s', async (_, before, after, state) => {
+  await setItems(before);
+  await push();
+  await pass(3 * LOOK);
+  await setItems(after);
+  await pass(LOOK);
+  expect(await last()).toMatchObject({
+    state: 'undone',
+    reason: expect.stringContaining(`linux.services is ${state}: billing is down`),
+  });
+});
+
+test('an unconfirmed failure of a second item holds the wave', async () => {
+  await setItems(SHOP);
+  await push();
+  await pass(3 * LOOK);
+  await setItems({ ...SHOP, billing: 'ok>critical' });
+  await pass(HOLD + 2 * LOOK);
+  expect(await last()).toMatchObject({ state: 'running', wave: 1 });
+});
+
+test.each([
+  ['was already failing', SHOP, { ...SHOP, billing: 'ok' }],
+  ['has improved', SHOP, { shop: 'warning' }],
+  ['is first reported by an upgraded agent', {}, SHOP],
+])('an item that %s does not stop a rollout', async (_, before, after) => {
+  await setItems(before);
+  await push({ ...PLAN, waves: ['all'] });
+  await pass(2 * LOOK);
+  await setItems(after);
+  await pass(HOLD + 2 * LOOK);
+  expect(await last()).toMatchObject({ state: 'done' });
+});
+
+test('the items of a probe pack that the revision changes do not roll it back', async () => {
+  const changes = [{ path: 'http/notes.md', text: 'new target' }];
+  const rollout = { ...PLAN, waves: ['all'] };
+  await server.as(olga).packs.push({ scope, base: await newest(), reason: 'a', changes, rollout });
+  await pass(2 * LOOK);
+  await setItems(SHOP, 'http.targets');
+  await pass(HOLD + 2 * LOOK);
+  expect(await last()).toMatchObject({ state: 'done' });
+});
+
 test('a node keeps the previous revision until its wave starts', async () => {
   const base = await newest();
   const revision = await push();
