@@ -43,6 +43,8 @@ export interface Condition extends AlertSubject {
   readonly neverWorked?: boolean;
   /** The item was expected, but is no longer there. */
   readonly isMissing?: boolean;
+  /** For an alert that opened before its check had items: the items that continue it. */
+  readonly continuedItems?: readonly string[];
   /** For a node: only its agent is known to have stopped, not the host. */
   readonly isAgentStopped?: boolean;
   /** For a heartbeat: the job itself reported the failure, so it is reachable. */

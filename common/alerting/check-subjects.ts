@@ -41,22 +41,52 @@ function subjectOf({ state, sinceMs, output, isFlapping, neverWorked }: Status):
 }
 
 /**
- * An alert that opened before its check had items, as during an upgrade, stays open until no item
- * fails.
+ * An alert that opened before its check had items, as during an upgrade, continues for the items
+ * that caused it. They open no alert of their own, so that it keeps its acknowledgement.
  * @param before the previously known problems
  */
 export function withOpenChecks(
   conditions: readonly Condition[],
   before: readonly Condition[],
 ): readonly Condition[] {
+  const known = new Set(before.filter(({ severity }) => severity !== 'ok').map(({ key }) => key));
   const open = before
     .filter((one) => one.kind === 'check' && one.item === undefined)
     .filter(({ severity }) => isWorse(severity, 'unknown'))
     .flatMap((whole) => {
-      const [worst] = conditions
+      const failing = conditions
         .filter(({ key, severity }) => severity !== 'ok' && key.startsWith(`${whole.key}:`))
         .sort((a, b) => byWorst(a.severity, b.severity));
-      return worst === undefined ? [] : [{ ...whole, text: worst.text }];
+      return continued(whole, failing, known) ?? [];
     });
-  return [...conditions.filter(({ key }) => open.every((one) => one.key !== key)), ...open];
+  const replaced = new Set(
+    open.flatMap(({ key, continuedItems = [] }) => [
+      key,
+      ...continuedItems.map((item) => `${key}:${item}`),
+    ]),
+  );
+  return [...conditions.filter(({ key }) => !replaced.has(key)), ...open];
+}
+
+/** @param failing the check's failing items, worst first */
+function continued(
+  whole: Condition,
+  failing: readonly Condition[],
+  known: ReadonlySet<string>,
+): Condition | undefined {
+  // An upgraded agent gives the start of the check's problem to the items that fail at once.
+  const own = failing.filter(
+    ({ key, item = '', sinceMs }) =>
+      !known.has(key) &&
+      (whole.continuedItems?.includes(item) ?? Math.abs(sinceMs - whole.sinceMs) < 1),
+  );
+  const [worst] = own;
+  if (worst !== undefined) {
+    const severity = isWorse(worst.severity, 'unknown') ? worst.severity : whole.severity;
+    const continuedItems = own.map(({ item = '' }) => item);
+    return { ...whole, severity, text: worst.text, continuedItems };
+  }
+  // If its causes are not known, it stays open until no item fails.
+  const [any] = whole.continuedItems === undefined ? failing : [];
+  return any && { ...whole, text: any.text };
 }

@@ -93,8 +93,12 @@ export class ItemRegistry {
     for (const [name, untilMs] of this.#forgottenUntilMs) {
       if (untilMs <= at.nowMs) this.#forgottenUntilMs.delete(name);
     }
-    const measured = (item: TrackedItem, result: CheckResult) =>
-      this.#step(item, afterResult(item.life, named(item.name, result), policy, at));
+    const measured = (item: TrackedItem, result: CheckResult) => {
+      const { life, events } = afterResult(item.life, named(item.name, result), policy, at);
+      // Alerting recognises a continued problem by its start, also if it is less severe.
+      const { sinceMs } = item.life === whole && isProblem(life.state) ? whole : life;
+      return this.#step(item, { life: { ...life, sinceMs }, events });
+    };
     const events = outcomes.flatMap((outcome) => {
       const known = this.find(outcome.name);
       if (this.#forgottenUntilMs.has(outcome.name)) return [];

@@ -87,9 +87,10 @@ export class OpenIncident {
     this.dueMs = 0;
   }
 
-  /** Handles a change of node name, groups or roles without a state change. */
+  /** Handles a change of node name, groups, roles or items without a state change. */
   rename(condition: Condition, before: Condition): void {
     if (condition.nodeName !== before.nodeName) this.isChanged = true;
+    if (condition.continuedItems?.length !== before.continuedItems?.length) this.isChanged = true;
     if (!isPlacedAlike(condition, before)) this.dueMs = 0;
   }
 

@@ -125,6 +125,7 @@ function isSame(one: IncidentSubject, other: IncidentSubject): boolean {
     one.condition.severity === other.condition.severity &&
     one.condition.isFlapping === other.condition.isFlapping &&
     one.condition.isUnreachable === other.condition.isUnreachable &&
+    one.condition.continuedItems?.length === other.condition.continuedItems?.length &&
     one.changedMs === other.changedMs &&
     one.worst === other.worst &&
     one.isGone === other.isGone

@@ -1,9 +1,11 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { pickCheckStatus } from '@/common/monitoring/check-status';
+import { requestAck } from '@/server/alerting/incidents/ack-store';
 import { changesAround } from '@/server/alerting/incidents/related-changes';
 import { saveStatuses } from '@/server/monitoring/checks/check-status-store';
 import { findVitalStates } from '@/server/monitoring/checks/vital-state-queries';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
+import { checkFile } from '../../agent/monitoring/checks/check-file';
 import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
 import { shippedPack } from '../../support/pack-parameters';
 import { AlertRig } from './alert-rig';
@@ -21,8 +23,7 @@ beforeEach(async () => {
 });
 
 /** Runs the built-in disk check on this usage, and returns the changes in each notification. */
-function reporting() {
-  const agent = new RunningChecks(shippedPack('linux'));
+function reporting(agent = new RunningChecks(shippedPack('linux'))) {
   let sequence = 1;
   return async (usage: Record<string, number>) => {
     agent.data = {
@@ -70,6 +71,56 @@ test('an alert from an agent without items does not recover when the agent is up
   const report = reporting();
   expect(await report({ '/': 10, '/data': 100 })).toEqual([['/data critical']]);
   expect((await report({ '/': 10, '/data': 10 })).flat().sort()).toEqual(['/data ok', 'check ok']);
+});
+
+/** Acknowledges a disk alert of an agent without items, and upgrades the agent. */
+async function upgradedWithAlert(severity: 'warning' | 'critical') {
+  const linux = shippedPack('linux');
+  const old = { ...checkFile('disks', `summary: Disks\n${severity}_if: "True"`), pack: 'linux' };
+  const agent = new RunningChecks({ ...linux, files: { ...linux.files, checks: [old] } });
+  const report = reporting(agent);
+  expect(await report({})).toEqual([[`check ${severity}`]]);
+  const ack = { by: 'ada', atMs: rig.clock.wallMs(), comment: '', untilMs: null, isSticky: false };
+  const { id } = await rig.database.prisma.alertIncident.findFirstOrThrow();
+  await requestAck(rig.database, String(id), ack);
+  await rig.look();
+  rig.receiver.messages.length = 0;
+  agent.pack = linux;
+  agent.restart();
+  return { report, agent };
+}
+
+test.each([
+  ['one item fails', [{ '/': 100, '/a': 10 }]],
+  ['two items fail', [{ '/': 100, '/a': 100 }]],
+  ['an item is less severe', [{ '/': 100, '/a': 90 }]],
+  ['the item then improves', [{ '/': 100 }, { '/': 90 }, { '/': 90 }]],
+  [
+    'one of two items then recovers',
+    [
+      { '/': 100, '/a': 100 },
+      { '/': 100, '/a': 10 },
+    ],
+  ],
+])('an acknowledged alert survives an agent upgrade if %s', async (_, usages) => {
+  const { report, agent } = await upgradedWithAlert('critical');
+  for (const usage of usages) {
+    expect(await report(usage)).not.toContainEqual([expect.stringMatching(/^\//)]);
+    agent.restart();
+  }
+  expect(await rig.database.prisma.alertIncident.findMany()).toMatchObject([
+    { standing: 'acknowledged', closedAt: null },
+  ]);
+  expect(await report({ '/': 10, '/a': 10 })).toEqual([['check ok']]);
+});
+
+test('an acknowledgement from before an upgrade hides no new or worse problem', async () => {
+  const { report } = await upgradedWithAlert('warning');
+  expect(await report({ '/': 90, '/a': 90, '/b': 10 })).toEqual([]);
+  expect(await report({ '/': 90, '/a': 10, '/b': 90 })).toEqual([['/b warning']]);
+  expect(await report({ '/': 90, '/a': 90, '/b': 90 })).toEqual([['/a warning']]);
+  expect(await report({ '/': 100, '/a': 90, '/b': 90 })).toEqual([['check critical']]);
+  expect(await report({ '/': 10, '/a': 90, '/b': 90 })).toEqual([['check ok']]);
 });
 
 test('a notification lists only the revisions that can affect its check, newest first', async () => {
