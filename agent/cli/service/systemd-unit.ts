@@ -39,7 +39,7 @@ export function systemdUnit(definition: ServiceDefinition): string {
   return `${UNIT_HEADER}. Override settings with "systemctl edit".
 [Unit]
 Description=${SERVICE_SUMMARY}
-After=network.target
+After=network.target ${mountUnits(definition.dataDirectory).join(' ')}
 StartLimitIntervalSec=0
 
 [Service]
@@ -102,6 +102,28 @@ SystemCallArchitectures=native
 SystemCallFilter=@system-service
 SystemCallErrorNumber=EPERM
 `;
+}
+
+/**
+ * The mount units that could hold a directory; see systemd-escape(1). `RequiresMountsFor` would
+ * stop the agent when the disk fails, and would not start it once the disk is mounted again.
+ */
+function mountUnits(directory: string): string[] {
+  const escaped = (name: string) =>
+    Buffer.from(name)
+      .toString('latin1')
+      .replace(/[^\w:.]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
+  const names = directory
+    .split('/')
+    .filter((name) => name !== '')
+    .map(escaped);
+  return names.map(
+    (_, at) =>
+      `${names
+        .slice(0, at + 1)
+        .join('-')
+        .replace(/^\./, '\\x2e')}.mount`,
+  );
 }
 
 function environmentLines(environment: Readonly<Record<string, string>>): string {

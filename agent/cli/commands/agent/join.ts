@@ -4,9 +4,11 @@ import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
 import { loadConfig } from '@/agent/config/load-config';
 import { version } from '@/agent/platform/version';
+import { systemMachine } from '@/common/node/machine';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
+import { requireDataMount } from '../../service/data-mount';
 
 export default defineCommand({
   path: 'agent join',
@@ -22,6 +24,7 @@ export default defineCommand({
   async run({ options, environment, currentDirectory, packsDirectory, out }) {
     const config = loadConfig({ environment, flags: options, currentDirectory, packsDirectory });
     const { dataDirectory } = config;
+    requireDataMount(systemMachine(), dataDirectory);
     const { readJoinString } = await import('@/agent/uplink/enrol/read-join-string');
     if (options.joinFile === undefined && process.stdin.isTTY) {
       out.error('paste the join string from the "Add a node" page, then press Enter.');

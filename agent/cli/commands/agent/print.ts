@@ -5,8 +5,10 @@ import type { AgentConfig } from '@/agent/config/config';
 import { configLayers, loadConfig } from '@/agent/config/load-config';
 import { parseSocketAddress } from '@/agent/config/socket-address';
 import { version } from '@/agent/platform/version';
+import { systemMachine } from '@/common/node/machine';
 import { agentFlags } from '../../agent-flags';
 import { defineCommand } from '../../define-command';
+import { requireServiceData } from '../../service/data-mount';
 
 /** Values available from the configuration, without a running agent. */
 const THINGS = {
@@ -63,6 +65,7 @@ export default defineCommand({
 
 /** Creates the node's key if needed, so that it can be enrolled before its first start. */
 async function identity(dataDirectory: string) {
+  requireServiceData(systemMachine(), dataDirectory);
   const { openIdentity } = await import('@/agent/cluster/identity');
   return openIdentity(dataDirectory);
 }

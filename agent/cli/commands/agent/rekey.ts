@@ -2,8 +2,10 @@ import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
 import { loadConfig } from '@/agent/config/load-config';
 import { AppError } from '@/common/base/errors';
+import { systemMachine } from '@/common/node/machine';
 import { agentFlags } from '../../agent-flags';
 import { defineCommand } from '../../define-command';
+import { requireDataMount } from '../../service/data-mount';
 
 export default defineCommand({
   path: 'agent rekey',
@@ -14,6 +16,7 @@ export default defineCommand({
     const flags = agentFlags({ environment, currentDirectory, options });
     const config = loadConfig({ environment, flags, currentDirectory, packsDirectory });
     const { dataDirectory } = config;
+    requireDataMount(systemMachine(), dataDirectory);
     const holder = await createLocalClient(socketPath(dataDirectory)).holder();
     if (holder !== undefined) {
       throw new AppError('CONFLICT', `Stop ${holder} first: its key is about to be replaced.`);

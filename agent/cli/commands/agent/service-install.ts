@@ -4,14 +4,17 @@ import { z } from 'zod';
 import type { AgentInfo } from '@/agent/api/agent-info';
 import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
+import { openIdentity } from '@/agent/cluster/identity';
 import { loadConfig } from '@/agent/config/load-config';
 import { parseDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
+import { isWindows } from '@/common/node/is-windows';
 import { systemMachine } from '@/common/node/machine';
 import { requireRoot } from '@/common/node/require-root';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
 import { configureService } from '../../service/configure-service';
+import { requireDataMount } from '../../service/data-mount';
 import { detectServiceManager } from '../../service/detect-manager';
 import { waitUntilConnected } from '../../service/wait-until-connected';
 
@@ -38,6 +41,9 @@ export default defineCommand({
     const manager = detectServiceManager(systemMachine());
     const startedMs = systemClock.nowMs();
 
+    requireDataMount(systemMachine(), config.dataDirectory);
+    // The service treats a directory without a key as a missing mount.
+    if (!isWindows) openIdentity(config.dataDirectory);
     await configureService(manager, { ...config, configFile }, out);
 
     const timeoutMs = parseDuration(options.wait ?? '');

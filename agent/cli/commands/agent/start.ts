@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { effectiveSettings } from '@/agent/config/effective-settings';
 import { configFilePath, configLayers, loadConfig } from '@/agent/config/load-config';
+import { systemMachine } from '@/common/node/machine';
 import { defineCommand } from '../../define-command';
+import { requireServiceData } from '../../service/data-mount';
 
 const words = z.string().optional();
 
@@ -51,6 +53,7 @@ export default defineCommand({
     const flags = { ...options, autoDetect };
     const inputs = { environment, flags, currentDirectory, packsDirectory };
     const config = loadConfig(inputs);
+    requireServiceData(systemMachine(), config.dataDirectory);
     if (options.daemon) {
       const { startDaemon } = await import('../../start-daemon');
       out.line(`The agent is running with pid ${await startDaemon(config.dataDirectory)}.`);
