@@ -231,6 +231,14 @@ export class Agent {
     this.#deps.uplink.changeKey();
   }
 
+  /** Leaves the cluster and revokes this node, so that neither reports its end as a failure. */
+  async retire(): Promise<void> {
+    const { uplink } = this.#deps;
+    // The server comes first, because peers may be the only route to it.
+    if (uplink.status().state !== 'off') await uplink.retire();
+    if (this.cluster.status.state === 'on') await this.cluster.leave();
+  }
+
   #takeFunctions({ functions }: Packs): void {
     this.#evaluators.use(functions.map((each) => each.function));
   }

@@ -45,6 +45,9 @@ export function disabledUplink(
     async askAlerts() {
       throw new AppError('CONFLICT', 'This agent has no server configured.');
     },
+    async retire() {
+      throw new AppError('CONFLICT', 'This agent has no server configured.');
+    },
     changeKey() {
       throw new AppError('CONFLICT', 'This agent has no server configured.');
     },

@@ -2,7 +2,6 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
-import type { AgentAlertRequest } from '@/common/protocol/node-alerts';
 import type { Report } from '@/common/protocol/report';
 import { Backoff } from './backoff';
 import type { Credentials } from './credentials';
@@ -94,10 +93,9 @@ export class Reconnector {
     this.#session?.offer(report);
   }
 
-  /** @throws {AppError} UNREACHABLE without a connection, or the server's error */
-  async askAlerts(request: AgentAlertRequest): Promise<unknown> {
-    if (this.#session !== undefined && this.#link !== undefined)
-      return this.#link.askAlerts(request);
+  /** @throws {AppError} UNREACHABLE without a connection */
+  requireLink(): ServerLink {
+    if (this.#session !== undefined && this.#link !== undefined) return this.#link;
     const why = this.#status.reason === '' ? '' : `: ${this.#status.reason}`;
     throw new AppError('UNREACHABLE', `This agent is not connected to its server${why}`);
   }

@@ -81,6 +81,8 @@ export interface ServerLink {
   answer(answer: AgentResponse): Promise<void>;
   /** Forwards a local alert request. */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
+  /** Revokes this node. Servers before 0.3.0 reject the call. */
+  retire(): Promise<void>;
   /** @param reason the value of `ended` */
   close(reason: AppError): void;
 }
@@ -133,6 +135,7 @@ export const connectServer: Connect = (url, clock, dial) => {
       await connection.call('answer', () => client.answer.mutate({ given }));
     },
     askAlerts: (request) => connection.call('askAlerts', () => client.askAlerts.mutate(request)),
+    retire: () => connection.call('retire', () => client.retire.mutate()),
     close: (reason) => connection.end(reason),
   };
 };

@@ -73,6 +73,8 @@ export interface Uplink {
   status(): UplinkStatus;
   /** @throws {AppError} UNREACHABLE without a connection, or the server's error */
   askAlerts(request: AgentAlertRequest): Promise<unknown>;
+  /** Revokes this node for good. @throws {AppError} like `askAlerts` */
+  retire(): Promise<void>;
   /** Rotates this node's key and reconnects with it. The node ID is unchanged. */
   changeKey(): void;
   start(): void;
@@ -212,8 +214,13 @@ class LinkedUplink implements Uplink {
     };
   }
 
-  askAlerts(request: AgentAlertRequest): Promise<unknown> {
-    return this.#reconnector.askAlerts(request);
+  async askAlerts(request: AgentAlertRequest): Promise<unknown> {
+    return this.#reconnector.requireLink().askAlerts(request);
+  }
+
+  async retire(): Promise<void> {
+    await this.#reconnector.requireLink().retire();
+    this.#reconnector.reconnect('This node was revoked.');
   }
 
   changeKey(): void {

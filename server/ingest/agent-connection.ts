@@ -54,6 +54,9 @@ export interface AgentConnection {
    */
   changeKey(proof: NewKeyProof): Promise<void>;
 
+  /** Revokes the node, because its agent is being uninstalled. */
+  retire(): Promise<void>;
+
   /** Registers an epoch's series. Idempotent. */
   announce(announcement: Announcement): Promise<void>;
 

@@ -91,6 +91,8 @@ export const agentRouter = agentRouterOf({
     .input(newKeyProof)
     .mutation(({ ctx, input }) => ctx.connection.changeKey(input)),
 
+  retire: agentProcedure.mutation(({ ctx }) => ctx.connection.retire()),
+
   announce: agentProcedure
     .input(announcement)
     .mutation(({ ctx, input }) => ctx.connection.announce(input)),

@@ -42,6 +42,7 @@ export interface AgentSessionsDeps {
   readonly database: Database;
   readonly identity: ServerIdentity;
   readonly admitter: NodeAdmitter;
+  readonly retireNode: (nodeId: string, sessionId: string) => Promise<void>;
   readonly audit: AuditService;
   readonly entries: TimelineStore;
   readonly nodes: NodeStore;
@@ -149,6 +150,8 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
       proofs.checkNewKey(proof, await opener.publicKeyOf(member()));
       await opener.changeKey(member(), proof);
     },
+
+    retire: () => deps.retireNode(member(), sessionId),
 
     ...createIntake(deps, {
       member,

@@ -166,12 +166,24 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     },
   );
 
+  onSystemd('without its data, the service waits instead of becoming a new node', async () => {
+    const { nodeId } = await connectedAgent(host);
+    await host.sh('mount -t tmpfs empty /var/lib/opsbro; systemctl restart opsbro-agent');
+    const journal = async () => (await host.sh('journalctl -u opsbro-agent -n 20')).output;
+    await expect.poll(journal, { timeout: 120_000 }).toContain('Mount its file system');
+    expect((await host.sh('ls -A /var/lib/opsbro')).output).toBe('');
+    await host.sh('umount -l /var/lib/opsbro');
+    expect((await connectedAgent(host)).nodeId).toBe(nodeId);
+  });
+
   test('uninstalling leaves the machine as it was', async () => {
     const refused = await host.sh('opsbro agent uninstall');
     expect(refused).toMatchObject({ code: 2, output: expect.stringContaining('--yes') });
+    await connectedAgent(host);
     const { code, output } = await host.sh('opsbro agent uninstall --yes');
     expect({ code, output }).toMatchObject({ code: 0 });
     expect(output).toContain('Removed /var/lib/opsbro');
+    expect(output).toContain('The server has revoked this node');
     const after = host.files();
     expect(after.filter((path) => !before.includes(path))).toEqual([]);
     expect(before.filter((path) => !after.includes(path))).toEqual([]);

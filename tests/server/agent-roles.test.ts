@@ -28,6 +28,7 @@ const AGENT_DEMANDS: Readonly<Record<string, 'stranger' | 'agent'>> = {
   packsTaken: 'agent',
   questions: 'agent',
   report: 'agent',
+  retire: 'agent',
   zones: 'agent',
 };
 const agentProcedures = proceduresOf(agentRouter);

@@ -80,6 +80,7 @@ export const ENDPOINTS = {
     ),
     askAlerts: endpoint('POST', '/v1/alerts', json<NodeAlertRequest>, EVALUATE_MS),
     changeKey: endpoint('POST', '/v1/change-key', none),
+    retire: endpoint('POST', '/v1/retire', none, RUN_MS),
     endPatchTurn: endpoint('DELETE', '/v1/patch-turn', none),
     stop: endpoint('POST', '/v1/stop', none),
   },

@@ -29,6 +29,7 @@ export interface LocalApiParts {
     readonly patching: Pick<Patching, 'end'>;
     info(): AgentInfo;
     changeKey(): void;
+    retire(): Promise<void>;
   };
   readonly packs: PackStore;
   readonly places: readonly PackLocation[];
@@ -95,6 +96,7 @@ export function createLocalApi(parts: LocalApiParts) {
     configPath: () => parts.configPath,
     modules: () => agent.modules,
     changeKey: () => agent.changeKey(),
+    retire: () => agent.retire(),
     endPatchTurn: () => agent.patching.end(),
     metrics,
     askAlerts,

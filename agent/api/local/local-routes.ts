@@ -32,6 +32,7 @@ export const AGENT_HANDLERS = {
     api.changeKey();
     return { changing: true };
   },
+  retire: (api) => api.retire(),
   endPatchTurn: (api) => api.endPatchTurn(),
   stop(api) {
     api.stop();

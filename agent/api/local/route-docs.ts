@@ -18,6 +18,7 @@ export const ROUTE_DOCS: readonly (readonly [
   ['GET /agent/state', 'Return "ok" once the agent has started.'],
   ['(GET |POST /v1)/stop', 'Stop the agent.'],
   ['POST /v1/change-key', 'Rotate the node key.'],
+  ['POST /v1/retire', 'Revoke this node and leave the cluster, before uninstalling.'],
   ['DELETE /v1/patch-turn', 'Return the host to service after a patch run drained it.'],
   ['GET /v1/settings', 'List settings with their values and sources.'],
   ['GET /configuration', 'Read the settings in effect.'],

@@ -1,9 +1,8 @@
-import { existsSync, lstatSync, readdirSync, readlinkSync, rmdirSync, rmSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readlinkSync, rmdirSync, unlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { AppError } from '@/common/base/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import type { Machine } from '@/common/node/machine';
-import { removeFile } from '@/common/node/place-file';
 import type { ServiceManager } from './service-manager';
 
 /** The paths that `install.sh` uses. */
@@ -11,12 +10,21 @@ export const PROGRAM = '/usr/local/lib/opsbro';
 export const COMMAND = '/usr/local/bin/opsbro';
 const CONFIG = '/etc/opsbro/agent.yaml';
 const ALLOWLIST = '/etc/opsbro/allowlist.yaml';
+/** Belongs to the file system. */
+const LOST_AND_FOUND = 'lost+found';
+
+export interface Removal {
+  readonly removed: readonly string[];
+  /** Mount points cannot be removed. Those that are directories were emptied. */
+  readonly mounts: readonly string[];
+  /** Kept, because they do not belong to the agent. */
+  readonly left: readonly string[];
+}
 
 export interface Installation {
   /** The items to remove, shown to the user beforehand. */
   readonly parts: readonly string[];
-  /** @returns the removed items, and those kept because they do not belong to the agent */
-  remove(): Promise<{ readonly removed: readonly string[]; readonly left: readonly string[] }>;
+  remove(): Promise<Removal>;
 }
 
 export interface InstallationPaths {
@@ -37,19 +45,27 @@ export function findInstallation(places: InstallationPaths): Installation {
   const service = manager?.isInstalled() === true ? manager : undefined;
   const isThere = (path: string) => lstatSync(path, { throwIfNoEntry: false }) !== undefined;
   const command = machine.path(COMMAND);
+  // The program is last, so that a removal that fails can be repeated.
   const files = [
-    ...(isOurLink(command) ? [command] : []),
-    ...[machine.path(CONFIG), machine.path(ALLOWLIST), machine.path(PROGRAM)].filter(isThere),
     ...(data === undefined ? [] : [data]),
+    ...[machine.path(CONFIG), machine.path(ALLOWLIST)].filter(isThere),
+    ...(isOurLink(command) ? [command] : []),
+    ...[machine.path(PROGRAM)].filter(isThere),
   ];
   return {
     parts: [...(service === undefined ? [] : [service.file]), ...files],
     async remove() {
       const removed = [...((await service?.remove()) ?? [])];
-      for (const path of files) removed.push(...removePart(path));
+      const mounts: string[] = [];
+      for (const path of files) {
+        const kept = removePart(path);
+        if (kept.length === 0) removed.push(path);
+        mounts.push(...kept);
+      }
       const folder = dirname(machine.path(CONFIG));
-      const left = removeIfEmpty(folder);
-      return { removed, left };
+      const others = existsSync(folder) ? entriesOf(folder) : [];
+      if (others.length === 0 && !isLink(folder)) mounts.push(...removePart(folder));
+      return { removed, mounts, left: others.filter((path) => !mounts.includes(path)) };
     },
   };
 }
@@ -57,7 +73,7 @@ export function findInstallation(places: InstallationPaths): Installation {
 /** A directory without an agent key could contain anything, so it is not deleted. */
 function dataPart(dataDirectory: string): string | undefined {
   if (!existsSync(dataDirectory)) return undefined;
-  if (holdsKey(dataDirectory) || readdirSync(dataDirectory).length === 0) return dataDirectory;
+  if (holdsKey(dataDirectory) || entriesOf(dataDirectory).length === 0) return dataDirectory;
   throw new AppError(
     'INVALID',
     `${dataDirectory} contains no agent identity and was not deleted; specify the correct directory with --data, or keep it with --keep-data.`,
@@ -72,29 +88,39 @@ function holdsKey(dataDirectory: string): boolean {
   return kept(join(identity, 'agent.key'))?.isFile() === true;
 }
 
-function isOurLink(path: string): boolean {
-  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
-  return isLink && readlinkSync(path).startsWith(`${PROGRAM}/`);
+function entriesOf(directory: string): string[] {
+  return readdirSync(directory)
+    .filter((name) => name !== LOST_AND_FOUND)
+    .map((name) => join(directory, name));
 }
 
-/** Removes a link, but not its target. */
+function isLink(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+}
+
+function isOurLink(path: string): boolean {
+  return isLink(path) && readlinkSync(path).startsWith(`${PROGRAM}/`);
+}
+
+/**
+ * Removes a link, but not its target.
+ * @returns the mount points that remain
+ */
 function removePart(path: string): string[] {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return [];
-  if (!stat.isDirectory()) return removeFile(path) ? [path] : [];
-  rmSync(path, { recursive: true, force: true });
-  return [path];
-}
-
-function removeIfEmpty(folder: string): string[] {
+  const mounts = stat.isDirectory() ? entriesOf(path).flatMap(removePart) : [];
+  if (mounts.length > 0) return mounts;
   try {
-    rmdirSync(folder);
+    if (stat.isDirectory()) rmdirSync(path);
+    else unlinkSync(path);
     return [];
   } catch (error) {
-    if (hasErrno(error, 'ENOENT')) return [];
-    if (hasErrno(error, 'ENOTEMPTY', 'EEXIST')) {
-      return readdirSync(folder).map((name) => join(folder, name));
-    }
-    throw error;
+    if (hasErrno(error, 'EBUSY', 'ENOTEMPTY')) return [path];
+    throw new AppError(
+      'INVALID',
+      `Cannot remove ${path}: ${messageOf(error)}. Fix this and run the command again.`,
+      { cause: error },
+    );
   }
 }

@@ -1,6 +1,6 @@
 import { ZoneTree } from '@/common/fleet/zone-tree';
 import type { Sql } from '@/server/db/database';
-import type { Actor } from '@/server/platform/actor';
+import type { AuditAuthor } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import { issuedKey } from './issued-key-store';
 import type { ZoneKeys } from './zone-keys';
@@ -27,7 +27,7 @@ export interface RevokeKeysDeps {
 export async function rotateKeysOf(
   sql: Sql,
   { audit, zoneKeys }: RevokeKeysDeps,
-  node: { readonly id: string; readonly by: Actor; readonly nowMs: number },
+  node: { readonly id: string; readonly by: AuditAuthor; readonly nowMs: number },
 ): Promise<void> {
   await lockZones(sql);
   const rows = await findKeyHolder(sql, node.id);

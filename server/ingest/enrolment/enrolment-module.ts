@@ -38,12 +38,14 @@ export async function openEnrolmentModule(deps: EnrolmentModuleDeps) {
   const { tls = () => NO_TLS } = deps;
   const refusals = createRejectionLog(deps);
   const zoneKeys = new ZoneKeys(openZoneSecret(deps.directory));
+  const admission = createNodeAdmissionService({ ...deps, zoneKeys });
   return {
     identity,
     admitter: createNodeAdmitter({ ...deps, refusals }),
+    retireNode: admission.retire,
     services: {
       enrolment: createEnrolmentService({ ...deps, identity, tls }),
-      admission: createNodeAdmissionService({ ...deps, zoneKeys }),
+      admission,
     },
   };
 }

@@ -25,6 +25,10 @@ export interface NodeAdmissionDeps extends RevokeKeysDeps {
   readonly clock: Clock;
 }
 
+type Author = Actor | `agent:${string}`;
+
+const UNINSTALLED = 'its agent was uninstalled';
+
 /** Admits and blocks nodes. Every action ends the node's sessions within a second. */
 export function createNodeAdmissionService(deps: NodeAdmissionDeps) {
   return { ...admissionOf(deps), ...identityOf(deps) };
@@ -75,6 +79,26 @@ function admissionOf(deps: NodeAdmissionDeps) {
           await changeKeys(sql, deps, node, by);
           const reason = `revoked by ${by.user.name}`;
           await setAdmission(sql, deps, nodeId, { admission: 'revoked', reason });
+        },
+      }),
+
+    /**
+     * Revokes a node at the request of its own agent.
+     * @param holder the requesting session, which stays open for the response
+     * @throws {AppError} CONFLICT unless the node is active
+     */
+    retire: (nodeId: string, holder: string) =>
+      change(deps, nodeId, `agent:${nodeId}`, {
+        from: ['active'],
+        action: 'node.revoke',
+        kind: 'node-revoked',
+        what: 'revoked',
+        text: `was revoked: ${UNINSTALLED}`,
+        reason: 'the node was revoked',
+        holder,
+        async apply(sql, node) {
+          await changeKeys(sql, deps, node, `agent:${nodeId}`);
+          await setAdmission(sql, deps, nodeId, { admission: 'revoked', reason: UNINSTALLED });
         },
       }),
   };
@@ -154,6 +178,8 @@ interface Change {
   readonly text: string;
   /** The reason sent to the agent when its session ends. */
   readonly reason: string;
+  /** A session that the change does not end. */
+  readonly holder?: string;
   readonly after?: object;
   apply(sql: Sql, node: NodeRecord): Promise<void>;
 }
@@ -161,7 +187,7 @@ interface Change {
 async function change(
   deps: NodeAdmissionDeps,
   nodeId: string,
-  by: Actor,
+  by: Author,
   wanted: Change,
 ): Promise<void> {
   const { database, bus } = deps;
@@ -181,7 +207,12 @@ async function change(
   });
   const { name, enrolmentTokenId: tokenId } = node;
   for (const entry of timeline) bus.publish({ kind: 'timeline', entry });
-  bus.publish({ kind: 'agent-session', nodeId, holder: '', reason: wanted.reason });
+  bus.publish({
+    kind: 'agent-session',
+    nodeId,
+    holder: wanted.holder ?? '',
+    reason: wanted.reason,
+  });
   bus.publish({ kind: 'node', nodeId });
   bus.publish({ kind: 'zones', nodeId: '' });
   bus.publish({ kind: 'enrolment', what: wanted.what, nodeId, name, tokenId });
@@ -192,7 +223,7 @@ async function changeKeys(
   sql: Sql,
   deps: NodeAdmissionDeps,
   { id, admission, isDevice }: NodeRecord,
-  by: Actor,
+  by: Author,
 ): Promise<void> {
   const hasKeys = !isDevice && (admission === 'active' || admission === 'quarantined');
   if (hasKeys) await rotateKeysOf(sql, deps, { id, by, nowMs: deps.clock.wallMs() });
@@ -202,7 +233,7 @@ async function writeDown(
   sql: Sql,
   { audit, entries, clock }: NodeAdmissionDeps,
   { id, name, admission }: NodeRecord,
-  { by, action, kind, text, after }: Change & { readonly by: Actor },
+  { by, action, kind, text, after }: Change & { readonly by: Author },
 ): Promise<readonly TimelineEntry[]> {
   await audit.record(sql, {
     by,
@@ -214,7 +245,8 @@ async function writeDown(
   });
   const isGone = kind === 'node-removed';
   const about = isGone ? { nodeId: null, text: `removed the node ${name}` } : { nodeId: id, text };
-  return entries.add(sql, [{ ...about, atMs: clock.wallMs(), kind, actor: by.user.name }]);
+  const actor = typeof by === 'string' ? 'agent' : by.user.name;
+  return entries.add(sql, [{ ...about, atMs: clock.wallMs(), kind, actor }]);
 }
 
 async function setAdmission(

@@ -1,3 +1,4 @@
+import { execFileSync, spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -38,7 +39,7 @@ test('uninstall lists everything first, then removes it', async () => {
   const { removed, left } = await installation.remove();
   expect(removed).toEqual(installation.parts);
   expect(removed.map((path) => path.slice(folder.length))).toEqual([
-    ...['/usr/local/bin/opsbro', '/etc/opsbro/agent.yaml', '/usr/local/lib/opsbro', '/data'],
+    ...['/data', '/etc/opsbro/agent.yaml', '/usr/local/bin/opsbro', '/usr/local/lib/opsbro'],
   ]);
   expect(left).toEqual([]);
   expect(existsSync(join(folder, 'etc/opsbro'))).toBe(false);
@@ -92,4 +93,28 @@ test('unrelated commands, extra settings and link targets are kept', async () =>
   expect(left).toEqual([join(folder, 'etc/opsbro/mine.yaml')]);
   expect(existsSync(join(folder, 'link'))).toBe(false);
   expect(existsSync(join(folder, 'disk/identity'))).toBe(true);
+});
+
+const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0;
+
+test.runIf(canMount).each([
+  ['the data directory', 'data'],
+  ['a folder in the data directory', 'data/outbox'],
+  ['the identity', 'data/identity'],
+  ['the settings folder', 'etc/opsbro'],
+  ['agent.yaml', 'etc/opsbro/agent.yaml'],
+  ['the program', 'usr/local/lib/opsbro'],
+])('uninstall empties %s if it is a mount point', async (_, name) => {
+  const point = join(folder, name);
+  mkdirSync(join(folder, 'data/outbox/1'), { recursive: true });
+  execFileSync('mount', ['--bind', point, point]);
+  try {
+    const { mounts } = await found().remove();
+    expect(existsSync(join(folder, 'data/identity/agent.key'))).toBe(false);
+    expect(existsSync(join(folder, 'data/outbox/1'))).toBe(false);
+    expect(existsSync(join(folder, 'usr/local/lib/opsbro/1.0.0'))).toBe(false);
+    expect(mounts).toEqual([point]);
+  } finally {
+    execFileSync('umount', [point]);
+  }
 });

@@ -183,6 +183,22 @@ test('a revoked node loses its session immediately and cannot reconnect', async 
   expect(await server.as(viewer).nodes.find({ nodeId })).toMatchObject({ admission: 'revoked' });
 });
 
+test('a node that is being uninstalled revokes itself and no other', async () => {
+  await using machine = new Machine();
+  await using other = new Machine();
+  const { nodeId } = await machine.join((await token()).joinString);
+  const { nodeId: otherId } = await other.join((await token()).joinString);
+  await machine.startConnected(server.url);
+  await machine.uplink.retire();
+  const find = (id: string) => server.as(viewer).nodes.find({ nodeId: id });
+  expect(await find(nodeId)).toMatchObject({ admission: 'revoked' });
+  expect(await find(otherId)).toMatchObject({ admission: 'active' });
+  expect(await actionsOf(`node:${nodeId}`)).toContain('node.revoke');
+  await machine.until('refused');
+  expect(machine.uplink.status().reason).toContain('its agent was uninstalled');
+  await expect(machine.uplink.retire()).rejects.toThrow('not connected');
+});
+
 test('removing a node deletes its data, and its agent is no longer recognised', async () => {
   await using machine = new Machine({ hostname: 'goner' });
   const { nodeId } = await machine.join((await token()).joinString);
