@@ -35,6 +35,8 @@ export interface Host {
   exists(path: string): boolean;
   /** When the file last changed, in milliseconds since the epoch. */
   modifiedMs(path: string): number | undefined;
+  /** When the file's content or attributes last changed: its ctime. Absent on recorded hosts. */
+  changedMs?(path: string): number | undefined;
   /** The file size; zero for files in `/proc`. */
   sizeBytes(path: string): number | undefined;
   /** Type and permission bits; `undefined` if the file is missing. */

@@ -59,6 +59,7 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
     readLink: (path) => orElse(undefined, () => readlinkSync(path)),
     exists: existsSync,
     modifiedMs: (path) => orElse(undefined, () => statSync(path).mtimeMs),
+    changedMs: (path) => orElse(undefined, () => statSync(path).ctimeMs),
     mode: (path) => orElse(undefined, () => statSync(path).mode),
     sizeBytes: (path) => orElse(undefined, () => statSync(path).size),
     space: (path) => spaces.read(path),

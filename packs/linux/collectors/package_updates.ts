@@ -8,9 +8,11 @@ import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge, optional, type ValuesOf } from '@/agent/collectors/shape';
 import { STATUS_FILE } from '../debian/installed-packages';
+import { aptFreshness } from '../debian/list-dates';
 import { LISTS_FOLDER } from '../debian/package-lists';
 import { findPendingUpdates, type PendingUpdates } from '../debian/pending-updates';
 import { perHost } from '../per-host';
+import { certaintyOf } from '../updates/list-freshness';
 import {
   apkUpdates,
   dnfUpdates,
@@ -27,10 +29,16 @@ const LIST_BYTES_MAX = 450_000;
 
 const SHAPE = {
   installed: gauge('count', 'Packages installed.'),
-  pending: optional(gauge('count', 'Upgradable packages, excluding held and phased updates.')),
+  pending: optional(
+    gauge('count', 'Upgradable packages. Held and phased ones count only for security.'),
+  ),
   security: optional(gauge('count', 'Packages with a security update.')),
   held: optional(gauge('count', 'Upgradable packages on hold.')),
-  list_age_seconds: optional(gauge('seconds', 'Time since the package lists were updated.')),
+  held_security: optional(fact<string[]>('Held packages with a security update.')),
+  list_age_seconds: optional(gauge('seconds', 'Time since the oldest package list was refreshed.')),
+  uncertainty: optional(fact<string>('Why security updates may be missing, and the fix.')),
+  needs_setup: optional(fact<boolean>('True if the uncertainty is a set-up task, not a failure.')),
+  unclassified: optional(fact<string[]>('Sources of updates that do not mark security updates.')),
   reboot_required: optional(fact<boolean>('True if a reboot is required.')),
   reboot_packages: optional(fact<string[]>('Packages that require a reboot.')),
   updates: optional(fact<Update[]>('Pending updates, security updates first.')),
@@ -70,21 +78,25 @@ async function queryManager(host: Host, signal: AbortSignal): Promise<Outcome<Da
   const query = queryOn(host, signal);
   const apk = host.tryText(APK_DATABASE);
   if (apk !== undefined) {
-    const found = host.exists('/sbin/apk') ? await summarize(apkUpdates(query)) : {};
+    const found = host.exists('/sbin/apk') ? await summarize(host, apkUpdates(host, query)) : {};
     return { kind: 'data', data: { installed: countApk(apk), ...found } };
   }
   const hasDnf = host.exists('/usr/bin/dnf');
   if (!hasDnf && !host.exists('/usr/bin/zypper'))
     return notEligible('none of dpkg, apk, dnf or zypper was found');
   const installed = (await query('rpm', '-qa', '--queryformat', '.')).length;
-  const found = await summarize(hasDnf ? dnfUpdates(host, query) : zypperUpdates(query));
+  const found = await summarize(host, (hasDnf ? dnfUpdates : zypperUpdates)(host, query));
   return { kind: 'data', data: { installed, ...found } };
 }
 
-async function summarize(result: Promise<QueriedUpdates>): Promise<Omit<Data, 'installed'>> {
+async function summarize(
+  host: Host,
+  result: Promise<QueriedUpdates>,
+): Promise<Omit<Data, 'installed'>> {
   try {
-    const { updates, security } = await result;
-    return { pending: updates.length, security, ...listed(updates) };
+    const { updates, freshness, ...found } = await result;
+    const certainty = certaintyOf(host, freshness, found.unclassified);
+    return { pending: updates.length, ...found, ...certainty, ...listed(updates) };
   } catch (error) {
     return { incomplete: true, left_out: [error instanceof Error ? error.message : String(error)] };
   }
@@ -108,13 +120,16 @@ function debian(host: Host, found: PendingUpdates) {
   if (found.readableLists === 0)
     return { installed, ...reboot, incomplete: true, left_out: [...found.leftOut] };
   const security = found.updates.filter((update) => update.security);
+  const isClassified = found.hasSecurityList || found.updates.length === 0;
+  const unclassified = isClassified ? [] : ['the apt sources'];
   return {
     installed,
     pending: found.updates.length,
     security: security.length,
     held: found.held,
     ...(found.readableLists < found.lists && { incomplete: true }),
-    list_age_seconds: listAgeSeconds(host),
+    unclassified,
+    ...certaintyOf(host, aptFreshness(host), unclassified),
     ...reboot,
     ...listed(found.updates),
     left_out: [...found.leftOut],
@@ -148,22 +163,12 @@ function rebootState(host: Host) {
   return { reboot_required: true, reboot_packages: [...new Set(packages)].slice(0, NAMES_MAX) };
 }
 
-/** apt sets a list's mtime to that of the archive, so the fetch time comes from directories. */
-function listAgeSeconds(host: Host): number | undefined {
-  const stamps = [
-    '/var/lib/apt/periodic/update-success-stamp',
-    `${LISTS_FOLDER}/partial`,
-    LISTS_FOLDER,
-  ];
-  const times = stamps.flatMap((path) => host.modifiedMs(path) ?? []);
-  if (times.length === 0) return undefined;
-  return Math.max(0, (host.wallMs() - Math.max(...times)) / 1_000);
-}
-
-function listed(all: readonly Update[]): Pick<Data, 'updates' | 'truncated'> {
+function listed(all: readonly Update[]): Pick<Data, 'updates' | 'truncated' | 'held_security'> {
   const sorted = all.toSorted(
     (a, b) => Number(b.security) - Number(a.security) || (a.name < b.name ? -1 : 1),
   );
   const updates = withinBytes(sorted, LIST_BYTES_MAX);
-  return { updates, truncated: updates.length < all.length };
+  const held = sorted.flatMap(({ name, held }) => (held ? name : [])).slice(0, NAMES_MAX);
+  const truncated = updates.length < all.length;
+  return { updates, truncated, ...(held.length > 0 && { held_security: held }) };
 }

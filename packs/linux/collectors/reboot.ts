@@ -6,8 +6,12 @@ import { detectContainer } from '../virtualisation/container';
 
 const MODULES = '/lib/modules';
 const FLAGS = ['/run/reboot-required', '/run/reboot-needed', '/run/ostree/staged-deployment'];
+const MICROCODE = [
+  { name: 'intel-microcode', vendor: 'GenuineIntel' },
+  { name: 'amd64-microcode', vendor: 'AuthenticAMD' },
+];
 
-/** Sources: the flag files of Debian, SUSE and CoreOS, and the installed kernels. */
+/** Sources: the flag files of Debian, SUSE and CoreOS, the installed kernels, and dpkg's file lists. */
 export default defineCollector({
   name: 'reboot',
   summary: 'Updates that require a reboot.',
@@ -19,6 +23,7 @@ export default defineCollector({
     const reasons = [
       ...FLAGS.filter((path) => host.exists(path)).map((path) => `${path} exists`),
       ...newKernels(host).map((name) => `kernel ${name} is installed`),
+      ...replacedPackages(host).map((name) => `${name} was updated`),
     ];
     if (reasons.length === 0 && !host.exists(MODULES))
       return notEligible(`no kernels found in ${MODULES}`);
@@ -28,14 +33,47 @@ export default defineCollector({
 
 /** A newer kernel that was already installed at boot was not selected, so a reboot would not load it. */
 function newKernels(host: Host): string[] {
-  const bootMs = Number(/^btime (\d+)/m.exec(host.tryText('/proc/stat') ?? '')?.[1]) * 1_000;
   return host
     .list(MODULES)
     .filter(
       (name) =>
-        compareDebVersions(numbersIn(name), numbersIn(host.release)) > 0 &&
-        (host.modifiedMs(`${MODULES}/${name}/modules.dep`) ?? 0) > bootMs,
+        isNewer(name, host.release) && isFromThisBoot(host, `${MODULES}/${name}/modules.dep`),
     );
+}
+
+/** Debian's revisions differ only after the numbers: `6.12.90+deb13.1-amd64`. */
+function isNewer(release: string, running: string): boolean {
+  const order = compareDebVersions(numbersIn(release), numbersIn(running));
+  if (order !== 0) return order > 0;
+  return flavourOf(release) === flavourOf(running) && compareDebVersions(release, running) > 0;
+}
+
+/** `-cloud-amd64` or `+debug`. */
+function flavourOf(release: string): string {
+  return /(?:-[a-z]\w*)+$|\+\w+$/.exec(release)?.[0] ?? '';
+}
+
+/** Files keep their build time, but dpkg rewrites a package's file list when it unpacks it. */
+function replacedPackages(host: Host): string[] {
+  const isReplaced = (name: string) => isFromThisBoot(host, `/var/lib/dpkg/info/${name}.list`);
+  const { release } = host;
+  const kernels = [
+    ...[`linux-image-${release}`, `linux-image-${release}-unsigned`],
+    ...[`linux-image-unsigned-${release}`, `proxmox-kernel-${release}-signed`],
+  ];
+  const microcode = MICROCODE.filter(({ name }) => isReplaced(name)).filter(({ vendor }) => {
+    const cpu = host.tryText('/proc/cpuinfo') ?? '';
+    // A guest cannot load microcode.
+    return cpu.includes(vendor) && !/^flags.* hypervisor\b/m.test(cpu);
+  });
+  return [...kernels.filter(isReplaced), ...microcode.map(({ name }) => name)];
+}
+
+/** A time in the future comes from a wrong clock, and no reboot would clear it. */
+function isFromThisBoot(host: Host, path: string): boolean {
+  const modifiedMs = host.modifiedMs(path);
+  if (modifiedMs === undefined || modifiedMs > host.wallMs()) return false;
+  return modifiedMs > Number(/^btime (\d+)/m.exec(host.tryText('/proc/stat') ?? '')?.[1]) * 1_000;
 }
 
 /** `5.14.0.427.13` for `5.14.0-427.13.el9.x86_64`. */

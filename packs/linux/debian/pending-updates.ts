@@ -1,19 +1,13 @@
 import type { Host } from '@/agent/collectors/host';
+import type { Update } from '../updates/query-updates';
 import { compareDebVersions } from './deb-version';
 import { type InstalledPackages, packageKey, readInstalledPackages } from './installed-packages';
 import { findPackageLists, openPackageList, type PackageList } from './package-lists';
 import { fieldOf, stanzasOf } from './stanza';
 
-interface PendingUpdate {
-  readonly name: string;
-  readonly installed: string;
-  readonly candidate: string;
-  readonly security: boolean;
-}
-
 export interface PendingUpdates {
   readonly installed: number;
-  readonly updates: readonly PendingUpdate[];
+  readonly updates: readonly Update[];
   /** The number of updates to held packages. */
   readonly held: number;
   /** Lists excluded from `updates`, with reasons. */
@@ -21,6 +15,7 @@ export interface PendingUpdates {
   /** The number of lists; zero if `apt-get update` has never run. */
   readonly lists: number;
   readonly readableLists: number;
+  readonly hasSecurityList: boolean;
 }
 
 /** Uncompressed size. A typical host has 50 to 150 MB. */
@@ -60,11 +55,12 @@ export async function findPendingUpdates(host: Host, signal: AbortSignal): Promi
   const pending = candidates.pending();
   return {
     installed: installed.packages.size,
-    updates: pending.filter(({ held }) => !held).map(({ held: _, ...update }) => update),
+    updates: pending.filter(({ held, security }) => !held || security),
     held: pending.filter(({ held }) => held).length,
     leftOut,
     lists: lists.length + unreadable.length,
     readableLists,
+    hasSecurityList: lists.some(({ isSecurity }) => isSecurity),
   };
 }
 
@@ -147,13 +143,14 @@ class Candidates {
       candidate[priority] = version;
   }
 
-  pending(): (PendingUpdate & { readonly held: boolean })[] {
+  pending(): Update[] {
     return [...this.#found].flatMap(([key, { normal, reluctant, isCurrent, isSecurity }]) => {
       const installed = this.#installed.packages.get(key);
       const candidate = normal ?? (isCurrent ? undefined : reluctant);
       if (installed === undefined || candidate === undefined) return [];
       const { name, version, held } = installed;
-      return [{ name, installed: version, candidate, security: isSecurity ?? false, held }];
+      const security = isSecurity ?? false;
+      return [{ name, installed: version, candidate, security, ...(held && { held }) }];
     });
   }
 }

@@ -150,6 +150,33 @@ test.each([
   expect(await check('reboot-required', await collect(reboot, host))).toMatch(expected);
 });
 
+const INFO = '/var/lib/dpkg/info';
+const modules = (release: string) => `/lib/modules/${release}/modules.dep`;
+
+test.each([
+  ['6.12.90+deb13-amd64', modules('6.12.90+deb13.1-amd64'), 'warning'],
+  ['6.12.74+deb13-amd64', modules('6.12.74+deb13+1-amd64'), 'warning'],
+  ['6.12.43+deb12-cloud-amd64', modules('6.12.43+deb13-cloud-amd64'), 'warning'],
+  ['5.14.0-427.el9.x86_64', modules('5.14.0-427.13.1.el9_4.x86_64'), 'warning'],
+  ['6.1.0-18-amd64', `${INFO}/linux-image-6.1.0-18-amd64.list`, 'warning'],
+  ['6.8.0-35-generic', `${INFO}/linux-image-unsigned-6.8.0-35-generic.list`, 'warning'],
+  ['6.1.0-18-amd64', `${INFO}/intel-microcode.list`, 'warning'],
+  ['6.1.0-18-amd64', `${INFO}/amd64-microcode.list`, 'ok'],
+  ['6.12.90+deb13.1-amd64', modules('6.12.90+deb13-amd64'), 'ok'],
+  ['6.1.0-18-amd64', modules('6.1.0-18-rt-amd64'), 'ok'],
+  ['5.14.0-427.el9.x86_64', modules('5.14.0-427.el9.x86_64+debug'), 'ok'],
+  // DKMS rewrites it.
+  ['6.1.0-18-amd64', modules('6.1.0-18-amd64'), 'ok'],
+])('running %s on an Intel CPU, a new %s is %s', async (release, path, state) => {
+  const files = {
+    [modules(release)]: '',
+    '/proc/stat': 'btime 1',
+    '/proc/cpuinfo': 'GenuineIntel',
+  };
+  const host = hostWith({ ...files, [path]: '' }, { release, modified: { [path]: 2_000 } });
+  expect(await check('reboot-required', await collect(reboot, host))).toMatch(`${state}: `);
+});
+
 test.each([
   ['System clock synchronized: yes', /^ok/],
   ['NTP synchronized: no', /^warning/],
@@ -170,7 +197,7 @@ const APK = { '/sbin/apk': '', '/lib/apk/db/installed': 'P:a-b\n' };
 
 test.each<[Record<string, string>, string]>([
   [APK, 'Installed:   Available:\na-b-1-r0    < 2-r0\n'],
-  [{ '/usr/bin/dnf': '' }, 'a-b 2-r0\n\n'],
+  [{ '/usr/bin/dnf': '' }, '\na-b.noarch  2-r0  base\n'],
   [{ '/usr/bin/zypper': '' }, 'v | Main updates | a-b  | 1-r0  | 2-r0  | noarch\n'],
 ])('reports pending updates with %j', async (files, output) => {
   const host = printing(hostWith(files), ([program]) =>
@@ -213,4 +240,80 @@ test.each([
 ])('updates of %j are %s', async (package_updates, expected) => {
   expect(await check('updates', { package_updates, reboot: { reasons: [] } })).toMatch(expected);
   expect(await check('updates', { package_updates })).toBe(NOT_APPLICABLE);
+});
+
+const LISTS = '/var/lib/apt/lists';
+const RELEASE = `${LISTS}/x_dists_s-security_InRelease`;
+const PACKAGES = `${LISTS}/x_dists_s-security_main_binary-amd64_Packages`;
+const PERIODIC = { '/etc/apt/apt.conf.d/20auto': 'APT::Periodic::Update-Package-Lists "1";\n' };
+const daysAgo = (days: number) => Date.UTC(2026, 0, 1) - days * 86_400_000;
+const offering = (version: number) => `Package: a\nArchitecture: amd64\nVersion: ${version}\n`;
+const statusOf = (want: string) => ({
+  '/var/lib/dpkg/status': `${offering(1)}Status: ${want} ok installed\n`,
+});
+
+/** @param days since the last attempt to refresh, and since the repository last responded */
+function aptHost([attempt = 0, response = attempt]: number[], files = {}, modified = {}): Host {
+  const times = { [`${LISTS}/partial`]: daysAgo(attempt), [RELEASE]: daysAgo(900), ...modified };
+  const all = { ...statusOf('install'), [RELEASE]: '', [PACKAGES]: offering(1), ...files };
+  return { ...hostWith(all, { modified: times }), changedMs: () => daysAgo(response) };
+}
+
+function failedRefresh(days: number) {
+  const [job, error] = ['/run/opsbro-refresh', '/run/opsbro-refresh-error'];
+  return [{ [error]: 'E: no key' }, { [error]: daysAgo(days), [job]: daysAgo(days) }] as const;
+}
+
+function dnfHost(days: number[], { repomd = '<data type="updateinfo">', config = '' } = {}): Host {
+  const paths = ['base', 'extra', 'disabled'].map(
+    (id) => `/var/cache/dnf/${id}-0123456789abcdef/repodata/repomd.xml`,
+  );
+  const files = { '/usr/bin/dnf': '', '/etc/yum.repos.d/a.repo': config };
+  const host = hostWith(
+    { ...files, ...Object.fromEntries(paths.map((path) => [path, repomd])) },
+    { modified: Object.fromEntries(paths.map((path, at) => [path, daysAgo(days[at] ?? 900)])) },
+  );
+  return printing(host, (words) => {
+    if (words.includes('repolist')) return 'repo id  repo name\nbase  Base\nextra  Extra\n';
+    return words.includes('--security') ? '' : 'a.noarch  2-1  base\n';
+  });
+}
+
+const NONE = /^not for/;
+
+test.each<[string, Host, RegExp, RegExp]>([
+  ['a refreshed quiet repository', aptHost([0]), /^ok/, NONE],
+  ['old lists on a stock host', aptHost([200]), NONE, /^unknown: .*200 days old.*apt-get update/],
+  ['a copy of an old system', aptHost([200, 0]), NONE, /^unknown: .*200 days/],
+  ['failing manual refreshes', aptHost([0, 30]), NONE, /^unknown: .*30 days/],
+  ['failing daily refreshes', aptHost([0, 30], PERIODIC), /^unknown: .*apt-get update/, /^unknown/],
+  ['a failed refresh by OpsBro', aptHost([1], ...failedRefresh(0)), /^unknown: .*no key/, /^unk/],
+  ['a refresh after that failure', aptHost([0], ...failedRefresh(1)), /^ok/, NONE],
+  [
+    'an expired list',
+    aptHost([0], { [RELEASE]: 'Valid-Until: Sat, 20 Dec 2025 10:00:00 UTC\n' }),
+    NONE,
+    /^unknown: .*has expired/,
+  ],
+  ['old lists with a known fix', aptHost([200], { [PACKAGES]: offering(2) }), /^warning/, /^unk/],
+  [
+    'a held security update',
+    aptHost([0], { [PACKAGES]: offering(2), ...statusOf('hold') }),
+    /^warning: .*held: a$/,
+    NONE,
+  ],
+  [
+    'no security repository',
+    aptHost([0], { [PACKAGES]: null, [`${LISTS}/x_dists_s_main_Packages`]: offering(2) }),
+    NONE,
+    /^unknown: security updates are not marked/,
+  ],
+  ['current dnf repositories', dnfHost([0, 1]), /^ok/, NONE],
+  ['one old dnf repository', dnfHost([0, 20]), NONE, /^unknown: .*20 days.*dnf makecache/],
+  ['a frozen one', dnfHost([0, 20], { config: '[extra]\nmetadata_expire=30d\n' }), /^ok/, NONE],
+  ['no advisories', dnfHost([0, 0], { repomd: '' }), NONE, /^unknown: .*not marked in base;/],
+])('updates and package-lists with %s', async (...[, host, updates, lists]) => {
+  const data = { ...(await collect(packageUpdates, host)), reboot: { reasons: [] } };
+  expect(await check('updates', data)).toMatch(updates);
+  expect(await check('package-lists', data)).toMatch(lists);
 });

@@ -160,7 +160,7 @@ describe('package_updates', () => {
     expect(data.left_out).toEqual([]);
   });
 
-  test('counts held packages separately and reports a required reboot', async () => {
+  test('lists held security updates and reports a required reboot', async () => {
     const status = [DPKG, installed('linux-image', '6.1', 'hold ok installed')].join('\n');
     const host = hostWith(
       {
@@ -172,9 +172,10 @@ describe('package_updates', () => {
       { modified: { [LISTS]: Date.UTC(2026, 0, 1) - 7_200_000 } },
     );
     expect(await dataFrom(packageUpdates, host)).toMatchObject({
-      pending: 0,
-      security: 0,
+      pending: 1,
+      security: 1,
       held: 1,
+      updates: [{ name: 'linux-image', held: true }],
       list_age_seconds: 7_200,
       reboot_required: true,
       reboot_packages: ['linux-image', 'libc6'],
