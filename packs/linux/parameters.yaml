@@ -100,7 +100,11 @@ disk_forecast_hours:
 units_ignored:
   type: strings
   default: []
-  help: Full names of systemd units to exclude from the services, failed-units and crash-loops checks.
+  help: Full names of systemd units to exclude from the services, failed-units, crash-loops and restart-required checks.
+restart_excluded:
+  type: strings
+  default: []
+  help: Full names of systemd units that patching must not restart.
 service_learn_minutes:
   type: float
   default: 10

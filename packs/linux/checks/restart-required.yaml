@@ -1,0 +1,17 @@
+summary: Services that use replaced programs or libraries
+if: "{{collector.stale_programs.unreadable}} >= 0"
+interval: 60s
+for_each: >-
+  {{collector.stale_programs.programs}}
+  + ([{'name': 'processes', 'file': '', 'fix': ''}] if {{collector.stale_programs.unreadable}} > 0 else [])
+variables:
+  advice: "'reboot the host' if {{item.fix}} == 'reboot' else 'restart it'"
+warning_if: "{{item.file}} != '' and {{item.name}} not in {{parameters.units_ignored}}"
+warning_output: "{{item.name}} still uses the old {{item.file}}; {{variables.advice}}"
+unknown_if: "{{item.file}} == ''"
+unknown_output: "{{collector.stale_programs.unreadable}} processes are unreadable; run the agent as root with CAP_SYS_PTRACE"
+ok_output: "{{item.name}} is listed in units_ignored"
+when_missing: ok
+missing_output: "{{item.name}} uses no replaced files"
+# Automatic updates replace libraries often. Allow time for a weekly patch run or reboot.
+for: 7d

@@ -1,0 +1,42 @@
+import type { Host } from '@/agent/collectors/host';
+
+const DELETED = ' (deleted)';
+/** An executable mapping of a deleted file; see proc_pid_maps(5). */
+const MAPPING = /^\S+ ..x. \S+ \S+ \d+ +(\/.*) \(deleted\)$/;
+/** Where packages install programs. This excludes temporary files, memfd and shared memory. */
+const INSTALLED = /^\/(?:usr|opt|s?bin|lib(?:32|x32|64)?)\//;
+/** rpm and dpkg rename a file before they delete it. */
+const RENAMED = /(?:;[\da-f]{8,}|\.dpkg-(?:new|tmp))$/;
+/** Runtimes unpack or generate code in their own directory, load it and delete it. */
+const GENERATED = /\/\.?(?:te?mp|cache|work)\/|\/(?:#\d+|orcexec\.\w+|ffi\w{6})$|\.tmp$/;
+
+/**
+ * The first program or library of a process that was replaced or removed on disk.
+ * @returns `undefined` if there is none, or if the process has ended
+ * @throws {HostFileError} if its mappings are unreadable
+ */
+export async function findReplacedFile(host: Host, pid: string): Promise<string | undefined> {
+  let rest = '';
+  try {
+    // Streamed, because a database can have tens of megabytes of mappings.
+    for await (const piece of host.stream(`/proc/${pid}/maps`)) {
+      const text = rest + Buffer.from(piece).toString('latin1');
+      rest = text.slice(text.lastIndexOf('\n') + 1);
+      const file = text.includes(DELETED) ? replacedIn(host, text) : undefined;
+      if (file !== undefined) return file;
+    }
+  } catch (error) {
+    // Some kernels return ESRCH for kernel threads and zombies.
+    const hasNoMemory = Object(Object(error).cause).code === 'ESRCH';
+    if (!hasNoMemory && host.exists(`/proc/${pid}`)) throw error;
+  }
+  return undefined;
+}
+
+function replacedIn(host: Host, text: string): string | undefined {
+  return text
+    .split('\n')
+    .flatMap((line) => MAPPING.exec(line)?.[1] ?? [])
+    .map((path) => Buffer.from(path, 'latin1').toString().replace(RENAMED, ''))
+    .find((path) => INSTALLED.test(path) && (!GENERATED.test(path) || host.exists(path)));
+}

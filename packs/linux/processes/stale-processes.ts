@@ -1,0 +1,72 @@
+import type { Host } from '@/agent/collectors/host';
+import { findReplacedFile } from './replaced-files';
+
+/** A process that uses a replaced file. */
+export interface StaleProcess {
+  readonly pid: string;
+  readonly program: string;
+  /** Its systemd service or scope. */
+  readonly unit: string | undefined;
+  readonly file: string;
+}
+
+export interface ProcessScan {
+  readonly stale: readonly StaleProcess[];
+  /** The number of processes that could not be inspected. */
+  readonly unreadable: number;
+}
+
+const CONTAINER = /\/(?:docker|libpod|crio|cri-containerd|nerdctl|kubepods|lxc)(?:[-.][^/]*)?\//;
+/** Login sessions, OpsBro's own jobs, and a unit that only waits for the shutdown. */
+const IGNORED_UNIT =
+  /^(?:user@|session-|sshd?@\d|opsbro-(?:update|run)-|unattended-upgrades\.service$)/;
+
+/** Scans the host's processes, except for this one and its children, containers and login sessions. */
+export async function scanProcesses(host: Host, signal: AbortSignal): Promise<ProcessScan> {
+  const pids = host.list('/proc').filter((name) => /^\d+$/.test(name));
+  const stale: StaleProcess[] = [];
+  // With hidepid, other users' processes are not even listed.
+  let unreadable = pids.includes('1') ? 0 : 1;
+  for (const pid of pids) {
+    signal.throwIfAborted();
+    try {
+      const found = await inspect(host, pid);
+      if (found !== undefined) stale.push(found);
+    } catch {
+      unreadable += 1;
+    }
+  }
+  return { stale, unreadable };
+}
+
+async function inspect(host: Host, pid: string): Promise<StaleProcess | undefined> {
+  const { path, unit } = cgroupOf(host, pid);
+  if (IGNORED_UNIT.test(unit ?? '') || isContained(host, pid, path)) return undefined;
+  const file = await findReplacedFile(host, pid);
+  if (file === undefined) return undefined;
+  const [, program = pid, parent = '', terminal = '0'] =
+    /\((.*)\) \S (\d+) \S+ \S+ (\S+)/s.exec(host.tryText(`/proc/${pid}/stat`) ?? '') ?? [];
+  const ownPid = host.readLink('/proc/self');
+  // Without logind, only its terminal marks a session.
+  const isSession = unit === undefined && terminal !== '0';
+  return pid === ownPid || parent === ownPid || isSession
+    ? undefined
+    : { pid, program, unit, file };
+}
+
+/** The unit is the outermost one, because a service may create cgroups of its own. */
+export function cgroupOf(host: Host, pid: string): { path: string; unit: string | undefined } {
+  const text = host.tryText(`/proc/${pid}/cgroup`) ?? '';
+  const path = (/^\d+:name=systemd:(.*)$/m.exec(text) ?? /^0::(.*)$/m.exec(text))?.[1] ?? '';
+  return { path, unit: path.split('/').find((part) => /\.(?:service|scope)$/.test(part)) };
+}
+
+/** A service can have a PID namespace too, but then it is directly in its unit's cgroup. */
+function isContained(host: Host, pid: string, cgroup: string): boolean {
+  if (/^(?:\/[^/]+\.slice)*\/[^/]+\.service$/.test(cgroup)) return false;
+  const own = host.readLink('/proc/self/ns/pid');
+  const other = host.readLink(`/proc/${pid}/ns/pid`) ?? own;
+  if (other !== own) return true;
+  // Inside a container, every process can have such a cgroup.
+  return CONTAINER.test(`${cgroup}/`) && !CONTAINER.test(`${cgroupOf(host, '1').path}/`);
+}
