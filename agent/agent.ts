@@ -168,6 +168,7 @@ export class Agent {
     void this.cluster.start();
     this.keyValues.start();
     this.reactions.start();
+    this.patching.start();
     void this.modules.start();
     log.info('agent started', { version, node: uplink.nodeId, pid: this.#deps.process.pid });
   }
@@ -183,6 +184,7 @@ export class Agent {
     this.#memberReporter.stop();
     this.#clusterUplink.stop();
     this.keyValues.stop();
+    this.patching.stop();
     const reason = (await isHostShuttingDown(this.#deps.host)) ? HOST_SHUTDOWN : why;
     uplink.sink.event({
       kind: 'agent-stopped',

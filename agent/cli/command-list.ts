@@ -66,6 +66,7 @@ export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default:
   'packs parameters get': () => import('./commands/packs/parameters/get'),
   'packs parameters set': () => import('./commands/packs/parameters/set'),
   'patch list': () => import('./commands/patch/list'),
+  'patch refresh': () => import('./commands/patch/refresh'),
   'patch apply': () => import('./commands/patch/apply'),
   'patch return': () => import('./commands/patch/return'),
   state: () => import('./commands/state'),

@@ -11,11 +11,14 @@ const facts = z.object({
         installed: z.string(),
         candidate: z.string(),
         security: z.boolean(),
+        held: z.boolean().optional(),
       }),
     )
     .optional(),
   truncated: z.boolean().optional(),
   incomplete: z.boolean().optional(),
+  uncertainty: z.string().optional(),
+  unclassified: z.array(z.string()).default([]),
   left_out: z.array(z.string()).default([]),
 });
 
@@ -23,6 +26,10 @@ export interface PendingUpdates {
   readonly updates: NonNullable<z.infer<typeof facts>['updates']>;
   /** Why the list may be incomplete. */
   readonly warnings: readonly string[];
+  /** Why the package lists may not show all security updates. */
+  readonly uncertainty: string | undefined;
+  /** Repositories with pending updates that do not mark security updates. */
+  readonly unclassified: readonly string[];
 }
 
 /**
@@ -40,6 +47,8 @@ export async function readPendingUpdates(
   }
   return {
     updates: found.updates,
+    uncertainty: found.uncertainty,
+    unclassified: found.unclassified,
     warnings: [
       ...(found.incomplete
         ? [`Some package lists are unreadable: ${found.left_out.join('; ')}`]

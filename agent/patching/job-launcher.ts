@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isSea } from 'node:sea';
 import { findAgentService } from '@/agent/platform/agent-service';
 import { runPlugin } from '@/agent/platform/plugin-process';
 import { shellQuote } from '@/agent/platform/shell-quote';
@@ -49,6 +50,11 @@ const UNIT = [
     one,
   ]),
 ];
+
+/** The command line that runs this agent's own program. */
+export function opsbroCommand(...words: readonly string[]): string[] {
+  return [process.execPath, ...(isSea() ? [] : [process.argv[1] ?? '']), ...words];
+}
 
 export function createJobLauncher(deps: JobLauncherDeps): JobLauncher {
   const { clock, directory, runDirectory = '/run/opsbro-update' } = deps;

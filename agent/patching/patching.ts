@@ -2,10 +2,13 @@ import type { Cluster } from '@/agent/cluster/cluster';
 import type { CollectorRunner } from '@/agent/collectors/runner';
 import type { AgentDeps } from '@/agent/runtime/agent-deps';
 import type { Monitoring } from '@/agent/runtime/monitoring';
+import { messageOf } from '@/common/base/errors';
+import { repeat } from '@/common/base/repeat';
 import { DRAINING_GROUP, type PatchStatus, type PatchTask } from '@/common/fleet/patch';
 import type { HostTurn } from './host-turn';
+import type { ListRefresher } from './list-refresher';
 import { type SyncRequest, syncGenerators } from './sync-generators';
-import { TurnStore } from './turn-store';
+import { patchDirectory, TurnStore } from './turn-store';
 
 export interface PatchingParts {
   readonly runner: CollectorRunner;
@@ -14,7 +17,7 @@ export interface PatchingParts {
   cluster(): Cluster;
 }
 
-type Deps = Pick<AgentDeps, 'clock' | 'log' | 'config' | 'configPath' | 'version'>;
+type Deps = Pick<AgentDeps, 'clock' | 'random' | 'log' | 'config' | 'configPath' | 'version'>;
 
 /** This host's part in patch runs. The code for a turn is loaded with the first request. */
 export class Patching {
@@ -22,6 +25,8 @@ export class Patching {
   readonly #parts: PatchingParts;
   readonly #store: TurnStore;
   #turn: Promise<HostTurn> | undefined;
+  #refresher: ListRefresher | undefined;
+  #stopRefreshing: (() => Promise<void>) | undefined;
 
   constructor(deps: Deps, parts: PatchingParts) {
     this.#deps = deps;
@@ -30,6 +35,33 @@ export class Patching {
     // Revoking the permission ends a drain, because the server can no longer do so.
     if (this.#store.turn?.isDraining && !deps.config.updates.allow.includes('install'))
       this.#store.clear();
+  }
+
+  /** A host that does not allow updates never contacts its repositories. */
+  start(): void {
+    const { clock, config, log } = this.#deps;
+    if (!config.updates.allow.includes('install')) return;
+    const onError = (error: unknown) =>
+      log.warn('cannot refresh the package lists', { reason: messageOf(error) });
+    this.#stopRefreshing = repeat(() => this.#refresh(), { clock, pauseMs: 300_000, onError });
+  }
+
+  stop(): void {
+    void this.#stopRefreshing?.();
+  }
+
+  async #refresh(): Promise<void> {
+    const { clock, random, config } = this.#deps;
+    const { runner } = this.#parts;
+    const { ListRefresher, refreshLauncher } = await import('./list-refresher');
+    const { hostRefusals } = await import('./host-refusals');
+    this.#refresher ??= new ListRefresher({
+      ...{ clock, random },
+      launcher: refreshLauncher(clock, `${patchDirectory(config.dataDirectory)}/refresh`),
+      mayRefresh: () => this.#store.turn === undefined && hostRefusals(config).install === '',
+      onFinished: () => void runner.runNow('package_updates').catch(() => undefined),
+    });
+    await this.#refresher.tick();
   }
 
   /** Groups that only gossip carries. */

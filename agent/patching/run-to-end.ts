@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,8 @@ import { environmentVariables } from '@/agent/platform/env';
 import { spawnFailure } from '@/agent/platform/spawn-failure';
 import type { Clock } from '@/common/base/clock';
 import { repeat } from '@/common/base/repeat';
-import type { ProgramEnd } from './apply-updates';
+import { isWaitingForLock } from './update-failure';
+import type { ProgramEnd } from './update-plan';
 
 const POLL_MS = 250;
 const OUTPUT_LENGTH_MAX = 32 * 2 ** 20;
@@ -17,7 +18,7 @@ const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 /**
  * Runs a package manager so that nothing interrupts it: it has its own session, no terminal and no
  * time limit. It writes to a file in memory, because a pipe would kill it if this process died, and
- * the disk may be full.
+ * the disk may be full. It is only stopped while it waits for its lock, before it changes anything.
  */
 export async function runToEnd(
   [program = '', ...words]: readonly string[],
@@ -38,7 +39,12 @@ export async function runToEnd(
       if (text !== '') show(text);
     }
   };
-  const stopReading = repeat(async () => read(), {
+  let child: ChildProcess | undefined;
+  const watch = async (): Promise<void> => {
+    read();
+    if (child?.pid !== undefined && isWaitingForLock(output)) process.kill(-child.pid, 'SIGTERM');
+  };
+  const stopReading = repeat(watch, {
     clock,
     pauseMs: POLL_MS,
     onError: () => undefined,
@@ -46,7 +52,7 @@ export async function runToEnd(
   try {
     const variables = { HOME: '/root', ...environmentVariables(), PATH, LC_ALL: 'C.UTF-8' };
     const env = { ...variables, LANGUAGE: '', NODE_OPTIONS: '' } as unknown as NodeJS.ProcessEnv;
-    const child = spawn(program, words, { stdio: ['ignore', file, file], detached: true, env });
+    child = spawn(program, words, { stdio: ['ignore', file, file], detached: true, env });
     const [code] = (await once(child, 'exit')) as [number | null];
     read();
     return { isOk: code === 0, output };

@@ -1,6 +1,11 @@
+/** dnf 5 waits for its lock without a limit, and loads the repositories once it has it. */
+const WAITING = /^Waiting for a lock on the system repository(?![\s\S]*^Updating and loading)/m;
+
 /** The lock messages of apt, dpkg, dnf and rpm. */
-const LOCKED =
-  /Could not get lock|Unable to (?:acquire|lock) the|lock was locked by|already locked by|transaction lock|Failed to obtain rpm transaction lock/i;
+const LOCKED = new RegExp(
+  `Could not get lock|Unable to (?:acquire|lock) the|lock was locked by|already locked by|transaction lock|${WAITING.source}`,
+  'im',
+);
 
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [LOCKED, 'Another package manager holds the lock. Retry when it has finished.'],
@@ -32,6 +37,11 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
 
 export function isLocked(output: string): boolean {
   return LOCKED.test(output);
+}
+
+export function isWaitingForLock(output: string): boolean {
+  // Nothing but warnings precedes the wait, so later text is from a package's script.
+  return output.length < 8_192 && WAITING.test(output);
 }
 
 /** Explains a failed package manager command, with the first error that it printed. */

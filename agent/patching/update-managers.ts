@@ -1,22 +1,29 @@
 import { existsSync } from 'node:fs';
+import { release } from 'node:os';
 import { MANAGERS, type PackageManager } from '@/agent/compliance/package-managers';
 import { AppError } from '@/common/base/errors';
-
-/** Runs a read-only command. @returns its output @throws {AppError} if it fails */
-export type Query = (...words: string[]) => Promise<string>;
+import { aptPlan, unusedKernels } from './apt-plan';
+import { dnfPlan } from './dnf-plan';
+import type { PlanRequest, Query, UpdatePlan } from './update-plan';
 
 /** The commands with which one package manager updates a host. None of them prompts. */
 export interface UpdateManager {
   readonly refresh: readonly string[];
   /** Installed versions by package name. Several versions of a name are separated by spaces. */
   installed(query: Query): Promise<Map<string, string>>;
-  /** Candidate versions by package name, without held, pinned and excluded packages. */
-  pending(query: Query): Promise<Map<string, string>>;
-  held(query: Query): Promise<string[]>;
+  plan(request: PlanRequest): Promise<UpdatePlan>;
   /** Packages whose installation began and did not finish. */
   broken(query: Query): Promise<string[]>;
   /** @param names undefined for all packages */
   upgrade(names: readonly string[] | undefined, isDownloadOnly: boolean): string[];
+  /** False if upgrading all packages can fail over one that cannot be resolved. */
+  readonly skipsUnapplied: boolean;
+  readonly kernels: {
+    /** Kernel packages to remove before installing another, and the command that does so. */
+    unused(query: Query): Promise<{ names: readonly string[]; command: readonly string[] }>;
+    /** How to free space in /boot. */
+    readonly fix: string;
+  };
   /** Packages that need a reboot and leave no flag file. */
   readonly needsReboot: RegExp | undefined;
 }
@@ -56,63 +63,49 @@ function apt({ install }: PackageManager): UpdateManager {
         /^(?!config-files|not-installed)\S+ (\S+) (\S+)$/gm,
       );
     },
-    pending: async (query) =>
-      versionsIn(
-        await query('apt-get', '--simulate', 'dist-upgrade'),
-        /^Inst (\S+) \[[^\]]+\] \((\S+)/gm,
-      ),
+    plan: aptPlan,
     async broken(query) {
       const unfinished = /^(?:half-installed|unpacked|half-configured) (\S+) (\S+)$/gm;
       return [...versionsIn(await query(...DPKG_LIST), unfinished).keys()];
     },
-    held: async (query) => (await query('apt-mark', 'showhold')).split('\n').filter(Boolean),
     upgrade: (names, isDownloadOnly) => [
       ...(names === undefined || isDownloadOnly ? [] : ['sh', '-c', KEEP_MARKS, 'sh']),
       ...[...command, '--no-remove', ...(isDownloadOnly ? ['--download-only'] : [])],
       ...(names === undefined ? ['dist-upgrade'] : ['--only-upgrade', 'install', '--', ...names]),
     ],
+    skipsUnapplied: true,
+    kernels: {
+      async unused(query) {
+        const names = await unusedKernels(query, release());
+        const remove = ['-o', 'APT::Get::AutomaticRemove=0', 'remove', '--', ...names];
+        return { names, command: [...command, ...remove] };
+      },
+      fix: `Run "apt-get purge linux-image-VERSION" for an old kernel other than ${release()}.`,
+    },
     needsReboot: undefined,
   };
 }
 
 function dnf({ name }: PackageManager): UpdateManager {
-  const command = [name, '--assumeyes', '--setopt=exit_on_lock=1'];
+  const program = [name, '--setopt=exit_on_lock=1'];
+  const command = [...program, '--assumeyes'];
   const format = ['--queryformat', '%{name} %{evr}\n'];
-  const upgrades = async (query: Query, ...options: string[]) =>
-    versionsIn(
-      await query(
-        ...command,
-        '--quiet',
-        ...options,
-        'repoquery',
-        '--upgrades',
-        ...format,
-        '--latest-limit=1',
-      ),
-      /^(\S+) (\S+-\S+)$/gm,
-    );
   return {
     refresh: [...command, '--refresh', '--setopt=*.skip_if_unavailable=0', 'makecache'],
     installed: async (query) => versionsIn(await query('rpm', '-qa', ...format), /^(\S+) (\S+)$/gm),
-    async pending(query) {
-      // Unlike repoquery, this applies version locks and module streams. Exit code 100 lists updates.
-      const script = '"$@"; [ $? = 100 ] || "$@"';
-      const text = await query('sh', '-c', script, 'sh', ...command, '--quiet', 'check-update');
-      const [updates = ''] = text.split(/^Obsoleting packages/im);
-      return versionsIn(updates, /^(\S+)\.\w+\s+(\d\S*-\S+)\s+\S+\s*$/gm);
-    },
+    plan: (request) => dnfPlan(program, request),
     // rpm has no state between installed and absent.
     broken: async () => [],
-    async held(query) {
-      const pending = await this.pending(query);
-      // dnf 4 understands "all", and dnf 5 the asterisk.
-      const all = await upgrades(query, '--setopt=disable_excludes=all,*');
-      return [...all.keys()].filter((one) => !pending.has(one));
-    },
     upgrade: (names, isDownloadOnly) => [
       ...[...command, 'upgrade', ...(isDownloadOnly ? ['--downloadonly'] : [])],
       ...(names ?? []),
     ],
+    skipsUnapplied: false,
+    kernels: {
+      // dnf removes the oldest kernel itself, but only after it has installed the new one.
+      unused: async () => ({ names: [], command: [] }),
+      fix: 'Run "dnf remove --oldinstallonly" to remove old kernels.',
+    },
     needsReboot:
       /^(?:kernel(?:-core|-rt|-uek)?|glibc|systemd|dbus(?:-broker|-daemon)?|linux-firmware|microcode_ctl)$/,
   };

@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { applyUpdates } from '@/agent/patching/apply-updates';
+import { type ApplyResult, applyUpdates } from '@/agent/patching/apply-updates';
+import { refreshLauncher, waitForRefresh } from '@/agent/patching/list-refresher';
+import type { ScannedProgram } from '@/agent/patching/restart-services';
 import { runToEnd } from '@/agent/patching/run-to-end';
 import { findUpdateManager } from '@/agent/patching/update-managers';
-import { AppError } from '@/common/base/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { packageName, selectionOf } from '@/common/fleet/patch';
 import { requireRoot } from '@/common/node/require-root';
 import { systemClock } from '@/common/node/system-clock';
@@ -17,6 +19,12 @@ import { UsageError } from '../../usage-error';
 
 const REBOOT_FLAG = '/run/reboot-required';
 
+const scan = z.object({
+  programs: z.array(z.object({ name: z.string(), fix: z.enum(['restart', 'reboot', 'manual']) })),
+});
+
+type Given = CommandTools & { readonly options: CommonOptions };
+
 export default defineCommand({
   path: 'patch apply',
   summary: 'Install updates on this host now, without draining or rebooting it.',
@@ -24,6 +32,7 @@ export default defineCommand({
     security: z.boolean().default(false).describe('Install security updates.'),
     all: z.boolean().default(false).describe('Install all updates.'),
     downloadOnly: z.boolean().default(false).describe('Download the updates without installing.'),
+    restart: z.boolean().default(false).describe('Restart the services that use replaced files.'),
     skipRefresh: z.boolean().default(false).describe('Use the current package lists.'),
     lockWait: timeoutOption(120_000).describe('Time to wait for the package lock. Default: 2m.'),
     json: jsonOption,
@@ -34,37 +43,62 @@ export default defineCommand({
     const updates = selectionOf({ ...options, packages: given.arguments.packages });
     if (updates === undefined)
       throw new UsageError('Specify one of --security, --all or package names.');
+    if (options.restart && options.downloadOnly)
+      throw new UsageError('Specify either --restart or --download-only.');
     const manager = findUpdateManager();
     requireRoot('opsbro patch apply');
     // Loaded now, because the update may replace this program.
     await rebootReasons(given);
-    const { downloadOnly, skipRefresh, lockWait: lockWaitMs } = options;
+    await waitForRefresh(refreshLauncher(systemClock), sleep);
+    const { downloadOnly, restart, skipRefresh, lockWait: lockWaitMs } = options;
     const result = await applyUpdates(
-      { updates, downloadOnly, lockWaitMs, refresh: !skipRefresh },
+      { updates, downloadOnly, restart, lockWaitMs, refresh: !skipRefresh },
       {
         ...{ manager, sleep },
         run: (words, isShown) => runToEnd(words, isShown ? out.log : () => undefined, systemClock),
         rebootReasons: () => rebootReasons(given),
+        stalePrograms: () => stalePrograms(given),
         async securityUpdates() {
-          const { updates: pending, warnings } = await readPendingUpdates(given);
+          const { updates: pending, warnings, unclassified } = await readPendingUpdates(given);
           if (warnings.length > 0) throw new AppError('CONFLICT', warnings.join(' '));
-          return pending.filter(({ security }) => security).map(({ name }) => name);
+          const names = pending.filter(({ security }) => security).map(({ name }) => name);
+          return { names, unclassified };
         },
       },
     );
     if (options.json) out.json(result);
-    else if (result.outcome === 'failed') out.error(result.message);
-    else out.line(result.message);
-    if (!options.json && result.rebootReasons.length > 0)
-      out.line(`Reboot required: ${result.rebootReasons.join(', ')}.`);
-    return result.outcome === 'failed' ? 1 : 0;
+    else print(result, given);
+    return result.outcome === 'failed' || result.unapplied.length > 0 ? 1 : 0;
   },
 });
 
+function print({ outcome, message, unapplied, stale, rebootReasons }: ApplyResult, { out }: Given) {
+  if (outcome === 'failed') out.error(message);
+  else out.line(message);
+  for (const { name, reason } of unapplied) out.line(`${name}: ${reason}`);
+  if (stale.length > 0)
+    out.line(`Still using replaced files: ${stale.map(({ name }) => name).join(', ')}.`);
+  if (rebootReasons.length > 0) out.line(`Reboot required: ${rebootReasons.join(', ')}.`);
+}
+
+/** An incomplete scan is an entry of its own, so that it cannot pass for a clean one. */
+async function stalePrograms(given: Given): Promise<readonly ScannedProgram[]> {
+  const unknown = (reason: string) => ({ name: `unknown (${reason})`, fix: 'manual' }) as const;
+  try {
+    const { data, reason } = await runCollectorLocally('stale_programs', given);
+    const programs = scan.safeParse(data?.facts).data?.programs;
+    if (programs === undefined) return [unknown(reason)];
+    const isPartial = data?.samples.some(
+      ({ series, value }) => series.path === 'stale_programs.unreadable' && value > 0,
+    );
+    return isPartial ? [...programs, unknown('some processes are unreadable')] : programs;
+  } catch (error) {
+    return [unknown(messageOf(error))];
+  }
+}
+
 /** The collector skips containers, whose packages can still request a reboot. */
-async function rebootReasons(
-  given: CommandTools & { readonly options: CommonOptions },
-): Promise<readonly string[]> {
+async function rebootReasons(given: Given): Promise<readonly string[]> {
   const detail = await runCollectorLocally('reboot', given).catch(() => undefined);
   const found = z.object({ reasons: z.array(z.string()) }).safeParse(detail?.data?.facts).data;
   return found?.reasons ?? (existsSync(REBOOT_FLAG) ? [`${REBOOT_FLAG} exists`] : []);

@@ -10,15 +10,16 @@ export default defineCommand({
   arguments: {},
   async run(given) {
     const { out, options } = given;
-    const { updates, warnings } = await readPendingUpdates(given);
+    const { updates, warnings, uncertainty } = await readPendingUpdates(given);
     for (const warning of warnings) out.error(warning);
+    if (uncertainty !== undefined) out.error(`Security updates may be missing: ${uncertainty}.`);
     if (options.json) out.json(updates);
     else if (updates.length === 0) out.line('No pending updates.');
     else {
       await out.table({
         columns: ['package', 'installed', 'candidate', 'type'].map((title) => ({ title })),
-        rows: updates.map(({ name, installed, candidate, security }) => {
-          return [name, installed, candidate, security ? 'security' : ''];
+        rows: updates.map(({ name, installed, candidate, security, held }) => {
+          return [name, installed, candidate, held ? 'security, held' : security ? 'security' : ''];
         }),
       });
       out.line(`${formatPlural(updates.length, 'update')} pending.`);
