@@ -16,7 +16,8 @@ export interface ProcessScan {
   readonly unreadable: number;
 }
 
-const CONTAINER = /\/(?:docker|libpod|crio|cri-containerd|nerdctl|kubepods|lxc)(?:[-.][^/]*)?\//;
+const CONTAINER =
+  /\/(?:(?:docker|libpod|crio|cri-containerd|nerdctl)-[^/]*\.scope|docker|lxc|lxc\.payload[^/]*|kubepods[^/]*)\//;
 /** Login sessions, OpsBro's own jobs, and a unit that only waits for the shutdown. */
 const IGNORED_UNIT =
   /^(?:user@|session-|sshd?@\d|opsbro-(?:update|run)-|unattended-upgrades\.service$)/;
@@ -44,14 +45,19 @@ async function inspect(host: Host, pid: string): Promise<StaleProcess | undefine
   if (IGNORED_UNIT.test(unit ?? '') || isContained(host, pid, path)) return undefined;
   const file = await findReplacedFile(host, pid);
   if (file === undefined) return undefined;
+  const { program, parent, terminal } = statOf(host, pid);
+  const ownPid = host.readLink('/proc/self');
+  if (pid === ownPid || parent === ownPid) return undefined;
+  // Without systemd, only its terminal marks a session, and a job's script is this one's parent.
+  const isCaller = pid !== '1' && pid === statOf(host, 'self').parent;
+  if (unit === undefined && (terminal !== '0' || isCaller)) return undefined;
+  return { pid, program, unit, file };
+}
+
+function statOf(host: Host, pid: string): Record<'program' | 'parent' | 'terminal', string> {
   const [, program = pid, parent = '', terminal = '0'] =
     /\((.*)\) \S (\d+) \S+ \S+ (\S+)/s.exec(host.tryText(`/proc/${pid}/stat`) ?? '') ?? [];
-  const ownPid = host.readLink('/proc/self');
-  // Without logind, only its terminal marks a session.
-  const isSession = unit === undefined && terminal !== '0';
-  return pid === ownPid || parent === ownPid || isSession
-    ? undefined
-    : { pid, program, unit, file };
+  return { program, parent, terminal };
 }
 
 /** The unit is the outermost one, because a service may create cgroups of its own. */

@@ -140,11 +140,11 @@ describe('package_updates', () => {
     });
   });
 
-  test('excludes held packages of a recorded host and reports a required reboot', async () => {
+  test('counts the held security update of a recorded host and reports a required reboot', async () => {
     expect(await dataFrom(packageUpdates, recordedHost('ubuntu-24-bare'))).toMatchObject({
-      // A fourth update is still being phased in.
-      pending: 3,
-      security: 2,
+      // A fifth update is still being phased in.
+      pending: 4,
+      security: 3,
       held: 1,
       reboot_required: true,
       reboot_packages: ['linux-image-6.8.0-35-generic', 'linux-base'],

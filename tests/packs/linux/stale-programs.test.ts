@@ -88,6 +88,7 @@ test.each<[Process, string]>([
   [{ namespace: 'other' }, 'app.service restart'],
   [{ cgroup: '/system.slice/systemd-udevd.service/udev' }, 'systemd-udevd.service restart'],
   [unit('ssh.service'), 'ssh.service restart'],
+  [{ cgroup: '/outer/system.slice/docker.service' }, 'docker.service reboot'],
   [unit('docker.service'), 'docker.service reboot'],
   [unit('serial-getty@ttyS0.service'), 'serial-getty@ttyS0.service reboot'],
   [unit('systemd-networkd.service'), 'systemd-networkd.service reboot'],
