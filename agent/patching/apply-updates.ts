@@ -117,7 +117,7 @@ class Update {
     const before = await manager.installed(this.#query);
     if (updates.kind === 'packages')
       this.absent = updates.packages.filter((name) => !before.has(name));
-    const { pending, unapplied, installsKernel } = await this.#plan(before);
+    const { pending, unapplied, needsNames, installsKernel } = await this.#plan(before);
     this.unapplied = unapplied;
     if (pending.size === 0) {
       await this.#requireConfigured();
@@ -125,7 +125,7 @@ class Update {
       return { outcome: 'current', message, packages: [] };
     }
     const names = [...pending.keys()];
-    const isEverything = updates.kind === 'all' && (manager.skipsUnapplied || !unapplied.length);
+    const isEverything = updates.kind === 'all' && !needsNames;
     const command = manager.upgrade(isEverything ? undefined : names, downloadOnly);
     const removed = installsKernel ? await this.#makeRoomForKernel() : [];
     if (downloadOnly) {

@@ -29,7 +29,7 @@ export async function aptPlan({ query, installed, isSelected }: PlanRequest): Pr
     return reason === undefined ? [] : [{ name, reason }];
   });
   const installsKernel = KERNEL.test(all) && (await includesKernel(query, [...pending.keys()]));
-  return { pending, unapplied, installsKernel };
+  return { pending, unapplied, needsNames: false, installsKernel };
 }
 
 /** A kernel is a new dependency of a selected package, so only apt knows whether it is included. */

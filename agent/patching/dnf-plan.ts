@@ -42,6 +42,7 @@ export async function dnfPlan(
   return {
     pending,
     unapplied,
+    needsNames: !updates.every(isResolved),
     installsKernel: [...pending.keys()].some((one) => KERNEL.test(one)),
   };
 }

@@ -16,8 +16,6 @@ export interface UpdateManager {
   broken(query: Query): Promise<string[]>;
   /** @param names undefined for all packages */
   upgrade(names: readonly string[] | undefined, isDownloadOnly: boolean): string[];
-  /** False if upgrading all packages can fail over one that cannot be resolved. */
-  readonly skipsUnapplied: boolean;
   readonly kernels: {
     /** Kernel packages to remove before installing another, and the command that does so. */
     unused(query: Query): Promise<{ names: readonly string[]; command: readonly string[] }>;
@@ -73,7 +71,6 @@ function apt({ install }: PackageManager): UpdateManager {
       ...[...command, '--no-remove', ...(isDownloadOnly ? ['--download-only'] : [])],
       ...(names === undefined ? ['dist-upgrade'] : ['--only-upgrade', 'install', '--', ...names]),
     ],
-    skipsUnapplied: true,
     kernels: {
       async unused(query) {
         const names = await unusedKernels(query, release());
@@ -100,7 +97,6 @@ function dnf({ name }: PackageManager): UpdateManager {
       ...[...command, 'upgrade', ...(isDownloadOnly ? ['--downloadonly'] : [])],
       ...(names ?? []),
     ],
-    skipsUnapplied: false,
     kernels: {
       // dnf removes the oldest kernel itself, but only after it has installed the new one.
       unused: async () => ({ names: [], command: [] }),

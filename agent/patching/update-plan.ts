@@ -21,5 +21,7 @@ export interface UpdatePlan {
   /** The versions that it can install, by package name. */
   readonly pending: ReadonlyMap<string, string>;
   readonly unapplied: readonly UnappliedUpdate[];
+  /** Upgrading all packages could fail over one that cannot be resolved. */
+  readonly needsNames: boolean;
   readonly installsKernel: boolean;
 }
