@@ -1,18 +1,19 @@
-// Covers: agent/patching
+// Covers: agent/patching, agent/cli/commands/patch, packs/linux
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { canRunHosts } from './support/can-run-hosts';
 import { debianRoot } from './support/debian-root';
-import { mountRoot } from './support/host';
+import { mountRoot, sh, startHost, type TestHost } from './support/host';
+import { type Network, openNetwork } from './support/network';
 import { otherRoot } from './support/other-root';
 import { PackageArchive } from './support/package-archive';
 import { RpmArchive } from './support/rpm-archive';
 import { must, run } from './support/run';
 import { unmountRoot } from './support/unmount-root';
 
-/** A root with the agent. Each script runs in new mount and network namespaces. */
+/** A root with the agent. Each script runs in new mount, network and PID namespaces. */
 async function openRoot(lower: string) {
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-patch-'));
   const root = await mountRoot(directory, lower);
@@ -27,6 +28,8 @@ async function openRoot(lower: string) {
       [
         '--mount',
         '--net',
+        '--pid',
+        '--fork',
         'chroot',
         root,
         'env',
@@ -55,6 +58,10 @@ async function openRoot(lower: string) {
   };
 }
 
+function unapplied(name: string, reason: RegExp) {
+  return { name, reason: expect.stringMatching(reason) };
+}
+
 describe.skipIf(!canRunHosts)('updates with apt', () => {
   let host: Awaited<ReturnType<typeof openRoot>>;
   let main: PackageArchive;
@@ -67,7 +74,8 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     const archive = (name: string) =>
       PackageArchive.open(join(host.root, 'srv', name), join(host.directory, name));
     [main, security] = [await archive('main'), await archive('debian-security')];
-    for (const name of ['tool', 'library', 'held', 'pinned', 'asks']) await main.publish(name, '1');
+    for (const name of ['tool', 'library', 'held', 'pinned', 'phased', 'asks'])
+      await main.publish(name, '1');
     await main.publish('conf', '1', { conffile: 'one\n' });
     await security.publish('ssl', '1');
     const sources = ['main', 'debian-security'].map(
@@ -75,11 +83,13 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     );
     writeFileSync(join(host.root, 'etc/apt/sources.list'), sources.join(''));
     const { code, output } =
-      await host.sh(`apt-get update; apt-get install -y tool library held pinned asks conf ssl
+      await host.sh(`apt-get update; apt-get install -y tool library held pinned phased asks conf ssl
+      echo 0123456789abcdef0123456789abcdef >/etc/machine-id
       apt-mark hold held; apt-mark auto library; echo edited >/etc/conf.conf
       printf 'Package: pinned\\nPin: version 1\\nPin-Priority: 1001\\n' >/etc/apt/preferences`);
     expect(code, output).toBe(0);
     for (const name of ['library', 'held', 'pinned']) await main.publish(name, '2');
+    await main.publish('phased', '2', { control: 'Phased-Update-Percentage: 0\n' });
     await main.publish('tool', '2', { control: 'Depends: library\n' });
     await main.publish('conf', '2', { conffile: 'two\n' });
     await security.publish('ssl', '2', { postinst: 'touch /run/reboot-required' });
@@ -109,7 +119,9 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     await main.publish('absent', '1');
     const { json } = await host.opsbro('apply library absent held tool- too.');
     expect(json.packages).toEqual([{ name: 'library', from: '1', to: '2' }]);
-    expect(json.message).toBe('Updated 1 package. Held: held. Not installed: absent, tool-, too..');
+    expect(json.message).toBe(
+      'Updated 1 package. Not updated: held. Not installed: absent, tool-, too..',
+    );
     expect(json.absent).toEqual(['absent', 'tool-', 'too.']);
     expect((await host.sh('apt-mark showauto')).output).toContain('library');
   });
@@ -136,10 +148,65 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     const { json } = await host.opsbro('apply --all');
     expect(json.packages.map(({ name }) => name)).toEqual(['conf', 'tool']);
     expect(host.read('etc/conf.conf')).toBe('edited\n');
-    expect((await host.opsbro('apply --all')).json).toMatchObject({
-      outcome: 'current',
-      message: 'Nothing to update. Held: held.',
+    expect(await host.opsbro('apply --all')).toMatchObject({
+      code: 1,
+      json: {
+        ...{ outcome: 'current', stale: [], restarted: [] },
+        unapplied: [
+          unapplied('held', /^Held/),
+          unapplied('phased', /^Phased/),
+          unapplied('pinned', /^Pinned below 2/),
+        ],
+      },
     });
+  });
+
+  test('a download names the security updates that cannot be installed', async () => {
+    const names = ['a-held', 'b-kept', 'c-broken', 'd-pinned', 'e-fine'];
+    for (const name of names) await security.publish(name, '1');
+    await main.publish('user', '1', { control: 'Depends: b-kept (= 1)\n' });
+    await host.sh(`apt-get update; apt-get install -y user ${names.join(' ')}; apt-mark hold user a-held
+      printf 'Package: d-pinned\\nPin: version 2\\nPin-Priority: -1\\n' >/etc/apt/preferences.d/d`);
+    for (const name of names)
+      await security.publish(name, '2', { control: name === 'c-broken' ? 'Depends: x\n' : '' });
+    const { code, json } = await host.opsbro('apply --security --download-only');
+    await host.sh(`dpkg --purge --force-hold user ${names.join(' ')}`);
+    expect(json).toMatchObject({ outcome: 'downloaded', packages: [{ name: 'e-fine' }] });
+    expect(json.unapplied).toEqual([
+      unapplied('a-held', /^Held/),
+      unapplied('b-kept', /^Kept back/),
+      unapplied('c-broken', /^Kept back/),
+      unapplied('d-pinned', /^Pinned/),
+    ]);
+    expect(code).toBe(1);
+  });
+
+  test('a new kernel needs room in /boot, and only unused kernels make way for it', async () => {
+    const image = (n: number) => `linux-image-6.1.0-${n}-amd64`;
+    for (const n of [1, 2, 3, 4]) await main.publish(image(n), `6.1.${n}`);
+    await main.publish('unused', '1');
+    await main.publish('linux-image-amd64', '3', { control: `Depends: ${image(3)}\n` });
+    await host.sh(`apt-get update; apt-get install -y linux-image-amd64 unused ${image(1)} ${image(2)}
+      apt-mark auto unused ${image(2)}`);
+    await main.publish('linux-image-amd64', '4', { control: `Depends: ${image(4)}\n` });
+    const boot = `mount -t tmpfs -o size=7m none /boot
+      for n in 1 2 3; do head -c 2M /dev/zero >/boot/initrd.img-6.1.0-$n-amd64; done`;
+    const download = 'apply linux-image-amd64 --download-only';
+    expect((await host.opsbro(download, boot)).json).toMatchObject({
+      outcome: 'failed',
+      message: expect.stringMatching(/needs about 3 MiB in \/boot.*apt-get purge/),
+    });
+    const marked = `${boot}; apt-mark auto ${image(1)}`;
+    expect((await host.opsbro(download, marked)).json.outcome).toBe('downloaded');
+    expect(await versionOf(image(1))).toBe('6.1.1');
+    expect((await host.opsbro('apply linux-image-amd64 --skip-refresh', boot)).json.message).toBe(
+      `Updated 2 packages. Removed unused ${image(1)}.`,
+    );
+    expect(await Promise.all([image(1), image(2), 'unused'].map(versionOf))).toEqual([
+      expect.stringContaining('no packages'),
+      '6.1.2',
+      '1',
+    ]);
   });
 
   test('an update that would remove a package, and a missing repository, are refused', async () => {
@@ -149,6 +216,8 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     expect((await host.opsbro('apply --all', missing)).json.message).toMatch(
       /repository is unavailable/,
     );
+    expect((await host.opsbro('list')).output).toMatch(/last refresh .* failed/);
+    expect((await host.opsbro('list', 'opsbro patch refresh')).output).not.toMatch(/missing/);
   });
 
   test('success without a new version is a failure', async () => {
@@ -178,10 +247,11 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
 
 describe.skipIf(!canRunHosts)('updates with dnf', () => {
   let host: Awaited<ReturnType<typeof openRoot>>;
+  let archive: RpmArchive;
 
   beforeAll(async () => {
     host = await openRoot(await otherRoot());
-    const archive = await RpmArchive.open(host.root);
+    archive = await RpmArchive.open(host.root);
     const names = ['tool', 'excluded', 'glibc', 'ssl'];
     for (const name of names) await archive.publish(name, '1');
     writeFileSync(join(host.root, 'etc/site.key'), await archive.key());
@@ -212,12 +282,36 @@ describe.skipIf(!canRunHosts)('updates with dnf', () => {
       rebootReasons: [],
     });
     expect((await host.opsbro('apply tool excluded absent')).json.message).toBe(
-      'Updated 1 package. Held: excluded. Not installed: absent.',
+      'Updated 1 package. Not updated: excluded. Not installed: absent.',
     );
     expect((await host.opsbro('apply --all')).json).toMatchObject({
       packages: [{ name: 'glibc' }],
       rebootReasons: ['glibc was updated'],
     });
+  });
+
+  test('unresolvable updates and missing advisories are named before installing', async () => {
+    await archive.publish('tool', '3', 'Requires: nothing\n');
+    await archive.publish('ssl', '3');
+    const best = 'echo best=1 >>/etc/dnf/dnf.conf';
+    expect(await host.opsbro('apply --all --download-only', best)).toMatchObject({
+      code: 1,
+      json: {
+        ...{ outcome: 'downloaded', packages: [{ name: 'ssl' }] },
+        unapplied: [unapplied('excluded', /^Held/), unapplied('tool', /nothing provides nothing/)],
+      },
+    });
+    expect(await host.opsbro('apply --security --skip-refresh')).toMatchObject({
+      code: 1,
+      json: { outcome: 'current', unapplied: [unapplied('site', /^No advisories/)] },
+    });
+  });
+
+  test('a dnf that waits for its lock, as version 5 does, is stopped', async () => {
+    const waits = `mount -t tmpfs none /usr/local/sbin; cd /usr/local/sbin
+      printf '#!/bin/sh\\necho Waiting for a lock on the system repository. >&2; sleep 20' >dnf; chmod +x dnf`;
+    const { json } = await host.opsbro('apply --all --lock-wait 0', waits);
+    expect(json.message).toMatch(/holds the lock/);
   });
 
   test('a held lock and a missing repository give clear results', async () => {
@@ -230,5 +324,80 @@ describe.skipIf(!canRunHosts)('updates with dnf', () => {
     expect((await host.opsbro('apply --all', missing)).json.message).toMatch(
       /repository is unavailable/,
     );
+  });
+});
+
+describe.skipIf(!canRunHosts)('restarts with systemd', () => {
+  const OPSBRO = 'node /opt/agent/opsbro.mjs';
+  /** As an update does it. */
+  const REPLACE_LIBC =
+    'cd /usr/lib/*-linux-gnu; cp -p libc.so.6 new; mv new libc.so.6; touch /var/lib/dpkg/status';
+  let network: Network;
+  let host: TestHost;
+
+  const apply = async (flags = '') =>
+    JSON.parse(
+      await sh(host, `${OPSBRO} patch apply --all --skip-refresh --json ${flags} 2>/tmp/log || :`),
+    );
+  const pidOf = (unit: string) => sh(host, `systemctl show --value -p MainPID ${unit}`);
+
+  beforeAll(async () => {
+    network = await openNetwork(167);
+    host = await startHost({ network, name: 'restarts', kind: 'balancer' });
+    cpSync(inject('agentDirectory'), join(host.root, 'opt/agent'), {
+      recursive: true,
+      filter: (path) => !path.endsWith('.gz'),
+    });
+    await sh(
+      host,
+      `set -e; rm -f /var/lib/apt/lists/*_*; cd /etc/systemd/system
+      printf '[Service]\\nRestart=always\\nUser=nobody\\nProtectSystem=strict\\nExecStart=sh -c "test ! -e /srv/broken && exec sleep 1d"' >app.service
+      printf '[Service]\\nExecStart=sleep 1d' | tee runtime.service >docker.service
+      printf '\\n[Unit]\\nRequires=runtime.service' >>docker.service
+      systemctl start app docker dbus; systemd-run --unit=batch sleep 1d
+      # An earlier crash is not a failed restart.
+      systemctl kill app
+      ${OPSBRO} agent service-install; systemctl start opsbro-agent
+      ${OPSBRO} agent wait-initialized --timeout 300`,
+    );
+  });
+  afterAll(async () => {
+    await host?.[Symbol.asyncDispose]();
+    await network?.[Symbol.asyncDispose]();
+  });
+
+  test('the sandboxed agent names stale services, and a run restarts those that it safely can', async () => {
+    const scan = async () =>
+      JSON.parse(await sh(host, `${OPSBRO} collectors run stale_programs --json`)).data.facts;
+    await sh(host, REPLACE_LIBC);
+    const names = (await scan()).programs.map(({ name }) => name);
+    expect(names).toEqual(expect.arrayContaining(['app.service', 'dbus.service', 'systemd']));
+    expect(names).not.toContain('opsbro-agent.service');
+    expect(
+      await sh(
+        host,
+        'grep NoNewPrivs /proc/$(systemctl show --value -p MainPID opsbro-agent)/status',
+      ),
+    ).toMatch(/1$/);
+    const untouched = () => Promise.all(['dbus', 'docker', 'runtime', 'batch'].map(pidOf));
+    const before = await untouched();
+    const result = await apply('--restart');
+    expect(result).toMatchObject({ outcome: 'current', unapplied: [] });
+    expect(result.restarted).toEqual(expect.arrayContaining(['systemd', 'app.service']));
+    expect(result.restarted.at(-1)).toBe('opsbro-agent.service');
+    expect(result.stale.filter(({ isRestartable }) => isRestartable)).toEqual([]);
+    expect(result.stale).toContainEqual({ name: 'batch.service', isRestartable: false });
+    for (const name of ['dbus', 'docker', 'runtime'])
+      expect(result.rebootReasons).toContain(`${name}.service uses replaced files`);
+    expect(await untouched()).toEqual(before);
+  });
+
+  test('a service that does not come back fails the job, and ends the restarts', async () => {
+    await sh(host, `touch /srv/broken; ${REPLACE_LIBC}`);
+    expect(await apply('--restart')).toMatchObject({
+      outcome: 'failed',
+      message: expect.stringMatching(/^app\.service failed to restart/),
+      restarted: ['systemd'],
+    });
   });
 });

@@ -30,10 +30,10 @@ export class RpmArchive {
     return this.#run('gpg', '--armor', '--export', 'site');
   }
 
-  /** Builds an empty package and adds it to the index. */
-  async publish(name: string, version: string): Promise<void> {
+  /** Builds an empty package and adds it to the index. @param tags further lines of its spec */
+  async publish(name: string, version: string, tags = ''): Promise<void> {
     const about = `Name: ${name}\nVersion: ${version}\nRelease: 1\nSummary: none\nLicense: MIT\n`;
-    const text = `${about}BuildArch: noarch\n%description\nnone\n%files\n`;
+    const text = `${about}${tags}BuildArch: noarch\n%description\nnone\n%files\n`;
     writeFileSync(join(this.#root, 'root/draft.spec'), text);
     await this.#run('rpmbuild', '-bb', '--define', `_rpmdir ${PLACE}`, '/root/draft.spec');
     const file = `${PLACE}/noarch/${name}-${version}-1.noarch.rpm`;
