@@ -16,8 +16,19 @@ export class RoleMap {
   readonly #byNode = new Map<string, RoleMembership[]>();
   readonly #byRole = new Map<string, RoleMembership[]>();
 
-  constructor(memberships: readonly RoleMembership[]) {
-    for (const one of memberships) {
+  /** @param out hosts that are out of service. They keep the roles that they had before. */
+  constructor(
+    memberships: readonly RoleMembership[],
+    out: readonly Pick<PatchHost, 'nodeId' | 'name' | 'roles'>[] = [],
+  ) {
+    const lost = out.flatMap(({ nodeId, name, roles }) =>
+      roles
+        .filter((role) => !memberships.some((one) => one.nodeId === nodeId && one.role === role))
+        .map(
+          (role) => ({ role, nodeId, name, needs: [], health: 'failing', isLive: true }) as const,
+        ),
+    );
+    for (const one of [...memberships, ...lost]) {
       append(this.#byNode, one.nodeId, one);
       append(this.#byRole, one.role, one);
     }

@@ -2,12 +2,8 @@ import type { Condition } from '@/common/alerting/alert';
 import { clipped } from '@/common/base/text';
 import type { PatchRun } from '@/common/patching/patch-run';
 import type { Sql } from '@/server/db/database';
-import {
-  findOpenRuns,
-  findRun,
-  findUnfinishedHosts,
-  type HostOfRun,
-} from '@/server/patching/patch-store';
+import { type PatchData, patchData } from '@/server/patching/patch-data';
+import type { HostOfRun } from '@/server/patching/patch-store';
 import { aboutNoNode } from './external-condition-queries';
 
 const KEY = 'external:patch-run-';
@@ -23,9 +19,10 @@ export async function findPatchConditions(
   sql: Sql,
   origin: string,
   known: ReadonlyMap<string, Condition> = new Map(),
+  data: PatchData = patchData,
 ): Promise<Condition[]> {
-  const open = await findOpenRuns(sql);
-  const hosts = open.length === 0 ? [] : await findUnfinishedHosts(sql);
+  const open = await data.findOpenRuns(sql);
+  const hosts = open.length === 0 ? [] : await data.findUnfinishedHosts(sql);
   const failed = hosts.filter(isFailed);
   const subjectOf = ({ id, changedMs }: PatchRun) => ({
     ...aboutNoNode(`${KEY}${id}`, `patch.run-${id}`),
@@ -44,7 +41,7 @@ export async function findPatchConditions(
   });
   for (const key of known.keys()) {
     const isOver = key.startsWith(KEY) && !conditions.some((one) => one.key === key);
-    const run = isOver ? await findRun(sql, Number(key.slice(KEY.length))) : undefined;
+    const run = isOver ? await data.findRun(sql, Number(key.slice(KEY.length))) : undefined;
     if (run === undefined) continue;
     conditions.push({ ...subjectOf(run), severity: 'ok', text: endText(run, hosts) });
   }

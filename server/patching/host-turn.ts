@@ -8,12 +8,13 @@ import type { PatchHost, PatchRun, TurnPhase } from '@/common/patching/patch-run
 import { lacks } from '@/common/protocol/capabilities';
 import type { Sql } from '@/server/db/database';
 import { type HostClient, inBatches } from './host-client';
-import { findGeneratorNodes } from './patch-fleet-queries';
+import type { PatchData } from './patch-data';
 import { findRoleRisk } from './role-risk';
 import type { TurnMaintenance } from './turn-maintenance';
 
 export interface TurnDeps {
   readonly database: Sql;
+  readonly data: PatchData;
   readonly clock: Clock;
   readonly hosts: HostClient;
   readonly maintenance: TurnMaintenance;
@@ -282,9 +283,9 @@ export class TurnPhaseRunner {
 
   /** @returns what the generated files of the fleet still wait for */
   async #sync({ run, host }: Step, isDraining: boolean): Promise<string | undefined> {
-    const { database, hosts } = this.#deps;
+    const { database, data, hosts } = this.#deps;
     const about = { nodeId: host.nodeId, isDraining, ignore: run.plan.ignore };
-    const nodes = (await findGeneratorNodes(database)).filter(
+    const nodes = (await data.findGeneratorNodes(database)).filter(
       ({ id, capabilities, isGone }) =>
         !isGone && !lacks(capabilities, 'patching') && !this.#synced.has(id),
     );

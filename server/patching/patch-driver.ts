@@ -1,7 +1,7 @@
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import { admit, holdsTurn } from '@/common/patching/patch-order';
+import { admit, holdsTurn, RoleMap } from '@/common/patching/patch-order';
 import {
   isInTurn,
   type PatchHostRow,
@@ -14,21 +14,9 @@ import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import { type HostChange, type TurnContext, type TurnDeps, TurnPhaseRunner } from './host-turn';
-import { findRoleMap } from './patch-fleet-queries';
-import {
-  addRun,
-  findHost,
-  findOpenRuns,
-  findRun,
-  findUnfinishedHosts,
-  type HostOfRun,
-  listHosts,
-  lockRuns,
-  saveRun,
-  skipWaitingHosts,
-  updateHost,
-} from './patch-store';
-import { emptyRunText, findHold, hostsOf, type PlanDeps, planRun } from './plan-run';
+import type { PatchData } from './patch-data';
+import type { HostOfRun } from './patch-store';
+import { emptyRunText, hostsOf, type PlanDeps, planRun } from './plan-run';
 
 export interface PatchDriverDeps extends TurnDeps {
   readonly database: Database;
@@ -46,17 +34,19 @@ const RECONNECT_MS = 120_000;
 /** Advances patch runs. All their state is in the database, so any server can continue them. */
 export class PatchDriver {
   readonly #deps: PatchDriverDeps;
+  readonly #data: PatchData;
   readonly #startedMs: number;
   #runners = new Map<string, TurnPhaseRunner>();
 
   constructor(deps: PatchDriverDeps) {
     this.#deps = deps;
+    this.#data = deps.data;
     this.#startedMs = deps.clock.nowMs();
   }
 
   async look(): Promise<void> {
     const { database, claim } = this.#deps;
-    const runs = claim.isHeld ? await findOpenRuns(database) : [];
+    const runs = claim.isHeld ? await this.#data.findOpenRuns(database) : [];
     for (const run of runs) {
       if (run.state === 'scheduled') await this.#openWindow(run, runs);
       else if (run.state === 'running')
@@ -69,8 +59,8 @@ export class PatchDriver {
   #change(id: number, change: (sql: Sql, run: PatchRun) => Promise<void>): Promise<void> {
     return this.#deps.database.transaction(async (sql) => {
       await this.#deps.claim.assertHeld(sql);
-      await lockRuns(sql);
-      const run = await findRun(sql, id);
+      await this.#data.lockRuns(sql);
+      const run = await this.#data.findRun(sql, id);
       if (run !== undefined) await change(sql, run);
     });
   }
@@ -84,7 +74,7 @@ export class PatchDriver {
     if (span === null) {
       const reason = 'No further window.';
       return this.#change(id, (sql, run) =>
-        saveRun(sql, { ...run, state: 'done', reason, changedMs: nowMs }),
+        this.#data.saveRun(sql, { ...run, state: 'done', reason, changedMs: nowMs }),
       );
     }
     const isBlocked = runs.some(
@@ -94,9 +84,9 @@ export class PatchDriver {
     const [preview, error] = await this.#plan(schedule);
     await this.#change(id, async (sql, current) => {
       if (current.state !== 'scheduled') return;
-      await saveRun(sql, { ...current, untilMs: span.endMs, changedMs: nowMs });
+      await this.#data.saveRun(sql, { ...current, untilMs: span.endMs, changedMs: nowMs });
       const state = error === undefined ? 'running' : 'stopped';
-      const runId = await addRun(
+      const runId = await this.#data.addRun(
         sql,
         {
           plan,
@@ -137,37 +127,45 @@ export class PatchDriver {
     if (run.state !== 'running') return;
     const nowMs = this.#deps.clock.wallMs();
     if (run.untilMs !== null && nowMs >= run.untilMs)
-      await skipWaitingHosts(sql, run.id, { reason: 'The window closed.', sinceMs: nowMs });
-    const hosts = await listHosts(sql, run.id);
+      await this.#data.skipWaitingHosts(sql, run.id, {
+        reason: 'The window closed.',
+        sinceMs: nowMs,
+      });
+    const hosts = await this.#data.listHosts(sql, run.id);
     if (!hosts.some(({ state }) => state === 'waiting' || isInTurn(state))) {
-      await saveRun(sql, { ...run, state: 'done', reason: absentText(hosts), changedMs: nowMs });
+      await this.#data.saveRun(sql, {
+        ...run,
+        state: 'done',
+        reason: absentText(hosts),
+        changedMs: nowMs,
+      });
       return this.#record(sql, run, 'patch.finish', {
         updated: hosts.filter(({ state }) => state === 'updated').length,
       });
     }
-    const hold = await findHold(sql, nowMs);
-    const holders = (await findUnfinishedHosts(sql)).filter(holdsTurn);
+    const hold = await this.#data.findHold(sql, nowMs);
+    const holders = (await this.#data.findUnfinishedHosts(sql)).filter(holdsTurn);
     const { start, blocker } = admit(
       hosts,
       run.plan,
-      await findRoleMap(sql, nowMs, holders),
+      new RoleMap(await this.#data.findMemberships(sql, nowMs), holders),
       holders,
     );
     for (const { nodeId } of hold === undefined ? start : [])
-      await updateHost(
+      await this.#data.updateHost(
         sql,
         { runId: run.id, nodeId },
         { state: 'downloading', reason: '', sinceMs: nowMs },
       );
     const other = holders.find((one) => one === blocker && one.runId !== run.id);
     const reason = hold ?? (other ? `Waiting for ${other.name} in patch run ${other.runId}.` : '');
-    if (reason !== run.reason) await saveRun(sql, { ...run, reason, changedMs: nowMs });
+    if (reason !== run.reason) await this.#data.saveRun(sql, { ...run, reason, changedMs: nowMs });
   }
 
   async #advanceHosts(runs: readonly PatchRun[]): Promise<void> {
     const { database, clock, log } = this.#deps;
     const unfinished = runs.some(({ state }) => state !== 'scheduled')
-      ? await findUnfinishedHosts(database)
+      ? await this.#data.findUnfinishedHosts(database)
       : [];
     const active = unfinished.filter(({ state }) => state !== 'failed');
     const keyOf = ({ runId, nodeId, attempt, state }: HostOfRun) =>
@@ -180,9 +178,9 @@ export class PatchDriver {
     if (active.length === 0) return;
     const out = unfinished.filter(({ isOut }) => isOut);
     const fleet = {
-      roles: await findRoleMap(database, clock.wallMs(), out),
+      roles: new RoleMap(await this.#data.findMemberships(database, clock.wallMs()), out),
       out: new Set(out.map(({ nodeId }) => nodeId)),
-      hold: await findHold(database, clock.wallMs()),
+      hold: await this.#data.findHold(database, clock.wallMs()),
     };
     const steps = active.map(async (host) => {
       const run = runs.find(({ id }) => id === host.runId);
@@ -213,18 +211,18 @@ export class PatchDriver {
   }
 
   async #store(sql: Sql, run: PatchRun, before: TurnContext['host'], next: TurnContext['host']) {
-    const stored = await findHost(sql, run.id, before.nodeId);
+    const stored = await this.#data.findHost(sql, run.id, before.nodeId);
     if (stored?.state !== before.state || stored.attempt !== before.attempt) return;
     // A host must not leave service after its run has stopped.
     const isLate = next.isOut && !before.isOut && run.state !== 'running';
     const { state, name, reason, sinceMs } = next;
-    await updateHost(sql, stored, isLate ? { state: 'waiting' } : next);
+    await this.#data.updateHost(sql, stored, isLate ? { state: 'waiting' } : next);
     if (run.state === 'cancelled')
-      await skipWaitingHosts(sql, run.id, { reason: run.reason, sinceMs });
+      await this.#data.skipWaitingHosts(sql, run.id, { reason: run.reason, sinceMs });
     if (state !== 'failed') return;
     await this.#record(sql, run, 'patch.fail', { node: name, phase: before.state, reason });
     if (run.state !== 'running') return;
-    await saveRun(sql, {
+    await this.#data.saveRun(sql, {
       ...run,
       state: 'stopped',
       reason: `${name}: ${reason}`,

@@ -1,16 +1,22 @@
 import { STALE_AFTER_MS } from '@/common/fleet/node';
-import { RoleMap, type RoleMembership } from '@/common/patching/patch-order';
-import type { PatchHost, PendingNode } from '@/common/patching/patch-run';
+import { frozenBy } from '@/common/packs/rollout-policy';
+import type { RoleMembership } from '@/common/patching/patch-order';
+import type { PendingNode } from '@/common/patching/patch-run';
 import { ALL_KEYS } from '@/common/protocol/node-document';
+import { findSwitch } from '@/server/compliance/switch-store';
 import type { Sql } from '@/server/db/database';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
+import { readPolicy } from '@/server/packs/rollouts/rollout-store';
 
-/** @param out hosts that are out of service. They keep the roles that they had before. */
-export async function findRoleMap(
-  sql: Sql,
-  nowMs: number,
-  out: readonly Pick<PatchHost, 'nodeId' | 'name' | 'roles'>[] = [],
-): Promise<RoleMap> {
+/** Why no host may start now, if so. */
+export async function findHold(sql: Sql, nowMs: number): Promise<string | undefined> {
+  const { pause } = await findSwitch(sql);
+  if (pause !== null) return `Changes are paused by ${pause.by}: ${pause.reason}`;
+  const frozen = frozenBy(await readPolicy(sql), nowMs);
+  return frozen && `Changes are ${frozen}`;
+}
+
+export async function findMemberships(sql: Sql, nowMs: number): Promise<readonly RoleMembership[]> {
   const { rows } = await sql.query<RoleMembership>(
     `SELECT doc.key AS role, node.id AS "nodeId", node.name, doc.json -> 'needs' AS needs,
        doc.json ->> 'health' AS health, ${isLiveSql({ node: 'node', staleBefore: '$1' })} AS "isLive"
@@ -19,12 +25,7 @@ export async function findRoleMap(
      ORDER BY doc.key, node.name`,
     [new Date(nowMs - STALE_AFTER_MS), ALL_KEYS],
   );
-  const lost = out.flatMap(({ nodeId, name, roles }) =>
-    roles
-      .filter((role) => !rows.some((row) => row.nodeId === nodeId && row.role === role))
-      .map((role) => ({ role, nodeId, name, needs: [], health: 'failing', isLive: true }) as const),
-  );
-  return new RoleMap([...rows, ...lost]);
+  return rows;
 }
 
 export interface GeneratorNode {

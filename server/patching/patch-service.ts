@@ -10,26 +10,12 @@ import type {
   PendingNode,
 } from '@/common/patching/patch-run';
 import type { Database, Sql } from '@/server/db/database';
-import { findTargets } from '@/server/fleet/exec/target-queries';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import { createRateLimit } from '@/server/platform/rate-limit';
-import { findPendingNodes } from './patch-fleet-queries';
-import {
-  addRun,
-  type CountedRun,
-  findHost,
-  findOpenRuns,
-  findRun,
-  type HostOfRun,
-  listHosts,
-  listRuns,
-  lockRuns,
-  saveRun,
-  skipWaitingHosts,
-  updateHost,
-} from './patch-store';
+import type { PatchData } from './patch-data';
+import type { CountedRun, HostOfRun } from './patch-store';
 import { emptyRunText, hostsOf, type PlanDeps, planRun } from './plan-run';
 
 export interface PatchServiceDeps extends PlanDeps {
@@ -44,7 +30,7 @@ const OPEN_MAX = 100;
 const LISTED_MAX = 150;
 
 export function createPatchService(deps: PatchServiceDeps) {
-  const { database, clock, audit } = deps;
+  const { database, data, clock, audit } = deps;
   const limit = createRateLimit(clock, { turns: 60, windowMs: 60_000 });
   const rowOf = (run: CountedRun): PatchRunRow => ({
     ...run,
@@ -58,8 +44,8 @@ export function createPatchService(deps: PatchServiceDeps) {
 
   return {
     async pending(targets: string): Promise<readonly PendingNode[]> {
-      const nodes = await findTargets(database, targets);
-      return findPendingNodes(
+      const nodes = await data.findTargets(database, targets);
+      return data.findPendingNodes(
         database,
         nodes.map(({ id }) => id),
       );
@@ -67,14 +53,15 @@ export function createPatchService(deps: PatchServiceDeps) {
 
     preview,
 
-    list: async (): Promise<PatchRunRow[]> => (await listRuns(database, LISTED_MAX)).map(rowOf),
+    list: async (): Promise<PatchRunRow[]> =>
+      (await data.listRuns(database, LISTED_MAX)).map(rowOf),
 
     get: async (id: number): Promise<PatchRunView> => ({
-      ...rowOf(await requireRun(database, id)),
-      hosts: await listHosts(database, id),
+      ...rowOf(await requireRun(data, database, id)),
+      hosts: await data.listHosts(database, id),
     }),
 
-    host: (id: number, node: string): Promise<PatchHost> => requireHost(database, id, node),
+    host: (id: number, node: string): Promise<PatchHost> => requireHost(data, database, id, node),
 
     /** @throws {AppError} INVALID if no host can be updated, or a role's downtime is not allowed */
     async start(plan: PatchPlan, by: Actor): Promise<{ id: number }> {
@@ -83,11 +70,11 @@ export function createPatchService(deps: PatchServiceDeps) {
       checkPlan(plan, planned);
       const isSchedule = plan.window !== null;
       return database.transaction(async (sql) => {
-        await lockRuns(sql);
-        if ((await findOpenRuns(sql)).length >= OPEN_MAX)
+        await data.lockRuns(sql);
+        if ((await data.findOpenRuns(sql)).length >= OPEN_MAX)
           throw new AppError('CONFLICT', `${OPEN_MAX} runs and schedules are open. Cancel some.`);
         const state = isSchedule ? 'scheduled' : 'running';
-        const id = await addRun(
+        const id = await data.addRun(
           sql,
           {
             plan,
@@ -110,15 +97,15 @@ export function createPatchService(deps: PatchServiceDeps) {
   };
 }
 
-function runActions({ database, clock, audit, bus }: PatchServiceDeps) {
+function runActions({ database, data, clock, audit, bus }: PatchServiceDeps) {
   /** @param change returns the details for the audit log */
   async function act(
     { id, by, verb }: { readonly id: number; readonly by: Actor; readonly verb: string },
     change: (sql: Sql, run: CountedRun, nowMs: number) => Promise<object | undefined>,
   ): Promise<void> {
     await database.transaction(async (sql) => {
-      await lockRuns(sql);
-      const after = await change(sql, await requireRun(sql, id), clock.wallMs());
+      await data.lockRuns(sql);
+      const after = await change(sql, await requireRun(data, sql, id), clock.wallMs());
       await audit.record(sql, { by, action: `patch.${verb}`, ...targetOf(id), after });
     });
     bus.publish({ kind: 'alerts', what: 'outside', id: '' });
@@ -131,11 +118,11 @@ function runActions({ database, clock, audit, bus }: PatchServiceDeps) {
         if (run.state === 'done' || run.state === 'cancelled')
           throw new AppError('CONFLICT', `Patch run ${id} is already ${run.state}.`);
         const reason = `Cancelled by ${by.user.name}.`;
-        for (const { nodeId, state, isOut } of await listHosts(sql, id))
+        for (const { nodeId, state, isOut } of await data.listHosts(sql, id))
           if (state === 'failed' && !isOut)
-            await updateHost(sql, { runId: id, nodeId }, { state: 'skipped' });
-        const skipped = await skipWaitingHosts(sql, id, { reason, sinceMs: nowMs });
-        await saveRun(sql, { ...run, state: 'cancelled', reason, changedMs: nowMs });
+            await data.updateHost(sql, { runId: id, nodeId }, { state: 'skipped' });
+        const skipped = await data.skipWaitingHosts(sql, id, { reason, sinceMs: nowMs });
+        await data.saveRun(sql, { ...run, state: 'cancelled', reason, changedMs: nowMs });
         return { skipped };
       }),
 
@@ -145,33 +132,33 @@ function runActions({ database, clock, audit, bus }: PatchServiceDeps) {
           throw new AppError('CONFLICT', `Patch run ${id} is not stopped.`);
         if (run.counts.failed !== undefined)
           throw new AppError('CONFLICT', 'Retry or release the failed hosts first.');
-        await saveRun(sql, { ...run, state: 'running', reason: '', changedMs: nowMs });
+        await data.saveRun(sql, { ...run, state: 'running', reason: '', changedMs: nowMs });
         return undefined;
       }),
 
     /** Repeats a failed host's turn. The run continues if no other host has failed. */
     retry: (id: number, node: string, by: Actor) =>
       act({ id, by, verb: 'retry' }, async (sql, run, nowMs) => {
-        const host = await requireFailed(sql, id, node);
+        const host = await requireFailed(data, sql, id, node);
         if (!host.isOut && run.state === 'cancelled')
           throw new AppError('CONFLICT', `Patch run ${id} is cancelled. Release the host.`);
         const state = host.isOut ? 'downloading' : 'waiting';
-        await updateHost(sql, host, {
+        await data.updateHost(sql, host, {
           state,
           attempt: host.attempt + 1,
           reason: '',
           sinceMs: nowMs,
         });
         if (run.state === 'stopped' && run.counts.failed === 1)
-          await saveRun(sql, { ...run, state: 'running', reason: '', changedMs: nowMs });
+          await data.saveRun(sql, { ...run, state: 'running', reason: '', changedMs: nowMs });
         return { node: host.name };
       }),
 
     /** Ends a failed host's turn without verification. Waiting hosts need a resume. */
     release: (id: number, node: string, by: Actor) =>
       act({ id, by, verb: 'release' }, async (sql, run, nowMs) => {
-        const host = await requireFailed(sql, id, node);
-        await updateHost(sql, host, {
+        const host = await requireFailed(data, sql, id, node);
+        await data.updateHost(sql, host, {
           state: host.isOut ? 'releasing' : 'skipped',
           isOut: false,
           sinceMs: nowMs,
@@ -182,7 +169,7 @@ function runActions({ database, clock, audit, bus }: PatchServiceDeps) {
             ? ({ state: 'running', reason: '' } as const)
             : { reason: 'Resume or cancel it.' };
         if (run.state === 'stopped' && run.counts.failed === 1)
-          await saveRun(sql, { ...run, ...next, changedMs: nowMs });
+          await data.saveRun(sql, { ...run, ...next, changedMs: nowMs });
         return { node: host.name };
       }),
   };
@@ -207,27 +194,37 @@ function targetOf(id: number) {
   return { target: `patch-run:${id}`, targetName: `Patch run ${id}` };
 }
 
-async function requireRun(sql: Sql, id: number): Promise<CountedRun> {
-  const run = await findRun(sql, id);
+async function requireRun(data: PatchData, sql: Sql, id: number): Promise<CountedRun> {
+  const run = await data.findRun(sql, id);
   if (run === undefined) throw new AppError('NOT_FOUND', `Patch run ${id} not found.`);
   return run;
 }
 
 /** @param node an ID or a name */
-async function requireHost(sql: Sql, id: number, node: string): Promise<HostOfRun> {
-  const named = (await listHosts(sql, id)).filter(({ nodeId, name }) =>
+async function requireHost(
+  data: PatchData,
+  sql: Sql,
+  id: number,
+  node: string,
+): Promise<HostOfRun> {
+  const named = (await data.listHosts(sql, id)).filter(({ nodeId, name }) =>
     [nodeId, name].includes(node),
   );
   if (named.length > 1)
     throw new AppError('INVALID', `Several hosts are named ${node}. Use the node ID.`);
-  const host = await findHost(sql, id, named[0]?.nodeId ?? '');
+  const host = await data.findHost(sql, id, named[0]?.nodeId ?? '');
   if (host === undefined)
     throw new AppError('NOT_FOUND', `Host ${node} not found in patch run ${id}.`);
   return host;
 }
 
-async function requireFailed(sql: Sql, id: number, node: string): Promise<HostOfRun> {
-  const host = await requireHost(sql, id, node);
+async function requireFailed(
+  data: PatchData,
+  sql: Sql,
+  id: number,
+  node: string,
+): Promise<HostOfRun> {
+  const host = await requireHost(data, sql, id, node);
   if (host.state === 'failed') return host;
   throw new AppError('CONFLICT', `${host.name} has not failed in patch run ${id}.`);
 }

@@ -3,6 +3,7 @@ import { repeat } from '@/common/base/repeat';
 import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { createHostClient, type HostClientDeps } from './host-client';
+import { patchData } from './patch-data';
 import { PatchDriver, type PatchDriverDeps } from './patch-driver';
 import { createPatchService, type PatchService } from './patch-service';
 import { expireRuns } from './patch-store';
@@ -10,7 +11,7 @@ import { type Silences, turnMaintenance } from './turn-maintenance';
 
 export interface PatchingModuleDeps
   extends HostClientDeps,
-    Omit<PatchDriverDeps, 'hosts' | 'maintenance' | 'claim'> {
+    Omit<PatchDriverDeps, 'data' | 'hosts' | 'maintenance' | 'claim'> {
   readonly silences: Silences;
   readonly claims: Claims;
   readonly lifecycle: Lifecycle;
@@ -23,6 +24,7 @@ export function openPatchingModule(given: PatchingModuleDeps): PatchService {
   const { database, clock, log, lifecycle } = given;
   const deps = {
     ...given,
+    data: patchData,
     hosts: createHostClient(given),
     maintenance: turnMaintenance(given.silences, clock),
     claim: given.claims.claim('patches'),

@@ -4,20 +4,17 @@ import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { ExecTarget } from '@/common/fleet/exec';
 import { checkTargetCount } from '@/common/node/exec-run';
-import { frozenBy } from '@/common/packs/rollout-policy';
-import { assignWaves, type RoleMap } from '@/common/patching/patch-order';
+import { assignWaves, RoleMap } from '@/common/patching/patch-order';
 import type { PatchHost, PatchPlan, PatchPreview, PreviewHost } from '@/common/patching/patch-run';
 import { lacks } from '@/common/protocol/capabilities';
-import { findSwitch } from '@/server/compliance/switch-store';
 import type { Sql } from '@/server/db/database';
 import type { AgentBuildService } from '@/server/fleet/builds/agent-build-service';
-import { findTargets } from '@/server/fleet/exec/target-queries';
-import { readPolicy } from '@/server/packs/rollouts/rollout-store';
 import type { HostClient } from './host-client';
-import { findGeneratorNodes, findPendingNames, findRoleMap } from './patch-fleet-queries';
+import type { PatchData } from './patch-data';
 
 export interface PlanDeps {
   readonly database: Sql;
+  readonly data: PatchData;
   readonly clock: Clock;
   readonly hosts: Pick<HostClient, 'status'>;
   readonly builds: Pick<AgentBuildService, 'list'>;
@@ -30,27 +27,19 @@ interface Candidate extends Omit<PreviewHost, 'wave' | 'roles'> {
 const ASKED_AT_ONCE = 50;
 const UNTRUSTED = `This host does not trust the build's key. Run "opsbro agent allow --upgrade-key" on it with your public key.`;
 
-/** Why no host may start now, if so. */
-export async function findHold(sql: Sql, nowMs: number): Promise<string | undefined> {
-  const { pause } = await findSwitch(sql);
-  if (pause !== null) return `Changes are paused by ${pause.by}: ${pause.reason}`;
-  const frozen = frozenBy(await readPolicy(sql), nowMs);
-  return frozen && `Changes are ${frozen}`;
-}
-
 /**
  * Asks each target whether it allows the run, and orders those that do.
  * @throws {AppError} INVALID for no targets, too many, or an unknown canary
  */
 export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPreview> {
-  const { database, clock } = deps;
+  const { database, data, clock } = deps;
   const nextMs = plan.window && (readCalendar(plan.window).next(clock.wallMs())?.startMs ?? null);
   if (plan.window !== null && nextMs === null)
     throw new AppError('INVALID', 'The window ends in the past.');
-  const targets = await findTargets(database, plan.targets);
+  const targets = await data.findTargets(database, plan.targets);
   checkTargetCount(targets.length);
   const candidates = await findCandidates(plan, targets, deps);
-  const roles = await findRoleMap(database, clock.wallMs());
+  const roles = new RoleMap(await data.findMemberships(database, clock.wallMs()));
   const included = withCanaryFirst(candidates, plan.canary).map(({ nodeId }) => nodeId);
   const waves = assignWaves(included, roles, plan.parallel);
   const hosts = candidates
@@ -60,7 +49,7 @@ export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPre
       roles: roles.rolesOf(host.nodeId),
     }))
     .sort((one, other) => (one.wave || targets.length + 1) - (other.wave || targets.length + 1));
-  const hold = await findHold(database, clock.wallMs());
+  const hold = await data.findHold(database, clock.wallMs());
   const holds = hold === undefined ? [] : [`${hold}. No host starts until that ends.`];
   if (plan.updates.kind === 'agent') return { hosts, nextMs, singleRoles: [], warnings: holds };
   return {
@@ -71,7 +60,7 @@ export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPre
       ...holds,
       ...packageWarnings(plan, hosts),
       ...roleWarnings(included, roles),
-      ...(await generatorWarnings(database)),
+      ...(await generatorWarnings(deps)),
     ],
   };
 }
@@ -95,7 +84,7 @@ export function emptyRunText({ hosts }: PatchPreview): string | undefined {
 async function findCandidates(plan: PatchPlan, targets: readonly ExecTarget[], deps: PlanDeps) {
   const { updates } = plan;
   const ids = targets.map(({ id }) => id);
-  const pending = await findPendingNames(deps.database, ids, updates.kind === 'security');
+  const pending = await deps.data.findPendingNames(deps.database, ids, updates.kind === 'security');
   const key = updates.kind === 'agent' ? signerOf(updates.version, deps) : '';
   const candidates: Candidate[] = [];
   for (const batch of chunked(targets, ASKED_AT_ONCE)) {
@@ -170,8 +159,8 @@ function roleWarnings(nodeIds: readonly string[], roles: RoleMap): string[] {
   ];
 }
 
-async function generatorWarnings(sql: Sql): Promise<string[]> {
-  return (await findGeneratorNodes(sql)).flatMap(({ name, capabilities, isGone }) => {
+async function generatorWarnings({ database, data }: PlanDeps): Promise<string[]> {
+  return (await data.findGeneratorNodes(database)).flatMap(({ name, capabilities, isGone }) => {
     const effect = 'so its generated files keep listing drained hosts';
     if (isGone) return [`${name} is offline, ${effect}.`];
     return lacks(capabilities, 'patching') ? [`The agent on ${name} is too old, ${effect}.`] : [];

@@ -4,6 +4,7 @@ import { patchPlan } from '@/common/patching/patch-run';
 import { createSilenceService } from '@/server/alerting/silences/silence-service';
 import type { Database } from '@/server/db/database';
 import type { HostClient } from '@/server/patching/host-client';
+import { patchData } from '@/server/patching/patch-data';
 import { PatchDriver } from '@/server/patching/patch-driver';
 import { createPatchService } from '@/server/patching/patch-service';
 import { turnMaintenance } from '@/server/patching/turn-maintenance';
@@ -107,7 +108,7 @@ export async function openFleet(
     syncGenerators: async () => balancer.waitsFor,
     isReachable: async (name) => nodes[name].isOnline,
   };
-  const base = { ...platform, database, clock, hosts, log: quietLog };
+  const base = { ...platform, database, data: patchData, clock, hosts, log: quietLog };
   const silences = createSilenceService(base);
   const builds = { list: () => [{ version: '0.2.1', publicKey: 'key' }] };
   const deps = { ...base, builds, claim: HELD, maintenance: turnMaintenance(silences, clock) };
