@@ -66,6 +66,7 @@ export class HostTurn {
       upgradeKeys: [...config.upgrades.keys],
       pause: clipped(monitoring.enforcement.pause.reason() ?? '', PATCH_LIMITS.messageLength),
       ...{ bootId, version, isGossiping: this.#deps.isGossiping() },
+      isDraining: turn?.isDraining ?? false,
       turn: turn === undefined ? null : { id: turn.id, job },
       health: (baseline && this.#watch?.look(verify ?? [])) ?? null,
     };
@@ -76,8 +77,11 @@ export class HostTurn {
     const { store } = this.#deps;
     const own = store.turn?.id === id ? store.turn : undefined;
     if (step.do === 'end') return own && this.end();
+    if (step.do === 'rejoin') return own && this.#rejoin();
     if ('job' in step && own?.job?.id === step.job) return;
     this.#permit(step);
+    // A host that rejoined during an update may leave again before the update ends.
+    if (step.do !== 'begin' || !own?.baseline) this.#requireIdle();
     // A host that an earlier run left out of service stays out until this turn ends.
     const turn = own ?? {
       baseline: null,
@@ -99,18 +103,23 @@ export class HostTurn {
     store.clear();
     this.#watch = undefined;
     this.#deps.onDrainChanged();
-    for (const name of ['package_updates', 'packages', 'reboot'])
+    for (const name of ['package_updates', 'packages', 'reboot', 'stale_programs'])
       if (runner.has(name)) runner.runNow(name).catch(() => undefined);
   }
 
-  #permit(step: Exclude<PatchStep, { do: 'end' }>): void {
+  #rejoin(): void {
+    this.#deps.store.endDrain();
+    this.#watch = undefined;
+    this.#deps.onDrainChanged();
+  }
+
+  #permit(step: Exclude<PatchStep, { do: 'end' | 'rejoin' }>): void {
     const { install, reboot, upgrade } = hostRefusals(this.#deps.config, this.#deps.exists);
     const isUpgrade = step.do === 'upgrade-agent' || (step.do === 'begin' && !step.drain);
     const refusal = step.do === 'reboot' ? reboot : isUpgrade ? upgrade : install;
     if (refusal !== '') throw new AppError('FORBIDDEN', refusal);
     const pause = this.#deps.monitoring.enforcement.pause.reason();
     if (pause !== undefined) throw new AppError('BUSY', `On this host, ${pause}.`);
-    this.#requireIdle();
     const busy = step.do === 'reboot' ? this.#launcher.busyProgram() : undefined;
     if (busy !== undefined) throw new AppError('BUSY', `The reboot waits for ${busy} to finish.`);
   }
@@ -156,6 +165,7 @@ export class HostTurn {
     }
     if (existsSync(configPath)) options.push('--config', configPath);
     options.push(step.do === 'download' ? '--download-only' : '--skip-refresh');
+    if (step.do === 'install' && step.restart) options.push('--restart');
     return [...program, 'patch', 'apply', ...options, ...selectionWords(step.updates)];
   }
 

@@ -24,11 +24,13 @@ export function patchDirectory(dataDirectory: string): string {
 /** This host's turn in a patch run. It is read before gossip starts, so a drain outlasts a reboot. */
 export class TurnStore {
   readonly #path: string;
+  readonly #state: StoredState<StoredTurn>;
   #turn: StoredTurn | undefined;
 
   constructor(dataDirectory: string, log: Log) {
     this.#path = join(patchDirectory(dataDirectory), 'turn.json');
-    this.#turn = new StoredState({ log, path: this.#path, form: storedTurn }).read();
+    this.#state = new StoredState({ log, path: this.#path, form: storedTurn });
+    this.#turn = this.#state.read();
   }
 
   get turn(): StoredTurn | undefined {
@@ -45,6 +47,13 @@ export class TurnStore {
       throw new AppError('CONFLICT', `Cannot write ${this.#path}: ${reason}.`);
     }
     this.#turn = turn;
+  }
+
+  /** Also works with a full disk, but then lasts only until the agent exits. */
+  endDrain(): void {
+    if (this.#turn === undefined) return;
+    this.#turn = { ...this.#turn, isDraining: false };
+    this.#state.write(this.#turn);
   }
 
   clear(): void {

@@ -62,6 +62,8 @@ const patchStep = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('upgrade-agent'), job: id, version: buildVersion }),
   /** Has no effect in another boot. */
   z.strictObject({ do: z.literal('reboot'), job: id, bootId: machineText(64) }),
+  /** Ends the drain, but keeps the turn and its health baseline. See `isDraining` of the status. */
+  z.strictObject({ do: z.literal('rejoin') }),
   z.strictObject({ do: z.literal('end') }),
 ]);
 
@@ -145,6 +147,8 @@ export const patchStatus = z.object({
   bootId: machineText(64),
   version: machineText(64),
   isGossiping: z.boolean(),
+  /** Agents before 0.3.0 omit this, and refuse the step `rejoin`. */
+  isDraining: z.boolean().exactOptional(),
   turn: z.object({ id, job: patchJob.nullable() }).nullable(),
   /** Null unless it was requested and is known. */
   health: hostHealth.nullable(),
@@ -155,13 +159,19 @@ export type PatchStatus = z.infer<typeof patchStatus>;
 /** Marks a draining member in gossip metadata, whose fields are fixed by the protocol. */
 export const DRAINING_GROUP = 'opsbro::draining';
 
-/** Omits draining members, unless no other member would remain. */
+/**
+ * Omits draining members, unless no other member would remain.
+ * @param isNeeded also keeps a draining member that the others cannot replace
+ */
 export function withoutDraining<Member>(
   members: readonly Member[],
   groupsOf: (member: Member) => readonly string[],
+  isNeeded: (drained: Member, serving: readonly Member[]) => boolean = () => false,
 ): readonly Member[] {
-  const serving = members.filter((member) => !groupsOf(member).includes(DRAINING_GROUP));
-  return serving.length > 0 ? serving : members;
+  const isServing = (member: Member) => !groupsOf(member).includes(DRAINING_GROUP);
+  const serving = members.filter(isServing);
+  if (serving.length === 0) return members;
+  return members.filter((member) => isServing(member) || isNeeded(member, serving));
 }
 
 /** The selection that command-line options describe; undefined unless they name exactly one. */

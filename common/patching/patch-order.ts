@@ -76,6 +76,27 @@ export class RoleMap {
     return undefined;
   }
 
+  /** Whether the node last reported all its roles as passing. */
+  isPassing(nodeId: string): boolean {
+    return (this.#byNode.get(nodeId) ?? []).every(({ health }) => health === 'passing');
+  }
+
+  /**
+   * Whether one of the node's roles has no other member that passes and is present.
+   * @param downtimeRoles do not count while the node is their only member
+   */
+  hasUnservedRole(
+    nodeId: string,
+    downtimeRoles: readonly string[],
+    isPresent: (member: RoleMembership) => boolean,
+  ): boolean {
+    return this.rolesOf(nodeId).some((role) => {
+      const others = (this.#byRole.get(role) ?? []).filter((member) => member.nodeId !== nodeId);
+      if (others.length === 0) return !downtimeRoles.includes(role);
+      return !others.some((member) => member.health === 'passing' && isPresent(member));
+    });
+  }
+
   #relies(one: string, other: string): boolean {
     const roles = this.rolesOf(other);
     return (this.#byNode.get(one) ?? []).some(({ role, needs }) =>

@@ -3,10 +3,18 @@ import { formatDuration, HOUR_MS, MINUTE_MS } from '@/common/base/duration';
 import { machineText } from '@/common/base/text';
 import { buildVersion } from '@/common/fleet/agent-build';
 import { targetExpression } from '@/common/fleet/exec-view';
-import { ignoredNames, type PackageChange, updateSelection } from '@/common/fleet/patch';
+import {
+  ignoredNames,
+  type PackageChange,
+  type StaleProgram,
+  type UnappliedUpdate,
+  updateSelection,
+} from '@/common/fleet/patch';
 import { timeWindow } from '@/common/packs/rollout-policy';
 
 export const REBOOT_POLICIES = ['if-needed', 'always', 'never'] as const;
+
+export const RESTART_POLICIES = ['if-needed', 'never'] as const;
 
 export const PARALLEL_MAX = 50;
 
@@ -21,6 +29,8 @@ export const patchPlan = z.strictObject({
     z.strictObject({ kind: z.literal('agent'), version: buildVersion }),
   ]),
   reboot: z.enum(REBOOT_POLICIES).default('if-needed'),
+  /** Restarts the services that use replaced files, unless the host reboots. */
+  restart: z.enum(RESTART_POLICIES).default('if-needed'),
   /** The name of the first host. Empty selects one with pending updates. */
   canary: machineText(255).default(''),
   /** Hosts at a time after the canary. Two members of a role never share a wave. */
@@ -89,16 +99,37 @@ export interface PatchHost {
   readonly sinceMs: number;
   /** What it waits for, or its result. */
   readonly reason: string;
-  /** Its turn has begun and it has not returned. No other member of its roles starts. */
+  /** It has left service and its turn is not over. No other member of its roles starts. */
   readonly isOut: boolean;
   /** An installation may have begun, so it returns only after verification. */
   readonly isTouched?: boolean;
+  /**
+   * It is back in service during its turn. `verified`: it is as healthy as before, and waits.
+   * `needed`: its role has no other member in service.
+   */
+  readonly serving?: 'verified' | 'needed' | null;
+  /** It has been back in service, so the next change needs another drain. */
+  readonly mustDrain?: boolean;
+  /** The change that it performs or waits for. Default: `install`. */
+  readonly nextStep?: 'install' | 'restart' | 'reboot';
+  /** That change has been sent to the host, and cannot be cancelled. */
+  readonly isStarted?: boolean;
+  /** An operator retried it, so it continues in a run that is stopped or over. */
+  readonly isRetrying?: boolean;
+  /** Its turn ends without the installation. */
+  readonly isAbandoned?: boolean;
   /** Its roles when its turn began. A broken service may remove a role from the host. */
   readonly roles: readonly string[];
   readonly attempt: number;
   readonly packages: readonly PackageChange[];
   /** Named packages that it does not have. Unset until it has looked. */
   readonly absent?: readonly string[];
+  /** Selected updates that it did not install. Unset if its agent cannot check. */
+  readonly unapplied?: readonly UnappliedUpdate[];
+  /** Programs that still use replaced files. Unset if its agent cannot check. */
+  readonly stale?: readonly StaleProgram[];
+  /** The services that the run restarted. */
+  readonly restarted?: readonly string[];
   readonly needsReboot: boolean;
   readonly wasRebooted: boolean;
   /** The boot in which the updates were installed. */
@@ -129,9 +160,13 @@ export interface PatchRunRow extends PatchRun {
   readonly counts: Readonly<Partial<Record<PatchHostState, number>>>;
   /** The start of a schedule's next window. */
   readonly nextMs: number | null;
+  /** It is done or cancelled, and the selected updates are not in effect on all its hosts. */
+  readonly isIncomplete: boolean;
 }
 
 export interface PatchRunView extends PatchRunRow {
+  /** Why the selected updates are not in effect everywhere, by host and package. */
+  readonly gaps: readonly string[];
   readonly hosts: readonly PatchHostRow[];
 }
 
@@ -139,9 +174,15 @@ export interface PatchRunView extends PatchRunRow {
 export interface PendingNode {
   readonly nodeId: string;
   readonly name: string;
-  /** Null if unknown. */
+  /** Null if unknown, as when outdated lists show none. */
   readonly pending: number | null;
   readonly security: number;
+  /** Why the counts may be too low, with the fix; otherwise empty. */
+  readonly uncertainty: string;
+  /** Held packages with a security update. */
+  readonly held: readonly string[];
+  /** The age of its package lists; null if unknown. */
+  readonly listAgeMs: number | null;
   readonly needsReboot: boolean;
   readonly agentVersion: string;
 }
@@ -153,6 +194,8 @@ export interface PreviewHost {
   readonly roles: readonly string[];
   /** Names from the host's last report. The run refreshes the package lists first. */
   readonly packages: readonly string[];
+  /** The age of the package lists behind them; null if unknown. */
+  readonly listAgeMs: number | null;
   /** Why it is left out, or a warning. */
   readonly note: string;
 }
@@ -180,25 +223,61 @@ export function countsText(counts: PatchRunRow['counts']): string {
     .join(', ');
 }
 
-export function runTitle({ id, plan, scheduleId }: PatchRun): string {
-  return `${plan.window !== null && scheduleId === null ? 'Schedule' : 'Patch run'} ${id}`;
+export function isSchedule({ plan, scheduleId }: PatchRun): boolean {
+  return plan.window !== null && scheduleId === null;
+}
+
+export function runTitle(run: PatchRun): string {
+  return `${isSchedule(run) ? 'Schedule' : 'Patch run'} ${run.id}`;
 }
 
 /** `Installs security updates on web; reboots if needed.` */
-export function planText({ updates, targets, reboot }: PatchPlan): string {
+export function planText({ updates, targets, reboot, restart }: PatchPlan): string {
   const reboots = {
     'if-needed': 'reboots if needed',
     always: 'always reboots',
     never: 'never reboots',
   };
   const where = targets === '*' ? 'all nodes' : targets;
-  return `Installs ${updatesText(updates)} on ${where}${updates.kind === 'agent' ? '' : `; ${reboots[reboot]}`}.`;
+  const restarts = restart === 'never' ? '; never restarts services' : '';
+  const how = updates.kind === 'agent' ? '' : `; ${reboots[reboot]}${restarts}`;
+  return `Installs ${updatesText(updates)} on ${where}${how}.`;
 }
 
 export function windowText({ durationMs, recurrence }: NonNullable<PatchPlan['window']>): string {
   const repeat =
     recurrence === null ? 'once' : `repeating ${recurrence.rule} in ${recurrence.timeZone}`;
   return `for ${formatDuration(durationMs)}, ${repeat}`;
+}
+
+/** Where a failed host is: `was not changed` */
+export function failedStatusText(host: Pick<PatchHost, 'isOut' | 'isTouched' | 'serving'>): string {
+  const turn = 'keeps its turn until you retry or release it';
+  if (!host.isOut) return 'was not changed';
+  if (!host.isTouched) return 'was not changed, and returns to service';
+  if (!host.serving) return `is out of service and ${turn}`;
+  const why = host.serving === 'needed' ? ' while its role has no other healthy member' : '';
+  return `is back in service${why}, and ${turn}`;
+}
+
+/** `3`, or with outdated lists `at least 3` or `unknown` */
+export function pendingText(
+  node: Pick<PendingNode, 'pending' | 'security' | 'uncertainty'>,
+  kind: 'pending' | 'security',
+): string {
+  const count = node.pending === null ? null : node[kind];
+  if (node.uncertainty === '') return String(count ?? 'unknown');
+  return count ? `at least ${count}` : 'unknown';
+}
+
+/** Held security updates, and why the counts may be too low. */
+export function pendingNote({
+  held,
+  uncertainty,
+}: Pick<PendingNode, 'held' | 'uncertainty'>): string {
+  return [held.length === 0 ? '' : `held: ${held.join(', ')}`, uncertainty]
+    .filter(Boolean)
+    .join('; ');
 }
 
 export function waveText(wave: number): string {

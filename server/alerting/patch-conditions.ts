@@ -1,12 +1,14 @@
 import type { Condition } from '@/common/alerting/alert';
+import { PATCH_SCHEDULE_CHECK } from '@/common/alerting/patch-schedule';
 import { clipped } from '@/common/base/text';
-import type { PatchRun } from '@/common/patching/patch-run';
+import { failedStatusText, type PatchRun } from '@/common/patching/patch-run';
 import type { Sql } from '@/server/db/database';
 import { type PatchData, patchData } from '@/server/patching/patch-data';
 import type { HostOfRun } from '@/server/patching/patch-store';
 import { aboutNoNode } from './external-condition-queries';
 
 const KEY = 'external:patch-run-';
+const SCHEDULE_KEY = 'external:patch-schedule-';
 const OUTPUT_LINES = 6;
 const LINE_LENGTH_MAX = 160;
 
@@ -45,6 +47,34 @@ export async function findPatchConditions(
     if (run === undefined) continue;
     conditions.push({ ...subjectOf(run), severity: 'ok', text: endText(run, hosts) });
   }
+  return [...conditions, ...(await findScheduleConditions(sql, origin, known, data))];
+}
+
+/** One condition for each schedule, so that further incomplete runs do not notify again. */
+async function findScheduleConditions(
+  sql: Sql,
+  origin: string,
+  known: ReadonlyMap<string, Condition>,
+  data: PatchData,
+): Promise<Condition[]> {
+  const runs = await data.findIncompleteScheduledRuns(sql);
+  const conditions = runs.map(({ id, scheduleId, reason, changedMs }): Condition => {
+    const key = `${SCHEDULE_KEY}${scheduleId}`;
+    return {
+      ...aboutNoNode(key, `${PATCH_SCHEDULE_CHECK}${scheduleId}`),
+      ...(origin !== '' && { link: `${origin}/updates/${id}` }),
+      sinceMs: known.get(key)?.sinceMs ?? changedMs,
+      severity: 'warning',
+      text: `Scheduled patch run ${id} is incomplete.\n${reason}`,
+    };
+  });
+  for (const [key, before] of known) {
+    const isOver = key.startsWith(SCHEDULE_KEY) && !conditions.some((one) => one.key === key);
+    const schedule = isOver && (await data.findRun(sql, Number(key.slice(SCHEDULE_KEY.length))));
+    // Without a condition, a cancelled schedule ends as no longer monitored.
+    if (schedule && schedule.state !== 'cancelled')
+      conditions.push({ ...before, severity: 'ok', text: 'A later patch run was complete.' });
+  }
   return conditions;
 }
 
@@ -53,14 +83,12 @@ function isFailed({ state }: HostOfRun): boolean {
 }
 
 /** The first sentence becomes the title. */
-function failureText({ runId, name, reason, isOut, output }: HostOfRun): string {
+function failureText(host: HostOfRun): string {
+  const { runId, name, reason, output } = host;
   const lines = [...new Set(output.trim().split('\n'))].filter(Boolean).slice(-OUTPUT_LINES);
-  const state = isOut
-    ? 'is out of service and keeps its turn until you retry or release it'
-    : 'was not changed';
   return [
     `Patch run ${runId} stopped at ${name}. ${reason}`,
-    `${name} ${state}.`,
+    `${name} ${failedStatusText(host)}.`,
     ...(lines.length === 0
       ? []
       : ['Output:', ...lines.map((line) => clipped(line, LINE_LENGTH_MAX))]),
@@ -68,7 +96,7 @@ function failureText({ runId, name, reason, isOut, output }: HostOfRun): string 
 }
 
 function endText({ id, state }: PatchRun, hosts: readonly HostOfRun[]): string {
-  const retried = hosts.find(({ runId, isOut, attempt }) => runId === id && isOut && attempt > 1);
+  const retried = hosts.find(({ runId, isOut, isRetrying }) => runId === id && isOut && isRetrying);
   if (retried) return `An operator is retrying ${retried.name}, which is not verified yet.`;
   return state === 'cancelled'
     ? `Patch run ${id} is cancelled, and no failed host remains.`

@@ -2,6 +2,8 @@ import { findTargets } from '@/server/fleet/exec/target-queries';
 import {
   findGeneratorNodes,
   findHold,
+  findInstalledNames,
+  findListAgeSeries,
   findMemberships,
   findPendingNames,
   findPendingNodes,
@@ -9,6 +11,7 @@ import {
 import {
   addRun,
   findHost,
+  findIncompleteScheduledRuns,
   findOpenRuns,
   findRun,
   findUnfinishedHosts,
@@ -25,6 +28,7 @@ export const patchData = {
   ...{
     addRun,
     findHost,
+    findIncompleteScheduledRuns,
     findOpenRuns,
     findRun,
     findUnfinishedHosts,
@@ -38,6 +42,8 @@ export const patchData = {
   ...{
     findGeneratorNodes,
     findHold,
+    findInstalledNames,
+    findListAgeSeries,
     findMemberships,
     findPendingNames,
     findPendingNodes,

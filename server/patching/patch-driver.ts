@@ -1,10 +1,12 @@
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import { gapsText, runGaps } from '@/common/patching/patch-gaps';
+import { haltOf } from '@/common/patching/patch-halt';
 import { admit, holdsTurn, RoleMap } from '@/common/patching/patch-order';
 import {
   isInTurn,
-  type PatchHostRow,
+  type PatchHost,
   type PatchPreview,
   type PatchRun,
 } from '@/common/patching/patch-run';
@@ -13,23 +15,26 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
-import { type HostChange, type TurnContext, type TurnDeps, TurnPhaseRunner } from './host-turn';
+import { TurnPhaseRunner } from './host-turn';
 import type { PatchData } from './patch-data';
 import type { HostOfRun } from './patch-store';
 import { emptyRunText, hostsOf, type PlanDeps, planRun } from './plan-run';
+import type { HostChange, TurnContext, TurnDeps } from './turn-context';
 
 export interface PatchDriverDeps extends TurnDeps {
   readonly database: Database;
   readonly claim: Claim;
   readonly builds: PlanDeps['builds'];
+  readonly samples: PlanDeps['samples'];
   readonly audit: Pick<AuditService, 'record'>;
   readonly timeline: Pick<TimelineService, 'record'>;
   readonly bus: Pick<Bus, 'publish'>;
   readonly log: Log;
 }
 
-/** Agents that have not reconnected after a server start would be left out of a scheduled run. */
+/** After a server start, agents have this long to reconnect before they count as absent. */
 const RECONNECT_MS = 120_000;
+const ALERTS_CHANGED = { kind: 'alerts', what: 'outside', id: '' } as const;
 
 /** Advances patch runs. All their state is in the database, so any server can continue them. */
 export class PatchDriver {
@@ -49,19 +54,24 @@ export class PatchDriver {
     const runs = claim.isHeld ? await this.#data.findOpenRuns(database) : [];
     for (const run of runs) {
       if (run.state === 'scheduled') await this.#openWindow(run, runs);
-      else if (run.state === 'running')
-        await this.#change(run.id, (sql, now) => this.#admit(sql, now));
+      else if (run.state === 'running') {
+        const isDone = await this.#change(run.id, (sql, now) => this.#admit(sql, now));
+        if (isDone) this.#deps.bus.publish(ALERTS_CHANGED);
+      }
     }
     await this.#advanceHosts(runs);
   }
 
   /** Runs `change` on the current row, with all runs locked. */
-  #change(id: number, change: (sql: Sql, run: PatchRun) => Promise<void>): Promise<void> {
+  #change<Result>(
+    id: number,
+    change: (sql: Sql, run: PatchRun) => Promise<Result>,
+  ): Promise<Result | undefined> {
     return this.#deps.database.transaction(async (sql) => {
       await this.#deps.claim.assertHeld(sql);
       await this.#data.lockRuns(sql);
       const run = await this.#data.findRun(sql, id);
-      if (run !== undefined) await change(sql, run);
+      return run && (await change(sql, run));
     });
   }
 
@@ -80,7 +90,7 @@ export class PatchDriver {
     const isBlocked = runs.some(
       ({ scheduleId, state }) => scheduleId === id && state !== 'cancelled' && state !== 'done',
     );
-    if (span.startMs > nowMs || isBlocked || clock.nowMs() - this.#startedMs < RECONNECT_MS) return;
+    if (span.startMs > nowMs || isBlocked || this.#isReconnecting()) return;
     const [preview, error] = await this.#plan(schedule);
     await this.#change(id, async (sql, current) => {
       if (current.state !== 'scheduled') return;
@@ -107,7 +117,11 @@ export class PatchDriver {
         after: { scheduleId: id },
       });
     });
-    bus.publish({ kind: 'alerts', what: 'outside', id: '' });
+    bus.publish(ALERTS_CHANGED);
+  }
+
+  #isReconnecting(): boolean {
+    return this.#deps.clock.nowMs() - this.#startedMs < RECONNECT_MS;
   }
 
   /** A canary that is offline or removed does not prevent a scheduled run. */
@@ -123,8 +137,9 @@ export class PatchDriver {
     }
   }
 
-  async #admit(sql: Sql, run: PatchRun): Promise<void> {
-    if (run.state !== 'running') return;
+  /** @returns whether the run is done */
+  async #admit(sql: Sql, run: PatchRun): Promise<boolean> {
+    if (run.state !== 'running') return false;
     const nowMs = this.#deps.clock.wallMs();
     if (run.untilMs !== null && nowMs >= run.untilMs)
       await this.#data.skipWaitingHosts(sql, run.id, {
@@ -133,15 +148,17 @@ export class PatchDriver {
       });
     const hosts = await this.#data.listHosts(sql, run.id);
     if (!hosts.some(({ state }) => state === 'waiting' || isInTurn(state))) {
+      const reason = hosts.length === 0 ? 'No host was selected.' : gapsText(runGaps(hosts));
       await this.#data.saveRun(sql, {
         ...run,
         state: 'done',
-        reason: absentText(hosts),
+        reason,
         changedMs: nowMs,
       });
-      return this.#record(sql, run, 'patch.finish', {
+      await this.#record(sql, run, 'patch.finish', {
         updated: hosts.filter(({ state }) => state === 'updated').length,
       });
+      return true;
     }
     const hold = await this.#data.findHold(sql, nowMs);
     const holders = (await this.#data.findUnfinishedHosts(sql)).filter(holdsTurn);
@@ -160,6 +177,7 @@ export class PatchDriver {
     const other = holders.find((one) => one === blocker && one.runId !== run.id);
     const reason = hold ?? (other ? `Waiting for ${other.name} in patch run ${other.runId}.` : '');
     if (reason !== run.reason) await this.#data.saveRun(sql, { ...run, reason, changedMs: nowMs });
+    return false;
   }
 
   async #advanceHosts(runs: readonly PatchRun[]): Promise<void> {
@@ -167,18 +185,22 @@ export class PatchDriver {
     const unfinished = runs.some(({ state }) => state !== 'scheduled')
       ? await this.#data.findUnfinishedHosts(database)
       : [];
-    const active = unfinished.filter(({ state }) => state !== 'failed');
-    const keyOf = ({ runId, nodeId, attempt, state }: HostOfRun) =>
-      [runId, nodeId, attempt, state].join();
+    const active = unfinished.filter(({ state, isOut }) => state !== 'failed' || isOut);
+    const keyOf = ({ runId, nodeId, attempt, state, nextStep, serving }: HostOfRun) =>
+      [runId, nodeId, attempt, state, nextStep, state === 'checking-roles' && serving].join();
     this.#runners = new Map(
       active
         .map(keyOf)
         .map((key) => [key, this.#runners.get(key) ?? new TurnPhaseRunner(this.#deps)]),
     );
     if (active.length === 0) return;
-    const out = unfinished.filter(({ isOut }) => isOut);
+    const out = unfinished.filter(({ isOut, state }) => isOut || state === 'releasing');
     const fleet = {
-      roles: new RoleMap(await this.#data.findMemberships(database, clock.wallMs()), out),
+      roles: new RoleMap(
+        await this.#data.findMemberships(database, clock.wallMs()),
+        out.filter(({ isOut }) => isOut),
+      ),
+      isReconnecting: this.#isReconnecting(),
       out: new Set(out.map(({ nodeId }) => nodeId)),
       hold: await this.#data.findHold(database, clock.wallMs()),
     };
@@ -186,7 +208,7 @@ export class PatchDriver {
       const run = runs.find(({ id }) => id === host.runId);
       const runner = this.#runners.get(keyOf(host));
       if (run === undefined || runner === undefined) return;
-      const context = { ...fleet, run, host };
+      const context = { ...fleet, run, host, commit: () => this.#commit(host) };
       await this.#save(context, await runner.advance(context));
     });
     for (const result of await Promise.allSettled(steps)) {
@@ -195,31 +217,57 @@ export class PatchDriver {
     }
   }
 
-  async #save({ run, host }: TurnContext, change: HostChange): Promise<void> {
+  /** Takes the same lock as a cancel, so that one of the two is clearly first. */
+  async #commit(host: HostOfRun): Promise<boolean> {
+    const isAllowed = await this.#change(host.runId, async (sql, run) => {
+      const nowMs = this.#deps.clock.wallMs();
+      const stored = await this.#findUnmoved(sql, run, host);
+      if (stored === undefined || haltOf(run, stored, nowMs) !== undefined) return false;
+      if ((await this.#data.findHold(sql, nowMs)) !== undefined) return false;
+      await this.#data.updateHost(sql, stored, { isTouched: true, isStarted: true });
+      return true;
+    });
+    return isAllowed === true;
+  }
+
+  async #save({ run, host }: TurnContext, given: HostChange): Promise<void> {
     const { clock, maintenance, timeline, bus } = this.#deps;
-    const { state = host.state } = change;
-    const isMoved = state !== host.state;
-    const next = { ...host, ...(isMoved && { reason: '', sinceMs: clock.wallMs() }), ...change };
+    const isMoved = (given.state ?? host.state) !== host.state;
+    const change = {
+      ...(isMoved && { reason: '', sinceMs: clock.wallMs(), isStarted: false }),
+      ...given,
+    };
+    const next = { ...host, ...change };
     if (JSON.stringify(next) === JSON.stringify(host)) return;
-    // First, so that a crash cannot leave a failed host silenced.
-    if (host.isOut && (!next.isOut || state === 'failed')) await maintenance.end(run, host);
-    await this.#change(run.id, (sql, current) => this.#store(sql, current, host, next));
-    if (state === 'failed') bus.publish({ kind: 'alerts', what: 'outside', id: '' });
-    if (state !== 'updated') return;
+    const hasFailed = isMoved && next.state === 'failed';
+    const isBack = next.serving === 'verified' && host.serving !== 'verified';
+    // First, so that a crash cannot leave a failed or serving host silenced.
+    if (
+      host.isOut &&
+      (!next.isOut ||
+        hasFailed ||
+        next.attempt !== host.attempt ||
+        (isBack && next.state !== 'returning'))
+    )
+      await maintenance.end(run, host);
+    await this.#change(run.id, (sql, current) => this.#store(sql, current, host, change));
+    if (next.state === 'failed') bus.publish(ALERTS_CHANGED);
+    if (next.state !== 'updated') return;
     const text = `patch run ${run.id}: ${next.reason.replace(/^./, (letter) => letter.toLowerCase()).replace(/\.$/, '')}`;
     await timeline.record({ kind: 'execution', nodeId: host.nodeId, actor: run.author, text });
   }
 
-  async #store(sql: Sql, run: PatchRun, before: TurnContext['host'], next: TurnContext['host']) {
-    const stored = await this.#data.findHost(sql, run.id, before.nodeId);
-    if (stored?.state !== before.state || stored.attempt !== before.attempt) return;
+  /** Writes only the change, because an operator may have changed other fields meanwhile. */
+  async #store(sql: Sql, run: PatchRun, before: PatchHost, change: HostChange): Promise<void> {
+    const stored = await this.#findUnmoved(sql, run, before);
+    if (stored === undefined) return;
+    const { state, name, reason, sinceMs } = { ...before, ...change };
     // A host must not leave service after its run has stopped.
-    const isLate = next.isOut && !before.isOut && run.state !== 'running';
-    const { state, name, reason, sinceMs } = next;
-    await this.#data.updateHost(sql, stored, isLate ? { state: 'waiting' } : next);
+    const isLate = state === 'draining' && !before.isOut && run.state !== 'running';
+    await this.#data.updateHost(sql, stored, isLate ? { state: 'waiting' } : change);
     if (run.state === 'cancelled')
       await this.#data.skipWaitingHosts(sql, run.id, { reason: run.reason, sinceMs });
-    if (state !== 'failed') return;
+    if (change.state !== 'failed') return;
     await this.#record(sql, run, 'patch.fail', { node: name, phase: before.state, reason });
     if (run.state !== 'running') return;
     await this.#data.saveRun(sql, {
@@ -230,15 +278,14 @@ export class PatchDriver {
     });
   }
 
+  /** @returns the stored host, unless an operator has moved it since it was read */
+  async #findUnmoved(sql: Sql, run: PatchRun, host: PatchHost): Promise<HostOfRun | undefined> {
+    const stored = await this.#data.findHost(sql, run.id, host.nodeId);
+    return stored?.state === host.state && stored.attempt === host.attempt ? stored : undefined;
+  }
+
   async #record(sql: Sql, { id }: PatchRun, action: string, after: object): Promise<void> {
     const target = { target: `patch-run:${id}`, targetName: `Patch run ${id}` };
     await this.#deps.audit.record(sql, { by: 'server', action, ...target, after });
   }
-}
-
-/** A package that no host has is probably mistyped, so the run must not look successful. */
-function absentText(hosts: readonly PatchHostRow[]): string {
-  const [first = [], ...others] = hosts.flatMap(({ absent }) => (absent ? [absent] : []));
-  const names = first.filter((name) => others.every((absent) => absent.includes(name)));
-  return names.length === 0 ? '' : `Not installed on any host: ${names.join(', ')}.`;
 }

@@ -47,17 +47,21 @@ export async function findGeneratorNodes(sql: Sql): Promise<readonly GeneratorNo
   return rows;
 }
 
+export type ReportedUpdates = Omit<PendingNode, 'listAgeMs'>;
+
 /** The nodes that report updates, those with security updates first. */
 export async function findPendingNodes(
   sql: Sql,
   nodeIds: readonly string[],
-): Promise<readonly PendingNode[]> {
-  const { rows } = await sql.query<PendingNode>(
+): Promise<readonly ReportedUpdates[]> {
+  const { rows } = await sql.query<ReportedUpdates>(
     `SELECT id AS "nodeId", name, "agentVersion",
        CASE WHEN jsonb_typeof(updates.facts -> 'updates') = 'array'
          THEN jsonb_array_length(updates.facts -> 'updates') END AS pending,
        coalesce(jsonb_array_length(jsonb_path_query_array(updates.facts,
          '$.updates[*] ? (@.security == true).name')), 0) AS security,
+       coalesce(updates.facts ->> 'uncertainty', '') AS uncertainty,
+       coalesce(updates.facts -> 'held_security', '[]') AS held,
        coalesce(updates.facts -> 'reboot_required' = 'true', false)
          OR coalesce(reboot.facts -> 'reasons' <> '[]', false) AS "needsReboot"
      FROM "Node"
@@ -82,4 +86,30 @@ export async function findPendingNames(
     [nodeIds, `$.updates[*]${isSecurityOnly ? ' ? (@.security == true)' : ''}.name`],
   );
   return new Map(rows.map(({ nodeId, names }) => [nodeId, names]));
+}
+
+/** Those of the packages that at least one of the nodes reports as installed. */
+export async function findInstalledNames(
+  sql: Sql,
+  nodeIds: readonly string[],
+  names: readonly string[],
+): Promise<readonly string[]> {
+  const { rows } = await sql.query<{ name: string }>(
+    `SELECT DISTINCT name FROM "NodeCollector",
+       jsonb_array_elements_text(jsonb_path_query_array(facts, '$.installed[*]')) line,
+       split_part(split_part(line, ' ', 1), ':', 1) name
+     WHERE collector = 'packages' AND "nodeId" = ANY($1::text[]) AND name = ANY($2::text[])`,
+    [nodeIds, names],
+  );
+  return rows.map(({ name }) => name);
+}
+
+/** The series that hold the age of the nodes' package lists. */
+export async function findListAgeSeries(sql: Sql, nodeIds: readonly string[]) {
+  const { rows } = await sql.query<{ id: number; nodeId: string }>(
+    `SELECT id, "nodeId" FROM "Series"
+     WHERE "nodeId" = ANY($1::text[]) AND metric = 'package_updates.list_age_seconds'`,
+    [nodeIds],
+  );
+  return rows;
 }

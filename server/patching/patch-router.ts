@@ -45,7 +45,7 @@ export const patchRouter = router({
     .input(ofHost)
     .query(({ ctx, input }) => ctx.services.patches.host(input.id, input.node)),
 
-  /** Cancel a run or schedule. Hosts that are out of service finish their turn. */
+  /** Cancel a run or schedule. No installation, restart or reboot starts afterwards. */
   cancel: operatorProcedure
     .input(ofRun)
     .mutation(({ ctx, input }) => ctx.services.patches.cancel(input.id, ctx.actor)),

@@ -1,19 +1,24 @@
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { AppError } from '@/common/base/errors';
-import type {
-  PatchHost,
-  PatchPlan,
-  PatchPreview,
-  PatchRun,
-  PatchRunRow,
-  PatchRunView,
-  PendingNode,
+import { runGaps } from '@/common/patching/patch-gaps';
+import {
+  isInTurn,
+  isSchedule,
+  type PatchHost,
+  type PatchHostRow,
+  type PatchPlan,
+  type PatchPreview,
+  type PatchRun,
+  type PatchRunRow,
+  type PatchRunView,
+  type PendingNode,
 } from '@/common/patching/patch-run';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import { createRateLimit } from '@/server/platform/rate-limit';
+import { findListAges, withListAge } from './list-ages';
 import type { PatchData } from './patch-data';
 import type { CountedRun, HostOfRun } from './patch-store';
 import { emptyRunText, hostsOf, type PlanDeps, planRun } from './plan-run';
@@ -35,6 +40,7 @@ export function createPatchService(deps: PatchServiceDeps) {
   const rowOf = (run: CountedRun): PatchRunRow => ({
     ...run,
     nextMs: nextMsOf(run, clock.wallMs()),
+    isIncomplete: isIncomplete(run),
   });
 
   function preview(plan: PatchPlan, by: Actor): Promise<PatchPreview> {
@@ -44,11 +50,10 @@ export function createPatchService(deps: PatchServiceDeps) {
 
   return {
     async pending(targets: string): Promise<readonly PendingNode[]> {
-      const nodes = await data.findTargets(database, targets);
-      return data.findPendingNodes(
-        database,
-        nodes.map(({ id }) => id),
-      );
+      const ids = (await data.findTargets(database, targets)).map(({ id }) => id);
+      const ages = await findListAges(deps, ids);
+      const nodes = await data.findPendingNodes(database, ids);
+      return nodes.map((node) => withListAge(node, ages.get(node.nodeId) ?? null));
     },
 
     preview,
@@ -56,10 +61,13 @@ export function createPatchService(deps: PatchServiceDeps) {
     list: async (): Promise<PatchRunRow[]> =>
       (await data.listRuns(database, LISTED_MAX)).map(rowOf),
 
-    get: async (id: number): Promise<PatchRunView> => ({
-      ...rowOf(await requireRun(data, database, id)),
-      hosts: await data.listHosts(database, id),
-    }),
+    async get(id: number): Promise<PatchRunView> {
+      const run = rowOf(await requireRun(data, database, id));
+      const hosts = await data.listHosts(database, id);
+      const gaps = runGaps(hosts);
+      const isIncomplete = run.isIncomplete || (run.state === 'done' && gaps.length > 0);
+      return { ...run, isIncomplete, gaps, hosts };
+    },
 
     host: (id: number, node: string): Promise<PatchHost> => requireHost(data, database, id, node),
 
@@ -68,12 +76,12 @@ export function createPatchService(deps: PatchServiceDeps) {
       const planned = await preview(plan, by);
       const nowMs = clock.wallMs();
       checkPlan(plan, planned);
-      const isSchedule = plan.window !== null;
+      const hasWindow = plan.window !== null;
       return database.transaction(async (sql) => {
         await data.lockRuns(sql);
         if ((await data.findOpenRuns(sql)).length >= OPEN_MAX)
           throw new AppError('CONFLICT', `${OPEN_MAX} runs and schedules are open. Cancel some.`);
-        const state = isSchedule ? 'scheduled' : 'running';
+        const state = hasWindow ? 'scheduled' : 'running';
         const id = await data.addRun(
           sql,
           {
@@ -85,9 +93,9 @@ export function createPatchService(deps: PatchServiceDeps) {
             untilMs: null,
             createdMs: nowMs,
           },
-          isSchedule ? [] : hostsOf(planned, nowMs),
+          hasWindow ? [] : hostsOf(planned, nowMs),
         );
-        const action = isSchedule ? 'patch.schedule' : 'patch.start';
+        const action = hasWindow ? 'patch.schedule' : 'patch.start';
         await audit.record(sql, { by, action, ...targetOf(id), after: plan });
         return { id };
       });
@@ -112,15 +120,19 @@ function runActions({ database, data, clock, audit, bus }: PatchServiceDeps) {
   }
 
   return {
-    /** Hosts that are out of service finish their turn. A failed one stays out. */
+    /** No installation, restart or reboot starts afterwards. A failed host stays out if it may be broken. */
     cancel: (id: number, by: Actor) =>
       act({ id, by, verb: 'cancel' }, async (sql, run, nowMs) => {
-        if (run.state === 'done' || run.state === 'cancelled')
+        const hosts = await data.listHosts(sql, id);
+        // A schedule without further windows may still have an alert, and a retry may be running.
+        const isOpen =
+          (isSchedule(run) && run.state === 'done') ||
+          hosts.some((one) => one.isRetrying && isInTurn(one.state));
+        if ((run.state === 'done' || run.state === 'cancelled') && !isOpen)
           throw new AppError('CONFLICT', `Patch run ${id} is already ${run.state}.`);
         const reason = `Cancelled by ${by.user.name}.`;
-        for (const { nodeId, state, isOut } of await data.listHosts(sql, id))
-          if (state === 'failed' && !isOut)
-            await data.updateHost(sql, { runId: id, nodeId }, { state: 'skipped' });
+        for (const host of hosts.filter(({ state, isOut }) => isOut || state === 'failed'))
+          await data.updateHost(sql, { runId: id, nodeId: host.nodeId }, afterCancel(host, nowMs));
         const skipped = await data.skipWaitingHosts(sql, id, { reason, sinceMs: nowMs });
         await data.saveRun(sql, { ...run, state: 'cancelled', reason, changedMs: nowMs });
         return { skipped };
@@ -146,6 +158,7 @@ function runActions({ database, data, clock, audit, bus }: PatchServiceDeps) {
         await data.updateHost(sql, host, {
           state,
           attempt: host.attempt + 1,
+          ...{ isRetrying: host.isOut, isAbandoned: false, nextStep: 'install' },
           reason: '',
           sinceMs: nowMs,
         });
@@ -175,6 +188,13 @@ function runActions({ database, data, clock, audit, bus }: PatchServiceDeps) {
   };
 }
 
+function afterCancel(host: PatchHostRow, nowMs: number): Partial<PatchHost> {
+  if (host.state !== 'failed') return { isRetrying: false };
+  if (!host.isOut) return { state: 'skipped' };
+  const isHealthy = !host.isTouched || host.serving === 'verified';
+  return isHealthy ? { state: 'releasing', isOut: false, sinceMs: nowMs } : {};
+}
+
 function checkPlan(plan: PatchPlan, preview: PatchPreview): void {
   const empty = emptyRunText(preview);
   if (empty !== undefined) throw new AppError('INVALID', empty);
@@ -183,6 +203,13 @@ function checkPlan(plan: PatchPlan, preview: PatchPreview): void {
     const fix = 'Allow its downtime (--allow-downtime, or downtimeRoles), or leave its host out';
     throw new AppError('INVALID', `Role ${single.join(', ')} has only one member. ${fix}.`);
   }
+}
+
+/** A run that is done has its gaps as its reason. */
+function isIncomplete(run: CountedRun): boolean {
+  const { state, reason, counts } = run;
+  if (isSchedule(run) || (state !== 'done' && state !== 'cancelled')) return false;
+  return reason !== '' || (counts.skipped ?? counts.released) !== undefined;
 }
 
 function nextMsOf({ state, plan, untilMs }: PatchRun, nowMs: number): number | null {
@@ -226,5 +253,8 @@ async function requireFailed(
 ): Promise<HostOfRun> {
   const host = await requireHost(data, sql, id, node);
   if (host.state === 'failed') return host;
-  throw new AppError('CONFLICT', `${host.name} has not failed in patch run ${id}.`);
+  throw new AppError(
+    'CONFLICT',
+    `${host.name} has not failed in patch run ${id}. To stop its turn, cancel the run.`,
+  );
 }

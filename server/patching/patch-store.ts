@@ -9,7 +9,7 @@ import {
 import type { Sql, SqlValue } from '@/server/db/database';
 import { isMisdated } from '@/server/platform/jobs/misdated-store';
 
-export type CountedRun = Omit<PatchRunRow, 'nextMs'>;
+export type CountedRun = Omit<PatchRunRow, 'nextMs' | 'isIncomplete'>;
 
 export interface HostOfRun extends PatchHost {
   readonly runId: number;
@@ -17,7 +17,8 @@ export interface HostOfRun extends PatchHost {
 
 const RETENTION_MS = 400 * DAY_MS;
 const msOf = (column: string) => `(extract(epoch FROM "${column}") * 1000)::float8`;
-const RUN = `id, plan, state, reason, author, "scheduleId", ${msOf('untilAt')} AS "untilMs",
+/** Plans from before the restart policy get its default. */
+const RUN = `id, '{"restart":"if-needed"}'::jsonb || plan AS plan, state, reason, author, "scheduleId", ${msOf('untilAt')} AS "untilMs",
   ${msOf('createdAt')} AS "createdMs", ${msOf('changedAt')} AS "changedMs"`;
 /** The states of hosts that need the driver or an operator. */
 const UNFINISHED = `(${[...TURN_PHASES, 'releasing', 'failed'].map((state) => `'${state}'`).join()})`;
@@ -73,6 +74,24 @@ export function listRuns(sql: Sql, limit: number): Promise<readonly CountedRun[]
 export async function findOpenRuns(sql: Sql): Promise<readonly PatchRun[]> {
   const { rows } = await sql.query<PatchRun>(
     `SELECT ${RUN} FROM "PatchRun" WHERE ${IS_OPEN} ORDER BY id`,
+  );
+  return rows;
+}
+
+/**
+ * Each schedule's last finished run, if it was incomplete. Cancelling the schedule hides it, and so
+ * does a later complete run with the same targets and updates.
+ */
+export async function findIncompleteScheduledRuns(sql: Sql): Promise<readonly PatchRun[]> {
+  const { rows } = await sql.query<PatchRun>(
+    `SELECT ${RUN} FROM "PatchRun" run
+     WHERE state = 'done' AND reason <> ''
+       AND "scheduleId" IN (SELECT id FROM "PatchRun" WHERE state IN ('scheduled', 'done'))
+       AND NOT EXISTS (SELECT FROM "PatchRun" later WHERE later.id > run.id AND later.state = 'done'
+         AND (later."scheduleId" = run."scheduleId" OR later.reason = ''
+           AND later.plan -> 'targets' = run.plan -> 'targets'
+           AND later.plan -> 'updates' = run.plan -> 'updates'))
+     ORDER BY id`,
   );
   return rows;
 }

@@ -1,27 +1,25 @@
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { chunked } from '@/common/base/chunked';
-import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { ExecTarget } from '@/common/fleet/exec';
+import type { PatchStatus } from '@/common/fleet/patch';
 import { checkTargetCount } from '@/common/node/exec-run';
 import { assignWaves, RoleMap } from '@/common/patching/patch-order';
 import type { PatchHost, PatchPlan, PatchPreview, PreviewHost } from '@/common/patching/patch-run';
-import { lacks } from '@/common/protocol/capabilities';
-import type { Sql } from '@/server/db/database';
 import type { AgentBuildService } from '@/server/fleet/builds/agent-build-service';
 import type { HostClient } from './host-client';
-import type { PatchData } from './patch-data';
+import { findListAges, type ListAgeDeps } from './list-ages';
+import { findPlanWarnings } from './plan-warnings';
 
-export interface PlanDeps {
-  readonly database: Sql;
-  readonly data: PatchData;
-  readonly clock: Clock;
+export interface PlanDeps extends ListAgeDeps {
   readonly hosts: Pick<HostClient, 'status'>;
   readonly builds: Pick<AgentBuildService, 'list'>;
 }
 
 interface Candidate extends Omit<PreviewHost, 'wave' | 'roles'> {
   readonly isLeftOut: boolean;
+  /** Unset if it did not respond. */
+  readonly status?: PatchStatus;
 }
 
 const ASKED_AT_ONCE = 50;
@@ -43,7 +41,7 @@ export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPre
   const included = withCanaryFirst(candidates, plan.canary).map(({ nodeId }) => nodeId);
   const waves = assignWaves(included, roles, plan.parallel);
   const hosts = candidates
-    .map(({ isLeftOut: _, ...host }) => ({
+    .map(({ isLeftOut: _, status: __, ...host }) => ({
       ...host,
       wave: waves.get(host.nodeId) ?? 0,
       roles: roles.rolesOf(host.nodeId),
@@ -51,18 +49,13 @@ export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPre
     .sort((one, other) => (one.wave || targets.length + 1) - (other.wave || targets.length + 1));
   const hold = await data.findHold(database, clock.wallMs());
   const holds = hold === undefined ? [] : [`${hold}. No host starts until that ends.`];
-  if (plan.updates.kind === 'agent') return { hosts, nextMs, singleRoles: [], warnings: holds };
-  return {
-    hosts,
-    nextMs,
-    singleRoles: [...new Set(included.flatMap((nodeId) => roles.singleRolesOf(nodeId)))],
-    warnings: [
-      ...holds,
-      ...packageWarnings(plan, hosts),
-      ...roleWarnings(included, roles),
-      ...(await generatorWarnings(deps)),
-    ],
-  };
+  const own = candidates.filter(({ isLeftOut }) => !isLeftOut);
+  const warnings = [...holds, ...(await findPlanWarnings(plan, own, roles, deps))];
+  const singleRoles =
+    plan.updates.kind === 'agent'
+      ? []
+      : [...new Set(included.flatMap((nodeId) => roles.singleRolesOf(nodeId)))];
+  return { hosts, nextMs, singleRoles, warnings };
 }
 
 /** The rows of a new run. */
@@ -85,6 +78,7 @@ async function findCandidates(plan: PatchPlan, targets: readonly ExecTarget[], d
   const { updates } = plan;
   const ids = targets.map(({ id }) => id);
   const pending = await deps.data.findPendingNames(deps.database, ids, updates.kind === 'security');
+  const ages = await findListAges(deps, ids);
   const key = updates.kind === 'agent' ? signerOf(updates.version, deps) : '';
   const candidates: Candidate[] = [];
   for (const batch of chunked(targets, ASKED_AT_ONCE)) {
@@ -92,7 +86,8 @@ async function findCandidates(plan: PatchPlan, targets: readonly ExecTarget[], d
       const packages = (pending.get(nodeId) ?? []).filter(
         (one) => updates.kind !== 'packages' || updates.packages.includes(one),
       );
-      return { nodeId, name, packages, ...(await askHost(plan, nodeId, key, deps)) };
+      const listAgeMs = ages.get(nodeId) ?? null;
+      return { nodeId, name, packages, listAgeMs, ...(await askHost(plan, nodeId, key, deps)) };
     });
     candidates.push(...(await Promise.all(asked)));
   }
@@ -115,18 +110,23 @@ async function askHost(
   { hosts }: PlanDeps,
 ) {
   try {
-    const { refusals, version, upgradeKeys } = await hosts.status(nodeId);
-    const refusal = updates.kind === 'agent' ? refusals.upgrade : refusals.install;
-    if (refusal !== '') return { isLeftOut: true, note: refusal, packages: [] };
-    if (updates.kind !== 'agent')
-      return { isLeftOut: false, note: reboot === 'never' ? '' : refusals.reboot };
-    if (version === updates.version) return { isLeftOut: false, note: '', packages: [] };
-    if (!upgradeKeys.includes(key)) return { isLeftOut: true, note: UNTRUSTED, packages: [] };
-    return { isLeftOut: false, note: '', packages: [`agent ${version} → ${updates.version}`] };
+    const status = await hosts.status(nodeId);
+    const { refusals } = status;
+    if (updates.kind === 'agent') return { status, ...upgradeOf(status, updates.version, key) };
+    if (refusals.install !== '') return { isLeftOut: true, note: refusals.install, packages: [] };
+    return { status, isLeftOut: false, note: reboot === 'never' ? '' : refusals.reboot };
   } catch (error) {
     if (!AppError.is(error)) throw error;
     return { isLeftOut: true, note: messageOf(error), packages: [] };
   }
+}
+
+/** A host that has the version needs no permission to upgrade. */
+function upgradeOf({ refusals, version, upgradeKeys }: PatchStatus, wanted: string, key: string) {
+  if (version === wanted) return { isLeftOut: false, note: '', packages: [] };
+  const note = refusals.upgrade || (upgradeKeys.includes(key) ? '' : UNTRUSTED);
+  if (note !== '') return { isLeftOut: true, note, packages: [] };
+  return { isLeftOut: false, note, packages: [`agent ${version} → ${wanted}`] };
 }
 
 function withCanaryFirst(candidates: readonly Candidate[], name: string): readonly Candidate[] {
@@ -137,32 +137,4 @@ function withCanaryFirst(candidates: readonly Candidate[], name: string): readon
   if (canary !== undefined) return [canary, ...included.filter((one) => one !== canary)];
   if (name === '') return included;
   throw new AppError('INVALID', `The canary ${name} is not among the hosts that can be updated.`);
-}
-
-function packageWarnings({ updates }: PatchPlan, hosts: readonly PreviewHost[]): string[] {
-  const named = updates.kind === 'packages' ? updates.packages : [];
-  const names = named.filter((name) => !hosts.some(({ packages }) => packages.includes(name)));
-  return names.length === 0
-    ? []
-    : [`No host reports an update of ${names.join(', ')}. Check the spelling.`];
-}
-
-function roleWarnings(nodeIds: readonly string[], roles: RoleMap): string[] {
-  const risks = nodeIds.flatMap((nodeId) => roles.risk(nodeId, new Set()) ?? []);
-  const count = nodeIds.filter((nodeId) => roles.rolesOf(nodeId).length === 0).length;
-  const subject = count === 1 ? '1 host has' : `${count} hosts have`;
-  return [
-    ...[...new Set(risks)].slice(0, 10),
-    ...(count === 0
-      ? []
-      : [`${subject} no role, so nothing confirms that another host takes over.`]),
-  ];
-}
-
-async function generatorWarnings({ database, data }: PlanDeps): Promise<string[]> {
-  return (await data.findGeneratorNodes(database)).flatMap(({ name, capabilities, isGone }) => {
-    const effect = 'so its generated files keep listing drained hosts';
-    if (isGone) return [`${name} is offline, ${effect}.`];
-    return lacks(capabilities, 'patching') ? [`The agent on ${name} is too old, ${effect}.`] : [];
-  });
 }

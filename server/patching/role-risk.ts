@@ -1,28 +1,44 @@
-import type { RoleMap } from '@/common/patching/patch-order';
-import type { PatchHost, PatchRun } from '@/common/patching/patch-run';
 import { type HostClient, inBatches } from './host-client';
+import { drains, type TurnContext } from './turn-context';
 
-interface RoleQuestion {
-  readonly run: PatchRun;
-  readonly host: PatchHost;
-  readonly roles: RoleMap;
-  /** The IDs of the nodes that are out of service in any run. */
-  readonly out: ReadonlySet<string>;
-}
+type Presence = Pick<HostClient, 'isReachable'>;
 
-/** Why the host's roles cannot spare it now. An agent upgrade interrupts no service. */
+/** Why the host's roles cannot spare it now. */
 export async function findRoleRisk(
-  { run: { plan }, host: { nodeId }, roles, out }: RoleQuestion,
-  hosts: Pick<HostClient, 'isReachable'>,
+  context: TurnContext,
+  hosts: Presence,
 ): Promise<string | undefined> {
-  if (plan.updates.kind === 'agent') return undefined;
-  const single = roles.singleRolesOf(nodeId).filter((role) => !plan.downtimeRoles.includes(role));
+  const { run, host, roles } = context;
+  if (!drains(context)) return undefined;
+  const single = roles
+    .singleRolesOf(host.nodeId)
+    .filter((role) => !run.plan.downtimeRoles.includes(role));
   if (single.length > 0)
     return `Role ${single.join(', ')} has no other member, and the run does not allow its downtime.`;
+  return roles.risk(host.nodeId, await findAbsent(context, hosts));
+}
+
+/** Whether the host passes in all its roles, and one of them has no other member in service. */
+export async function isNeeded(context: TurnContext, hosts: Presence): Promise<boolean> {
+  const { run, host, roles, out, isReconnecting } = context;
+  if (!roles.isPassing(host.nodeId)) return false;
+  const absent = isReconnecting ? out : await findAbsent(context, hosts);
+  return roles.hasUnservedRole(
+    host.nodeId,
+    run.plan.downtimeRoles,
+    ({ nodeId, isLive }) => !absent.has(nodeId) && (isLive || isReconnecting),
+  );
+}
+
+/** A peer that has just died still counts as live, so each is asked. */
+async function findAbsent(
+  { host, roles, out }: TurnContext,
+  hosts: Presence,
+): Promise<Set<string>> {
   const absent = new Set(out);
-  // A peer that has just died still counts as live.
-  await inBatches([...new Set(roles.peersOf(nodeId).map((peer) => peer.nodeId))], async (id) => {
+  const peers = new Set(roles.peersOf(host.nodeId).map(({ nodeId }) => nodeId));
+  await inBatches([...peers], async (id) => {
     if (!(await hosts.isReachable(id))) absent.add(id);
   });
-  return roles.risk(nodeId, absent);
+  return absent;
 }

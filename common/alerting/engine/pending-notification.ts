@@ -2,6 +2,7 @@ import { isWorse } from '../alert';
 import type { MessageKind } from '../alert-message';
 import type { AlertRoute, ChannelTerms } from '../alert-route';
 import { DEFAULT_GROUP_WAIT_MS } from '../alert-route';
+import { isIncompleteSchedule } from '../patch-schedule';
 import { hasLostResults, LOST_RESULTS_MS } from './lost-results';
 import type { NotificationLog } from './notification-log';
 import type { NotifiedSubject } from './notified';
@@ -156,7 +157,7 @@ class Drafts {
       condition,
       condition.severity,
     )) {
-      if (route.repeatMs === 0) continue;
+      if (route.repeatMs === 0 || isIncompleteSchedule(condition)) continue;
       const draft = this.#draftOf(channelId);
       draft.repeatMs = Math.min(draft.repeatMs, Math.max(route.repeatMs, ACKNOWLEDGED_REPEAT_MS));
     }
@@ -164,7 +165,8 @@ class Drafts {
 
   #take(subject: Subject, { channelId, afterMs, route }: Recipient, isNotified: boolean): void {
     const draft = this.#draftOf(channelId);
-    if (route.repeatMs > 0) draft.repeatMs = Math.min(draft.repeatMs, route.repeatMs);
+    if (route.repeatMs > 0 && !isIncompleteSchedule(subject.condition))
+      draft.repeatMs = Math.min(draft.repeatMs, route.repeatMs);
     if (isNotified) return;
     draft.changes.push({ subject, from: undefined });
     draft.added += 1;

@@ -14,6 +14,10 @@ export const COMPLIANCE_COMMANDS = [
     async run({ options, arguments: { reason }, ...tools }) {
       await tools.client(options).api.compliance.pause.mutate({ reason });
       await status(tools, options);
+      if (!options.json)
+        tools.out.line(
+          'Patch runs finish a running installation or reboot, start no other, and return healthy hosts to service.',
+        );
     },
   }),
   defineCommand({

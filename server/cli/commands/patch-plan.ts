@@ -9,6 +9,7 @@ import {
   type PatchPlan,
   patchPlan,
   REBOOT_POLICIES,
+  RESTART_POLICIES,
 } from '@/common/patching/patch-run';
 import { duration, flag, integerUpTo, repeated, text } from '../options';
 
@@ -17,6 +18,10 @@ export const PLAN_OPTIONS = {
   all: flag('Install all updates.'),
   agent: text('version', 'Upgrade the agent to this published build.').optional(),
   reboot: z.enum(REBOOT_POLICIES).optional().describe('if-needed (the default), always or never.'),
+  restart: z
+    .enum(RESTART_POLICIES)
+    .optional()
+    .describe('Restart services that use replaced files: if-needed (the default) or never.'),
   allowDowntime: repeated('role', 'Role with one member that may be unavailable.').optional(),
   canary: text('node', 'First host. Default: the first with updates.').optional(),
   parallel: integerUpTo(PARALLEL_MAX, 'Hosts at a time after the canary. Default: 1.').optional(),
@@ -44,13 +49,13 @@ const OPTION_NAMES: Readonly<Record<string, string>> = {
 
 /** @throws {AppError} INVALID with the option to correct */
 export function planOf(given: Given, nowMs: number): PatchPlan {
-  const { targets, agent: version, reboot, canary, parallel, ignore } = given;
+  const { targets, agent: version, reboot, restart, canary, parallel, ignore } = given;
   const selection = selectionOf(given);
   const isAgentOnly = !given.security && !given.all && given.packages.length === 0;
   if (version === undefined ? selection === undefined : !isAgentOnly)
     throw new AppError('INVALID', 'Specify one of --security, --all, --agent or package names.');
   const { data, error } = patchPlan.safeParse({
-    ...{ targets, reboot, canary, parallel, ignore, downtimeRoles: given.allowDowntime },
+    ...{ targets, reboot, restart, canary, parallel, ignore, downtimeRoles: given.allowDowntime },
     updates: selection ?? { kind: 'agent', version },
     ...{ drainMs: given.drain, holdMs: given.hold, timeoutMs: given.timeout },
     installTimeoutMs: given.installTimeout,

@@ -1,10 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
+import { isActive, outlookOf } from '@/common/patching/patch-halt';
 import {
   changeText,
   countsText,
+  type PatchRunRow,
   type PatchRunView,
+  pendingNote,
+  pendingText,
   planText,
   runTitle,
   updatesText,
@@ -27,7 +31,9 @@ const run = z
   .describe('Number of the run or schedule.');
 const node = z.string().describe('Node name or ID.');
 const targets = z.string().describe('Group expression. Also accepts *, node::NAME and role::ROLE.');
-const wait = flag('Wait until the run ends. Exits 1 if it stops or is incomplete.');
+const wait = flag(
+  'Wait until the run ends and no host is active. Exits 1 if it stops or is incomplete.',
+);
 
 export const PATCH_COMMANDS: readonly Command[] = [
   defineCommand({
@@ -39,10 +45,10 @@ export const PATCH_COMMANDS: readonly Command[] = [
       const nodes = await client(options).api.patches.pending.query(input);
       if (options.json) return out.json(nodes);
       out.table(
-        ['node', 'updates', 'security', 'reboot', 'agent'],
-        nodes.map(({ name, pending, security, needsReboot, agentVersion }) => [
-          ...[name, String(pending ?? 'unknown'), pending === null ? '' : String(security)],
-          ...[needsReboot ? 'required' : '', agentVersion],
+        ['node', 'updates', 'security', 'reboot', 'agent', 'note'],
+        nodes.map((one) => [
+          ...[one.name, pendingText(one, 'pending'), pendingText(one, 'security')],
+          ...[one.needsReboot ? 'required' : '', one.agentVersion, pendingNote(one)],
         ]),
       );
     },
@@ -91,8 +97,14 @@ export const PATCH_COMMANDS: readonly Command[] = [
       if (runs.length === 0) return out.line('No patch runs.');
       out.table(
         ['run', 'status', 'updates', 'targets', 'hosts', 'start'],
-        runs.map(({ id, state, plan, counts, nextMs, createdMs }) => [
-          ...[String(id), state, updatesText(plan.updates), plan.targets, countsText(counts)],
+        runs.map(({ id, plan, counts, nextMs, createdMs, ...status }) => [
+          ...[
+            String(id),
+            stateText(status),
+            updatesText(plan.updates),
+            plan.targets,
+            countsText(counts),
+          ],
           new Date(nextMs ?? createdMs).toISOString(),
         ]),
       );
@@ -116,7 +128,10 @@ export const PATCH_COMMANDS: readonly Command[] = [
   }),
   ...(
     [
-      ['cancel', 'Cancel a patch run or schedule. Drained hosts finish their turn.'],
+      [
+        'cancel',
+        'Cancel a patch run or schedule. No installation, restart or reboot starts afterwards.',
+      ],
       ['resume', 'Resume a stopped patch run.'],
     ] as const
   ).map(([action, summary]) =>
@@ -144,10 +159,16 @@ export const PATCH_COMMANDS: readonly Command[] = [
   ),
 ];
 
-async function show({ client, out }: CliTools, options: Options & { wait?: boolean }, id: number) {
+async function show(
+  { client, out, clock }: CliTools,
+  options: Options & { wait?: boolean },
+  id: number,
+) {
   const { patches } = client(options).api;
+  const isMoving = (run: PatchRunView) =>
+    run.state === 'running' || run.hosts.some((host) => isActive(run, host, clock.wallMs()));
   let view = await patches.get.query({ id });
-  while (options.wait && view.state === 'running') {
+  while (options.wait && isMoving(view)) {
     out.step(countsText(view.counts));
     await sleep(POLL_MS);
     view = await patches.get.query({ id });
@@ -156,14 +177,20 @@ async function show({ client, out }: CliTools, options: Options & { wait?: boole
   if (options.json) out.json(view);
   else print(view, out);
   const isWhole = view.hosts.every(({ state }) => state === 'updated' || state === 'current');
-  if (options.wait && (!isWhole || view.reason !== ''))
+  if (options.wait && (!isWhole || view.isIncomplete || view.reason !== ''))
     throw new AppError('CONFLICT', `Patch run ${id} is incomplete.`);
+}
+
+function stateText({ state, isIncomplete }: Pick<PatchRunRow, 'state' | 'isIncomplete'>): string {
+  return state === 'done' && isIncomplete ? 'done, incomplete' : state;
 }
 
 function print(view: PatchRunView, out: CliTools['out']): void {
   const { state, reason, plan, nextMs, hosts } = view;
-  out.line(`${runTitle(view)}: ${state}. ${planText(plan)}`);
+  out.line(`${runTitle(view)}: ${stateText(view)}. ${planText(plan)}`);
   if (reason !== '') out.line(reason);
+  if (state === 'cancelled')
+    for (const text of hosts.flatMap((host) => outlookOf(host) ?? [])) out.line(text);
   if (nextMs !== null && plan.window !== null)
     out.line(`Next window: ${new Date(nextMs).toISOString()}, ${windowText(plan.window)}.`);
   if (hosts.length === 0) return;

@@ -99,6 +99,27 @@ test('a restarted agent stays drained, and neither repeats nor loses its job', a
   expect(next.result()).toEqual(result);
 });
 
+test('a host rejoins during a pause and an update, and keeps its baseline and job', async () => {
+  const { perform, store } = await installing();
+  const before = { ...store.turn, baseline: { 'role:site.web': 3 } };
+  store.save(before);
+  machine.pause = 'changes are paused';
+  await perform({ do: 'rejoin' }, 'older');
+  expect(store.turn?.isDraining).toBe(true);
+  await perform({ do: 'rejoin' });
+  expect(agent().store.turn).toEqual({ ...before, isDraining: false });
+  machine.pause = undefined;
+  await perform({ do: 'begin', drain: true });
+  expect(store.turn).toEqual(before);
+});
+
+test('only a step that asks for it restarts services', async () => {
+  const { perform } = await installing();
+  machine.job = { is: 'finished', stdout: '', log: '' };
+  await perform({ ...INSTALL, job: 'j2', restart: true } as never);
+  expect(machine.started.map((words) => words.includes('--restart'))).toEqual([false, true]);
+});
+
 test('a job without a result has failed, but only once its package manager has ended', async () => {
   const { result } = await installing();
   machine.job = { is: 'lost', stdout: '', log: '' };

@@ -1,8 +1,17 @@
+import { flatten } from '@/agent/collectors/flatten';
 import { AppError } from '@/common/base/errors';
-import type { PatchStatus, PatchStep, UpdateResult } from '@/common/fleet/patch';
+import type {
+  PatchStatus,
+  PatchStep,
+  StaleProgram,
+  UnappliedUpdate,
+  UpdateResult,
+} from '@/common/fleet/patch';
 import { patchPlan } from '@/common/patching/patch-run';
+import packageUpdates from '@/packs/linux/collectors/package_updates';
 import { createSilenceService } from '@/server/alerting/silences/silence-service';
 import type { Database } from '@/server/db/database';
+import { createSampleStore } from '@/server/metrics/storage/sample-store';
 import type { HostClient } from '@/server/patching/host-client';
 import { patchData } from '@/server/patching/patch-data';
 import { PatchDriver } from '@/server/patching/patch-driver';
@@ -30,12 +39,18 @@ class FakeHost {
   version = '0.2.0';
   upgradeKeys = ['key'];
   boots = 1;
+  isGossiping = true;
+  /** Speaks the protocol of version 0.2.0. */
+  isOld = false;
+  stale: StaleProgram[] = [];
+  unapplied: UnappliedUpdate[] = [];
   turn: PatchStatus['turn'] = null;
 
   perform(id: string, step: PatchStep): void {
     if (step.do === 'end') Object.assign(this, { turn: null, isDraining: false });
+    else if (step.do === 'rejoin') this.isDraining = false;
     else if (step.do === 'begin')
-      Object.assign(this, { turn: { id, job: null }, isDraining: step.drain });
+      Object.assign(this, { turn: { id, job: this.turn?.job ?? null }, isDraining: step.drain });
     else
       this.turn = { id, job: { id: step.job, output: 'Setting up site', result: this.#run(step) } };
   }
@@ -54,7 +69,15 @@ class FakeHost {
       absent: this.absent,
       packages,
       rebootReasons,
+      ...(!this.isOld && this.#restart('restart' in step)),
     };
+  }
+
+  #restart(isRequested: boolean): Partial<UpdateResult> {
+    const restarted = this.stale.filter(({ isRestartable }) => isRequested && isRestartable);
+    this.stale = this.stale.filter((one) => !restarted.includes(one));
+    const { stale, unapplied } = this;
+    return { stale, unapplied, restarted: restarted.map(({ name }) => name) };
   }
 }
 
@@ -93,7 +116,8 @@ export async function openFleet(
           : turn?.job;
       return {
         refusals: { install: refusal, reboot: '', upgrade: refusal },
-        ...{ pause, version, bootId: `boot-${boots}`, isGossiping: true },
+        ...{ pause, version, bootId: `boot-${boots}`, isGossiping: nodes[name].isGossiping },
+        ...(!nodes[name].isOld && { isDraining: nodes[name].isDraining }),
         upgradeKeys: nodes[name].upgradeKeys,
         turn: turn && { ...turn, job: job ?? null },
         health: { problems, healthyMs: 3_600_000 },
@@ -101,7 +125,7 @@ export async function openFleet(
     },
     async perform({ id: name }, { turn, step }) {
       online(name).perform(turn, step);
-      steps.push(`${name} ${step.do}`);
+      steps.push(`${name} ${'restart' in step ? 'restart' : step.do}`);
       const drained = Object.values(nodes).filter(({ isDraining }) => isDraining).length;
       balancer.drainedMax = Math.max(balancer.drainedMax, drained);
     },
@@ -110,8 +134,16 @@ export async function openFleet(
   };
   const base = { ...platform, database, data: patchData, clock, hosts, log: quietLog };
   const silences = createSilenceService(base);
-  const builds = { list: () => [{ version: '0.2.1', publicKey: 'key' }] };
-  const deps = { ...base, builds, claim: HELD, maintenance: turnMaintenance(silences, clock) };
+  const builds = { list: () => [{ version: '0.2.1', publicKey: 'key', files: [{ kind: 'deb' }] }] };
+  const samples = createSampleStore(base);
+  await samples.open();
+  const deps = {
+    ...base,
+    builds,
+    samples,
+    claim: HELD,
+    maintenance: turnMaintenance(silences, clock),
+  };
   const service = createPatchService(deps);
   const by = actorFor(admin, clock);
   let driver = new PatchDriver(deps);
@@ -139,7 +171,34 @@ export async function openFleet(
       }
       throw new Error(`Never ${state}: ${JSON.stringify(await service.get(id))}`);
     },
-    stop: () => platform.lifecycle.stop(),
+    /** Stores a collector's facts, as a report does. */
+    report: (name: string, collector: string, facts: object) =>
+      database.query(
+        `INSERT INTO "NodeCollector" ("nodeId", collector, status, state, "statusAt", facts)
+         VALUES ($1, $2, '{}', 'ok', now(), $3::text::jsonb)`,
+        [name, collector, JSON.stringify(facts)],
+      ),
+    async reportListAge(name: string, seconds: number) {
+      const series = flatten('package_updates', packageUpdates.shape, {
+        installed: 1,
+        list_age_seconds: seconds,
+      });
+      const ids = await samples.resolve(
+        database,
+        name,
+        series.samples.map((one) => one.series),
+      );
+      const values = Float64Array.from(series.samples, ({ value }) => value);
+      const append = samples.prepare([
+        { atMs: clock.wallMs(), seriesIds: Uint32Array.from(ids), values },
+      ]);
+      await samples.journal(database, append);
+      samples.apply(append);
+    },
+    async stop() {
+      await samples.close();
+      await platform.lifecycle.stop();
+    },
   };
   return fleet;
 }

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { titleOf } from '@/common/alerting/engine/title';
 import { DAY_MS, HOUR_MS } from '@/common/base/duration';
+import { isActive, outlookOf } from '@/common/patching/patch-halt';
+import { pendingNote, pendingText } from '@/common/patching/patch-run';
 import { findPatchConditions } from '@/server/alerting/patch-conditions';
 import { saveSwitch } from '@/server/compliance/switch-store';
 import type { Database } from '@/server/db/database';
@@ -22,13 +24,21 @@ const inMaintenance = async () =>
   (await fleet.silences.list(false)).flatMap(({ matcher }) => matcher.nodeIds);
 const alerts = () => findPatchConditions(database, 'https://ops.example.org');
 const reasonOf = async (id: number, node: string) => (await fleet.service.host(id, node)).reason;
+const setHealth = (health: string, ...names: string[]) =>
+  database.query(
+    `UPDATE "NodeDocument" SET json = json || jsonb_build_object('health', $1::text) WHERE "nodeId" = ANY($2::text[])`,
+    [health, names],
+  );
+const pause = () => saveSwitch(database, 1, { by: 'Ada', reason: 'incident', atMs: 0 });
+const NGINX = { name: 'nginx.service', isRestartable: true };
+const HELD = { name: 'openssl', reason: 'held' };
 
 beforeAll(async () => {
   database = await openTestDatabase();
 });
 afterEach(async () => {
   await fleet.stop();
-  for (const table of ['PatchRun', 'Node', 'AlertSilence', 'FleetSwitch'])
+  for (const table of ['PatchRun', 'Node', 'AlertSilence', 'FleetSwitch', 'Series'])
     await database.query(`DELETE FROM "${table}"`);
 });
 afterAll(async () => {
@@ -137,7 +147,7 @@ describe('a run', () => {
       if (when === 'during') await fleet.until(id, 'a draining');
       await saveSwitch(database, 1, { by: 'Ada', reason: 'incident', atMs: 0 });
       await fleet.look(5, HOUR_MS);
-      expect(fleet.steps).toEqual(when === 'before' ? [] : ['a download']);
+      expect(fleet.steps).toEqual(when === 'before' ? [] : ['a download', 'a end']);
       await saveSwitch(database, 2, null);
       await fleet.until(id, 'done');
     },
@@ -194,15 +204,6 @@ describe('a run', () => {
     expect(fleet.balancer.drainedMax).toBe(0);
   });
 
-  test('finishes the turn of a drained host after it is cancelled', async () => {
-    await open();
-    const id = await fleet.start();
-    await fleet.until(id, 'a installing');
-    await fleet.service.cancel(id, fleet.by);
-    await fleet.look(10);
-    expect(await fleet.states(id)).toEqual(['a updated', 'b skipped', 'c skipped']);
-  });
-
   test('never drains two members of a role, even with two runs', async () => {
     await open({ ...WEB, d: ['site.web'], e: ['site.web'] });
     const ids = [
@@ -225,6 +226,220 @@ describe('a run', () => {
     expect(fleet.balancer.drainedMax).toBe(0);
     expect(await fleet.states(id)).toEqual(['a updated', 'b current', 'c skipped']);
     expect(await reasonOf(id, 'c')).toContain("does not trust the build's key");
+  });
+});
+
+describe('availability', () => {
+  /** Stops with the host's installation running. */
+  async function installing(own: object = {}) {
+    fleet.nodes.a.result = null;
+    const id = await fleet.start(own);
+    await fleet.until(id, 'a installing');
+    await fleet.look();
+    expect(fleet.steps).toContain('a install');
+    return id;
+  }
+
+  test.each([false, true])(
+    'a host serves while its reboot waits for peers, then drains again (old agent: %s)',
+    async (isOld) => {
+      await open();
+      Object.assign(fleet.nodes.a, { needsReboot: true, isOld });
+      const id = await installing();
+      await setHealth('failing', 'b', 'c');
+      fleet.nodes.a.result = undefined;
+      await fleet.look(6);
+      expect([fleet.nodes.a.isDraining, await inMaintenance()]).toEqual([false, []]);
+      await setHealth('passing', 'b', 'c');
+      await fleet.until(id, 'a rebooting');
+      expect(await inMaintenance()).toEqual(['a']);
+      await fleet.until(id, 'a updated');
+      const steps = [
+        'download',
+        'begin',
+        'install',
+        isOld ? 'end' : 'rejoin',
+        'begin',
+        'reboot',
+        'end',
+      ];
+      expect(fleet.steps).toEqual(steps.map((step) => `a ${step}`));
+    },
+  );
+
+  test('a failed host serves only while its role has nobody else', async () => {
+    await open();
+    fleet.nodes.a.problems = ['linux.disks is warning'];
+    await fleet.until(await fleet.start(), 'stopped');
+    await setHealth('failing', 'b', 'c');
+    await fleet.look(8);
+    expect(fleet.nodes.a.isDraining).toBe(false);
+    expect((await alerts())[0].text).toContain('a is back in service while its role has no other');
+    await setHealth('passing', 'b', 'c');
+    await fleet.look(8);
+    expect(fleet.nodes.a.isDraining).toBe(true);
+  });
+
+  test('peers that have not reconnected after a server start do not return a host', async () => {
+    await open();
+    await installing();
+    fleet.restart();
+    for (const name of ['b', 'c']) fleet.nodes[name].isOnline = false;
+    await fleet.look(3, 30_000);
+    expect(fleet.nodes.a.isDraining).toBe(true);
+    await fleet.look(4, 30_000);
+    expect(fleet.nodes.a.isDraining).toBe(false);
+  });
+
+  test.each([false, true])(
+    'a cancel returns a drained host unchanged (paused: %s)',
+    async (isPaused) => {
+      await open();
+      const id = await fleet.start({ drainMs: 60_000 });
+      await fleet.look(5);
+      if (isPaused) await pause();
+      await fleet.service.cancel(id, fleet.by);
+      const run = await fleet.service.get(id);
+      expect(outlookOf(run.hosts[0])).toBe('a returns to service unchanged.');
+      expect(isActive(run, run.hosts[0], 0)).toBe(true);
+      await fleet.look(4, 30_000);
+      expect(fleet.steps).toEqual(['a download', 'a begin', 'a end']);
+      expect(await fleet.states(id)).toEqual(['a skipped', 'b skipped', 'c skipped']);
+      expect(await inMaintenance()).toEqual([]);
+    },
+  );
+
+  test.each([
+    [{ needsReboot: true }, 'It still needs a reboot.'],
+    [{ stale: [NGINX] }, 'Still using replaced files: nginx.service.'],
+  ])('a cancel lets the installation finish, and nothing follows on %j', async (fault, text) => {
+    await open();
+    Object.assign(fleet.nodes.a, fault);
+    const id = await installing();
+    await fleet.service.cancel(id, fleet.by);
+    expect(outlookOf(await fleet.service.host(id, 'a'))).toContain('finishes its installation');
+    await fleet.look(2);
+    fleet.nodes.a.result = undefined;
+    await fleet.until(id, 'a updated');
+    expect(fleet.steps).toEqual(['a download', 'a begin', 'a install', 'a end']);
+    expect(await reasonOf(id, 'a')).toBe(`Updated 1 package. ${text}`);
+  });
+
+  test('a host that waited in service does not reboot after its window', async () => {
+    await open();
+    fleet.nodes.a.needsReboot = true;
+    const window = { startsMs: fleet.clock.wallMs(), durationMs: HOUR_MS };
+    const id = (await fleet.start({ window })) + 1;
+    await fleet.look(1, 120_000);
+    await fleet.until(id, 'a rebooting');
+    await pause();
+    await fleet.look(4);
+    expect(fleet.nodes.a.isDraining).toBe(false);
+    await fleet.look(1, HOUR_MS);
+    await saveSwitch(database, 2, null);
+    await fleet.until(id, 'done');
+    expect(fleet.steps).not.toContain('a reboot');
+  });
+});
+
+describe('the result', () => {
+  test.each<[object, object, string[], string]>([
+    [{ stale: [NGINX] }, {}, ['install', 'restart'], ''],
+    [{ stale: [NGINX], hasUpdate: false }, {}, ['install', 'restart'], ''],
+    [{ stale: [NGINX], needsReboot: true }, {}, ['install', 'reboot'], ''],
+    [
+      { stale: [NGINX] },
+      { restart: 'never' },
+      ['install'],
+      'Still using replaced files: nginx.service.',
+    ],
+    [
+      { stale: [{ name: 'java', isRestartable: false }] },
+      {},
+      ['install'],
+      'Still using replaced files: java.',
+    ],
+    [{ unapplied: [HELD], hasUpdate: false }, {}, [], 'Not updated: openssl (held).'],
+    [{ needsReboot: true }, { reboot: 'never' }, ['install'], 'It still needs a reboot.'],
+  ])('of a host with %j under %j', async (fault, policy, changes, gap) => {
+    await open({ a: [] });
+    Object.assign(fleet.nodes.a, fault);
+    const id = await fleet.start(policy);
+    await fleet.until(id, 'done');
+    const steps = fleet.steps.filter((step) => /install|restart|reboot/.test(step));
+    expect(steps).toEqual(changes.map((step) => `a ${step}`));
+    const isIncomplete = gap !== '';
+    expect(await fleet.service.get(id)).toMatchObject({
+      isIncomplete,
+      gaps: gap ? [`a: ${gap}`] : [],
+    });
+    expect(await fleet.service.list()).toMatchObject([{ isIncomplete }]);
+  });
+
+  test('of a stored plan without a restart policy names what was restarted or not checked', async () => {
+    await open({ a: [], b: [] });
+    fleet.nodes.a.stale = [NGINX];
+    fleet.nodes.b.isOld = true;
+    const id = await fleet.start();
+    await database.query(`UPDATE "PatchRun" SET plan = plan - 'restart'`);
+    await fleet.until(id, 'done');
+    expect((await fleet.service.get(id)).plan.restart).toBe('if-needed');
+    expect(await reasonOf(id, 'a')).toBe('Updated 1 package. Restarted nginx.service.');
+    expect(await reasonOf(id, 'b')).toContain('Its agent could not check');
+  });
+});
+
+describe('before a run', () => {
+  const warningsOf = async (own: object) =>
+    (await fleet.service.preview(fleet.plan(own), fleet.by)).warnings.join('\n');
+
+  test('the preview states what it cannot know', async () => {
+    await open();
+    await fleet.report('a', 'packages', { installed: ['nginx 1.22'] });
+    await fleet.reportListAge('a', 3 * 86_400);
+    await fleet.reportListAge('b', 60);
+    fleet.nodes.b.isGossiping = false;
+    fleet.nodes.c.isOld = true;
+    const text = await warningsOf({ updates: { kind: 'packages', packages: ['nginx', 'ngnix'] } });
+    expect(text).toContain('update of ngnix, or has it installed. Check the spelling.');
+    expect(text).toContain('No update of nginx is known yet.');
+    expect(text).toMatch(/up to 3 d old, and have an unknown age on c.*may install more/);
+    expect(text).toContain('Gossip is off on b,');
+    expect(text).toContain('The agent on c is too old');
+  });
+
+  test('an upgrade warns of a missing rollback package, and needs no key on a current host', async () => {
+    await open({ a: [], b: [] });
+    Object.assign(fleet.nodes.b, { version: '0.2.1', refusal: 'Not allowed.', upgradeKeys: [] });
+    const own = { updates: { kind: 'agent', version: '0.2.1' } };
+    expect(await warningsOf(own)).toMatch(/^No .deb of agent 0.2.0 is published.* on a if/);
+    const id = await fleet.start(own);
+    await fleet.until(id, 'done');
+    expect(await fleet.service.get(id)).toMatchObject({
+      isIncomplete: false,
+      counts: { current: 1 },
+    });
+  });
+
+  test('pending updates are unknown with old lists, and held ones are named', async () => {
+    await open({ a: [], b: [], c: [], d: [] });
+    const updates = [{ name: 'openssl', security: true }];
+    await fleet.report('a', 'package_updates', {
+      updates,
+      held_security: ['openssl'],
+      uncertainty: 'old',
+    });
+    await fleet.report('b', 'package_updates', { updates: [], uncertainty: 'refresh failed' });
+    for (const name of ['c', 'd']) await fleet.report(name, 'package_updates', { updates: [] });
+    await fleet.reportListAge('c', 200 * 86_400);
+    await fleet.reportListAge('d', 3_600);
+    const nodes = await fleet.service.pending('*');
+    expect(nodes.map((one) => [pendingText(one, 'security'), pendingNote(one)])).toEqual([
+      ['at least 1', 'held: openssl; old'],
+      ['unknown', 'refresh failed'],
+      ['unknown', expect.stringContaining('200 days old')],
+      ['0', ''],
+    ]);
   });
 });
 
@@ -360,6 +575,39 @@ describe('a schedule', () => {
     expect(await runs()).toMatchObject([{ state: 'stopped' }]);
     expect((await alerts())[0].text).toContain('No selected host can be updated');
   });
+
+  test.each(['complete window', 'complete manual run', 'cancel'])(
+    'has one alert for its incomplete runs, until a %s',
+    async (end) => {
+      await open({ a: [], b: [] });
+      Object.assign(fleet.nodes.a, { unapplied: [HELD], hasUpdate: false });
+      Object.assign(fleet.nodes.b, { isOnline: false, hasUpdate: false });
+      const id = await fleet.start({ window: weekly() });
+      const nextWindow = async () => {
+        await fleet.look(1, (await fleet.service.get(id)).nextMs - fleet.clock.wallMs());
+        await fleet.until((await runs())[0].id, 'done');
+      };
+      await nextWindow();
+      const [alert] = await alerts();
+      expect(alert.text).toMatch(
+        /a: Not updated: openssl \(held\).\nb: Skipped. b is not connected/,
+      );
+      expect(titleOf([{ condition: alert, severity: 'warning', isFlapping: false }], 'now')).toBe(
+        `Scheduled patch run ${id + 1} is incomplete (patch.schedule-${id})`,
+      );
+      const since = () => findPatchConditions(database, '', new Map([[alert.key, alert]]));
+      await nextWindow();
+      expect(await since()).toMatchObject([
+        { key: alert.key, sinceMs: alert.sinceMs, severity: 'warning' },
+      ]);
+      fleet.nodes.a.unapplied = [];
+      fleet.nodes.b.isOnline = true;
+      if (end === 'cancel') await fleet.service.cancel(id, fleet.by);
+      else if (end === 'complete window') await nextWindow();
+      else await fleet.until(await fleet.start(), 'done');
+      expect(await since()).toMatchObject(end === 'cancel' ? [] : [{ severity: 'ok' }]);
+    },
+  );
 
   test('refuses a window in the past', async () => {
     await open();

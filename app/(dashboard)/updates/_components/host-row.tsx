@@ -10,7 +10,13 @@ import { OutputText } from '@/app/_components/ui/output-text';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import { changeText, isInTurn, type PatchHostRow, waveText } from '@/common/patching/patch-run';
+import {
+  changeText,
+  failedStatusText,
+  isInTurn,
+  type PatchHostRow,
+  waveText,
+} from '@/common/patching/patch-run';
 import { HostStatus } from './patch-status';
 import { RunAction } from './run-action';
 
@@ -34,7 +40,8 @@ export function HostRow({ runId, host }: HostRowProps): ReactElement {
         >
           {name}
         </Link>
-        <HostStatus state={state} />
+        <HostStatus host={host} />
+        {isInTurn(state) && state !== 'returning' && host.serving && <Badge>In service</Badge>}
         <span className="text-small text-ink-3">
           {wave > 0 && `Wave ${waveText(wave)} · `}
           <RelativeTime atMs={sinceMs} />
@@ -63,10 +70,7 @@ export function HostRow({ runId, host }: HostRowProps): ReactElement {
       </div>
       {reason !== '' && <p className="text-ink-2">{reason}</p>}
       {state === 'failed' && isOut && (
-        <p>
-          This host is out of service and keeps its turn. No other member of its roles starts until
-          you retry or release it.
-        </p>
+        <p>This host {failedStatusText(host)}. No other member of its roles starts meanwhile.</p>
       )}
       {isOpen && <HostDetails key={state} runId={runId} host={host} />}
     </li>

@@ -17,6 +17,7 @@ export interface PatchFields
   readonly packages: string;
   readonly version: string;
   readonly reboot: PatchPlan['reboot'];
+  readonly restart: PatchPlan['restart'];
   readonly hasWindow: boolean;
   readonly canary: string;
   readonly parallel: string;
@@ -33,7 +34,7 @@ export const DEFAULT_FIELDS: PatchFields = {
   ...{ targets: '*', kind: 'security', packages: '', version: '', reboot: 'if-needed' },
   ...{ hasWindow: false, starts: '', duration: '4h', repeat: 'weekly', rule: '', timeZone: 'UTC' },
   ...{ canary: '', parallel: '1', drain: '30s', hold: '1m', timeout: '10m', installTimeout: '1h' },
-  ignore: '',
+  ...{ restart: 'if-needed', ignore: '' },
 };
 
 const ERRORS: readonly (readonly [path: string, field: keyof PatchFields, text?: string])[] = [
@@ -57,7 +58,7 @@ export function planOf(
   fields: PatchFields,
   nowMs: number,
 ): { readonly plan: PatchPlan | undefined; readonly errors: PatchErrors } {
-  const { kind, version, reboot } = fields;
+  const { kind, version, reboot, restart } = fields;
   const window = {
     startsMs: startOf(fields, nowMs) ?? null,
     durationMs: durationOf(fields.duration),
@@ -71,6 +72,7 @@ export function planOf(
       ...(kind === 'agent' && { version }),
     },
     reboot: kind === 'agent' ? 'never' : reboot,
+    restart,
     canary: fields.canary.trim(),
     parallel: Number(fields.parallel),
     ignore: wordsOf(fields.ignore),

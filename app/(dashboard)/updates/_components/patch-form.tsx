@@ -25,6 +25,11 @@ const REBOOTS = [
   { value: 'never', label: 'Never' },
 ] as const;
 
+const RESTARTS = [
+  { value: 'if-needed', label: 'If they use replaced files' },
+  { value: 'never', label: 'Never' },
+] as const;
+
 const ADVANCED = [
   'canary',
   'parallel',
@@ -75,7 +80,7 @@ export function PatchForm(): ReactElement {
     <>
       <Card title="Plan">
         <form onSubmit={submit} noValidate className="flex flex-col gap-4">
-          <div className="grid gap-4 sm:grid-cols-3">
+          <div className="grid gap-4 sm:grid-cols-2 xl:grid-cols-4">
             <TextField
               {...field('targets', 'Targets')}
               hint="web & !db, role::shop.web, node::db-1, or *"
@@ -93,12 +98,7 @@ export function PatchForm(): ReactElement {
                 onChange={(version) => set({ version })}
               />
             ) : (
-              <SelectField
-                label="Reboot"
-                options={REBOOTS}
-                value={fields.reboot}
-                onChange={(reboot) => set({ reboot })}
-              />
+              <PolicyFields fields={fields} onChange={set} />
             )}
           </div>
           {fields.kind === 'packages' && (
@@ -159,6 +159,31 @@ export function PatchForm(): ReactElement {
         </form>
       </Card>
       {preview.data && <RunPreview plan={preview.variables} preview={preview.data} />}
+    </>
+  );
+}
+
+function PolicyFields({
+  fields,
+  onChange,
+}: {
+  fields: PatchFields;
+  onChange: (change: Partial<PatchFields>) => void;
+}): ReactElement {
+  return (
+    <>
+      <SelectField
+        label="Reboot"
+        options={REBOOTS}
+        value={fields.reboot}
+        onChange={(reboot) => onChange({ reboot })}
+      />
+      <SelectField
+        label="Restart services"
+        options={RESTARTS}
+        value={fields.restart}
+        onChange={(restart) => onChange({ restart })}
+      />
     </>
   );
 }

@@ -1,6 +1,12 @@
 import type { ReactElement } from 'react';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
-import type { PatchHostState, PatchRunRow, PatchRunState } from '@/common/patching/patch-run';
+import { effectGaps } from '@/common/patching/patch-gaps';
+import type {
+  PatchHostRow,
+  PatchHostState,
+  PatchRunRow,
+  PatchRunState,
+} from '@/common/patching/patch-run';
 
 type Look = readonly [kind: StatusKind, label: string];
 
@@ -29,20 +35,20 @@ const HOSTS: Readonly<Record<PatchHostState, Look>> = {
   released: ['warning', 'Released'],
 };
 
-/** A finished run is OK only if it left no host out. */
+const INCOMPLETE: Look = ['warning', 'Incomplete'];
+
+/** A finished run is OK only if its updates are in effect on every host. */
 export function RunStatus({
-  run: { state, counts, reason, untilMs, scheduleId },
+  run: { state, counts, isIncomplete },
 }: {
   run: PatchRunRow;
 }): ReactElement {
-  const hasGap = (counts.skipped ?? counts.released) !== undefined || reason !== '';
-  const isSchedule = untilMs !== null && scheduleId === null;
-  const isPartial = state === 'done' && hasGap && !isSchedule;
-  const [kind, word] = isPartial ? (['warning', 'Partly done'] as const) : RUNS[state];
+  const [kind, word] = state === 'done' && isIncomplete ? INCOMPLETE : RUNS[state];
   return <Status kind={counts.failed === undefined ? kind : 'critical'} word={word} />;
 }
 
-export function HostStatus({ state }: { state: PatchHostState }): ReactElement {
-  const [kind, word] = HOSTS[state];
+export function HostStatus({ host }: { host: PatchHostRow }): ReactElement {
+  const look = HOSTS[host.state];
+  const [kind, word] = look[0] === 'ok' && effectGaps(host).length > 0 ? INCOMPLETE : look;
   return <Status kind={kind} word={word} />;
 }

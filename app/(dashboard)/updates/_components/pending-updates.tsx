@@ -13,6 +13,7 @@ import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural, NOT_KNOWN } from '@/common/base/format';
+import { pendingNote, pendingText } from '@/common/patching/patch-run';
 import { InventoryTable } from '../../nodes/inventory/_components/inventory-table';
 
 const VIEWS = [
@@ -79,17 +80,19 @@ function ByNode({ q, group }: Filter): ReactElement {
   if (data === undefined) return <Skeleton className="h-40" />;
   const nodes = data.filter(({ name }) => name.toLowerCase().includes(q.trim().toLowerCase()));
   const count = nodes.filter(({ pending }) => (pending ?? 0) > 0).length;
+  const unknown = nodes.filter(({ pending }) => pending === null).length;
   return (
     <>
       <p role="status" className="text-ink-2">
         Updates are pending on {count} of {formatPlural(nodes.length, 'node')}, according to their
         cached package lists.
+        {unknown > 0 && ` They are unknown on ${formatPlural(unknown, 'node')}.`}
       </p>
       <div className="rounded-lg border border-line bg-surface">
         <Table caption="Nodes" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
           <TableHead columns={['Node', 'Updates', 'Security', 'Reboot', 'Agent']} action="Patch" />
           <tbody>
-            {nodes.map(({ nodeId, name, pending, security, needsReboot, agentVersion }) => (
+            {nodes.map(({ nodeId, name, ...node }) => (
               <tr key={nodeId} className="[overflow-wrap:anywhere] hover:bg-hover/60">
                 <RowTh className="font-medium">
                   <Link
@@ -100,14 +103,19 @@ function ByNode({ q, group }: Filter): ReactElement {
                     {name}
                   </Link>
                 </RowTh>
-                <Td label="Updates">{pending ?? 'Unknown'}</Td>
-                <Td label="Security" className={security > 0 ? 'text-warning' : ''}>
-                  {pending === null ? NOT_KNOWN : security}
+                <Td label="Updates">
+                  {pendingText(node, 'pending')}
+                  {pendingNote(node) !== '' && (
+                    <p className="text-small text-warning">{pendingNote(node)}</p>
+                  )}
                 </Td>
-                <Td label="Reboot" className={needsReboot ? 'text-warning' : 'text-ink-3'}>
-                  {needsReboot ? 'Required' : NOT_KNOWN}
+                <Td label="Security" className={node.security > 0 ? 'text-warning' : ''}>
+                  {pendingText(node, 'security')}
                 </Td>
-                <Td label="Agent">{agentVersion || NOT_KNOWN}</Td>
+                <Td label="Reboot" className={node.needsReboot ? 'text-warning' : 'text-ink-3'}>
+                  {node.needsReboot ? 'Required' : NOT_KNOWN}
+                </Td>
+                <Td label="Agent">{node.agentVersion || NOT_KNOWN}</Td>
                 <Td className="sm:text-right">
                   {mayEdit && (
                     <Link

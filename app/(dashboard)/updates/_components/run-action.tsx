@@ -11,7 +11,7 @@ const ACTIONS = {
   cancel: {
     label: 'Cancel run',
     effect:
-      'No further host starts. Hosts that are out of service finish their turn, and a failed one stays out until you retry or release it.',
+      'No further installation, restart or reboot starts, and a running one finishes. Hosts return to service once they are healthy. One that failed after a change stays out until you retry or release it.',
   },
   resume: { label: 'Resume run', effect: 'Any waiting hosts receive the same updates.' },
   retry: {

@@ -59,11 +59,6 @@ export function RunPreview({
         </tbody>
       </Table>
       <div className="flex flex-col gap-3 p-4">
-        {plan.updates.kind !== 'agent' && (
-          <p className="text-ink-2">
-            Each host refreshes its package lists first, so it may find further updates.
-          </p>
-        )}
         {preview.nextMs !== null && (
           <p>
             First window: <ExactTime atMs={preview.nextMs} />

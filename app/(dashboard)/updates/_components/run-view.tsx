@@ -11,8 +11,10 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
+import { outlookOf } from '@/common/patching/patch-halt';
 import {
   countsText,
+  isSchedule,
   type PatchRunView,
   planText,
   runTitle,
@@ -55,7 +57,9 @@ export function RunView({ id }: { id: number }): ReactElement {
               {state === 'stopped' && counts.failed === undefined && (
                 <RunAction action="resume" id={id} />
               )}
-              {state !== 'done' && state !== 'cancelled' && <RunAction action="cancel" id={id} />}
+              {(state !== 'done' || isSchedule(run)) && state !== 'cancelled' && (
+                <RunAction action="cancel" id={id} />
+              )}
             </>
           )
         }
@@ -77,11 +81,16 @@ export function RunView({ id }: { id: number }): ReactElement {
 
 function Summary({ run }: { run: PatchRunView }): ReactElement {
   const { reason, author, createdMs, scheduleId, nextMs, plan } = run;
+  const outlook =
+    run.state === 'cancelled' ? run.hosts.flatMap((host) => outlookOf(host) ?? []) : [];
   return (
     <div className="flex flex-col gap-1 [overflow-wrap:anywhere]">
       <p role="status" className="flex flex-wrap items-center gap-x-3">
-        <RunStatus run={run} /> {reason}
+        <RunStatus run={run} /> <span className="whitespace-pre-line">{reason}</span>
       </p>
+      {outlook.map((text) => (
+        <p key={text}>{text}</p>
+      ))}
       <p className="text-ink-2">
         Created by {author}, <ExactTime atMs={createdMs} />.{' '}
         {scheduleId !== null && (

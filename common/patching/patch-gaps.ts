@@ -1,0 +1,58 @@
+import { clipped } from '@/common/base/text';
+import type { PatchHostRow } from './patch-run';
+
+type Effect = Pick<PatchHostRow, 'unapplied' | 'stale' | 'needsReboot'>;
+
+const NAMES_MAX = 10;
+const SUMMARY_GAPS_MAX = 10;
+const GAP_LENGTH_MAX = 400;
+
+/** What keeps the selected updates from being in effect on a host, as sentences. */
+export function effectGaps({ unapplied = [], stale = [], needsReboot }: Effect): string[] {
+  const updates = unapplied.map(({ name, reason }) => `${name} (${reason.replace(/\.$/, '')})`);
+  return [
+    ...(updates.length === 0 ? [] : [`Not updated: ${namesText(updates)}.`]),
+    ...(stale.length === 0
+      ? []
+      : [`Still using replaced files: ${namesText(stale.map(({ name }) => name))}.`]),
+    ...(needsReboot ? ['It still needs a reboot.'] : []),
+  ];
+}
+
+/** Why a host whose turn is over does not count as patched. */
+export function hostGaps(host: Effect & Pick<PatchHostRow, 'state' | 'reason'>): string[] {
+  const { state, reason } = host;
+  if (state === 'updated' || state === 'current') return effectGaps(host);
+  if (state === 'skipped') return [`Skipped. ${reason}`.trim()];
+  if (state === 'failed') return [`Failed. ${reason}`];
+  return state === 'released' || state === 'releasing' ? ['Released after a failure.'] : [];
+}
+
+/** Why a run is incomplete. Hosts that took part come first, because their gaps name packages. */
+export function runGaps(hosts: readonly PatchHostRow[]): string[] {
+  // A package that no host has is probably mistyped.
+  const [first = [], ...others] = hosts.flatMap(({ absent }) => (absent ? [absent] : []));
+  const nowhere = first.filter((name) => others.every((absent) => absent.includes(name)));
+  return [
+    ...(nowhere.length === 0 ? [] : [`Not installed on any host: ${nowhere.join(', ')}.`]),
+    ...hosts.flatMap((host) => {
+      const gaps = hostGaps(host);
+      return gaps.length === 0 ? [] : [`${host.name}: ${gaps.join(' ')}`];
+    }),
+  ];
+}
+
+/** One line for each of the first gaps; empty for a complete run. */
+export function gapsText(gaps: readonly string[]): string {
+  const more = gaps.length - SUMMARY_GAPS_MAX;
+  return [
+    ...gaps.slice(0, SUMMARY_GAPS_MAX).map((gap) => clipped(gap, GAP_LENGTH_MAX)),
+    ...(more > 0 ? [`And ${more} more.`] : []),
+  ].join('\n');
+}
+
+/** `a, b and 3 more` */
+export function namesText(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX;
+  return `${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
