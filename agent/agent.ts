@@ -63,6 +63,7 @@ export class Agent {
   readonly patching: Patching;
   /** Log alerts and what must be running. */
   readonly watches: Watches;
+  readonly #peers: ZonePeers;
   readonly #runner: CollectorRunner;
   readonly collectorOutages: CollectorOutages;
   readonly #evaluators: AgentEvaluators;
@@ -113,6 +114,7 @@ export class Agent {
       choice,
       cluster: this.cluster,
     });
+    this.#peers = new ZonePeers(this.cluster, this.#deps.uplink.nodeId);
     this.modules = this.#createModules();
     this.#evaluators = this.#createEvaluators();
     this.#takeFunctions(packs);
@@ -274,9 +276,9 @@ export class Agent {
   }
 
   #createModules(): Modules {
-    const { clock, random, log, config, uplink, variables } = this.#deps;
+    const { clock, random, log, config, variables } = this.#deps;
     const { cluster, keyValues } = this;
-    const peers = new ZonePeers(cluster, uplink.nodeId);
+    const peers = this.#peers;
     peers.serve(HEALTH_TOPIC, (_from, body) => {
       const { roles, checks } = this.monitoring;
       const request = healthRequest.safeParse(body).data;
@@ -326,7 +328,7 @@ export class Agent {
       fleet: new FleetRestrictions(this.#deps, this),
       nodeId: uplink.nodeId,
       nodeName: () => this.name,
-      nodes: knownNodes(this.cluster, uplink.nodeId, clock),
+      nodes: knownNodes(this.cluster, this.#peers, clock),
       bus: this.#bus,
     });
   }

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
@@ -14,6 +15,7 @@ export interface PauseSwitchDeps {
 /** Stops all changes immediately. It is checked before each change, not once per run. */
 export class PauseSwitch {
   readonly #deps: PauseSwitchDeps;
+  readonly #exemption = new AsyncLocalStorage<{ isOpen: boolean }>();
 
   constructor(deps: PauseSwitchDeps) {
     this.#deps = deps;
@@ -23,11 +25,22 @@ export class PauseSwitch {
   reason(): string | undefined {
     const { path, forcePath, fleet } = this.#deps;
     if (existsSync(forcePath)) return `changes are disabled while ${forcePath} exists`;
-    if (!existsSync(path)) return fleet();
+    if (!existsSync(path)) return this.#exemption.getStore()?.isOpen ? undefined : fleet();
     try {
       return `changes are paused: ${readFileSync(path, 'utf8').trim()}`;
     } catch {
       return 'changes are paused';
+    }
+  }
+
+  /** Lets only the changes of `work` pass the fleet pause. A pause on this host still applies. */
+  async despiteFleetPause<Result>(work: () => Promise<Result>): Promise<Result> {
+    const exemption = { isOpen: true };
+    try {
+      return await this.#exemption.run(exemption, work);
+    } finally {
+      // Timers that the work started inherit its context.
+      exemption.isOpen = false;
     }
   }
 

@@ -7,7 +7,7 @@ import { repeat } from '@/common/base/repeat';
 import { DRAINING_GROUP, type PatchStatus, type PatchTask } from '@/common/fleet/patch';
 import type { HostTurn } from './host-turn';
 import type { ListRefresher } from './list-refresher';
-import { type SyncRequest, syncGenerators } from './sync-generators';
+import { type SyncDeps, type SyncRequest, syncGenerators } from './sync-generators';
 import { patchDirectory, TurnStore } from './turn-store';
 
 export interface PatchingParts {
@@ -23,6 +23,7 @@ type Deps = Pick<AgentDeps, 'clock' | 'random' | 'log' | 'config' | 'configPath'
 export class Patching {
   readonly #deps: Deps;
   readonly #parts: PatchingParts;
+  readonly #drainedBy: SyncDeps['drainedBy'] = new WeakSet();
   readonly #store: TurnStore;
   #turn: Promise<HostTurn> | undefined;
   #refresher: ListRefresher | undefined;
@@ -86,7 +87,9 @@ export class Patching {
 
   syncGenerators(request: SyncRequest): Promise<string> {
     const { monitoring, cluster } = this.#parts;
-    return syncGenerators(request, monitoring().generators, cluster().membership?.members() ?? []);
+    const { generators, enforcement } = monitoring();
+    const deps = { generators, pause: enforcement.pause, drainedBy: this.#drainedBy };
+    return syncGenerators(request, deps, cluster().membership?.members() ?? []);
   }
 
   #load(): Promise<HostTurn> {

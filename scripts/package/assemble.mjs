@@ -8,6 +8,7 @@ const target = join(root, 'dist/package');
 
 const BUILT = ['dist/agent', 'dist/server', '.next'];
 const ASSETS = [
+  'examples',
   'prisma',
   'public',
   'agent/v8-flags.json',

@@ -1,5 +1,5 @@
 // Covers: agent/patching, server/patching, app/(dashboard)/updates
-import { cpSync, mkdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
@@ -22,6 +22,9 @@ const TEST_MS = 900_000;
 const REQUESTS_MAX = 30_000;
 /** Each backend gets several requests in the two seconds for which `RESTART` stops it. */
 const REQUEST_PAUSE_MS = 200;
+
+/** These lines of the example would hide a request to a stopped backend. */
+const FAILOVER = /^ +(?:retries|option redispatch|default-server|server .* backup).*\n/gm;
 
 const RESTART = 'systemctl stop nginx; sleep 2; systemctl start nginx';
 
@@ -92,6 +95,8 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
     for (const name of WEB) await fleet.act(name, 'apt-get update; apt-get install -y site');
     await onServer('opsbro packs pull /srv/packs');
     cpSync('examples/balanced', join(fleet.host('h1').root, 'srv/packs'), { recursive: true });
+    const template = join(fleet.host('h1').root, 'srv/packs/site/generators/templates/haproxy.tpl');
+    writeFileSync(template, readFileSync(template, 'utf8').replace(FAILOVER, ''));
     await onServer('opsbro packs push /srv/packs --reason site');
     await vi.waitFor(async () => {
       expect(await backends()).toBe('h1 h2 h3');
@@ -166,6 +171,7 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
         'h4 skipped',
       ]);
       await page.getByText('3 updated').waitFor();
+      await page.getByText('Incomplete', { exact: true }).first().waitFor();
       await page.getByRole('button', { name: 'Details of h2' }).click();
       await page.getByText('site 1 → 2').waitFor();
       await inspect('run');

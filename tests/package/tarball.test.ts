@@ -20,6 +20,7 @@ test('the package has no tests, sources or compilers, and installs no other pack
   const unwanted =
     /(^|\/)tests\/|(?<!\.d)\.tsx?$|node_modules\/(typescript|esbuild|prisma|vitest|@next\/swc[^/]*)\//;
   const files = readdirSync(modules, { recursive: true, encoding: 'utf8' });
+  expect(files).toContain('opsbro/dist/package/examples/balanced/site/pack.yaml');
   expect(files.filter((file) => unwanted.test(file))).toEqual([]);
   expect(Number.parseInt(await exec('du', ['-sm', modules]), 10)).toBeLessThan(330);
 });

@@ -1,4 +1,6 @@
+import { RoleHealthCache } from '@/agent/cluster/health/role-health-cache';
 import { originalNode } from '@/agent/cluster/original-node';
+import type { ZonePeers } from '@/agent/cluster/zone-peers';
 import type { KnownCluster } from '@/agent/monitoring/expression/cluster-facts';
 import type { Clock } from '@/common/base/clock';
 import { defineFunction } from '@/common/expression/define-function';
@@ -9,14 +11,16 @@ import { fromJson } from '@/common/expression/json';
 import type { Language } from '@/common/expression/parser';
 import type { Scope } from '@/common/expression/scope';
 import { Missing, type Value } from '@/common/expression/values';
-import type { MemberView } from '@/common/fleet/member';
-import { withoutDraining } from '@/common/fleet/patch';
+import type { MemberMetadata, MemberView } from '@/common/fleet/member';
+import { DRAINING_GROUP, withoutDraining } from '@/common/fleet/patch';
 
 /** The cluster as this agent knows it. */
 export interface KnownNodes {
   /** Includes this node; empty without gossip; missing during warm-up. */
   readonly members: () => readonly MemberView[] | Missing;
   readonly nodeId: string;
+  /** Of drained members and their peers. Without it, critical checks decide. */
+  readonly health?: Pick<RoleHealthCache, 'isPassing' | 'refresh'>;
 }
 
 /** For this long after a start, an empty member list counts as incomplete. */
@@ -24,12 +28,14 @@ const ALONE_MS = 30_000;
 
 export function knownNodes(
   cluster: Pick<KnownCluster, 'membership'>,
-  nodeId: string,
+  peers: Pick<ZonePeers, 'selfId' | 'alive' | 'request'>,
   clock: Clock,
 ): KnownNodes {
   const startedMs = clock.nowMs();
+  const request: ZonePeers['request'] = (...words) => peers.request(...words);
   return {
-    nodeId,
+    nodeId: peers.selfId,
+    health: new RoleHealthCache({ alive: () => inDrainedRoles(peers.alive()), request }, clock),
     members() {
       const members = cluster.membership?.members() ?? [];
       const isEarly = members.length === 1 && clock.nowMs() - startedMs < ALONE_MS;
@@ -40,8 +46,35 @@ export function knownNodes(
   };
 }
 
+/** Empty outside patch runs, so that generators send no requests then. */
+function inDrainedRoles(members: readonly MemberMetadata[]): readonly MemberMetadata[] {
+  const drained = members.filter(({ groups }) => groups.includes(DRAINING_GROUP));
+  const roles = new Set(drained.flatMap((member) => member.roles));
+  return members.filter((member) => member.roles.some((role) => roles.has(role)));
+}
+
+/**
+ * Whether a drained member works and no serving one does. Roles decide where they can, so that an
+ * unrelated critical check on its peers does not keep a host listed while it reboots.
+ */
+function isLastWorking(
+  drained: MemberView,
+  serving: readonly MemberView[],
+  health: KnownNodes['health'],
+): boolean {
+  const works = ({ metadata }: MemberView) => {
+    const shared = metadata.roles.filter((role) => drained.metadata.roles.includes(role));
+    if (health === undefined || shared.length === 0) return metadata.checks.critical === 0;
+    return shared.every((role) => health.isPassing(metadata, role));
+  };
+  return works(drained) && !serving.some(works);
+}
+
 /** The generator template language: the common one plus cluster membership. */
-export function generatorLanguage(expressions: Language, { members }: KnownNodes): Language {
+export function generatorLanguage(
+  expressions: Language,
+  { members, health }: KnownNodes,
+): Language {
   const okNodes = defineFunction({
     name: 'ok_nodes',
     group: 'gossip',
@@ -71,7 +104,11 @@ export function generatorLanguage(expressions: Language, { members }: KnownNodes
           `no node ${group === '' ? '' : `in group ${group} `}is available.`,
         );
       }
-      const serving = withoutDraining(found, ({ metadata }) => metadata.groups);
+      const serving = withoutDraining(
+        found,
+        ({ metadata }) => metadata.groups,
+        (drained, others) => isLastWorking(drained, others, health),
+      );
       return sorted(serving).map((member) => fromJson(originalNode(member)));
     },
   });

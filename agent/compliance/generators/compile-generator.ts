@@ -127,7 +127,10 @@ function compileTemplate(
 ): (around: EvaluationContext) => Promise<Rendered> {
   try {
     const template = createTextTemplate(source, generatorLanguage(expressions, nodes));
-    return (around) => template.resolve({ ...around, scope: generatorScope(around.scope, nodes) });
+    return async (around) => {
+      await nodes.health?.refresh();
+      return template.resolve({ ...around, scope: generatorScope(around.scope, nodes) });
+    };
   } catch (cause) {
     if (!(cause instanceof ExpressionError)) throw cause;
     throw new AppError('INVALID', `generators/templates/${name}: ${cause.sentence}`, { cause });

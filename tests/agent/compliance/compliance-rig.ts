@@ -48,9 +48,15 @@ export class ComplianceRig {
   readonly groups = ['linux'];
   /** Members visible to generators; this host is `self`. */
   members: readonly MemberView[] = [viewOf('self', 'alive')];
+  /** The names of members whose roles fail. */
+  failing: readonly string[] = [];
+  readonly health = {
+    isPassing: ({ name }: MemberView['metadata']) => !this.failing.includes(name),
+    refresh: async () => undefined,
+  };
   /** Local to this host. */
   readonly keyValues: KeyValues;
-  readonly open: ReturnType<typeof openCompliance>;
+  open: ReturnType<typeof openCompliance>;
 
   constructor(allowlist: string | undefined = ALL) {
     if (allowlist !== '') this.machine.put('/owner/allowlist.yaml', allowlist);
@@ -83,7 +89,7 @@ export class ComplianceRig {
         language,
         surroundings: (roots) => ({ ...around(roots), host }),
       },
-      nodes: { members: () => this.members, nodeId: idOf('self') },
+      nodes: { members: () => this.members, nodeId: idOf('self'), health: this.health },
       root: machine.root,
       fleet,
       ownerDirectory: machine.at('/owner'),

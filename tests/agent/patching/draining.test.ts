@@ -37,8 +37,11 @@ function generators(state = 'fixed') {
   };
 }
 
+const depsOf = (given: object) =>
+  ({ generators: given, pause: { reason: () => undefined }, drainedBy: new WeakSet() }) as never;
+
 const sync = (given: object, member: typeof serving, isDraining: boolean, ignore: string[] = []) =>
-  syncGenerators({ nodeId: member.metadata.id, isDraining, ignore }, given as never, [member]);
+  syncGenerators({ nodeId: member.metadata.id, isDraining, ignore }, depsOf(given), [member]);
 
 test('generators run only once gossip has delivered the change', async () => {
   const own = generators();
@@ -59,5 +62,5 @@ test('a generator that cannot write is reported, unless the run ignores it', asy
 
 test('a node that does not know the member has nothing to wait for', async () => {
   const request = { nodeId: memberIdOf(9), isDraining: false, ignore: [] };
-  expect(await syncGenerators(request, generators('error') as never, [serving])).toBe('');
+  expect(await syncGenerators(request, depsOf(generators('error')), [serving])).toBe('');
 });

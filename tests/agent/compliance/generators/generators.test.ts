@@ -1,5 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { syncGenerators } from '@/agent/patching/sync-generators';
 import type { MemberState } from '@/common/fleet/member';
+import { DRAINING_GROUP } from '@/common/fleet/patch';
 import { PackBench } from '../../packs/pack-bench';
 import { viewOf } from '../../reporting/small-cluster';
 import { ComplianceRig } from '../compliance-rig';
@@ -67,6 +70,89 @@ test('a load balancer file follows the cluster and drops dead backends', async (
     reason: expect.stringContaining('no node in group web is available'),
   });
   expect(rig.machine.text(FILE)).toContain('server a');
+});
+
+function web(name: string, { isDrained = false, roles = ['site.web'], critical = 0 } = {}) {
+  const { metadata, ...view } = member(name);
+  const groups = isDrained ? [DRAINING_GROUP, 'web'] : ['web'];
+  return {
+    ...view,
+    metadata: { ...metadata, groups, roles, checks: { ...metadata.checks, critical } },
+  };
+}
+
+const EXAMPLE = readFileSync('examples/balanced/site/generators/templates/haproxy.tpl', 'utf8');
+const DRAINED = web('a', { isDrained: true });
+const backends = () =>
+  [...rig.machine.text(FILE).matchAll(/^ +server (\w+) \S+( backup)?$/gm)]
+    .map(([, name, backup = '']) => name + backup)
+    .join();
+
+function writeExample(template = EXAMPLE) {
+  bench.write('core/site/generators/haproxy.yaml', `summary: x\npath: ${FILE}\ntemplate: cfg\n`);
+  bench.write('core/site/generators/templates/cfg', template);
+}
+
+test.each<[string, ReturnType<typeof web>[], string[], string]>([
+  ['a peer works', [DRAINED, web('b'), web('c')], ['b'], 'b,c,a backup'],
+  ['all peers fail their role', [DRAINED, web('b'), web('c')], ['b', 'c'], 'a,b,c'],
+  ['it fails too', [DRAINED, web('b')], ['a', 'b'], 'b,a backup'],
+  ['a peer has an unrelated problem', [DRAINED, web('b', { critical: 1 })], [], 'b,a backup'],
+  ['a broken peer has lost the role', [DRAINED, web('b', { roles: [], critical: 1 })], [], 'a,b'],
+  [
+    'without roles, its peer is critical',
+    [web('a', { isDrained: true, roles: [] }), web('b', { roles: [], critical: 1 })],
+    [],
+    'a,b',
+  ],
+  ['it is the last member', [DRAINED], [], 'a'],
+])('the example lists a drained member as needed if %s', async (_, members, failing, expected) => {
+  writeExample();
+  Object.assign(rig, { members, failing });
+  await generate();
+  expect(backends()).toBe(expected);
+});
+
+test.each([
+  ['a fleet pause lets a generator list a returned host again', () => undefined, 'a,b'],
+  ['a pause on this host does not', () => rig.open.pause.pause('test'), 'b,a backup'],
+  [
+    'nor does a fleet pause after a change of the pack',
+    async () => {
+      writeExample(`# changed\n${EXAMPLE}`);
+      await generate();
+    },
+    'b,a backup',
+  ],
+])('%s', async (_, meanwhile, expected) => {
+  let reason: string | undefined;
+  const fleet = {
+    ready: Promise.resolve(),
+    pause: () => reason,
+    waiver: () => undefined,
+    onChange: () => undefined,
+  };
+  await rig.open.generators.stop();
+  rig.open = rig.start(fleet as never);
+  writeExample();
+  const deps = { generators: rig.open.generators, pause: rig.open.pause, drainedBy: new WeakSet() };
+  const sync = (isDraining: boolean) => {
+    rig.members = [web('a', { isDrained: isDraining }), web('b')];
+    return syncGenerators(
+      { nodeId: DRAINED.metadata.id, isDraining, ignore: [] },
+      deps,
+      rig.members,
+    );
+  };
+  rig.open.generators.load(bench.load().packs);
+  expect(await sync(true)).toBe('');
+  reason = 'the fleet is paused';
+  await meanwhile();
+  await sync(false);
+  expect(backends()).toBe(expected);
+  expect(rig.open.pause.reason()).toBeDefined();
+  await sync(true);
+  expect(backends()).toBe(expected);
 });
 
 test('a single setting replaces only the matching line', async () => {
