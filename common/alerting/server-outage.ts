@@ -15,7 +15,7 @@ export function serverOutage(zone: string, observer: string, sinceMs: number): C
     check: CHECK,
     severity: 'critical',
     sinceMs,
-    text: `${observer} cannot reach the server; monitors and Prometheus rules may not be evaluated`,
+    text: `${observer} cannot reach the server; devices may no longer be polled, and monitors and Prometheus rules may not be evaluated`,
     isFlapping: false,
   };
 }

@@ -1,6 +1,7 @@
 import type { Condition } from '@/common/alerting/alert';
 import { AGENT_REFUSED_TEXT, HOST_SHUTDOWN, isOnlyAgentDown } from '@/common/fleet/agent-stop';
 import type { SuspicionReport } from '@/common/fleet/member';
+import { namesText } from '@/common/patching/patch-gaps';
 import type { Sql } from '@/server/db/database';
 
 interface LastSigns {
@@ -8,6 +9,8 @@ interface LastSigns {
   /** The agent's own stop event, unless it has started since. */
   readonly stop: string | null;
   readonly suspicions: readonly SuspicionReport[] | null;
+  /** The devices that it polled last, or that have had no poller since it stopped. */
+  readonly devices: readonly string[];
 }
 
 /** Distinguishes stopped agents from hosts that are down, by their last event or peers' probes. */
@@ -28,12 +31,27 @@ export async function withStopReasons(
        (SELECT accusations FROM "MemberEvent" event
         WHERE "subjectId" = node.id AND node."peerState" = 'dead' AND accusations <> '[]'
           AND at > node."lastReportAt" - interval '5 seconds'
-        ORDER BY event.id DESC LIMIT 1) AS suspicions
+        ORDER BY event.id DESC LIMIT 1) AS suspicions,
+       ARRAY(SELECT polled.name FROM "Device" device JOIN "Node" polled ON polled.id = device."nodeId"
+        WHERE polled.admission = 'active' AND polled.id <> node.id AND (device."polledBy" = node.name
+          OR device."polledBy" = '' AND device.error <> ''
+            AND node.id NOT IN (SELECT "nodeId" FROM "Device")
+            AND polled."lastReportAt" - node."lastReportAt" BETWEEN '-2 minutes' AND '2 minutes')
+        ORDER BY polled.name) AS devices
      FROM "Node" node WHERE node.id = ANY($1::text[])`,
     [ids],
   );
-  const reasons = new Map(rows.map((row) => [row.id, reasonOf(row)]));
-  return conditions.map((condition) => ({ ...condition, ...reasons.get(condition.nodeId ?? '') }));
+  const signs = new Map(rows.map((row) => [row.id, row]));
+  return conditions.map((condition) => {
+    const own = signs.get(condition.nodeId ?? '');
+    if (own === undefined) return condition;
+    const stopped = { ...condition, ...reasonOf(own) };
+    if (own.devices.length === 0) return stopped;
+    return {
+      ...stopped,
+      text: `${stopped.text}; devices no longer polled: ${namesText(own.devices)}`,
+    };
+  });
 }
 
 function reasonOf({ stop, suspicions }: LastSigns): Partial<Condition> {
