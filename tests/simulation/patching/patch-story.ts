@@ -14,6 +14,44 @@ const DRAINED_MS_MAX = 300_000;
 const TICKS = { faults: 60, quiet: 70, repair: 250 };
 const BY = { user: { id: 'ada', name: 'Ada' } } as never;
 
+/** The moments of a turn at which a fault matters most. */
+const MOMENTS = {
+  drained: (host) => !host.isListed && !host.isBusy,
+  installing: (host) => !host.isListed && host.isBusy,
+  installed: (host) => !host.isListed && (host.needsReboot || host.isStale),
+  rejoined: (host) => host.isListed && !host.isDraining && Boolean(host.turn?.baseline),
+} satisfies Record<string, (host: SimulatedHost) => boolean>;
+
+type Beat = readonly [moment: keyof typeof MOMENTS, fault: string];
+
+/** Sequences that random faults rarely produce. Random ones are added to them. */
+const PLOTS: readonly (readonly Beat[])[] = [
+  [],
+  [],
+  [['drained', 'cancel']],
+  [['installed', 'cancel']],
+  [['drained', 'fleet pause changes']],
+  [['installing', 'all peers go down']],
+  [
+    ['installing', 'services of all peers fail'],
+    ['rejoined', 'services recover'],
+  ],
+  [
+    ['installing', 'services of all peers fail'],
+    ['rejoined', 'degrades'],
+    ['rejoined', 'services recover'],
+  ],
+  [
+    ['installing', 'fleet pause changes'],
+    ['rejoined', 'degrades'],
+    ['rejoined', 'fleet pause ends'],
+  ],
+  [
+    ['installing', 'fleet pause changes'],
+    ['rejoined', 'cancel'],
+  ],
+];
+
 export type Invariant =
   | 'held out'
   | 'changed after a cancel'
@@ -56,6 +94,7 @@ class PatchStory {
   readonly #worse = new Set<SimulatedHost>();
   /** At each host's first change. */
   readonly #wasDegraded = new Map<SimulatedHost, boolean>();
+  readonly #plot: Beat[];
   #isActing = false;
 
   constructor(seed: number) {
@@ -71,6 +110,7 @@ class PatchStory {
       roles.map((own, at) => this.#traits(`h${at}`, own)),
       this.#random,
     );
+    this.#plot = [...this.#pick(PLOTS)];
     this.#world.onSend = (host) => {
       const pause = this.#world.isPaused ? 'changed during a pause' : undefined;
       this.#forbidden.set(host, this.#cancelled.has(host) ? 'changed after a cancel' : pause);
@@ -83,12 +123,15 @@ class PatchStory {
     const world = this.#world;
     world.clock.freeze(RECONNECT_MS);
     await world.service.start(this.#plan(), BY);
-    const rate = this.#pick([0.005, 0.01, 0.02, 0.05]);
+    const rate = this.#pick([0, 0.002, 0.01, 0.05]);
     world.loss = this.#pick([0, 0, 0.02, 0.1]);
     world.interrupt = async () => {
-      if (this.#chance(rate) && !this.#isActing) await this.#act(() => this.#fault());
+      if (this.#isActing) return;
+      const isDue = this.#plot.length > 0 && this.#isPlotDue();
+      if (isDue || this.#chance(rate))
+        await this.#act(() => this.#fault(isDue ? this.#plot.shift()?.[1] : undefined));
     };
-    await this.#run(this.#pick([15, 30, TICKS.faults]), world.interrupt);
+    await this.#run(this.#pick([25, TICKS.faults]), world.interrupt);
     Object.assign(world, { loss: 0, interrupt: async () => undefined });
     await this.#run(TICKS.quiet, world.interrupt);
     const isOver = await this.#run(TICKS.repair, () => this.#act(() => this.#repair()));
@@ -100,7 +143,7 @@ class PatchStory {
 
   #traits(name: string, roles: readonly string[]): HostTraits {
     return {
-      ...{ name, roles, isOld: this.#chance(0.2), jobTicks: this.#pick([1, 1, 2, 6]) },
+      ...{ name, roles, isOld: this.#chance(0.2), jobTicks: this.#pick([1, 2, 6, 10]) },
       update: this.#pick(['none', 'plain', 'library', 'kernel', 'kernel']),
       ...{ isStale: this.#chance(0.1), isHeld: this.#chance(0.04) },
       fault: this.#chance(0.15)
@@ -143,9 +186,16 @@ class PatchStory {
     this.#isActing = false;
   }
 
-  async #fault(): Promise<void> {
+  #isPlotDue(): boolean {
+    const [[moment]] = this.#plot;
+    return this.#world.hosts.some(MOMENTS[moment]) && this.#chance(0.25);
+  }
+
+  /** @param planned a fault of the plot, which affects the host whose turn it is */
+  async #fault(planned?: string): Promise<void> {
     const world = this.#world;
-    const host = this.#pick(world.hosts);
+    const inTurn = planned && world.hosts.find(({ turn }) => turn?.baseline);
+    const host = inTurn || this.#pick(world.hosts);
     const { name } = host.traits;
     const peers = world.hosts.filter(({ turn }) => !turn?.baseline);
     const faults: Record<string, () => unknown> = {
@@ -166,8 +216,7 @@ class PatchStory {
       retry: () => this.#retry(host),
       release: () => world.service.release(1, name, BY),
     };
-    const likely = ['services of all peers fail', 'all peers go down', 'fleet pause changes'];
-    const fault = this.#pick([...Object.keys(faults), ...likely]);
+    const fault = planned ?? this.#pick(Object.keys(faults));
     this.#log(`${name}: ${fault}`);
     await faults[fault]();
   }
