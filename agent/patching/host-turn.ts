@@ -40,6 +40,7 @@ type JobStep = Extract<PatchStep, { job: string }>;
 const START_MS_MAX = 60_000;
 /** Lets the response reach the server. */
 const REBOOT = ['sh', '-c', 'sleep 2; exec reboot'];
+const REBOOT_CHECK = 'linux.reboot-required';
 const INTERRUPTED = 'Check the host, then retry. An agent upgrade rolls back by itself.';
 
 /** Performs the steps of a patch run on this host, and reports on them. */
@@ -61,6 +62,7 @@ export class HostTurn {
     const job = this.#job();
     const baseline = verify === undefined || job?.result === null ? undefined : turn?.baseline;
     if (baseline) this.#watch ??= new HealthWatch(this.#deps, baseline);
+    const health = baseline && this.#watch?.look(verify ?? []);
     return {
       refusals: hostRefusals(config, this.#deps.exists),
       upgradeKeys: [...config.upgrades.keys],
@@ -68,7 +70,7 @@ export class HostTurn {
       ...{ bootId, version, isGossiping: this.#deps.isGossiping() },
       isDraining: turn?.isDraining ?? false,
       turn: turn === undefined ? null : { id: turn.id, job },
-      health: (baseline && this.#watch?.look(verify ?? [])) ?? null,
+      health: health ? { ...health, needsReboot: this.#needsReboot() } : null,
     };
   }
 
@@ -105,6 +107,12 @@ export class HostTurn {
     this.#deps.onDrainChanged();
     for (const name of ['package_updates', 'packages', 'reboot', 'stale_programs'])
       if (runner.has(name)) runner.runNow(name).catch(() => undefined);
+  }
+
+  /** The verification has just run this check. A host may have booted its old kernel. */
+  #needsReboot(): boolean {
+    const check = this.#deps.monitoring.checks.reports().find(({ id }) => id === REBOOT_CHECK);
+    return check?.applies === true && (check.soft ?? check).state === 'warning';
   }
 
   #rejoin(): void {

@@ -132,6 +132,8 @@ const hostHealth = z.object({
   problems: z.array(machineText(400)).max(20),
   /** How long fresh results have shown no problem. */
   healthyMs: z.number().min(0),
+  /** By its check `linux.reboot-required`. Agents before 0.3.0 omit this. */
+  needsReboot: z.boolean().exactOptional(),
 });
 
 export type HostHealth = z.infer<typeof hostHealth>;

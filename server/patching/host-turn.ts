@@ -256,7 +256,9 @@ export class TurnPhaseRunner {
       return this.#wait(step, 'Its checks did not finish.', 'Running its checks.');
     const { problems, healthyMs } = status.health;
     if (problems.length > 0) return this.#wait(step, problemsText(problems));
-    if (healthyMs >= run.plan.holdMs) return { state: 'returning' };
+    // A reboot may not have helped.
+    const needsReboot = host.needsReboot || (drains(step) && status.health.needsReboot === true);
+    if (healthyMs >= run.plan.holdMs) return { state: 'returning', needsReboot };
     return { reason: `Healthy. Watching it for ${formatDuration(run.plan.holdMs)}.` };
   }
 

@@ -26,15 +26,16 @@ beforeEach(() => {
 afterEach(() => rmSync(dataDirectory, { recursive: true }));
 
 /** A new agent process on the same host. */
-function agent({ allow = ['install', 'reboot'], bootId = 'boot-1' } = {}) {
+function agent({ allow = ['install', 'reboot'], bootId = 'boot-1', checks = [] } = {}) {
   const store = new TurnStore(dataDirectory, quietLog);
   const turn = new HostTurn({
     ...{ clock, store, bootId, version: '0.2.0' },
     config: { dataDirectory, updates: { allow }, upgrades: { keys: [] } },
     runner: { has: () => false },
     monitoring: {
-      checks: { reports: () => [] },
-      roles: { descriptors: () => [] },
+      checks: { reports: () => checks, definitions: () => [] },
+      detection: { run: () => undefined },
+      roles: { descriptors: () => [], evaluate: () => undefined },
       enforcement: { pause: { reason: () => machine.pause } },
     },
     exists: (path: string) => path === '/usr/bin/apt-get',
@@ -48,7 +49,7 @@ function agent({ allow = ['install', 'reboot'], bootId = 'boot-1' } = {}) {
   } as never);
   const perform = (step: PatchStep, id = 't1') =>
     turn.perform(patchTask.parse({ kind: 'patch', turn: id, step }));
-  return { store, perform, result: () => turn.status().turn?.job?.result };
+  return { store, perform, turn, result: () => turn.status().turn?.job?.result };
 }
 
 async function installing() {
@@ -112,6 +113,21 @@ test('a host rejoins during a pause and an update, and keeps its baseline and jo
   await perform({ do: 'begin', drain: true });
   expect(store.turn).toEqual(before);
 });
+
+test.each([
+  [{ state: 'warning', soft: null }, true],
+  [{ state: 'ok', soft: { state: 'warning' } }, true],
+  [{ state: 'ok', soft: null }, false],
+  [{ state: 'warning', soft: null, applies: false }, false],
+])(
+  'with the reboot check at %j, verification reports a due reboot: %s',
+  async (check, needsReboot) => {
+    const checks = [{ id: 'linux.reboot-required', applies: true, output: '', ...check }];
+    const { perform, turn } = agent({ checks });
+    await perform({ do: 'begin', drain: true });
+    await expect.poll(() => turn.status([]).health).toMatchObject({ needsReboot });
+  },
+);
 
 test('only a step that asks for it restarts services', async () => {
   const { perform } = await installing();

@@ -30,6 +30,7 @@ class FakeHost {
   absent: string[] = [];
   needsReboot = false;
   comesBack = true;
+  bootsOldKernel = false;
   isDraining = false;
   refusal = '';
   pause = '';
@@ -120,7 +121,7 @@ export async function openFleet(
         ...(!nodes[name].isOld && { isDraining: nodes[name].isDraining }),
         upgradeKeys: nodes[name].upgradeKeys,
         turn: turn && { ...turn, job: job ?? null },
-        health: { problems, healthyMs: 3_600_000 },
+        health: { problems, healthyMs: 3_600_000, needsReboot: nodes[name].bootsOldKernel },
       };
     },
     async perform({ id: name }, { turn, step }) {

@@ -360,6 +360,12 @@ describe('the result', () => {
       'Still using replaced files: java.',
     ],
     [{ unapplied: [HELD], hasUpdate: false }, {}, [], 'Not updated: openssl (held).'],
+    [
+      { needsReboot: true, bootsOldKernel: true },
+      {},
+      ['install', 'reboot'],
+      'It still needs a reboot.',
+    ],
     [{ needsReboot: true }, { reboot: 'never' }, ['install'], 'It still needs a reboot.'],
   ])('of a host with %j under %j', async (fault, policy, changes, gap) => {
     await open({ a: [] });
