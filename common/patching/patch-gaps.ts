@@ -20,7 +20,7 @@ export function effectGaps({ unapplied = [], stale = [], needsReboot }: Effect):
 }
 
 /** Why a host whose turn is over does not count as patched. */
-export function hostGaps(host: Effect & Pick<PatchHostRow, 'state' | 'reason'>): string[] {
+function hostGaps(host: Effect & Pick<PatchHostRow, 'state' | 'reason'>): string[] {
   const { state, reason } = host;
   if (state === 'updated' || state === 'current') return effectGaps(host);
   if (state === 'skipped') return [`Skipped. ${reason}`.trim()];

@@ -1,8 +1,11 @@
 import { expect, test, vi } from 'vitest';
 import { NameTable } from '@/agent/cluster/dns/name-table';
 import { buildCatalog } from '@/agent/cluster/dns/service-catalog';
+import { describeHealth } from '@/agent/cluster/health/node-health';
+import { knownNodes } from '@/agent/compliance/generators/cluster-values';
 import { syncGenerators } from '@/agent/patching/sync-generators';
 import { DRAINING_GROUP } from '@/common/fleet/patch';
+import { FakeClock } from '../../support/fake-clock';
 import { memberIdOf, viewOf } from '../../support/member-view';
 
 const serving = viewOf(1, { metadata: { groups: ['web'], roles: ['site.web'] } });
@@ -18,6 +21,21 @@ test('DNS omits a drained member, except from its own name and where it is the l
   for (const name of ['web.group', 'site.web.role', 'default.zone'])
     expect(answer(name)).toEqual(['web-1']);
   for (const name of ['web-2.node', 'db.group']) expect(answer(name)).toEqual(['web-2']);
+});
+
+test('generators ask for role health only in the roles of a drained member', async () => {
+  const other = viewOf(3, { metadata: { roles: ['site.db'] } });
+  const members = [serving, other];
+  const failing = describeHealth([{ id: 'site.web', health: 'failing' }] as never, []);
+  const request = vi.fn(async (_id: string) => failing);
+  const peers = { selfId: '', alive: () => members.map(({ metadata }) => metadata), request };
+  const { health } = knownNodes({ membership: undefined }, peers, new FakeClock());
+  await health.refresh();
+  expect(request).not.toHaveBeenCalled();
+  members.push(drained);
+  await health.refresh();
+  expect(request.mock.calls.map(([id]) => id)).toEqual([serving.metadata.id, drained.metadata.id]);
+  expect(health.isPassing(serving.metadata, 'site.web')).toBe(false);
 });
 
 function generators(state = 'fixed') {
