@@ -39,7 +39,7 @@ export type Step = TurnContext & { readonly status: PatchStatus };
 export type HostChange = Partial<PatchHost>;
 
 /** Includes the time, because a restored database may issue a run's number again. */
-export function turnId({ run }: TurnContext): string {
+function turnId({ run }: TurnContext): string {
   return `${run.id}-${Math.round(run.createdMs).toString(36)}`;
 }
 
