@@ -290,6 +290,14 @@ describe.skipIf(!canRunHosts)('updates with dnf', () => {
     });
   });
 
+  test('a package that another replaces is an update', async () => {
+    await archive.publish('libc-next', '1', 'Obsoletes: glibc < 3\n');
+    expect((await host.opsbro('apply --all')).json).toMatchObject({
+      outcome: 'updated',
+      packages: [{ name: 'libc-next' }],
+    });
+  });
+
   test('unresolvable updates and missing advisories are named before installing', async () => {
     await archive.publish('tool', '3', 'Requires: nothing\n');
     await archive.publish('ssl', '3');

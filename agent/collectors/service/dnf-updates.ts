@@ -24,10 +24,15 @@ export async function checkUpdate(
   dnf: DnfQuery,
   ...options: readonly string[]
 ): Promise<Map<string, DnfUpdate>> {
-  const [text = ''] = (await dnf('check-update', ...options)).split(/^Obsoleting packages/im);
+  const output = await dnf('check-update', ...options);
+  const [text = '', obsoleting = ''] = output.split(/^Obsoleting packages/im);
   const rows = [...text.matchAll(/^(\S+)\.\w+\s+(\d\S*-\S+)\s+(\S+) *$/gm)];
+  // Each replacement is followed by the installed package that it replaces.
+  const replaced = [
+    ...obsoleting.matchAll(/^\S+\.\w+\s+(\d\S*-\S+)\s+([^@\s]\S*) *\n +(\S+)\.\w+\s/gm),
+  ].map(([, version, repository, name]) => ['', name, version, repository]);
   return new Map(
-    rows.map(([, name = '', version = '', repository = '']) => [
+    [...replaced, ...rows].map(([, name = '', version = '', repository = '']) => [
       name,
       { name, version, repository },
     ]),

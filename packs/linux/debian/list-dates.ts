@@ -30,6 +30,10 @@ export function aptFreshness(host: Host): Freshness {
   });
   return {
     refreshedMs: times.length === 0 ? undefined : Math.min(...times),
+    publishedMs: newestMs(
+      host,
+      paths.filter((path) => /Release$|_Packages/.test(path)),
+    ),
     expired: expired?.slice(LISTS_FOLDER.length + 1),
     isScheduled: isPeriodic(host),
     command: 'apt-get update',

@@ -5,6 +5,8 @@ import { REFRESH_ERROR_FILE, REFRESH_JOB_DIRECTORY } from '@/agent/collectors/se
 export interface Freshness {
   /** When the least recently refreshed repository last responded. */
   readonly refreshedMs: number | undefined;
+  /** When any repository last published something. */
+  readonly publishedMs?: number | undefined;
   /** A list that is past its own expiry date. */
   readonly expired?: string | undefined;
   /** The distribution's own tools are set to refresh the lists. */
@@ -21,6 +23,8 @@ export interface Certainty {
 
 const DAY_MS = 86_400_000;
 const AGE_DAYS_MAX = 7;
+/** A maintained distribution publishes security updates far more often. */
+const QUIET_DAYS_MAX = 30;
 
 /**
  * Explains why security updates may be missing from the counts. Old lists are a failure where
@@ -32,7 +36,7 @@ export function certaintyOf(
   freshness: Freshness,
   unclassified: readonly string[] = [],
 ): Certainty {
-  const { refreshedMs, command } = freshness;
+  const { refreshedMs, publishedMs = host.wallMs(), command } = freshness;
   const age =
     refreshedMs === undefined
       ? {}
@@ -44,6 +48,12 @@ export function certaintyOf(
       return { ...age, uncertainty: `${problem}; run "${command}" and fix its errors` };
     const allow = /^(?:apt|dnf)/.test(command) ? ', or "opsbro agent allow updates"' : '';
     return { ...age, uncertainty: `${problem}; run "${command}" daily${allow}`, needs_setup: true };
+  }
+  const quietDays = Math.floor((host.wallMs() - publishedMs) / DAY_MS);
+  if (quietDays > QUIET_DAYS_MAX) {
+    const fix = `run "${command}", and check that the mirror and the release are maintained`;
+    const uncertainty = `the newest package list is ${quietDays} days old; ${fix}`;
+    return { ...age, uncertainty, needs_setup: true };
   }
   if (unclassified.length === 0) return age;
   const cause = `security updates are not marked in ${unclassified.join(', ')}`;

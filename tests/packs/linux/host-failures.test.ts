@@ -254,7 +254,8 @@ const statusOf = (want: string) => ({
 
 /** @param days since the last attempt to refresh, and since the repository last responded */
 function aptHost([attempt = 0, response = attempt]: number[], files = {}, modified = {}): Host {
-  const times = { [`${LISTS}/partial`]: daysAgo(attempt), [RELEASE]: daysAgo(900), ...modified };
+  const lists = { [RELEASE]: daysAgo(900), [PACKAGES]: daysAgo(20) };
+  const times = { [`${LISTS}/partial`]: daysAgo(attempt), ...lists, ...modified };
   const all = { ...statusOf('install'), [RELEASE]: '', [PACKAGES]: offering(1), ...files };
   return { ...hostWith(all, { modified: times }), changedMs: () => daysAgo(response) };
 }
@@ -283,6 +284,12 @@ const NONE = /^not for/;
 
 test.each<[string, Host, RegExp, RegExp]>([
   ['a refreshed quiet repository', aptHost([0]), /^ok/, NONE],
+  [
+    'a mirror that responds but is frozen',
+    aptHost([0], PERIODIC, { [PACKAGES]: daysAgo(200) }),
+    NONE,
+    /^unknown: .*newest package list is 200 days old/,
+  ],
   ['old lists on a stock host', aptHost([200]), NONE, /^unknown: .*200 days old.*apt-get update/],
   ['a copy of an old system', aptHost([200, 0]), NONE, /^unknown: .*200 days/],
   ['failing manual refreshes', aptHost([0, 30]), NONE, /^unknown: .*30 days/],
@@ -304,7 +311,11 @@ test.each<[string, Host, RegExp, RegExp]>([
   ],
   [
     'no security repository',
-    aptHost([0], { [PACKAGES]: null, [`${LISTS}/x_dists_s_main_Packages`]: offering(2) }),
+    aptHost(
+      [0],
+      { [PACKAGES]: null, [`${LISTS}/x_dists_s_main_Packages`]: offering(2) },
+      { [RELEASE]: daysAgo(1) },
+    ),
     NONE,
     /^unknown: security updates are not marked/,
   ],
