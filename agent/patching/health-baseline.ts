@@ -7,6 +7,7 @@ import {
   baselineOf as baselineOfSignals,
   checkSignals,
   type HealthSignal,
+  UPDATE_CHECKS,
   worseSignals,
 } from '@/common/monitoring/health-signals';
 import type { RoleDescriptor } from '@/common/monitoring/role';
@@ -21,8 +22,6 @@ interface Signal extends HealthSignal {
   readonly name: string;
 }
 
-/** An update changes these checks by design. */
-const EXPECTED = ['linux.updates', 'linux.reboot-required'];
 /** These apply only while there is traffic or a problem. */
 const MAY_END = ['webserver.errors', 'system.collectors'];
 
@@ -42,7 +41,7 @@ export function regressions(
   now: HealthNow,
   { ignore, freshMs }: { readonly ignore: readonly string[]; readonly freshMs: number },
 ): string[] {
-  const isWatched = (name: string) => !isIgnored(name, [...EXPECTED, ...ignore]);
+  const isWatched = (name: string) => !isIgnored(name, [...UPDATE_CHECKS, ...ignore]);
   const wasOk = (key: string) => baseline[key] === rankOf('ok');
   const ended = [
     ...now.checks.filter(

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { isSea } from 'node:sea';
 import type { AgentConfig } from '@/agent/config/config';
 import { environmentVariables } from '@/agent/platform/env';
 import type { Monitoring } from '@/agent/runtime/monitoring';
@@ -16,7 +15,7 @@ import {
 import { baselineOf } from './health-baseline';
 import { HealthWatch, type HealthWatchDeps, healthNow } from './health-watch';
 import { hostRefusals } from './host-refusals';
-import { createJobLauncher, type JobLauncher } from './job-launcher';
+import { createJobLauncher, type JobLauncher, opsbroCommand } from './job-launcher';
 import { failure, printedResult } from './job-result';
 import { patchDirectory, type StoredTurn, type TurnStore } from './turn-store';
 
@@ -161,7 +160,7 @@ export class HostTurn {
   #command(step: JobStep): readonly string[] {
     if (step.do === 'reboot') return REBOOT;
     const { config, configPath = '' } = this.#deps;
-    const program = isSea() ? [process.execPath] : [process.execPath, process.argv[1] ?? ''];
+    const program = opsbroCommand();
     const options = ['--json', '--data', config.dataDirectory];
     if (step.do === 'upgrade-agent') {
       // The download needs the same trust as the agent's connection.

@@ -59,7 +59,8 @@ export class Patching {
     this.#refresher ??= new ListRefresher({
       ...{ clock, random },
       launcher: refreshLauncher(clock, `${patchDirectory(config.dataDirectory)}/refresh`),
-      mayRefresh: () => this.#store.turn === undefined && hostRefusals(config).install === '',
+      // A turn without a baseline has only downloaded, and may never continue.
+      mayRefresh: () => !this.#store.turn?.baseline && hostRefusals(config).install === '',
       onFinished: () => void runner.runNow('package_updates').catch(() => undefined),
     });
     await this.#refresher.tick();

@@ -32,8 +32,17 @@ export interface CheckHealth extends Result {
 
 const OUTPUT_LENGTH = 200;
 
+/** These follow the host's updates, so they say nothing about whether a change broke it. */
+export const UPDATE_CHECKS: readonly string[] = [
+  'linux.updates',
+  'linux.package-lists',
+  'linux.restart-required',
+  'linux.reboot-required',
+];
+
 /** The signals of a check and its items. An unconfirmed failure adds one. */
 export function checkSignals(check: CheckHealth): HealthSignal[] {
+  if (UPDATE_CHECKS.includes(check.id)) return [];
   const parent = `check:${check.id}`;
   const signalsOf = (
     keys: Pick<HealthSignal, 'key' | 'parent'>,

@@ -13,5 +13,5 @@ unknown_output: "{{collector.stale_programs.unreadable}} processes are unreadabl
 ok_output: "{{item.name}} is listed in units_ignored"
 when_missing: ok
 missing_output: "{{item.name}} uses no replaced files"
-# Automatic updates replace libraries often. Allow time for a weekly patch run or reboot.
-for: 7d
+# Allow time for the update to finish and restart its services.
+for: 10m

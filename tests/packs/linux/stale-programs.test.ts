@@ -127,7 +127,7 @@ test('unreadable processes are never taken for current ones', async () => {
   expect(await found(hostRunning({ maps: { error: 'ESRCH' } }))).toBe('');
 });
 
-test('the check names a service at once, without alerting, and recovers after its restart', async () => {
+test('the check names a service at once, warns after ten minutes, and recovers after its restart', async () => {
   const { agent, see } = watchedHost('linux', [stalePrograms]);
   const report = () => agent.runner.report('linux.restart-required');
   expect(await see(hostRunning())).toEqual([]);
@@ -136,6 +136,8 @@ test('the check names a service at once, without alerting, and recovers after it
     output: 'app.service still uses the old /usr/lib/libssl.so.3; restart it',
     items: [{ name: 'app.service' }],
   });
+  await agent.collect(22);
+  expect(report().state).toBe('warning');
   await see(hostRunning({ maps: '' }));
   expect(report()).toMatchObject({ state: 'ok', soft: null });
 });

@@ -155,6 +155,14 @@ test.each([
   expect(await last()).toMatchObject({ state: 'done' });
 });
 
+test('an update of the host during a rollout does not roll it back', async () => {
+  await push({ ...PLAN, waves: ['all'] });
+  await pass(2 * LOOK);
+  await setItems(SHOP, 'linux.restart-required');
+  await pass(HOLD + 2 * LOOK);
+  expect(await last()).toMatchObject({ state: 'done' });
+});
+
 test('the items of a probe pack that the revision changes do not roll it back', async () => {
   const changes = [{ path: 'http/notes.md', text: 'new target' }];
   const rollout = { ...PLAN, waves: ['all'] };
