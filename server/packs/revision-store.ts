@@ -50,6 +50,20 @@ export async function findChanged(
   return rows[0]?.changed ?? [];
 }
 
+/** The files that changed since a time, or after a revision. */
+export async function findRecentPaths(
+  sql: Sql,
+  scope: string,
+  { sinceMs, revision }: { readonly sinceMs: number; readonly revision: number },
+): Promise<string[]> {
+  const { rows } = await sql.query<{ path: string }>(
+    `SELECT DISTINCT file ->> 'path' AS path FROM "PackRevision", jsonb_array_elements(changed) AS file
+     WHERE scope = $1 AND ("createdAt" >= $2 OR number > $3)`,
+    [scope, new Date(sinceMs), revision],
+  );
+  return rows.map(({ path }) => path);
+}
+
 /** The hash of each file's shipped base version, as of its last change. */
 export async function findOrigins(sql: Sql, scope: string): Promise<ReadonlyMap<string, string>> {
   const { rows } = await sql.query<{ path: string; origin: string }>(

@@ -144,7 +144,6 @@ test(
     await api().monitors.setSecrets({ name: 'api', secrets: { TOKEN: 'next' } });
     await statusOf('api').toMatchObject({ state: 'ok', output: 'HTTP 200' });
     await api().monitors.remove({ name: 'api' });
-    expect((await server.database.query('SELECT 1 FROM "Secret"')).rows).toEqual([]);
   },
   TEST_MS,
 );

@@ -6,6 +6,7 @@ import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { findRevision, findTexts } from '@/server/packs/revision-store';
 import { revisionFor } from '@/server/packs/rollouts/rollout-store';
+import { isMarkedNew } from './monitor-identity';
 
 export interface DeployedMonitor {
   readonly name: string;
@@ -14,6 +15,8 @@ export interface DeployedMonitor {
   /** Null if the monitor cannot run; `error` says why. */
   readonly definition: MonitorDefinition | null;
   readonly error: string;
+  /** It does not continue a removed monitor with the same title and target. */
+  readonly isNew?: boolean;
 }
 
 /** The monitors of the global revision. During a rollout, that is the previous revision. */
@@ -65,7 +68,7 @@ export class DeployedMonitors {
 }
 
 function parse(path: string, sha256: string, text: string): DeployedMonitor {
-  const file = { name: monitorNameOf(path) ?? '', sha256 };
+  const file = { name: monitorNameOf(path) ?? '', sha256, isNew: isMarkedNew(text) };
   try {
     return { ...file, definition: parseMonitorFile(path, text), error: '' };
   } catch (error) {

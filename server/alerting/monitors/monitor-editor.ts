@@ -1,3 +1,4 @@
+import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { monitorText, withParents, withPaused } from '@/common/monitoring/monitor-file';
 import type { MonitorEdit } from '@/common/monitoring/monitor-input';
@@ -15,13 +16,18 @@ import {
   type PackFileChange,
   type SavedRevision,
 } from '@/common/packs/pack-revision';
+import type { Database } from '@/server/db/database';
 import { manifestChange, type WriteForm } from '@/server/packs/form-writer';
 import type { Actor } from '@/server/platform/actor';
 import type { DeployedMonitors } from './deployed-monitors';
+import { distinctFromRemoved } from './monitor-identity';
 import type { MonitorSecrets, NamedMonitor } from './monitor-secrets';
 import { planImport } from './plan-import';
+import { findRemovedMonitors } from './removed-monitor-store';
 
 export interface MonitorEditorDeps {
+  readonly database: Database;
+  readonly clock: Clock;
   readonly deployed: DeployedMonitors;
   readonly monitorSecrets: MonitorSecrets;
   readonly writeForm: WriteForm;
@@ -46,6 +52,8 @@ const ERRORS_SHOWN = 20;
 
 /** Writes monitor files as revisions of the global packs. */
 export function createMonitorEditor({
+  database,
+  clock,
   deployed,
   monitorSecrets,
   writeForm,
@@ -54,11 +62,14 @@ export function createMonitorEditor({
   async function write(
     verb: string,
     names: readonly string[],
-    changes: (files: PackTexts) => PackFileChange[],
+    edit: (files: PackTexts) => PackFileChange[],
     by: Actor,
   ): Promise<SavedRevision> {
     const reason =
       names.length === 1 ? `${verb} monitor ${names[0]}` : `${verb} ${names.length} monitors`;
+    const removed = await findRemovedMonitors(database, names);
+    const changes = (files: PackTexts): PackFileChange[] =>
+      edit(files).map((change) => distinctFromRemoved(change, files, removed, clock.wallMs()));
     const saved = await writeForm({ scope: GLOBAL_SCOPE, isForAgents: false, reason, changes }, by);
     await wake();
     return saved;
@@ -76,7 +87,6 @@ export function createMonitorEditor({
         (files) => filesFor([monitor], files, replace),
         by,
       );
-      if (saved.pending === '') await monitorSecrets.prune(monitor);
       if (Object.keys(secrets).length > 0) await wake(monitor.name);
       return saved;
     },

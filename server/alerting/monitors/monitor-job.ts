@@ -91,7 +91,7 @@ export class MonitorJob {
     this.#evaluators ??= await this.#open();
     const { recorder, probes, passive } = this.#evaluators;
     const monitors = await deployed.list();
-    await recorder.retain(new Set(monitors.map(({ name }) => name)), clock.wallMs());
+    await recorder.retain(monitors, clock.wallMs());
     probes.advance(monitors, recorder);
     await passive.evaluate(monitors);
     if (clock.nowMs() >= this.#rolesDueMs) {

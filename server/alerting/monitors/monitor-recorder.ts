@@ -3,6 +3,7 @@ import type { Log } from '@/common/base/log';
 import type { CheckSpan } from '@/common/monitoring/check-span';
 import type { MonitorLabel } from '@/common/monitoring/monitor-label';
 import { nextStatus, type StatusPolicy } from '@/common/monitoring/monitor-lifecycle';
+import { plainResult } from '@/common/monitoring/monitor-state';
 import {
   LATENCY_METRIC,
   MONITOR_SOURCE,
@@ -14,7 +15,8 @@ import type { SampleReceiver } from '@/server/metrics/prometheus/sample-receiver
 import { batchOf } from '@/server/metrics/prometheus/series-batch';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
-import type { MonitorSecrets } from './monitor-secrets';
+import type { DeployedMonitor } from './deployed-monitors';
+import { findContinued } from './monitor-identity';
 import {
   deleteMonitors,
   EVENT_RETENTION_MS,
@@ -24,34 +26,43 @@ import {
   saveMonitorEvents,
   saveMonitorStatuses,
 } from './monitor-store';
+import {
+  archiveMonitors,
+  findRemovedMonitors,
+  type RemovedMonitor,
+  restoreMonitors,
+} from './removed-monitor-store';
 
 export interface MonitorRecorderDeps {
   readonly database: Database;
   readonly received: Pick<SampleReceiver, 'takeFrom'>;
-  readonly monitorSecrets: Pick<MonitorSecrets, 'remove'>;
   readonly claim: Claim;
   readonly bus: Bus;
   readonly log: Log;
 }
 
 const SOURCE = { id: MONITOR_SOURCE, name: MONITOR_SOURCE };
+const VERSIONS_MAX = 50;
+/** A removed monitor is paused, so that the time until a rollback is neither uptime nor overdue. */
+const PAUSED: StatusPolicy = { attempts: 1, intervalMs: 0, isPaused: true, awaitsNodes: false };
 
 /** Stores monitor results. It mirrors the database, so it is valid only while the claim is held. */
 export class MonitorRecorder {
   readonly #deps: MonitorRecorderDeps;
-  readonly #statuses: Map<string, MonitorStatus>;
+  readonly #statuses = new Map<string, MonitorStatus>();
+  readonly #versions = new Map<string, readonly string[]>();
   #unsaved = new Map<string, MonitorStatus>();
   readonly #events: MonitorEvent[] = [];
   #affectsAlerts = false;
 
   static async open(deps: MonitorRecorderDeps): Promise<MonitorRecorder> {
-    const stored = [...(await findMonitors(deps.database)).values()];
-    return new MonitorRecorder(deps, new Map(stored.map(({ name, status }) => [name, status])));
+    const recorder = new MonitorRecorder(deps);
+    await recorder.#load();
+    return recorder;
   }
 
-  private constructor(deps: MonitorRecorderDeps, statuses: Map<string, MonitorStatus>) {
+  private constructor(deps: MonitorRecorderDeps) {
     this.#deps = deps;
-    this.#statuses = statuses;
   }
 
   status(name: string): MonitorStatus | undefined {
@@ -96,7 +107,7 @@ export class MonitorRecorder {
     const events = this.#events.splice(0);
     await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
-      await saveMonitorStatuses(sql, statuses);
+      await saveMonitorStatuses(sql, statuses, this.#versions);
       await saveMonitorEvents(sql, events);
     });
     if (this.#affectsAlerts) this.#announce();
@@ -104,18 +115,84 @@ export class MonitorRecorder {
     await this.#recordSamples(statuses);
   }
 
-  /** Deletes all other monitors with their history and secrets. A former role stays for reports. */
-  async retain(names: ReadonlySet<string>, nowMs: number): Promise<void> {
-    const removed = [...this.#statuses]
-      .filter(([name, { checkedMs }]) =>
-        name.startsWith(ROLE_PREFIX) ? checkedMs < nowMs - EVENT_RETENTION_MS : !names.has(name),
+  /** Archives all other monitors, and restores those that are back. A former role stays for reports. */
+  async retain(monitors: readonly DeployedMonitor[], nowMs: number): Promise<void> {
+    const changed = monitors.filter(
+      ({ name, sha256 }) => !this.#versions.get(name)?.includes(sha256),
+    );
+    const restored = await this.#findRestored(changed);
+    const staying = new Set(monitors.map(({ name }) => name));
+    for (const { name } of restored) staying.delete(name);
+    const removed = [...this.#statuses].filter(
+      ([name]) => !name.startsWith(ROLE_PREFIX) && !staying.has(name),
+    );
+    for (const name of this.#versions.keys())
+      if (!staying.has(name) && !this.#statuses.has(name)) this.#versions.delete(name);
+    if (removed.length + restored.length > 0) await this.#exchange(removed, restored, nowMs);
+    for (const { name, sha256 } of changed) {
+      const others = (this.#versions.get(name) ?? []).filter((one) => one !== sha256);
+      this.#versions.set(name, [...others, sha256].slice(-VERSIONS_MAX));
+    }
+    await this.#deleteFormerRoles(nowMs);
+  }
+
+  async #load(names?: readonly string[]): Promise<void> {
+    for (const { name, status, versions } of (
+      await findMonitors(this.#deps.database, names)
+    ).values()) {
+      this.#statuses.set(name, status);
+      this.#versions.set(name, versions);
+    }
+  }
+
+  async #findRestored(changed: readonly DeployedMonitor[]): Promise<RemovedMonitor[]> {
+    if (changed.length === 0) return [];
+    const removed = await findRemovedMonitors(
+      this.#deps.database,
+      changed.map(({ name }) => name),
+    );
+    return changed.flatMap(
+      (one) => findContinued(one, removed, this.#statuses.has(one.name)) ?? [],
+    );
+  }
+
+  async #exchange(
+    removed: readonly (readonly [string, MonitorStatus])[],
+    restored: readonly RemovedMonitor[],
+    nowMs: number,
+  ): Promise<void> {
+    const { database, claim } = this.#deps;
+    const waiting = plainResult('pending', 'waiting for the next result');
+    for (const [name, { about = { name, title: name, target: '' }, checkedMs }] of removed)
+      this.record(about, waiting, PAUSED, Math.max(Math.round(nowMs), checkedMs + 1));
+    await this.flush();
+    const names = removed.map(([name]) => name);
+    await database.transaction(async (sql) => {
+      await claim.assertHeld(sql);
+      await archiveMonitors(sql, names, nowMs);
+      await restoreMonitors(
+        sql,
+        restored.map(({ token }) => token),
+      );
+    });
+    for (const name of names) {
+      this.#statuses.delete(name);
+      this.#versions.delete(name);
+    }
+    await this.#load(restored.map(({ name }) => name));
+    this.#announce();
+  }
+
+  async #deleteFormerRoles(nowMs: number): Promise<void> {
+    const expired = [...this.#statuses]
+      .filter(
+        ([name, { checkedMs }]) =>
+          name.startsWith(ROLE_PREFIX) && checkedMs < nowMs - EVENT_RETENTION_MS,
       )
       .map(([name]) => name);
-    if (removed.length === 0) return;
-    await this.#deps.monitorSecrets.remove(removed);
-    await deleteMonitors(this.#deps.database, removed);
-    for (const name of removed) this.#statuses.delete(name);
-    this.#announce();
+    if (expired.length === 0) return;
+    await deleteMonitors(this.#deps.database, expired);
+    for (const name of expired) this.#statuses.delete(name);
   }
 
   #announce(): void {

@@ -42,14 +42,14 @@ export const monitorRouter = router({
       ctx.services.monitors.setPaused(input.names, input.paused, ctx.actor),
     ),
 
-  /** Store secrets for a monitor's current request. They cannot be read back. */
+  /** Store secrets for a monitor's current request. They cannot be read back. A replaced secret cannot be restored. */
   setSecrets: operatorProcedure
     .input(z.strictObject({ name: monitorName, secrets: secretValues }))
     .mutation(({ ctx, input }) =>
       ctx.services.monitors.setSecrets(input.name, input.secrets, ctx.actor),
     ),
 
-  /** Delete several monitors and their history. */
+  /** Remove several monitors. For 30 days, a rollback restores their URLs, secrets and history. */
   removeMany: operatorProcedure
     .input(z.strictObject({ names: monitorNames }))
     .mutation(({ ctx, input }) => ctx.services.monitors.remove(input.names, ctx.actor)),
@@ -59,7 +59,7 @@ export const monitorRouter = router({
     .input(monitorEdit)
     .mutation(({ ctx, input }) => ctx.services.monitors.save(input, ctx.actor)),
 
-  /** Delete a monitor and its history. */
+  /** Remove a monitor. For 30 days, a rollback restores its URL, secrets and history. */
   remove: operatorProcedure
     .input(z.strictObject({ name: monitorName }))
     .mutation(({ ctx, input }) => ctx.services.monitors.remove([input.name], ctx.actor)),

@@ -6,6 +6,7 @@ import type { BoundSecret, SecretStore } from '@/server/access/secrets/secret-st
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { DeployedMonitor } from './deployed-monitors';
 
 const OWNER_PREFIX = 'monitor:';
 /** The keys that decide who receives a secret. Stored bindings depend on this list. */
@@ -33,6 +34,14 @@ export interface MonitorSecretsDeps {
 export interface NamedMonitor {
   readonly name: string;
   readonly definition: MonitorDefinition;
+}
+
+interface UnusedSecrets {
+  readonly monitors: readonly DeployedMonitor[];
+  /** Monitors that keep all their secrets. */
+  readonly except: ReadonlySet<string>;
+  /** Later secrets are kept. */
+  readonly beforeMs: number;
 }
 
 /** The values behind a monitor's `${NAME}` references, valid only for the request they were entered for. */
@@ -80,19 +89,18 @@ export class MonitorSecrets {
     });
   }
 
-  /** Deletes the secrets of the monitor's former destinations. */
-  async prune(monitor: NamedMonitor): Promise<void> {
+  /** Deletes the secrets that no deployed monitor can use. */
+  async deleteUnused({ monitors, except, beforeMs }: UnusedSecrets): Promise<void> {
     const { database, secrets } = this.#deps;
-    const { owner, binding } = keyOf(monitor, '');
-    for (const stored of await secrets.list(database, { owner }))
-      if (stored.binding !== binding) await secrets.delete(database, stored);
-  }
-
-  async remove(monitors: readonly string[]): Promise<void> {
-    const { database, secrets } = this.#deps;
-    const owners = new Set(monitors.map((name) => OWNER_PREFIX + name));
-    for (const stored of await secrets.list(database, { ownerPrefix: OWNER_PREFIX }))
-      if (owners.has(stored.owner)) await secrets.delete(database, stored);
+    const definitions = new Map(monitors.map(({ name, definition }) => [name, definition]));
+    for (const stored of await secrets.list(database, { ownerPrefix: OWNER_PREFIX })) {
+      const name = stored.owner.slice(OWNER_PREFIX.length);
+      const definition = definitions.get(name);
+      // The destination of an invalid file is unknown.
+      if (definition === null || except.has(name) || stored.updatedMs >= beforeMs) continue;
+      if (definition === undefined || keyOf({ name, definition }, '').binding !== stored.binding)
+        await secrets.delete(database, stored);
+    }
   }
 
   async #reveal(key: BoundSecret): Promise<string> {

@@ -18,6 +18,8 @@ export interface StoredMonitor {
   readonly name: string;
   readonly status: MonitorStatus;
   readonly token: string;
+  /** The hashes of its latest files. */
+  readonly versions: readonly string[];
 }
 
 export async function findMonitors(
@@ -25,7 +27,7 @@ export async function findMonitors(
   names?: readonly string[],
 ): Promise<Map<string, StoredMonitor>> {
   const { rows } = await sql.query<StoredMonitor>(
-    'SELECT name, status, token FROM "Monitor" WHERE $1::text[] IS NULL OR name = ANY($1)',
+    'SELECT name, status, token, versions FROM "Monitor" WHERE $1::text[] IS NULL OR name = ANY($1)',
     [names ?? null],
   );
   return new Map(rows.map((row) => [row.name, row]));
@@ -41,7 +43,7 @@ export async function findMonitorStates(sql: Sql, nowMs: number): Promise<Map<st
   return new Map(rows.map(({ name, state }) => [name, state]));
 }
 
-interface FailingMonitor extends Omit<StoredMonitor, 'token'> {
+interface FailingMonitor extends Pick<StoredMonitor, 'name' | 'status'> {
   readonly failedAt: Date | null;
   readonly pingFailed: boolean;
 }
@@ -66,16 +68,19 @@ export interface MonitorEvent extends CheckSpan {
 export async function saveMonitorStatuses(
   sql: Sql,
   statuses: ReadonlyMap<string, MonitorStatus>,
+  versions: ReadonlyMap<string, readonly string[]> = new Map(),
 ): Promise<void> {
   const rows = [...statuses].map(([name, status]) => ({
     name,
     status,
     token: randomBytes(24).toString('base64url'),
+    versions: versions.get(name) ?? [],
   }));
   await sql.query(
-    `INSERT INTO "Monitor" (name, status, token)
-     SELECT * FROM jsonb_to_recordset($1::jsonb) AS given (name text, status jsonb, token text)
-     ON CONFLICT (name) DO UPDATE SET status = excluded.status`,
+    `INSERT INTO "Monitor" (name, status, token, versions)
+     SELECT * FROM jsonb_to_recordset($1::jsonb)
+       AS given (name text, status jsonb, token text, versions text[])
+     ON CONFLICT (name) DO UPDATE SET status = excluded.status, versions = excluded.versions`,
     [storableJson(rows)],
   );
 }

@@ -12,6 +12,7 @@ import {
   type StatusPageServiceDeps,
 } from '../status-page/status-page-service';
 import { DeployedMonitors } from './deployed-monitors';
+import { expireMonitors } from './expire-monitors';
 import { MonitorJob, type MonitorJobDeps } from './monitor-job';
 import { MonitorSecrets, type MonitorSecretsDeps } from './monitor-secrets';
 import {
@@ -56,6 +57,7 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
   });
   job.start();
   given.lifecycle.onStop(() => job.stop());
+  given.lifecycle.onExpire('removed monitors', (nowMs) => expireMonitors(parts, nowMs));
   const deps = { ...parts, wake: (name?: string) => job.refresh(name) };
   const monitors = createMonitorService(deps);
   return {

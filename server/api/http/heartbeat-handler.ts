@@ -24,7 +24,11 @@ export function createHeartbeatHandler({ monitors }: Services): Handler {
     try {
       const isKnown = token !== undefined && (await monitors.receiveHeartbeat(token, isFailure));
       if (isKnown) return sendText(response, 200, 'OK\n');
-      sendText(response, 404, 'Unknown heartbeat URL. Copy it from the monitor’s page.\n');
+      sendText(
+        response,
+        404,
+        'Unknown heartbeat URL. Copy it from the monitor’s page, or roll back the monitor’s removal.\n',
+      );
     } catch {
       // Not rethrown, because the error log would contain the token.
       sendText(response, 503, 'Failed to store the heartbeat. Try again.\n');

@@ -66,9 +66,9 @@ export function RemoveButton({
           onConfirm={() => remove.mutate({ names })}
           onClose={() => setOpen(false)}
         >
-          This also deletes the uptime history and secrets, and a heartbeat URL stops working. To
-          keep them, use Pause. A published monitor shows “No data” until you remove it from the
-          status page.
+          Probes and alerts stop, and a heartbeat URL stops working. For 30 days, a rollback in
+          Packs → Deployments restores the URL, secrets and uptime history; then they are deleted. A
+          published monitor shows “No data” until you remove it from the status page.
           <PendingNotice pending={remove.data?.pending} />
         </ConfirmDialog>
       )}
