@@ -22,7 +22,12 @@ export type SpecNode =
   | MetricNode
   | { readonly is: 'fact'; readonly help: string }
   | { readonly is: 'each'; readonly label: string; readonly inner: Spec }
-  | { readonly is: 'open'; readonly known: Shape; readonly rest: Spec<number> }
+  | {
+      readonly is: 'open';
+      readonly known: Shape;
+      readonly rest: Spec<number>;
+      readonly reserved?: readonly string[];
+    }
   | { readonly is: 'received'; readonly help: string }
   | { readonly is: 'group'; readonly inner: Shape };
 
@@ -78,12 +83,16 @@ export function group<const S extends Shape>(inner: S): Spec<ValuesOf<S>> {
   return { node: { is: 'group', inner } };
 }
 
-/** Known keys, plus any others that the kernel provides, each a metric like `rest`. */
+/**
+ * Known keys, plus any others that the kernel provides, each a metric like `rest`.
+ * @param reserved prefixes that no key of the kernel has, so that a misspelt known key is found
+ */
 export function open<const S extends Shape>(
   known: S,
   rest: Spec<number>,
+  reserved: readonly string[] = [],
 ): Spec<ValuesOf<S> & { readonly [key: string]: number | undefined }> {
-  return { node: { is: 'open', known, rest } };
+  return { node: { is: 'open', known, rest, reserved } };
 }
 
 /** Series named by external senders. Their names start with this node's path. */

@@ -1,5 +1,5 @@
 import type { Shape, Spec } from '@/agent/collectors/shape';
-import { didYouMean } from '@/common/base/nearest';
+import { didYouMean, nearest } from '@/common/base/nearest';
 
 /**
  * Explains why a path cannot exist in a collector's shape, with a suggestion such as `phys_used`
@@ -34,7 +34,8 @@ function walk(spec: Spec, segments: readonly string[], name: string): string | u
       return walk(node.inner, rest, below);
     case 'open': {
       const known = childOf(node.known, key);
-      return known === undefined ? undefined : walk(known, rest, below);
+      if (known !== undefined) return walk(known, rest, below);
+      return isMisspelt(key, node.known, node.reserved) ? absent(node.known, key, name) : undefined;
     }
     case 'group': {
       if (key === '*') return inAnyOf(node.inner, rest, below);
@@ -42,6 +43,16 @@ function walk(spec: Spec, segments: readonly string[], name: string): string | u
       return child === undefined ? absent(node.inner, key, name) : walk(child, rest, below);
     }
   }
+}
+
+/** The kernel's `swaptotal` resembles `swap_total`, so only a key with an underscore is compared. */
+function isMisspelt(key: string, known: Shape, reserved: readonly string[] = []): boolean {
+  const isReserved = (name: string): boolean => reserved.some((prefix) => name.startsWith(prefix));
+  if (isReserved(key)) return true;
+  return (
+    key.includes('_') &&
+    nearest(key.slice(0, 64), Object.keys(known).filter(isReserved)) !== undefined
+  );
 }
 
 function inAnyOf(shape: Shape, rest: readonly string[], name: string): string | undefined {

@@ -21,6 +21,7 @@ export default defineOpenCollector({
       hugepages_surp: optional(gauge('count', 'Surplus huge pages.')),
     },
     gauge('kB', 'Field of the same name in /proc/meminfo. See proc_meminfo(5).'),
+    ['phys', 'swap_'],
   ),
   async collect({ host }) {
     if (host.portable !== undefined) {
