@@ -33,7 +33,11 @@ await rm(fresh, { recursive: true, force: true });
 await mkdir(fresh, { recursive: true });
 const { metafile } = await build({
   ...agentBundle,
-  entryPoints: Object.fromEntries([['opsbro', 'agent/main.ts'], ...(await codeEntries())]),
+  entryPoints: Object.fromEntries([
+    ['opsbro', 'agent/main.ts'],
+    ['validation-worker', 'agent/validation-worker.ts'],
+    ...(await codeEntries()),
+  ]),
   outdir: fresh,
   outExtension: { '.js': '.mjs' },
   chunkNames: 'chunks/[name]-[hash]',

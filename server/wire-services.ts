@@ -1,6 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { TlsView } from '@/common/fleet/enrolment';
+import type { ValidateDeployment } from '@/common/packs/pack-validation';
 import { openAccessModule } from './access/access-module';
 import type { OidcConfig } from './access/auth/oidc';
 import type { PasswordCost } from './access/auth/password-hash';
@@ -74,6 +75,8 @@ export interface WireDeps {
   readonly forward?: ForwardConfig | undefined;
   /** Programs that alert channels may run; none by default. */
   readonly alertPrograms?: readonly string[] | undefined;
+  /** Default: a thread of the built agent. */
+  readonly validateDeployment?: ValidateDeployment | undefined;
   readonly version: string;
   readonly connections: () => { readonly agents: number; readonly pages: number };
 }

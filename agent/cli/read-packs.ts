@@ -65,14 +65,7 @@ export async function loadPacks(
   given: CommandTools & { readonly options: PackOptions },
   upTo: PackLevel = 'local',
 ): Promise<LocalPacks> {
-  const { environment, currentDirectory, packsDirectory } = given;
-  const flags = agentFlags(given);
-  const config = loadConfig({ environment, flags, currentDirectory, packsDirectory });
-  const { folder } = given.options;
-  const places =
-    folder === undefined
-      ? packLocations(config).filter(({ level }) => !outranks(level, upTo))
-      : placesWith(resolve(currentDirectory, folder), config);
+  const places = placesOf(given, upTo);
   const { functions, faults } = await loadFunctions(places);
   const added = functions.map((each) => each.function);
   const language = createLanguage(added);
@@ -82,6 +75,20 @@ export async function loadPacks(
     validators: packValidators(language),
   });
   return { tree: { ...tree, faults: [...faults, ...tree.faults] }, places, added, language };
+}
+
+/** The pack locations that the options select, lowest precedence first. */
+export function placesOf(
+  given: CommandTools & { readonly options: PackOptions },
+  upTo: PackLevel = 'local',
+): PackLocation[] {
+  const { environment, currentDirectory, packsDirectory } = given;
+  const flags = agentFlags(given);
+  const config = loadConfig({ environment, flags, currentDirectory, packsDirectory });
+  const { folder } = given.options;
+  return folder === undefined
+    ? packLocations(config).filter(({ level }) => !outranks(level, upTo))
+    : placesWith(resolve(currentDirectory, folder), config);
 }
 
 /** @throws {AppError} INVALID if it is not a directory */

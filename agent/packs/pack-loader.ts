@@ -1,12 +1,13 @@
 import { messageOf } from '@/common/base/errors';
 import { didYouMean } from '@/common/base/nearest';
+import { monitorNameOf } from '@/common/monitoring/monitor-path';
 import type { NodeSettings } from '@/common/packs/parameters/node-settings';
 import type { LastGoodCache } from './last-good-cache';
 import { readNodeSettings } from './node-settings-file';
 import { overlayPack } from './overlay-pack';
 import type { PackLocation } from './pack-locations';
 import { type PackPart, readPart, roleOf } from './pack-part';
-import { type PackDirectory, packDirectories } from './pack-source';
+import { type PackDirectory, packDirectories, textDirectories } from './pack-source';
 import type { LostPack, Pack, PackError, PackFileValidators, PackTree } from './pack-tree';
 import { fileInputs, ParseCache } from './parse-cache';
 import { withoutReplacedCollectors } from './replaceable-built-ins';
@@ -82,10 +83,12 @@ function partsAt(
   const isNeeded = place.level === 'core';
   let directories: PackDirectory[];
   try {
-    directories = packDirectories(place.path, isNeeded);
+    directories = place.files
+      ? textDirectories(place.path, place.files)
+      : packDirectories(place.path, isNeeded);
   } catch (error) {
     if (isNeeded) throw error;
-    faults.push({ pack: '', ...place, message: messageOf(error) });
+    faults.push({ pack: '', level: place.level, path: place.path, message: messageOf(error) });
     return [];
   }
   for (const { name: pack, path, skipped } of directories) {
@@ -93,7 +96,15 @@ function partsAt(
   }
   return directories
     .filter(({ skipped, files }) => !skipped || files.length > 0)
+    .filter((directory) => place.isHostOnly || !hasOnlyMonitors(directory))
     .map((directory) => readPart(place, directory, memory, cache));
+}
+
+/** Nodes never receive monitors, so these need no manifest. */
+function hasOnlyMonitors({ name, files }: PackDirectory): boolean {
+  return (
+    files.length > 0 && files.every((file) => monitorNameOf(`${name}/${file.name}`) !== undefined)
+  );
 }
 
 /** An overload without a manifest may be named after the pack or the pack's directory. */

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { AgentConfig } from '@/agent/config/config';
 import { SYSTEM_CONFIG_DIRECTORY, SYSTEM_DATA_DIRECTORY } from '@/agent/platform/system-paths';
 import type { PackLevel } from '@/common/base/pack';
+import type { PackFileText } from '@/common/packs/pack-revision';
 import { nodeSettingsPath } from './node-settings-file';
 
 /** A directory whose sub-directories are packs of a level. */
@@ -16,6 +17,8 @@ export interface PackLocation {
   readonly isHostOnly?: boolean;
   /** The file with the groups and secrets that the server sent to this node. */
   readonly nodeFile?: string;
+  /** The directory's content, if it is not on disk. */
+  readonly files?: readonly PackFileText[];
 }
 
 /** The directory of deployed packs. Each level links to a complete revision. */

@@ -6,6 +6,7 @@ import { constants, Script } from 'node:vm';
 import { readTextFile } from '@/agent/config/text-file';
 import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
+import type { PackFileText } from '@/common/packs/pack-revision';
 import { type BuiltInPack, builtInPacks } from './built-in-packs';
 
 /** The files of one pack at one level. */
@@ -50,6 +51,21 @@ export function packDirectories(directory: string, isNeeded: boolean): PackDirec
     return Object.entries(builtInPacks).map(([name, pack]) => builtIn(name, pack));
   }
   return directoriesIn(directory, isNeeded).map((name) => inDirectory(name, join(directory, name)));
+}
+
+/** Lists packs that are given as texts, as if they were in a directory. */
+export function textDirectories(root: string, texts: readonly PackFileText[]): PackDirectory[] {
+  const packs = new Map<string, PackEntry[]>();
+  for (const { path, text } of texts) {
+    const [pack = '', ...rest] = path.split('/');
+    const entry = { name: rest.join('/'), path: `${root}/${path}`, fingerprint: '' };
+    const files = packs.get(pack) ?? [];
+    files.push({ ...entry, text: () => text, load: async () => ({}) });
+    packs.set(pack, files);
+  }
+  return [...packs]
+    .map(([name, files]) => ({ name, path: `${root}/${name}`, files: files.sort(byName) }))
+    .sort(byName);
 }
 
 function inDirectory(name: string, path: string): PackDirectory {

@@ -8,10 +8,17 @@ import { didYouMean } from '@/common/base/nearest';
 import { PACK_FILE_KINDS } from '@/common/base/pack';
 import type { Language } from '@/common/expression/parser';
 import type { Path } from '@/common/expression/path';
-import { overrideErrors } from '@/common/monitoring/override-errors';
+import { type OverriddenPack, overrideErrors } from '@/common/monitoring/override-errors';
+import { type HostDefinitions, NO_HOST_DEFINITIONS } from '@/common/packs/pack-validation';
 import { packValidators } from './pack-validators';
 
 type PathProblem = (path: Path) => string | undefined;
+
+interface PathErrorOptions {
+  readonly hosts?: HostDefinitions;
+  /** The packs whose references are checked. Default: all. */
+  readonly packs?: readonly Pack[];
+}
 
 /**
  * Finds references that match no collector, parameter or check of these packs, each with its file,
@@ -22,13 +29,15 @@ export function pathErrors(
   tree: Pick<PackTree, 'packs'>,
   collectors: readonly PackedCollector[],
   language: Language,
+  { hosts = NO_HOST_DEFINITIONS, packs = tree.packs }: PathErrorOptions = {},
 ): readonly string[] {
-  const ofCollectors = collectorProblem(tree.packs, collectors);
-  const ofChecks = checkProblem(tree.packs);
-  return tree.packs.flatMap((pack) => {
+  const ofCollectors = collectorProblem(tree.packs, collectors, hosts);
+  const ofChecks = checkProblem(tree.packs, hosts);
+  return packs.flatMap((pack) => {
+    const own = withHostNames(pack, hosts);
     const problems: Readonly<Record<string, PathProblem>> = {
       collector: ofCollectors,
-      parameters: parameterProblem(pack),
+      parameters: parameterProblem(own),
       [CHECKS_ROOT]: ofChecks,
     };
     const pathProblem: PathProblem = (path) =>
@@ -43,16 +52,36 @@ export function pathErrors(
     return [
       ...new Set([
         ...inFiles,
-        ...overrideErrors(pack),
+        ...overrideErrors(own),
         ...templateErrors({ packs: [pack] }, strict),
       ]),
     ];
   });
 }
 
+/** Adds the parameters and checks that hosts define for the pack. */
+function withHostNames(
+  { name: pack, parameters, files }: Pack,
+  hosts: HostDefinitions,
+): OverriddenPack {
+  const namesIn = (ids: readonly string[]): string[] =>
+    ids.filter((id) => id.startsWith(`${pack}.`)).map((id) => id.slice(pack.length + 1));
+  return {
+    name: pack,
+    parameters: [
+      ...parameters,
+      ...namesIn(hosts.parameters).map((name) => ({ name, place: '', value: [] })),
+    ],
+    files: {
+      checks: [...files.checks, ...namesIn(hosts.checks).map((name) => ({ name, document: {} }))],
+    },
+  };
+}
+
 function collectorProblem(
   packs: readonly Pack[],
   collectors: readonly PackedCollector[],
+  hosts: HostDefinitions,
 ): PathProblem {
   const shapes = new Map(
     collectors.flatMap((each) =>
@@ -64,6 +93,8 @@ function collectorProblem(
     ...packs.flatMap(({ notLoaded }) => notLoaded.map(originalName)),
   ]);
   return ({ segments: [name = '', ...rest] }) => {
+    // A host's collector may replace a built-in one, with another shape.
+    if (hosts.collectors.includes(name)) return undefined;
     const shape = shapes.get(name);
     if (shape !== undefined) return shapeProblem(shape, rest, `collector.${name}`);
     if (unreadable.has(name)) return undefined;
@@ -72,11 +103,11 @@ function collectorProblem(
 }
 
 /** `collector_vmware.py` is the collector `vmware` of the original. */
-function originalName(path: string): string {
+export function originalName(path: string): string {
   return basename(path, '.py').replace(/^collector_/, '');
 }
 
-function parameterProblem({ name: pack, parameters }: Pack): PathProblem {
+function parameterProblem({ name: pack, parameters }: OverriddenPack): PathProblem {
   const names = parameters.map(({ name }) => name);
   return ({ segments: [name = ''] }) =>
     names.includes(name)
@@ -84,11 +115,11 @@ function parameterProblem({ name: pack, parameters }: Pack): PathProblem {
       : sentence(`the pack ${pack} has no parameter ${name.slice(0, 64)}`, name, names);
 }
 
-function checkProblem(packs: readonly Pack[]): PathProblem {
+function checkProblem(packs: readonly Pack[], hosts: HostDefinitions): PathProblem {
   const ids = packs.flatMap(({ files }) => files.checks.map(({ pack, name }) => `${pack}.${name}`));
   return ({ segments: [pack = '*', name = '*'] }) => {
     const id = `${pack}.${name}`;
-    const isThere = pack === '*' || name === '*' || ids.includes(id);
+    const isThere = pack === '*' || name === '*' || ids.includes(id) || hosts.checks.includes(id);
     return isThere ? undefined : sentence(`check ${id.slice(0, 128)} not found`, id, ids);
   };
 }

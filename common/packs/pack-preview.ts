@@ -63,6 +63,14 @@ export interface FleetPreview {
   readonly silent: readonly (PreviewedNode & { readonly reason: string })[];
 }
 
+/** What a push of a draft would do. */
+export interface DraftPreview extends FleetPreview {
+  /** Errors for which the server would reject the push. */
+  readonly faults: readonly string[];
+  /** Errors that are already deployed, and do not block it. */
+  readonly storedFaults: readonly string[];
+}
+
 /** Whether the preview is complete and shows no change. */
 export function isNoChange({ faults, checks, rules, unknown }: PackPreview): boolean {
   return [faults, checks, rules, unknown].every(({ length }) => length === 0);

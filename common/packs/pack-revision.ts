@@ -136,12 +136,22 @@ export type PackDraft = z.infer<typeof packDraft>;
 
 /** Validation result of a draft. */
 export interface PackDraftCheck {
-  /** The validating node; null if none responded and only syntax was checked. */
+  /** The validating node; null if only the server validated it. */
   readonly by: string | null;
   readonly faults: readonly string[];
 }
 
-export const packPush = packDraft.extend({
+/** A draft with the options of its validation, which nodes do not receive. */
+export const validatedDraft = packDraft.extend({
+  /** Collectors and functions that are installed on the hosts, such as `shop/collectors/orders.mjs`. */
+  codeFiles: z.array(machineText(1_000, 1)).max(ALL_FILES_MAX).optional(),
+  /** Check only the syntax, for definitions that exist only on hosts which the server does not know. */
+  skipValidation: z.boolean().optional(),
+});
+
+export type ValidatedDraft = z.infer<typeof validatedDraft>;
+
+export const packPush = validatedDraft.extend({
   reason,
   /** Files that are now up to date with the built-in version; see `packs.edit`. */
   follows: z.array(packFilePath).max(REVISION_FILES_MAX).default([]),

@@ -18,7 +18,7 @@ export interface FormWriterDeps {
 interface FormEdit {
   readonly scope: string;
   readonly reason: string;
-  /** Whether an agent validates the files first. */
+  /** Whether the files are validated first, as agents would load them. */
   readonly isForAgents: boolean;
   changes(files: PackTexts): readonly PackFileChange[];
 }
@@ -43,7 +43,14 @@ export function createFormWriter({ database, clock, revisions }: FormWriterDeps)
     const frozen = frozenBy(policy, clock.wallMs());
     const freeze = frozen === undefined ? '' : `Deployments are ${frozen}.`;
     const pending = policy.needsApproval ? 'A second user must approve this change.' : freeze;
-    const push = { ...draft, reason, follows: [], ...(pending !== '' && { rollout: ONE_WAVE }) };
+    // Validated above. A removal is never blocked by what still refers to it.
+    const push = {
+      ...draft,
+      reason,
+      follows: [],
+      skipValidation: true,
+      ...(pending !== '' && { rollout: ONE_WAVE }),
+    };
     return { revision: await revisions.push(push, by), pending };
   };
 }

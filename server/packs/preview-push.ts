@@ -16,21 +16,36 @@ const PARALLEL_MAX = 50;
 /** Agent frames are limited to a megabyte, and a character may need three bytes. */
 const TEXT_LENGTH_MAX = 250_000;
 
+const MANIFEST = /^[^/]+\/pack(?:age)?\.ya?ml$/;
+
+/**
+ * Keeps the manifest of a pack that the draft removes entirely. An agent's preview leaves the
+ * empty directory behind, and would report it as an override of a missing pack.
+ * @param present the paths of the scope's files
+ */
+export function keepingManifests(draft: PackDraft, present: readonly string[]): PackDraft {
+  const texts = new Map(draft.changes.map(({ path, text }) => [path, text]));
+  const left = [...present, ...texts.keys()].filter((path) => texts.get(path) !== null);
+  const packOf = ({ path }: { readonly path: string }) => path.split('/', 1)[0];
+  const packs = new Set(withoutMonitors(left.map((path) => ({ path }))).map(packOf));
+  const changes = draft.changes.filter((one) => !MANIFEST.test(one.path) || packs.has(packOf(one)));
+  return { ...draft, changes };
+}
+
 /**
  * Asks each node what a draft would change. Unresponsive nodes are distinguished from unchanged
  * ones.
- * @throws {AppError} INVALID for a draft too large to send
  */
 export async function previewPush(
-  whole: PackDraft,
+  { scope, base, changes }: PackDraft,
   nodes: readonly Node[],
   { ask }: RequestService,
 ): Promise<FleetPreview> {
-  const draft = { ...whole, changes: withoutMonitors(whole.changes) };
+  const draft = { scope, base, changes: withoutMonitors(changes) };
   const length = draft.changes.reduce((sum, { text }) => sum + (text?.length ?? 0), 0);
   if (length > TEXT_LENGTH_MAX) {
-    const message = `The changed files have ${length} characters, and the preview limit is ${TEXT_LENGTH_MAX}. Preview fewer files at once.`;
-    throw new AppError('INVALID', message);
+    const reason = `The changed files have ${length} characters, and a node can preview ${TEXT_LENGTH_MAX}. Preview fewer files at once.`;
+    return { answers: [], silent: nodes.map(({ nodeId, name }) => ({ nodeId, name, reason })) };
   }
   const answers = new Map<string, { nodes: Node[]; preview: PackPreview }>();
   const silent: (Node & { reason: string })[] = [];

@@ -10,6 +10,7 @@ import {
   packPush,
   packRestore,
   packScope,
+  validatedDraft,
 } from '@/common/packs/pack-revision';
 import { packSecret, packSecretKey } from '@/common/packs/parameters/pack-secret';
 import { parameterScope } from '@/common/packs/parameters/parameter-scope';
@@ -49,7 +50,7 @@ export const revisionRouter = router({
 
   /** Preview a draft on each node without applying it. Unresponsive nodes are listed separately. */
   preview: operatorProcedure
-    .input(packDraft)
+    .input(validatedDraft)
     .mutation(({ ctx, input }) => ctx.services.revisions.preview(input, ctx.actor)),
 
   /** Validate a draft and return errors with line numbers. */
@@ -85,12 +86,12 @@ export const revisionRouter = router({
     .input(z.strictObject({ pack: packSecretKey.shape.pack.optional() }))
     .query(({ ctx, input }) => ctx.services.packSecrets.list(input.pack)),
 
-  /** Store a secret parameter for all nodes, a zone, a group or a node, bound to its current target. */
+  /** Store a secret parameter for all nodes, a zone, a group or a node, bound to its current target. A replaced secret cannot be restored. */
   setSecret: operatorProcedure
     .input(packSecret)
     .mutation(({ ctx, input }) => ctx.services.packSecrets.set(input, ctx.actor)),
 
-  /** Delete a stored secret from the server and from the nodes. */
+  /** Delete a stored secret from the server and from the nodes. This cannot be undone. */
   removeSecret: operatorProcedure
     .input(packSecretKey)
     .mutation(({ ctx, input }) => ctx.services.packSecrets.remove(input, ctx.actor)),
@@ -100,7 +101,7 @@ export const revisionRouter = router({
     .input(z.strictObject({ nodeId: z.string().min(1).max(64), pack: z.string().min(1).max(64) }))
     .query(({ ctx, input }) => ctx.services.revisions.record(input.nodeId, input.pack)),
 
-  /** Deploy file changes, immediately or in waves. */
+  /** Validate and deploy file changes, immediately or in waves. */
   push: operatorProcedure.input(packPush).mutation(async ({ ctx, input }) => ({
     revision: await ctx.services.revisions.push(input, ctx.actor),
   })),

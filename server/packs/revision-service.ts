@@ -2,7 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { readExplanationParts } from '@/common/monitoring/reported-explanation';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
-import type { FleetPreview } from '@/common/packs/pack-preview';
+import type { DraftPreview } from '@/common/packs/pack-preview';
 import { type PackDataSnapshot, packDataSnapshot } from '@/common/packs/pack-recording';
 import {
   differencesOf,
@@ -17,7 +17,9 @@ import {
   type PackRestore,
   type RevisionFile,
   type TextDifference,
+  type ValidatedDraft,
 } from '@/common/packs/pack-revision';
+import { validateText } from '@/common/packs/validate-text';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
@@ -35,7 +37,7 @@ import {
 } from './commit-revision';
 import { checkMonitorParents } from './monitor-parents';
 import { checkParameters, maskDraft, saveSecretFiles } from './parameter-changes';
-import { previewPush } from './preview-push';
+import { keepingManifests, previewPush } from './preview-push';
 import {
   findTexts,
   listRevisions,
@@ -51,9 +53,14 @@ import type { FileSecretTools } from './secrets/file-secrets';
 import { saveSecret } from './secrets/secret-service';
 import { listNodes } from './status/node-status-queries';
 import { findUnmatchedSettings } from './status/unmatched-settings';
-import { validateText } from './validate-text';
+import {
+  type DraftFaults,
+  type DraftValidationDeps,
+  NO_FAULTS,
+  validateDraft,
+} from './validation/validate-draft';
 
-export interface RevisionServiceDeps extends FileSecretTools {
+export interface RevisionServiceDeps extends FileSecretTools, DraftValidationDeps {
   readonly database: Database;
   readonly audit: AuditService;
   readonly timeline: TimelineService;
@@ -67,6 +74,7 @@ export interface RevisionServiceDeps extends FileSecretTools {
 export type RevisionService = ReturnType<typeof createRevisionService>;
 
 const HISTORY_PAGE = 50;
+const FAULTS_SHOWN = 20;
 
 /** Manages packs at the `global` and `zone` levels. */
 export function createRevisionService(deps: RevisionServiceDeps) {
@@ -116,16 +124,21 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * Previews a push on the agents' current data.
      * @throws {AppError} FORBIDDEN for rules without the `enforce` grant, since plans reveal files
      */
-    async preview(draft: PackDraft, by: Actor): Promise<FleetPreview> {
-      for (const change of draft.changes) validateText(change, draft.scope);
+    async preview(draft: ValidatedDraft, by: Actor): Promise<DraftPreview> {
+      const { faults, storedFaults } = await faultsOf(deps, draft);
       authoriseRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
       const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());
-      return previewPush(await maskDraft(database, deps, draft), nodes, deps.requests);
+      const forNodes = await draftForNodes(database, await maskDraft(database, deps, draft));
+      return {
+        faults: [...(await dryRunFaults(deps, draft, by)), ...faults],
+        storedFaults,
+        ...(await previewPush(forNodes, nodes, deps.requests)),
+      };
     },
 
     /** Validates a draft as a node would, without revealing node data. */
     check: async (draft: PackDraft): Promise<PackDraftCheck> =>
-      validateDraft(draft, await listNodes(database, draft.scope, deps.clock.wallMs()), deps),
+      checkDraft(draft, await listNodes(database, draft.scope, deps.clock.wallMs()), deps),
 
     /**
      * Explains one file of a draft.
@@ -155,25 +168,21 @@ export function createRevisionService(deps: RevisionServiceDeps) {
 
     /**
      * @returns the new revision number
-     * @throws {AppError} CONFLICT after a concurrent push; INVALID for malformed YAML
+     * @throws {AppError} CONFLICT after a concurrent push; INVALID for an invalid file
      */
-    push({ changes, follows, source, ...wanted }: PackPush, by: Actor): Promise<number> {
-      for (const change of changes) validateText(change, wanted.scope);
+    async push({ follows, source, ...wanted }: PackPush, by: Actor): Promise<number> {
+      const { faults } = await faultsOf(deps, wanted);
+      const filesAfter = nextFiles(deps, wanted.changes, by);
       const next = async (sql: Sql, before: StoredRevision) => ({
         ...(source === undefined ? before : { source, sourced: null }),
-        files: await changedFiles(
-          sql,
-          before,
-          changes,
-          await saveSecretFiles(sql, deps, { before, changes }, by),
-        ),
+        files: await filesAfter(sql, before),
       });
       const mark = (sql: Sql, changed: readonly FileDifference[]) =>
         markOrigins(sql, changed, { follows, shipped: deps.shipped() });
-      return push(deps, by, { ...wanted, next, mark, former: null });
+      return push(deps, by, { ...wanted, next, mark, faults, former: null });
     },
 
-    /** Restores earlier files as a new revision, because history is append-only. */
+    /** Restores earlier files as a new revision, because history is append-only. They are not validated again. */
     restore({ revision, ...wanted }: PackRestore, by: Actor): Promise<number> {
       const next = (sql: Sql) => revisionOf(sql, wanted.scope, revision);
       return push(deps, by, { ...wanted, next, former: revision });
@@ -195,6 +204,8 @@ interface Push extends Pick<PackPush, 'scope' | 'base' | 'reason' | 'rollout' | 
   readonly mark?: NonNullable<RevisionChange['mark']>;
   /** The restored revision; null for new content. */
   readonly former: number | null;
+  /** Reported last, after missing permissions and conflicts. */
+  readonly faults?: readonly string[];
 }
 
 async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise<number> {
@@ -223,6 +234,7 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
       : commitBesideRollout(sql, deps, open, change));
     await checkParameters(sql, deps, scope, paths);
     await checkMonitorParents(sql, paths, { base, isRestore: wanted.former !== null });
+    rejectFaults(wanted.faults);
     for (const secret of wanted.secrets ?? []) await saveSecret(sql, deps, secret, by);
     if (rollout !== undefined) {
       const who = { author, authorId: by.user.id, createdMs: nowMs };
@@ -232,6 +244,69 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
   });
   await announceRevision(deps, { scope, number, author, reason });
   return number;
+}
+
+async function faultsOf(
+  deps: RevisionServiceDeps,
+  { scope, base, changes, codeFiles, skipValidation }: ValidatedDraft,
+): Promise<DraftFaults> {
+  for (const change of changes) validateText(change, scope);
+  if (skipValidation) return NO_FAULTS;
+  return validateDraft(
+    deps,
+    await maskDraft(deps.database, deps, { scope, base, changes }),
+    codeFiles,
+  );
+}
+
+function rejectFaults(faults: readonly string[] = []): void {
+  if (faults.length === 0) return;
+  const more = faults.length > FAULTS_SHOWN ? [`And ${faults.length - FAULTS_SHOWN} more.`] : [];
+  const advice =
+    'Nothing was deployed. If these refer to definitions that exist only on some hosts, push with --skip-validation.';
+  throw new AppError('INVALID', [...faults.slice(0, FAULTS_SHOWN), ...more, advice].join('\n'));
+}
+
+function nextFiles(deps: RevisionServiceDeps, changes: readonly PackFileChange[], by: Actor) {
+  return async (sql: Sql, before: StoredRevision): Promise<readonly RevisionFile[]> =>
+    changedFiles(sql, before, changes, await saveSecretFiles(sql, deps, { before, changes }, by));
+}
+
+class DryRunRollback extends Error {}
+
+/** Saves a draft and rolls back, to find what a push checks against stored data, such as parents. */
+async function dryRunFaults(
+  deps: RevisionServiceDeps,
+  { scope, base, changes }: PackDraft,
+  by: Actor,
+): Promise<string[]> {
+  const filesAfter = nextFiles(deps, changes, by);
+  const paths: string[] = [];
+  try {
+    await deps.database.transaction(async (sql) => {
+      await checkZone(sql, scope);
+      await commitRevision(sql, deps, {
+        ...{ scope, by, author: by.user.name, reason: 'Preview' },
+        next: async (_, before) => ({ ...before, files: await filesAfter(sql, before) }),
+        check: (changed) => void paths.push(...changed.map(({ path }) => path)),
+      });
+      await checkParameters(sql, deps, scope, paths);
+      await checkMonitorParents(sql, paths, { base, isRestore: false });
+      throw new DryRunRollback();
+    });
+  } catch (error) {
+    if (AppError.is(error)) return [error.message];
+    if (!(error instanceof DryRunRollback)) throw error;
+  }
+  return [];
+}
+
+async function draftForNodes(sql: Sql, draft: PackDraft): Promise<PackDraft> {
+  const { files } = await revisionOf(sql, draft.scope);
+  return keepingManifests(
+    draft,
+    files.map(({ path }) => path),
+  );
 }
 
 function overtaken(scope: string, base: number, present: number): AppError {
@@ -271,8 +346,8 @@ function hashesOf(files: readonly RevisionFile[]): string[] {
 /** Nodes to try, so that an offline one does not block the editor. */
 const TRIED_MAX = 3;
 
-/** Validates a draft on the first node that responds. */
-async function validateDraft(
+/** Validates a draft on the server, then on the first node that responds. */
+async function checkDraft(
   draft: PackDraft,
   nodes: readonly PackNodeRow[],
   deps: RevisionServiceDeps,
@@ -285,9 +360,12 @@ async function validateDraft(
     if (!AppError.is(error)) throw error;
     return { by: null, faults: [error.message] };
   }
+  const { faults } = await validateDraft(deps, masked);
+  if (faults.length > 0) return { by: null, faults };
+  const forNodes = await draftForNodes(deps.database, masked);
   const asked = nodes.filter(({ revision }) => revision === draft.base).slice(0, TRIED_MAX);
   for (const node of asked) {
-    const { answers } = await previewPush(masked, [node], deps.requests);
+    const { answers } = await previewPush(forNodes, [node], deps.requests);
     const [answer] = answers;
     if (answer !== undefined) return { by: node.name, faults: answer.preview.faults };
   }

@@ -15,6 +15,10 @@ export function shippedPacks(): PackTexts {
   return shipped;
 }
 
+export function shippedNames(): string[] {
+  return [...new Set([...shippedPacks().keys()].map((path) => path.split('/', 1)[0] ?? ''))];
+}
+
 function packsDirectory(): string {
   const project = projectDirectoryOf(dirname(fileURLToPath(import.meta.url)));
   const sources = join(project, 'packs');

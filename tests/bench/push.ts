@@ -105,7 +105,13 @@ async function pushMany(server: BenchServer, api: Api): Promise<void> {
       const path = `bench/checks/c${one % Number(values.files)}.yaml`;
       const changes = [{ path, text: check(`revision ${one}`) }];
       const startedMs = performance.now();
-      const pushed = await api.packs.push.mutate({ scope, base, changes, reason: `No. ${one}` });
+      const pushed = await api.packs.push.mutate({
+        scope,
+        base,
+        changes,
+        reason: `No. ${one}`,
+        skipValidation: true,
+      });
       tookMs.push(performance.now() - startedMs);
       base = pushed.revision;
     }

@@ -31,7 +31,11 @@ afterAll(async () => {
 const open = (path: string) => goTo({ browser, launched, session }, path);
 
 /** Deploys a file to all nodes, as from a source folder if one is named. */
-async function deploy(path: string, text: string, origin: { source?: string } = {}): Promise<void> {
+async function deploy(
+  path: string,
+  text: string,
+  origin: { source?: string; skipValidation?: boolean } = {},
+): Promise<void> {
   const scope = 'global';
   const [newest] = await api.packs.history.query({ scope });
   const base = newest?.number ?? 0;
@@ -74,11 +78,14 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
 
   await page.getByRole('button', { name: 'Edit' }).click();
   await dialog.getByLabel('Content').fill(CHECK.replace('< 0', '<'));
-  // The error is reported while typing, and again by the node.
+  // The error is reported while typing, by the server, and by the node if validation is skipped.
   await dialog.getByText(/^linux\/checks\/ours\.yaml:2:/).waitFor();
   await dialog.getByLabel('Reason').fill('A slip');
   await dialog.getByLabel('Gradual rollout').fill('');
   await dialog.getByRole('button', { name: 'Deploy' }).click();
+  await dialog.getByText(/Nothing was deployed/).waitFor();
+  await dialog.getByRole('button', { name: 'Cancel' }).click();
+  await deploy('linux/checks/ours.yaml', CHECK.replace('< 0', '<'), { skipValidation: true });
   await page.getByText(/Rejected revision 2 of global: linux\/checks\/ours\.yaml:2:/).waitFor();
 
   await page.getByRole('button', { name: 'Compare' }).nth(1).click();
@@ -113,7 +120,8 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await dialog.getByRole('button', { name: 'Roll back' }).click();
   await board.getByText(/^aborted by .*: Enough seen$/).waitFor();
   await page.getByText('Revision 5', { exact: true }).waitFor();
-  expect(faults).toEqual([]);
+  // The browser also logs the response to the invalid file.
+  expect(faults.filter((fault) => !fault.includes('400'))).toEqual([]);
 });
 
 test('UI edits are compared with the source folder', async () => {

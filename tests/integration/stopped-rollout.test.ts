@@ -134,9 +134,13 @@ test(
       changes: [{ path: 'linux/checks/a.yaml', text: 'critical_if: "1 <"' }],
     };
     const { by, faults } = await api().packs.check(wrong);
-    expect(NODES).toContain(by);
+    expect(by).toBeNull();
+    expect(NODES).toContain(
+      (await api().packs.check({ ...wrong, changes: [{ path: 'linux/a.md', text: '' }] })).by,
+    );
     expect(faults[0]).toMatch(/^linux\/checks\/a\.yaml/);
     const refused = await api().packs.preview(wrong);
+    expect(refused.faults).toEqual(faults);
     expect(refused.answers[0]?.preview.faults[0]).toMatch(/^linux\/checks\/a\.yaml/);
     const old = await api().packs.preview({ ...draft, base: base - 1 });
     expect(old.answers).toEqual([]);
@@ -210,7 +214,7 @@ test.each([
     const { revision: base } = await api().packs.files({ scope });
     const changes = Object.entries(files).map(([path, text]) => ({ path, text }));
     const rollout = { waves: ['1', 'all'], holdMs: 3_600_000, awayMs: 0 };
-    await api().packs.push({ scope, base, reason: 'Ours', changes, rollout });
+    await api().packs.push({ scope, base, reason: 'Ours', changes, rollout, skipValidation: true });
     const last = async () => (await api().rollouts.list({ scope }))[0];
     await until('it is taken back', async () => (await last())?.state === 'undone');
     expect(await last()).toMatchObject({ wave: 1, nodes: [{ state: 'failed' }] });

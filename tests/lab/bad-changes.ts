@@ -178,7 +178,8 @@ class Pushing {
     const { packs } = this.#api;
     const { revision: base } = await packs.files.query({ scope });
     const changes = Object.entries(files).map(([path, text]) => ({ path, text }));
-    return (await packs.push.mutate({ scope, base, reason, changes, ...how })).revision;
+    return (await packs.push.mutate({ scope, base, reason, changes, skipValidation: true, ...how }))
+      .revision;
   }
 
   /** Waits until every node runs the newest revision. */

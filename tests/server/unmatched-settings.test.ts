@@ -112,7 +112,13 @@ describe('selectors', () => {
       },
       { path: 'linux/watches/a.yaml', text: 'summary: A\nnodes: [web-1]\nrunning: { units: [a] }' },
     ];
-    await api().packs.push({ scope: 'global', base: 0, reason: 'test', changes });
+    await api().packs.push({
+      scope: 'global',
+      base: 0,
+      reason: 'test',
+      changes,
+      skipValidation: true,
+    });
     expect(await api().packs.unmatched({ scope: 'global' })).toEqual(
       [
         'entry 2: Node db-9',

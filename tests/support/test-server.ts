@@ -5,6 +5,7 @@ import type { User } from '@/common/admin/user';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { systemClock } from '@/common/node/system-clock';
+import type { ValidateDeployment } from '@/common/packs/pack-validation';
 import type { OidcConfig } from '@/server/access/auth/oidc';
 import type { PasswordCost } from '@/server/access/auth/password-hash';
 import { createCaller } from '@/server/api/app-router';
@@ -87,6 +88,16 @@ export const viewer: User = {
   grants: [],
 };
 
+let validator: Promise<ValidateDeployment> | undefined;
+
+/** Needs no build. Loaded at the first push, and shared by all servers of a process. */
+const validateFromSource: ValidateDeployment = async (files) => {
+  validator ??= import('@/agent/runtime/validate-deployment').then((module) =>
+    module.createDeploymentValidator(join(import.meta.dirname, '../../packs')),
+  );
+  return (await validator)(files);
+};
+
 async function ownDatabase() {
   const database = await openTestDatabase();
   return { database, databaseUrl: database.place.url };
@@ -132,6 +143,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     forward: options.forward,
     victoria: options.victoria,
     backup: options.backup,
+    validateDeployment: validateFromSource,
     version: '0.0.0-test',
     connections: () => ({ agents: agents.sockets.clients.size, pages: 0 }),
   });

@@ -1,6 +1,9 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { systemClock } from '@/common/node/system-clock';
+import { NO_HOST_DEFINITIONS } from '@/common/packs/pack-validation';
+import { ValidationThread } from '@/server/packs/validation/validation-thread';
 import { BuiltAgent } from './built-agent';
 import { runHere } from './run-here';
 
@@ -216,4 +219,27 @@ test('SIGHUP reloads packs, keeps collector state and exposes parameters to expr
     built.on('evaluator', 'eval', '{{parameters.port}}', ...words);
   expect(await port('--pack', 'redis')).toMatchObject({ code: 0, stdout: '1\n' });
   expect((await port('--pack', 'rediss')).stderr).toContain('did you mean redis.');
+});
+
+test('a server validates packs in a thread of the built agent, and reports a missing build', async () => {
+  const files = (value: string) => ({
+    global: [
+      {
+        path: 'linux/checks/a.yaml',
+        text: `summary: A\ncritical_if: "{{collector.memory.${value}}} > 1"\n`,
+      },
+    ],
+    hosts: NO_HOST_DEFINITIONS,
+    codeFiles: [],
+  });
+  const thread = new ValidationThread(systemClock, dirname(built.program));
+  const results = await Promise.all(
+    ['phys_usd', 'phys_used'].map((one) => thread.validate(files(one))),
+  );
+  await thread.stop();
+  expect(results).toEqual([[expect.stringMatching(/^linux\/checks\/a\.yaml:2:.*phys_usd/)], []]);
+  const missing = new ValidationThread(systemClock, built.packs);
+  await expect(missing.validate(files('phys_used'))).rejects.toThrow(
+    /Failed to validate.*--skip-validation/,
+  );
 });

@@ -11,7 +11,7 @@ import {
   withLostVotes,
 } from '@/common/monitoring/monitor-state';
 import { capabilityFor, probeOf } from '@/common/monitoring/probe-request';
-import { validateText } from '@/server/packs/validate-text';
+import { validateText } from '@/common/packs/validate-text';
 
 const PATH = 'monitors/targets/shop.yaml';
 

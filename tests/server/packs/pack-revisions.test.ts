@@ -1,12 +1,14 @@
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { packLocations, pushedDirectory } from '@/agent/packs/pack-locations';
 import { PackStore, type Packs } from '@/agent/packs/pack-store';
 import { packValidators } from '@/agent/runtime/pack-validators';
+import { withDraft } from '@/agent/uplink/pushed-packs/draft-revision';
 import { PushedPacks } from '@/agent/uplink/pushed-packs/pushed-packs';
 import { readServerFile } from '@/agent/uplink/server-file';
 import type { User } from '@/common/admin/user';
 import { systemClock } from '@/common/node/system-clock';
+import type { PackDraft } from '@/common/packs/pack-revision';
 import { clockOfTest } from '../../support/clock-of-test';
 import { admin, startTestServer, type TestServer, viewer } from '../../support/test-server';
 import { Machine } from '../ingest/enrolment/machine';
@@ -112,7 +114,13 @@ test(
     const { revision: base } = await api().files({ scope });
     const text = CHECK.replace('< 0', '<');
     const changes = [{ path: 'linux/checks/wrong.yaml', text }];
-    const { revision } = await api().push({ scope, base, reason: 'A slip', changes });
+    const { revision } = await api().push({
+      scope,
+      base,
+      reason: 'A slip',
+      changes,
+      skipValidation: true,
+    });
     await expect
       .poll(standing, { timeout: PATIENCE_MS })
       .toMatchObject({ revision: base, refused: revision });
@@ -121,6 +129,35 @@ test(
   },
   PATIENCE_MS,
 );
+
+test('the preview of removing a whole pack shows its checks ending, not a rejection', async () => {
+  const { revision, files } = await api().files({ scope });
+  const wrong = files.filter(({ path }) => path.endsWith('wrong.yaml'));
+  const added = [
+    { path: 'gone/pack.yaml', text: 'name: gone\nversion: 1.0.0\nsummary: Ours.\n' },
+    { path: 'gone/checks/a.yaml', text: CHECK },
+  ];
+  const changes = [...added, ...wrong.map(({ path }) => ({ path, text: null }))];
+  const { revision: base } = await api().push({ scope, base: revision, reason: 'A', changes });
+  await expect.poll(standing).toMatchObject({ revision: base });
+  const asked = vi.spyOn(server.services.requests, 'ask').mockImplementation(
+    (_, request) =>
+      withDraft(
+        request as PackDraft,
+        { directory: pushedDirectory(machine.directory), packs: store },
+        async ({ faults, tree }) => {
+          const left = tree.packs.find(({ name }) => name === 'gone')?.files.checks ?? [];
+          return { faults, checks: [], rules: [], unknown: left.map(({ name }) => name) };
+        },
+      ) as never,
+  );
+  onTestFinished(() => asked.mockRestore());
+  const removed = added.map(({ path }) => ({ path, text: null }));
+  expect(await api().preview({ scope, base, changes: removed })).toMatchObject({
+    faults: [],
+    answers: [{ preview: { faults: [], unknown: [] } }],
+  });
+});
 
 test('the second change to the same base revision gets a conflict', async () => {
   const { revision: base } = await api().files({ scope: 'zone:default' });
@@ -150,7 +187,11 @@ test('rules need the enforce permission; invalid YAML, unknown zones and empty c
   const path = 'shop/compliance/users.yaml';
   const enforcer = server.as({ ...operator, grants: ['enforce'] }).packs;
   const rules = { scope, base: (await api().files({ scope })).revision, reason: 'So' };
-  await enforcer.push({ ...rules, changes: [{ path, text: 'summary: Users\n' }] });
+  await enforcer.push({
+    ...rules,
+    skipValidation: true,
+    changes: [{ path, text: 'summary: Users\n' }],
+  });
   await expect(push(change('shop/parameters.yaml', 'admins: [eve]'))).rejects.toThrow(/"enforce"/);
   const { files } = await api().files({ scope: 'zone:default' });
   await expect(push(change('linux/notes.md', files[0]?.text ?? ''))).rejects.toThrow(

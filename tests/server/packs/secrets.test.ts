@@ -318,6 +318,8 @@ describe('values for groups and nodes', () => {
     await push(
       'linux/parameters.yaml',
       'check_overrides: { type: strings, help: x, default: [memory disk_warning=1, disks disk_warnin=1] }',
+      'global',
+      { skipValidation: true },
     );
     const warnings = (await api().unmatched({ scope: 'global' })).join('\n');
     for (const text of [

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { unknownOriginalKeys } from '@/agent/packs/original-keys';
 import { parseYamlValue } from '@/common/base/parse-yaml';
-import { draftOf } from '@/server/cli/commands/pack-folder';
+import { readPackFolder } from '@/common/node/pack-folder';
 
 test.each([
   ['keys', 'key: 1\n'.repeat(75_000), 'limit of 200000 YAML tokens'],
@@ -28,12 +28,11 @@ test.each([
   [1, 'é', 200_000, 'shop/0.yaml has 400000 bytes'],
   [40, 'x', 250_000, 'a revision can have 4 MiB'],
   [1_501, 'x', 1, 'a revision can have 1500'],
-])('a push of %i files of %s times %i names the limit', async (count, letter, length, error) => {
+])('a push of %i files of %s times %i names the limit', (count, letter, length, error) => {
   const folder = mkdtempSync(join(tmpdir(), 'opsbro-push-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, 'shop'));
   for (let at = 0; at < count; at++)
     writeFileSync(join(folder, `shop/${at}.yaml`), letter.repeat(length));
-  const api = { packs: { files: { query: async () => ({ files: [] }) } } };
-  await expect(draftOf({ api }, folder, 'global')).rejects.toThrow(error);
+  expect(() => readPackFolder(folder)).toThrow(error);
 });

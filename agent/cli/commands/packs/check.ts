@@ -1,31 +1,41 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { loadCollectors } from '@/agent/packs/collector-loader';
-import { pathErrors } from '@/agent/runtime/path-errors';
+import { z } from 'zod';
+import type { PackLocation } from '@/agent/packs/pack-locations';
+import { validatePacks } from '@/agent/runtime/validate-packs';
 import { overrideWarnings } from '@/common/monitoring/override-errors';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
-import { folderOption, loadPacks, packsOption } from '../../read-packs';
+import { findPushFaults } from '../../push-faults';
+import { folderOption, packsOption, placesOf } from '../../read-packs';
+import { UsageError } from '../../usage-error';
 
 export default defineCommand({
   path: 'packs check',
   summary: 'Validate all packs. Exits 1 on errors.',
-  options: { packs: packsOption, folder: folderOption, json: jsonOption },
+  options: {
+    packs: packsOption,
+    folder: folderOption,
+    forPush: z
+      .boolean()
+      .default(false)
+      .describe(
+        'With --folder: also fail on what only a host accepts, such as checks that run programs.',
+      ),
+    json: jsonOption,
+  },
   arguments: {},
   async run(given) {
     const { options, out } = given;
-    const { tree, language } = await loadPacks(given);
-    const collectors = await loadCollectors(tree);
-    // Each collector of an unreadable pack repeats the pack's error.
-    const reasons = collectors.flatMap((each) => (each.kind === 'broken' ? [each.reason] : []));
-    const paths = pathErrors(tree, collectors, language);
-    const faults = [
-      ...new Set([...tree.faults.map(({ message }) => message), ...reasons, ...paths]),
-    ];
+    const places = placesOf(given);
+    const { tree, collectors, faults: onHost } = await validatePacks(places);
+    const push = await pushFindings(options, places, onHost);
+    const faults = [...onHost, ...push.faults];
     const notLoaded = tree.packs.flatMap((pack) => pack.notLoaded);
     const mounts = options.folder === undefined ? mountPoints() : undefined;
     const warnings = [
       ...tree.warnings.map(({ message }) => message),
       ...tree.packs.flatMap((pack) => overrideWarnings(pack, mounts)),
+      ...push.warnings,
     ];
     if (options.json) out.json({ faults, warnings, notLoaded });
     else {
@@ -38,6 +48,27 @@ export default defineCommand({
     return faults.length === 0 ? 0 : 1;
   },
 });
+
+/** What a server would reject in addition to the errors on a host. */
+async function pushFindings(
+  options: { readonly folder?: string | undefined; readonly forPush: boolean },
+  [core, folder]: readonly PackLocation[],
+  onHost: readonly string[],
+): Promise<Record<'faults' | 'warnings', readonly string[]>> {
+  if (options.folder === undefined || core === undefined || folder === undefined) {
+    if (options.forPush)
+      throw new UsageError('--for-push needs --folder, the folder that you push.');
+    return { faults: [], warnings: [] };
+  }
+  const { serverFiles, others } = await findPushFaults(folder.path, core.path);
+  // They would mostly repeat the errors on a host.
+  if (onHost.length > 0) return { faults: serverFiles, warnings: [] };
+  if (options.forPush) return { faults: [...serverFiles, ...others], warnings: [] };
+  return {
+    faults: serverFiles,
+    warnings: others.map((fault) => `A push would be rejected: ${fault}`),
+  };
+}
 
 function mountPoints(): string[] | undefined {
   const path = '/proc/self/mounts';

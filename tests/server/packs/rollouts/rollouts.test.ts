@@ -419,6 +419,8 @@ async function pushFile(path: string, text: string, rollout?: object): Promise<n
   return (await server.as(olga).packs.push({ ...wanted, ...(rollout && { rollout }) })).revision;
 }
 
+const detector = (summary: string) => `summary: ${summary}\nif: "False"\ngroups: [a]\n`;
+
 async function pathsFor(nodeId: string): Promise<string[]> {
   const { revision } = await revisionFor(server.database, scope, nodeId);
   const { files } = await server.as(olga).packs.files({ scope, revision });
@@ -438,11 +440,11 @@ test.each([
 
 test('an unrelated edit is deployed during a rollout and survives its rollback, which alerts', async () => {
   const [risky, check] = ['linux/detectors/risky.yaml', 'linux/checks/unrelated.yaml'];
-  const first = await pushFile(risky, 'summary: Risky\n', PLAN);
+  const first = await pushFile(risky, detector('Risky'), PLAN);
   await pass(2 * LOOK);
   const canary = (await last())?.nodes[0]?.nodeId ?? '';
   const other = canary === 'n1' ? 'n2' : 'n1';
-  await expect(pushFile('linux/detectors/b.yaml', 'summary: B\n')).rejects.toThrow(
+  await expect(pushFile('linux/detectors/b.yaml', detector('B'))).rejects.toThrow(
     /being rolled out/,
   );
 
@@ -466,7 +468,7 @@ test('an unrelated edit is deployed during a rollout and survives its rollback, 
 
 test('a rollout that outlives an unrelated edit ends with both changes on every node', async () => {
   const paths = ['linux/detectors/safe.yaml', 'linux/checks/later.yaml'] as const;
-  await pushFile(paths[0], 'summary: Safe\n', PLAN);
+  await pushFile(paths[0], detector('Safe'), PLAN);
   await pass(LOOK);
   await pushFile(paths[1], 'summary: Later\npassive: true\n');
   const canary = (await last())?.nodes[0]?.nodeId ?? '';

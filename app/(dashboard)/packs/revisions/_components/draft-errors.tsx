@@ -31,7 +31,7 @@ export function DraftErrors({ draft }: { readonly draft: PackDraft }) {
       {!isOld && data !== undefined && faults.length === 0 && (
         <p className="text-ink-3">
           {data.by === null
-            ? 'No node is responding, so only the format was validated.'
+            ? 'Validated by the server. No node is responding.'
             : `Validated by ${data.by}.`}
         </p>
       )}

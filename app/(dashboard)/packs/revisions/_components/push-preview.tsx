@@ -4,7 +4,12 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
 import { stateLabel } from '@/common/compliance/compliance';
-import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
+import {
+  type DraftPreview,
+  type FleetPreview,
+  isNoChange,
+  type PackPreview,
+} from '@/common/packs/pack-preview';
 import type { PackDraft } from '@/common/packs/pack-revision';
 
 interface PushPreviewProps {
@@ -29,9 +34,18 @@ export function PushPreview({ draft, disabled }: PushPreviewProps) {
   );
 }
 
-function FleetPreviewResult({ preview: { answers, silent } }: { readonly preview: FleetPreview }) {
+function FleetPreviewResult({
+  preview: { answers, silent, faults },
+}: {
+  readonly preview: DraftPreview;
+}) {
   return (
     <ul aria-label="Change preview" className="flex w-full flex-col gap-3">
+      {faults.map((fault) => (
+        <li key={fault} className="text-critical [overflow-wrap:anywhere]">
+          Cannot be deployed: {fault}
+        </li>
+      ))}
       {answers.map(({ nodes, preview }) => (
         <li key={nodes[0]?.nodeId} className="rounded-md border border-line p-3">
           <p className="font-medium [overflow-wrap:anywhere]">

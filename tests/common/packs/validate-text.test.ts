@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
+import { validateText } from '@/common/packs/validate-text';
 import { readDashboardText } from '@/server/metrics/dashboards/dashboard-text';
-import { validateText } from '@/server/packs/validate-text';
 
 const expanding = Array.from({ length: 12 }, (_, at) =>
   at === 0 ? 'a0: &a0 [x]' : `a${at}: &a${at} [${Array(9).fill(`*a${at - 1}`)}]`,
