@@ -1,109 +1,85 @@
-import { lstatSync, readdirSync, statSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
 import { AppError } from '@/common/base/errors';
-import { decodeTextFile } from '@/common/node/decode-text-file';
-import { RECORDINGS } from '@/common/packs/pack-recording';
-import {
-  type PackDraft,
-  type PackFileText,
-  packFilePath,
-  sizeProblem,
-} from '@/common/packs/pack-revision';
+import { readPackFolder } from '@/common/node/pack-folder';
+import type { FileDifference, PackDraft } from '@/common/packs/pack-revision';
 import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { CliOutput } from '../cli-output';
+import { pulledPaths } from './pull-record';
+
+export interface PlannedFile extends Pick<FileDifference, 'path' | 'change'> {
+  /** The change discards an edit that was made on the server. */
+  readonly isServerEdit?: boolean;
+}
+
+/** What a push of a folder does. Its preview shows the same plan. */
+export interface PushPlan {
+  readonly draft: PackDraft & { readonly codeFiles: string[] };
+  readonly files: readonly PlannedFile[];
+}
 
 /**
  * The changes that make a scope match a directory exactly. Prints a notice about node-local files,
  * such as collectors.
  * @throws {AppError} CONFLICT if nothing differs; INVALID for a definition that cannot be pushed
  */
-export async function draftOf(
+export async function planPush(
   { api, out }: { readonly api: ConsoleClient['api']; readonly out?: CliOutput },
   folder: string,
   scope: string,
-): Promise<PackDraft> {
-  const present = await api.packs.files.query({ scope });
-  const paths = pathsIn(folder);
-  const wanted = paths
-    .filter((path) => isPushed(folder, path))
-    .map((path): PackFileText => ({ path, text: decodeTextFile(join(folder, path)) }));
-  const problem = sizeProblem(
-    wanted.map(({ path, text }) => ({ path, bytes: Buffer.byteLength(text) })),
-  );
-  if (problem !== undefined) throw new AppError('INVALID', `${folder}: ${problem}`);
-  const left = paths
-    .filter((path) => !wanted.some((file) => file.path === path))
-    .map((path) => (isLink(folder, path) ? `${path} (symbolic link)` : path));
-  if (left.length > 0) {
+): Promise<PushPlan> {
+  const { revision: base, sourced, files: stored } = await api.packs.files.query({ scope });
+  const { files: wanted, skipped, codeFiles } = readPackFolder(folder);
+  if (skipped.length > 0) {
     out?.line(
-      `Skipped, because only definitions and text files can be pushed: ${left.join(', ')}.`,
+      `Skipped, because only definitions and text files can be pushed: ${skipped.join(', ')}.`,
     );
   }
+  const present = new Map(stored.map(({ path, text }) => [path, text]));
+  const texts = new Map(wanted.map(({ path, text }) => [path, text]));
   const changes = [
-    ...wanted.filter(({ path, text }) => textIn(present.files, path) !== text),
-    ...present.files
-      .filter(({ path }) => textIn(wanted, path) === undefined)
-      .map(({ path }) => ({ path, text: null })),
+    ...wanted.filter(({ path, text }) => present.get(path) !== text),
+    ...stored.filter(({ path }) => !texts.has(path)).map(({ path }) => ({ path, text: null })),
   ];
-  const draft = { scope, base: present.revision, changes };
-  if (changes.length > 0) return draft;
-  // After a restore, nodes that run a lost revision need the same files under a higher number.
-  const nodes = await api.packs.nodes.query({ scope });
-  if (nodes.some(({ status, revision }) => status !== 'applied' && revision >= draft.base))
-    return draft;
-  throw new AppError('CONFLICT', `${folder} is already deployed.`);
-}
-
-function textIn(files: readonly PackFileText[], path: string): string | undefined {
-  return files.find((file) => file.path === path)?.text;
-}
-
-/**
- * Files edited on the server since they were pushed from a directory, which a push would revert.
- * @returns their paths
- */
-export async function editedSince(
-  api: ConsoleClient['api'],
-  { scope, changes }: PackDraft,
-): Promise<readonly string[]> {
-  const { revision, sourced } = await api.packs.files.query({ scope });
-  if (sourced === 0 || sourced === revision) return [];
-  const edits = await api.packs.differences.query({ scope, from: sourced, to: revision });
-  const pushed = new Set(changes.map(({ path }) => path));
-  return edits.map(({ path }) => path).filter((path) => pushed.has(path));
-}
-
-/** Lists the files in pack directories, skipping hidden entries such as `.git`. */
-function pathsIn(folder: string): readonly string[] {
-  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) {
-    throw new AppError(
-      'INVALID',
-      `${folder} is not a directory. Pass the folder that contains your packs.`,
-    );
+  if (changes.length === 0) {
+    // After a restore, nodes that run a lost revision need the same files under a higher number.
+    const nodes = await api.packs.nodes.query({ scope });
+    if (!nodes.some(({ status, revision }) => status !== 'applied' && revision >= base))
+      throw new AppError('CONFLICT', `${folder} is already deployed.`);
   }
-  return (
-    readdirSync(folder, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile() || entry.isSymbolicLink())
-      .map((entry) => relative(folder, join(entry.parentPath, entry.name)).split(sep).join('/'))
-      .filter((path) => path.includes('/') && !/(?:^|\/)\./.test(path))
-      // Recordings are for tests of the packs, and no node needs them.
-      .filter((path) => path.split('/')[1] !== RECORDINGS)
-      .sort()
+  // Revision 0 is empty, so before the first push of a folder every file is a server edit.
+  const edits = await api.packs.differences.query({ scope, from: sourced, to: base });
+  const pulled = pulledPaths(folder, stored);
+  // A pulled file that is missing or back at its pushed version has lost the edit, as after a checkout.
+  const edited = new Set(
+    edits
+      .filter(({ path, before }) => !pulled.has(path) || (texts.get(path) ?? before) === before)
+      .map(({ path }) => path),
   );
+  const files = changes.map(
+    ({ path, text }): PlannedFile => ({
+      path,
+      change: text === null ? 'removed' : present.has(path) ? 'changed' : 'added',
+      isServerEdit: edited.has(path),
+    }),
+  );
+  return { draft: { scope, base, changes, codeFiles }, files };
 }
 
-/** @throws {AppError} INVALID for a definition whose name nodes would reject */
-function isPushed(folder: string, path: string): boolean {
-  // A link could publish any file of this host to the fleet.
-  if (isLink(folder, path)) return false;
-  const { error } = packFilePath.safeParse(path);
-  if (error === undefined) return true;
-  const isCode = /^[^/]+\/(?:collectors|functions|handlers)\//.test(path);
-  const isSelected = /\.(?:ya?ml|tpl|md)$|^[^/]+\/(?:generators|templates)\//.test(path);
-  if (isCode || !isSelected) return false;
-  throw new AppError('INVALID', `${join(folder, path)}: ${error.issues[0]?.message}.`);
+const VERBS = { added: 'add', changed: 'overwrite', removed: 'remove' } as const;
+
+export function fileLines(files: readonly PlannedFile[]): string[] {
+  return files.map(({ path, change, isServerEdit }) => {
+    const edit = change === 'added' ? 'removed on the server' : 'edited on the server';
+    return `${VERBS[change]} ${path}${isServerEdit ? ` (${edit})` : ''}`;
+  });
 }
 
-function isLink(folder: string, path: string): boolean {
-  return lstatSync(join(folder, path)).isSymbolicLink();
+/** Why a push without `--replace` is refused; undefined if it is not. */
+export function replaceRefusal({ draft, files }: PushPlan): string | undefined {
+  const edited = files.filter(({ isServerEdit }) => isServerEdit).map(({ path }) => path);
+  if (edited.length === 0) return undefined;
+  return `Edited on the server since the last push of a folder: ${edited.join(', ')}. Download the edits with "opsbro packs pull${scopeFlag(draft.scope)} FOLDER", or overwrite them with --replace.`;
+}
+
+export function scopeFlag(scope: string): string {
+  return scope === 'global' ? '' : ` --scope ${scope}`;
 }

@@ -1,12 +1,14 @@
+import { AppError } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import { stateLabel } from '@/common/compliance/compliance';
 import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
 import type { LocationOptions } from '../cli-locations';
 import type { CliTools, JsonOption } from '../define-command';
-import { draftOf } from './pack-folder';
+import { fileLines, planPush, replaceRefusal } from './pack-folder';
 
 interface Options extends LocationOptions, JsonOption {
   readonly scope: string;
+  readonly skipValidation: boolean;
 }
 
 /** `packs preview`: what a push would change, node by node; nothing is applied. */
@@ -16,9 +18,22 @@ export async function previewFolder(
   options: Options,
 ): Promise<void> {
   const { api } = client(options);
-  const preview = await api.packs.preview.mutate(await draftOf({ api }, folder, options.scope));
-  if (options.json) return out.json(preview);
-  for (const line of linesOf(preview)) out.line(line);
+  const { scope, json, skipValidation } = options;
+  const plan = await planPush({ api, ...(!json && { out }) }, folder, scope);
+  const preview = await api.packs.preview.mutate({ ...plan.draft, skipValidation });
+  const refusal = replaceRefusal(plan);
+  if (json) out.json({ ...preview, files: plan.files, needsReplace: refusal !== undefined });
+  else {
+    const lines = [
+      ...fileLines(plan.files),
+      ...linesOf(preview),
+      ...preview.storedFaults.map((fault) => `Warning: already deployed: ${fault}`),
+      ...(refusal === undefined ? [] : [`A push without --replace would be refused. ${refusal}`]),
+    ];
+    for (const line of lines) out.line(line);
+  }
+  if (preview.faults.length > 0)
+    throw new AppError('INVALID', ['A push would be rejected:', ...preview.faults].join('\n'));
 }
 
 function linesOf({ answers, silent }: FleetPreview): string[] {

@@ -1,25 +1,39 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { ValuesOf } from '@/common/node/cli/command';
+import { keepReplaced } from '@/common/node/keep-replaced';
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options';
 import { awaitDeployment } from './await-deployment';
-import { draftOf, editedSince } from './pack-folder';
+import { fileLines, type PlannedFile, planPush, replaceRefusal, scopeFlag } from './pack-folder';
 import { previewFolder } from './pack-preview';
 import { printPackWarnings } from './pack-secrets';
+import { recordPull } from './pull-record';
 import { PLAN_OPTIONS, planOf } from './rollout';
 
 type Options = ValuesOf<typeof SCOPED_OPTIONS>;
 
-type ReasonOptions = ValuesOf<typeof CHANGE_OPTIONS>;
+type RollbackOptions = ValuesOf<typeof ROLLBACK_OPTIONS>;
 
 type PushOptions = ValuesOf<typeof PUSH_OPTIONS>;
 
 const CHANGE_OPTIONS = { ...SCOPED_OPTIONS, reason: reasonOption, ...PLAN_OPTIONS };
-const PUSH_OPTIONS = { ...CHANGE_OPTIONS, replace: flag('Overwrite edits made on the server.') };
+const skipValidation = flag(
+  'Check only the syntax, for collectors and functions that the server cannot know.',
+);
+const PUSH_OPTIONS = {
+  ...CHANGE_OPTIONS,
+  replace: flag('Remove or overwrite edits made on the server.'),
+  skipValidation,
+};
+const ROLLBACK_OPTIONS = {
+  ...CHANGE_OPTIONS,
+  reason: reasonOption.optional(),
+  dryRun: flag('List the changes without deploying. Needs no reason.'),
+};
 
 export const PACK_COMMANDS = [
   defineCommand({
@@ -32,14 +46,16 @@ export const PACK_COMMANDS = [
   }),
   defineCommand({
     path: 'packs preview',
-    summary: 'Preview the effect of a push on every node.',
-    options: SCOPED_OPTIONS,
+    summary:
+      'List the files that a push changes, and its effect on every node. Exits 1 if they are invalid.',
+    options: { ...SCOPED_OPTIONS, skipValidation },
     arguments: { folder: z.string().describe('Folder of packs.') },
     run: (given) => previewFolder(given, given.arguments.folder, given.options),
   }),
   defineCommand({
     path: 'packs pull',
-    summary: 'Download the deployed packs to a folder.',
+    summary:
+      'Download the deployed packs to a folder. Overwritten files are kept in its .replaced folder.',
     options: SCOPED_OPTIONS,
     arguments: { folder: z.string().describe('Folder of packs.') },
     run: (given) => pull(given, given.arguments.folder, given.options),
@@ -61,7 +77,7 @@ export const PACK_COMMANDS = [
   defineCommand({
     path: 'packs rollback',
     summary: 'Roll back to an earlier revision.',
-    options: CHANGE_OPTIONS,
+    options: ROLLBACK_OPTIONS,
     arguments: {
       revision: revisionArgument.describe('Revision number. 0 removes all deployed packs.'),
     },
@@ -71,64 +87,97 @@ export const PACK_COMMANDS = [
 
 async function push(tools: CliTools, folder: string, options: PushOptions): Promise<void> {
   const { api } = tools.client(options);
-  const { scope, reason, replace = false } = options;
+  const { scope, reason, replace, skipValidation } = options;
   const rollout = planOf(options);
-  const draft = await draftOf({ api, ...(!options.json && { out: tools.out }) }, folder, scope);
-  const edited = replace ? [] : await editedSince(api, draft);
-  if (edited.length > 0) {
-    const message = `Edited on the server since the last push of a folder: ${edited.join(', ')}. Download the edits with "opsbro packs pull", or overwrite them with --replace.`;
-    throw new AppError('CONFLICT', message);
-  }
+  const plan = await planPush({ api, ...(!options.json && { out: tools.out }) }, folder, scope);
+  const refusal = replace ? undefined : replaceRefusal(plan);
+  if (refusal !== undefined) throw new AppError('CONFLICT', refusal);
+  const { draft, files } = plan;
   const source = sourceOf(folder);
-  const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout });
-  printRevision(tools, options, pushed, `${draft.changes.length} changed`);
-  const removed = draft.changes.filter(({ text }) => text === null).map(({ path }) => path);
-  if (removed.length > 0 && !options.json) {
-    const undo = `To restore them, run "opsbro packs rollback ${draft.base}"`;
-    tools.out.line(`Removed, because ${folder} lacks them: ${removed.join(', ')}. ${undo}.`);
-  }
+  const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout, skipValidation });
+  printRevision(tools, options, { ...pushed, base: draft.base, files }, `${files.length} changed`);
   await printPackWarnings(tools, options);
   await awaitDeployment(tools, options);
 }
 
-async function rollback(tools: CliTools, revision: number, options: ReasonOptions): Promise<void> {
+async function rollback(
+  tools: CliTools,
+  revision: number,
+  options: RollbackOptions,
+): Promise<void> {
   const { api } = tools.client(options);
-  const { scope, reason } = options;
+  const { scope, reason = '', dryRun, json } = options;
+  if (!dryRun && options.reason === undefined)
+    throw new AppError('INVALID', 'Specify --reason, or preview with --dry-run.');
   const rollout = planOf(options);
   const [newest] = await api.packs.history.query({ scope });
   const base = newest?.number ?? 0;
+  const differences = await api.packs.differences.query({ scope, from: base, to: revision });
+  const files = differences.map(({ path, change }) => ({ path, change }));
+  if (dryRun) {
+    if (json) return tools.out.json({ scope, base, files });
+    for (const line of files.length === 0 ? ['No changes.'] : fileLines(files))
+      tools.out.line(line);
+    return;
+  }
   const pushed = await api.packs.restore.mutate({ scope, base, revision, reason, rollout });
-  printRevision(tools, options, pushed, `restored from ${revision}`);
+  printRevision(tools, options, { ...pushed, base, files }, `restored from ${revision}`);
   await awaitDeployment(tools, options);
+}
+
+interface Deployed {
+  readonly revision: number;
+  readonly base: number;
+  readonly files: readonly PlannedFile[];
 }
 
 function printRevision(
   { out }: CliTools,
-  { json, scope, ...plan }: ReasonOptions,
-  { revision }: { readonly revision: number },
+  { json, scope, ...plan }: PushOptions | RollbackOptions,
+  { revision, base, files }: Deployed,
   what: string,
 ): void {
-  if (json) out.json({ scope, revision });
-  else {
-    const next =
-      planOf(plan) === undefined
-        ? 'Status: opsbro packs nodes'
-        : 'Progress: opsbro packs rollout status';
-    out.line(`Revision ${revision} of ${scope}, ${what}. ${next}`);
+  if (json) {
+    out.json({ scope, revision, base, files });
+    return;
   }
+  const hasWaves = planOf(plan) !== undefined;
+  const next = hasWaves ? 'Progress: opsbro packs rollout status' : 'Status: opsbro packs nodes';
+  out.line(`Revision ${revision} of ${scope}, ${what}. ${next}`);
+  const lost = files.filter(({ change, isServerEdit }) => change !== 'added' || isServerEdit);
+  if (lost.length === 0) return;
+  for (const line of fileLines(lost)) out.line(`  ${line}`);
+  const flags = `${scopeFlag(scope)} --reason Undo`;
+  const abort = hasWaves ? `"opsbro packs rollout abort${flags}" or, after the rollout, ` : '';
+  out.line(`To undo this, run ${abort}"opsbro packs rollback ${base}${flags}".`);
 }
 
 async function pull(tools: CliTools, folder: string, options: Options): Promise<void> {
   const { scope, json } = options;
   const { revision, files } = await tools.client(options).api.packs.files.query({ scope });
   mkdirSync(folder, { recursive: true });
+  const overwritten = files
+    .filter(({ path, text }) => differsOnDisk(join(folder, path), text))
+    .map(({ path }) => path);
+  const kept =
+    keepReplaced(
+      folder,
+      overwritten.map((path) => join(folder, path)),
+    ) ?? null;
   for (const { path, text } of files) {
     const target = join(folder, path);
     mkdirSync(dirname(target), { recursive: true });
     writeFileSync(target, text, { mode: 0o600 });
   }
-  if (json) return tools.out.json({ scope, revision, files: files.length });
+  recordPull(folder, files);
+  if (json) return tools.out.json({ scope, revision, files: files.length, overwritten, kept });
   tools.out.line(`Downloaded ${files.length} files of revision ${revision} to ${folder}.`);
+  if (kept !== null)
+    tools.out.line(`Overwrote ${overwritten.join(', ')}. The previous versions are in ${kept}.`);
+}
+
+function differsOnDisk(path: string, text: string): boolean {
+  return existsSync(path) && !readFileSync(path).equals(Buffer.from(text));
 }
 
 async function history(tools: CliTools, options: Options): Promise<void> {

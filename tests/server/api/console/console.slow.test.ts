@@ -208,7 +208,9 @@ test('unsupported files in a repository are skipped and listed', async () => {
   expect(said).toEqual([
     'Skipped, because only definitions and text files can be pushed: linux/collectors/ours.ts, linux/logo.png.',
     expect.stringMatching(/^Revision \d+ of global/),
-    expect.stringMatching(/^Removed, because .*whole lacks them: .+"opsbro packs rollback \d+"/),
+    '  remove prometheus/rules/legacy.yaml',
+    '  remove prometheus/rules/wide.yaml',
+    expect.stringMatching(/^To undo this, run "opsbro packs rollback \d+ --reason Undo"/),
   ]);
   // A file that belongs in the push is never skipped.
   writeFileSync(join(folder, 'linux/größe.yaml'), 'a: 1');

@@ -1,0 +1,283 @@
+import { cpSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { runHere } from '../../agent/cli/run-here';
+import { type ConsoleRig, startConsoleRig, type Texts } from '../../support/console-rig';
+import { addNodes } from '../fleet/nodes/fleet';
+
+const PACKS = join(process.cwd(), 'packs');
+const check = (condition: string, more = '') =>
+  `summary: Ours\ncritical_if: "${condition}"\n${more}`;
+const pack = (name: string, files: Texts): Texts => ({
+  [`${name}/pack.yaml`]: `name: ${name}\nversion: 1.0.0\nsummary: Ours.\n`,
+  ...Object.fromEntries(Object.entries(files).map(([path, text]) => [`${name}/${path}`, text])),
+});
+const withCheck = (name: string, text: string) => pack(name, { 'checks/a.yaml': text });
+
+/** Each has its own pack, so that one run of `packs check` covers all. */
+const BAD: readonly [what: string, files: Texts, error: RegExp][] = [
+  [
+    'a collector',
+    withCheck('b1', check('{{collector.memry.phys_used}} > 1')),
+    /b1\/checks\/a\.yaml:2.*collector memry not found/,
+  ],
+  [
+    'a value path',
+    withCheck('b2', check('{{collector.memory.phys_usd}} > 1')),
+    /b2\/.*has no field phys_usd/,
+  ],
+  [
+    'a value path in an output',
+    withCheck('b3', check('True', 'critical_output: "{{collector.memory.phys_usd}}"\n')),
+    /b3\/.*has no field phys_usd/,
+  ],
+  [
+    'a parameter reference',
+    withCheck('b4', check('{{parameters.nope}} > 1')),
+    /b4\/.*has no parameter nope/,
+  ],
+  ['the syntax', withCheck('b5', check('1 <')), /b5\/checks\/a\.yaml:2/],
+  ['a key', withCheck('b6', check('True', 'atempts: 3\n')), /b6\/.*atempts/],
+  ['a function', withCheck('b7', check('roud(1) > 1')), /b7\/.*unknown function roud/],
+  [
+    'a rule type',
+    pack('b8', { 'compliance/a.yaml': 'summary: A\nrules:\n  - { name: a, type: fille }\n' }),
+    /b8\/.*fille/,
+  ],
+  [
+    'a parameter name',
+    { 'linux/parameters.yaml': 'memory_warnin: 80\n' },
+    /linux\/.*memory_warnin/,
+  ],
+  [
+    'a parameter value',
+    { 'redis/parameters.yaml': 'port: many\n' },
+    /redis\/parameters\.yaml:1.*port/,
+  ],
+  ['a pack name', { 'ngnix/checks/a.yaml': check('True') }, /no pack ngnix to override/],
+  [
+    'a value path in a detector',
+    pack('b9', {
+      'detectors/a.yaml': 'summary: A\nif: "{{collector.memory.phys_usd}} > 1"\ngroups: [a]\n',
+    }),
+    /b9\/.*has no field phys_usd/,
+  ],
+  [
+    'a manifest',
+    { 'b11/pack.yaml': 'name: other\nversion: 1.0.0\nsummary: A\n' },
+    /b11\/pack\.yaml:1/,
+  ],
+  ['the YAML', withCheck('b10', 'a: [1'), /b10\/checks\/a\.yaml:1/],
+  ['a monitor', { 'monitors/targets/a.yaml': 'type: htp\n' }, /monitors\/targets\/a\.yaml/],
+  ['a rule file', { 'prometheus/rules/a.yaml': 'groups: 5\n' }, /prometheus\/rules\/a\.yaml/],
+];
+
+const GOOD: readonly [what: string, files: Texts][] = [
+  ['known values', withCheck('g1', check('{{collector.memory.phys_used}} > 1'))],
+  ['an override', { 'linux/parameters.yaml': 'memory_warning: 80\n' }],
+  ['Windows line ends', withCheck('g2', `\ufeff${check('True').replaceAll('\n', '\r\n')}`)],
+  ['a monitor without a manifest', { 'monitors/targets/a.yaml': 'type: heartbeat\nperiod: 1d\n' }],
+  [
+    'code that is installed on the hosts',
+    pack('g3', {
+      'checks/a.yaml': check('twice(value={{collector.orders.open}}) > 1'),
+      'collectors/orders.mjs': `export default { name: 'orders', summary: 'A', intervalMs: 1000, shape: { node: { is: 'fact' } }, collect() {} };`,
+      'functions/twice.mjs': `export default { name: 'twice', summary: 'A', returns: 'A', parameters: [{ name: 'value', kind: 'number', help: 'A' }], run: () => 2 };`,
+    }),
+  ],
+  [
+    'a Python collector',
+    pack('g4', {
+      'checks/a.yaml': check('{{collector.vmware.a}} > 1'),
+      'collectors/collector_vmware.py': '',
+    }),
+  ],
+];
+
+let rig: ConsoleRig;
+beforeAll(async () => {
+  rig = await startConsoleRig();
+});
+afterAll(() => rig[Symbol.asyncDispose]());
+beforeEach(() => rig.clear());
+
+const checkFolder = (folder: string, ...flags: string[]) =>
+  runHere(['packs', 'check', '--folder', folder, '--data', rig.folder(), ...flags], PACKS);
+const merged = (rows: readonly (readonly [string, Texts, ...unknown[]])[]) =>
+  rig.folder(Object.assign({}, ...rows.map(([, files]) => files)));
+const push = (folder: string, ...flags: string[]) =>
+  rig.run('packs', 'push', folder, '--reason', 'Test', '--replace', ...flags);
+
+/** Runs the preview, then the push, and expects the same result. */
+async function outcome(folder: string, ...flags: string[]): Promise<string> {
+  const before = await rig.revision();
+  const preview = await rig.run('packs', 'preview', folder, ...flags);
+  expect(await rig.revision()).toBe(before);
+  const pushed = await push(folder, ...flags);
+  expect([preview.code, preview.stderr]).toEqual([
+    pushed.code,
+    expect.stringContaining(pushed.stderr.split('\n')[0] ?? ''),
+  ]);
+  if (pushed.code !== 0) expect(await rig.revision()).toBe(before);
+  return pushed.code === 0 ? 'accepted' : pushed.stderr;
+}
+
+describe('check, preview, push and the editor agree', () => {
+  let checked: Awaited<ReturnType<typeof checkFolder>>;
+  beforeAll(async () => {
+    checked = await checkFolder(merged(BAD));
+  });
+
+  test.each(BAD)('on an error in %s', async (_, files, error) => {
+    expect([checked.code, checked.stdout]).toEqual([1, expect.stringMatching(error)]);
+    expect(await outcome(rig.folder(files))).toMatch(error);
+    const changes = Object.entries(files).map(([path, text]) => ({ path, text }));
+    const { faults } = await rig.api.packs.check({
+      scope: 'global',
+      base: await rig.revision(),
+      changes,
+    });
+    expect(faults.join('\n')).toMatch(error);
+  });
+
+  test('on valid files', async () => {
+    expect(await checkFolder(merged(GOOD), '--for-push')).toMatchObject({ code: 0 });
+    for (const [what, files] of GOOD)
+      expect([what, await outcome(rig.folder(files))]).toEqual([what, 'accepted']);
+  });
+
+  test('on a check that runs a program, which only a host accepts', async () => {
+    const folder = rig.folder(withCheck('ours', 'summary: Ours\nrun: [/bin/true]\n'));
+    const error = /not accepted from a server/;
+    expect(await checkFolder(folder)).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(error),
+    });
+    expect(await checkFolder(folder, '--for-push')).toMatchObject({ code: 1 });
+    expect(await outcome(folder)).toMatch(error);
+  });
+});
+
+test('a preview finds a missing parent, as the push does', async () => {
+  const monitor = 'type: heartbeat\nperiod: 1d\nparents: ["monitor:none"]\n';
+  expect(await outcome(rig.folder({ 'monitors/targets/a.yaml': monitor }))).toMatch(/parents: /);
+});
+
+test('a push that is too large for a node to preview is still previewed', async () => {
+  const text = 'a\n'.repeat(100_000);
+  expect(await outcome(rig.folder({ 'linux/a.md': text, 'linux/b.md': text }))).toBe('accepted');
+});
+
+test.each([
+  'examples/packs',
+  'examples/balanced',
+  'tests/fixtures/release-3/deployed',
+  'tests/fixtures/release-3/packs',
+])('%s can be pushed', async (folder) => {
+  expect(await push(folder)).toMatchObject({ code: 0, stderr: '' });
+});
+
+test('copies of all built-in checks, rules and dashboards can be pushed', async () => {
+  const folder = rig.folder();
+  // Parameter files define programs and secrets, which a server cannot define again.
+  const filter = (path: string) => !/\.ts$|parameters\.yaml$/.test(path);
+  for (const name of readdirSync(PACKS))
+    cpSync(join(PACKS, name), join(folder, name), { recursive: true, filter });
+  expect(await push(folder)).toMatchObject({ code: 0, stderr: '' });
+});
+
+test('a stored error blocks neither other edits nor a rollback, and hides no new one', async () => {
+  const faulty = withCheck('old', check('{{collector.memry.phys_used}} > 1'));
+  expect(await outcome(rig.folder(faulty), '--skip-validation')).toBe('accepted');
+  const revision = await rig.revision();
+  const definition = { summary: 'Cron', running: { processes: ['cron'] } };
+  await rig.api.packs.saveWatch({ name: 'cron', definition });
+  const moved = { ...faulty, 'old/checks/a.yaml': `# Moved\n${faulty['old/checks/a.yaml']}` };
+  expect((await rig.run('packs', 'preview', rig.folder(moved))).stdout).toMatch(
+    /already deployed: .*memry/,
+  );
+  expect(await outcome(rig.folder(moved))).toBe('accepted');
+  const again = { ...moved, 'old/checks/b.yaml': faulty['old/checks/a.yaml'] ?? '' };
+  expect(await outcome(rig.folder(again))).toMatch(/^old\/checks\/b\.yaml/);
+  await rig.clear();
+  expect(await rig.run('packs', 'rollback', String(revision), '--reason', 'Back')).toMatchObject({
+    code: 0,
+  });
+});
+
+test('a zone is validated on top of the global files, which may use its parameters', async () => {
+  const zone = ['--scope', 'zone:default'];
+  const limit = { 'shop/parameters.yaml': 'limit: { type: int, default: 1, help: A. }\n' };
+  await push(rig.folder(pack('shop', {})));
+  expect(await outcome(rig.folder({ 'shop/parameters.yaml': 'limit: 1\n' }), ...zone)).toMatch(
+    /limit is not a parameter/,
+  );
+  expect(await outcome(rig.folder(limit), ...zone)).toBe('accepted');
+  expect(await outcome(rig.folder(withCheck('shop', check('{{parameters.limit}} > 1'))))).toBe(
+    'accepted',
+  );
+});
+
+test('what a node has installed can be used without a flag', async () => {
+  const files = {
+    ...withCheck('shop', check('twice({{collector.orders.open}}) > {{collector.memory.own}}')),
+    'depot/parameters.yaml': 'limit: 5\n',
+    'linux/checks/own.yaml': check('{{parameters.own}} > 1'),
+  };
+  const refusal = await outcome(rig.folder(files));
+  for (const word of ['twice', 'parameter own', '--skip-validation'])
+    expect(refusal).toContain(word);
+
+  // Before any node has reported, the server cannot know their packs.
+  expect(await outcome(rig.folder({ 'depot/parameters.yaml': 'limit: 4\n' }))).toBe('accepted');
+  await rig.clear();
+
+  await addNodes(rig.server, [{ id: 'n1', name: 'db-1' }], Date.now());
+  const local = { level: 'local', path: '/etc/opsbro/packs/a', place: '/etc/opsbro/packs/a:1:1' };
+  const own = ['orders', 'memory'].map((name) => ({ ...local, kind: 'collectors', name }));
+  const pushed = { level: 'global', path: '/var/lib/opsbro/packs/pushed/global/packs/ngnix' };
+  const documents = {
+    depot: { ...local, directories: [local], files: own, parameters: [] },
+    linux: { ...local, directories: [local], files: [], parameters: [{ ...local, name: 'own' }] },
+    ngnix: { ...pushed, directories: [pushed], files: [], parameters: [] },
+  };
+  for (const [key, json] of Object.entries(documents))
+    await rig.server.database.query(
+      `INSERT INTO "NodeDocument" VALUES ('n1', 'pack', $1, $2::jsonb, now(), '', 0)`,
+      [key, JSON.stringify(json)],
+    );
+  expect(await outcome(rig.folder(files))).toMatch(
+    /^shop\/.*unknown function twice.*\nNothing was deployed/,
+  );
+  const { 'shop/checks/a.yaml': text = '' } = files as Texts;
+  expect(
+    await outcome(rig.folder({ ...files, 'shop/checks/a.yaml': text.replace('twice', 'abs') })),
+  ).toBe('accepted');
+  expect(await outcome(rig.folder({ 'ngnix/notes.md': '' }))).toMatch(/no pack ngnix/);
+
+  expect(await outcome(rig.folder({ 'other/notes.md': '' }))).toMatch(/no pack other/);
+
+  const twice = {
+    name: 'twice',
+    group: 'pack',
+    summary: 'A',
+    signature: 'twice(a)',
+    returns: 'A',
+    parameters: [],
+    needsHost: false,
+    examples: [],
+  };
+  const changes = Object.entries(files).map(([path, text]) => ({ path, text }));
+  const { validateDraft } = await import('@/server/packs/validation/validate-draft');
+  const { createDeploymentValidator } = await import('@/agent/runtime/validate-deployment');
+  const ask = vi.fn(async () => [twice]);
+  const deps = {
+    database: rig.server.database,
+    requests: { ask },
+    validateDeployment: createDeploymentValidator(PACKS),
+  };
+  expect(await validateDraft(deps as never, { scope: 'global', base: 0, changes })).toMatchObject({
+    faults: [],
+  });
+  expect(ask).toHaveBeenCalledWith('n1', { ask: 'functions' });
+});
