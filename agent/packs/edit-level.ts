@@ -3,6 +3,7 @@ import { dirname, join, relative } from 'node:path';
 import { AppError } from '@/common/base/errors';
 import { outranks, PACK_LEVELS } from '@/common/base/pack';
 import { fsyncDirectory } from '@/common/node/atomic-file';
+import { keepReplaced } from '@/common/node/keep-replaced';
 import { editPack, type PackEdit, type PackEdited } from '@/common/packs/edits/pack-edit';
 import { findPack } from './find-in-pack';
 import { noteOrigin, originPath, originsAt, textsIn, textsOfLevel } from './level-texts';
@@ -19,6 +20,8 @@ import type { PackTree } from './pack-tree';
 export interface EditedLevel extends PackEdited {
   /** The files that were written or removed. */
   readonly paths: readonly string[];
+  /** The folder with the previous versions of these files, if they had any. */
+  readonly kept: string | undefined;
 }
 
 /**
@@ -48,6 +51,10 @@ export function editLevel(
   }
   const target =
     name === pack.name ? place : overloadLocation({ name, directories: [] }, level, places);
+  const existing = edited.changes
+    .map(({ path }) => join(target.directory, path.slice(name.length + 1)))
+    .filter((path) => existsSync(path));
+  const kept = keepReplaced(target.root, existing);
   const paths = edited.changes.map(({ path, text }) => {
     const file = path.slice(name.length + 1);
     const whole = join(target.directory, file);
@@ -56,7 +63,7 @@ export function editLevel(
     if (edited.follows.includes(path)) noteOrigin(pack, file, target);
     return whole;
   });
-  return { ...edited, paths };
+  return { ...edited, paths, kept };
 }
 
 function strongerLevel(from: string, to: OverloadLevel): OverloadLevel {

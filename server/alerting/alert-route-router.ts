@@ -13,7 +13,7 @@ export const routeRouter = router({
     .input(routeInput)
     .mutation(({ ctx, input }) => ctx.services.routes.save(input, ctx.actor)),
 
-  /** Delete a route. */
+  /** Delete a route. This cannot be undone. */
   remove: adminProcedure
     .input(z.strictObject({ id: alertingId }))
     .mutation(({ ctx, input }) => ctx.services.routes.remove(input.id, ctx.actor)),

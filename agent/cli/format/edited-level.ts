@@ -7,12 +7,13 @@ import type { Output } from '../output';
  * @returns 1 if conflicts need resolving
  */
 export function printEdited(
-  { changes, paths, notes, conflicts }: EditedLevel,
+  { changes, paths, notes, conflicts, kept }: EditedLevel,
   out: Output,
 ): ExitCode {
   for (const [at, path] of paths.entries()) {
     out.line(changes[at]?.text === null ? `Removed ${path}.` : path);
   }
+  if (kept !== undefined) out.line(`The previous versions are in ${kept}.`);
   for (const note of notes) out.line(note);
   if (paths.length === 0) out.line('No changes.');
   for (const path of conflicts) {

@@ -36,6 +36,7 @@ export function RemoveDialog({
       onClose={onClose}
     >
       {children}
+      <p>This cannot be undone.</p>
     </ConfirmDialog>
   );
 }

@@ -15,7 +15,7 @@ export const tokenRouter = router({
     .input(newToken)
     .mutation(({ ctx, input }) => ctx.services.tokens.create(ctx.actor, input)),
 
-  /** Revoke an API token. */
+  /** Revoke an API token. This cannot be undone. */
   revoke: viewerProcedure
     .input(tokenTarget)
     .mutation(({ ctx, input }) => ctx.services.tokens.revoke(ctx.actor, input.tokenId)),

@@ -35,7 +35,7 @@ export const userRouter = router({
     .input(userTarget)
     .mutation(({ ctx, input }) => ctx.services.users.unlock(ctx.actor, input.userId)),
 
-  /** Delete a user. */
+  /** Delete a user. This cannot be undone. */
   remove: provenAdminProcedure
     .input(userTarget)
     .mutation(({ ctx, input }) => ctx.services.users.remove(ctx.actor, input.userId)),

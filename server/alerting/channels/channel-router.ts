@@ -14,12 +14,12 @@ export const channelRouter = router({
     .input(named)
     .query(({ ctx, input }) => ctx.services.channels.deliveries(input.id)),
 
-  /** Create or update a channel. */
+  /** Create or update a channel. A replaced secret cannot be restored. */
   save: adminProcedure
     .input(channelInput)
     .mutation(({ ctx, input }) => ctx.services.channels.save(input, ctx.actor)),
 
-  /** Delete a channel and its queued notifications. Fails while a route uses it. */
+  /** Delete a channel and its queued notifications. Fails while a route uses it. This cannot be undone. */
   remove: adminProcedure
     .input(named)
     .mutation(({ ctx, input }) => ctx.services.channels.remove(input.id, ctx.actor)),

@@ -36,7 +36,9 @@ export class ChangeList {
 
   /** For an entry that the server has, but the files do not. */
   needsDelete({ kind, name }: Subject): boolean {
-    if (this.#prune) this.changes.push({ kind, name, action: 'delete', details: [] });
+    const details =
+      kind === 'channel' ? ['Its secrets and queued notifications cannot be restored.'] : [];
+    if (this.#prune) this.changes.push({ kind, name, action: 'delete', details });
     else this.warnings.push(`The ${kind} “${name}” is not in the files. Use --prune to delete it.`);
     return this.#prune;
   }

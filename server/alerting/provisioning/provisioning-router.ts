@@ -6,7 +6,7 @@ export const provisioningRouter = router({
   /** Export channels, routes, recurring silences and the status page as YAML, without secrets. */
   export: adminProcedure.query(({ ctx }) => ctx.services.provisioning.export()),
 
-  /** Apply configuration files in one transaction, and list the changes. */
+  /** Apply configuration files in one transaction, and list the changes. Deleted or replaced secrets cannot be restored. */
   applyFiles: adminProcedure
     .input(
       z.strictObject({

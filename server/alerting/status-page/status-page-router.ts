@@ -33,7 +33,7 @@ export const statusPageRouter = router({
     .input(noteChange)
     .mutation(({ ctx, input }) => ctx.services.statusPage.notes.update(input, ctx.actor)),
 
-  /** Delete an incident with its updates. */
+  /** Delete an incident with its updates. This cannot be undone. */
   removeIncident: operatorProcedure
     .input(z.strictObject({ id: noteId }))
     .mutation(({ ctx, input }) => ctx.services.statusPage.notes.remove(input.id, ctx.actor)),

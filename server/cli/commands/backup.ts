@@ -55,7 +55,7 @@ export const BACKUP_COMMANDS = [
   }),
   defineCommand({
     path: 'restore',
-    summary: 'Restore the database, keys and dashboards from a backup.',
+    summary: 'Restore the database, keys and dashboards from a backup. The previous data is kept.',
     options: OPTIONS,
     arguments: { file: z.string().describe('Backup file.') },
     run: (given) => restore(given, given.arguments.file, given.options),

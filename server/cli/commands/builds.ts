@@ -68,7 +68,7 @@ export const BUILD_COMMANDS = [
   }),
   defineCommand({
     path: 'builds remove',
-    summary: 'Delete a published agent build.',
+    summary: 'Delete a published agent build. This cannot be undone.',
     options: SERVER_OPTIONS,
     arguments: { version: buildVersion.describe('Version, such as 0.2.1.') },
     async run({ options, arguments: { version }, client, out }) {

@@ -21,7 +21,8 @@ export const CONFIG_COMMANDS = [
   }),
   defineCommand({
     path: 'config apply',
-    summary: 'Apply configuration files. After an error, nothing is changed.',
+    summary:
+      'Apply configuration files. After an error, nothing is changed. Deleted or replaced secrets cannot be restored.',
     options: {
       ...SERVER_OPTIONS,
       dryRun: flag('Show the changes without making them.'),

@@ -90,7 +90,7 @@ export const DEVICE_COMMANDS: readonly Command[] = [
   watchCommand('unwatch', 'Stop alerting on ports.'),
   defineCommand({
     path: 'devices remove',
-    summary: 'Delete a device and its history.',
+    summary: 'Delete a device and its history. This cannot be undone.',
     options: SERVER_OPTIONS,
     arguments: { device },
     async run({ options, arguments: given, out, client }) {

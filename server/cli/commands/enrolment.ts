@@ -52,7 +52,7 @@ export const ENROLMENT_COMMANDS = [
   }),
   defineCommand({
     path: 'join-token revoke',
-    summary: 'Revoke a join token.',
+    summary: 'Revoke a join token. This cannot be undone.',
     options: SERVER_OPTIONS,
     arguments: { id: z.string().describe('Token ID.') },
     async run({ options, arguments: { id: tokenId }, ...tools }) {

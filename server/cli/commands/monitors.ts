@@ -70,7 +70,8 @@ export const MONITOR_COMMANDS: readonly Command[] = [
   pauseCommand('resume', 'Resume a paused monitor.'),
   defineCommand({
     path: 'monitors set-secret',
-    summary: 'Store a secret of a monitor, read from standard input.',
+    summary:
+      'Store a secret of a monitor, read from standard input. A replaced secret cannot be restored.',
     options: SERVER_OPTIONS,
     arguments: { name, secret: z.string().describe('Name of the secret, such as TOKEN.') },
     async run({ options, arguments: { name, secret }, out, client }) {

@@ -16,7 +16,8 @@ const ARGUMENTS = {
 export const SECRET_COMMANDS = [
   defineCommand({
     path: 'packs secrets set',
-    summary: 'Store a secret parameter, read from standard input or a file.',
+    summary:
+      'Store a secret parameter, read from standard input or a file. A replaced secret cannot be restored.',
     options: {
       ...OPTIONS,
       file: text('file', 'File that contains the value. Default: standard input.').optional(),
@@ -65,7 +66,7 @@ export const SECRET_COMMANDS = [
   }),
   defineCommand({
     path: 'packs secrets remove',
-    summary: 'Delete a stored secret from the server and the nodes.',
+    summary: 'Delete a stored secret from the server and the nodes. This cannot be undone.',
     options: OPTIONS,
     arguments: ARGUMENTS,
     async run({ options, arguments: { pack, name }, client, out }) {

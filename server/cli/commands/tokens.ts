@@ -49,7 +49,7 @@ export const TOKEN_COMMANDS = [
   }),
   defineCommand({
     path: 'tokens revoke',
-    summary: 'Revoke an API token.',
+    summary: 'Revoke an API token. This cannot be undone.',
     options: SERVER_OPTIONS,
     arguments: { id: z.string().describe('Token ID.') },
     async run({ options, arguments: { id: tokenId }, ...tools }) {

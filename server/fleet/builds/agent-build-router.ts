@@ -14,7 +14,7 @@ export const agentBuildRouter = router({
     .input(z.strictObject({ upload }))
     .mutation(({ ctx, input }) => ctx.services.agentBuilds.publish(input.upload, ctx.actor)),
 
-  /** Delete a signed agent build. Installed agents are not affected. */
+  /** Delete a signed agent build. Installed agents are not affected. This cannot be undone. */
   remove: adminProcedure
     .input(z.strictObject({ version: buildVersion }))
     .mutation(({ ctx, input }) => ctx.services.agentBuilds.remove(input.version, ctx.actor)),

@@ -18,7 +18,8 @@ export const kvRouter = router({
 
   /**
    * Write a value for the zone. `version` is compared on this node only; between nodes the last
-   * write wins. Requires the `enforce` permission, because generators may read it.
+   * write wins. Requires the `enforce` permission, because generators may read it. The previous
+   * value cannot be restored.
    */
   put: provenOperatorProcedure
     .input(kvWrite.extend({ nodeId }))
@@ -26,7 +27,7 @@ export const kvRouter = router({
       ctx.services.kv.put(id, write, ctx.actor),
     ),
 
-  /** Delete a key in the zone. Requires the `enforce` permission. */
+  /** Delete a key in the zone. Requires the `enforce` permission. This cannot be undone. */
   delete: provenOperatorProcedure
     .input(kvDeletion.extend({ nodeId }))
     .mutation(({ ctx, input: { nodeId: id, ...deletion } }) =>

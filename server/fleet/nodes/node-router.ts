@@ -50,7 +50,7 @@ export const nodeRouter = router({
     )
     .mutation(({ ctx, input }) => ctx.services.nodes.edit(input, ctx.actor)),
 
-  /** Delete a node and all its data. */
+  /** Delete a node and all its data. This cannot be undone. */
   remove: provenAdminProcedure
     .input(z.strictObject({ nodeId }))
     .mutation(({ ctx, input }) => ctx.services.admission.remove(input.nodeId, ctx.actor)),

@@ -19,7 +19,7 @@ export const zoneRouter = router({
     .input(zoneEdit)
     .mutation(({ ctx, input }) => ctx.services.zones.edit(input, ctx.actor)),
 
-  /** Delete a zone. */
+  /** Delete a zone. Its keys and secrets cannot be restored. */
   remove: provenAdminProcedure
     .input(named)
     .mutation(({ ctx, input }) => ctx.services.zones.remove(input.name, ctx.actor)),

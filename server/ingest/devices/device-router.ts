@@ -26,7 +26,10 @@ export const deviceRouter = router({
     .input(deviceTest)
     .mutation(({ ctx, input }) => ctx.services.devices.test(input)),
 
-  /** Add a device, or replace its settings if `nodeId` is set. Credentials cannot be read back. */
+  /**
+   * Add a device, or replace its settings if `nodeId` is set. Credentials cannot be read back, and
+   * replaced ones cannot be restored.
+   */
   save: adminProcedure
     .input(deviceEdit)
     .mutation(({ ctx, input }) => ctx.services.devices.save(input, ctx.actor)),
@@ -42,7 +45,7 @@ export const deviceRouter = router({
     )
     .mutation(({ ctx, input }) => ctx.services.devices.watchPorts(input, ctx.actor)),
 
-  /** Delete a device, its credentials and its history. */
+  /** Delete a device, its credentials and its history. This cannot be undone. */
   remove: adminProcedure
     .input(z.strictObject({ nodeId }))
     .mutation(({ ctx, input }) => ctx.services.devices.remove(input.nodeId, ctx.actor)),

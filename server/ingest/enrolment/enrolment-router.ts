@@ -42,7 +42,7 @@ export const enrolmentRouter = router({
     .input(newEnrolmentToken)
     .mutation(({ ctx, input }) => ctx.services.enrolment.create(input, ctx.actor)),
 
-  /** Revoke a join token. */
+  /** Revoke a join token. This cannot be undone. */
   revokeToken: adminProcedure
     .input(z.strictObject({ tokenId }))
     .mutation(({ ctx, input }) => ctx.services.enrolment.revokeToken(input.tokenId, ctx.actor)),
@@ -60,12 +60,12 @@ export const enrolmentRouter = router({
     .input(z.strictObject({ nodeId }))
     .mutation(({ ctx, input }) => ctx.services.admission.refuse(input.nodeId, ctx.actor)),
 
-  /** Resolve an identity conflict by choosing the host that keeps the identity. */
+  /** Choose the host that keeps a conflicting identity. This cannot be undone. */
   resolveConflict,
   /** @deprecated Use `enrolment.resolveConflict`. */
   settle: resolveConflict,
 
-  /** Revoke a node's access. */
+  /** Revoke a node's access. This cannot be undone. */
   revokeNode: provenAdminProcedure
     .input(z.strictObject({ nodeId }))
     .mutation(({ ctx, input }) => ctx.services.admission.revoke(input.nodeId, ctx.actor)),
@@ -83,7 +83,7 @@ export const enrolmentRouter = router({
     ctx.services.enrolment.rotateServerKey(ctx.actor),
   ),
 
-  /** Retire an old server key. */
+  /** Retire an old server key. This cannot be undone. */
   retireServerKey: provenAdminProcedure
     .input(z.strictObject({ keyId }))
     .mutation(({ ctx, input }) => ctx.services.enrolment.retireServerKey(input.keyId, ctx.actor)),

@@ -33,7 +33,7 @@ export const dashboardRouter = router({
       ctx.services.dashboards.own.addPanel(input.name, input.panel, ctx.actor),
     ),
 
-  /** Delete a custom dashboard. */
+  /** Delete a custom dashboard. This cannot be undone. */
   remove: operatorProcedure
     .input(named)
     .mutation(({ ctx, input }) => ctx.services.dashboards.own.remove(input.name, ctx.actor)),

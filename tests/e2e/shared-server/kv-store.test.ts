@@ -62,6 +62,7 @@ test('a value is written in the UI, and a conflicting write shows both versions'
   await page.getByRole('button', { name: 'web/weight' }).click();
   expect(await dialog.getByLabel('Value').inputValue()).toBe('30');
   await dialog.getByRole('button', { name: 'Delete' }).click();
+  await dialog.getByRole('button', { name: 'Confirm deletion' }).click();
   await dialog.waitFor({ state: 'detached' });
   expect(await consoleApi(launched).kv.get.query({ nodeId, key: 'web/weight' })).toBeNull();
   // The browser also logs the conflict response.

@@ -9,7 +9,7 @@ import { requireDataMount } from '../../service/data-mount';
 
 export default defineCommand({
   path: 'agent rekey',
-  summary: 'Give a cloned host a new node identity.',
+  summary: 'Give a cloned host a new node identity. This cannot be undone.',
   options: {},
   arguments: {},
   async run({ options, environment, currentDirectory, packsDirectory, out }) {

@@ -5,7 +5,7 @@ import { versionOption } from '../../version-option';
 
 export default defineCommand({
   path: 'kv-store delete',
-  summary: 'Delete a key across the zone. Exits 2 if not found.',
+  summary: 'Delete a key across the zone. Exits 2 if not found. This cannot be undone.',
   options: { cas: versionOption },
   arguments: { key: z.string().describe('Key, such as web/weight.') },
   async run({ options, arguments: { key }, agent, out }) {

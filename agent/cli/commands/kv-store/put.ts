@@ -14,7 +14,7 @@ const ttl = z.string().transform((text, context) => {
 
 export default defineCommand({
   path: 'kv-store put',
-  summary: 'Set a key across the zone. The last write wins.',
+  summary: 'Set a key across the zone. The last write wins. The previous value cannot be restored.',
   options: {
     ttl: ttl.optional().describe('Time to live, such as 30 (seconds) or 2h. Default: no expiry.'),
     cas: versionOption,

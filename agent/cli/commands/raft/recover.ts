@@ -4,7 +4,7 @@ import { UsageError } from '../../usage-error';
 
 export default defineCommand({
   path: 'raft recover',
-  summary: 'Make this node the only voter after losing the majority.',
+  summary: 'Make this node the only voter after losing the majority. This cannot be undone.',
   options: {
     force: z.boolean().default(false).describe('Confirm that the missing voters will not return.'),
   },

@@ -73,7 +73,7 @@ function RemoveDashboard({ name, onClose }: { name: string; onClose: () => void 
       onClose={onClose}
     >
       The dashboard will be deleted. Its content remains in the audit log, and metric data is not
-      affected.
+      affected. This cannot be undone.
     </ConfirmDialog>
   );
 }

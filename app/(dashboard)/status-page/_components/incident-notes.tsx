@@ -94,8 +94,8 @@ function DeleteDialog({ note, onClose }: { note: IncidentNote; onClose: () => vo
       onConfirm={() => remove.mutate({ id: note.id })}
       onClose={onClose}
     >
-      The incident and its updates are removed from the status page and the feed. To end it instead,
-      post an update with the status Resolved.
+      The incident and its updates are removed from the status page and the feed. This cannot be
+      undone. To end it instead, post an update with the status Resolved.
     </ConfirmDialog>
   );
 }

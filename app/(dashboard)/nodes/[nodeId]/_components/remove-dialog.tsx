@@ -31,7 +31,7 @@ export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
     >
       <p>
         This deletes the node’s metrics, facts, collectors and timeline, and revokes its key. Only
-        audit log entries remain. It can be undone only by restoring a backup.
+        audit log entries remain. This cannot be undone, except by restoring a backup.
       </p>
       <DependentMonitors nodeId={node.id} />
       <ZoneKeyNote />

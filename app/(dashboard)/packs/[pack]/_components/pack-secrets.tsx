@@ -66,8 +66,8 @@ export function PackSecrets({ pack, onEnter, onEdit }: PackSecretsProps) {
           onConfirm={() => removal.mutate({ pack, name: removed.name, scope: removed.scope })}
           onClose={() => setRemoved(undefined)}
         >
-          The value is deleted from the server and the nodes. They then use the secret of a wider
-          scope, if there is one.
+          The value is deleted from the server and the nodes. This cannot be undone. They then use
+          the secret of a wider scope, if there is one.
         </ConfirmDialog>
       )}
     </Card>

@@ -25,6 +25,7 @@ export function KvForm({ nodeId, name, first, onClose }: KvFormProps) {
   const [key, setKey] = useState(name);
   const [value, setValue] = useState(first?.value ?? '');
   const [span, setSpan] = useState('');
+  const [isDeleting, setDeleting] = useState(false);
   const store = useKvWrite({ nodeId, key }, first, onClose);
   const { known, isBeaten, expected, state } = store;
   const write = { ...expected, value, ...endOf(span, known) };
@@ -45,8 +46,8 @@ export function KvForm({ nodeId, name, first, onClose }: KvFormProps) {
       disabled={!isRight}
       note={
         known !== null && (
-          <Button variant="danger" onClick={store.delete}>
-            Delete
+          <Button variant="danger" onClick={isDeleting ? store.delete : () => setDeleting(true)}>
+            {isDeleting ? 'Confirm deletion' : 'Delete'}
           </Button>
         )
       }
@@ -92,6 +93,11 @@ export function KvForm({ nodeId, name, first, onClose }: KvFormProps) {
         validate={errorOfSpan}
         onChange={({ target }) => setSpan(target.value)}
       />
+      {isDeleting && (
+        <p role="alert" className="text-critical">
+          The key is deleted on every node of the zone. This cannot be undone.
+        </p>
+      )}
       <CopyAs path="kv.put" isProven input={isRight ? { nodeId, ...write } : undefined} />
     </DialogForm>
   );

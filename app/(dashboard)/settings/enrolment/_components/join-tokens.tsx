@@ -150,7 +150,7 @@ function RevokeDialog({ token, onDone, onClose }: RevokeDialogProps) {
     >
       <p>
         The token can no longer enrol hosts. The {formatPlural(token.uses, 'host')} that used it
-        {token.uses === 1 ? ' stays' : ' stay'} enrolled.
+        {token.uses === 1 ? ' stays' : ' stay'} enrolled. This cannot be undone.
       </p>
     </ConfirmDialog>
   );

@@ -110,7 +110,7 @@ function SettleDialog({ machine, claimant, onDone, onClose }: SettleDialogProps)
         The host at <span className="font-mono">{claimant.address || 'an unknown address'}</span>{' '}
         continues as {machine.name} and sends its buffered data. Other hosts with this identity are
         rejected and must generate a new one. The zone’s gossip keys are rotated because those hosts
-        have copies.
+        have copies. This cannot be undone.
       </p>
     </ConfirmDialog>
   );

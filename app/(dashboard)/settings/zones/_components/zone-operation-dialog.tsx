@@ -122,7 +122,12 @@ function wordsOf(verb: ZoneOperation, zone: ZoneRow): OperationLabels {
         title: `Remove ${name}`,
         does: 'Remove zone',
         harmless: false,
-        words: <p>The zone key will also be deleted. Move all nodes and subzones out first.</p>,
+        words: (
+          <p>
+            The zone’s keys and pack secrets will also be deleted. This cannot be undone. Move all
+            nodes and subzones out first.
+          </p>
+        ),
       };
   }
 }

@@ -7,7 +7,8 @@ import { zoneOption } from '../../../../zone-key-options';
 
 export default defineCommand({
   path: 'gossip zone key retire',
-  summary: 'Key rotation, step 3 of 3: retire the old key once all nodes use the new one.',
+  summary:
+    'Key rotation, step 3 of 3: retire the old key once all nodes use the new one. This cannot be undone.',
   options: { zone: zoneOption, json: jsonOption },
   arguments: {},
   async run(given) {
