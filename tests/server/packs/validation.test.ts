@@ -210,7 +210,7 @@ test('a zone is validated on top of the global files, which may use its paramete
   const limit = { 'shop/parameters.yaml': 'limit: { type: int, default: 1, help: A. }\n' };
   await push(rig.folder(pack('shop', {})));
   expect(await outcome(rig.folder({ 'shop/parameters.yaml': 'limit: 1\n' }), ...zone)).toMatch(
-    /limit is not a parameter/,
+    /shop defines no parameters/,
   );
   expect(await outcome(rig.folder(limit), ...zone)).toBe('accepted');
   expect(await outcome(rig.folder(withCheck('shop', check('{{parameters.limit}} > 1'))))).toBe(
