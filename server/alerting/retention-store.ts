@@ -1,6 +1,6 @@
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import type { Database } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { EXTERNAL_ALERT_TTL_MS } from './external-condition-queries';
 
 const DAY_MS = 86_400_000;
@@ -60,7 +60,7 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
 }
 
 function isExpired(at: string, retentionMs: number): string {
-  return `${at} < $1 AND NOT ${isMisdated(at, retentionMs)}`;
+  return `${at} < $1 AND NOT ${isRetained(at, retentionMs)}`;
 }
 
 /** Releases the connection between batches. */

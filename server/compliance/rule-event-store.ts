@@ -3,7 +3,7 @@ import { COMPLIANCE_STATES, type ComplianceState } from '@/common/compliance/com
 import type { RuleHistoryRow } from '@/common/compliance/compliance-view';
 import type { ReportedRuleEvent } from '@/common/compliance/reported-rules';
 import type { Database, Sql, SqlValue } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 export const RULE_EVENTS_RETENTION_MS = 90 * DAY_MS;
 
@@ -89,7 +89,7 @@ export async function expireRuleEvents(database: Database, beforeMs: number): Pr
     const { affected } = await database.query(
       `DELETE FROM "RuleEvent" WHERE id IN (
          SELECT id FROM "RuleEvent"
-         WHERE at < $1 AND NOT ${isMisdated('at', RULE_EVENTS_RETENTION_MS)}
+         WHERE at < $1 AND NOT ${isRetained('at', RULE_EVENTS_RETENTION_MS)}
          ORDER BY at LIMIT $2)`,
       [new Date(beforeMs), ROWS_AT_ONCE],
     );

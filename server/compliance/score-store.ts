@@ -10,7 +10,7 @@ import {
   scoreOf,
 } from '@/common/compliance/compliance-view';
 import type { Sql } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { RULE_STATUS_SQL } from './rule-status-sql';
 
 /** Allows a year-over-year comparison. */
@@ -79,7 +79,7 @@ export async function recordScores(sql: Sql, nowMs: number): Promise<void> {
 
 export async function expireScores(sql: Sql, nowMs: number): Promise<void> {
   const day = Math.floor(nowMs / DAY_MS);
-  const isKept = isMisdated('to_timestamp(day * 86400.0)', (RETENTION_DAYS + 1) * DAY_MS);
+  const isKept = isRetained('to_timestamp(day * 86400.0)', (RETENTION_DAYS + 1) * DAY_MS);
   await sql.query(`DELETE FROM "ComplianceDay" WHERE day < $1 AND NOT ${isKept}`, [
     day - RETENTION_DAYS,
   ]);

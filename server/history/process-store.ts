@@ -2,7 +2,7 @@ import { MINUTE_MS } from '@/common/base/duration';
 import type { FactValue } from '@/common/base/fact';
 import type { PastProcesses } from '@/common/fleet/inventory';
 import type { Sql } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 /** Samples are kept by the minute for two hours, then by the quarter of an hour for two days. */
 const DETAIL_MS = 120 * MINUTE_MS;
@@ -23,11 +23,11 @@ export async function sampleProcesses(sql: Sql, nowMs: number): Promise<void> {
 export async function expireProcesses(sql: Sql, nowMs: number): Promise<void> {
   await sql.query(
     `DELETE FROM "NodeProcesses"
-     WHERE at < $1 AND NOT ${isMisdated('at', RETENTION_MS)} OR ctid IN (
+     WHERE at < $1 AND NOT ${isRetained('at', RETENTION_MS)} OR ctid IN (
        SELECT ctid FROM (
          SELECT ctid, row_number() OVER (
            PARTITION BY "nodeId", floor(extract(epoch FROM at) * 1000 / ${COARSE_STEP_MS}) ORDER BY at) AS place
-         FROM "NodeProcesses" WHERE at < $2 AND NOT ${isMisdated('at', DETAIL_MS)}) ranked
+         FROM "NodeProcesses" WHERE at < $2 AND NOT ${isRetained('at', DETAIL_MS)}) ranked
        WHERE place > 1)`,
     [new Date(nowMs - RETENTION_MS), new Date(nowMs - DETAIL_MS)],
   );

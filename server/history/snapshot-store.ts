@@ -7,7 +7,7 @@ import {
   type SnapshotPart,
 } from '@/common/fleet/node-snapshot';
 import type { Database, Sql } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 /** Maximum deltas between full snapshots, to keep reads cheap. */
 const CHANGES_MAX = 40;
@@ -140,7 +140,7 @@ export async function expireSnapshots(database: Database, nowMs: number): Promis
          AND NOT EXISTS (
            SELECT FROM "NodePast" link WHERE link."nodeId" = $1 AND link.part = old.part
              AND link."wholeAt" = old."wholeAt" AND link.at BETWEEN old."wholeAt" AND $3
-             AND ${isMisdated('link.at', SNAPSHOT_RETENTION_MS)})`,
+             AND ${isRetained('link.at', SNAPSHOT_RETENTION_MS)})`,
       [id, SNAPSHOT_PARTS, new Date(nowMs - SNAPSHOT_RETENTION_MS)],
     );
   }

@@ -7,7 +7,7 @@ import {
   TURN_PHASES,
 } from '@/common/patching/patch-run';
 import type { Sql, SqlValue } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 export type CountedRun = Omit<PatchRunRow, 'nextMs' | 'isIncomplete'>;
 
@@ -166,7 +166,7 @@ export async function skipWaitingHosts(
 }
 
 export async function expireRuns(sql: Sql, nowMs: number): Promise<void> {
-  const isKept = `${IS_OPEN} OR ${isMisdated('"changedAt"', RETENTION_MS)}`;
+  const isKept = `${IS_OPEN} OR ${isRetained('"changedAt"', RETENTION_MS)}`;
   await sql.query(`DELETE FROM "PatchRun" WHERE "changedAt" < $1 AND NOT (${isKept})`, [
     new Date(nowMs - RETENTION_MS),
   ]);

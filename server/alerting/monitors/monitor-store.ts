@@ -6,7 +6,7 @@ import type { CheckSpan } from '@/common/monitoring/check-span';
 import type { Heartbeat } from '@/common/monitoring/monitor-state';
 import type { MonitorStatus } from '@/common/monitoring/monitor-view';
 import type { Sql } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 /** Roles are tracked like monitors, but their checks raise the alerts. */
 export const ROLE_PREFIX = 'role:';
@@ -108,7 +108,7 @@ export async function saveMonitorEvents(sql: Sql, events: readonly MonitorEvent[
          (SELECT at FROM "MonitorEvent" WHERE name = changed ORDER BY at DESC OFFSET ${EVENTS_MAX - 1} LIMIT 1)
        ) AS retained FROM unnest($1::text[]) AS changed)
      DELETE FROM "MonitorEvent" USING oldest WHERE name = changed AND at < retained
-       AND NOT (at < $2 AND ${isMisdated('at', EVENT_RETENTION_MS)})`,
+       AND NOT (at < $2 AND ${isRetained('at', EVENT_RETENTION_MS)})`,
     [events.map(({ name }) => name), new Date(first.fromMs - EVENT_RETENTION_MS)],
   );
 }

@@ -1,7 +1,7 @@
 import { DAY_MS } from '@/common/base/duration';
 import type { IncidentNote } from '@/common/monitoring/incident-note';
 import type { Sql } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 const RESOLVED_LISTED_MAX = 100;
 const RETENTION_MS = 400 * DAY_MS;
@@ -41,7 +41,7 @@ export async function deleteNote(sql: Sql, id: string): Promise<void> {
 }
 
 export async function expireNotes(sql: Sql, nowMs: number): Promise<void> {
-  const isKept = isMisdated('"resolvedAt"', RETENTION_MS);
+  const isKept = isRetained('"resolvedAt"', RETENTION_MS);
   await sql.query(`DELETE FROM "IncidentNote" WHERE "resolvedAt" < $1 AND NOT ${isKept}`, [
     new Date(nowMs - RETENTION_MS),
   ]);

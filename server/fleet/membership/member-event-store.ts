@@ -4,7 +4,7 @@ import type { MemberEventView } from '@/common/fleet/membership-view';
 import type { NameOf } from '@/common/fleet/suspicion-text';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { Database, Sql } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { CLUSTER_SUBJECT, type TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { memberEntry } from './member-entry';
 
@@ -196,7 +196,7 @@ const RECORD = `
 /** Deletes expired membership events. */
 export async function expireMemberEvents(database: Database, beforeMs: number): Promise<void> {
   await database.query(
-    `DELETE FROM "MemberEvent" WHERE at < $1 AND NOT ${isMisdated('at', MEMBER_EVENTS_RETENTION_MS)}`,
+    `DELETE FROM "MemberEvent" WHERE at < $1 AND NOT ${isRetained('at', MEMBER_EVENTS_RETENTION_MS)}`,
     [new Date(beforeMs)],
   );
 }

@@ -2,7 +2,7 @@ import type { PastStanding } from '@/common/admin/history-view';
 import { SNAPSHOT_RETENTION_MS } from '@/common/fleet/node-snapshot';
 import type { StateSince } from '@/common/monitoring/availability';
 import type { Database, Sql } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { UNLESS_BUSY } from './staleness-store';
 import { recordedStatusSql } from './status-sql';
 
@@ -102,7 +102,7 @@ export async function findStatusesAt(
 export async function expireNodeEvents(database: Database, beforeMs: number): Promise<void> {
   await database.query(
     `DELETE FROM "NodeEvent" event
-     WHERE at < $1 AND NOT ${isMisdated('at', NODE_EVENTS_RETENTION_MS)} AND EXISTS (
+     WHERE at < $1 AND NOT ${isRetained('at', NODE_EVENTS_RETENTION_MS)} AND EXISTS (
        SELECT FROM "NodeEvent" later WHERE later."nodeId" = event."nodeId" AND later.at < $1
          AND (later.at, later.id) > (event.at, event.id))`,
     [new Date(beforeMs)],

@@ -1,7 +1,7 @@
 import { decodeChunk } from '@/common/metrics/series/chunk-codec';
 import type { Samples } from '@/common/metrics/series/samples';
 import type { Database, Sql } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { HOUR_MS } from './open-samples';
 import type { SeriesHours } from './sealed-cache';
 import type { DamageReport, SealedChunk } from './sealed-samples';
@@ -68,7 +68,7 @@ export async function expireLegacyChunks(
   hour: number,
   retentionMs: number,
 ): Promise<void> {
-  const isKept = isMisdated('to_timestamp("endMs" / 1000.0)', retentionMs);
+  const isKept = isRetained('to_timestamp("endMs" / 1000.0)', retentionMs);
   for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE; ) {
     ({ affected } = await database.query(
       `DELETE FROM "SampleChunk" WHERE ("seriesId", "startMs") IN (

@@ -1,6 +1,6 @@
 import { WEEK_HOURS, weekOf } from '@/common/metrics/series/week-roll-ups';
 import type { Database } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { expireLegacyChunks } from './legacy-chunks';
 import { HOUR_MS } from './open-samples';
 
@@ -79,7 +79,7 @@ async function deleteBefore(
   ageMsMax?: number,
 ): Promise<number> {
   const start = `to_timestamp("${time}" * 3600.0 * ${hours})`;
-  const isKept = ageMsMax === undefined ? 'false' : isMisdated(start, ageMsMax + hours * HOUR_MS);
+  const isKept = ageMsMax === undefined ? 'false' : isRetained(start, ageMsMax + hours * HOUR_MS);
   const isExpired = `"${time}" < $1 AND NOT ${isKept}`;
   const { rows } = await database.query<{ last: number | null }>(
     `SELECT max("${time}") AS last FROM "${table}" WHERE ${isExpired}`,

@@ -1,5 +1,5 @@
 import type { Database } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { deleteSamples } from './delete-samples';
 
 const DAY_MS = 86_400_000;
@@ -27,7 +27,7 @@ export async function expireSeries(
 ): Promise<ReadonlySet<string>> {
   const bereft = new Set<string>();
   const beforeDay = Math.floor((nowMs - retentionMs) / DAY_MS);
-  const isKept = isMisdated('to_timestamp("liveDay" * 86400.0)', retentionMs + DAY_MS);
+  const isKept = isRetained('to_timestamp("liveDay" * 86400.0)', retentionMs + DAY_MS);
   const expired = `"liveDay" < $3 AND NOT ${isKept}`;
   for (let after = 0; ; ) {
     const { rows: looked } = await database.query<{ last: number | null }>(

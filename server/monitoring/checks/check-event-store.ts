@@ -2,7 +2,7 @@ import { DAY_MS } from '@/common/base/duration';
 import type { Json } from '@/common/base/json';
 import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
 import type { Database, Sql } from '@/server/db/database';
-import { isMisdated } from '@/server/platform/jobs/misdated-store';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 /** Retention of check events, about 200 bytes each. */
 export const CHECK_EVENTS_RETENTION_MS = 90 * DAY_MS;
@@ -48,7 +48,7 @@ export async function expireCheckEvents(database: Database, beforeMs: number): P
     const { affected } = await database.query(
       `DELETE FROM "CheckEvent" WHERE id IN (
          SELECT id FROM "CheckEvent"
-         WHERE at < $1 AND NOT ${isMisdated('at', CHECK_EVENTS_RETENTION_MS)}
+         WHERE at < $1 AND NOT ${isRetained('at', CHECK_EVENTS_RETENTION_MS)}
          ORDER BY at LIMIT $2)`,
       [new Date(beforeMs), ROWS_AT_ONCE],
     );

@@ -5,10 +5,10 @@ import type { Log } from '@/common/base/log';
 import { advanceRetentionTime, retentionTime, retentionTimeAt } from '@/common/base/retention-time';
 import type { Sql } from '@/server/db/database';
 import type { Claim } from './claims';
+import { saveClockReading, trimClockReadings } from './clock-reading-store';
 import { jobStateStore } from './job-state-store';
 import { findLastActivityMs } from './last-activity-queries';
 import type { Lifecycle } from './lifecycle';
-import { saveClockReading, trimClockReadings } from './misdated-store';
 import { repeat } from './repeat';
 import type { WatchedClock } from './watched-clock';
 

@@ -1,6 +1,6 @@
 import type { TimelineEntry, TimelineFilter, TimelineKind } from '@/common/fleet/timeline';
 import type { Database, Sql, SqlValue } from '@/server/db/database';
-import { isMisdated } from '../jobs/misdated-store';
+import { isRetained } from '../jobs/clock-reading-store';
 import { timelineFilterSql } from './timeline-filter-sql';
 
 export interface NewEntry {
@@ -172,7 +172,7 @@ export async function expireEntries(database: Database, beforeMs: number): Promi
     const { affected } = await database.query(
       `DELETE FROM "TimelineEntry" WHERE id IN (
          SELECT id FROM "TimelineEntry"
-         WHERE at < $1 AND NOT ${isMisdated('at', ENTRIES_RETENTION_MS)}
+         WHERE at < $1 AND NOT ${isRetained('at', ENTRIES_RETENTION_MS)}
          ORDER BY at LIMIT $2)`,
       [new Date(beforeMs), ROWS_AT_ONCE],
     );

@@ -39,7 +39,7 @@ export async function trimClockReadings(sql: Sql): Promise<void> {
  * `retentionMs` of running time. Downtime looks like a corrected clock, so neither ages data.
  * @param at an SQL expression of type timestamptz
  */
-export function isMisdated(at: string, retentionMs: number): string {
+export function isRetained(at: string, retentionMs: number): string {
   return `(${at} <@ ANY(ARRAY(
     SELECT tstzrange(to_timestamp(first / 1000), to_timestamp(last / 1000), '[]')
     FROM "JobState" retention, "JobState" clock, LATERAL (
