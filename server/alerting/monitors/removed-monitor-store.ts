@@ -1,6 +1,7 @@
 import { DAY_MS } from '@/common/base/duration';
 import type { MonitorLabel } from '@/common/monitoring/monitor-label';
 import type { Sql } from '@/server/db/database';
+import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 /** How long a rollback can restore a monitor's URL, history and secrets. */
 export const REMOVED_RETENTION_MS = 30 * DAY_MS;
@@ -56,5 +57,8 @@ export async function restoreMonitors(sql: Sql, tokens: readonly string[]): Prom
 }
 
 export async function deleteRemovedMonitors(sql: Sql, beforeMs: number): Promise<void> {
-  await sql.query('DELETE FROM "RemovedMonitor" WHERE "removedAt" < $1', [new Date(beforeMs)]);
+  const isKept = isRetained('"removedAt"', REMOVED_RETENTION_MS);
+  await sql.query(`DELETE FROM "RemovedMonitor" WHERE "removedAt" < $1 AND NOT ${isKept}`, [
+    new Date(beforeMs),
+  ]);
 }
