@@ -4,11 +4,11 @@ import { effectGaps, namesText } from '@/common/patching/patch-gaps';
 import type { PatchHost } from '@/common/patching/patch-run';
 import { drains, type HostChange, type Step } from './turn-context';
 
-const UNCHECKED = 'Its agent could not check for held updates or programs that use replaced files.';
+const UNCHECKED = 'Its agent could not check for kept-back updates or programs that use replaced files.';
 
 /** What a finished job adds to the host's record. */
 export function findingsOf(host: PatchHost, result: UpdateResult, output: string): HostChange {
-  const { absent = [], unapplied, stale, restarted } = result;
+  const { absent = [], unapplied = heldIn(result), stale, restarted } = result;
   const changed = host.state === 'downloading' ? [] : result.packages;
   const isRestart = host.state === 'installing' && host.nextStep === 'restart';
   return {
@@ -22,6 +22,12 @@ export function findingsOf(host: PatchHost, result: UpdateResult, output: string
     ...(stale && { stale }),
     ...(restarted && { restarted: [...new Set([...(host.restarted ?? []), ...restarted])] }),
   };
+}
+
+/** Agents of version 0.2.0 name held packages only in their message. */
+function heldIn({ message }: UpdateResult): UpdateResult['unapplied'] {
+  const names = / Held: (.+?)\.(?: Not installed: |$)/.exec(message)?.[1];
+  return names?.split(', ').map((name) => ({ name, reason: 'Held.' }));
 }
 
 /** Whether a download has found a reason to take the host out of service. */

@@ -43,6 +43,8 @@ class FakeHost {
   isGossiping = true;
   /** Speaks the protocol of version 0.2.0. */
   isOld = false;
+  /** Replaces the message of each result. */
+  message: string | undefined;
   stale: StaleProgram[] = [];
   unapplied: UnappliedUpdate[] = [];
   turn: PatchStatus['turn'] = null;
@@ -71,6 +73,7 @@ class FakeHost {
       packages,
       rebootReasons,
       ...(!this.isOld && this.#restart('restart' in step)),
+      ...(this.message !== undefined && { message: this.message }),
     };
   }
 

@@ -361,6 +361,12 @@ describe('the result', () => {
     ],
     [{ unapplied: [HELD], hasUpdate: false }, {}, [], 'Not updated: openssl (held).'],
     [
+      { isOld: true, hasUpdate: false, message: 'Nothing to update. Held: php8.2, ssl.' },
+      {},
+      [],
+      'Not updated: php8.2 (Held), ssl (Held).',
+    ],
+    [
       { needsReboot: true, bootsOldKernel: true },
       {},
       ['install', 'reboot'],
