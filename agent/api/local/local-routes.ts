@@ -32,7 +32,10 @@ export const AGENT_HANDLERS = {
     api.changeKey();
     return { changing: true };
   },
-  retire: (api) => api.retire(),
+  async retire(api) {
+    await api.retire();
+    return { retired: true };
+  },
   endPatchTurn: (api) => api.endPatchTurn(),
   stop(api) {
     api.stop();
