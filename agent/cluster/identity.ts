@@ -37,6 +37,19 @@ export function openIdentity(dataDirectory: string): Identity {
 }
 
 /**
+ * Reads the key again while the agent runs. It never creates one, because the mount may be gone.
+ * @throws {AppError} INVALID if the key is missing
+ */
+export function reopenIdentity(dataDirectory: string): Identity {
+  const path = join(dataDirectory, 'identity', 'agent.key');
+  if (readKeyFile(path) !== undefined) return openIdentity(dataDirectory);
+  throw new AppError(
+    'INVALID',
+    `The agent's key ${path} is missing; mount its file system, or restore it.`,
+  );
+}
+
+/**
  * The identity directory, created if missing.
  * @throws {AppError} INVALID if it is a symlink or writable by other users
  */
@@ -130,7 +143,7 @@ function readKeyFile(path: string): string | undefined {
     if (grants(stat.mode, 0o077)) {
       throw new AppError(
         'INVALID',
-        `The agent's key ${path} is accessible to other users (mode ${octal(stat.mode)}, expected 0600); run "chmod 600 ${path}", or delete it if it may have been copied: the agent then generates a new one and has to be enrolled again.`,
+        `The agent's key ${path} is accessible to other users (mode ${octal(stat.mode)}, expected 0600); run "chmod 600 ${path}", or, if it may have been copied, run "opsbro agent rekey" and enrol the host again.`,
       );
     }
     return readFileSync(fd, 'utf8');
@@ -175,7 +188,7 @@ function parseKey(path: string, pem: string): KeyObject {
   }
   throw new AppError(
     'INVALID',
-    `The agent's key ${path} is damaged: expected an Ed25519 private key in PEM form; restore it from a backup, or delete it: the agent then generates a new one and has to be enrolled again.`,
+    `The agent's key ${path} is damaged: expected an Ed25519 private key in PEM form; restore it from a backup, or run "opsbro agent rekey" and enrol the host again.`,
   );
 }
 

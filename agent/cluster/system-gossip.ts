@@ -5,7 +5,7 @@ import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { GossipSeams } from './cluster';
 import { MemberSignatures } from './gossip/member-signature';
-import { openIdentity, openLineage } from './identity';
+import { openLineage, reopenIdentity } from './identity';
 import { SignedPeerRpc } from './signed-peer-rpc';
 import { BootEpoch } from './transport/boot-epoch';
 import { readKeyFile, readKeyFiles } from './transport/key-file';
@@ -50,7 +50,7 @@ async function openWire(
   // Each opening needs a new epoch, or nonces would repeat.
   const epoch = new BootEpoch(dataDirectory, clock);
   // The key may have been rotated since the agent started.
-  const identity = openIdentity(dataDirectory);
+  const identity = reopenIdentity(dataDirectory);
   const lineage = openLineage(dataDirectory, identity);
   const keys = new MemberSignatures({ signer: identity, lineage }, () => masterKey);
   const log = system.log.part('transport');

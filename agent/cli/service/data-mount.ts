@@ -27,17 +27,16 @@ export function requireDataMount(machine: Machine, dataDirectory: string): void 
 
 /**
  * Like `requireDataMount`, for a command that does not ask for a new identity. A service is
- * installed with its key and logs at every start, so without either, its data is missing.
+ * installed with its key. Other files prove nothing: an agent that loses its mount writes them anew.
  * @throws {AppError} CONFLICT
  */
 export function requireServiceData(machine: Machine, dataDirectory: string): void {
   if (isWindows || !isAbsent(dataDirectory, 'identity/agent.key')) return;
   requireDataMount(machine, dataDirectory);
-  if (!isAbsent(dataDirectory, 'log')) return;
   if (installedService(machine)?.paths?.data !== resolve(dataDirectory)) return;
   throw new AppError(
     'CONFLICT',
-    `${dataDirectory} does not contain the data of the installed agent. Mount its file system, or restore it. To make this host a new node instead, run "opsbro agent rekey".`,
+    `${dataDirectory} does not contain the key of the installed agent. Mount its file system, or restore it. To make this host a new node instead, run "opsbro agent rekey".`,
   );
 }
 

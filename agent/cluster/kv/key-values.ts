@@ -4,7 +4,7 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import { MemberSignatures } from '../gossip/member-signature';
-import { openIdentity, openLineage } from '../identity';
+import { openLineage, reopenIdentity } from '../identity';
 import { KV_CONTEXT, type KvEntry } from './kv-entry';
 import { KvFile } from './kv-file';
 import { KvPeers, type KvPeersDeps } from './kv-peers';
@@ -102,7 +102,7 @@ export class KeyValues {
   /** Reads the key on each write, because it may be rotated at runtime. Writes are rare. */
   #sign(text: string): Uint8Array {
     const { dataDirectory } = this.#deps.config;
-    const signer = openIdentity(dataDirectory);
+    const signer = reopenIdentity(dataDirectory);
     const lineage = openLineage(dataDirectory, signer);
     return new MemberSignatures({ signer, lineage }).signText(KV_CONTEXT, text);
   }

@@ -95,7 +95,7 @@ export default defineCommand({
 
     const out = json ? { ...given.out, line: (text = '') => given.out.error(text) } : given.out;
     if (manager === undefined) {
-      out.line('This agent is not installed as a service. Restart it to apply the change.');
+      out.line('This agent is not installed as a service. The change applies when it next starts.');
       return 0;
     }
     await configureService(manager, { ...edited, configFile: flags.config }, out);

@@ -56,6 +56,8 @@ test.each([
   ['is empty', () => mkdirSync(data)],
   ['is a new file system', () => write('srv/opsbro/lost+found/1')],
   ['has only a file of a package upgrade', () => write('srv/opsbro/previous-unit')],
+  ['has only the log of a stopping agent', () => write('srv/opsbro/log/gossip.log')],
+  ['has only the ticket of a reconnecting agent', () => write('srv/opsbro/identity/ticket')],
   ['is a dangling link', () => symlinkSync(join(root, 'mnt/opsbro'), data)],
 ])('a service whose data directory %s does not start, but can be enrolled', (_, prepare) => {
   installService();
@@ -71,10 +73,7 @@ test('an agent starts with its key, whatever fstab lists', () => {
   expect(start).not.toThrow();
 });
 
-test('an agent starts beside a service, and after its key was deleted on purpose', () => {
+test('an agent with another data directory starts beside a service', () => {
   installService('/var/lib/opsbro');
-  expect(start).not.toThrow();
-  installService();
-  write('srv/opsbro/log/agent.log');
   expect(start).not.toThrow();
 });
