@@ -34,6 +34,7 @@ export const REPLACEABLE_COLLECTORS: ReadonlySet<string> = new Set([
   'postfix',
   'reboot',
   'smart',
+  'stale_programs',
   'webserver_certificates',
   'webserver_errors',
   'windows_services',

@@ -61,10 +61,6 @@ export interface FleetPreview {
   }[];
   /** Nodes that did not respond. */
   readonly silent: readonly (PreviewedNode & { readonly reason: string })[];
-}
-
-/** What a push of a draft would do. */
-export interface DraftPreview extends FleetPreview {
   /** Errors for which the server would reject the push. */
   readonly faults: readonly string[];
   /** Errors that are already deployed, and do not block it. */

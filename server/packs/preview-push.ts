@@ -40,7 +40,7 @@ export async function previewPush(
   { scope, base, changes }: PackDraft,
   nodes: readonly Node[],
   { ask }: RequestService,
-): Promise<FleetPreview> {
+): Promise<Pick<FleetPreview, 'answers' | 'silent'>> {
   const draft = { scope, base, changes: withoutMonitors(changes) };
   const length = draft.changes.reduce((sum, { text }) => sum + (text?.length ?? 0), 0);
   if (length > TEXT_LENGTH_MAX) {

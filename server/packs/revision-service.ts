@@ -2,7 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { readExplanationParts } from '@/common/monitoring/reported-explanation';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
-import type { DraftPreview } from '@/common/packs/pack-preview';
+import type { FleetPreview } from '@/common/packs/pack-preview';
 import { type PackDataSnapshot, packDataSnapshot } from '@/common/packs/pack-recording';
 import {
   differencesOf,
@@ -124,7 +124,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * Previews a push on the agents' current data.
      * @throws {AppError} FORBIDDEN for rules without the `enforce` grant, since plans reveal files
      */
-    async preview(draft: ValidatedDraft, by: Actor): Promise<DraftPreview> {
+    async preview(draft: ValidatedDraft, by: Actor): Promise<FleetPreview> {
       const { faults, storedFaults } = await faultsOf(deps, draft);
       authoriseRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
       const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());

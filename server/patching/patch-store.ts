@@ -109,7 +109,7 @@ async function findCounted(sql: Sql, clause: string, values: readonly SqlValue[]
 /** In order. */
 export async function listHosts(sql: Sql, runId: number): Promise<PatchHostRow[]> {
   const { rows } = await sql.query<{ host: PatchHostRow }>(
-    `SELECT status || jsonb_build_object('nodeId', "nodeId", 'state', state,
+    `SELECT status || jsonb_build_object('runId', "runId", 'nodeId', "nodeId", 'state', state,
        'packageCount', jsonb_array_length(packages)) AS host
      FROM "PatchHost" WHERE "runId" = $1 ORDER BY position`,
     [runId],

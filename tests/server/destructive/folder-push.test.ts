@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { DAY_MS } from '@/common/base/duration';
 import { type Expire, Lifecycle } from '@/server/platform/jobs/lifecycle';
+import { RetentionJob } from '@/server/platform/jobs/retention-job';
 import { type ConsoleRig, startConsoleRig, writeTexts } from '../../support/console-rig';
 
 const NOTES = { 'linux/notes.md': 'Ours.' };
@@ -22,11 +23,14 @@ let count = 0;
 
 beforeAll(async () => {
   const registered = vi.spyOn(Lifecycle.prototype, 'onExpire');
+  // The tests run the expiries by date, without the job that counts running time.
+  const watched = vi.spyOn(RetentionJob.prototype, 'watchClock').mockResolvedValue();
+  const started = vi.spyOn(RetentionJob.prototype, 'start').mockReturnValue();
   rig = await startConsoleRig();
   expiries = registered.mock.calls.flatMap(([data, run]) =>
     data.includes('monitors') ? [run] : [],
   );
-  registered.mockRestore();
+  for (const spy of [registered, watched, started]) spy.mockRestore();
 });
 afterAll(() => rig[Symbol.asyncDispose]());
 beforeEach(async () => {

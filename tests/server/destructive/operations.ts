@@ -113,7 +113,7 @@ export const OPERATIONS = {
       kv-store wait-exists, logs, members, monitoring explain, monitoring history,
       monitoring items, monitoring run, monitoring state, monitoring wait-ok, packs check,
       packs copy, packs fetch, packs list, packs overload, packs parameters get, packs show,
-      packs types, patch list, raft add, raft bootstrap, raft state, raft wait-leader,
+      packs types, patch list, patch refresh, raft add, raft bootstrap, raft state, raft wait-leader,
       roles explain, roles state, silence, state, ts dump, ts list, ts put, ts render,
       version, zone key accept, zone key use, zone list`,
   }),

@@ -409,8 +409,9 @@ function describeDeployment(
         updates: { kind: 'agent', version: data3.version },
       };
       expect((await original.query('patches.preview', plan)).hosts).toMatchObject([
-        { name: 'upgraded', wave: 1 },
-        { name: 'old', wave: 0, note: expect.stringContaining('--upgrade-key') },
+        { name: 'upgraded', wave: 1, packages: [expect.stringContaining(`→ ${data3.version}`)] },
+        // It has no key, but already runs that version.
+        { name: 'old', note: '', packages: [] },
       ]);
     });
 

@@ -269,6 +269,8 @@ async function sealHistory(): Promise<void> {
     await embedded.seal();
     await embedded.checkpoint();
   }
+  // No retention job has counted this time as running time.
+  await database.query(`DELETE FROM "JobState" WHERE job LIKE 'clock/%'`);
   await embedded.expire();
 }
 

@@ -4,12 +4,7 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
 import { stateLabel } from '@/common/compliance/compliance';
-import {
-  type DraftPreview,
-  type FleetPreview,
-  isNoChange,
-  type PackPreview,
-} from '@/common/packs/pack-preview';
+import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
 import type { PackDraft } from '@/common/packs/pack-revision';
 
 interface PushPreviewProps {
@@ -37,7 +32,7 @@ export function PushPreview({ draft, disabled }: PushPreviewProps) {
 function FleetPreviewResult({
   preview: { answers, silent, faults },
 }: {
-  readonly preview: DraftPreview;
+  readonly preview: FleetPreview;
 }) {
   return (
     <ul aria-label="Change preview" className="flex w-full flex-col gap-3">
