@@ -4,7 +4,8 @@ import { effectGaps, namesText } from '@/common/patching/patch-gaps';
 import type { PatchHost } from '@/common/patching/patch-run';
 import { drains, type HostChange, type Step } from './turn-context';
 
-const UNCHECKED = 'Its agent could not check for kept-back updates or programs that use replaced files.';
+const UNCHECKED =
+  'Its agent could not check for kept-back updates or programs that use replaced files.';
 
 /** What a finished job adds to the host's record. */
 export function findingsOf(host: PatchHost, result: UpdateResult, output: string): HostChange {
