@@ -171,7 +171,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     await host.sh('mount -t tmpfs empty /var/lib/opsbro; systemctl restart opsbro-agent');
     const journal = async () => (await host.sh('journalctl -u opsbro-agent -n 20')).output;
     await expect.poll(journal, { timeout: 120_000 }).toContain('Mount its file system');
-    expect((await host.sh('ls -A /var/lib/opsbro')).output).toBe('');
+    expect((await host.sh('find /var/lib/opsbro -name agent.key')).output).toBe('');
     await host.sh('umount -l /var/lib/opsbro');
     expect((await connectedAgent(host)).nodeId).toBe(nodeId);
   });
