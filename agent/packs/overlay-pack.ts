@@ -1,9 +1,10 @@
 import { didYouMean } from '@/common/base/nearest';
 import { PACK_FILE_KINDS, type PackFileKind, type PackLevel } from '@/common/base/pack';
+import { roleOf } from '@/common/packs/pack-file-role';
 import type { NodeSettings } from '@/common/packs/parameters/node-settings';
 import type { LastGoodCache } from './last-good-cache';
 import { overlayParameters } from './overlay-parameters';
-import { type PackPart, roleOf } from './pack-part';
+import type { PackPart } from './pack-part';
 import type { PackEntry } from './pack-source';
 import type {
   Pack,

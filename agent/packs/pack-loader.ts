@@ -1,12 +1,13 @@
 import { messageOf } from '@/common/base/errors';
 import { didYouMean } from '@/common/base/nearest';
 import { monitorNameOf } from '@/common/monitoring/monitor-path';
+import { roleOf } from '@/common/packs/pack-file-role';
 import type { NodeSettings } from '@/common/packs/parameters/node-settings';
 import type { LastGoodCache } from './last-good-cache';
 import { readNodeSettings } from './node-settings-file';
 import { overlayPack } from './overlay-pack';
 import type { PackLocation } from './pack-locations';
-import { type PackPart, readPart, roleOf } from './pack-part';
+import { type PackPart, readPart } from './pack-part';
 import { type PackDirectory, packDirectories, textDirectories } from './pack-source';
 import type { LostPack, Pack, PackError, PackFileValidators, PackTree } from './pack-tree';
 import { fileInputs, ParseCache } from './parse-cache';

@@ -1,4 +1,5 @@
-import { type PackPart, roleOf } from './pack-part';
+import { roleOf } from '@/common/packs/pack-file-role';
+import type { PackPart } from './pack-part';
 import type { PackEntry } from './pack-source';
 import type { PackError } from './pack-tree';
 

@@ -1,6 +1,6 @@
 import type { PackLocation } from '@/agent/packs/pack-locations';
-import { roleOf } from '@/agent/packs/pack-part';
 import { withoutMonitors } from '@/common/monitoring/monitor-path';
+import { roleOf } from '@/common/packs/pack-file-role';
 import type { PackFileText, PushedLevel } from '@/common/packs/pack-revision';
 import type {
   DeployedFiles,

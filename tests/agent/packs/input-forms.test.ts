@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { settingsFromFile } from '@/agent/config/settings-from-file';
 import { packLocations } from '@/agent/packs/pack-locations';
-import { roleOf } from '@/agent/packs/pack-part';
 import { packDirectories } from '@/agent/packs/pack-source';
 import { parseConfiguredDuration } from '@/common/base/duration';
 import { coerceParameter } from '@/common/base/parameter';
+import { roleOf } from '@/common/packs/pack-file-role';
 import { PackBench } from './pack-bench';
 
 const root = mkdtempSync(join(tmpdir(), 'opsbro-input-'));
