@@ -1,8 +1,9 @@
 import { WEEK_HOURS, weekOf } from '@/common/metrics/series/week-roll-ups';
-import type { Database } from '@/server/db/database';
+import type { Database, SqlValue } from '@/server/db/database';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { expireLegacyChunks } from './legacy-chunks';
 import { HOUR_MS } from './open-samples';
+import { findFirstTime, findSurplus, type Tier } from './size-limit';
 
 /** Time and size limits. Disk usage is proportional to retention. */
 export interface RetentionLimit {
@@ -28,19 +29,11 @@ export const DEFAULT_RETENTION: Retention = {
   rollUps: { ageMsMax: 400 * DAY_MS },
 };
 
-const SAMPLES = { table: 'SampleGroup', key: 'group', time: 'hour', hours: 1 } as const;
-const ROLL_UPS = { table: 'SampleWeek', key: 'seriesId', time: 'week', hours: WEEK_HOURS } as const;
-
-type Tier = typeof SAMPLES | typeof ROLL_UPS;
+const SAMPLES: Tier = { table: 'SampleGroup', key: 'group', time: 'hour', hours: 1 };
+const ROLL_UPS: Tier = { table: 'SampleWeek', key: 'seriesId', time: 'week', hours: WEEK_HOURS };
 
 /** Rows per statement, to limit how long the connection is held. */
 const ROWS_AT_ONCE = 2_000;
-
-/** Hours or weeks measured per statement. */
-const TIMES_AT_ONCE = 12;
-
-/** Per-row overhead: the header, keys and two index entries. */
-const ROW_BYTES = 80;
 
 /**
  * Deletes expired sample hours and roll-up weeks, and enforces the size limits.
@@ -58,69 +51,58 @@ export async function expireSamples(
   await expireLegacyChunks(database, hour, samples.ageMsMax);
   const bySize = await shrink(database, SAMPLES, samples.sizeBytesMax);
   await shrink(database, ROLL_UPS, rollUps.sizeBytesMax);
-  return Math.max(byAge, bySize) * HOUR_MS;
+  // Samples with a future date say nothing about the start of the others.
+  const past = bySize.filter((deleted) => deleted * HOUR_MS <= nowMs);
+  return Math.max(byAge, ...past.map((deleted) => deleted + 1)) * HOUR_MS;
 }
 
 /** The start of raw samples under a size limit, or 0. Older data has only roll-ups. */
 export async function sizeCutMs(database: Database, { samples }: Retention): Promise<number> {
   if (samples.sizeBytesMax === undefined) return 0;
-  const { first } = await timesOf(database, SAMPLES);
-  return (first ?? 0) * HOUR_MS;
+  return ((await findFirstTime(database, SAMPLES)) ?? 0) * HOUR_MS;
 }
 
 /**
- * @param ageMsMax keeps rows that are younger by running time; omitted for a size limit
+ * @param ageMsMax keeps rows that are younger by running time
  * @returns the hour or week after the last deleted one, or 0
  */
 async function deleteBefore(
   database: Database,
-  { table, key, time, hours }: Tier,
+  tier: Tier,
   before: number,
-  ageMsMax?: number,
+  ageMsMax: number,
 ): Promise<number> {
+  const { table, time, hours } = tier;
   const start = `to_timestamp("${time}" * 3600.0 * ${hours})`;
-  const isKept = ageMsMax === undefined ? 'false' : isRetained(start, ageMsMax + hours * HOUR_MS);
-  const isExpired = `"${time}" < $1 AND NOT ${isKept}`;
+  const isExpired = `"${time}" < $1 AND NOT ${isRetained(start, ageMsMax + hours * HOUR_MS)}`;
   const { rows } = await database.query<{ last: number | null }>(
     `SELECT max("${time}") AS last FROM "${table}" WHERE ${isExpired}`,
     [before],
   );
-  for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE; ) {
-    ({ affected } = await database.query(
-      `DELETE FROM "${table}" WHERE ("${key}", "${time}") IN (
-         SELECT "${key}", "${time}" FROM "${table}" WHERE ${isExpired} ORDER BY "${time}" LIMIT $2
-       )`,
-      [before, ROWS_AT_ONCE],
-    ));
-  }
+  await deleteWhere(database, tier, isExpired, before);
   return (rows[0]?.last ?? -1) + 1;
 }
 
-/** Like `deleteBefore`, until the rest fits. Always keeps the newest hour or week. */
-async function shrink(database: Database, tier: Tier, sizeBytesMax = Infinity): Promise<number> {
-  if (sizeBytesMax === Infinity) return 0;
-  const { table, time } = tier;
-  const { first, last } = await timesOf(database, tier);
-  if (first === null || last === null) return 0;
-  let sizeBytes = 0;
-  for (let end = last + 1; end > first; end -= TIMES_AT_ONCE) {
-    const { rows } = await database.query<{ time: number; bytes: number }>(
-      `SELECT "${time}" AS time, sum(octet_length(data) + $3)::float8 AS bytes FROM "${table}"
-       WHERE "${time}" >= $1 AND "${time}" < $2 GROUP BY "${time}" ORDER BY "${time}" DESC`,
-      [end - TIMES_AT_ONCE, end, ROW_BYTES],
-    );
-    for (const row of rows) {
-      sizeBytes += row.bytes;
-      if (sizeBytes <= sizeBytesMax || row.time === last) continue;
-      return deleteBefore(database, tier, row.time + 1);
-    }
-  }
-  return 0;
+/** @returns the deleted hours or weeks */
+async function shrink(database: Database, tier: Tier, sizeBytesMax = Infinity): Promise<number[]> {
+  const surplus = sizeBytesMax === Infinity ? [] : await findSurplus(database, tier, sizeBytesMax);
+  if (surplus.length > 0)
+    await deleteWhere(database, tier, `"${tier.time}" = ANY($1::int4[])`, surplus);
+  return surplus;
 }
 
-async function timesOf(database: Database, { table, time }: Tier) {
-  const { rows } = await database.query<{ first: number | null; last: number | null }>(
-    `SELECT min("${time}") AS first, max("${time}") AS last FROM "${table}"`,
-  );
-  return rows[0] ?? { first: null, last: null };
+async function deleteWhere(
+  database: Database,
+  { table, key, time }: Tier,
+  condition: string,
+  value: SqlValue,
+): Promise<void> {
+  for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE; ) {
+    ({ affected } = await database.query(
+      `DELETE FROM "${table}" WHERE ("${key}", "${time}") IN (
+         SELECT "${key}", "${time}" FROM "${table}" WHERE ${condition} ORDER BY "${time}" LIMIT $2
+       )`,
+      [value, ROWS_AT_ONCE],
+    ));
+  }
 }

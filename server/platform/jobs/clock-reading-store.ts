@@ -48,3 +48,13 @@ export function isRetained(at: string, retentionMs: number): string {
           - (clock.state->>'offsetMs')::float8 AS first) retained
     WHERE retention.job = 'retention' AND clock.job LIKE '${PREFIX}%' AND first <= last)))`;
 }
+
+/**
+ * An SQL expression that orders dates by when the clock last showed them, in milliseconds.
+ * @param dateMs an SQL expression
+ */
+export function storedAtMs(dateMs: string): string {
+  return `(${dateMs} + coalesce((
+    SELECT max((state->>'offsetMs')::float8) FROM "JobState"
+    WHERE job LIKE '${PREFIX}%' AND (state->>'toMs')::float8 >= ${dateMs}), 0))`;
+}

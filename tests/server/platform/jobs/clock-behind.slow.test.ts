@@ -27,11 +27,11 @@ const RETENTION: Retention = {
 };
 
 /** A sample store with its retention job. Disposing of it saves no state, as in a crash. */
-async function boot(database: TestDatabase, wallMs: number) {
+async function boot(database: TestDatabase, wallMs: number, retention = RETENTION) {
   const time = new FakeClock(wallMs);
   const clock = new WatchedClock(time);
   const lifecycle = new Lifecycle();
-  const store = await openStore(database, { clock, retention: RETENTION });
+  const store = await openStore(database, { clock, retention });
   lifecycle.onExpire('samples', (nowMs) => store.expire(nowMs));
   const claim = { isHeld: true };
   const job = new RetentionJob({ database, clock, log: quietLog, claim, lifecycle });
@@ -237,6 +237,30 @@ test('small steps do not change retention, and downtime does not count towards i
   await server.run(HOUR_MS);
   expect(await server.run(19 * DAY_MS)).toEqual([1, 1]);
   expect(await server.run(DAY_MS + HOUR_MS)).toEqual([]);
+});
+
+test.each([
+  ['a year behind', [0, 0, 0, -365]],
+  ['a year behind, then correct', [0, 0, -365, 0]],
+  ['a month behind', [0, 0, -30, -30]],
+  ['a year ahead, then correct', [365, 365, 0, 0]],
+  ['a week ahead, then correct', [0, 7, 0, 0]],
+  ['correct, with downtime', [0, 0, 3, 3]],
+])('a size limit keeps the last samples that were stored with a clock %s', async (_, days) => {
+  await using database = await usedDatabase();
+  const retention = { ...RETENTION, samples: { ...RETENTION.samples, sizeBytesMax: 250 } };
+  let stored: number[] = [];
+  for (const [value, offset] of days.entries()) {
+    const wallMs = START_MS + offset * DAY_MS + value * 3 * HOUR_MS;
+    await using server = await boot(database, wallMs, retention);
+    await server.write(value);
+    stored = await server.run(3 * HOUR_MS);
+    // Queries read the raw samples that are kept, and roll-ups before them.
+    expect(server.store.beginMs()).toBeLessThanOrEqual(wallMs);
+    if (value === 3 && days[2] === offset && days[1] === offset)
+      expect(server.store.beginMs()).toBeGreaterThan(wallMs - 6 * HOUR_MS);
+  }
+  expect(stored).toEqual([2, 3]);
 });
 
 test('a crash loop does not fill the clock records', async () => {
