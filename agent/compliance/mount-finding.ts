@@ -44,8 +44,9 @@ export async function mountFinding(
   );
   const { difference, commands } = await liveFinding({ point, source }, mounted, machine.files);
   if (difference === undefined) return kept;
+  const back = source === undefined && { back: ['mount', '--', point] };
   const changes = commands.map((words): Change => {
-    return { is: 'command', object: `mount ${point}`, words, timeoutMs: COMMAND_MS };
+    return { is: 'command', object: `mount ${point}`, words, ...back, timeoutMs: COMMAND_MS };
   });
   return {
     differences: [difference, ...kept.differences],

@@ -38,7 +38,11 @@ export async function undoRevision(
   await Promise.all(keepers.map((stateWriter) => stateWriter.settled()));
   const present = new Set(keepers.flatMap(rulesOf));
   const undoings = new Map<string, Undoing>();
-  for (const entry of enforcer.changesSince(sinceMs).toReversed()) {
+  const newest = enforcer.changesSince(sinceMs).toReversed();
+  for (const entry of [
+    ...newest.filter(writesFiles),
+    ...newest.filter((one) => !writesFiles(one)),
+  ]) {
     const { rule, version } = entry;
     if (!packs.includes(packOf(rule)) || present.has(`${rule} ${version}`)) continue;
     const undoing = undoings.get(rule) ?? { entries: [], changes: [], done: [], left: [] };
@@ -60,6 +64,11 @@ export async function undoRevision(
     const to = left.length > 0 ? 'error' : 'not-eligible';
     return { ...{ rules, rule, atMs, text, changes }, from: 'fixed', to };
   });
+}
+
+/** Other commands are reverted last, because a service or a mount reads the restored files. */
+function writesFiles({ change }: JournalEntry): boolean {
+  return change.is !== 'command' || change.target !== undefined;
 }
 
 /**

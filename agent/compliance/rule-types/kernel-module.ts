@@ -28,9 +28,12 @@ export const kernelModule = defineRuleType({
     ]);
     if (isLoaded === loaded) return kept;
     const is = (yes: boolean) => (yes ? 'loaded' : 'not loaded');
-    const words = loaded ? ['modprobe', '--', name] : ['modprobe', '--remove', '--', name];
+    const load = ['modprobe', '--', name];
+    const commands = loaded
+      ? { words: load }
+      : { words: ['modprobe', '--remove', '--', name], back: load };
     const object = `kernel module ${name}`;
-    const change: Change = { is: 'command', object, words, timeoutMs: COMMAND_MS };
+    const change: Change = { is: 'command', object, ...commands, timeoutMs: COMMAND_MS };
     return {
       differences: [
         { what: object, expected: is(loaded), found: is(isLoaded) },

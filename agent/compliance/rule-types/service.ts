@@ -7,6 +7,9 @@ import type { ServiceFacts, ServiceVerb } from '../service-managers';
 
 const COMMAND_MS = 90_000;
 
+/** A start is not reverted: the service may have been down by accident, and be in use now. */
+const REVERTED_BY: Partial<Record<ServiceVerb, ServiceVerb>> = { stop: 'start', disable: 'enable' };
+
 export const service = defineRuleType({
   name: 'service',
   summary: 'Manages a systemd, OpenRC, System V or Windows service.',
@@ -62,9 +65,11 @@ function findingOf(
     differences.push(difference);
     const interrupts = verb === 'stop';
     const object = `service ${name}`;
-    for (const words of facts.manager.commands(verb, name)) {
-      changes.push({ is: 'command', object, words, timeoutMs: COMMAND_MS, interrupts });
-    }
+    const opposite = REVERTED_BY[verb];
+    const back = opposite && facts.manager.commands(opposite, name).at(-1);
+    const command = { is: 'command', object, timeoutMs: COMMAND_MS, interrupts } as const;
+    for (const words of facts.manager.commands(verb, name))
+      changes.push({ ...command, words, ...(back && { back }) });
   };
   if (enabled === !facts.isEnabled) {
     const expected = enabled ? 'enabled' : 'disabled';

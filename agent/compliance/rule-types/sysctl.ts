@@ -55,8 +55,13 @@ export const sysctl = defineRuleType({
         expected: value,
         found: words(running),
       });
-      const set = ['sysctl', '-w', `${key}=${value}`];
-      changes.push({ is: 'command', object: `sysctl ${key}`, words: set, timeoutMs: SET_MS });
+      changes.push({
+        is: 'command',
+        object: `sysctl ${key}`,
+        words: ['sysctl', '-w', `${key}=${value}`],
+        back: ['sysctl', '-w', `${key}=${words(running)}`],
+        timeoutMs: SET_MS,
+      });
     }
     return { ...kept, differences: [...differences, ...kept.differences], changes };
   },

@@ -121,3 +121,52 @@ test('manually modified or no longer allowed changes are skipped and reported', 
   );
   expect([rig.machine.text('/etc/a'), rig.machine.names('/srv')]).toEqual(['mine', ['a', 'b']]);
 });
+
+/** A host whose programs log their calls with the content of /etc/a, and change nothing. */
+async function commandsOfRollback(rules: string, facts = 'active\nUnitFileState=enabled') {
+  const { machine } = rig;
+  for (const name of ['systemctl', 'sysctl', 'modprobe', 'mount', 'umount']) {
+    const show = `[ "$1" != show ] || exec echo 'ActiveState=${facts}'`;
+    const log = `echo ${name} "$@" $(cat ${machine.at('/etc/a')}) >> ${machine.at('/ran')}`;
+    machine.put(`/usr/local/sbin/${name}`, `#!/bin/sh\n${show}\n${log}\n`, 0o755);
+  }
+  machine.put('/run/systemd/system/a', '');
+  machine.put('/etc/sysctl.d/a', '');
+  machine.put('/etc/modprobe.d/a', '');
+  machine.put('/proc/sys/net/ipv4/ip_forward', '1\n');
+  machine.put('/sys/module/nfs/a', '');
+  machine.put('/proc/1/mounts', '/dev/sdb /srv ext4 rw 0 0\n');
+  machine.put('/etc/fstab', '/dev/sdb /srv ext4 defaults 0 2\n');
+  const text = '{name: text, file-content: {file: /etc/a, content: broken}}';
+  rig.load({ ours: `summary: x\nmode: enforce\nrules: [${text}, {name: a, ${rules}}]` });
+  await rig.run('ours');
+  machine.put('/ran', '');
+  rig.load({});
+  const events = await undo(0);
+  const lines = machine.text('/ran')?.split('\n').filter(Boolean);
+  return { lines, isLeft: events.some(({ to }) => to === 'error') };
+}
+
+test.each([
+  ['service: {service: web, running: false}', ['systemctl start -- web']],
+  ['service: {service: web, enabled: false}', ['systemctl enable -- web']],
+  [
+    'systemd-timer: {name: job, present: false}',
+    ['systemctl start -- job.timer', 'systemctl enable -- job.timer'],
+  ],
+  ['sysctl: {key: net.ipv4.ip_forward, value: 0}', ['sysctl -w net.ipv4.ip_forward=1']],
+  ['kernel-module: {module: nfs, loaded: false}', ['modprobe -- nfs']],
+  ['mount: {mount_point: /srv, present: false}', ['mount -- /srv']],
+])('%s is reverted once the files are restored', async (rule, commands) => {
+  expect(await commandsOfRollback(rule)).toEqual({
+    lines: commands.map((command) => `${command} before`),
+    isLeft: false,
+  });
+});
+
+test('a rollback stops no service, and reports the one that a rule started', async () => {
+  expect(await commandsOfRollback('service: {service: web, running: true}', 'failed')).toEqual({
+    lines: [],
+    isLeft: true,
+  });
+});
