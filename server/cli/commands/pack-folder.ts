@@ -1,5 +1,6 @@
 import { AppError } from '@/common/base/errors';
 import { readPackFolder } from '@/common/node/pack-folder';
+import { roleOf } from '@/common/packs/pack-file-role';
 import type { FileDifference, PackDraft } from '@/common/packs/pack-revision';
 import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { CliOutput } from '../cli-output';
@@ -32,6 +33,10 @@ export async function planPush(
     out?.line(
       `Skipped, because only definitions and text files can be pushed: ${skipped.join(', ')}.`,
     );
+  }
+  for (const { path } of wanted) {
+    if (roleOf(path.slice(path.indexOf('/') + 1)).is === 'not-loaded')
+      out?.line(`Warning: ${path}: not loaded. Move it to a folder such as checks or compliance.`);
   }
   const present = new Map(stored.map(({ path, text }) => [path, text]));
   const texts = new Map(wanted.map(({ path, text }) => [path, text]));

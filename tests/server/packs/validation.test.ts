@@ -158,6 +158,21 @@ describe('check, preview, push and the editor agree', () => {
   });
 });
 
+test('check, preview and push name the same files that no node loads', async () => {
+  const paths = ['check/a.yaml', 'Checks/b.yaml', 'c.yaml', 'parameter.yaml', 'monitors/d.yml'];
+  const folder = rig.folder(
+    pack('ours', { ...Object.fromEntries(paths.map((path) => [path, 'a: 1\n'])), 'a.md': '' }),
+  );
+  for (const { code, stdout } of [
+    await checkFolder(folder),
+    await rig.run('packs', 'preview', folder),
+    await push(folder),
+  ]) {
+    const named = [...stdout.matchAll(/ours\/(\S+): not loaded/g)].map(([, path]) => path);
+    expect([code, named.sort()]).toEqual([0, paths.toSorted()]);
+  }
+});
+
 test('a preview finds a missing parent, as the push does', async () => {
   const monitor = 'type: heartbeat\nperiod: 1d\nparents: ["monitor:none"]\n';
   expect(await outcome(rig.folder({ 'monitors/targets/a.yaml': monitor }))).toMatch(/parents: /);
