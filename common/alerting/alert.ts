@@ -43,6 +43,8 @@ export interface Condition extends AlertSubject {
   readonly neverWorked?: boolean;
   /** The item was expected, but is no longer there. */
   readonly isMissing?: boolean;
+  /** For a problem with several parts: identifies them, so that other parts notify again. */
+  readonly variant?: string;
   /** For an alert that opened before its check had items: the items that continue it. */
   readonly continuedItems?: readonly string[];
   /** For a node: only its agent is known to have stopped, not the host. */
@@ -60,6 +62,14 @@ export interface Condition extends AlertSubject {
   readonly causes?: readonly string[];
   /** Increases with each update, across restarts, so that out-of-order updates are dropped. */
   readonly order?: number;
+}
+
+/** A missing variant is unknown, as after a restart, and so no change. */
+export function isOtherVariant(
+  one: Pick<Condition, 'variant'>,
+  other: Pick<Condition, 'variant'>,
+): boolean {
+  return one.variant !== undefined && other.variant !== undefined && one.variant !== other.variant;
 }
 
 /** `/data (linux.disks)` for an item, the title for a monitor, otherwise the check ID. Empty for a node. */

@@ -73,6 +73,7 @@ export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
             severity: severityOrOk,
             isFlapping: z.boolean(),
             isMissing: z.boolean().exactOptional(),
+            variant: machineText(64).exactOptional(),
           }),
         ),
       }),

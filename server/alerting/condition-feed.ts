@@ -100,7 +100,7 @@ export class ConditionFeed {
     const { database, clock } = this.#deps;
     const [known, nowMs] = [this.#wrong.get(''), clock.wallMs()];
     const found = [
-      ...(await findExternalConditions(database, nowMs)),
+      ...(await findExternalConditions(database, nowMs, this.#deps.origin)),
       ...(await findMonitorConditions(database)),
       ...(await findDeploymentConditions(database, nowMs, known)),
       ...(await findPatchConditions(database, this.#deps.origin ?? '', known)),

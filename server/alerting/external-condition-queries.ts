@@ -1,7 +1,9 @@
 import { type Condition, SEVERITIES } from '@/common/alerting/alert';
+import { clipped } from '@/common/base/text';
 import type { Sql } from '@/server/db/database';
 import { storeProblems, storeStatus } from '@/server/metrics/victoria/store-status';
 import { findRollbacks } from '@/server/packs/rollouts/rollout-store';
+import { revertedChangesOf } from '@/server/packs/rollouts/rollout-view-queries';
 import { findBackupProblem } from '@/server/platform/backups/backup-watch';
 import { findNodesNamed, placeOf, type WatchedNode } from './node-condition-queries';
 
@@ -13,11 +15,13 @@ export const RULE_FINGERPRINT_PREFIX = 'rule:';
 const CHANNEL_FAILURE_MS = 300_000;
 /** A rollback is an event, so its alert resolves by itself. */
 const ROLLBACK_ALERT_MS = 3_600_000;
+const REMAINING_CHANGES_SHOWN = 5;
 
 /** Conditions without a node: external alerts and failing channels. */
 export async function findExternalConditions(
   sql: Sql,
   nowMs: number,
+  origin = '',
 ): Promise<readonly Condition[]> {
   const [notified, failing] = await Promise.all([
     findNotified(sql, nowMs),
@@ -28,7 +32,7 @@ export async function findExternalConditions(
     ...failing,
     ...(await findBackupConditions(sql)),
     ...(await findSampleStoreConditions(sql, nowMs)),
-    ...(await findRollbackConditions(sql, nowMs)),
+    ...(await findRollbackConditions(sql, nowMs, origin)),
   ];
 }
 
@@ -46,14 +50,37 @@ async function findSampleStoreConditions(sql: Sql, nowMs: number): Promise<reado
   }));
 }
 
-async function findRollbackConditions(sql: Sql, nowMs: number): Promise<readonly Condition[]> {
-  const rollbacks = await findRollbacks(sql, nowMs - ROLLBACK_ALERT_MS);
-  return rollbacks.map(({ scope, revision, reason, at }) => ({
-    ...aboutNoNode(`external:rollback-${scope}-${revision}`, 'packs.rollback'),
-    severity: 'warning',
-    sinceMs: at.getTime(),
-    text: `revision ${revision} of ${scope} was rolled back: ${reason}`,
-  }));
+/** An operator's own rollback alerts only if a change remains on a host. */
+async function findRollbackConditions(
+  sql: Sql,
+  nowMs: number,
+  origin: string,
+): Promise<readonly Condition[]> {
+  const conditions: Condition[] = [];
+  for (const rollout of await findRollbacks(sql, nowMs - ROLLBACK_ALERT_MS)) {
+    const { scope, revision, reason, nodes, lookedMs } = rollout;
+    const left = (await revertedChangesOf(sql, rollout)).filter(({ isLeft }) => isLeft);
+    if (left.length === 0 && !nodes.some(({ state }) => state === 'failed')) continue;
+    const more = left.length - REMAINING_CHANGES_SHOWN;
+    const lines = [
+      `Revision ${revision} of ${scope} was rolled back${left.length > 0 ? ', but some changes remain' : ''}. ${reason}`,
+      ...left
+        .slice(0, REMAINING_CHANGES_SHOWN)
+        .map(({ name, rule, text }) => `${name}: ${rule}: ${clipped(text, 400)}`),
+      ...(more > 0 ? [`And ${more} more.`] : []),
+    ];
+    conditions.push({
+      ...aboutNoNode(`external:rollback-${scope}-${revision}`, 'packs.rollback'),
+      ...(origin !== '' && {
+        link: `${origin}/packs/revisions?scope=${encodeURIComponent(scope)}`,
+      }),
+      severity: 'warning',
+      sinceMs: lookedMs,
+      text: lines.join('\n'),
+      variant: left.length > 0 ? 'incomplete' : 'complete',
+    });
+  }
+  return conditions;
 }
 
 interface StoredExternal {

@@ -1,6 +1,7 @@
 import type { Condition } from '@/common/alerting/alert';
 import { PATCH_SCHEDULE_CHECK } from '@/common/alerting/patch-schedule';
 import { clipped } from '@/common/base/text';
+import { hashOfText } from '@/common/node/text-hash';
 import { failedStatusText, type PatchRun } from '@/common/patching/patch-run';
 import type { Sql } from '@/server/db/database';
 import { type PatchData, patchData } from '@/server/patching/patch-data';
@@ -9,6 +10,7 @@ import { aboutNoNode } from './external-condition-queries';
 
 const KEY = 'external:patch-run-';
 const SCHEDULE_KEY = 'external:patch-schedule-';
+const RECENT_RUNS = 150;
 const OUTPUT_LINES = 6;
 const LINE_LENGTH_MAX = 160;
 
@@ -50,7 +52,7 @@ export async function findPatchConditions(
   return [...conditions, ...(await findScheduleConditions(sql, origin, known, data))];
 }
 
-/** One condition for each schedule, so that further incomplete runs do not notify again. */
+/** One condition for each schedule, so that further runs with the same gaps do not notify again. */
 async function findScheduleConditions(
   sql: Sql,
   origin: string,
@@ -66,14 +68,22 @@ async function findScheduleConditions(
       sinceMs: known.get(key)?.sinceMs ?? changedMs,
       severity: 'warning',
       text: `Scheduled patch run ${id} is incomplete.\n${reason}`,
+      variant: hashOfText(reason),
     };
   });
   for (const [key, before] of known) {
     const isOver = key.startsWith(SCHEDULE_KEY) && !conditions.some((one) => one.key === key);
     const schedule = isOver && (await data.findRun(sql, Number(key.slice(SCHEDULE_KEY.length))));
     // Without a condition, a cancelled schedule ends as no longer monitored.
-    if (schedule && schedule.state !== 'cancelled')
-      conditions.push({ ...before, severity: 'ok', text: 'A later patch run was complete.' });
+    if (!schedule || schedule.state === 'cancelled') continue;
+    const done = (await data.listRuns(sql, RECENT_RUNS)).filter(({ state }) => state === 'done');
+    const sinceMs = Math.max(before.sinceMs, ...done.map(({ changedMs }) => changedMs));
+    conditions.push({
+      ...before,
+      severity: 'ok',
+      sinceMs,
+      text: 'A later patch run was complete.',
+    });
   }
   return conditions;
 }

@@ -17,10 +17,12 @@ export interface NotifiedSubject {
   readonly severity: Severity | 'ok';
   readonly isFlapping: boolean;
   readonly isMissing?: boolean;
+  readonly variant?: string;
 }
 
-export function notifiedAs({ severity, isFlapping, isMissing }: Condition): NotifiedSubject {
-  return { severity, isFlapping, ...(isMissing && { isMissing }) };
+export function notifiedAs(condition: Condition): NotifiedSubject {
+  const { severity, isFlapping, isMissing, variant } = condition;
+  return { severity, isFlapping, ...(isMissing && { isMissing }), ...(variant && { variant }) };
 }
 
 /** A channel's recent sends, for rate limiting. */

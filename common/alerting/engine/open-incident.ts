@@ -1,4 +1,4 @@
-import { type Condition, isWorse, type Severity } from '../alert';
+import { type Condition, isOtherVariant, isWorse, type Severity } from '../alert';
 import type { Acknowledgement } from '../silence';
 import type { Incident, IncidentSubject } from './incident';
 import { NotificationLog } from './notification-log';
@@ -102,9 +102,9 @@ export class OpenIncident {
   /** A subject that fails again after a recovery ends even a sticky acknowledgement. */
   reviewAcknowledgement(condition: Condition, before: Condition): void {
     if (this.ack === null || condition.severity === 'ok' || condition.isUnreachable) return;
-    const isNewlyMissing = condition.isMissing === true && !before.isMissing;
+    const isNew = (condition.isMissing && !before.isMissing) || isOtherVariant(condition, before);
     if (before.severity === 'ok') this.setAcknowledgement(null);
-    else if (isNewlyMissing || isWorse(condition.severity, before.severity)) this.worsen();
+    else if (isNew || isWorse(condition.severity, before.severity)) this.worsen();
   }
 
   setAcknowledgement(ack: Acknowledgement | null): void {

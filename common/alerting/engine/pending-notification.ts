@@ -1,4 +1,4 @@
-import { isWorse } from '../alert';
+import { isOtherVariant, isWorse } from '../alert';
 import type { MessageKind } from '../alert-message';
 import type { AlertRoute, ChannelTerms } from '../alert-route';
 import { DEFAULT_GROUP_WAIT_MS } from '../alert-route';
@@ -282,7 +282,7 @@ function pace(draft: Draft, route: Pick<AlertRoute, 'gatherMs' | 'intervalMs'> |
 
 function isNewFailure({ subject: { condition }, from }: Change): boolean {
   if (from === undefined || isWorse(condition.severity, from.severity)) return true;
-  return condition.isMissing === true && !from.isMissing;
+  return (condition.isMissing === true && !from.isMissing) || isOtherVariant(condition, from);
 }
 
 function isNewlyCritical({ subject: { condition }, from }: Change): boolean {
@@ -299,6 +299,7 @@ function needsNotification(
   if (notified.isFlapping && condition.isFlapping)
     return condition.severity === 'critical' && notified.severity !== 'critical';
   if (Boolean(notified.isMissing) !== Boolean(condition.isMissing)) return true;
+  if (isOtherVariant(condition, notified)) return true;
   return notified.severity !== condition.severity || notified.isFlapping !== condition.isFlapping;
 }
 

@@ -1,4 +1,4 @@
-import { type Condition, isWorse } from '../alert';
+import { type Condition, isOtherVariant, isWorse } from '../alert';
 import type { OpenIncident, Subject } from './open-incident';
 
 /** Subjects that are firing or belong to an incident that is not final. Others are not stored. */
@@ -137,6 +137,7 @@ function isSameState(one: Condition, other: Condition): boolean {
   ] as const;
   if (one.severity !== other.severity) return false;
   if (one.severity === 'ok') return one.isFlapping === other.isFlapping;
+  if (isOtherVariant(one, other)) return false;
   return flags.every((flag) => Boolean(one[flag]) === Boolean(other[flag]));
 }
 

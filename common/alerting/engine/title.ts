@@ -19,7 +19,8 @@ const CHECKS_MAX = 2;
 const OUTPUT_LENGTH_MAX = 240;
 
 /** Problems that the server raises about itself. Their first sentence states the problem. */
-const OWN_PROBLEM = /^(?:server\.(?:backup|sample-)|packs\.deployment$|patch\.(?:run|schedule)-)/;
+const OWN_PROBLEM =
+  /^(?:server\.(?:backup|sample-)|packs\.(?:deployment|rollback)$|patch\.(?:run|schedule)-)/;
 
 /** Singular and plural verb forms for each tense. */
 type Verbs = Readonly<Record<Tense, readonly [one: string, several: string]>>;

@@ -73,7 +73,7 @@ export const ROLLOUT_COMMANDS = [
   }),
   defineCommand({
     path: 'packs rollout abort',
-    summary: 'Abort the rollout and roll back.',
+    summary: 'Abort the rollout and roll back. Changes that cannot be undone raise an alert.',
     options: { ...SCOPED_OPTIONS, reason: reasonOption },
     arguments: {},
     async run({ options, ...tools }) {
@@ -134,7 +134,7 @@ async function status({ client, out }: CliTools, options: Options): Promise<void
     last.nodes.map(({ wave, name, state, reason }) => [
       String(wave),
       name,
-      NODE_STATE_LABELS[state],
+      last.state === 'undone' && state === 'taken' ? 'rolled back' : NODE_STATE_LABELS[state],
       reason,
     ]),
   );

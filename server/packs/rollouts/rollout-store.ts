@@ -150,21 +150,14 @@ export async function rebaseRollout(
   );
 }
 
-export interface Rollback extends Pick<StoredRollout, 'scope' | 'revision' | 'reason'> {
-  readonly at: Date;
-}
-
-/** Automatic rollbacks since a time. */
-export async function findRollbacks(sql: Sql, sinceMs: number): Promise<readonly Rollback[]> {
-  const { rows } = await sql.query<Rollback>(
-    `SELECT scope, revision, reason, "lookedAt" AS at FROM "PackRollout" rollout
-     WHERE state = 'undone' AND "lookedAt" > $1 AND EXISTS (
-       SELECT FROM "PackRolloutNode" node
-       WHERE node.scope = rollout.scope AND node.revision = rollout.revision AND node.state = 'failed')
-     ORDER BY scope, revision`,
+/** The rollouts that were rolled back since a time. */
+export async function findRollbacks(sql: Sql, sinceMs: number): Promise<readonly StoredRollout[]> {
+  const { rows } = await sql.query<Row>(
+    `SELECT ${COLUMNS}, superseded FROM "PackRollout"
+     WHERE state = 'undone' AND "lookedAt" > $1 ORDER BY scope, revision`,
     [new Date(sinceMs)],
   );
-  return rows;
+  return (await Promise.all(rows.map((row) => withNodes(sql, row.scope, [row])))).flat();
 }
 
 export interface DeployTarget {

@@ -44,7 +44,7 @@ export async function viewRollouts(
 const UNDOINGS_MAX = 200;
 
 /** Changes that nodes reverted with the rollout, incomplete ones first. */
-async function revertedChangesOf(
+export async function revertedChangesOf(
   sql: Sql,
   { scope, revision, superseded, state, createdMs }: StoredRollout,
 ): Promise<readonly RolloutUndoing[]> {

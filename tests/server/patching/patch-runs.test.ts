@@ -610,14 +610,19 @@ describe('a schedule', () => {
       const since = () => findPatchConditions(database, '', new Map([[alert.key, alert]]));
       await nextWindow();
       expect(await since()).toMatchObject([
-        { key: alert.key, sinceMs: alert.sinceMs, severity: 'warning' },
+        { key: alert.key, sinceMs: alert.sinceMs, severity: 'warning', variant: alert.variant },
       ]);
+      fleet.nodes.a.unapplied = [HELD, { name: 'nginx', reason: 'Kept back.' }];
+      await nextWindow();
+      expect((await since())[0].variant).not.toBe(alert.variant);
       fleet.nodes.a.unapplied = [];
       fleet.nodes.b.isOnline = true;
       if (end === 'cancel') await fleet.service.cancel(id, fleet.by);
       else if (end === 'complete window') await nextWindow();
       else await fleet.until(await fleet.start(), 'done');
-      expect(await since()).toMatchObject(end === 'cancel' ? [] : [{ severity: 'ok' }]);
+      const last = (await fleet.service.list()).find(({ state }) => state === 'done');
+      const recovery = { severity: 'ok', sinceMs: last.changedMs };
+      expect(await since()).toMatchObject(end === 'cancel' ? [] : [recovery]);
     },
   );
 

@@ -466,6 +466,30 @@ test('an unrelated edit is deployed during a rollout and survives its rollback, 
   expect(await findExternalConditions(server.database, clock.wallMs() + 61 * MINUTE)).toEqual([]);
 });
 
+test('a change that an abort could not revert raises an alert with a link', async () => {
+  await server.database.query('DELETE FROM "RuleEvent"');
+  const revision = await push();
+  await pass(LOOK);
+  await server.as(admin).rollouts.abort({ scope, reason: 'Wrong' });
+  const alerts = () => findExternalConditions(server.database, clock.wallMs(), 'https://ops');
+  const report = (to: 'error' | 'not-eligible', what: string) => {
+    const text = rolledBackText(scope, revision) + what;
+    const event = { rules: 'shop.web', rule: 'a', atMs: clock.wallMs(), changes: [], text };
+    return addRuleEvents(server.database, 'n1', [{ ...event, from: 'fixed', to }]);
+  };
+  await report('not-eligible', 'restore /etc/motd');
+  expect(await alerts()).toEqual([]);
+  await report('error', 'nginx was removed');
+  expect(await alerts()).toMatchObject([
+    {
+      check: 'packs.rollback',
+      link: 'https://ops/packs/revisions?scope=global',
+      variant: 'incomplete',
+      text: expect.stringMatching(/some changes remain.*\nweb-1: shop.web: a: nginx was removed$/s),
+    },
+  ]);
+});
+
 test('a rollout that outlives an unrelated edit ends with both changes on every node', async () => {
   const paths = ['linux/detectors/safe.yaml', 'linux/checks/later.yaml'] as const;
   await pushFile(paths[0], detector('Safe'), PLAN);

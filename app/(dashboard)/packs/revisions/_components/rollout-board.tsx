@@ -129,7 +129,12 @@ function AbortDialog({ scope, onClose }: { readonly scope: string; readonly onCl
           saving.mutate({ scope, reason });
         }}
       >
-        <p>All updated nodes return to the previous revision.</p>
+        <p>
+          All updated nodes return to the previous revision. Files that its rules changed are
+          restored, and services that they stopped are started. Other changes, such as an installed
+          package or a started service, cannot be undone automatically: they are listed here and
+          raise an alert.
+        </p>
         <TextField
           label="Reason"
           name="reason"
