@@ -1,5 +1,5 @@
 import { clipped } from '@/common/base/text';
-import type { PatchHostRow } from './patch-run';
+import type { PatchHostRow, PatchHostState } from './patch-run';
 
 type Effect = Pick<PatchHostRow, 'unapplied' | 'stale' | 'needsReboot'>;
 
@@ -17,6 +17,21 @@ export function effectGaps({ unapplied = [], stale = [], needsReboot }: Effect):
       : [`Still using replaced files: ${namesText(stale.map(({ name }) => name))}.`]),
     ...(needsReboot ? ['It still needs a reboot.'] : []),
   ];
+}
+
+/** The state to show: a host whose updates are not all in effect is not updated or current. */
+export function shownState(
+  host: Effect & Pick<PatchHostRow, 'state'>,
+): PatchHostState | 'incomplete' {
+  const isDone = host.state === 'updated' || host.state === 'current';
+  return isDone && effectGaps(host).length > 0 ? 'incomplete' : host.state;
+}
+
+/** The number of hosts in each shown state. */
+export function shownCounts(hosts: readonly PatchHostRow[]): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const state of hosts.map(shownState)) counts[state] = (counts[state] ?? 0) + 1;
+  return counts;
 }
 
 /** Why a host whose turn is over does not count as patched. */

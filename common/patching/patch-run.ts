@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
 import { formatDuration, HOUR_MS, MINUTE_MS } from '@/common/base/duration';
 import { machineText } from '@/common/base/text';
 import { buildVersion } from '@/common/fleet/agent-build';
@@ -217,7 +218,7 @@ export function updatesText(updates: PatchPlan['updates']): string {
 }
 
 /** `2 updated, 1 failed` */
-export function countsText(counts: PatchRunRow['counts']): string {
+export function countsText(counts: Readonly<Record<string, number>>): string {
   return Object.entries(counts)
     .map(([state, count]) => `${count} ${state.replace('-', ' ')}`)
     .join(', ');
@@ -245,9 +246,11 @@ export function planText({ updates, targets, reboot, restart }: PatchPlan): stri
 }
 
 export function windowText({ durationMs, recurrence }: NonNullable<PatchPlan['window']>): string {
-  const repeat =
-    recurrence === null ? 'once' : `repeating ${recurrence.rule} in ${recurrence.timeZone}`;
-  return `for ${formatDuration(durationMs)}, ${repeat}`;
+  const length = `for ${formatDuration(durationMs)}`;
+  if (recurrence === null) return `${length}, once`;
+  const { rule, timeZone } = recurrence;
+  const [name = rule] = Object.entries(RECURRENCE_PRESETS).find(([, one]) => one === rule) ?? [];
+  return `${length}, repeating ${name === 'workdays' ? 'on workdays' : name} in ${timeZone}`;
 }
 
 /** Where a failed host is: `was not changed` */

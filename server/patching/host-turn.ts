@@ -16,7 +16,14 @@ import {
   type TurnDeps,
 } from './turn-context';
 import { TurnDrain, VERIFIED } from './turn-drain';
-import { afterInstall, findingsOf, hasWork, outcomeOf, withGaps } from './turn-result';
+import {
+  afterInstall,
+  findingsOf,
+  hasWork,
+  outcomeOf,
+  withGaps,
+  withoutUnapplied,
+} from './turn-result';
 
 /** Why a host may not be changed now. */
 interface Delay {
@@ -145,7 +152,7 @@ export class TurnPhaseRunner {
       const needsReboot = host.needsReboot || result.rebootReasons.length > 0;
       if (host.isOut || hasWork(step, result, needsReboot)) return { state: 'checking-roles' };
       await this.#perform(step, { do: 'end' });
-      const reason = withGaps(result.message, { ...result, needsReboot });
+      const reason = withGaps(withoutUnapplied(result), { ...result, needsReboot });
       return { state: 'current', needsReboot, reason };
     });
   }

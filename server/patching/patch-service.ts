@@ -141,7 +141,10 @@ function runActions({ database, data, clock, audit, bus }: PatchServiceDeps) {
     resume: (id: number, by: Actor) =>
       act({ id, by, verb: 'resume' }, async (sql, run, nowMs) => {
         if (run.state !== 'stopped')
-          throw new AppError('CONFLICT', `Patch run ${id} is not stopped.`);
+          throw new AppError(
+            'CONFLICT',
+            `Patch run ${id} is not stopped: it is ${run.state}.${run.state === 'running' ? ' If changes are paused or frozen, it continues when that ends.' : ''}`,
+          );
         if (run.counts.failed !== undefined)
           throw new AppError('CONFLICT', 'Retry or release the failed hosts first.');
         await data.saveRun(sql, { ...run, state: 'running', reason: '', changedMs: nowMs });

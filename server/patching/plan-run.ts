@@ -35,6 +35,11 @@ export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPre
   if (plan.window !== null && nextMs === null)
     throw new AppError('INVALID', 'The window ends in the past.');
   const targets = await data.findTargets(database, plan.targets);
+  if (targets.length === 0)
+    throw new AppError(
+      'INVALID',
+      'No node matches the selection. Name a group, node::NAME, role::ROLE, or * for all nodes.',
+    );
   checkTargetCount(targets.length);
   const candidates = await findCandidates(plan, targets, deps);
   const roles = new RoleMap(await data.findMemberships(database, clock.wallMs()));

@@ -67,6 +67,11 @@ export function outcomeOf(step: Step): HostChange {
   return { state, reason: withGaps(text, host) };
 }
 
+/** The job's message without the names that `withGaps` repeats with their reasons. */
+export function withoutUnapplied({ message, unapplied = [] }: UpdateResult): string {
+  return message.replace(` Not updated: ${unapplied.map(({ name }) => name).join(', ')}.`, '');
+}
+
 /** Appends what keeps the updates from being in effect, and what the host could not check. */
 export function withGaps(text: string, effect: Parameters<typeof effectGaps>[0]): string {
   return [text, ...effectGaps(effect), ...(effect.stale ? [] : [UNCHECKED])].join(' ');

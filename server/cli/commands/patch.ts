@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
+import { shownState } from '@/common/patching/patch-gaps';
 import { isActive, outlookOf } from '@/common/patching/patch-halt';
 import {
   changeText,
@@ -120,7 +121,7 @@ export const PATCH_COMMANDS: readonly Command[] = [
       const host = await tools.client(options).api.patches.host.query({ id, node: name });
       if (options.json) return tools.out.json(host);
       const lines = [
-        `${host.name}: ${host.state}. ${host.reason}`,
+        `${host.name}: ${shownState(host)}. ${host.reason}`,
         ...host.packages.map(changeText),
       ];
       tools.out.line([...lines, '', host.output].join('\n').trim());
@@ -178,7 +179,10 @@ async function show(
   else print(view, out);
   const isWhole = view.hosts.every(({ state }) => state === 'updated' || state === 'current');
   if (options.wait && (!isWhole || view.isIncomplete || view.reason !== ''))
-    throw new AppError('CONFLICT', `Patch run ${id} is incomplete.`);
+    throw new AppError(
+      'CONFLICT',
+      `Patch run ${id} is ${view.state === 'cancelled' ? 'cancelled' : 'incomplete'}.`,
+    );
 }
 
 function stateText({ state, isIncomplete }: Pick<PatchRunRow, 'state' | 'isIncomplete'>): string {
@@ -196,6 +200,6 @@ function print(view: PatchRunView, out: CliTools['out']): void {
   if (hosts.length === 0) return;
   out.table(
     ['wave', 'host', 'status', 'detail'],
-    hosts.map((host) => [waveText(host.wave), host.name, host.state, host.reason]),
+    hosts.map((host) => [waveText(host.wave), host.name, shownState(host), host.reason]),
   );
 }

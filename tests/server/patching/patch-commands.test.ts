@@ -42,7 +42,10 @@ test('a cancel says what still happens', async () => {
 
 test('--wait outlasts an active host of a cancelled run', async () => {
   const views = [cancelled({ state: 'verifying' }), cancelled({ state: 'updated', isOut: false })];
-  expect(await run('patch show', { wait: true }, views)).toMatchObject({ unread: 0 });
+  expect(await run('patch show', { wait: true }, views)).toMatchObject({
+    unread: 0,
+    error: 'Patch run 7 is cancelled.',
+  });
 });
 
 test('--wait does not wait for a host that waits for an operator', async () => {

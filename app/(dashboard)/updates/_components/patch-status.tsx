@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
-import { effectGaps } from '@/common/patching/patch-gaps';
+import { shownState } from '@/common/patching/patch-gaps';
 import type {
   PatchHostRow,
   PatchHostState,
@@ -48,7 +48,7 @@ export function RunStatus({
 }
 
 export function HostStatus({ host }: { host: PatchHostRow }): ReactElement {
-  const look = HOSTS[host.state];
-  const [kind, word] = look[0] === 'ok' && effectGaps(host).length > 0 ? INCOMPLETE : look;
+  const state = shownState(host);
+  const [kind, word] = state === 'incomplete' ? INCOMPLETE : HOSTS[state];
   return <Status kind={kind} word={word} />;
 }

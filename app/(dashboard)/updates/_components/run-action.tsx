@@ -13,6 +13,10 @@ const ACTIONS = {
     effect:
       'No further installation, restart or reboot starts, and a running one finishes. Hosts return to service once they are healthy. One that failed after a change stays out until you retry or release it.',
   },
+  unschedule: {
+    label: 'Cancel schedule',
+    effect: 'It starts no further runs. A run that it has already started continues.',
+  },
   resume: { label: 'Resume run', effect: 'Any waiting hosts receive the same updates.' },
   retry: {
     label: 'Retry',
@@ -44,6 +48,7 @@ export function RunAction({ action, id, host }: RunActionProps): ReactElement {
   const [isAsking, setIsAsking] = useState(false);
   const change = useMutation({
     mutationFn() {
+      if (action === 'unschedule') return patches.cancel.mutate({ id });
       if (action === 'cancel' || action === 'resume') return patches[action].mutate({ id });
       return patches[action === 'retry' ? 'retry' : 'release'].mutate({
         id,
@@ -64,7 +69,7 @@ export function RunAction({ action, id, host }: RunActionProps): ReactElement {
         <ConfirmDialog
           title={`${does}?`}
           does={does}
-          harmless={action !== 'release' && action !== 'cancel'}
+          harmless={action === 'resume' || action === 'retry' || action === 'skip'}
           busy={change.isPending}
           error={change.error?.message}
           onConfirm={() => change.mutate()}

@@ -11,6 +11,7 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
+import { shownCounts } from '@/common/patching/patch-gaps';
 import { outlookOf } from '@/common/patching/patch-halt';
 import {
   countsText,
@@ -58,7 +59,7 @@ export function RunView({ id }: { id: number }): ReactElement {
                 <RunAction action="resume" id={id} />
               )}
               {(state !== 'done' || isSchedule(run)) && state !== 'cancelled' && (
-                <RunAction action="cancel" id={id} />
+                <RunAction action={isSchedule(run) ? 'unschedule' : 'cancel'} id={id} />
               )}
             </>
           )
@@ -67,7 +68,7 @@ export function RunView({ id }: { id: number }): ReactElement {
       {error && <FormError>{`This page may be outdated: ${error.message}`}</FormError>}
       <Summary run={run} />
       {hosts.length > 0 && (
-        <Card title="Hosts" note={countsText(counts)} flush>
+        <Card title="Hosts" note={countsText(shownCounts(hosts))} flush>
           <ol className="divide-y divide-line">
             {hosts.map((host) => (
               <HostRow key={host.nodeId} runId={id} host={host} />
