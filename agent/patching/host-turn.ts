@@ -47,6 +47,7 @@ export class HostTurn {
   readonly #deps: HostTurnDeps;
   readonly #launcher: JobLauncher;
   #watch: HealthWatch | undefined;
+  #failedJobId: string | undefined;
 
   constructor(deps: HostTurnDeps) {
     const directory = patchDirectory(deps.config.dataDirectory);
@@ -59,6 +60,11 @@ export class HostTurn {
     const { config, version, bootId, store, monitoring } = this.#deps;
     const { turn } = store;
     const job = this.#job();
+    // A turn that fails does not end, and its refresh may have failed.
+    if (job?.result?.outcome === 'failed' && job.id !== this.#failedJobId) {
+      this.#failedJobId = job.id;
+      this.#collect();
+    }
     const baseline = verify === undefined || job?.result === null ? undefined : turn?.baseline;
     if (baseline) this.#watch ??= new HealthWatch(this.#deps, baseline);
     const health = baseline && this.#watch?.look(verify ?? []);
@@ -99,11 +105,16 @@ export class HostTurn {
 
   /** Returns the host to service. @throws {AppError} BUSY during an update */
   end(): void {
-    const { store, runner } = this.#deps;
+    const { store } = this.#deps;
     this.#requireIdle();
     store.clear();
     this.#watch = undefined;
     this.#deps.onDrainChanged();
+    this.#collect();
+  }
+
+  #collect(): void {
+    const { runner } = this.#deps;
     for (const name of ['package_updates', 'packages', 'reboot', 'stale_programs'])
       if (runner.has(name)) runner.runNow(name).catch(() => undefined);
   }

@@ -1,5 +1,5 @@
 import { rmSync, writeFileSync } from 'node:fs';
-import { REFRESH_ERROR_FILE } from '@/agent/collectors/service/list-refresh';
+import { REFRESH_ERROR_FILE, REFRESH_SUCCESS_FILE } from '@/agent/collectors/service/list-refresh';
 import { AppError } from '@/common/base/errors';
 import { failureText, isLocked } from './update-failure';
 import type { ProgramEnd } from './update-plan';
@@ -38,12 +38,15 @@ export class PackageCommands {
   }
 
   /**
-   * Refreshes the package lists, and records a failure for the collector.
+   * Refreshes the package lists, and records the result for the collector.
    * @throws {AppError} CONFLICT if it fails
    */
   async refresh(words: readonly string[]): Promise<void> {
     const { isOk, output } = await this.attempt(words, true);
-    if (isOk) return rmSync(REFRESH_ERROR_FILE, { force: true });
+    if (isOk) {
+      writeFileSync(REFRESH_SUCCESS_FILE, '');
+      return rmSync(REFRESH_ERROR_FILE, { force: true });
+    }
     const text = failureText(output);
     // Every viewer can read the record, and a repository's URL can contain a token.
     const record = text.replace(/(\w+:\/\/)(?:\S*@)?([^\s/]*)\S*/g, '$1$2');

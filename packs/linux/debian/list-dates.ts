@@ -1,4 +1,5 @@
 import type { Host } from '@/agent/collectors/host';
+import { REFRESH_SUCCESS_FILE } from '@/agent/collectors/service/list-refresh';
 import { type Freshness, newestMs, pathsIn } from '../updates/list-freshness';
 import { LISTS_FOLDER } from './package-lists';
 
@@ -28,6 +29,7 @@ export function aptFreshness(host: Host): Freshness {
     const [, date = ''] = /^Valid-Until: (.*)$/m.exec(host.tryText(path) ?? '') ?? [];
     return Date.parse(date) < host.wallMs();
   });
+  const unsigned = oldestUnsigned(host, paths);
   return {
     refreshedMs: times.length === 0 ? undefined : Math.min(...times),
     publishedMs: newestMs(
@@ -36,8 +38,32 @@ export function aptFreshness(host: Host): Freshness {
     ),
     expired: expired?.slice(LISTS_FOLDER.length + 1),
     isScheduled: isPeriodic(host),
-    command: 'apt-get update',
+    unsigned,
+    command: unsigned === undefined ? 'apt-get update' : 'opsbro patch refresh',
   };
+}
+
+/**
+ * apt leaves the files of an unsigned repository alone both when it is unchanged and when it is
+ * down. Only a download, or a refresh by OpsBro, which fails on any error, shows that it responded.
+ */
+function oldestUnsigned(host: Host, paths: readonly string[]): Freshness['unsigned'] {
+  const releases = paths.filter((path) => /_(?:In)?Release$/.test(path));
+  const reachedMs = host.modifiedMs(REFRESH_SUCCESS_FILE) ?? 0;
+  const found = paths
+    .filter((path) => /_Packages(?:\.\w+)?$/.test(path))
+    .flatMap((list) => {
+      const own = releases.filter((path) => list.startsWith(path.replace(/(?:In)?Release$/, '')));
+      const files = [list, ...own];
+      const isSigned = own.some((path) => /InRelease$/.test(path) || paths.includes(`${path}.gpg`));
+      // A link points into a local repository.
+      if (isSigned || files.some((path) => host.readLink(path) !== undefined)) return [];
+      const times = files.flatMap((path) => host.changedMs?.(path) ?? []);
+      // The rest of the name is a path, which can contain a token.
+      const name = list.slice(LISTS_FOLDER.length + 1).split('_', 1)[0] || 'on this host';
+      return times.length === 0 ? [] : [{ name, respondedMs: Math.max(reachedMs, ...times) }];
+    });
+  return found.sort((one, other) => one.respondedMs - other.respondedMs)[0];
 }
 
 /** The last setting wins; see apt.conf(5). */

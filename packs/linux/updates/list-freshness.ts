@@ -9,6 +9,8 @@ export interface Freshness {
   readonly publishedMs?: number | undefined;
   /** A list that is past its own expiry date. */
   readonly expired?: string | undefined;
+  /** Of the repositories whose failures leave no trace, the one that is least surely current. */
+  readonly unsigned?: { readonly name: string; readonly respondedMs: number } | undefined;
   /** The distribution's own tools are set to refresh the lists. */
   readonly isScheduled: boolean;
   /** Refreshes the lists. */
@@ -36,20 +38,16 @@ export function certaintyOf(
   freshness: Freshness,
   unclassified: readonly string[] = [],
 ): Certainty {
-  const { refreshedMs, publishedMs = host.wallMs(), command } = freshness;
+  const { publishedMs, unsigned, command } = freshness;
+  const times = [freshness.refreshedMs, unsigned?.respondedMs].filter((ms) => ms !== undefined);
+  const refreshedMs = times.length === 0 ? undefined : Math.min(...times);
   const age =
     refreshedMs === undefined
       ? {}
       : { list_age_seconds: Math.max(0, host.wallMs() - refreshedMs) / 1_000 };
-  const problem = refreshProblem(host, freshness);
-  if (problem !== undefined) {
-    const jobAgeMs = host.wallMs() - (host.modifiedMs(REFRESH_JOB_DIRECTORY) ?? 0);
-    if (freshness.isScheduled || jobAgeMs < 2 * DAY_MS)
-      return { ...age, uncertainty: `${problem}; run "${command}" and fix its errors` };
-    const allow = /^(?:apt|dnf)/.test(command) ? ', or "opsbro agent allow updates"' : '';
-    return { ...age, uncertainty: `${problem}; run "${command}" daily${allow}`, needs_setup: true };
-  }
-  const quietDays = Math.floor((host.wallMs() - publishedMs) / DAY_MS);
+  const outdated = outdatedLists(host, freshness, refreshedMs);
+  if (outdated !== undefined) return { ...age, ...outdated };
+  const quietDays = daysSince(host, publishedMs);
   if (quietDays > QUIET_DAYS_MAX) {
     const fix = `run "${command}", and check that the mirror and the release are maintained`;
     const uncertainty = `the newest package list is ${quietDays} days old; ${fix}`;
@@ -61,13 +59,50 @@ export function certaintyOf(
   return { ...age, uncertainty: `${cause}; ${fix}`, needs_setup: true };
 }
 
-function refreshProblem(host: Host, { refreshedMs, expired }: Freshness): string | undefined {
+function outdatedLists(
+  host: Host,
+  freshness: Freshness,
+  refreshedMs?: number,
+): Certainty | undefined {
+  const { command } = freshness;
+  const failure = refreshFailure(host, refreshedMs);
+  const problem = failure ?? ageProblem(host, freshness);
+  const jobAgeMs = host.wallMs() - (host.modifiedMs(REFRESH_JOB_DIRECTORY) ?? 0);
+  const isAutomatic = freshness.isScheduled || jobAgeMs < 2 * DAY_MS;
+  if (problem !== undefined && (isAutomatic || failure !== undefined)) {
+    const uncertainty = `${problem}; run "${command}" and fix its errors`;
+    return { uncertainty, ...(!isAutomatic && { needs_setup: true }) };
+  }
+  const task = problem ?? unsignedProblem(host, freshness);
+  if (task !== undefined) {
+    const allow = /^(?:apt|dnf|opsbro)/.test(command) ? ', or "opsbro agent allow updates"' : '';
+    return { uncertainty: `${task}; run "${command}" daily${allow}`, needs_setup: true };
+  }
+  return undefined;
+}
+
+function refreshFailure(host: Host, refreshedMs = 0): string | undefined {
   const error = host.tryText(REFRESH_ERROR_FILE);
-  if (error !== undefined && (host.modifiedMs(REFRESH_ERROR_FILE) ?? 0) >= (refreshedMs ?? 0))
-    return `the last refresh of the package lists failed (${error.trim().slice(0, 300)})`;
-  const days = Math.floor((host.wallMs() - (refreshedMs ?? host.wallMs())) / DAY_MS);
+  if (error === undefined || (host.modifiedMs(REFRESH_ERROR_FILE) ?? 0) < refreshedMs)
+    return undefined;
+  return `the last refresh of the package lists failed (${error.trim().slice(0, 300)})`;
+}
+
+function ageProblem(host: Host, { refreshedMs, expired }: Freshness): string | undefined {
+  const days = daysSince(host, refreshedMs);
   if (days > AGE_DAYS_MAX) return `package lists are ${days} days old`;
   return expired && `the package list ${expired} has expired`;
+}
+
+/** Never a failure, because the repository may only be unchanged. */
+function unsignedProblem(host: Host, { unsigned }: Freshness): string | undefined {
+  const days = daysSince(host, unsigned?.respondedMs);
+  if (days <= AGE_DAYS_MAX) return undefined;
+  return `the unsigned repository ${unsigned?.name} is not known to have responded for ${days} days`;
+}
+
+function daysSince(host: Host, atMs = host.wallMs()): number {
+  return Math.floor((host.wallMs() - atMs) / DAY_MS);
 }
 
 /** The latest modification time of these files. */

@@ -260,6 +260,17 @@ function aptHost([attempt = 0, response = attempt]: number[], files = {}, modifi
   return { ...hostWith(all, { modified: times }), changedMs: () => daysAgo(response) };
 }
 
+/** A host that has just tried to refresh. Its other repository last changed `days` ago. */
+function withUnsigned(names: string[], days: number, files = {}, modified = {}): Host {
+  const lists = Object.fromEntries(names.map((name) => [`${LISTS}/own_${name}`, offering(1)]));
+  const host = aptHost([0], { ...lists, ...files }, modified);
+  return { ...host, changedMs: (path) => daysAgo(path in lists ? days : 0) };
+}
+
+const UNSIGNED = ['dists_s_Release', 'dists_s_main_binary-amd64_Packages'];
+const UNCONFIRMED = /^unknown: .*unsigned repository own .*10 days.*opsbro patch refresh/;
+const STAMP = '/run/opsbro-refresh-success';
+
 function failedRefresh(days: number) {
   const [job, error] = ['/run/opsbro-refresh', '/run/opsbro-refresh-error'];
   return [{ [error]: 'E: no key' }, { [error]: daysAgo(days), [job]: daysAgo(days) }] as const;
@@ -318,6 +329,35 @@ test.each<[string, Host, RegExp, RegExp]>([
     ),
     NONE,
     /^unknown: security updates are not marked/,
+  ],
+  ['an unsigned repository that may be down', withUnsigned(UNSIGNED, 10), NONE, UNCONFIRMED],
+  ['the same with daily refreshes', withUnsigned(UNSIGNED, 10, PERIODIC), NONE, UNCONFIRMED],
+  ['a flat one', withUnsigned(['._Release', '._Packages'], 10), NONE, UNCONFIRMED],
+  ['one without a Release file', withUnsigned(['._Packages'], 10), NONE, UNCONFIRMED],
+  [
+    'one that OpsBro reached long ago',
+    withUnsigned(UNSIGNED, 90, { [STAMP]: '' }, { [STAMP]: daysAgo(10) }),
+    NONE,
+    UNCONFIRMED,
+  ],
+  [
+    'one that failed for OpsBro before a manual attempt',
+    withUnsigned(UNSIGNED, 3, ...failedRefresh(1)),
+    /^unknown: .*no key.*opsbro patch refresh/,
+    /^unknown/,
+  ],
+  [
+    'one that OpsBro has reached',
+    withUnsigned(UNSIGNED, 90, { [STAMP]: '' }, { [STAMP]: daysAgo(1) }),
+    /^ok/,
+    NONE,
+  ],
+  ['one that has changed recently', withUnsigned(UNSIGNED, 2), /^ok/, NONE],
+  [
+    'a failed refresh in a run, before the first daily one',
+    aptHost([1], failedRefresh(0)[0], { '/run/opsbro-refresh-error': daysAgo(0) }),
+    NONE,
+    /no key.*and fix its errors$/,
   ],
   ['current dnf repositories', dnfHost([0, 1]), /^ok/, NONE],
   ['one old dnf repository', dnfHost([0, 20]), NONE, /^unknown: .*20 days.*dnf makecache/],
