@@ -27,6 +27,8 @@ fi`;
 
 const BEFORE_REMOVE = `if ${HAS_SERVICE}; then
   ${EXECUTABLE} agent service-remove || echo 'Failed to remove the ${NAME} service.' >&2
+  echo 'The key, data and settings of the agent are kept, and its server will alert that it stopped.'
+  echo 'To end the node, revoke it in the dashboard, and delete /var/lib/opsbro and /etc/opsbro/agent.yaml.'
 fi`;
 
 /**

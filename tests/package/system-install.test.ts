@@ -249,7 +249,7 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     expect((await agent.sh('systemctl is-enabled opsbro-agent')).output).toBe('disabled\n');
     expect(await mainPid()).not.toBe(before);
 
-    await sh(agent, 'dpkg --purge opsbro-agent');
+    expect(await sh(agent, 'dpkg --purge opsbro-agent')).toContain('revoke it in the dashboard');
     expect(await mainPid()).toBe('0');
     expect(['usr/bin/opsbro', AGENT_UNIT, AGENT_KEY].filter((path) => has(agent, path))).toEqual([
       AGENT_KEY,

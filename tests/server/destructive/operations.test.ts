@@ -125,7 +125,7 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
       call: () => rig.api.monitors.setPaused({ names: ['job'], paused: true }),
     },
   };
-  /** Tested elsewhere, because they need an open rollout, an older release or a node. */
+  /** These need nodes or an older release. Aborts are tested in rollouts.test.ts. */
   const OTHERS = [
     'api rollouts.abort',
     'api packs.setThresholds',

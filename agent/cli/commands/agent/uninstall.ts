@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
 import { z } from 'zod';
 import { createLocalClient } from '@/agent/api/local/local-client';
@@ -71,8 +72,13 @@ export default defineCommand({
 
 function showRemoval({ removed, mounts, left }: Removal, out: Output): void {
   for (const path of removed) out.line(`Removed ${path}`);
-  for (const path of mounts) out.line(`Kept the mount point ${path}`);
+  for (const path of mounts)
+    out.line(`Kept the mount point ${path}${isDirectory(path) ? ' and removed its content' : ''}`);
   for (const path of left) out.line(`Skipped ${path}, which does not belong to the agent`);
+}
+
+function isDirectory(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 function isEnrolled(dataDirectory: string): boolean {

@@ -466,6 +466,20 @@ test('an unrelated edit is deployed during a rollout and survives its rollback, 
   expect(await findExternalConditions(server.database, clock.wallMs() + 61 * MINUTE)).toEqual([]);
 });
 
+test('an abort restores the earlier files, and a rollback to its revision undoes it', async () => {
+  const { packs, rollouts } = server.as(admin);
+  const files = async () => (await packs.files({ scope })).files;
+  const before = await files();
+  const revision = await push();
+  const pushed = await files();
+  expect(pushed).not.toEqual(before);
+  await pass(LOOK);
+  await rollouts.abort({ scope, reason: 'Wrong' });
+  expect(await files()).toEqual(before);
+  await packs.restore({ scope, base: await newest(), revision, reason: 'Undo' });
+  expect(await files()).toEqual(pushed);
+});
+
 test('a change that an abort could not revert raises an alert with a link', async () => {
   await server.database.query('DELETE FROM "RuleEvent"');
   const revision = await push();

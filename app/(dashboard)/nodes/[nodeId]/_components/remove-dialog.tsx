@@ -16,6 +16,7 @@ interface RemoveDialogProps {
 export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
   const trpc = useTRPC();
   const router = useRouter();
+  const isRevoked = node.admission === 'revoked';
   const remove = useMutation(
     trpc.nodes.remove.mutationOptions({ onSuccess: () => router.push('/nodes') }),
   );
@@ -30,14 +31,15 @@ export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
       onClose={onClose}
     >
       <p>
-        This deletes the node’s metrics, facts, collectors and timeline, and revokes its key. Only
-        audit log entries remain. This cannot be undone, except by restoring a backup.
+        This deletes the node’s metrics, facts, collectors and timeline
+        {isRevoked ? '' : ', and revokes its key'}. Its past alerts and audit log entries remain.
+        This cannot be undone, except by restoring a backup.
       </p>
       <DependentMonitors nodeId={node.id} />
       <ZoneKeyNote />
       <p>
-        The agent stays installed on the host. Run{' '}
-        <code className="font-mono">sudo opsbro agent uninstall</code> to remove it.
+        This does not change the host. If the agent is still installed there, run{' '}
+        <code className="font-mono">sudo opsbro agent uninstall</code>.
       </p>
     </ConfirmDialog>
   );
