@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import { targetOf } from '@/common/monitoring/monitor-label';
+import { shownMonitorState } from '@/common/monitoring/shown-monitor-state';
 import { type Command, defineCommand } from '../define-command';
 import { flag, SERVER_OPTIONS } from '../options';
 import { readInput, readSecret, secretWarnings } from '../read-input';
@@ -19,15 +20,11 @@ export const MONITOR_COMMANDS: readonly Command[] = [
       if (options.json) return out.json(monitors);
       out.table(
         ['name', 'status', 'target', 'output'],
-        monitors.map(({ name, definition, status, unreachableBehind }) => [
-          name,
-          definition?.paused
-            ? 'paused'
-            : unreachableBehind === undefined
-              ? (status?.state ?? 'pending')
-              : 'unreachable',
-          definition === null ? '' : targetOf(definition),
-          status?.output ?? '',
+        monitors.map((monitor) => [
+          monitor.name,
+          shownMonitorState(monitor),
+          monitor.definition === null ? '' : targetOf(monitor.definition),
+          monitor.status?.output ?? '',
         ]),
       );
     },

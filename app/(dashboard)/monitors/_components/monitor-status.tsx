@@ -3,6 +3,7 @@ import { Status } from '@/app/_components/ui/status';
 import type { CheckState } from '@/common/base/check-state';
 import { formatMs } from '@/common/base/format';
 import type { MonitorResult, MonitorRow } from '@/common/monitoring/monitor-view';
+import { shownMonitorState } from '@/common/monitoring/shown-monitor-state';
 
 const WORDS: Readonly<Partial<Record<CheckState, string>>> = { ok: 'Up', critical: 'Down' };
 
@@ -12,15 +13,12 @@ function StateLabel({ state }: { state: CheckState }) {
 }
 
 export function MonitorState({ monitor }: { monitor: MonitorRow }) {
-  const { definition, status, unreachableBehind } = monitor;
-  if (definition?.paused) return <Status kind="revoked" word="Paused" />;
-  if (unreachableBehind !== undefined && status?.state !== 'ok')
-    return <Status kind="stale" word="Unreachable" />;
-  if (status?.state === 'ok' && status.isFlapping) return <Status kind="warning" word="Flapping" />;
-  // A target that is down stays down while its probing node is being replaced.
-  if (status !== null && status.failingSinceMs !== null && status.state !== 'critical')
-    return <Status kind="warning" word="Retrying" />;
-  return <StateLabel state={status?.state ?? 'pending'} />;
+  const state = shownMonitorState(monitor);
+  if (state === 'paused') return <Status kind="revoked" word="Paused" />;
+  if (state === 'unreachable') return <Status kind="stale" word="Unreachable" />;
+  if (state === 'flapping') return <Status kind="warning" word="Flapping" />;
+  if (state === 'retrying') return <Status kind="warning" word="Retrying" />;
+  return <StateLabel state={state} />;
 }
 
 /** Results per probing node. */
