@@ -11,7 +11,7 @@ export function undoOf({ id, change, before }: JournalEntry): KnownChange {
   if (change.is === 'command') {
     const { back, words } = change;
     if (back !== undefined) return { ...change, words: back, back: words };
-    const message = `change ${id} cannot be undone automatically: ${changeText(change)} was a command; revert it manually`;
+    const message = `change ${id} cannot be undone automatically: it ran "${changeText(change).replace(/^run /, '')}"; revert its effect manually`;
     throw new AppError('CONFLICT', message);
   }
   if (change.is !== 'tree') return undoOfFile(change, before);

@@ -82,7 +82,9 @@ export function ChannelList({ first, mayChange }: ChannelListProps) {
         {isAdding && <ChannelDialog isFirst={data.length === 0} {...dialog} />}
         {open?.action === 'edit' && <ChannelDialog channel={open.of} {...dialog} />}
         {open?.action === 'look' && <DeliveriesDialog channel={open.of} onClose={dialog.onClose} />}
-        {open?.action === 'remove' && <RemoveChannelDialog channel={open.of} {...dialog} />}
+        {open?.action === 'remove' && (
+          <RemoveChannelDialog channel={open.of} isLast={data.length === 1} {...dialog} />
+        )}
       </Card>
       <HeartbeatCard mayChange={mayChange} />
     </>
