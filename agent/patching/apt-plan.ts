@@ -59,7 +59,7 @@ function obstacleOf(
   const at = candidate === undefined ? -1 : newer.indexOf(candidate);
   if (candidate !== undefined && at !== -1 && !isPending) {
     const { version, isPhased } = candidate;
-    if (isHeld) return `Held. To install ${version}, run "apt-mark unhold ${name}".`;
+    if (isHeld) return `Held. To install version ${version}, run "apt-mark unhold ${name}".`;
     if (isPhased) return phasedText(name, version);
     const command = `apt-get --simulate install ${name}`;
     return `Kept back by a dependency of ${version}. Run "${command}" to see which.`;

@@ -33,7 +33,7 @@ export async function dnfPlan(
   const unapplied = [
     ...held.map(({ name, version }) => ({
       name,
-      reason: `Held. To install ${version}, remove its exclusion or version lock from dnf.`,
+      reason: `Held. To install version ${version}, remove its exclusion or version lock from dnf.`,
     })),
     ...updates
       .filter((update) => !isResolved(update))

@@ -1,6 +1,6 @@
 import type { Host } from '@/agent/collectors/host';
 import { REFRESH_SUCCESS_FILE } from '@/agent/collectors/service/list-refresh';
-import { type Freshness, newestMs, pathsIn } from '../updates/list-freshness';
+import { type Freshness, newestMs, pathsIn, REFRESH_COMMAND } from '../updates/list-freshness';
 import { LISTS_FOLDER } from './package-lists';
 
 /** `partial` changes with every attempt, even a failed one. */
@@ -29,7 +29,6 @@ export function aptFreshness(host: Host): Freshness {
     const [, date = ''] = /^Valid-Until: (.*)$/m.exec(host.tryText(path) ?? '') ?? [];
     return Date.parse(date) < host.wallMs();
   });
-  const unsigned = oldestUnsigned(host, paths);
   return {
     refreshedMs: times.length === 0 ? undefined : Math.min(...times),
     publishedMs: newestMs(
@@ -38,8 +37,8 @@ export function aptFreshness(host: Host): Freshness {
     ),
     expired: expired?.slice(LISTS_FOLDER.length + 1),
     isScheduled: isPeriodic(host),
-    unsigned,
-    command: unsigned === undefined ? 'apt-get update' : 'opsbro patch refresh',
+    unsigned: oldestUnsigned(host, paths),
+    command: REFRESH_COMMAND,
   };
 }
 

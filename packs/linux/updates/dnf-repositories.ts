@@ -1,6 +1,6 @@
 import type { Host } from '@/agent/collectors/host';
 import { dnfCacheFolder } from '@/agent/collectors/service/dnf-cache';
-import { type Freshness, newestMs, pathsIn } from './list-freshness';
+import { type Freshness, newestMs, pathsIn, REFRESH_COMMAND } from './list-freshness';
 
 const TIMERS = ['dnf-makecache', 'dnf5-makecache', 'dnf-automatic', 'dnf5-automatic'].map(
   (name) => `/etc/systemd/system/timers.target.wants/${name}.timer`,
@@ -15,7 +15,7 @@ export function dnfFreshness(host: Host, enabled: readonly string[]): Freshness 
   return {
     refreshedMs: times.length === 0 ? undefined : Math.min(...times),
     isScheduled: TIMERS.some((path) => host.exists(path)),
-    command: 'dnf makecache --refresh',
+    command: REFRESH_COMMAND,
   };
 }
 

@@ -23,6 +23,9 @@ export interface Certainty {
   readonly needs_setup?: true;
 }
 
+/** Unlike the commands of apt and dnf, it fails on any error and updates the checks at once. */
+export const REFRESH_COMMAND = 'opsbro patch refresh';
+
 const DAY_MS = 86_400_000;
 const AGE_DAYS_MAX = 7;
 /** A maintained distribution publishes security updates far more often. */
@@ -75,7 +78,7 @@ function outdatedLists(
   }
   const task = problem ?? unsignedProblem(host, freshness);
   if (task !== undefined) {
-    const allow = /^(?:apt|dnf|opsbro)/.test(command) ? ', or "opsbro agent allow updates"' : '';
+    const allow = command === REFRESH_COMMAND ? ', or "opsbro agent allow updates"' : '';
     return { uncertainty: `${task}; run "${command}" daily${allow}`, needs_setup: true };
   }
   return undefined;

@@ -301,10 +301,20 @@ test.each<[string, Host, RegExp, RegExp]>([
     NONE,
     /^unknown: .*newest package list is 200 days old/,
   ],
-  ['old lists on a stock host', aptHost([200]), NONE, /^unknown: .*200 days old.*apt-get update/],
+  [
+    'old lists on a stock host',
+    aptHost([200]),
+    NONE,
+    /^unknown: .*200 days old.*opsbro patch refresh/,
+  ],
   ['a copy of an old system', aptHost([200, 0]), NONE, /^unknown: .*200 days/],
   ['failing manual refreshes', aptHost([0, 30]), NONE, /^unknown: .*30 days/],
-  ['failing daily refreshes', aptHost([0, 30], PERIODIC), /^unknown: .*apt-get update/, /^unknown/],
+  [
+    'failing daily refreshes',
+    aptHost([0, 30], PERIODIC),
+    /^unknown: .*opsbro patch refresh/,
+    /^unknown/,
+  ],
   ['a failed refresh by OpsBro', aptHost([1], ...failedRefresh(0)), /^unknown: .*no key/, /^unk/],
   ['a refresh after that failure', aptHost([0], ...failedRefresh(1)), /^ok/, NONE],
   [
@@ -360,7 +370,7 @@ test.each<[string, Host, RegExp, RegExp]>([
     /no key.*and fix its errors$/,
   ],
   ['current dnf repositories', dnfHost([0, 1]), /^ok/, NONE],
-  ['one old dnf repository', dnfHost([0, 20]), NONE, /^unknown: .*20 days.*dnf makecache/],
+  ['one old dnf repository', dnfHost([0, 20]), NONE, /^unknown: .*20 days.*opsbro patch refresh/],
   ['a frozen one', dnfHost([0, 20], { config: '[extra]\nmetadata_expire=30d\n' }), /^ok/, NONE],
   ['no advisories', dnfHost([0, 0], { repomd: '' }), NONE, /^unknown: .*not marked in base;/],
 ])('updates and package-lists with %s', async (...[, host, updates, lists]) => {

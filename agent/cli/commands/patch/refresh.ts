@@ -14,11 +14,18 @@ export default defineCommand({
     lockWait: timeoutOption(120_000).describe('Time to wait for the package lock. Default: 2m.'),
   },
   arguments: {},
-  async run({ out, options }) {
+  async run({ out, options, agent }) {
     const manager = findUpdateManager();
     requireRoot('opsbro patch refresh');
     const run = (words: readonly string[]) => runToEnd(words, out.log, systemClock);
-    await new PackageCommands({ run, sleep }, options.lockWait).refresh(manager.refresh);
+    try {
+      await new PackageCommands({ run, sleep }, options.lockWait).refresh(manager.refresh);
+    } finally {
+      // A running agent would otherwise report the result up to an hour later.
+      await agent()
+        .then((client) => client.run('package_updates'))
+        .catch(() => undefined);
+    }
     out.line('The package lists are up to date.');
     return 0;
   },
