@@ -130,10 +130,10 @@ function AbortDialog({ scope, onClose }: { readonly scope: string; readonly onCl
         }}
       >
         <p>
-          All updated nodes return to the previous revision. Files that its rules changed are
+          All updated nodes return to the previous revision. Files that the new rules changed are
           restored, and services that they stopped are started. Other changes, such as an installed
-          package or a started service, cannot be undone automatically: they are listed here and
-          raise an alert.
+          package or a started service, cannot be undone automatically: they are listed on this page
+          and raise an alert.
         </p>
         <TextField
           label="Reason"
