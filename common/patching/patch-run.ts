@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
 import { formatDuration, HOUR_MS, MINUTE_MS } from '@/common/base/duration';
+import { formatPlural } from '@/common/base/format';
 import { machineText } from '@/common/base/text';
 import { buildVersion } from '@/common/fleet/agent-build';
 import { targetExpression } from '@/common/fleet/exec-view';
@@ -222,6 +223,19 @@ export function countsText(counts: Readonly<Record<string, number>>): string {
   return Object.entries(counts)
     .map(([state, count]) => `${count} ${state.replace('-', ' ')}`)
     .join(', ');
+}
+
+/** For lists. The counts of an incomplete run include hosts with gaps as updated or current. */
+export function hostsText({
+  state,
+  counts,
+  isIncomplete,
+}: Pick<PatchRunRow, 'state' | 'counts' | 'isIncomplete'>): string {
+  if (state !== 'done' || !isIncomplete) return countsText(counts);
+  return formatPlural(
+    Object.values(counts).reduce((sum, count) => sum + count, 0),
+    'host',
+  );
 }
 
 export function isSchedule({ plan, scheduleId }: PatchRun): boolean {

@@ -23,7 +23,7 @@ export interface Certainty {
   readonly needs_setup?: true;
 }
 
-/** Unlike the commands of apt and dnf, it fails on any error and updates the checks at once. */
+/** Unlike the commands of apt and dnf, it fails on any error and runs the collector at once. */
 export const REFRESH_COMMAND = 'opsbro patch refresh';
 
 const DAY_MS = 86_400_000;

@@ -6,6 +6,7 @@ import { isActive, outlookOf } from '@/common/patching/patch-halt';
 import {
   changeText,
   countsText,
+  hostsText,
   type PatchRunRow,
   type PatchRunView,
   pendingNote,
@@ -104,7 +105,7 @@ export const PATCH_COMMANDS: readonly Command[] = [
             stateText(status),
             updatesText(plan.updates),
             plan.targets,
-            countsText(counts),
+            hostsText({ ...status, counts }),
           ],
           new Date(nextMs ?? createdMs).toISOString(),
         ]),

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { titleOf } from '@/common/alerting/engine/title';
 import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import { isActive, outlookOf } from '@/common/patching/patch-halt';
-import { pendingNote, pendingText } from '@/common/patching/patch-run';
+import { hostsText, pendingNote, pendingText } from '@/common/patching/patch-run';
 import { findPatchConditions } from '@/server/alerting/patch-conditions';
 import { saveSwitch } from '@/server/compliance/switch-store';
 import type { Database } from '@/server/db/database';
@@ -607,6 +607,7 @@ describe('a schedule', () => {
       expect(titleOf([{ condition: alert, severity: 'warning', isFlapping: false }], 'now')).toBe(
         `Scheduled patch run ${id + 1} is incomplete (patch.schedule-${id})`,
       );
+      expect(hostsText((await runs())[0])).toBe('2 hosts');
       const since = () => findPatchConditions(database, '', new Map([[alert.key, alert]]));
       await nextWindow();
       expect(await since()).toMatchObject([

@@ -10,7 +10,7 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useTRPC } from '@/app/_lib/trpc';
-import { countsText, type PatchRunRow, runTitle, updatesText } from '@/common/patching/patch-run';
+import { hostsText, type PatchRunRow, runTitle, updatesText } from '@/common/patching/patch-run';
 import { RunStatus } from './patch-status';
 
 const SHOWN = 5;
@@ -48,7 +48,7 @@ export function RunList(): ReactElement | null {
               <Td label="Targets" className="font-mono text-small">
                 {run.plan.targets}
               </Td>
-              <Td>{countsText(run.counts)}</Td>
+              <Td>{hostsText(run)}</Td>
               <Td className="text-ink-2">
                 {run.nextMs === null ? (
                   <RelativeTime atMs={run.createdMs} />
