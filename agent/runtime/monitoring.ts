@@ -76,6 +76,7 @@ export class Monitoring {
       random,
       log: ofChecks,
       evaluator,
+      collectorState: deps.collectorState,
       groups: () => groups.names(),
       nodeId: deps.nodeId,
       nodeName: deps.nodeName,

@@ -28,7 +28,7 @@ import { type CheckPack, loadChecks } from './load-checks';
 import { createCheckRun, plainResult, type RunCheck } from './run-check';
 import { type ItemRun, runItems } from './run-items';
 import { StalenessWatch } from './staleness-watch';
-import { WarmUp } from './warm-up';
+import { type CollectorStateOf, WarmUp } from './warm-up';
 
 interface CheckRunnerDeps extends CheckContextDeps {
   readonly clock: Clock;
@@ -36,6 +36,7 @@ interface CheckRunnerDeps extends CheckContextDeps {
   readonly log: Log;
   readonly sink: Pick<ReportSink, 'samples'>;
   readonly store: CheckStore;
+  readonly collectorState?: CollectorStateOf;
   /** `PATH` of the programs that checks run. */
   readonly searchPath: string;
   /** Programs that run outside the service's sandbox. */
@@ -78,7 +79,7 @@ export class CheckRunner {
 
   constructor(deps: CheckRunnerDeps) {
     this.#deps = deps;
-    this.#warmUp = new WarmUp(deps.clock);
+    this.#warmUp = new WarmUp(deps.clock, deps.collectorState);
     const kept = deps.store.read(deps.clock.nowMs());
     this.#retained = new Map(kept.lives);
     this.#retainedItems = new Map(kept.items);

@@ -1,4 +1,5 @@
 import type { Clock } from '@/common/base/clock';
+import type { CollectorState } from '@/common/fleet/collector';
 import type { CheckResult } from '@/common/monitoring/check';
 import type { CheckEntry } from './check-entry';
 import type { ItemRun } from './run-items';
@@ -6,16 +7,20 @@ import type { ItemRun } from './run-items';
 /** Enough time for every working collector to run, twice for rates. */
 const WARM_UP_MS = 60_000;
 
+export type CollectorStateOf = (name: string) => CollectorState | undefined;
+
 /**
  * The period after startup in which collectors have no data. Restored states are kept meanwhile, so
  * that a restart neither resolves nor raises a problem.
  */
 export class WarmUp {
   readonly #clock: Clock;
+  readonly #stateOf: CollectorStateOf;
   readonly #endMs: number;
   readonly #runs = new Map<string, number>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, stateOf: CollectorStateOf = () => undefined) {
+    this.#stateOf = stateOf;
     this.#clock = clock;
     this.#endMs = clock.nowMs() + WARM_UP_MS;
   }
@@ -51,7 +56,8 @@ export class WarmUp {
   /** Whether a result only reflects pending data. */
   isNothing(entry: CheckEntry, found: CheckResult | ItemRun): boolean {
     const isEvaluated = entry.check.definition.source.kind === 'evaluated';
-    if (!this.#holds(entry)) return false;
+    if (!this.#holds(entry))
+      return !('outcomes' in found) && found.state === 'unknown' && this.#isEarly(entry);
     if (!('outcomes' in found))
       return found.state === 'unknown' && (isEvaluated || entry.check.items !== null);
     return (
@@ -63,6 +69,12 @@ export class WarmUp {
           entry.items.find(one.name)?.life.state !== 'unknown',
       )
     );
+  }
+
+  /** Whether a check without a state has run before one of its collectors. */
+  #isEarly({ life, check }: CheckEntry): boolean {
+    if (life.state !== 'pending' || this.remainingMs === 0) return false;
+    return [...check.collectors].some((name) => this.#stateOf(name) === 'pending');
   }
 
   #fewestRuns({ check }: CheckEntry): number {

@@ -92,6 +92,7 @@ export class RunningChecks {
           scope: scopeOf({ collector, ...roots }),
         }),
       },
+      collectorState: stateOf,
       nodeId: 'abc',
       nodeName: () => 'db-1',
       groups: () => new Set(Object.keys(this.data)),

@@ -33,3 +33,28 @@ test('a restored problem with an infrequent collector is evaluated when the warm
   await new Promise(setImmediate);
   expect(agent.runner.report('rate').state).toBe('ok');
 });
+
+function beforeFirstCollection(settings: string) {
+  const rate = `summary: A rate\ncritical_if: "{{collector.a.rate}} > 0"\n${settings}`;
+  const agent = new RunningChecks(checkPack({ rate }));
+  agent.data = { a: 'pending' };
+  return agent;
+}
+
+test.each(['attempts: 1', 'attempts: 1\ninterval: 1s', 'attempts: 2'])(
+  'a new check with %j is not unknown before its collector has run',
+  async (settings) => {
+    const agent = beforeFirstCollection(settings);
+    await agent.runner.run('rate');
+    expect((await agent.runner.run('rate')).state).toBe('pending');
+    agent.data = { a: { rate: 1 } };
+    await agent.collect(2);
+    expect(agent.runner.report('rate').state).toBe('critical');
+  },
+);
+
+test('a new check is unknown if its collector has not run by the end of the warm-up', async () => {
+  const agent = beforeFirstCollection('attempts: 1');
+  await agent.collect(5);
+  expect(agent.runner.report('rate').state).toBe('unknown');
+});
