@@ -1,10 +1,9 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { constants } from 'node:os';
+import { pathToFileURL } from 'node:url';
 import { AppError } from '@/common/base/errors';
 
 /**
- * Runs the server program for `opsbro server …` and returns its exit code.
+ * Runs the server program for `opsbro server …` in this process, so that signals reach it directly.
+ * It exits with its own code.
  * @param program its path; `undefined` if only the agent is installed
  * @throws {AppError} UNREACHABLE if it is not installed
  */
@@ -18,11 +17,7 @@ export async function runServerCommand(
       'Only the agent is installed here. Run this command on the server host.',
     );
   }
-  const child = spawn(process.execPath, [program, ...words], { stdio: 'inherit' });
-  // Ctrl-C reaches both processes. The child decides when to exit.
-  const ignore = () => undefined;
-  process.on('SIGINT', ignore);
-  const [code, signal] = await once(child, 'close');
-  process.off('SIGINT', ignore);
-  return typeof code === 'number' ? code : 128 + constants.signals[signal as NodeJS.Signals];
+  process.argv = [process.execPath, program, ...words];
+  await import(pathToFileURL(program).href);
+  return 0;
 }
