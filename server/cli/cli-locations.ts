@@ -7,11 +7,11 @@ import { lockDirectory } from '@/server/db/directory-lock';
 import { EMBEDDED, readLastDatabase } from '@/server/db/last-database';
 import { finishSwap } from '@/server/db/transfer/directory-swap';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
-import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
 import type { TransferSession } from '@/server/db/transfer/transfer-session';
 import { asOwner } from './as-owner';
 import { defaultServerData } from './default-data';
 import type { CliEnvironment } from './env';
+import { loadPostgres } from './load-postgres';
 
 export interface LocationOptions {
   /** `--data` */
@@ -123,7 +123,8 @@ export function createCliLocations(environment: CliEnvironment, projectDirectory
         options.databaseUrlFile === undefined &&
         readLastDatabase(folder) === EMBEDDED;
       if (url !== undefined && !namesEmbedded) {
-        return await asOwner(folder, async () => closing(await openPostgresTransfer(url), work));
+        const openPostgres = await loadPostgres();
+        return await asOwner(folder, async () => closing(await openPostgres(url), work));
       }
       return await withDirectory(options, async (directory) => {
         if (inspectDataDirectory(directory) === 'missing') throw nothingThere(directory);

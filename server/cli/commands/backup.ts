@@ -10,7 +10,6 @@ import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
 import { postgresAddress } from '@/server/db/postgres-address';
 import { madeAtText } from '@/server/db/transfer/backup-format';
 import { checkBackup } from '@/server/db/transfer/check-backup';
-import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
 import { digestDatabase, readDatabase } from '@/server/db/transfer/read-database';
 import { filePieces } from '@/server/db/transfer/server-files';
 import { withFiles } from '@/server/db/transfer/stream-parts';
@@ -24,6 +23,7 @@ import {
 import { asOwnerWithFile, otherOwnerOf } from '../as-owner';
 import { closing } from '../cli-locations';
 import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { loadPostgres } from '../load-postgres';
 import { databaseUrlFileOption, flag, SERVER_OPTIONS, text } from '../options';
 
 type Options = ValuesOf<typeof OPTIONS>;
@@ -161,12 +161,13 @@ async function restore(tools: CliTools, source: string, options: Options): Promi
   const url = places.databaseUrl(options);
   const database = url === undefined ? join(folder, 'pg') : postgresAddress(url).name;
   const common = { by: actor, migrationsDirectory: MIGRATIONS_DIRECTORY, onStep: out.step, clock };
+  const openPostgres = await loadPostgres();
   const restored = await asOwnerWithFile(folder, resolve(source), (file) =>
     places.withDirectory({ data: dirname(folder) }, async (directory) => {
       const result =
         url === undefined
           ? await restoreDirectory({ ...common, file, directory })
-          : await closing(await openPostgresTransfer(url), (session) =>
+          : await closing(await openPostgres(url), (session) =>
               restorePostgres(session, folder, { ...common, file }),
             );
       recordLastDatabase(folder, url);

@@ -5,10 +5,10 @@ import { inspectDataDirectory } from '@/server/db/data-directory';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
 import type { TransferResult } from '@/server/db/transfer/fill-database';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
-import { openPostgresTransfer } from '@/server/db/transfer/postgres-transfer-session';
 import { assertNoServers, moveToDirectory, moveToPostgres } from '@/server/platform/backups/move';
 import { closing } from '../cli-locations';
 import { type CliTools, defineCommand } from '../define-command';
+import { loadPostgres } from '../load-postgres';
 import { databaseUrlFileOption, flag, SERVER_OPTIONS } from '../options';
 
 type MoveOptions = ValuesOf<typeof OPTIONS>;
@@ -45,8 +45,9 @@ async function move(tools: CliTools, options: MoveOptions): Promise<void> {
     onStep: out.step,
   };
   const url = places.neededUrl(options);
+  const openPostgres = await loadPostgres();
   const filled = await places.withDirectory(options, async (directory) =>
-    closing(await openPostgresTransfer(url), async (postgres) => {
+    closing(await openPostgres(url), async (postgres) => {
       if (options.fromPostgres) {
         await assertNoServers(postgres);
         return await moveToDirectory(postgres, directory, moving);
