@@ -1,17 +1,22 @@
-// Bundles the server into dist/server or the given directory; dependencies stay in node_modules.
+// Bundles the server into dist/server or the given directory; most dependencies stay in node_modules.
 // Also creates an empty database, which the first start copies to save seconds of initdb.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { build } from 'esbuild';
 import { buildCommit } from './lib/build-commit.mjs';
+import { bundledLicences } from './lib/bundled-licences.mjs';
+
+/** Plain JavaScript in 800 ES modules, which Node.js would resolve and read at every start. */
+const BUNDLED = ['@trpc/client', '@trpc/server', 'better-auth', 'csv-parse', 'diff', 'superjson', 'zod'];
+const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
 
 const target = resolve(process.argv[2] ?? 'dist/server');
 // Build in a sibling directory and rename it, so that a running server keeps its files meanwhile.
 const fresh = `${target}.new`;
 
 rmSync(fresh, { recursive: true, force: true });
-await build({
+const { metafile } = await build({
   entryPoints: {
     main: 'server/main.ts',
     cli: 'server/cli/cli.ts',
@@ -25,11 +30,13 @@ await build({
   format: 'esm',
   platform: 'node',
   target: 'node20',
-  packages: 'external',
+  external: Object.keys(devDependencies).filter((name) => !BUNDLED.includes(name)),
+  metafile: true,
   define: { OPSBRO_COMMIT: JSON.stringify(buildCommit(process.cwd())) },
   sourcemap: true,
   logLevel: 'warning',
 });
+writeFileSync(`${fresh}/LICENSES.txt`, bundledLicences(Object.keys(metafile.inputs)));
 execFileSync(process.execPath, [`${fresh}/pglite-worker.mjs`, `${fresh}/empty-database`], {
   stdio: ['ignore', 'ignore', 'inherit'],
 });
