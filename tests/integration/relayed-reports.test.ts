@@ -13,6 +13,7 @@ import { connectServer } from '@/agent/uplink/server-link';
 import type { Clock } from '@/common/base/clock';
 import { systemClock } from '@/common/node/system-clock';
 import { Machine } from '../server/ingest/enrolment/machine';
+import { deploymentApplied } from '../support/deployment-applied';
 import { OpenTunnelWire } from '../support/open-tunnel-wire';
 import { QuietLog } from '../support/quiet-log';
 import { admin, startTestServer, type TestServer, viewer } from '../support/test-server';
@@ -59,6 +60,8 @@ class RelayedMachine {
     });
     ends.push(async () => {
       this.die();
+      await this.machine.stop();
+      await deploymentApplied(this.packs);
       await this.machine[Symbol.asyncDispose]();
     });
   }

@@ -21,6 +21,7 @@ import type { Log } from '@/common/base/log';
 import { createChannelSender } from '@/common/node/delivery/channel-sender';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
+import { deploymentApplied } from '../support/deployment-applied';
 import { QuietLog } from '../support/quiet-log';
 import type { TestServer } from '../support/test-server';
 
@@ -139,6 +140,7 @@ export class SmallFleet implements AsyncDisposable {
     member.store.stop();
     member.peers.stop();
     await member.agent.stop('the test is over');
+    await deploymentApplied(member.packs);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -101,6 +101,11 @@ export class PushedPacks implements PackFollower {
     };
   }
 
+  /** Whether a deployment is being applied. */
+  get isWorking(): boolean {
+    return this.#working;
+  }
+
   /** The active revision of each level; 0 for none. */
   running(): Readonly<Record<'global' | 'own', number>> {
     const of = (level: PushedLevel) => this.#folders[level].running()?.order.revision ?? 0;

@@ -10,6 +10,7 @@ import type { User } from '@/common/admin/user';
 import { systemClock } from '@/common/node/system-clock';
 import type { PackDraft } from '@/common/packs/pack-revision';
 import { clockOfTest } from '../../support/clock-of-test';
+import { deploymentApplied } from '../../support/deployment-applied';
 import { admin, startTestServer, type TestServer, viewer } from '../../support/test-server';
 import { Machine } from '../ingest/enrolment/machine';
 
@@ -23,6 +24,7 @@ let server: TestServer;
 let machine: Machine;
 let store: PackStore;
 let packs: Packs;
+let pushed: PushedPacks;
 
 beforeAll(async () => {
   server = await startTestServer({ isEncrypted: true });
@@ -36,17 +38,18 @@ beforeAll(async () => {
     packs = present;
   });
   const uplink = machine.start(server.url);
-  uplink.follow({
-    packs: new PushedPacks({
-      ...{ clock, log, packs: store, directory: pushedDirectory(dataDirectory) },
-      pins: () => readServerFile(dataDirectory)?.keys ?? [],
-      undo: async () => undefined,
-    }),
+  pushed = new PushedPacks({
+    ...{ clock, log, packs: store, directory: pushedDirectory(dataDirectory) },
+    pins: () => readServerFile(dataDirectory)?.keys ?? [],
+    undo: async () => undefined,
   });
+  uplink.follow({ packs: pushed });
   await machine.until('connected');
 }, PATIENCE_MS);
 
 afterAll(async () => {
+  await machine.stop();
+  await deploymentApplied(pushed);
   store.stop();
   await machine[Symbol.asyncDispose]();
   await server[Symbol.asyncDispose]();
