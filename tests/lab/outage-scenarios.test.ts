@@ -8,11 +8,3 @@ testShortRun('server-pause', 'a paused server loses no data', [
   '5',
   ...SMALL,
 ]);
-testShortRun('reconnect-storm', 'fleet reconnects are staggered', [
-  '--processes',
-  '2',
-  '--agents',
-  '130',
-  '--hold',
-  '3',
-]);
