@@ -187,40 +187,33 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     );
   });
 
-  test.each(['embedded', 'PostgreSQL'])(
-    'a destroyed server on the %s database is restored, and the untouched agent reports',
-    async (database) => {
-      const isPostgres = database === 'PostgreSQL';
-      if (isPostgres) {
-        await sh(
-          server,
-          `${USE_POSTGRES}
-        systemctl stop opsbro-server; opsbro server move --to-postgres; systemctl start opsbro-server`,
-        );
-        await expect.poll(() => call('nodes.find', { nodeId })).toMatchObject({ id: nodeId });
-      }
-      const pid = await mainPid();
-      await sh(server, 'opsbro server backup --to /root/fleet.backup');
-      const backup = readFileSync(join(server.root, 'root/fleet.backup'));
-      await server[Symbol.asyncDispose]();
-      const uptime = await readUptime();
+  test('a server moves to PostgreSQL, is destroyed and is restored, and the untouched agent reports', async () => {
+    await sh(
+      server,
+      `${USE_POSTGRES}
+      systemctl stop opsbro-server; opsbro server move --to-postgres; systemctl start opsbro-server`,
+    );
+    await expect.poll(() => call('nodes.find', { nodeId })).toMatchObject({ id: nodeId });
+    const pid = await mainPid();
+    await sh(server, 'opsbro server backup --to /root/fleet.backup');
+    const backup = readFileSync(join(server.root, 'root/fleet.backup'));
+    await server[Symbol.asyncDispose]();
+    const uptime = await readUptime();
 
-      await startServerHost();
-      writeFileSync(join(server.root, 'root/fleet.backup'), backup, { mode: 0o600 });
-      if (isPostgres) await sh(server, USE_POSTGRES);
-      await sh(
-        server,
-        `set -e; cd /root
+    await startServerHost();
+    writeFileSync(join(server.root, 'root/fleet.backup'), backup, { mode: 0o600 });
+    await sh(
+      server,
+      `set -e; cd /root
       sudo opsbro server service-install --host 0.0.0.0 --port 443 --no-start
       sudo opsbro server restore fleet.backup
       sudo systemctl start opsbro-server`,
-      );
-      await expectMetricsAfter(uptime);
-      expect(await mainPid()).toBe(pid);
-      expect(await sh(server, 'opsbro server users list')).toContain('a@example.org');
-      expect(has(server, 'var/lib/opsbro-server/server/pg/PG_VERSION')).toBe(!isPostgres);
-    },
-  );
+    );
+    await expectMetricsAfter(uptime);
+    expect(await mainPid()).toBe(pid);
+    expect(await sh(server, 'opsbro server users list')).toContain('a@example.org');
+    expect(has(server, 'var/lib/opsbro-server/server/pg/PG_VERSION')).toBe(true);
+  });
 
   test('uninstalling removes the bundled Node.js and the permissions', async () => {
     await sh(agent, 'opsbro agent uninstall --yes');

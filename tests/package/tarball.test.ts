@@ -1,17 +1,29 @@
 // Covers: scripts/package, scripts/lib, scripts/prepare.mjs, package.json, package-lock.json
-import { readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+// Covers: agent/v8-flags.json, server/v8-flags.json
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, inject, test } from 'vitest';
 import { installedServer } from './support/built-packages';
 import { exec } from './support/commands';
-import { ADMIN, liveNodes, testFirstRun } from './support/first-run';
+import { ADMIN, liveNodes, testFirstRun, testRestore } from './support/first-run';
 
 const MODULES = 'lib/node_modules';
+const LICENCES = 'opsbro/dist/package/dist/server/LICENSES.txt';
 
 const source = inject('tarball');
 const copyOf = () => installedServer(inject('packages'), source);
-const installed = testFirstRun({ source, isGlobal: true, copyOf });
+/** Releases bundle Node.js 24. The system installation runs this tarball on the tests' own version. */
+const node = process.env.OPSBRO_TEST_NODE_24;
+const installed = testFirstRun({ source, isGlobal: true, copyOf, ...(node ? { node } : {}) });
+
+test.runIf(node)('it runs on Node.js 24', async () => {
+  expect(await installed().run('node', ['--version'])).toMatch(/^v24\./);
+});
+
+test.each(['agent info', 'server status'])('"opsbro %s" prints no warning', async (words) => {
+  expect(await installed().run('sh', ['-c', `opsbro ${words} 2>&1 >/dev/null`])).toBe('');
+});
 
 test('the package has no tests, sources or compilers, and installs no other package', async () => {
   const modules = join(installed().prefix, MODULES);
@@ -21,6 +33,7 @@ test('the package has no tests, sources or compilers, and installs no other pack
     /(^|\/)tests\/|(?<!\.d)\.tsx?$|node_modules\/(typescript|esbuild|prisma|vitest|@next\/swc[^/]*)\//;
   const files = readdirSync(modules, { recursive: true, encoding: 'utf8' });
   expect(files).toContain('opsbro/dist/package/examples/balanced/site/pack.yaml');
+  expect(readFileSync(join(modules, LICENCES), 'utf8')).toMatch(/^better-auth .*Permission is/ms);
   expect(files.filter((file) => unwanted.test(file))).toEqual([]);
   expect(Number.parseInt(await exec('du', ['-sm', modules]), 10)).toBeLessThan(330);
 });
@@ -65,9 +78,8 @@ test.each([
   });
 });
 
-test('it stops cleanly, and --demo starts additional agents', async () => {
-  expect(await installed().stop()).toBe(0);
-  expect(installed().stderr).toBe('');
-  await installed().start('--demo', '2');
-  await expect.poll(() => liveNodes(installed())).toHaveLength(3);
+testRestore(installed, '--demo', '1');
+
+test('--demo starts an additional agent', async () => {
+  await expect.poll(() => liveNodes(installed())).toHaveLength(2);
 });

@@ -14,6 +14,9 @@ import { reservePort } from './support/reserve-port';
 import { PASSWORD, type ServerUnderTest } from './support/server-under-test';
 import { storedSamples } from './support/stored-state';
 
+/** An agent backs off for up to a minute, and each poll starts a process. */
+const BY_COMMAND = { interval: 4_000, timeout: 120_000 };
+
 const postgres = await startPostgres();
 const deployment = new Deployment();
 
@@ -141,7 +144,7 @@ describe('recovery', () => {
     await later.cli('agent', 'join', '--join-file', file);
     await later.start();
     onTestFinished(() => later.stop());
-    await expect.poll(() => connectedTo(server)).toBe(2);
+    await expect.poll(() => connectedTo(server), BY_COMMAND).toBe(2);
     await expect
       .poll(async () => JSON.stringify(await agent.cli('gossip', 'members')))
       .toContain('web-2');
@@ -198,12 +201,12 @@ describe('recovery', () => {
     const balanced = deployment.agent(CURRENT, 'web-3');
     await balanced.join(await joinString());
     await balanced.start();
-    await expect.poll(() => connectedTo(server)).toBe(1);
+    await expect.poll(() => connectedTo(server), BY_COMMAND).toBe(1);
 
     await second.run(onSecond);
     expect(await second.server.cli('keys', 'show')).toEqual(await server.cli('keys', 'show'));
     await server.stop();
-    await expect.poll(() => connectedTo(second.server)).toBe(1);
+    await expect.poll(() => connectedTo(second.server), BY_COMMAND).toBe(1);
 
     await Promise.all([balanced.stop(), second.server.stop()]);
     await host.run(...manual('postgresql', 'Move back to the embedded database'));

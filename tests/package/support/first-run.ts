@@ -77,15 +77,19 @@ export function testFirstRun(options: InstallOptions): () => Installation {
   return () => installation;
 }
 
-/** Declares a test of backup, shutdown and restore for an installation of `testFirstRun`. */
-export function testRestore(installed: () => Installation): void {
+/**
+ * Declares a test of backup, shutdown and restore for an installation of `testFirstRun`.
+ * @param flags for the start after the restore
+ */
+export function testRestore(installed: () => Installation, ...flags: string[]): void {
   test('a backup can be restored after a clean shutdown', async () => {
     const installation = installed();
     const file = join(installation.home, 'backup');
     await installation.opsbro('server', 'backup', '--to', file);
     expect(await installation.stop()).toBe(0);
+    expect(installation.stderr).toBe('');
     await installation.opsbro('server', 'restore', file);
-    await installation.start();
+    await installation.start(...flags);
     expect(await installation.opsbro('server', 'users', 'list')).toContain(ADMIN.email);
     expect(installation.stderr).toBe('');
   });
