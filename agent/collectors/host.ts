@@ -23,6 +23,11 @@ export interface Host {
   /** As `readText`, with `undefined` where the file is missing or unreadable. */
   tryText(path: string): string | undefined;
   /**
+   * As `tryText`, for a path that another user controls: only a regular file of at most 4 MiB is
+   * opened. Linux only, and absent on recorded hosts.
+   */
+  tryUntrustedText?(path: string): string | undefined;
+  /**
    * Streams a file that is too large to hold in memory. Chunks are at most 64 KiB, and each is
    * valid until the next is requested.
    * @throws {HostFileError} during iteration, if `path` is missing or unreadable

@@ -2,6 +2,7 @@ import {
   closeSync,
   constants,
   existsSync,
+  fstatSync,
   openSync,
   readdirSync,
   readlinkSync,
@@ -54,6 +55,7 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
       }
     },
     tryText: (path) => orElse(undefined, () => read(path)),
+    tryUntrustedText: (path) => orElse(undefined, () => readRegular(path, read)),
     stream: streamFile,
     list: (path) => orElse([], () => readdirSync(path)),
     readLink: (path) => orElse(undefined, () => readlinkSync(path)),
@@ -111,6 +113,22 @@ function createTextReader(): (path: string) => string {
       closeSync(file);
     }
   };
+}
+
+/** Refers to a file without opening it; see open(2). */
+const O_PATH = 0o10000000;
+
+/** Opening a device can have side effects, and the path may change after it was checked. */
+function readRegular(path: string, read: (path: string) => string): string | undefined {
+  const file = openSync(path, O_PATH);
+  try {
+    const stats = fstatSync(file);
+    // Files in /proc have no size, and reading some of them consumes data.
+    const isSafe = stats.isFile() && stats.size > 0 && stats.size <= TEXT_BYTES_MAX;
+    return isSafe ? read(`/proc/self/fd/${file}`) : undefined;
+  } finally {
+    closeSync(file);
+  }
 }
 
 const PIECE_BYTES = 64 * 1024;

@@ -347,6 +347,8 @@ describe.skipIf(!canRunHosts)('restarts with systemd', () => {
     JSON.parse(
       await sh(host, `${OPSBRO} patch apply --all --skip-refresh --json ${flags} 2>/tmp/log || :`),
     );
+  const scan = async () =>
+    JSON.parse(await sh(host, `${OPSBRO} collectors run stale_programs --json`)).data.facts;
   const pidOf = (unit: string) => sh(host, `systemctl show --value -p MainPID ${unit}`);
 
   beforeAll(async () => {
@@ -374,9 +376,22 @@ describe.skipIf(!canRunHosts)('restarts with systemd', () => {
     await network?.[Symbol.asyncDispose]();
   });
 
+  test('a service with a replaced Perl module is named by the sandboxed agent, and restarted', async () => {
+    await sh(
+      host,
+      `set -e; mkdir -p /usr/share/perl5; cd /usr/share/perl5; echo '1;' >Site.pm
+      echo 'use Site; sleep' >/srv/script.pl
+      printf '[Service]\\nUser=nobody\\nPrivateTmp=yes\\nExecStart=perl /srv/script.pl' >/etc/systemd/system/script.service
+      systemctl start script; sleep 0.5; cp -p Site.pm new; mv new Site.pm; touch /var/lib/dpkg/status`,
+    );
+    expect((await scan()).programs).toEqual([
+      { name: 'script.service', file: '/usr/share/perl5/Site.pm', fix: 'restart' },
+    ]);
+    expect(await apply('--restart')).toMatchObject({ restarted: ['script.service'], stale: [] });
+    await sh(host, 'systemctl stop script');
+  });
+
   test('the sandboxed agent names stale services, and a run restarts those that it safely can', async () => {
-    const scan = async () =>
-      JSON.parse(await sh(host, `${OPSBRO} collectors run stale_programs --json`)).data.facts;
     await sh(host, REPLACE_LIBC);
     const names = (await scan()).programs.map(({ name }) => name);
     expect(names).toEqual(expect.arrayContaining(['app.service', 'dbus.service', 'systemd']));

@@ -8,8 +8,7 @@ import type { Host } from '@/agent/collectors/host';
 import { fact, gauge } from '@/agent/collectors/shape';
 import { STATUS_FILE } from '../debian/installed-packages';
 import { perHost } from '../per-host';
-import { findReplacedFile } from '../processes/replaced-files';
-import { scanProcesses } from '../processes/stale-processes';
+import { isStillStale, scanProcesses } from '../processes/stale-processes';
 import { type StaleProgram, staleProgramsOf } from '../systemd/restart-policy';
 
 const RPM_FILES = ['rpmdb.sqlite', 'rpmdb.sqlite-wal', 'Packages', 'Packages.db'];
@@ -31,7 +30,10 @@ interface Scan {
 
 const memory = perHost<{ last?: Scan }>(() => ({}));
 
-/** Source: `/proc/PID/maps`. Between package changes, it reads one process of each stale program. */
+/**
+ * Sources: `/proc/PID/maps`, open Java archives, and the source files of interpreters. Between
+ * package changes, it reads one process of each stale program.
+ */
 export default defineCollector({
   name: 'stale_programs',
   summary: 'Services that still use programs or libraries that an update replaced.',
@@ -68,9 +70,6 @@ export default defineCollector({
 
 async function isCurrent(host: Host, { atMs, programs }: Scan): Promise<boolean> {
   if (host.nowMs() - atMs >= RESCAN_MS) return false;
-  for (const { process } of programs) {
-    const file = await findReplacedFile(host, process.pid).catch(() => undefined);
-    if (file === undefined) return false;
-  }
+  for (const { process } of programs) if (!(await isStillStale(host, process))) return false;
   return true;
 }

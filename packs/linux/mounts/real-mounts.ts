@@ -50,6 +50,6 @@ export function isReal({ point, type, source }: Mount): boolean {
   return true;
 }
 
-function isNetwork({ type }: Mount): boolean {
+export function isNetwork({ type }: Mount): boolean {
   return NETWORK.test(type);
 }

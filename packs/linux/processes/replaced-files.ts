@@ -33,6 +33,25 @@ export async function findReplacedFile(host: Host, pid: string): Promise<string 
   return undefined;
 }
 
+/** Whether a package may have installed the file. */
+export function isInstalled(path: string): boolean {
+  return INSTALLED.test(path) && !GENERATED.test(path);
+}
+
+/**
+ * The first Java archive that a process holds open, and that was replaced or removed on disk.
+ * @throws {Error} if its open files are unreadable
+ */
+export function findReplacedArchive(host: Host, pid: string): string | undefined {
+  const descriptors = host.list(`/proc/${pid}/fd`);
+  if (descriptors.length === 0) throw new Error(`Cannot list /proc/${pid}/fd`);
+  return descriptors
+    .flatMap((name) => host.readLink(`/proc/${pid}/fd/${name}`) ?? [])
+    .filter((target) => target.endsWith(DELETED))
+    .map((target) => target.slice(0, -DELETED.length).replace(RENAMED, ''))
+    .find((path) => /\.[jwe]ar$/.test(path) && isInstalled(path));
+}
+
 function replacedIn(host: Host, text: string): string | undefined {
   return text
     .split('\n')

@@ -1,4 +1,6 @@
 import type { Host } from '@/agent/collectors/host';
+import { startTicksOf } from './process-start';
+import { ReplacedCode } from './replaced-code';
 import { findReplacedFile } from './replaced-files';
 
 /** A process that uses a replaced file. */
@@ -8,6 +10,8 @@ export interface StaleProcess {
   /** Its systemd service or scope. */
   readonly unit: string | undefined;
   readonly file: string;
+  /** Set for interpreted code, which stays loaded until the process ends. */
+  readonly startTicks?: number | undefined;
 }
 
 export interface ProcessScan {
@@ -26,32 +30,50 @@ const IGNORED_UNIT =
 export async function scanProcesses(host: Host, signal: AbortSignal): Promise<ProcessScan> {
   const pids = host.list('/proc').filter((name) => /^\d+$/.test(name));
   const stale: StaleProcess[] = [];
+  const code = new ReplacedCode(host, signal);
   // With hidepid, other users' processes are not even listed.
   let unreadable = pids.includes('1') ? 0 : 1;
   for (const pid of pids) {
     signal.throwIfAborted();
     try {
-      const found = await inspect(host, pid);
+      const found = await inspect(host, pid, code);
       if (found !== undefined) stale.push(found);
     } catch {
       unreadable += 1;
     }
   }
+  signal.throwIfAborted();
   return { stale, unreadable };
 }
 
-async function inspect(host: Host, pid: string): Promise<StaleProcess | undefined> {
+/** Whether a process that a scan has found still uses a replaced file. */
+export async function isStillStale(
+  host: Host,
+  { pid, startTicks }: StaleProcess,
+): Promise<boolean> {
+  if (startTicks !== undefined) return startTicksOf(host, pid) === startTicks;
+  return (await findReplacedFile(host, pid).catch(() => undefined)) !== undefined;
+}
+
+async function inspect(
+  host: Host,
+  pid: string,
+  code: ReplacedCode,
+): Promise<StaleProcess | undefined> {
   const { path, unit } = cgroupOf(host, pid);
   if (IGNORED_UNIT.test(unit ?? '') || isContained(host, pid, path)) return undefined;
-  const file = await findReplacedFile(host, pid);
-  if (file === undefined) return undefined;
   const { program, parent, terminal } = statOf(host, pid);
   const ownPid = host.readLink('/proc/self');
   if (pid === ownPid || parent === ownPid) return undefined;
   // Without systemd, only its terminal marks a session, and a job's script is this one's parent.
   const isCaller = pid !== '1' && pid === statOf(host, 'self').parent;
   if (unit === undefined && (terminal !== '0' || isCaller)) return undefined;
-  return { pid, program, unit, file };
+  const mapped = await findReplacedFile(host, pid);
+  if (mapped !== undefined) return { pid, program, unit, file: mapped };
+  const file = await code.find(pid, unit);
+  return file === undefined
+    ? undefined
+    : { pid, program, unit, file, startTicks: startTicksOf(host, pid) };
 }
 
 function statOf(host: Host, pid: string): Record<'program' | 'parent' | 'terminal', string> {

@@ -1,0 +1,121 @@
+import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import type { Host } from '@/agent/collectors/host';
+import { type Invocation, locateCode } from './code-locations';
+import { LANGUAGES } from './languages';
+import { ProcessFiles } from './process-files';
+import { afterStartOf } from './process-start';
+import { findReplacedArchive, isInstalled } from './replaced-files';
+import { SourceFiles } from './source-files';
+
+const JAVA = /^(?:java|jsvc)$/;
+const APPLICATION_SERVER = /^(?:uwsgi(?:-core)?|apache2|httpd)$/;
+const PROC_BYTES_MAX = 2_097_152;
+const FILES_PER_PAUSE = 100;
+
+/**
+ * Finds interpreted code that was replaced after a process loaded it. Interpreters close their
+ * source files, so these are inferred from the imports. Nothing is executed.
+ * An instance serves one scan, in which the workers of a service share a result.
+ */
+export class ReplacedCode {
+  readonly #host: Host;
+  readonly #signal: AbortSignal;
+  readonly #known = new Map<string, Change[]>();
+
+  constructor(host: Host, signal: AbortSignal) {
+    this.#host = host;
+    this.#signal = signal;
+  }
+
+  /**
+   * @returns `undefined` if there is none, or if the process has ended
+   * @throws {Error} if the process cannot be inspected
+   */
+  async find(pid: string, unit: string | undefined): Promise<string | undefined> {
+    const host = this.#host;
+    const program = host.readLink(`/proc/${pid}/exe`)?.replace(/ \(deleted\)$/, '') ?? '';
+    const name = posix.basename(program);
+    try {
+      if (JAVA.test(name)) return findReplacedArchive(host, pid);
+      const invocation = await readInvocation(host, pid, name, unit);
+      if (invocation === undefined) return undefined;
+      const isAfterStart = afterStartOf(host, pid);
+      const changes = await this.#changes(pid, new ProcessFiles(host, pid, program), invocation);
+      return changes.find(({ atMs }) => atMs === undefined || isAfterStart(atMs))?.file;
+    } catch (error) {
+      if (host.readLink(`/proc/${pid}/exe`) === undefined) return undefined;
+      throw error;
+    }
+  }
+
+  async #changes(pid: string, files: ProcessFiles, invocation: Invocation): Promise<Change[]> {
+    const locations = locateCode(files, invocation);
+    const removed = locations.scripts.find(
+      (path) => isInstalled(path) && files.kindOf(path) === 'missing',
+    );
+    if (removed !== undefined) return [{ file: removed, atMs: undefined }];
+    const view = ['ns/mnt', 'root'].map((name) => this.#host.readLink(`/proc/${pid}/${name}`));
+    const key = createHash('sha256')
+      .update(JSON.stringify([view, files.program, locations]))
+      .digest('hex');
+    const changes =
+      this.#known.get(key) ??
+      (await this.#latest(files, new SourceFiles(files, invocation.language, locations)));
+    this.#known.set(key, changes);
+    return changes;
+  }
+
+  /** The latest change, and the latest one that a clock step has left in the future. */
+  async #latest(files: ProcessFiles, sources: SourceFiles): Promise<Change[]> {
+    const latest = new Map<boolean, Change>();
+    let count = 0;
+    for (const file of sources) {
+      if (++count % FILES_PER_PAUSE === 0) await setImmediate(undefined, { signal: this.#signal });
+      if (file === undefined) continue;
+      const atMs = files.changedMs(file) ?? 0;
+      const isFuture = atMs > this.#host.wallMs();
+      if (atMs > (latest.get(isFuture)?.atMs ?? 0)) latest.set(isFuture, { file, atMs });
+    }
+    return [...latest.values()];
+  }
+}
+
+interface Change {
+  readonly file: string;
+  /** `undefined` if the file was removed. */
+  readonly atMs: number | undefined;
+}
+
+async function readInvocation(
+  host: Host,
+  pid: string,
+  name: string,
+  unit: string | undefined,
+): Promise<Invocation | undefined> {
+  const direct = LANGUAGES.find(({ program }) => program.test(name));
+  if (direct === undefined && !APPLICATION_SERVER.test(name)) return undefined;
+  const mappings = await readStart(host, `/proc/${pid}/maps`);
+  const language = direct ?? LANGUAGES.find(({ embedded }) => embedded?.test(mappings));
+  if (language === undefined) return undefined;
+  const entriesOf = async (file: string) =>
+    (await readStart(host, `/proc/${pid}/${file}`)).split('\0').filter(Boolean);
+  const variables = (await entriesOf('environ')).map((entry): [string, string] => {
+    const [key = '', ...value] = entry.split('=');
+    return [key, value.join('=')];
+  });
+  const words = direct === undefined ? [] : await entriesOf('cmdline');
+  return { language, words, environment: new Map(variables), mappings, unit };
+}
+
+/** Asynchronous, because these files wait for the process's memory. */
+async function readStart(host: Host, path: string): Promise<string> {
+  const decoder = new TextDecoder();
+  let text = '';
+  for await (const piece of host.stream(path)) {
+    text += decoder.decode(piece, { stream: true });
+    if (text.length >= PROC_BYTES_MAX) break;
+  }
+  return text;
+}
