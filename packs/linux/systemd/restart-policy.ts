@@ -75,11 +75,20 @@ export async function staleProgramsOf(
   };
 
   const programs = new Map<string, StaleProgram>();
-  for (const process of processes) {
+  for (const process of processes.toSorted(
+    (a, b) => Number(isInferred(a)) - Number(isInferred(b)),
+  )) {
     const found = programOf(process);
-    if (found && !programs.has(found.name)) programs.set(found.name, { ...found, process });
+    if (found === undefined || programs.has(found.name)) continue;
+    const fix = found.fix === 'reboot' && isInferred(process) ? 'manual' : found.fix;
+    programs.set(found.name, { name: found.name, fix, process });
   }
   return [...programs.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** What an interpreter has loaded is an estimate, which justifies a restart but not a reboot. */
+function isInferred({ startTicks }: StaleProcess): boolean {
+  return startTicks !== undefined;
 }
 
 function endsByItself({ pid, unit = '' }: StaleProcess, properties: Properties): boolean {

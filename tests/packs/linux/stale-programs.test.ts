@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Host } from '@/agent/collectors/host';
 import stalePrograms from '@/packs/linux/collectors/stale_programs';
+import { staleProgramsOf } from '@/packs/linux/systemd/restart-policy';
 import { packParameters } from '../../support/pack-parameters';
 import { collectWith, hostWith } from '../../support/recorded-host';
 import { movingHost } from './moving-host';
@@ -101,6 +102,22 @@ test.each<[Process, string]>([
   [unit('run-r1.scope'), 'my app manual'],
 ])('the process %j is reported as "%s"', async (process, expected) => {
   expect(await found(hostRunning(process))).toBe(expected);
+});
+
+test.each([
+  ['firewalld.service', ['code'], 'manual'],
+  ['pvedaemon.service', ['code'], 'manual'],
+  ['networkd-dispatcher.service', ['code', 'code'], 'manual'],
+  ['firewalld.service', ['code', 'library'], 'reboot'],
+  ['firewalld.service', ['library', 'code'], 'reboot'],
+  ['app.service', ['code'], 'restart'],
+])('%s with replaced %j is fixed by: %s', async (unit, kinds, fix) => {
+  const processes = kinds.map((file, at) => {
+    const startTicks = file === 'code' ? 1 : undefined;
+    return { pid: String(at + 7), program: 'app', unit, file, startTicks };
+  });
+  const options = { excluded: [], signal: new AbortController().signal };
+  expect(await staleProgramsOf(hostRunning(), processes, options)).toMatchObject([{ fix }]);
 });
 
 test('an excluded unit is never restarted', async () => {
