@@ -219,7 +219,9 @@ async function createAgent({ places, ...parts }: AgentParts) {
   const { config, configPath, log, packs, identity, gossip, store } = parts;
   const clock = systemClock;
   const random = systemRandom();
-  const host = createSystemHost(clock, config.plugins.privileged);
+  const host = Object.assign(createSystemHost(clock, config.plugins.privileged), {
+    allowsUpdates: config.updates.allow.includes('install'),
+  });
   const uplink = createUplink({
     clock,
     random,

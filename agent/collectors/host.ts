@@ -13,6 +13,8 @@ export interface Host {
   readonly release: string;
   readonly arch: string;
   readonly user: { readonly name: string; readonly uid: number; readonly gid: number };
+  /** Whether its owner allows updates. Only the running agent sets it. */
+  readonly allowsUpdates?: boolean;
 
   /** Monotonic milliseconds, for rates. */
   nowMs(): number;

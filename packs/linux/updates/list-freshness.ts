@@ -77,11 +77,15 @@ function outdatedLists(
     return { uncertainty, ...(!isAutomatic && { needs_setup: true }) };
   }
   const task = problem ?? unsignedProblem(host, freshness);
-  if (task !== undefined) {
-    const allow = command === REFRESH_COMMAND ? ', or "opsbro agent allow updates"' : '';
-    return { uncertainty: `${task}; run "${command}" daily${allow}`, needs_setup: true };
-  }
-  return undefined;
+  if (task === undefined) return undefined;
+  return { uncertainty: `${task}; ${setupAdvice(host, command)}`, needs_setup: true };
+}
+
+function setupAdvice({ allowsUpdates }: Host, command: string): string {
+  const run = `run "${command}"`;
+  if (command !== REFRESH_COMMAND) return `${run} daily`;
+  // The agent refreshes the lists daily on a host that allows updates.
+  return allowsUpdates ? run : `${run} daily, or "opsbro agent allow updates"`;
 }
 
 function refreshFailure(host: Host, refreshedMs = 0): string | undefined {

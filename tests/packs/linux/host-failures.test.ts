@@ -378,3 +378,17 @@ test.each<[string, Host, RegExp, RegExp]>([
   expect(await check('updates', data)).toMatch(updates);
   expect(await check('package-lists', data)).toMatch(lists);
 });
+
+test.each([
+  ['old apt lists', aptHost([200])],
+  ['old dnf lists', dnfHost([0, 20])],
+  ['an unsigned repository', withUnsigned(UNSIGNED, 10)],
+])('with %s, only a host that does not allow updates is advised to', async (_, host) => {
+  const advice = async (allowsUpdates: boolean) =>
+    check('package-lists', {
+      ...(await collect(packageUpdates, { ...host, allowsUpdates })),
+      reboot: { reasons: [] },
+    });
+  expect(await advice(false)).toMatch(/daily, or "opsbro agent allow updates"$/);
+  expect(await advice(true)).toMatch(/^unknown: .*; run "opsbro patch refresh"$/);
+});
