@@ -1,5 +1,5 @@
 import { clipped } from '@/common/base/text';
-import type { PatchHostRow, PatchHostState } from './patch-run';
+import type { PatchHostRow, PatchHostRowView, ShownHostState } from './patch-run';
 
 type Effect = Pick<PatchHostRow, 'unapplied' | 'stale' | 'needsReboot'>;
 
@@ -19,18 +19,18 @@ export function effectGaps({ unapplied = [], stale = [], needsReboot }: Effect):
   ];
 }
 
-/** The state to show: a host whose updates are not all in effect is not updated or current. */
-export function shownState(
-  host: Effect & Pick<PatchHostRow, 'state'>,
-): PatchHostState | 'incomplete' {
+/** Adds the state to show: a host whose updates are not all in effect is not updated or current. */
+export function withShownState<Host extends Effect & Pick<PatchHostRow, 'state'>>(
+  host: Host,
+): Host & { readonly shownState: ShownHostState } {
   const isDone = host.state === 'updated' || host.state === 'current';
-  return isDone && effectGaps(host).length > 0 ? 'incomplete' : host.state;
+  return { ...host, shownState: isDone && effectGaps(host).length > 0 ? 'incomplete' : host.state };
 }
 
 /** The number of hosts in each shown state. */
-export function shownCounts(hosts: readonly PatchHostRow[]): Record<string, number> {
+export function shownCounts(hosts: readonly PatchHostRowView[]): Record<string, number> {
   const counts: Record<string, number> = {};
-  for (const state of hosts.map(shownState)) counts[state] = (counts[state] ?? 0) + 1;
+  for (const { shownState } of hosts) counts[shownState] = (counts[shownState] ?? 0) + 1;
   return counts;
 }
 

@@ -144,6 +144,16 @@ export interface PatchHostRow extends Omit<PatchHost, 'packages' | 'output'> {
   readonly packageCount: number;
 }
 
+/** `incomplete`: its turn is over, but the selected updates are not all in effect. */
+export type ShownHostState = PatchHostState | 'incomplete';
+
+export interface PatchHostView extends PatchHost {
+  /** The status in the dashboard and the CLI. Unlike `state`, it can be `incomplete`. */
+  readonly shownState: ShownHostState;
+}
+
+export interface PatchHostRowView extends PatchHostRow, Pick<PatchHostView, 'shownState'> {}
+
 export interface PatchRun {
   readonly id: number;
   readonly plan: PatchPlan;
@@ -164,12 +174,14 @@ export interface PatchRunRow extends PatchRun {
   readonly nextMs: number | null;
   /** It is done or cancelled, and the selected updates are not in effect on all its hosts. */
   readonly isIncomplete: boolean;
+  /** Its state is `running`, but a fleet pause or a change freeze lets no further change start. */
+  readonly isPaused: boolean;
 }
 
 export interface PatchRunView extends PatchRunRow {
   /** Why the selected updates are not in effect everywhere, by host and package. */
   readonly gaps: readonly string[];
-  readonly hosts: readonly PatchHostRow[];
+  readonly hosts: readonly PatchHostRowView[];
 }
 
 /** A node's last reported updates. */

@@ -1,11 +1,12 @@
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { AppError } from '@/common/base/errors';
-import { runGaps } from '@/common/patching/patch-gaps';
+import { runGaps, withShownState } from '@/common/patching/patch-gaps';
 import {
   isInTurn,
   isSchedule,
   type PatchHost,
   type PatchHostRow,
+  type PatchHostView,
   type PatchPlan,
   type PatchPreview,
   type PatchRun,
@@ -37,10 +38,12 @@ const LISTED_MAX = 150;
 export function createPatchService(deps: PatchServiceDeps) {
   const { database, data, clock, audit } = deps;
   const limit = createRateLimit(clock, { turns: 60, windowMs: 60_000 });
-  const rowOf = (run: CountedRun): PatchRunRow => ({
+  const findHold = () => data.findHold(database, clock.wallMs());
+  const rowOf = (run: CountedRun, hold: string | undefined): PatchRunRow => ({
     ...run,
     nextMs: nextMsOf(run, clock.wallMs()),
     isIncomplete: isIncomplete(run),
+    isPaused: run.state === 'running' && hold !== undefined,
   });
 
   function preview(plan: PatchPlan, by: Actor): Promise<PatchPreview> {
@@ -58,18 +61,21 @@ export function createPatchService(deps: PatchServiceDeps) {
 
     preview,
 
-    list: async (): Promise<PatchRunRow[]> =>
-      (await data.listRuns(database, LISTED_MAX)).map(rowOf),
+    async list(): Promise<PatchRunRow[]> {
+      const hold = await findHold();
+      return (await data.listRuns(database, LISTED_MAX)).map((run) => rowOf(run, hold));
+    },
 
     async get(id: number): Promise<PatchRunView> {
-      const run = rowOf(await requireRun(data, database, id));
+      const run = rowOf(await requireRun(data, database, id), await findHold());
       const hosts = await data.listHosts(database, id);
       const gaps = runGaps(hosts);
       const isIncomplete = run.isIncomplete || (run.state === 'done' && gaps.length > 0);
-      return { ...run, isIncomplete, gaps, hosts };
+      return { ...run, isIncomplete, gaps, hosts: hosts.map(withShownState) };
     },
 
-    host: (id: number, node: string): Promise<PatchHost> => requireHost(data, database, id, node),
+    host: async (id: number, node: string): Promise<PatchHostView> =>
+      withShownState(await requireHost(data, database, id, node)),
 
     /** @throws {AppError} INVALID if no host can be updated, or a role's downtime is not allowed */
     async start(plan: PatchPlan, by: Actor): Promise<{ id: number }> {

@@ -9,7 +9,7 @@ import {
 import type { Sql, SqlValue } from '@/server/db/database';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
-export type CountedRun = Omit<PatchRunRow, 'nextMs' | 'isIncomplete'>;
+export type CountedRun = Omit<PatchRunRow, 'nextMs' | 'isIncomplete' | 'isPaused'>;
 
 export interface HostOfRun extends PatchHost {
   readonly runId: number;

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
-import { shownState } from '@/common/patching/patch-gaps';
 import { isActive, outlookOf } from '@/common/patching/patch-halt';
 import {
   changeText,
   countsText,
   hostsText,
+  type PatchHostView,
   type PatchRunRow,
   type PatchRunView,
   pendingNote,
@@ -122,7 +122,7 @@ export const PATCH_COMMANDS: readonly Command[] = [
       const host = await tools.client(options).api.patches.host.query({ id, node: name });
       if (options.json) return tools.out.json(host);
       const lines = [
-        `${host.name}: ${shownState(host)}. ${host.reason}`,
+        `${host.name}: ${hostStateText(host)}. ${host.reason}`,
         ...host.packages.map(changeText),
       ];
       tools.out.line([...lines, '', host.output].join('\n').trim());
@@ -171,7 +171,7 @@ async function show(
     run.state === 'running' || run.hosts.some((host) => isActive(run, host, clock.wallMs()));
   let view = await patches.get.query({ id });
   while (options.wait && isMoving(view)) {
-    out.step(countsText(view.counts));
+    out.step(view.isPaused ? 'paused' : countsText(view.counts));
     await sleep(POLL_MS);
     view = await patches.get.query({ id });
   }
@@ -186,7 +186,17 @@ async function show(
     );
 }
 
-function stateText({ state, isIncomplete }: Pick<PatchRunRow, 'state' | 'isIncomplete'>): string {
+/** Servers of version 0.2.0 send only `state`. */
+function hostStateText(host: Pick<PatchHostView, 'state' | 'shownState'>): string {
+  return host.shownState ?? host.state;
+}
+
+function stateText({
+  state,
+  isIncomplete,
+  isPaused,
+}: Pick<PatchRunRow, 'state' | 'isIncomplete' | 'isPaused'>): string {
+  if (isPaused) return 'paused';
   return state === 'done' && isIncomplete ? 'done, incomplete' : state;
 }
 
@@ -201,6 +211,6 @@ function print(view: PatchRunView, out: CliTools['out']): void {
   if (hosts.length === 0) return;
   out.table(
     ['wave', 'host', 'status', 'detail'],
-    hosts.map((host) => [waveText(host.wave), host.name, shownState(host), host.reason]),
+    hosts.map((host) => [waveText(host.wave), host.name, hostStateText(host), host.reason]),
   );
 }

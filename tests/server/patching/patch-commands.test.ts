@@ -62,3 +62,9 @@ test('--wait fails for an incomplete run whose hosts are all updated', async () 
     'Patch run 7 is incomplete.',
   ]);
 });
+
+test('a paused run is not shown as running', async () => {
+  const view = { ...cancelled({ state: 'waiting' }), state: 'running', isPaused: true };
+  const { lines } = await run('patch show', {}, [view]);
+  expect(lines[0]).toMatch(/^Patch run 7: paused\./);
+});

@@ -148,8 +148,14 @@ describe('a run', () => {
       await saveSwitch(database, 1, { by: 'Ada', reason: 'incident', atMs: 0 });
       await fleet.look(5, HOUR_MS);
       expect(fleet.steps).toEqual(when === 'before' ? [] : ['a download', 'a end']);
+      const views = async () => [await fleet.service.get(id), ...(await fleet.service.list())];
+      const paused = { state: 'running', isPaused: true };
+      expect(await views()).toMatchObject([paused, paused]);
       await saveSwitch(database, 2, null);
+      expect(await views()).toMatchObject([{ isPaused: false }, { isPaused: false }]);
       await fleet.until(id, 'done');
+      await saveSwitch(database, 3, { by: 'Ada', reason: 'incident', atMs: 0 });
+      expect(await views()).toMatchObject([{ isPaused: false }, { isPaused: false }]);
     },
   );
 
@@ -386,6 +392,10 @@ describe('the result', () => {
       gaps: gap ? [`a: ${gap}`] : [],
     });
     expect(await fleet.service.list()).toMatchObject([{ isIncomplete }]);
+    const state = changes.length === 0 ? 'current' : 'updated';
+    const states = { state, shownState: isIncomplete ? 'incomplete' : state };
+    expect((await fleet.service.get(id)).hosts).toMatchObject([states]);
+    expect(await fleet.service.host(id, 'a')).toMatchObject(states);
   });
 
   test('of a stored plan without a restart policy names what was restarted or not checked', async () => {

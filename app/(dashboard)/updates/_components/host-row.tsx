@@ -14,7 +14,7 @@ import {
   changeText,
   failedStatusText,
   isInTurn,
-  type PatchHostRow,
+  type PatchHostRowView,
   waveText,
 } from '@/common/patching/patch-run';
 import { HostStatus } from './patch-status';
@@ -22,7 +22,7 @@ import { RunAction } from './run-action';
 
 interface HostRowProps {
   readonly runId: number;
-  readonly host: PatchHostRow;
+  readonly host: PatchHostRowView;
 }
 
 export function HostRow({ runId, host }: HostRowProps): ReactElement {

@@ -1,14 +1,16 @@
 import type { ReactElement } from 'react';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
-import { shownState } from '@/common/patching/patch-gaps';
 import type {
-  PatchHostRow,
-  PatchHostState,
+  PatchHostRowView,
   PatchRunRow,
   PatchRunState,
+  ShownHostState,
 } from '@/common/patching/patch-run';
 
 type Look = readonly [kind: StatusKind, label: string];
+
+const INCOMPLETE: Look = ['warning', 'Incomplete'];
+const PAUSED: Look = ['pending', 'Paused'];
 
 const RUNS: Readonly<Record<PatchRunState, Look>> = {
   scheduled: ['pending', 'Scheduled'],
@@ -18,7 +20,7 @@ const RUNS: Readonly<Record<PatchRunState, Look>> = {
   cancelled: ['revoked', 'Cancelled'],
 };
 
-const HOSTS: Readonly<Record<PatchHostState, Look>> = {
+const HOSTS: Readonly<Record<ShownHostState, Look>> = {
   waiting: ['pending', 'Waiting'],
   downloading: ['pending', 'Downloading'],
   'checking-roles': ['pending', 'Checking roles'],
@@ -29,26 +31,25 @@ const HOSTS: Readonly<Record<PatchHostState, Look>> = {
   returning: ['pending', 'Returning'],
   updated: ['ok', 'Updated'],
   current: ['ok', 'Up to date'],
+  incomplete: INCOMPLETE,
   skipped: ['warning', 'Skipped'],
   failed: ['critical', 'Failed'],
   releasing: ['pending', 'Releasing'],
   released: ['warning', 'Released'],
 };
 
-const INCOMPLETE: Look = ['warning', 'Incomplete'];
-
 /** A finished run is OK only if its updates are in effect on every host. */
 export function RunStatus({
-  run: { state, counts, isIncomplete },
+  run: { state, counts, isIncomplete, isPaused },
 }: {
   run: PatchRunRow;
 }): ReactElement {
-  const [kind, word] = state === 'done' && isIncomplete ? INCOMPLETE : RUNS[state];
+  const look = state === 'done' && isIncomplete ? INCOMPLETE : RUNS[state];
+  const [kind, word] = isPaused ? PAUSED : look;
   return <Status kind={counts.failed === undefined ? kind : 'critical'} word={word} />;
 }
 
-export function HostStatus({ host }: { host: PatchHostRow }): ReactElement {
-  const state = shownState(host);
-  const [kind, word] = state === 'incomplete' ? INCOMPLETE : HOSTS[state];
+export function HostStatus({ host }: { host: PatchHostRowView }): ReactElement {
+  const [kind, word] = HOSTS[host.shownState];
   return <Status kind={kind} word={word} />;
 }
