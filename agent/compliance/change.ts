@@ -132,6 +132,16 @@ export interface CommandChange {
   readonly isFollowUp?: boolean;
   /** The command that reverts it, if any. */
   readonly back?: readonly string[];
+  /** The state that it changes. It is reverted only while that is as the command left it. */
+  readonly probe?: StateProbe;
+  /** What the enforcer read with the probe. A state is absent if it could not be read. */
+  readonly states?: { readonly before?: string | undefined; readonly after?: string | undefined };
+}
+
+/** A kernel parameter, a module or a mount point, or whether a service is running or enabled. */
+export interface StateProbe {
+  readonly is: 'sysctl' | 'module' | 'mount' | 'running' | 'enabled';
+  readonly name: string;
 }
 
 /**

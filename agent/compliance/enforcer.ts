@@ -7,7 +7,7 @@ import { backUp } from './back-up';
 import { type Change, changeText, interruptedBy, type KnownChange, objectOf } from './change';
 import type { ChangeBudget } from './change-budget';
 import { type ChangeJournal, type JournalEntry, UNDO } from './change-journal';
-import type { FileReader } from './files/file-reader';
+import { isRestored, type StateView, withState } from './command-state';
 import type { FileWriter } from './files/file-writer';
 import type { PauseSwitch } from './pause-switch';
 import type { ChangeAuthor, RemediationLoops } from './remediation-loops';
@@ -16,10 +16,9 @@ import { applyParts, partsOf, rollBackParts } from './tree-parts';
 import { undoOf } from './undo-change';
 import { unpack } from './unpack';
 
-export interface EnforcerDeps {
+export interface EnforcerDeps extends StateView {
   readonly clock: Clock;
   readonly log: Log;
-  readonly files: FileReader;
   readonly writer: FileWriter;
   readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
   readonly pause: Pick<PauseSwitch, 'reason'>;
@@ -107,7 +106,11 @@ export class Enforcer {
     const { pause, journal } = this.#deps;
     const reason = pause.reason();
     if (reason !== undefined) throw new AppError('FORBIDDEN', reason);
-    return this.#carryOut(undoOf(journal.find(id)), { rule: UNDO + id });
+    const entry = journal.find(id);
+    const change = undoOf(entry);
+    if (await isRestored(entry.change, this.#deps))
+      throw new AppError('CONFLICT', `${objectOf(change)} is already in its previous state`);
+    return this.#carryOut(change, { rule: UNDO + id });
   }
 
   /** Changes by rules, oldest first, except reverted ones. */
@@ -117,11 +120,13 @@ export class Enforcer {
 
   /**
    * Reverts a removed rule's change, with that rule's permissions.
+   * @returns `undefined` if the target is already in its previous state
    * @throws {AppError} CONFLICT if the target has changed or the change is irreversible
    */
-  async revert(entry: JournalEntry): Promise<Enforced> {
+  async revert(entry: JournalEntry): Promise<Enforced | undefined> {
     const { pause, readAllowlist } = this.#deps;
     const change = undoOf(entry);
+    if (await isRestored(entry.change, this.#deps)) return undefined;
     const reason = pause.reason() ?? allowlistRefusal(readAllowlist(), change, entry.type);
     if (reason !== undefined) return { is: 'refused', reason };
     return { is: 'made', id: await this.#carryOut(change, { rule: UNDO + entry.id }) };
@@ -164,13 +169,15 @@ export class Enforcer {
     const { journal, log } = this.#deps;
     const entry = await journal.begin(by, async (folder) => {
       const known = change.is === 'unpack' ? await unpack(change, folder, this.#deps) : change;
-      return { change: known, before: await backUp(known, folder, this.#deps) };
+      const before = await backUp(known, folder, this.#deps);
+      return { change: await withState(known, 'before', this.#deps), before };
     });
     try {
-      journal.finish(entry, await this.#apply(entry));
+      journal.finish(entry, await withState(await this.#apply(entry), 'after', this.#deps));
     } catch (error) {
       // A failed command may have had effects. A failed file change has none.
-      if (change.is === 'command') journal.finish(entry);
+      if (change.is === 'command')
+        journal.finish(entry, await withState(entry.change, 'after', this.#deps));
       else journal.drop(entry);
       throw error;
     }

@@ -44,7 +44,8 @@ export async function mountFinding(
   );
   const { difference, commands } = await liveFinding({ point, source }, mounted, machine.files);
   if (difference === undefined) return kept;
-  const back = source === undefined && { back: ['mount', '--', point] };
+  const probe = { is: 'mount', name: point } as const;
+  const back = source === undefined && { back: ['mount', '--', point], probe };
   const changes = commands.map((words): Change => {
     return { is: 'command', object: `mount ${point}`, words, ...back, timeoutMs: COMMAND_MS };
   });

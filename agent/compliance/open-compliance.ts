@@ -150,6 +150,7 @@ function createEnforcer(
     clock,
     log,
     files: machine.files,
+    service: (name) => machine.service(name),
     writer: new FileWriter({
       root,
       run: (words) => run(words, COPY_MS),

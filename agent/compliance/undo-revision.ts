@@ -96,10 +96,11 @@ async function runAgain(
 async function attempt(
   { changes, done, left }: Undoing,
   text: string,
-  act: () => Promise<Enforced>,
+  act: () => Promise<Enforced | undefined>,
 ): Promise<void> {
   try {
     const made = await act();
+    if (made === undefined) return;
     if (made.is === 'refused') {
       left.push(`failed to ${text}: ${made.reason}`);
       return;

@@ -29,9 +29,10 @@ export const kernelModule = defineRuleType({
     if (isLoaded === loaded) return kept;
     const is = (yes: boolean) => (yes ? 'loaded' : 'not loaded');
     const load = ['modprobe', '--', name];
+    const probe = { is: 'module', name: id } as const;
     const commands = loaded
       ? { words: load }
-      : { words: ['modprobe', '--remove', '--', name], back: load };
+      : { words: ['modprobe', '--remove', '--', name], back: load, probe };
     const object = `kernel module ${name}`;
     const change: Change = { is: 'command', object, ...commands, timeoutMs: COMMAND_MS };
     return {

@@ -67,9 +67,10 @@ function findingOf(
     const object = `service ${name}`;
     const opposite = REVERTED_BY[verb];
     const back = opposite && facts.manager.commands(opposite, name).at(-1);
+    const probe = { is: interrupts ? 'running' : 'enabled', name } as const;
     const command = { is: 'command', object, timeoutMs: COMMAND_MS, interrupts } as const;
     for (const words of facts.manager.commands(verb, name))
-      changes.push({ ...command, words, ...(back && { back }) });
+      changes.push({ ...command, words, ...(back && { back, probe }) });
   };
   if (enabled === !facts.isEnabled) {
     const expected = enabled ? 'enabled' : 'disabled';

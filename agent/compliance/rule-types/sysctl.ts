@@ -60,6 +60,7 @@ export const sysctl = defineRuleType({
         object: `sysctl ${key}`,
         words: ['sysctl', '-w', `${key}=${value}`],
         back: ['sysctl', '-w', `${key}=${words(running)}`],
+        probe: { is: 'sysctl', name: key },
         timeoutMs: SET_MS,
       });
     }

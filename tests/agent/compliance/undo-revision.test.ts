@@ -122,29 +122,56 @@ test('manually modified or no longer allowed changes are skipped and reported', 
   expect([rig.machine.text('/etc/a'), rig.machine.names('/srv')]).toEqual(['mine', ['a', 'b']]);
 });
 
-/** A host whose programs log their calls with the content of /etc/a, and change nothing. */
-async function commandsOfRollback(rules: string, facts = 'active\nUnitFileState=enabled') {
+const FORWARD = '/proc/sys/net/ipv4/ip_forward';
+const MOUNTED = '/dev/sdb /srv ext4 rw 0 0\n';
+
+/** What each program does to the test host, from its root. */
+const PROGRAMS = {
+  systemctl: `case $1 in
+    start) echo active > runs;; stop) echo inactive > runs;; *) echo $1d > starts;; esac`,
+  sysctl: `echo "\${2#*=}" > .${FORWARD}`,
+  modprobe: 'if [ $1 = --remove ]; then rm -r sys/module/nfs; else mkdir sys/module/nfs; fi',
+  mount: `printf '${MOUNTED}' >> proc/1/mounts`,
+  umount: ': > proc/1/mounts',
+};
+
+interface Story {
+  /** Files that differ before the rule runs. */
+  readonly before?: Readonly<Record<string, string>>;
+  /** Files that someone changes before the rollback. */
+  readonly since?: Readonly<Record<string, string>>;
+  readonly programs?: Partial<typeof PROGRAMS>;
+}
+
+/** Enforces a rule on a host whose programs log their calls with the content of /etc/a. */
+async function enforce(rules: string, { before, since, programs }: Story = {}) {
   const { machine } = rig;
-  for (const name of ['systemctl', 'sysctl', 'modprobe', 'mount', 'umount']) {
-    const show = `[ "$1" != show ] || exec echo 'ActiveState=${facts}'`;
-    const log = `echo ${name} "$@" $(cat ${machine.at('/etc/a')}) >> ${machine.at('/ran')}`;
-    machine.put(`/usr/local/sbin/${name}`, `#!/bin/sh\n${show}\n${log}\n`, 0o755);
+  for (const [name, effect] of Object.entries({ ...PROGRAMS, ...programs })) {
+    const show = `[ "$1" != show ] || exec printf 'ActiveState=%s\\nUnitFileState=%s' $(cat runs starts)`;
+    const log = `echo ${name} "$@" $(cat etc/a) >> ran`;
+    const script = ['#!/bin/sh', `cd ${machine.root}`, show, log, effect].join('\n');
+    machine.put(`/usr/local/sbin/${name}`, script, 0o755);
   }
-  machine.put('/run/systemd/system/a', '');
-  machine.put('/etc/sysctl.d/a', '');
-  machine.put('/etc/modprobe.d/a', '');
-  machine.put('/proc/sys/net/ipv4/ip_forward', '1\n');
-  machine.put('/sys/module/nfs/a', '');
-  machine.put('/proc/1/mounts', '/dev/sdb /srv ext4 rw 0 0\n');
-  machine.put('/etc/fstab', '/dev/sdb /srv ext4 defaults 0 2\n');
+  const files = {
+    ...{ '/run/systemd/system/a': '', '/runs': 'active\n', '/starts': 'enabled\n' },
+    ...{ '/etc/sysctl.d/a': '', [FORWARD]: '1\n', '/etc/modprobe.d/a': '' },
+    ...{ '/sys/module/nfs/a': '', '/proc/1/mounts': MOUNTED },
+    '/etc/fstab': '/dev/sdb /srv ext4 defaults 0 2\n',
+  };
+  for (const [path, text] of Object.entries({ ...files, ...before })) machine.put(path, text);
   const text = '{name: text, file-content: {file: /etc/a, content: broken}}';
   rig.load({ ours: `summary: x\nmode: enforce\nrules: [${text}, {name: a, ${rules}}]` });
-  await rig.run('ours');
-  machine.put('/ran', '');
+  const results = await rig.run('ours');
+  for (const [path, text] of Object.entries({ '/ran': '', ...since })) machine.put(path, text);
   rig.load({});
+  return results.at(-1)?.changes.at(-1) ?? '';
+}
+
+async function commandsOfRollback(rules: string, story?: Story) {
+  await enforce(rules, story);
   const events = await undo(0);
-  const lines = machine.text('/ran')?.split('\n').filter(Boolean);
-  return { lines, isLeft: events.some(({ to }) => to === 'error') };
+  const lines = rig.machine.text('/ran')?.split('\n').filter(Boolean);
+  return { lines, left: events.filter(({ to }) => to === 'error').map(({ text }) => text) };
 }
 
 test.each([
@@ -160,13 +187,58 @@ test.each([
 ])('%s is reverted once the files are restored', async (rule, commands) => {
   expect(await commandsOfRollback(rule)).toEqual({
     lines: commands.map((command) => `${command} before`),
-    isLeft: false,
+    left: [],
   });
 });
 
 test('a rollback stops no service, and reports the one that a rule started', async () => {
-  expect(await commandsOfRollback('service: {service: web, running: true}', 'failed')).toEqual({
+  const story = { before: { '/runs': 'failed\n' } };
+  expect(await commandsOfRollback('service: {service: web, running: true}', story)).toEqual({
     lines: [],
-    isLeft: true,
+    left: [expect.stringContaining('systemctl start -- web')],
   });
+});
+
+const SYSCTL = 'sysctl: {key: net.ipv4.ip_forward, value: 0}';
+const UNMOUNT = 'mount: {mount_point: /srv, present: false}';
+
+test.each<[string, Story['since'], string]>([
+  [SYSCTL, { [FORWARD]: '2\n' }, 'sysctl net.ipv4.ip_forward has changed since, from "0" to "2"'],
+  [UNMOUNT, { '/proc/1/mounts': 'tmpfs /srv tmpfs rw 0 0\n' }, 'mount /srv has changed since'],
+  ['service: {service: web, enabled: false}', { '/starts': 'masked\n' }, '"disabled" to "masked"'],
+])('%s is left and named after a change to %j', async (rule, since, text) => {
+  expect(await commandsOfRollback(rule, { since })).toEqual({
+    lines: [],
+    left: [expect.stringContaining(text)],
+  });
+});
+
+test.each<[string, Story]>([
+  [SYSCTL, { since: { [FORWARD]: '1\n' } }],
+  [UNMOUNT, { since: { '/proc/1/mounts': MOUNTED } }],
+  // Mounting a tmpfs again would hide its files.
+  [UNMOUNT, { programs: { umount: 'echo target is busy; exit 32' } }],
+  ['kernel-module: {module: nfs, loaded: false}', { since: { '/sys/module/nfs/a': '' } }],
+  ['service: {service: web, running: false}', { since: { '/runs': 'active\n' } }],
+])('%s needs no command in its previous state: %j', async (rule, story) => {
+  expect(await commandsOfRollback(rule, story)).toEqual({ lines: [], left: [] });
+});
+
+test('a value that the kernel has rewritten is reverted', async () => {
+  const programs = { sysctl: `echo "\${2#*=}" | tr , - > .${FORWARD}` };
+  expect(await commandsOfRollback(SYSCTL.replace('0', '"80,81"'), { programs })).toEqual({
+    lines: ['sysctl -w net.ipv4.ip_forward=1 before'],
+    left: [],
+  });
+});
+
+test('an undo on request also leaves a changed kernel parameter', async () => {
+  const { machine, open } = rig;
+  const id = await enforce(SYSCTL, { since: { [FORWARD]: '2\n' } });
+  await expect(open.enforcer.undo(id)).rejects.toThrow('has changed since');
+  machine.put(FORWARD, '0\n');
+  const undone = await open.enforcer.undo(id);
+  await expect(open.enforcer.undo(id)).rejects.toThrow('already in its previous state');
+  await open.enforcer.undo(undone);
+  expect(machine.text(FORWARD)).toBe('0\n');
 });
