@@ -17,6 +17,7 @@ import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import {
   addRevision,
+  findFormerOrigins,
   findRevision,
   hasNodeAhead,
   lockRevisions,
@@ -80,6 +81,29 @@ export async function commitRevision(
     after: { revision: number, reason, files: changed },
   });
   return number;
+}
+
+/** Restores a revision's files with their base versions, so that an undone update is offered again. */
+export function restoring(
+  scope: string,
+  number: number,
+): Required<Pick<RevisionChange, 'next' | 'mark'>> {
+  return {
+    next: (sql) => revisionOf(sql, scope, number),
+    async mark(sql, changed) {
+      const { files } = await revisionOf(sql, scope, number);
+      const paths = new Set(changed.map(({ path }) => path));
+      const origins = await findFormerOrigins(
+        sql,
+        scope,
+        files.filter(({ path }) => paths.has(path)),
+      );
+      return changed.map((file) => {
+        const origin = origins.get(file.path);
+        return origin === undefined ? file : { ...file, origin };
+      });
+    },
+  };
 }
 
 /** @throws {AppError} NOT_FOUND */

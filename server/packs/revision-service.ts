@@ -33,6 +33,7 @@ import {
   checkZone,
   commitRevision,
   type RevisionChange,
+  restoring,
   revisionOf,
 } from './commit-revision';
 import { checkMonitorParents } from './monitor-parents';
@@ -184,8 +185,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
 
     /** Restores earlier files as a new revision, because history is append-only. They are not validated again. */
     restore({ revision, ...wanted }: PackRestore, by: Actor): Promise<number> {
-      const next = (sql: Sql) => revisionOf(sql, wanted.scope, revision);
-      return push(deps, by, { ...wanted, next, former: revision });
+      return push(deps, by, { ...wanted, ...restoring(wanted.scope, revision), former: revision });
     },
   };
 }

@@ -64,6 +64,25 @@ export async function findRecentPaths(
   return rows.map(({ path }) => path);
 }
 
+/** The hash of the shipped base version that each file had when its content was first deployed. */
+export async function findFormerOrigins(
+  sql: Sql,
+  scope: string,
+  files: readonly RevisionFile[],
+): Promise<ReadonlyMap<string, string>> {
+  const { rows } = await sql.query<{ path: string; origin: string }>(
+    `SELECT DISTINCT ON (wanted.path) wanted.path, file ->> 'origin' AS origin
+     FROM "PackRevision" revision, jsonb_array_elements(changed) AS file,
+       unnest($2::text[], $3::text[]) AS wanted(path, sha256)
+     WHERE scope = $1 AND file ? 'origin' AND file ->> 'path' = wanted.path
+       AND number <= (SELECT min(first.number) FROM "PackRevision" first WHERE first.scope = $1
+         AND first.files @> jsonb_build_array(jsonb_build_object('path', wanted.path, 'sha256', wanted.sha256)))
+     ORDER BY wanted.path, number DESC`,
+    [scope, files.map(({ path }) => path), files.map(({ sha256 }) => sha256)],
+  );
+  return new Map(rows.map(({ path, origin }) => [path, origin]));
+}
+
 /** The hash of each file's shipped base version, as of its last change. */
 export async function findOrigins(sql: Sql, scope: string): Promise<ReadonlyMap<string, string>> {
   const { rows } = await sql.query<{ path: string; origin: string }>(

@@ -1,6 +1,6 @@
 import type { Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
-import { type CommitTools, commitRevision, revisionOf } from '../commit-revision';
+import { type CommitTools, commitRevision, restoring } from '../commit-revision';
 import type { StoredRollout } from './rollout-store';
 
 /** The reason for a rollback and its author. */
@@ -22,6 +22,6 @@ export function rollBack(
   return commitRevision(sql, tools, {
     ...{ scope, by, author: by === 'server' ? by : by.user.name },
     reason: `Rolled back to ${former} because ${revision} was stopped: ${reason}`,
-    next: () => revisionOf(sql, scope, base),
+    ...restoring(scope, base),
   });
 }

@@ -4,8 +4,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadCommands } from '@/agent/cli/command-list';
 import { appRouter } from '@/server/api/app-router';
 import { COMMANDS } from '@/server/cli/command-list';
+import { saveTexts } from '@/server/packs/revision-store';
 import { runHere } from '../../agent/cli/run-here';
 import { type ConsoleRig, startConsoleRig, writeTexts } from '../../support/console-rig';
+import { addDocument } from '../fleet/groups/reported-documents';
+import { addNodes } from '../fleet/nodes/fleet';
+import { cardOf } from '../monitoring/reported';
 import { proceduresOf } from '../roles-rig';
 import { OPERATIONS } from './operations';
 
@@ -69,11 +73,13 @@ describe('what cannot be undone says so', () => {
 describe('a rollback undoes, and a preview lists the same files as', () => {
   const scope = 'global';
   const manifest = 'name: custom\nversion: 1.0.0\nsummary: Ours.\n';
+  /** The built-in check in the release from which its override was copied. */
+  const OLD_CHECK = read('packs/linux/checks/memory.yaml').replace('attempts: 3', 'attempts: 2');
   const BEFORE = {
     'custom/pack.yaml': manifest,
     'custom/checks/a.yaml': 'summary: A\npassive: true\n',
     'custom/watches/b.yaml': 'summary: B\nrunning: { processes: [cron] }\n',
-    'linux/checks/memory.yaml': read('packs/linux/checks/memory.yaml'),
+    'linux/checks/memory.yaml': OLD_CHECK.replace('interval: 30s', 'interval: 10s'),
     'linux/parameters.yaml': 'memory_warning: 70\n',
     'monitors/targets/job.yaml': 'type: heartbeat\nperiod: 1d\n',
   };
@@ -90,6 +96,22 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
     'server packs parameters set': () => ['parameters', 'set', 'linux', 'memory_warning'],
     'server packs delete': () => ['delete', 'custom', '--scope', scope],
     'server packs promote': () => ['promote', 'linux', '--from', 'zone:default', '--scope', scope],
+    'server packs update': () => ['update', 'linux', '--scope', scope],
+    'api packs.setThresholds': {
+      async call() {
+        await reportMemoryCheck();
+        await rig.api.packs.setThresholds({
+          check: 'linux.memory',
+          scope: {},
+          values: { memory_warning: 60 },
+        });
+        expect(await rig.texts()).toEqual({
+          ...BEFORE,
+          'linux/parameters.yaml': 'memory_warning: 60\n',
+        });
+        await rig.server.database.query('DELETE FROM "Node"');
+      },
+    },
     'api packs.push': {
       call: () =>
         rig.api.packs.push({
@@ -125,17 +147,37 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
       call: () => rig.api.monitors.setPaused({ names: ['job'], paused: true }),
     },
   };
-  /** These need nodes or an older release. Aborts are tested in rollouts.test.ts. */
-  const OTHERS = [
-    'api rollouts.abort',
-    'api packs.setThresholds',
-    'server packs rollout abort',
-    'server packs update',
-  ];
+  /** Aborts are tested in rollouts.test.ts. */
+  const OTHERS = ['api rollouts.abort', 'server packs rollout abort'];
+
+  async function reportMemoryCheck(): Promise<void> {
+    const expressions = [{ key: 'warning_if', text: '1 > {{parameters.memory_warning}}' }];
+    const parameter = {
+      ...{ name: 'memory_warning', type: 'float', help: '', unit: '', isSecret: false },
+      ...{ value: '70', default: '85', level: 'global', place: '' },
+    };
+    await addNodes(rig.server, [{ id: 'a' }], Date.now());
+    await addDocument(
+      rig.server,
+      'a',
+      ['check', 'linux.memory'],
+      cardOf('linux.memory', { expressions }),
+    );
+    await addDocument(rig.server, 'a', ['pack', 'linux'], {
+      ...{ name: 'linux', version: '1.0.0', summary: '', level: 'core', directories: [] },
+      ...{ parameters: [parameter], files: [], notLoaded: [] },
+    });
+  }
 
   beforeAll(async () => {
     folder = rig.folder({ 'linux/parameters.yaml': 'memory_warning: 50\n' });
     await rig.run('packs', 'push', rig.folder(BEFORE), '--reason', 'Start');
+    const { database } = rig.server;
+    const hashes = await saveTexts(database, [read('packs/linux/checks/memory.yaml'), OLD_CHECK]);
+    await database.query(
+      'UPDATE "PackRevision" SET changed = replace(changed::text, $1, $2)::jsonb',
+      [...hashes],
+    );
     await rig.run('packs', 'push', folder, '--reason', 'Start', '--scope', 'zone:default');
   });
 
@@ -163,6 +205,24 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
     expect(await rig.texts()).not.toEqual(BEFORE);
     await rig.run('packs', 'rollback', String(base), '--reason', 'Undo');
     expect(await rig.texts()).toEqual(BEFORE);
+  });
+
+  test.each(['rollback', 'abort'])('an update can be repeated after its %s', async (undo) => {
+    const update = (...words: string[]) =>
+      rig.run('packs', 'update', 'linux', '--scope', scope, ...words);
+    const { stdout } = await update('--dry-run');
+    expect(stdout).toMatch(/^ {2}\+ attempts: 3$/m);
+    base = await rig.revision();
+    const { changes, follows } = await rig.api.packs.edit({
+      scope,
+      edit: { does: 'update', pack: 'linux' },
+    });
+    const rollout = undo === 'abort' ? {} : undefined;
+    await rig.api.packs.push({ scope, base, changes, follows, reason: 'A', rollout });
+    expect((await rig.texts())['linux/checks/memory.yaml']).toMatch(/interval: 10s.*attempts: 3/s);
+    if (undo === 'abort') await rig.api.rollouts.abort({ scope, reason: 'Undo' });
+    else await rig.run('packs', 'rollback', String(base), '--reason', 'Undo');
+    expect((await update('--dry-run')).stdout).toBe(stdout);
   });
 });
 
