@@ -1,5 +1,7 @@
 import { type Condition, SEVERITIES } from '@/common/alerting/alert';
 import { clipped } from '@/common/base/text';
+import { hashOfText } from '@/common/node/text-hash';
+import { namesText } from '@/common/patching/patch-gaps';
 import type { Sql } from '@/server/db/database';
 import { storeProblems, storeStatus } from '@/server/metrics/victoria/store-status';
 import { findRollbacks } from '@/server/packs/rollouts/rollout-store';
@@ -15,6 +17,8 @@ export const RULE_FINGERPRINT_PREFIX = 'rule:';
 const CHANNEL_FAILURE_MS = 300_000;
 /** A rollback is an event, so its alert resolves by itself. */
 const ROLLBACK_ALERT_MS = 3_600_000;
+const ROLLBACK_CHECK = 'packs.rollback';
+const COMPLETE_ROLLBACK = 'complete';
 const REMAINING_CHANGES_SHOWN = 5;
 
 /** Conditions without a node: external alerts and failing channels. */
@@ -61,26 +65,36 @@ async function findRollbackConditions(
     const { scope, revision, reason, nodes, lookedMs } = rollout;
     const left = (await revertedChangesOf(sql, rollout)).filter(({ isLeft }) => isLeft);
     if (left.length === 0 && !nodes.some(({ state }) => state === 'failed')) continue;
-    const more = left.length - REMAINING_CHANGES_SHOWN;
+    const more = left.slice(REMAINING_CHANGES_SHOWN);
     const lines = [
       `Revision ${revision} of ${scope} was rolled back${left.length > 0 ? ', but some changes remain' : ''}. ${reason}`,
       ...left
         .slice(0, REMAINING_CHANGES_SHOWN)
         .map(({ name, rule, text }) => `${name}: ${rule}: ${clipped(text, 400)}`),
-      ...(more > 0 ? [`And ${more} more.`] : []),
+      ...(more.length > 0 ? [`And ${more.length} more on ${namesText(hostsOf(more))}.`] : []),
     ];
     conditions.push({
-      ...aboutNoNode(`external:rollback-${scope}-${revision}`, 'packs.rollback'),
+      ...aboutNoNode(`external:rollback-${scope}-${revision}`, ROLLBACK_CHECK),
       ...(origin !== '' && {
         link: `${origin}/packs/revisions?scope=${encodeURIComponent(scope)}`,
       }),
       severity: 'warning',
       sinceMs: lookedMs,
       text: lines.join('\n'),
-      variant: left.length > 0 ? 'incomplete' : 'complete',
+      // A host that reports after the first notification causes another.
+      variant: left.length > 0 ? hashOfText(hostsOf(left).join()) : COMPLETE_ROLLBACK,
     });
   }
   return conditions;
+}
+
+function hostsOf(changes: readonly { readonly name: string }[]): string[] {
+  return [...new Set(changes.map(({ name }) => name))].sort();
+}
+
+/** Whether it is the alert of a rollback for which no host has reported a remaining change. */
+export function isCompleteRollback({ check, variant }: Condition): boolean {
+  return check === ROLLBACK_CHECK && variant === COMPLETE_ROLLBACK;
 }
 
 interface StoredExternal {

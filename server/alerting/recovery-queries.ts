@@ -3,10 +3,11 @@ import { isServerOutage } from '@/common/alerting/server-outage';
 import type { Sql } from '@/server/db/database';
 import { storeStatus } from '@/server/metrics/victoria/store-status';
 import { hasBackupSucceeded } from '@/server/platform/backups/backup-watch';
+import { isCompleteRollback } from './external-condition-queries';
 
 /**
- * Finds which problems of monitors, rules, Alertmanager, channels and backups ended with a good
- * result. The others were removed, paused or have expired, which is not a recovery.
+ * Finds which problems of monitors, rules, Alertmanager, channels, backups and rollbacks ended with
+ * a good result. The others were removed, paused or have expired, which is not a recovery.
  * @param ended problems that their source no longer lists
  */
 export async function findRecoveries(
@@ -35,6 +36,8 @@ export async function findRecoveries(
     texts.set('external:sample-store', 'VictoriaMetrics is available and has all queued samples.');
   if (store && !store.settings)
     texts.set('external:sample-store-settings', 'VictoriaMetrics has the required flags.');
+  for (const { key } of ended.filter(isCompleteRollback))
+    texts.set(key, 'The rollback is over, and no host has reported a remaining change.');
   return ended.flatMap(({ order: _order, ...problem }): Condition[] => {
     const text = isServerOutage(problem)
       ? 'agents report to the server again'

@@ -498,10 +498,41 @@ test('a change that an abort could not revert raises an alert with a link', asyn
     {
       check: 'packs.rollback',
       link: 'https://ops/packs/revisions?scope=global',
-      variant: 'incomplete',
       text: expect.stringMatching(/some changes remain.*\nweb-1: shop.web: a: nginx was removed$/s),
     },
   ]);
+});
+
+test('the alert of a rollback names the remaining changes of each host', async () => {
+  await server.database.query('DELETE FROM "RuleEvent"');
+  const revision = await push();
+  await pass(LOOK);
+  await server.as(admin).rollouts.abort({ scope, reason: 'Wrong' });
+  const report = (nodeId: string, rule: string, to: 'error' | 'not-eligible' = 'error') => {
+    const text = `${rolledBackText(scope, revision)}${rule} remains`;
+    const event = { rules: 'shop.web', rule, atMs: clock.wallMs(), changes: [], text };
+    return addRuleEvents(server.database, nodeId, [{ ...event, from: 'fixed', to }]);
+  };
+  const alert = async () => (await findExternalConditions(server.database, clock.wallMs()))[0];
+  await report('n1', 'a');
+  const first = await alert();
+  await report('n2', 'a', 'not-eligible');
+  expect(await alert()).toEqual(first);
+  await report('n3', 'b');
+  const second = await alert();
+  expect(second.text.split('\n').slice(1)).toEqual([
+    'web-1: shop.web: a: a remains',
+    'web-3: shop.web: b: b remains',
+  ]);
+  // Hosts report one after another, and the first notification may already be sent.
+  expect(second.variant).not.toBe(first.variant);
+
+  for (const rule of ['c', 'd', 'e', 'f']) await report('n1', rule);
+  for (const nodeId of ['n4', 'n5', 'n6', 'n7']) await report(nodeId, 'g');
+  const { text } = await alert();
+  for (const host of [1, 3, 4, 5, 6, 7]) expect(text).toContain(`web-${host}`);
+  expect(text).not.toContain('web-2');
+  expect((await last()).undoings.filter(({ isLeft }) => isLeft)).toHaveLength(10);
 });
 
 test('a rollout that outlives an unrelated edit ends with both changes on every node', async () => {
