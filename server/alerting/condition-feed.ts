@@ -15,7 +15,7 @@ import {
   nodeKey,
   type WatchedNode,
 } from './node-condition-queries';
-import { findPatchConditions } from './patch-conditions';
+import { findExpectedWarnings, findPatchConditions } from './patch-conditions';
 import { findRecoveries } from './recovery-queries';
 import { withCauses } from './shared-cause-queries';
 
@@ -61,6 +61,8 @@ export class ConditionFeed {
   readonly #deps: ConditionFeedDeps;
   /** By node, then by key. Conditions without a node are under ''. */
   readonly #wrong = new Map<string, Map<string, Condition>>();
+  /** Nodes with a warning that waits for their patch turn. They are read again in every round. */
+  readonly #deferred = new Set<string>();
   #listening: Listening;
 
   constructor(deps: ConditionFeedDeps) {
@@ -89,7 +91,7 @@ export class ConditionFeed {
   async *look({ nodeIds, isOutside }: Changed): AsyncGenerator<ObservedConditions> {
     yield await this.#lookAtSilence();
     // After stale nodes, so that a node removed while down does not briefly expose its checks.
-    const ids = [...new Set([...nodeIds, ...(await this.#inactiveNodeIds())])];
+    const ids = [...new Set([...nodeIds, ...this.#deferred, ...(await this.#inactiveNodeIds())])];
     for (let from = 0; from < ids.length; from += NODES_AT_ONCE) {
       yield await this.#lookAtChecks(ids.slice(from, from + NODES_AT_ONCE));
     }
@@ -148,14 +150,19 @@ export class ConditionFeed {
   }
 
   async #lookAtChecks(nodeIds: readonly string[]): Promise<ObservedConditions> {
-    const { database } = this.#deps;
+    const { database, clock } = this.#deps;
     const active = (await findNodes(database, nodeIds)).filter((one) => one.admission === 'active');
     const nodes = new Map(active.map((node) => [node.id, node]));
     const before = nodeIds.flatMap((id) =>
       [...(this.#wrong.get(id)?.values() ?? [])].filter(({ kind }) => kind === 'check'),
     );
-    const found = await findCheckConditions(database, nodes, before);
+    const all = await findCheckConditions(database, nodes, before);
     const known = new Map(before.map((one) => [one.key, one]));
+    const unknown = all.filter(({ key }) => !known.has(key));
+    const expected = await findExpectedWarnings(database, unknown, clock.wallMs());
+    for (const id of nodeIds) this.#deferred.delete(id);
+    for (const { nodeId } of expected) this.#deferred.add(nodeId ?? '');
+    const found = all.filter((one) => !expected.includes(one));
     const fresh = found.filter(({ key, severity }) => severity !== 'ok' && !known.has(key));
     const reported = found.flatMap((one) => {
       const { causes } = known.get(one.key) ?? {};

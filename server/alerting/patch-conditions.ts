@@ -2,7 +2,7 @@ import type { Condition } from '@/common/alerting/alert';
 import { PATCH_SCHEDULE_CHECK } from '@/common/alerting/patch-schedule';
 import { clipped } from '@/common/base/text';
 import { hashOfText } from '@/common/node/text-hash';
-import { failedStatusText, type PatchRun } from '@/common/patching/patch-run';
+import { failedStatusText, isInTurn, type PatchRun } from '@/common/patching/patch-run';
 import type { Sql } from '@/server/db/database';
 import { type PatchData, patchData } from '@/server/patching/patch-data';
 import type { HostOfRun } from '@/server/patching/patch-store';
@@ -10,6 +10,7 @@ import { aboutNoNode } from './external-condition-queries';
 
 const KEY = 'external:patch-run-';
 const SCHEDULE_KEY = 'external:patch-schedule-';
+const RESTART_CHECKS: readonly unknown[] = ['linux.reboot-required', 'linux.restart-required'];
 const RECENT_RUNS = 150;
 const OUTPUT_LINES = 6;
 const LINE_LENGTH_MAX = 160;
@@ -86,6 +87,28 @@ async function findScheduleConditions(
     });
   }
   return conditions;
+}
+
+/**
+ * The warnings that a patch run has probably caused and is about to resolve: those for a reboot or a
+ * restart of a changed host in its turn, while the run is neither stopped nor paused.
+ */
+export async function findExpectedWarnings(
+  sql: Sql,
+  conditions: readonly Condition[],
+  nowMs: number,
+): Promise<Condition[]> {
+  const warnings = conditions.filter(
+    ({ check, severity }) => severity === 'warning' && RESTART_CHECKS.includes(check),
+  );
+  if (warnings.length === 0) return [];
+  const running = (await patchData.findOpenRuns(sql)).filter(({ state }) => state === 'running');
+  if (running.length === 0 || (await patchData.findHold(sql, nowMs)) !== undefined) return [];
+  const hosts = (await patchData.findUnfinishedHosts(sql)).filter(
+    ({ runId, state, isTouched }) =>
+      isTouched && isInTurn(state) && running.some(({ id }) => id === runId),
+  );
+  return warnings.filter(({ nodeId }) => hosts.some((host) => host.nodeId === nodeId));
 }
 
 function isFailed({ state }: HostOfRun): boolean {

@@ -4,6 +4,8 @@ import { titleOf } from '@/common/alerting/engine/title';
 import { serverOutage } from '@/common/alerting/server-outage';
 import { parseQuery } from '@/common/metrics/promql/parse-query';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
+import { rolledBackText } from '@/common/packs/rollout';
+import { patchPlan } from '@/common/patching/patch-run';
 import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
 import { readAlertSettings } from '@/server/alerting/alert-settings-store';
 import {
@@ -18,7 +20,10 @@ import { findIncident } from '@/server/alerting/incidents/incident-detail-querie
 import { findMeasured, unfilteredQuery } from '@/server/alerting/rules/measured-alerts';
 import type { FiringAlert } from '@/server/alerting/rules/rule-alerts';
 import { isEvaluated } from '@/server/alerting/rules/rule-alerts';
+import { addRuleEvents } from '@/server/compliance/rule-event-store';
+import { saveSwitch } from '@/server/compliance/switch-store';
 import { addCheckEvents } from '@/server/monitoring/checks/check-event-store';
+import { addRun, findRun, saveRun, updateHost } from '@/server/patching/patch-store';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { AlertRig } from './alert-rig';
 
@@ -64,6 +69,115 @@ test.each([
   }
   const kind = title.endsWith('monitored') ? 'closed' : 'recovery';
   expect(rig.receiver.titles).toEqual([expect.stringMatching(/^problem/), `${kind}: ${title}`]);
+});
+
+const plan = patchPlan.parse({ targets: '*', updates: { kind: 'all' } });
+
+test.each([
+  ['the same gaps', 'a: Skipped.', ['problem']],
+  ['other gaps', 'b: Skipped.', ['problem', 'update']],
+  ['no gaps', '', ['problem', 'recovery']],
+])(
+  "after a restart, a schedule's run with %s notifies only of a difference",
+  async (_, gaps, kinds) => {
+    await rig.addChannel('ops');
+    await rig.route('ops');
+    const add = (state: 'scheduled' | 'done', scheduleId: number | null, reason = '') => {
+      const run = { plan, state, scheduleId, reason, author: 'Ada', untilMs: null };
+      return addRun(rig.database, { ...run, createdMs: rig.clock.wallMs() }, []);
+    };
+    const schedule = await add('scheduled', null);
+    for (const reason of ['a: Skipped.', gaps, gaps]) {
+      await add('done', schedule, reason);
+      await rig.restart();
+      for (let round = 0; round < 2; round++) await rig.pass(300_000);
+    }
+    expect(rig.receiver.titles.map((title) => title.split(':')[0])).toEqual(kinds);
+  },
+);
+
+/** `web` has installed its updates and waits in service for its reboot. */
+async function waitForReboot() {
+  const { database } = rig;
+  await rig.addChannel('ops');
+  await rig.route('ops');
+  await rig.addNodes('web', 'db');
+  const run = { plan, state: 'running', scheduleId: null, reason: '', author: 'Ada' } as const;
+  const host = { nodeId: 'web', name: 'web', state: 'checking-roles', isTouched: true };
+  const runId = await addRun(database, { ...run, untilMs: null, createdMs: 0 }, [host] as never);
+  const end = async (state: 'stopped' | 'cancelled') =>
+    saveRun(database, { ...(await findRun(database, runId)), state });
+  return {
+    stop: () => end('stopped'),
+    cancel: () => end('cancelled'),
+    pause: () => saveSwitch(database, 1, { by: 'Ada', reason: 'incident', atMs: 0 }),
+    finish: () => updateHost(database, { runId, nodeId: 'web' }, { state: 'updated' }),
+  };
+}
+
+test.each([
+  ['linux.reboot-required', 'stop'],
+  ['linux.reboot-required', 'cancel'],
+  ['linux.reboot-required', 'pause'],
+  ['linux.restart-required', 'finish'],
+] as const)('%s does not notify during a patch turn, but after a %s', async (check, end) => {
+  const ends = await waitForReboot();
+  await rig.check('web', check, 'warning');
+  await settle();
+  expect(rig.receiver.titles).toEqual([]);
+  await ends[end]();
+  // The node reports no change.
+  for (let round = 0; round < 2; round++) {
+    rig.clock.freeze(10_000);
+    await rig.report('web', 'db');
+    await rig.desk.evaluate({ nodeIds: [], isOutside: false, isSettings: false });
+    await rig.send();
+  }
+  expect(rig.receiver.titles).toEqual([expect.stringContaining(check)]);
+});
+
+test('a patch turn delays no other check or host, and its own reboot never notifies', async () => {
+  const { finish } = await waitForReboot();
+  await rig.check('web', 'linux.reboot-required', 'warning');
+  await rig.check('web', 'linux.memory', 'warning');
+  await rig.check('db', 'linux.restart-required', 'warning');
+  await settle();
+  await rig.check('web', 'linux.reboot-required', 'ok');
+  await finish();
+  await settle();
+  const sent = JSON.stringify(rig.receiver.messages);
+  expect(sent.match(/linux\.(?:memory|re\w+-required)/g)).toEqual(
+    expect.arrayContaining(['linux.memory', 'linux.restart-required']),
+  );
+  expect(sent).not.toContain('linux.reboot-required');
+});
+
+test.each([
+  ['not-eligible', 'recovery'],
+  ['error', 'closed'],
+] as const)('a rollback whose rule is %s ends as %s, also after a restart', async (to, kind) => {
+  const { database, clock } = rig;
+  await rig.addChannel('ops');
+  await rig.route('ops');
+  await rig.addNodes('web');
+  const at = new Date(clock.wallMs());
+  await database.prisma.packRollout.create({
+    data: {
+      ...{ scope: 'global', revision: 2, base: 1, plan: {}, state: 'undone', reason: 'Failed.' },
+      ...{ wave: 1, heldMs: 0, author: 'Ada', authorId: 'u1', createdAt: at, lookedAt: at },
+      nodes: {
+        create: { nodeId: 'web', wave: 1, state: 'failed', since: at, reason: '', known: {} },
+      },
+    },
+  });
+  const event = { rules: 'shop.web', rule: 'a', atMs: clock.wallMs(), changes: [] };
+  const text = `${rolledBackText('global', 2)}a`;
+  await addRuleEvents(database, 'web', [{ ...event, text, from: 'fixed', to }]);
+  await settle();
+  await rig.restart();
+  await rig.pass(3_600_000);
+  await settle();
+  expect(rig.receiver.titles.map((title) => title.split(':')[0])).toEqual(['problem', kind]);
 });
 
 test('an alert that fires again counts as new, and a repeat does not', async () => {
