@@ -1,7 +1,7 @@
 import { clipped } from '@/common/base/text';
-import type { PatchHostRow, PatchHostRowView, ShownHostState } from './patch-run';
+import type { PatchHostRow, ShownHostState, StoredHostRow } from './patch-run';
 
-type Effect = Pick<PatchHostRow, 'unapplied' | 'stale' | 'needsReboot'>;
+type Effect = Pick<StoredHostRow, 'unapplied' | 'stale' | 'needsReboot'>;
 
 const NAMES_MAX = 10;
 const SUMMARY_GAPS_MAX = 10;
@@ -20,7 +20,7 @@ export function effectGaps({ unapplied = [], stale = [], needsReboot }: Effect):
 }
 
 /** Adds the state to show: a host whose updates are not all in effect is not updated or current. */
-export function withShownState<Host extends Effect & Pick<PatchHostRow, 'state'>>(
+export function withShownState<Host extends Effect & Pick<StoredHostRow, 'state'>>(
   host: Host,
 ): Host & { readonly shownState: ShownHostState } {
   const isDone = host.state === 'updated' || host.state === 'current';
@@ -28,14 +28,14 @@ export function withShownState<Host extends Effect & Pick<PatchHostRow, 'state'>
 }
 
 /** The number of hosts in each shown state. */
-export function shownCounts(hosts: readonly PatchHostRowView[]): Record<string, number> {
+export function shownCounts(hosts: readonly PatchHostRow[]): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const { shownState } of hosts) counts[shownState] = (counts[shownState] ?? 0) + 1;
   return counts;
 }
 
 /** Why a host whose turn is over does not count as patched. */
-function hostGaps(host: Effect & Pick<PatchHostRow, 'state' | 'reason'>): string[] {
+function hostGaps(host: Effect & Pick<StoredHostRow, 'state' | 'reason'>): string[] {
   const { state, reason } = host;
   if (state === 'updated' || state === 'current') return effectGaps(host);
   if (state === 'skipped') return [`Skipped. ${reason}`.trim()];
@@ -44,7 +44,7 @@ function hostGaps(host: Effect & Pick<PatchHostRow, 'state' | 'reason'>): string
 }
 
 /** Why a run is incomplete. Hosts that took part come first, because their gaps name packages. */
-export function runGaps(hosts: readonly PatchHostRow[]): string[] {
+export function runGaps(hosts: readonly StoredHostRow[]): string[] {
   // A package that no host has is probably mistyped.
   const [first = [], ...others] = hosts.flatMap(({ absent }) => (absent ? [absent] : []));
   const nowhere = first.filter((name) => others.every((absent) => absent.includes(name)));

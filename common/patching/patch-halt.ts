@@ -1,7 +1,7 @@
-import { isInTurn, type PatchHostRow, type PatchRun } from './patch-run';
+import { isInTurn, type PatchRun, type StoredHostRow } from './patch-run';
 
 type Run = Pick<PatchRun, 'state' | 'untilMs' | 'plan'>;
-type Host = Omit<PatchHostRow, 'packageCount'>;
+type Host = Omit<StoredHostRow, 'packageCount'>;
 
 export interface Halt {
   /** The host's turn ends. Otherwise it waits for an operator. */

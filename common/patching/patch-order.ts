@@ -1,5 +1,5 @@
 import type { RoleHealth } from '@/common/monitoring/role';
-import { isInTurn, type PatchHost, type PatchPlan } from './patch-run';
+import { isInTurn, type PatchPlan, type StoredHost } from './patch-run';
 
 /** A node's membership of a role, as last reported. */
 export interface RoleMembership {
@@ -19,7 +19,7 @@ export class RoleMap {
   /** @param out hosts that are out of service. They keep the roles that they had before. */
   constructor(
     memberships: readonly RoleMembership[],
-    out: readonly Pick<PatchHost, 'nodeId' | 'name' | 'roles'>[] = [],
+    out: readonly Pick<StoredHost, 'nodeId' | 'name' | 'roles'>[] = [],
   ) {
     const lost = out.flatMap(({ nodeId, name, roles }) =>
       roles
@@ -132,7 +132,7 @@ export function assignWaves(
   return new Map(all.flatMap((ids, at) => ids.map((id) => [id, at + 1] as const)));
 }
 
-type Turn = Pick<PatchHost, 'nodeId' | 'name' | 'wave' | 'state' | 'isOut'>;
+type Turn = Pick<StoredHost, 'nodeId' | 'name' | 'wave' | 'state' | 'isOut'>;
 
 /** Whether a host prevents conflicting hosts from starting. A failure does not end its turn. */
 export function holdsTurn({ state, isOut }: Pick<Turn, 'state' | 'isOut'>): boolean {

@@ -92,7 +92,7 @@ export function isInTurn(state: PatchHostState): state is TurnPhase {
   return (TURN_PHASES as readonly string[]).includes(state);
 }
 
-export interface PatchHost {
+export interface StoredHost {
   readonly nodeId: string;
   readonly name: string;
   /** From 1, which is the canary; 0 for a host that is left out. */
@@ -140,19 +140,19 @@ export interface PatchHost {
   readonly output: string;
 }
 
-export interface PatchHostRow extends Omit<PatchHost, 'packages' | 'output'> {
+export interface StoredHostRow extends Omit<StoredHost, 'packages' | 'output'> {
   readonly packageCount: number;
 }
 
 /** `incomplete`: its turn is over, but the selected updates are not all in effect. */
 export type ShownHostState = PatchHostState | 'incomplete';
 
-export interface PatchHostView extends PatchHost {
+export interface PatchHost extends StoredHost {
   /** The status in the dashboard and the CLI. Unlike `state`, it can be `incomplete`. */
   readonly shownState: ShownHostState;
 }
 
-export interface PatchHostRowView extends PatchHostRow, Pick<PatchHostView, 'shownState'> {}
+export interface PatchHostRow extends StoredHostRow, Pick<PatchHost, 'shownState'> {}
 
 export interface PatchRun {
   readonly id: number;
@@ -181,7 +181,7 @@ export interface PatchRunRow extends PatchRun {
 export interface PatchRunView extends PatchRunRow {
   /** Why the selected updates are not in effect everywhere, by host and package. */
   readonly gaps: readonly string[];
-  readonly hosts: readonly PatchHostRowView[];
+  readonly hosts: readonly PatchHostRow[];
 }
 
 /** A node's last reported updates. */
@@ -280,7 +280,9 @@ export function windowText({ durationMs, recurrence }: NonNullable<PatchPlan['wi
 }
 
 /** Where a failed host is: `was not changed` */
-export function failedStatusText(host: Pick<PatchHost, 'isOut' | 'isTouched' | 'serving'>): string {
+export function failedStatusText(
+  host: Pick<StoredHost, 'isOut' | 'isTouched' | 'serving'>,
+): string {
   const turn = 'keeps its turn until you retry or release it';
   if (!host.isOut) return 'was not changed';
   if (!host.isTouched) return 'was not changed, and returns to service';

@@ -6,9 +6,9 @@ import { haltOf } from '@/common/patching/patch-halt';
 import { admit, holdsTurn, RoleMap } from '@/common/patching/patch-order';
 import {
   isInTurn,
-  type PatchHost,
   type PatchPreview,
   type PatchRun,
+  type StoredHost,
 } from '@/common/patching/patch-run';
 import type { Database, Sql } from '@/server/db/database';
 import type { AuditService } from '@/server/platform/audit/audit-service';
@@ -258,7 +258,7 @@ export class PatchDriver {
   }
 
   /** Writes only the change, because an operator may have changed other fields meanwhile. */
-  async #store(sql: Sql, run: PatchRun, before: PatchHost, change: HostChange): Promise<void> {
+  async #store(sql: Sql, run: PatchRun, before: StoredHost, change: HostChange): Promise<void> {
     const stored = await this.#findUnmoved(sql, run, before);
     if (stored === undefined) return;
     const { state, name, reason, sinceMs } = { ...before, ...change };
@@ -279,7 +279,7 @@ export class PatchDriver {
   }
 
   /** @returns the stored host, unless an operator has moved it since it was read */
-  async #findUnmoved(sql: Sql, run: PatchRun, host: PatchHost): Promise<HostOfRun | undefined> {
+  async #findUnmoved(sql: Sql, run: PatchRun, host: StoredHost): Promise<HostOfRun | undefined> {
     const stored = await this.#data.findHost(sql, run.id, host.nodeId);
     return stored?.state === host.state && stored.attempt === host.attempt ? stored : undefined;
   }

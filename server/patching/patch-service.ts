@@ -5,14 +5,14 @@ import {
   isInTurn,
   isSchedule,
   type PatchHost,
-  type PatchHostRow,
-  type PatchHostView,
   type PatchPlan,
   type PatchPreview,
   type PatchRun,
   type PatchRunRow,
   type PatchRunView,
   type PendingNode,
+  type StoredHost,
+  type StoredHostRow,
 } from '@/common/patching/patch-run';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -74,7 +74,7 @@ export function createPatchService(deps: PatchServiceDeps) {
       return { ...run, isIncomplete, gaps, hosts: hosts.map(withShownState) };
     },
 
-    host: async (id: number, node: string): Promise<PatchHostView> =>
+    host: async (id: number, node: string): Promise<PatchHost> =>
       withShownState(await requireHost(data, database, id, node)),
 
     /** @throws {AppError} INVALID if no host can be updated, or a role's downtime is not allowed */
@@ -197,7 +197,7 @@ function runActions({ database, data, clock, audit, bus }: PatchServiceDeps) {
   };
 }
 
-function afterCancel(host: PatchHostRow, nowMs: number): Partial<PatchHost> {
+function afterCancel(host: StoredHostRow, nowMs: number): Partial<StoredHost> {
   if (host.state !== 'failed') return { isRetrying: false };
   if (!host.isOut) return { state: 'skipped' };
   const isHealthy = !host.isTouched || host.serving === 'verified';

@@ -1,9 +1,9 @@
 import { DAY_MS } from '@/common/base/duration';
 import {
-  type PatchHost,
-  type PatchHostRow,
   type PatchRun,
   type PatchRunRow,
+  type StoredHost,
+  type StoredHostRow,
   TURN_PHASES,
 } from '@/common/patching/patch-run';
 import type { Sql, SqlValue } from '@/server/db/database';
@@ -11,7 +11,7 @@ import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 export type CountedRun = Omit<PatchRunRow, 'nextMs' | 'isIncomplete' | 'isPaused'>;
 
-export interface HostOfRun extends PatchHost {
+export interface HostOfRun extends StoredHost {
   readonly runId: number;
 }
 
@@ -30,7 +30,7 @@ const HOST = `status || jsonb_build_object('runId', "runId", 'nodeId', "nodeId",
 export async function addRun(
   sql: Sql,
   run: Omit<PatchRun, 'id' | 'changedMs'>,
-  hosts: readonly PatchHost[],
+  hosts: readonly StoredHost[],
 ): Promise<number> {
   const { plan, state, reason, author, scheduleId, untilMs, createdMs } = run;
   const { rows } = await sql.query<{ id: number }>(
@@ -107,8 +107,8 @@ async function findCounted(sql: Sql, clause: string, values: readonly SqlValue[]
 }
 
 /** In order. */
-export async function listHosts(sql: Sql, runId: number): Promise<PatchHostRow[]> {
-  const { rows } = await sql.query<{ host: PatchHostRow }>(
+export async function listHosts(sql: Sql, runId: number): Promise<StoredHostRow[]> {
+  const { rows } = await sql.query<{ host: StoredHostRow }>(
     `SELECT status || jsonb_build_object('runId', "runId", 'nodeId', "nodeId", 'state', state,
        'packageCount', jsonb_array_length(packages)) AS host
      FROM "PatchHost" WHERE "runId" = $1 ORDER BY position`,
@@ -138,7 +138,7 @@ async function findHosts(sql: Sql, condition: string, values: SqlValue[]): Promi
 export async function updateHost(
   sql: Sql,
   { runId, nodeId }: Pick<HostOfRun, 'runId' | 'nodeId'>,
-  { state, packages, output, ...status }: Partial<PatchHost>,
+  { state, packages, output, ...status }: Partial<StoredHost>,
 ): Promise<void> {
   await sql.query(
     `UPDATE "PatchHost" SET state = coalesce($3, state), status = status || $4::text::jsonb,
@@ -155,7 +155,7 @@ export async function updateHost(
 export async function skipWaitingHosts(
   sql: Sql,
   runId: number,
-  status: Pick<PatchHost, 'reason' | 'sinceMs'>,
+  status: Pick<StoredHost, 'reason' | 'sinceMs'>,
 ): Promise<number> {
   const { rows } = await sql.query(
     `UPDATE "PatchHost" SET state = 'skipped', status = status || $2::text::jsonb

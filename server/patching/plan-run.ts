@@ -5,7 +5,7 @@ import type { ExecTarget } from '@/common/fleet/exec';
 import type { PatchStatus } from '@/common/fleet/patch';
 import { checkTargetCount } from '@/common/node/exec-run';
 import { assignWaves, RoleMap } from '@/common/patching/patch-order';
-import type { PatchHost, PatchPlan, PatchPreview, PreviewHost } from '@/common/patching/patch-run';
+import type { PatchPlan, PatchPreview, PreviewHost, StoredHost } from '@/common/patching/patch-run';
 import type { AgentBuildService } from '@/server/fleet/builds/agent-build-service';
 import type { HostClient } from './host-client';
 import { findListAges, type ListAgeDeps } from './list-ages';
@@ -64,7 +64,7 @@ export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPre
 }
 
 /** The rows of a new run. */
-export function hostsOf({ hosts }: PatchPreview, nowMs: number): PatchHost[] {
+export function hostsOf({ hosts }: PatchPreview, nowMs: number): StoredHost[] {
   return hosts.map(({ nodeId, name, wave, roles, note }) => ({
     ...{ nodeId, name, wave, roles, sinceMs: nowMs, attempt: 1, isOut: false },
     ...(wave === 0 ? { state: 'skipped', reason: note } : { state: 'waiting', reason: '' }),

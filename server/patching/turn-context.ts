@@ -1,7 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import type { PatchJob, PatchStatus, PatchStep } from '@/common/fleet/patch';
 import type { RoleMap } from '@/common/patching/patch-order';
-import type { PatchHost, PatchRun } from '@/common/patching/patch-run';
+import type { PatchRun, StoredHost } from '@/common/patching/patch-run';
 import type { Sql } from '@/server/db/database';
 import type { HostClient } from './host-client';
 import type { PatchData } from './patch-data';
@@ -18,7 +18,7 @@ export interface TurnDeps {
 /** What a step reads. It may be outdated by the time the step acts. */
 export interface TurnContext {
   readonly run: PatchRun;
-  readonly host: PatchHost;
+  readonly host: StoredHost;
   readonly roles: RoleMap;
   /** The IDs of the nodes that are out of service in any run. */
   readonly out: ReadonlySet<string>;
@@ -36,7 +36,7 @@ export interface TurnContext {
 /** A context with the host's own record. */
 export type Step = TurnContext & { readonly status: PatchStatus };
 
-export type HostChange = Partial<PatchHost>;
+export type HostChange = Partial<StoredHost>;
 
 /** Includes the time, because a restored database may issue a run's number again. */
 function turnId({ run }: TurnContext): string {
@@ -51,7 +51,7 @@ export function hasTurn(step: Step): boolean {
 export function jobId(context: TurnContext): string {
   const { state, attempt, nextStep } = context.host;
   const install = nextStep === 'restart' ? 'restart' : 'install';
-  const names: Partial<Record<PatchHost['state'], string>> = {
+  const names: Partial<Record<StoredHost['state'], string>> = {
     downloading: 'download',
     installing: install,
     rebooting: 'reboot',

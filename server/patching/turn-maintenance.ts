@@ -1,14 +1,14 @@
 import { type SilenceEdit, silenceEdit } from '@/common/alerting/silence';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import type { PatchHost, PatchRun } from '@/common/patching/patch-run';
+import type { PatchRun, StoredHost } from '@/common/patching/patch-run';
 
 export interface Silences {
   create(edit: SilenceEdit, by: 'server', id: string): Promise<unknown>;
   end(id: string, by: 'server'): Promise<void>;
 }
 
-type Turn = readonly [run: PatchRun, host: Pick<PatchHost, 'nodeId' | 'attempt'>];
+type Turn = readonly [run: PatchRun, host: Pick<StoredHost, 'nodeId' | 'attempt'>];
 
 /** Both calls can be repeated. */
 export interface TurnMaintenance {

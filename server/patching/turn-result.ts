@@ -1,14 +1,14 @@
 import { formatPlural } from '@/common/base/format';
 import { PATCH_LIMITS, type StaleProgram, type UpdateResult } from '@/common/fleet/patch';
 import { effectGaps, namesText } from '@/common/patching/patch-gaps';
-import type { PatchHost } from '@/common/patching/patch-run';
+import type { StoredHost } from '@/common/patching/patch-run';
 import { drains, type HostChange, type Step } from './turn-context';
 
 const UNCHECKED =
   'Its agent could not check for kept-back updates or programs that use replaced files.';
 
 /** What a finished job adds to the host's record. */
-export function findingsOf(host: PatchHost, result: UpdateResult, output: string): HostChange {
+export function findingsOf(host: StoredHost, result: UpdateResult, output: string): HostChange {
   const { absent = [], unapplied = heldIn(result), stale, restarted } = result;
   const changed = host.state === 'downloading' ? [] : result.packages;
   const isRestart = host.state === 'installing' && host.nextStep === 'restart';

@@ -6,7 +6,7 @@ import {
   changeText,
   countsText,
   hostsText,
-  type PatchHostView,
+  type PatchHost,
   type PatchRunRow,
   type PatchRunView,
   pendingNote,
@@ -187,7 +187,7 @@ async function show(
 }
 
 /** Servers of version 0.2.0 send only `state`. */
-function hostStateText(host: Pick<PatchHostView, 'state' | 'shownState'>): string {
+function hostStateText(host: Pick<PatchHost, 'state' | 'shownState'>): string {
   return host.shownState ?? host.state;
 }
 

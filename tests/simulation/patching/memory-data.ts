@@ -1,4 +1,4 @@
-import { isInTurn, type PatchHost, type PatchRun } from '@/common/patching/patch-run';
+import { isInTurn, type PatchRun, type StoredHost } from '@/common/patching/patch-run';
 import type { PatchData } from '@/server/patching/patch-data';
 import type { CountedRun, HostOfRun } from '@/server/patching/patch-store';
 
@@ -12,14 +12,14 @@ export function memoryData(fleet: FleetData): PatchData {
   const runs = new Map<number, PatchRun>();
   let hosts: HostOfRun[] = [];
   const hostsOf = (id: number) => hosts.filter(({ runId }) => runId === id);
-  const isUnfinished = ({ state }: PatchHost) =>
+  const isUnfinished = ({ state }: StoredHost) =>
     isInTurn(state) || state === 'releasing' || state === 'failed';
   const counted = (run: PatchRun): CountedRun => {
     const counts: Record<string, number> = {};
     for (const { state } of hostsOf(run.id)) counts[state] = (counts[state] ?? 0) + 1;
     return { ...run, counts };
   };
-  const update = (selected: readonly HostOfRun[], change: Partial<PatchHost>) => {
+  const update = (selected: readonly HostOfRun[], change: Partial<StoredHost>) => {
     hosts = hosts.map((host) => (selected.includes(host) ? { ...host, ...change } : host));
     return selected.length;
   };

@@ -1,6 +1,6 @@
 import { AppError } from '@/common/base/errors';
 import { type Random, seededRandom } from '@/common/base/random';
-import { type PatchHostRow, type PatchRunView, patchPlan } from '@/common/patching/patch-run';
+import { type PatchRunView, patchPlan, type StoredHostRow } from '@/common/patching/patch-run';
 import { findPatchConditions } from '@/server/alerting/patch-conditions';
 import { PatchWorld, TICK_MS } from './patch-world';
 import type { Disruption, HostTraits, SimulatedHost } from './simulated-host';
@@ -283,7 +283,7 @@ class PatchStory {
     this.#log(`${run.state}: ${texts.join(' | ')}`);
   }
 
-  #checkHost(host: SimulatedHost, row: PatchHostRow, run: PatchRunView, isAlerted: boolean): void {
+  #checkHost(host: SimulatedHost, row: StoredHostRow, run: PatchRunView, isAlerted: boolean): void {
     const { clock, disturbedMs, serverStartedMs, isPaused } = this.#world;
     const { name, state, serving, isRetrying } = row;
     const limit = (what: Invariant, is: boolean, limitMs: number, faultMs = disturbedMs) => {

@@ -14,7 +14,7 @@ import {
   changeText,
   failedStatusText,
   isInTurn,
-  type PatchHostRowView,
+  type PatchHostRow,
   waveText,
 } from '@/common/patching/patch-run';
 import { HostStatus } from './patch-status';
@@ -22,7 +22,7 @@ import { RunAction } from './run-action';
 
 interface HostRowProps {
   readonly runId: number;
-  readonly host: PatchHostRowView;
+  readonly host: PatchHostRow;
 }
 
 export function HostRow({ runId, host }: HostRowProps): ReactElement {

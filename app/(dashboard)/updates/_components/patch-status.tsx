@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
 import type {
-  PatchHostRowView,
+  PatchHostRow,
   PatchRunRow,
   PatchRunState,
   ShownHostState,
@@ -49,7 +49,7 @@ export function RunStatus({
   return <Status kind={counts.failed === undefined ? kind : 'critical'} word={word} />;
 }
 
-export function HostStatus({ host }: { host: PatchHostRowView }): ReactElement {
+export function HostStatus({ host }: { host: PatchHostRow }): ReactElement {
   const [kind, word] = HOSTS[host.shownState];
   return <Status kind={kind} word={word} />;
 }
