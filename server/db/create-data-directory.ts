@@ -6,14 +6,13 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
-  readFileSync,
   renameSync,
   rmSync,
 } from 'node:fs';
-import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { DurableNodeFS, syncDirectory } from './durable-node-fs';
 import { openPglite } from './pglite-open';
+import { postgresqlCode } from './postgresql-code';
 
 /**
  * Creates a database in `directory` atomically and durably, so that neither a power loss nor a
@@ -21,8 +20,7 @@ import { openPglite } from './pglite-open';
  */
 export async function createDataDirectory(directory: string): Promise<void> {
   const draft = newDraft(directory);
-  const code = createRequire(import.meta.url).resolve('@electric-sql/pglite');
-  const wasm = await WebAssembly.compile(readFileSync(join(dirname(code), 'pglite.wasm')));
+  const wasm = await postgresqlCode();
   const pglite = await openPglite(new DurableNodeFS(draft), { wasm, onLog: () => undefined });
   await pglite.close();
   rmSync(join(draft, 'postmaster.pid'), { force: true });

@@ -1,10 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
 import type { PGlite, Results } from '@electric-sql/pglite';
 import { removeStalePidFile } from '../data-directory';
 import { DurableNodeFS } from '../durable-node-fs';
 import { onCrash, openPglite } from '../pglite-open';
+import { postgresqlCode } from '../postgresql-code';
 import type { StatementResult } from '../thread-message';
 import { assertNotTruncated } from '../truncation-check';
 import type { TransferSession } from './transfer-session';
@@ -15,7 +13,7 @@ import type { TransferSession } from './transfer-session';
  */
 export async function openPgliteSession(directory: string): Promise<TransferSession> {
   removeStalePidFile(directory);
-  const wasm = await WebAssembly.compile(readFileSync(join(PGLITE, 'pglite.wasm')));
+  const wasm = await postgresqlCode();
   const pglite = await openPglite(new DurableNodeFS(directory), { wasm, onLog: () => undefined });
   onCrash(pglite, (reason) => {
     throw new Error(`PostgreSQL crashed: ${reason}`);
@@ -26,8 +24,6 @@ export async function openPgliteSession(directory: string): Promise<TransferSess
   });
   return pgliteSession(pglite, directory);
 }
-
-const PGLITE = dirname(createRequire(import.meta.url).resolve('@electric-sql/pglite'));
 
 /** The parts of PGlite that a session needs; older majors have them too. */
 export type SessionPglite = Pick<PGlite, 'query' | 'exec' | 'close' | 'parsers'>;
