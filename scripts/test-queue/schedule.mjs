@@ -43,14 +43,18 @@ export function weightOf(job) {
 }
 
 /**
- * Sorts by the longest chain of work that starts with each job.
+ * Sorts by the longest chain of work that starts with each job. Sensitive jobs form one chain,
+ * because they run one at a time.
  * @param {readonly Job[]} jobs
  * @returns {Job[]}
  */
 export function longestFirst(jobs) {
+  const sensitiveSeconds = jobs
+    .filter(({ isSensitive }) => isSensitive)
+    .reduce((sum, { timing }) => sum + timing.seconds, 0);
   /** @type {(job: Job) => number} */
   const chainSeconds = (job) =>
-    job.timing.seconds +
+    (job.isSensitive ? sensitiveSeconds : job.timing.seconds) +
     Math.max(0, ...jobs.filter(({ needs }) => needs.includes(job.name)).map(chainSeconds));
   const seconds = new Map(jobs.map((job) => [job, chainSeconds(job)]));
   return jobs.toSorted((a, b) => (seconds.get(b) ?? 0) - (seconds.get(a) ?? 0));

@@ -42,6 +42,11 @@ test('two sensitive jobs never run together', () => {
   expect(firstToStart([...jobs, job('c', 1, 10)], 8)).toEqual(['a', 'c']);
 });
 
+test('sensitive jobs start early, because they would otherwise end the run one by one', () => {
+  const jobs = ['a', 'b', 'c'].map((name) => job(name, 1, 100, { isSensitive: true }));
+  expect(names(longestFirst([job('long', 1, 200), ...jobs]))).toEqual(['a', 'b', 'c', 'long']);
+});
+
 async function failures(
   jobs: Job[],
   fail: (name: string) => string | undefined,
