@@ -1,14 +1,30 @@
 // Bundles the server into dist/server or the given directory; most dependencies stay in node_modules.
 // Also creates an empty database, which the first start copies to save seconds of initdb.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { resolve } from 'node:path';
 import { build } from 'esbuild';
 import { buildCommit } from './lib/build-commit.mjs';
 import { bundledLicences } from './lib/bundled-licences.mjs';
 
 /** Plain JavaScript in 800 ES modules, which Node.js would resolve and read at every start. */
-const BUNDLED = ['@trpc/client', '@trpc/server', 'better-auth', 'csv-parse', 'diff', 'superjson', 'zod'];
+const BUNDLED = [
+  '@trpc/client',
+  '@trpc/server',
+  'better-auth',
+  'csv-parse',
+  'diff',
+  'superjson',
+  'zod',
+];
 const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
 
 const target = resolve(process.argv[2] ?? 'dist/server');

@@ -43,7 +43,12 @@ const agent = scripted('agent', 'scripts/build-agent.mjs', [
 
 /** @type {Product} */
 const server = {
-  ...scripted('server', 'scripts/build-server.mjs', ['server', 'common', 'prisma', 'scripts/lib/bundled-licences.mjs']),
+  ...scripted('server', 'scripts/build-server.mjs', [
+    'server',
+    'common',
+    'prisma',
+    'scripts/lib/bundled-licences.mjs',
+  ]),
   after: databaseClient,
 };
 
