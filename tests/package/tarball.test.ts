@@ -78,8 +78,8 @@ test.each([
   });
 });
 
-testRestore(installed, '--demo', '1');
+testRestore(installed, '--demo', '2');
 
-test('--demo starts an additional agent', async () => {
-  await expect.poll(() => liveNodes(installed())).toHaveLength(2);
+test('--demo starts additional agents', async () => {
+  await expect.poll(() => liveNodes(installed())).toHaveLength(3);
 });
