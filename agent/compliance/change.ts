@@ -138,11 +138,16 @@ export interface CommandChange {
   readonly states?: { readonly before?: string | undefined; readonly after?: string | undefined };
 }
 
-/** A kernel parameter, a module or a mount point, or whether a service is running or enabled. */
-export interface StateProbe {
-  readonly is: 'sysctl' | 'module' | 'mount' | 'running' | 'enabled';
-  readonly name: string;
-}
+/**
+ * A kernel parameter, a module, a mount point, a Git checkout or a registry value, or whether a
+ * service is running or enabled.
+ */
+export type StateProbe =
+  | {
+      readonly is: 'sysctl' | 'module' | 'mount' | 'checkout' | 'running' | 'enabled';
+      readonly name: string;
+    }
+  | { readonly is: 'registry'; readonly key: string; readonly name: string };
 
 /**
  * A proposed change, as data. Rules only inspect and propose. Only the enforcer applies changes,

@@ -3,9 +3,10 @@ import type { KnownChange, StateProbe } from './change';
 import { columnsOf } from './formats/fstab';
 import { canonicalSysctlValue, sysctlPath } from './formats/sysctl-config';
 import type { MachineView } from './machine-view';
+import { registryValueText } from './registry-finding';
 import { linesOf } from './text-finding';
 
-export type StateView = Pick<MachineView, 'files' | 'service'>;
+export type StateView = Pick<MachineView, 'files' | 'service' | 'windows'>;
 
 /**
  * Records the state that a command changes. It is read from the host, because the command may fail
@@ -35,8 +36,12 @@ export async function isRestored(change: KnownChange, machine: StateView): Promi
   throw new AppError('CONFLICT', message);
 }
 
-async function readState({ is, name }: StateProbe, machine: StateView): Promise<string> {
+async function readState(probe: StateProbe, machine: StateView): Promise<string> {
+  if (probe.is === 'registry')
+    return registryValueText(await machine.windows?.registryValue(probe.key, probe.name));
+  const { is, name } = probe;
   const { files } = machine;
+  if (is === 'checkout') return (await files.text(`${name}/.git/HEAD`))?.trim() ?? 'no repository';
   if (is === 'sysctl')
     return canonicalSysctlValue((await files.text(`/proc/sys/${sysctlPath(name)}`)) ?? '');
   if (is === 'module') return (await files.facts(`/sys/module/${name}`)) ? 'loaded' : 'not loaded';

@@ -151,6 +151,7 @@ function createEnforcer(
     log,
     files: machine.files,
     service: (name) => machine.service(name),
+    windows: machine.windows,
     writer: new FileWriter({
       root,
       run: (words) => run(words, COPY_MS),

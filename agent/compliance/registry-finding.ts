@@ -31,9 +31,10 @@ export async function registryFinding(
       ? [HELPER, 'registry-delete', key, name]
       : [HELPER, 'registry-set', key, name, value.type, value.data];
   const what = `HKLM\\${key}\\${name}`;
-  const back = found?.type === 'other' ? {} : { back: command(found) };
+  const probe = { is: 'registry', key, name } as const;
+  const back = found?.type === 'other' ? {} : { back: command(found), probe };
   return {
-    differences: [{ what, expected: valueText(wanted), found: valueText(found) }],
+    differences: [{ what, expected: registryValueText(wanted), found: registryValueText(found) }],
     changes: [
       {
         is: 'command',
@@ -46,7 +47,7 @@ export async function registryFinding(
   };
 }
 
-function valueText(value: RegistryValue | undefined): string {
+export function registryValueText(value: RegistryValue | undefined): string {
   if (value === undefined) return 'no value';
   if (value.type === 'other') return `a value of registry type ${value.data}`;
   return value.type === 'dword' ? `dword ${value.data}` : `string ${JSON.stringify(value.data)}`;

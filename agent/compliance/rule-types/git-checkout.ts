@@ -40,13 +40,14 @@ export const gitCheckout = defineRuleType({
       found === undefined
         ? ['clone', '--quiet', '--no-checkout', '--', url, '.']
         : ['fetch', '--quiet', '--', url, commit];
+    const probe = { is: 'checkout', name: directory } as const;
     const commands: Change[] = [
       { ...where, words: git(fetch), timeoutMs: COMMAND_MS },
       {
         ...{ ...where, words: git(['checkout', '--quiet', '--detach', commit]) },
         timeoutMs: COMMAND_MS,
         // It keeps untracked files and refuses to overwrite local edits.
-        ...(head !== undefined && { back: git(backTo(head)) }),
+        ...(head !== undefined && { back: git(backTo(head)), probe }),
       },
     ];
     const make: Change = { is: 'directory', path: directory, rights: {} };

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { isRestored, withState } from '@/agent/compliance/command-state';
 import { gitCheckout } from '@/agent/compliance/rule-types/git-checkout';
 import { SmallMachine } from '../small-machine';
 
@@ -31,6 +32,24 @@ test('a commit is cloned, and a later one fetched', async () => {
     expect((await machine.mend(gitCheckout, wanted)).differences).toEqual([]);
     expect(machine.text('/site/file')).toBe(text);
   }
+});
+
+test('a checkout is reverted only while it is at the commit that the rule set', async () => {
+  machine.put('/origin/file', '');
+  git('init', '--quiet');
+  const [one, two, three] = ['one', 'two', 'three'].map(commit);
+  const wanted = { directory: '/site', url: machine.at('/origin') };
+  const checkOut = (hash) => machine.mend(gitCheckout, { ...wanted, commit: hash });
+  await checkOut(one);
+  const { changes } = await machine.inspect(gitCheckout, { ...wanted, commit: two });
+  const begun = await withState(changes.at(-1), 'before', machine.view);
+  await checkOut(two);
+  const change = await withState(begun, 'after', machine.view);
+  expect(await isRestored(change, machine.view)).toBe(false);
+  await checkOut(three);
+  await expect(isRestored(change, machine.view)).rejects.toThrow('/site has changed since');
+  await checkOut(one);
+  expect(await isRestored(change, machine.view)).toBe(true);
 });
 
 test('a clone interrupted before checkout is resumed', async () => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { isRestored, withState } from '@/agent/compliance/command-state';
 import { findRuleType } from '@/agent/compliance/rule-types';
 import { createWindowsMachine } from '@/agent/compliance/windows-machine';
 
@@ -43,6 +44,26 @@ test.each([
 ])('registry rejects %j', (wanted) => {
   expect(findRuleType('registry').parameters.safeParse({ ...value, ...wanted }).success).toBe(
     false,
+  );
+});
+
+test.each([
+  ['dword\t2', false],
+  ['dword\t1', true],
+  ['dword\t3', 'to "dword 3"'],
+  ['string\t2', 'to "string "2""'],
+  ['', 'to "no value"'],
+])('a value that a rule set from 1 to 2, and is now %j, is restored: %s', async (now, outcome) => {
+  const viewOf = (stdout) => ({
+    windows: createWindowsMachine(async () => ({ is: 'ended', code: 0, stdout, stderr: '' })),
+  });
+  const type = findRuleType('registry');
+  const before = viewOf('dword\t1');
+  const { changes } = await type.inspect(type.parameters.parse({ ...value, dword: 2 }), before);
+  const begun = await withState(changes[0], 'before', before);
+  const change = await withState(begun, 'after', viewOf('dword\t2'));
+  expect(await isRestored(change, viewOf(now)).catch(({ message }) => message)).toEqual(
+    typeof outcome === 'string' ? expect.stringContaining(outcome) : outcome,
   );
 });
 
