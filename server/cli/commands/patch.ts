@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
+import { shownCounts } from '@/common/patching/patch-gaps';
 import { isActive, outlookOf } from '@/common/patching/patch-halt';
 import {
   changeText,
@@ -171,7 +172,7 @@ async function show(
     run.state === 'running' || run.hosts.some((host) => isActive(run, host, clock.wallMs()));
   let view = await patches.get.query({ id });
   while (options.wait && isMoving(view)) {
-    out.step(view.isPaused ? 'paused' : countsText(view.counts));
+    out.step(view.isPaused ? 'paused' : countsText(shownCounts(view.hosts)));
     await sleep(POLL_MS);
     view = await patches.get.query({ id });
   }
