@@ -1,6 +1,7 @@
+import { accessSync, constants, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
-import { AppError } from '@/common/base/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { formatBytes } from '@/common/base/format';
 import { VERSION } from '@/common/base/version';
 import type { ValuesOf } from '@/common/node/cli/command';
@@ -78,6 +79,7 @@ interface Written {
 
 async function backup(tools: CliTools, options: BackupOptions): Promise<void> {
   const { out } = tools;
+  if (options.to !== undefined) assertWritable(resolve(options.to));
   const { file, sizeBytes } =
     (await byServer(tools, options)) ?? (await backUpDirectly(tools, options));
   out.done();
@@ -87,6 +89,19 @@ async function backup(tools: CliTools, options: BackupOptions): Promise<void> {
     out.line(
       'It contains the server keys, which allow impersonating this server. Store it securely.',
     );
+  }
+}
+
+/** The backup is renamed into place, which would replace a device or a link such as /dev/stdout. */
+function assertWritable(file: string): void {
+  try {
+    accessSync(`${dirname(file)}/.`, constants.W_OK);
+    const existing = statSync(file, { throwIfNoEntry: false });
+    if (existing?.isFile() === false || dirname(file) === '/dev')
+      throw new Error('it is not a regular file');
+  } catch (cause) {
+    const message = `Cannot write ${file}: ${messageOf(cause)}. Choose another file with --to.`;
+    throw new AppError('INVALID', message, { cause });
   }
 }
 
