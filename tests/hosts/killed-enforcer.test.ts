@@ -38,7 +38,7 @@ afterAll(() => machine?.remove());
 
 /** @returns whether it was killed before it finished */
 async function enforce(killAfterSteps: number): Promise<boolean> {
-  const words = ['-f', '--seccomp-bpf', '-qq', `--trace=${STEPS}`, SLOW, process.execPath];
+  const words = ['-f', '-qq', `--trace=${STEPS}`, SLOW, process.execPath];
   const child = spawn('strace', [...words, program, machine.root, machine.at('/data'), rules()], {
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
