@@ -62,12 +62,15 @@ describe.runIf(isRoot && hasPrograms(ENGINE, CLIENT, BUSYBOX))('docker', () => {
     run('busy', 'tiny', '/bin/sh', '-c', 'while :; do :; done');
     run('looping', '--restart', 'always', 'tiny', '/bin/false');
     using pack = await packOnMachine('docker', { socket: engine.socket });
-    const unhealthy = async () => {
+    const facts = async () => {
       await pack.run();
-      return pack.verdicts.check('containers');
+      return pack.facts;
     };
-    await expect.poll(unhealthy).toMatch(/^critical: container sick is unhealthy;/);
-    expect(pack.facts).toMatchObject({ unhealthy: ['sick'], restarting: ['looping'] });
+    // Between two exits a looping container is running, and only a second look counts a restart.
+    await expect.poll(facts).toMatchObject({ unhealthy: ['sick'], restarting: ['looping'] });
+    expect(await pack.verdicts.check('containers')).toMatch(
+      /^critical: container sick is unhealthy;/,
+    );
     expect(pack.value('states.running')).toBeGreaterThanOrEqual(3);
     expect(pack.value('images')).toBe(1);
     expect(pack.value('containers.web.memory_used_percent')).toBeGreaterThan(0);
