@@ -9,6 +9,8 @@ export interface Language {
   readonly inline: RegExp;
   /** The first group is a comma-separated list, whose entries start with a library's name. */
   readonly imports: RegExp;
+  /** An import whose name is computed, for example from a configuration file. */
+  readonly computed: RegExp;
   /** Documentation, whose examples look like imports. */
   readonly comments?: RegExp;
   /** A library that loads others which no source file names. */
@@ -27,6 +29,7 @@ export const PYTHON: Language = {
   inline: /^-[bBdEiIOPqsSuv]*[cm]/,
   imports:
     /(?:(?:^|[;:])[ \t]*(?:import[ \t]|from[ \t](?=[\w.]+[ \t]+import\b))|(?:import_module|__import__)\(['"])([\w., \t]+)/gm,
+  computed: /\b(?:import_module|__import__)\((?!\s*['"][\w.]+['"]\s*[,)])|entry_points\(/,
   variable: 'PYTHONPATH',
   libraries: ['lib*/pythonVERSION/*-packages', 'lib/python3/dist-packages'],
   standard: ['lib*/pythonVERSION'],
@@ -41,6 +44,7 @@ export const LANGUAGES: readonly Language[] = [
     inline: /^-[lnpTtw]*[eE]$/,
     imports:
       /(?:\b(?:use|require)[ \t]+(?:(?:base|parent)[ \t]+(?:qw)?\W{1,2})?|^-M|\b(?<!:)(?=[A-Z]\w*::))(\w+)/gm,
+    computed: /\b(?:use|require)[ \t("]+[\w:]{0,99}\$|\b(?:use_module|load_class|Module::Load)\b/,
     comments: /^=[a-z][\s\S]*?(?:^=cut|(?![\s\S]))|^[ \t]*#.*/gm,
     variable: 'PERL5LIB',
     libraries: [
@@ -54,6 +58,7 @@ export const LANGUAGES: readonly Language[] = [
     source: /\.rb$/,
     inline: /^-w?e$/,
     imports: /(?:\b(?:require|load|gem)[ \t(]+['"]|\bautoload\b[ \t(]+:\w+, *['"]|^-r)([\w-]+)/gm,
+    computed: /^[ \t]*(?:require|load)[ \t(]+(?:[A-Za-z_@]|"[^"\n]{0,99}#\{)/m,
     loader: 'bundler',
     variable: 'RUBYLIB',
     libraries: [
@@ -68,16 +73,19 @@ export const LANGUAGES: readonly Language[] = [
     source: /\.[cm]?js$/,
     inline: /^(?:-[ep]|--eval)$/,
     imports: /\b(?:require\(|import[ (]|from )['"]([\w@-]+)/g,
+    computed: /\b(?:require|import)\((?!\s*['"][^'"\n]{1,200}['"]\s*[,)])/,
     variable: 'NODE_PATH',
     libraries: ['share/nodejs', 'lib/nodejs', 'lib/*-linux-*/nodejs'],
     standard: [],
   },
   {
-    program: /^php[\d.]*$/,
+    program: /^php(?:-fpm)?[\d.]*$/,
+    embedded: /\/libphp[\d.]*\.so/,
     source: /\.php$/,
     inline: /^-r$/,
     imports:
       /\b(?:use[ \t]+\\?|(?:require|include)(?:_once)?[ \t(]*['"](?:\/usr\/share\/php\/)?)(\w+)/g,
+    computed: /\b(?:require|include)(?:_once)?[ \t("]*\$|\bspl_autoload_register\b/,
     libraries: ['share/php', 'share/pear'],
     standard: [],
   },

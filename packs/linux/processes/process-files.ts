@@ -3,7 +3,8 @@ import type { Host } from '@/agent/collectors/host';
 import { parseMountinfo } from '../mounts/mount-table';
 import { isNetwork } from '../mounts/real-mounts';
 
-const UNSAFE_MOUNT = /^(?:autofs|fuse(?:\..*)?|proc|sysfs|devtmpfs)$/;
+const BLOCKING_MOUNT = /^(?:autofs|fuse(?:\..*)?)$/;
+const KERNEL_MOUNT = /^(?:proc|sysfs|devtmpfs)$/;
 const LINKS_MAX = 16;
 const DIRECTORY_BYTES_MAX = 1_048_576;
 /** For one process, to bound the agent's memory and CPU time. */
@@ -19,9 +20,12 @@ export class ProcessFiles {
   /** The path of the process's executable. */
   readonly program: string;
   readonly workingDirectory: string;
+  /** Whether a path led to a mount whose code cannot be read safely. */
+  hasHiddenCode = false;
   readonly #host: Host;
   readonly #root: string;
-  readonly #unsafe: ReadonlySet<string>;
+  /** By mount point, whether it can hold code. */
+  readonly #unsafe = new Map<string, boolean>();
   readonly #resolved = new Map<string, string | undefined>([['/', '/']]);
   #entries = 0;
   #readBytes = 0;
@@ -37,8 +41,10 @@ export class ProcessFiles {
     this.#root = isInside ? `/proc/${pid}/root` : '';
     const mounts = parseMountinfo(host.readText(`/proc/${isInside ? pid : 'self'}/mountinfo`));
     const visible = [...new Map(mounts.map((mount) => [mount.point, mount])).values()];
-    const unsafe = visible.filter((mount) => isNetwork(mount) || UNSAFE_MOUNT.test(mount.type));
-    this.#unsafe = new Set(unsafe.map(({ point }) => point));
+    for (const mount of visible) {
+      if (isNetwork(mount) || BLOCKING_MOUNT.test(mount.type)) this.#unsafe.set(mount.point, true);
+      else if (KERNEL_MOUNT.test(mount.type)) this.#unsafe.set(mount.point, false);
+    }
   }
 
   absolute(path: string): string {
@@ -53,6 +59,7 @@ export class ProcessFiles {
     if (this.#resolved.has(path)) return this.#resolved.get(path);
     const parent = links > LINKS_MAX ? undefined : this.resolve(posix.dirname(path), links);
     let real = parent && posix.join(parent, posix.basename(path));
+    if (this.#unsafe.get(real ?? '')) this.hasHiddenCode = true;
     if (real === undefined || this.#unsafe.has(real)) real = undefined;
     else {
       const target = this.#host.readLink(this.#root + real);

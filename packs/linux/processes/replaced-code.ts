@@ -6,7 +6,7 @@ import { type Invocation, locateCode } from './code-locations';
 import { LANGUAGES } from './languages';
 import { ProcessFiles } from './process-files';
 import { afterStartOf } from './process-start';
-import { findReplacedArchive, isInstalled } from './replaced-files';
+import { isInstalled, JAVA_ARCHIVE, openArchives } from './replaced-files';
 import { SourceFiles } from './source-files';
 
 const JAVA = /^(?:java|jsvc)$/;
@@ -38,7 +38,7 @@ export class ReplacedCode {
     const program = host.readLink(`/proc/${pid}/exe`)?.replace(/ \(deleted\)$/, '') ?? '';
     const name = posix.basename(program);
     try {
-      if (JAVA.test(name)) return findReplacedArchive(host, pid);
+      if (JAVA.test(name)) return findReplacedArchive(host, pid, program);
       const invocation = await readInvocation(host, pid, name, unit);
       if (invocation === undefined) return undefined;
       const isAfterStart = afterStartOf(host, pid);
@@ -58,7 +58,7 @@ export class ReplacedCode {
     if (removed !== undefined) return [{ file: removed, atMs: undefined }];
     const view = ['ns/mnt', 'root'].map((name) => this.#host.readLink(`/proc/${pid}/${name}`));
     const key = createHash('sha256')
-      .update(JSON.stringify([view, files.program, locations]))
+      .update(JSON.stringify([view, files.program, files.hasHiddenCode, locations]))
       .digest('hex');
     const changes =
       this.#known.get(key) ??
@@ -86,6 +86,18 @@ interface Change {
   readonly file: string;
   /** `undefined` if the file was removed. */
   readonly atMs: number | undefined;
+}
+
+/** Application servers close archives that they have loaded, so those beside an open one count too. */
+function findReplacedArchive(host: Host, pid: string, program: string): string | undefined {
+  const open = openArchives(host, pid);
+  const replaced = open.find(({ isReplaced }) => isReplaced);
+  if (replaced !== undefined) return replaced.path;
+  const files = new ProcessFiles(host, pid, program);
+  const isAfterStart = afterStartOf(host, pid);
+  return [...new Set(open.map(({ path }) => posix.dirname(path)))]
+    .flatMap((directory) => files.list(directory).map((name) => posix.join(directory, name)))
+    .find((path) => JAVA_ARCHIVE.test(path) && isAfterStart(files.changedMs(path) ?? 0));
 }
 
 async function readInvocation(

@@ -38,18 +38,23 @@ export function isInstalled(path: string): boolean {
   return INSTALLED.test(path) && !GENERATED.test(path);
 }
 
+export const JAVA_ARCHIVE = /\.[jwe]ar$/;
+
 /**
- * The first Java archive that a process holds open, and that was replaced or removed on disk.
+ * The installed Java archives that a process holds open.
  * @throws {Error} if its open files are unreadable
  */
-export function findReplacedArchive(host: Host, pid: string): string | undefined {
+export function openArchives(host: Host, pid: string): { path: string; isReplaced: boolean }[] {
   const descriptors = host.list(`/proc/${pid}/fd`);
   if (descriptors.length === 0) throw new Error(`Cannot list /proc/${pid}/fd`);
   return descriptors
     .flatMap((name) => host.readLink(`/proc/${pid}/fd/${name}`) ?? [])
-    .filter((target) => target.endsWith(DELETED))
-    .map((target) => target.slice(0, -DELETED.length).replace(RENAMED, ''))
-    .find((path) => /\.[jwe]ar$/.test(path) && isInstalled(path));
+    .map((target) =>
+      target.endsWith(DELETED)
+        ? { path: target.slice(0, -DELETED.length).replace(RENAMED, ''), isReplaced: true }
+        : { path: target, isReplaced: false },
+    )
+    .filter(({ path }) => JAVA_ARCHIVE.test(path) && isInstalled(path));
 }
 
 function replacedIn(host: Host, text: string): string | undefined {

@@ -34,6 +34,7 @@ export class SourceFiles {
   readonly #imported = new Set<Library>();
   readonly #seen = new Set<string>();
   #followedBytes = 0;
+  #hasComputedImport = false;
 
   constructor(files: ProcessFiles, language: Language, locations: CodeLocations) {
     this.#files = files;
@@ -55,7 +56,8 @@ export class SourceFiles {
       this.#follow(this.#files.read(script) ?? '', 'application');
     }
     const isComplete = yield* this.#importedFiles();
-    if (isComplete && isKnown && !loaders.some((one) => this.#imported.has(one))) return;
+    const hasLoader = this.#hasComputedImport || loaders.some((one) => this.#imported.has(one));
+    if (isComplete && isKnown && !hasLoader && !this.#files.hasHiddenCode) return;
     this.#seen.clear();
     for (const directory of [...libraries, ...standard]) yield* this.#walk(directory);
   }
@@ -91,8 +93,9 @@ export class SourceFiles {
 
   #follow(text: string, origin: Origin): void {
     this.#followedBytes += text.length;
-    const { imports, comments } = this.#language;
+    const { imports, computed, comments } = this.#language;
     const code = comments ? text.replace(comments, '') : text;
+    this.#hasComputedImport ||= computed.test(code);
     for (const form of origin === 'application' ? [imports, QUOTED_NAME] : [imports]) {
       for (const [, list = ''] of code.matchAll(form))
         for (const entry of list.split(',')) this.#import(entry.trim());

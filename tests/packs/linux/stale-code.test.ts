@@ -20,6 +20,14 @@ const FILES: Record<string, string> = {
   'srv/plain.py': '"""Comes from other sources."""\nimport os',
   'srv/settings.py': 'APPS = ["web.admin"]',
   'srv/odd.py': 'import pipe, zero, huge, loop, web',
+  'srv/named.py': 'driver = importlib.import_module(settings.driver)',
+  'srv/prefixed.py': 'driver = __import__("db_" + name)',
+  'srv/plugins.py': 'for one in entry_points(group="x"): one.load()',
+  'srv/literal.py': 'importlib.import_module("os.path")',
+  'srv/named.pl': 'eval "require $driver";',
+  'srv/named.rb': 'require settings.adapter',
+  'srv/named.js': 'const driver = require(settings.driver);',
+  'srv/named.php': '<?php require_once $driver;',
   'srv/app.pl': 'use Web::Client;\n\n=pod\n\n use Other;\n\n=cut\n',
   'srv/app.rb': 'require "web/client"',
   'srv/bundled.rb': 'require "bundler/setup"',
@@ -117,6 +125,15 @@ describe.runIf(process.platform === 'linux')('replaced interpreted code', () => 
     ['ruby3.1', 'ruby bundled.rb', 'usr/share/gems/gems/web-1.0/lib/web/client.rb', true],
     ['node', 'node -r /opt/trace.js app.js', 'usr/share/nodejs/web/index.js', true],
     ['php8.2', 'php app.php', 'usr/share/php/Web/Client.php', true],
+    ['python3.11', 'python3 named.py', WIRE, true],
+    ['python3.11', 'python3 prefixed.py', WIRE, true],
+    ['python3.11', 'python3 plugins.py', WIRE, true],
+    ['perl', 'perl named.pl', 'usr/share/perl5/Other.pm', true],
+    ['ruby3.1', 'ruby named.rb', 'usr/share/gems/gems/web-1.0/lib/web/client.rb', true],
+    ['node', 'node named.js', 'usr/share/nodejs/web/index.js', true],
+    ['php8.2', 'php named.php', 'usr/share/php/Web/Client.php', true],
+    ['php-fpm8.2', 'php-fpm: pool www', 'usr/share/php/Web/Client.php', true],
+    ['python3.11', 'python3 literal.py', WIRE, false],
     ['python3.11', 'python3 app.py', `usr/${SITE}/other.py`, false],
     ['python3.11', 'python3 plain.py', `usr/${SITE}/other.py`, false],
     ['python3.11', 'python3 app.py', `usr/${SITE}/web/__pycache__/client.pyc`, false],
@@ -130,6 +147,29 @@ describe.runIf(process.platform === 'linux')('replaced interpreted code', () => 
     install(path);
     expect((await scan(host))?.file).toBe(isStale ? `/${path}` : undefined);
   });
+
+  test('every library counts if imports on a network mount cannot be read', async () => {
+    const mountinfo = '30 1 0:40 / /shared rw - nfs4 files:/shared rw\n';
+    const host = await start('python3.11', 'python3 plain.py --pythonpath=/shared', { mountinfo });
+    expect(await scan(host)).toBeUndefined();
+    install(WIRE);
+    expect((await scan(host))?.file).toBe(`/${WIRE}`);
+  });
+
+  test.each([
+    ['usr/share/java/closed.jar', true],
+    ['usr/share/java/notes.txt', false],
+    ['opt/other/closed.jar', false],
+  ])(
+    'a Java archive that is not open is stale after an update of %s: %s',
+    async (path, isStale) => {
+      install(path);
+      const host = await start('java', 'java App', { open: '/usr/share/java/main.jar' });
+      expect(await scan(host)).toBeUndefined();
+      install(path);
+      expect((await scan(host))?.file).toBe(isStale ? `/${path}` : undefined);
+    },
+  );
 
   test('a removed script is reported', async () => {
     const host = await start('python3.11', 'python3 /opt/tool/main.py');
