@@ -8,11 +8,7 @@ import type { PasswordCost } from './access/auth/password-hash';
 import { openSecretsModule } from './access/secrets/secrets-module';
 import { scopesOf } from './access/tokens/token-scopes';
 import { openAlertingModule } from './alerting/alerting-module';
-import { DeployedMonitors } from './alerting/monitors/deployed-monitors';
-import { openMonitorsModule } from './alerting/monitors/monitors-module';
-import { openRulesModule } from './alerting/rules/rules-module';
 import { findMaintenance } from './alerting/silences/node-maintenance';
-import { createSummaryService } from './alerting/summary/summary-service';
 import { appRouter } from './api/app-router';
 import { createDemonstrationService } from './api/demonstration/demonstration-service';
 import { openHealthModule } from './api/health/health-module';
@@ -20,8 +16,10 @@ import { tlsProblems } from './api/http/tls-problems';
 import { createMonitoringServices } from './api/monitoring-services';
 import { createSearchService } from './api/search/search-service';
 import type { Services } from './api/services';
+import { createSummaryService } from './api/summary/summary-service';
 import { AgentEnforcement } from './compliance/agent-enforcement';
 import type { Database } from './db/database';
+import { openDevicesModule } from './devices/devices-module';
 import { AgentBuildService } from './fleet/builds/agent-build-service';
 import { createExecService } from './fleet/exec/exec-service';
 import { openMembershipModule } from './fleet/membership/membership-module';
@@ -31,9 +29,9 @@ import { createNodeStore } from './fleet/nodes/node-store';
 import { openZoneModule } from './fleet/zones/zone-module';
 import { openHistoryModule } from './history/history-module';
 import type { AgentSessions } from './ingest/agent-sessions';
-import { openDevicesModule } from './ingest/devices/devices-module';
 import { openEnrolmentModule } from './ingest/enrolment/enrolment-module';
 import { openIngestModule } from './ingest/ingest-module';
+import { openRulesModule } from './metric-rules/rules-module';
 import type { ForwardConfig } from './metrics/forwarding/forwarding';
 import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
 import { openMetricsModule } from './metrics/metrics-module';
@@ -42,6 +40,8 @@ import type { VictoriaConfig } from './metrics/victoria/victoria-config';
 import { createCheckStore } from './monitoring/checks/check-store';
 import { createCollectorService } from './monitoring/collectors/collector-service';
 import { createCollectorStore } from './monitoring/collectors/collector-store';
+import { DeployedMonitors } from './monitors/deployed-monitors';
+import { openMonitorsModule } from './monitors/monitors-module';
 import { createFormWriter } from './packs/form-writer';
 import { createCustomCheckService } from './packs/forms/custom-check-service';
 import { createThresholdService } from './packs/forms/threshold-service';
@@ -54,6 +54,8 @@ import { WatchedClock } from './platform/jobs/watched-clock';
 import { openPlatformModule } from './platform/platform-module';
 import { openRequestModule } from './platform/requests/request-service';
 import type { TimelineService } from './platform/timeline/timeline-service';
+import { createProvisioningService } from './provisioning/provisioning-service';
+import { openStatusPageModule } from './status-page/status-page-module';
 
 export interface WireDeps {
   readonly database: Database;
@@ -205,6 +207,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     ...enrolment.services,
     ...backups.services,
     ...monitors.services,
+    ...openStatusPageModule({ ...shared, deployed: sources.deployedMonitors }),
     ...storage.services,
     ...monitoring,
     agentBuilds,
@@ -218,6 +221,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     demonstration: createDemonstrationService(),
     exec: createExecService(shared),
     patches,
+    provisioning: createProvisioningService(alerting.channelDeps),
   };
   await claims.start();
   await reportStart(timeline, deps.version);

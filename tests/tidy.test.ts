@@ -22,7 +22,7 @@ const TOPIC_ORDER: Record<string, string> = {
   agent:
     'platform config collectors packs cluster uplink metrics monitoring compliance runtime patching alerting reporting preview replay api . cli',
   server:
-    'db platform access fleet metrics monitoring compliance packs patching alerting history ingest api . cli',
+    'db platform access fleet metrics monitoring compliance packs patching alerting monitors metric-rules status-page provisioning history ingest devices api . cli',
   common:
     'base expression metrics fleet monitoring compliance alerting packs patching admin protocol node',
 };

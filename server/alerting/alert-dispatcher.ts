@@ -4,6 +4,7 @@ import { AlertEngine } from '@/common/alerting/engine/alert-engine';
 import type { AlertSettings } from '@/common/alerting/engine/alert-settings';
 import type { Clock } from '@/common/base/clock';
 import type { Database } from '@/server/db/database';
+import { ParentFeed } from '@/server/monitors/parents/parent-feed';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
@@ -14,7 +15,6 @@ import { mergeFallbackLog } from './fallback/merge-fallback-log';
 import { type AckRequest, findAckRequests } from './incidents/ack-store';
 import type { Suppressions } from './incidents/incident-record';
 import { dropStrayMembers, readSavedAlerts } from './incidents/incident-store';
-import { ParentFeed } from './parents/parent-feed';
 
 export interface AlertDispatcherDeps {
   readonly database: Database;

@@ -18,11 +18,9 @@ import { listChannels } from './channels/channel-store';
 import { DeliveryWorker } from './channels/delivery-worker';
 import { createAgentAlerts } from './fallback/agent-alerts';
 import { HeartbeatSender } from './heartbeat';
-import { createProvisioningService } from './provisioning/provisioning-service';
 import { expireAlerts } from './retention-store';
 import { createRouteService } from './route-service';
 import { createSilenceService } from './silences/silence-service';
-import { expireNotes } from './status-page/incident-note-store';
 
 export interface AlertingModuleDeps {
   readonly lifecycle: Lifecycle;
@@ -74,14 +72,14 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
     await worker.stop();
   });
   deps.lifecycle.onExpire('alerts', (nowMs) => expireAlerts(database, nowMs));
-  deps.lifecycle.onExpire('incident notes', (nowMs) => expireNotes(database, nowMs));
+  const channelDeps = { ...deps, courier, seal, source, heartbeat };
   return {
+    channelDeps,
     agents: createAgentAlerts({ ...deps, silences, seal, sourceName: source.name }),
     services: {
       alerts: createAlertService(deps),
       alertmanager: createAlertmanagerService(deps),
-      channels: createChannelService({ ...deps, courier, seal, source, heartbeat }),
-      provisioning: createProvisioningService({ ...deps, courier, seal, source, heartbeat }),
+      channels: createChannelService(channelDeps),
       routes: createRouteService(deps),
       silences,
     },

@@ -3,11 +3,11 @@ import type { Clock } from '@/common/base/clock';
 import { nodeState, RETURN_MS_MAX } from '@/common/fleet/node';
 import type { Database } from '@/server/db/database';
 import { findInactiveNodes } from '@/server/fleet/nodes/admission-store';
+import { findMonitorConditions } from '@/server/monitors/monitor-conditions';
 import { withStopReasons } from './agent-stop-queries';
 import { findCheckConditions, findFailingNodes } from './check-condition-queries';
 import { findDeploymentConditions } from './deployment-conditions';
 import { findExternalConditions } from './external-condition-queries';
-import { findMonitorConditions } from './monitors/monitor-conditions';
 import {
   findNodes,
   findStaleNodes,

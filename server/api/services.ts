@@ -1,16 +1,15 @@
 import type { Clock } from '@/common/base/clock';
 import type { AccessModule } from '@/server/access/access-module';
 import type { AlertingServices } from '@/server/alerting/alerting-module';
-import type { MonitorServices } from '@/server/alerting/monitors/monitors-module';
-import type { QueryRuleService } from '@/server/alerting/rules/rules-module';
+import type { DeviceService } from '@/server/devices/device-service';
 import type { AgentBuildService } from '@/server/fleet/builds/agent-build-service';
 import type { ExecService } from '@/server/fleet/exec/exec-service';
 import type { MembershipService } from '@/server/fleet/membership/membership-service';
 import type { NodeService } from '@/server/fleet/nodes/node-service';
 import type { ZoneService } from '@/server/fleet/zones/zone-service';
 import type { HistoryService } from '@/server/history/history-service';
-import type { DeviceService } from '@/server/ingest/devices/device-service';
 import type { EnrolmentModule } from '@/server/ingest/enrolment/enrolment-module';
+import type { QueryRuleService } from '@/server/metric-rules/rules-module';
 import type { ExploreService } from '@/server/metrics/explore/explore-service';
 import type { Forwarding } from '@/server/metrics/forwarding/forwarding';
 import type { GraphiteService } from '@/server/metrics/graphite/graphite-service';
@@ -18,6 +17,7 @@ import type { MetricService } from '@/server/metrics/metric-service';
 import type { PrometheusService } from '@/server/metrics/prometheus/prometheus-service';
 import type { SampleReceiver } from '@/server/metrics/prometheus/sample-receiver';
 import type { CollectorService } from '@/server/monitoring/collectors/collector-service';
+import type { MonitorServices } from '@/server/monitors/monitors-module';
 import type { CustomCheckService } from '@/server/packs/forms/custom-check-service';
 import type { ThresholdService } from '@/server/packs/forms/threshold-service';
 import type { WatchService } from '@/server/packs/forms/watch-service';
@@ -30,12 +30,14 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { BackupService } from '@/server/platform/backups/backup-service';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
-import type { SummaryService } from '../alerting/summary/summary-service';
+import type { ProvisioningService } from '@/server/provisioning/provisioning-service';
+import type { StatusPageServices } from '@/server/status-page/status-page-module';
 import type { appRouter } from './app-router';
 import type { DemonstrationService } from './demonstration/demonstration-service';
 import type { HealthService } from './health/health-service';
 import type { MonitoringServices } from './monitoring-services';
 import type { SearchService } from './search/search-service';
+import type { SummaryService } from './summary/summary-service';
 
 /** Authentication and account services. */
 type AccountServices = AccessModule['services'];
@@ -49,7 +51,8 @@ export interface Services
     AlertingServices,
     EnrolmentServices,
     MonitoringServices,
-    MonitorServices {
+    MonitorServices,
+    StatusPageServices {
   readonly clock: Clock;
   readonly agentBuilds: AgentBuildService;
   readonly audit: AuditService;
@@ -70,6 +73,7 @@ export interface Services
   readonly past: HistoryService;
   readonly patches: PatchService;
   readonly prometheus: PrometheusService;
+  readonly provisioning: ProvisioningService;
   readonly queryRules: QueryRuleService;
   readonly requests: RequestService;
   readonly received: SampleReceiver;

@@ -1,5 +1,5 @@
 // Covers: app/(dashboard)/settings/enrolment, app/(dashboard)/nodes/_components
-// Covers: server/ingest/enrolment, server/ingest/devices, agent/monitoring/devices, packs/snmp
+// Covers: server/ingest/enrolment, server/devices, agent/monitoring/devices, packs/snmp
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMUNITY, hasSnmpTools, operStatus, startSwitch } from '../support/snmp-agents';

@@ -1,4 +1,4 @@
-// Covers: app/(dashboard)/monitors, server/alerting/monitors, server/alerting/parents
+// Covers: app/(dashboard)/monitors, server/monitors, server/monitors/parents
 import { execFileSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// Covers: server/alerting/parents
+// Covers: server/monitors/parents
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

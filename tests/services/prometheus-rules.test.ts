@@ -1,4 +1,4 @@
-// Covers: server/alerting/rules
+// Covers: server/metric-rules
 /** OpsBro evaluates a rule file, and `promtool test rules` must expect the same alerts and series. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,8 +9,8 @@ import { numberText } from '@/common/metrics/promql/matrix-text';
 import type { Labels } from '@/common/metrics/promql/vector';
 import { parseRuleFile, type RuleGroup } from '@/common/metrics/rules/rule-file';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
-import { evaluateGroup } from '@/server/alerting/rules/evaluate-group';
-import { RuleRecorder } from '@/server/alerting/rules/rule-recorder';
+import { evaluateGroup } from '@/server/metric-rules/evaluate-group';
+import { RuleRecorder } from '@/server/metric-rules/rule-recorder';
 import { MemorySamples } from '../common/metrics/promql/memory-samples';
 import { FakeClock } from '../support/fake-clock';
 import { hasPrograms } from './support/service-program';

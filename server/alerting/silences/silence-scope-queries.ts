@@ -3,10 +3,10 @@ import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import { compileMatcher } from '@/common/alerting/engine/matcher';
 import type { SilencePreview } from '@/common/alerting/silence-view';
 import type { Sql } from '@/server/db/database';
+import { DeployedRules } from '@/server/metric-rules/deployed-rules';
+import { monitorSubject } from '@/server/monitors/monitor-conditions';
+import { ROLE_PREFIX } from '@/server/monitors/monitor-store';
 import { aboutNoNode, ruleCheck } from '../external-condition-queries';
-import { monitorSubject } from '../monitors/monitor-conditions';
-import { ROLE_PREFIX } from '../monitors/monitor-store';
-import { DeployedRules } from '../rules/deployed-rules';
 import { countNodes } from './silence-store';
 
 /** What a matcher covers, whether or not it is failing. */

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { BADGE_PATH, FEED_PATH, type PublicStatus } from '@/common/monitoring/public-status';
-import { statusBadge } from '@/server/alerting/status-page/status-badge';
-import { statusFeed } from '@/server/alerting/status-page/status-feed';
+import { statusBadge } from '@/server/status-page/status-badge';
+import { statusFeed } from '@/server/status-page/status-feed';
 import type { Services } from '../services';
 import { type Handler, pathOf } from './http-server';
 import { sendText } from './responses';

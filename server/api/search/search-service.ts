@@ -2,8 +2,8 @@ import type { SearchHit, SearchKind, SearchQuery } from '@/common/admin/search';
 import type { Findable } from '@/common/base/fuzzy';
 import { findAll, queryWords } from '@/common/base/fuzzy';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
-import type { DeployedMonitors } from '@/server/alerting/monitors/deployed-monitors';
 import type { Database } from '@/server/db/database';
+import type { DeployedMonitors } from '@/server/monitors/deployed-monitors';
 import type { NamedDocument } from './search-store';
 import { createSearchStore, titledHit } from './search-store';
 

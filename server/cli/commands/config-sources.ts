@@ -7,7 +7,7 @@ import {
   invalidAt,
   readConfigFile,
   referenceKey,
-} from '@/server/alerting/provisioning/config-file';
+} from '@/server/provisioning/config-file';
 import { readVariable } from '../env';
 
 /** Reads configuration files and the secrets that they refer to, with the caller's permissions. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { formatPlural } from '@/common/base/format';
-import type { ApplyResult } from '@/server/alerting/provisioning/provisioning-service';
+import type { ApplyResult } from '@/server/provisioning/provisioning-service';
 import type { CliOutput } from '../cli-output';
 import { defineCommand } from '../define-command';
 import { flag, SERVER_OPTIONS } from '../options';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { RoleDescriptor } from '@/common/monitoring/role';
-import { PassiveMonitors } from '@/server/alerting/monitors/passive-monitors';
+import { PassiveMonitors } from '@/server/monitors/passive-monitors';
 import { FakeClock } from '../../../support/fake-clock';
 import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
 import { addDocument } from '../../fleet/groups/reported-documents';

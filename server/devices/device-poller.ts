@@ -1,0 +1,89 @@
+import type { Clock } from '@/common/base/clock';
+import { MINUTE_MS } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
+import type { DeviceSettings, PollAttempt } from '@/common/monitoring/devices/device';
+import { POLL_LIMITS, pollResult } from '@/common/monitoring/devices/device-reading';
+import type { SnmpCredentials, SnmpTarget } from '@/common/monitoring/devices/snmp-target';
+import type { Database } from '@/server/db/database';
+import { findProbingNodes, type ProbingNode } from '@/server/monitors/probing-node-queries';
+import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
+import type { RequestNode } from '@/server/platform/requests/request-service';
+
+export interface DevicePollerDeps {
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly ask: RequestNode;
+}
+
+const CANDIDATES = 5;
+/** One node with a network problem must not make a device appear down. */
+const OPINIONS = 2;
+const AVOID_MS = 10 * MINUTE_MS;
+const TIMEOUT_MS = POLL_LIMITS.durationMs + 10_000;
+
+/** Chooses the node that polls a device, and replaces it when it fails. */
+export class DevicePoller {
+  readonly #deps: DevicePollerDeps;
+  /** Until when nodes that could not poll are picked last. */
+  readonly #avoided = new Map<string, number>();
+  /** By address: the node that last got a response. */
+  readonly #preferred = new Map<string, string>();
+
+  constructor(deps: DevicePollerDeps) {
+    this.#deps = deps;
+  }
+
+  async poll(settings: DeviceSettings, credentials: SnmpCredentials): Promise<PollAttempt> {
+    const { address } = settings;
+    const attempts: PollAttempt[] = [];
+    for (const node of await this.#candidates(settings)) {
+      const attempt = await this.#ask(node, { address, credentials });
+      if (attempt.outcome === 'ok' || attempt.outcome === 'error') {
+        this.#preferred.set(address, node.id);
+        return attempt;
+      }
+      attempts.push(attempt);
+      if (attempts.filter(isSilent).length >= OPINIONS) break;
+    }
+    const where = settings.group === '' ? 'is online' : `in ${settings.group} is online`;
+    return attempts.find(isSilent) ?? attempts[0] ?? noPoller(`No node ${where}.`);
+  }
+
+  async #candidates({ address, nodes, group }: DeviceSettings): Promise<readonly ProbingNode[]> {
+    const { database, clock } = this.#deps;
+    for (const [id, untilMs] of this.#avoided)
+      if (untilMs < clock.nowMs()) this.#avoided.delete(id);
+    const preferred = this.#preferred.get(address) ?? '';
+    const found = await findProbingNodes(
+      database,
+      { nodes, group, probes: CANDIDATES },
+      { capability: 'devices', preferred: [preferred], avoided: [...this.#avoided.keys()] },
+      clock.wallMs(),
+    );
+    const rankOf = ({ id }: ProbingNode) => (this.#avoided.has(id) ? 2 : Number(id !== preferred));
+    return [...found].sort((a, b) => rankOf(a) - rankOf(b));
+  }
+
+  async #ask({ id, name, isMissing }: ProbingNode, target: SnmpTarget): Promise<PollAttempt> {
+    if (isMissing) return noPoller(`Node ${name} not found. Edit the device to choose another.`);
+    const { ask, clock } = this.#deps;
+    try {
+      const response = await ask(id, { ask: 'poll-device', target }, { timeoutMs: TIMEOUT_MS });
+      const result = parseResponse(response, bySchema(pollResult));
+      this.#avoided.delete(id);
+      return { ...result, polledBy: name };
+    } catch (error) {
+      if (!AppError.is(error)) throw error;
+      this.#avoided.set(id, clock.nowMs() + AVOID_MS);
+      return noPoller(error.message.includes(name) ? error.message : `${name}: ${error.message}`);
+    }
+  }
+}
+
+function isSilent({ outcome }: PollAttempt): boolean {
+  return outcome === 'no-response';
+}
+
+function noPoller(reason: string): PollAttempt {
+  return { outcome: 'no-poller', error: `No node can poll the device. ${reason}`, polledBy: '' };
+}

@@ -1,0 +1,56 @@
+import type { Claims } from '@/server/platform/jobs/claims';
+import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
+import { DeployedMonitors } from './deployed-monitors';
+import { expireMonitors } from './expire-monitors';
+import { MonitorJob, type MonitorJobDeps } from './monitor-job';
+import { MonitorSecrets, type MonitorSecretsDeps } from './monitor-secrets';
+import {
+  createMonitorService,
+  type MonitorService,
+  type MonitorServiceDeps,
+} from './monitor-service';
+import {
+  createParentService,
+  type ParentService,
+  type ParentServiceDeps,
+} from './parents/parent-service';
+import { Prober, type ProberDeps } from './prober';
+
+type MonitorsModuleDeps = Omit<
+  MonitorJobDeps & MonitorSecretsDeps & MonitorServiceDeps & ParentServiceDeps & ProberDeps,
+  'claim' | 'deployed' | 'prober' | 'probe' | 'monitors' | 'monitorSecrets' | 'wake'
+> & { readonly claims: Claims; readonly lifecycle: Lifecycle };
+
+export interface MonitorServices {
+  readonly monitors: MonitorService;
+  readonly parents: ParentService;
+}
+
+/** Monitors, heartbeats and parents. */
+export function openMonitorsModule(given: MonitorsModuleDeps): {
+  services: MonitorServices;
+} {
+  const parts = {
+    ...given,
+    deployed: new DeployedMonitors(given.database),
+    monitorSecrets: new MonitorSecrets(given),
+    prober: new Prober(given),
+  };
+  const job = new MonitorJob({
+    ...parts,
+    claim: given.claims.claim('monitors'),
+    probe: async (name, definition) =>
+      parts.prober.run(definition, await parts.monitorSecrets.resolve({ name, definition })),
+  });
+  job.start();
+  given.lifecycle.onStop(() => job.stop());
+  given.lifecycle.onExpire('removed monitors', (nowMs) => expireMonitors(parts, nowMs));
+  const deps = { ...parts, wake: (name?: string) => job.refresh(name) };
+  const monitors = createMonitorService(deps);
+  return {
+    services: {
+      monitors,
+      parents: createParentService({ ...deps, monitors }),
+    },
+  };
+}
