@@ -251,7 +251,10 @@ export class Agent {
     const { clock, random, host, uplink, config, packs, store, process } = this.#deps;
     const log = this.#deps.log.part('collectors');
     return new CollectorRunner({
-      ...{ clock, random, host, log },
+      clock,
+      random,
+      host,
+      log,
       sink: store?.follow(uplink.sink) ?? uplink.sink,
       collectors: packs.collectors,
       settings: config.collectors,
@@ -287,7 +290,13 @@ export class Agent {
       );
     });
     return new Modules({
-      ...{ clock, random, log, config, cluster, keyValues, peers },
+      clock,
+      random,
+      log,
+      config,
+      cluster,
+      keyValues,
+      peers,
       bus: this.#bus,
       packStore: this.#deps.packStore,
       patch: (task) => this.patching.perform(task),
@@ -319,7 +328,12 @@ export class Agent {
     const { clock, random, log, uplink, config, variables, ownerDirectory } = this.#deps;
     const runner = this.#runner;
     return new Monitoring({
-      ...{ clock, random, log, ownerDirectory, groups: this.groups, sink: uplink.sink },
+      clock,
+      random,
+      log,
+      ownerDirectory,
+      groups: this.groups,
+      sink: uplink.sink,
       evaluator: this.#evaluators.own,
       collectorState: (name) => (runner.has(name) ? runner.report(name).state : undefined),
       dataDirectory: config.dataDirectory,
@@ -381,13 +395,18 @@ export class Agent {
       membership: () => this.cluster.membership,
       evaluators: this.#evaluators,
       packs: () => this.#packs.tree,
-      ...{ store, withDraft, monitoring: this.monitoring, zone: () => this.keyValues.zone },
+      store,
+      withDraft,
+      monitoring: this.monitoring,
+      zone: () => this.keyValues.zone,
       operations: this.#createOperations('reserved'),
       host: this.#deps.host,
     });
     const log = this.#deps.log.part('requests');
     return new RequestDispatcher({
-      ...{ clock, log, answers: config.answers },
+      clock,
+      log,
+      answers: config.answers,
       answerers: {
         ...answerers,
         exec: ({ call }) => this.modules.execute('server', call),

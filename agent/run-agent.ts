@@ -135,8 +135,13 @@ async function live(
   });
   uplink.follow({ packs: pushed });
   const peers = new PackPeers({
-    ...{ clock: systemClock, random: systemRandom(), log: log.part('packs') },
-    ...{ directory: places.directory, cluster: agent.cluster, uplink, packs: pushed },
+    clock: systemClock,
+    random: systemRandom(),
+    log: log.part('packs'),
+    directory: places.directory,
+    cluster: agent.cluster,
+    uplink,
+    packs: pushed,
   });
   const api = createLocalApi({
     agent,

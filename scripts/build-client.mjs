@@ -49,8 +49,14 @@ function declare() {
   const settings = {
     extends: join(root, 'tsconfig.json'),
     compilerOptions: {
-      ...{ noEmit: false, declaration: true, emitDeclarationOnly: true, noCheck: true },
-      ...{ incremental: false, rootDir: root, outDir: scratch, plugins: [] },
+      noEmit: false,
+      declaration: true,
+      emitDeclarationOnly: true,
+      noCheck: true,
+      incremental: false,
+      rootDir: root,
+      outDir: scratch,
+      plugins: [],
       typeRoots: [join(root, 'node_modules/@types')],
     },
     files: [join(root, 'server/api/client/create-client.ts')],

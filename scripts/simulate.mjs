@@ -14,8 +14,13 @@ run(async () => {
   try {
     await build({
       entryPoints: ['main', 'worker'].map((name) => join(root, `tests/simulation/${name}.ts`)),
-      ...{ bundle: true, platform: 'node', format: 'esm', packages: 'external' },
-      ...{ outdir, outExtension: { '.js': '.mjs' }, sourcemap: 'inline' },
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      packages: 'external',
+      outdir,
+      outExtension: { '.js': '.mjs' },
+      sourcemap: 'inline',
       tsconfig: join(root, 'tsconfig.json'),
     });
     const words = ['--enable-source-maps', join(outdir, 'main.mjs'), ...process.argv.slice(2)];

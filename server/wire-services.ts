@@ -199,7 +199,15 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     ],
   });
   const services: Services = {
-    ...{ clock, audit, health, membership, nodes, past: history, queryRules, requests, timeline },
+    clock,
+    audit,
+    health,
+    membership,
+    nodes,
+    past: history,
+    queryRules,
+    requests,
+    timeline,
     ...access.services,
     ...zones.services,
     ...alerting.services,

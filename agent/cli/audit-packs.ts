@@ -77,7 +77,10 @@ export async function auditPacks(audit: AuditPacks): Promise<readonly Compliance
   detection.load(tree.packs);
   await detection.run();
   const { compliance } = openCompliance({
-    ...{ ...common, evaluator, dataDirectory: work, auditOnly: true },
+    ...common,
+    evaluator,
+    dataDirectory: work,
+    auditOnly: true,
     searchPath: variables.PATH ?? DEFAULT_PATH,
     onRun: onChange,
   });

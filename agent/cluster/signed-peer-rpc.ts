@@ -51,8 +51,12 @@ export class SignedPeerRpc implements PeerRpc {
     const { epoch, keys, streams } = this.#deps;
     const [address = ''] = to.addresses;
     const written: z.input<typeof encodedRequest> = {
-      ...{ topic, to: to.id, toEpochMs: to.bootEpochMs, epochMs: epoch.valueMs },
-      ...{ number: this.#number++, body },
+      topic,
+      to: to.id,
+      toEpochMs: to.bootEpochMs,
+      epochMs: epoch.valueMs,
+      number: this.#number++,
+      body,
     };
     const text = JSON.stringify(written);
     const proof = Buffer.from(keys.signText(CONTEXT, text)).toString('base64');

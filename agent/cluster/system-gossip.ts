@@ -56,7 +56,15 @@ async function openWire(
   const log = system.log.part('transport');
   const listen = { host, port };
   const opened = await openTransport({
-    ...{ listen, mayMove, id: identity.nodeId, zone, keyring, epoch, dataDirectory, clock, log },
+    listen,
+    mayMove,
+    id: identity.nodeId,
+    zone,
+    keyring,
+    epoch,
+    dataDirectory,
+    clock,
+    log,
   });
   const { transport, tunnels, discovery, address } = opened;
   return {

@@ -103,7 +103,16 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
       path: join(directory, `follow-ups-${source.kind}.json`),
     });
     const stateWriter = new Compliance({
-      ...{ ...options, onRun, source, machine, enforcer, turn, memory, owed, followUps, root },
+      ...options,
+      onRun,
+      source,
+      machine,
+      enforcer,
+      turn,
+      memory,
+      owed,
+      followUps,
+      root,
       dormant,
       waiverOf: (rules, rule) => waivers[source.kind](rules, rule) ?? dormant.reason(rules, rule),
       ready: recovered.then(() => fleet?.ready),
@@ -129,7 +138,11 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
         options.onRun(report, reported, before);
       },
     ),
-    ...{ enforcer, machine, turn, pause, waivers },
+    enforcer,
+    machine,
+    turn,
+    pause,
+    waivers,
     appliedChange: async (id) => appliedChange(journal.find(id), machine.files),
   };
 }

@@ -62,7 +62,7 @@ export async function undoRevision(
     const rules = entries.some(({ type }) => type === 'generator') ? reportedGeneratorId(id) : id;
     const text = `${rolledBackText(scope, revision)}${[...left, ...done].join('; ')}`;
     const to = left.length > 0 ? 'error' : 'not-eligible';
-    return { ...{ rules, rule, atMs, text, changes }, from: 'fixed', to };
+    return { rules, rule, atMs, text, changes, from: 'fixed', to };
   });
 }
 

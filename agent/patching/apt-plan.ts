@@ -82,7 +82,9 @@ function versionsOf(policy: string): Version[] {
   return [...rows].map(([, mark, version = '', priority, note = '', sources = '']) => {
     const sourcePriority = Math.max(...(sources.match(/^ +-?\d+/gm) ?? []).map(Number));
     return {
-      ...{ version, sourcePriority, isInstalled: mark === '***' },
+      version,
+      sourcePriority,
+      isInstalled: mark === '***',
       isPhased: note.includes('phased'),
       hasPin: Number(priority) !== sourcePriority,
     };

@@ -57,7 +57,8 @@ export class Patching {
     const { ListRefresher, refreshLauncher } = await import('./list-refresher');
     const { hostRefusals } = await import('./host-refusals');
     this.#refresher ??= new ListRefresher({
-      ...{ clock, random },
+      clock,
+      random,
       launcher: refreshLauncher(clock, `${patchDirectory(config.dataDirectory)}/refresh`),
       // A turn without a baseline has only downloaded, and may never continue.
       mayRefresh: () => !this.#store.turn?.baseline && hostRefusals(config).install === '',
@@ -98,7 +99,10 @@ export class Patching {
     this.#turn ??= import('./host-turn').then(
       ({ HostTurn }) =>
         new HostTurn({
-          ...{ ...this.#deps, runner, store: this.#store, bootId: bootId() },
+          ...this.#deps,
+          runner,
+          store: this.#store,
+          bootId: bootId(),
           monitoring: monitoring(),
           isGossiping: () => cluster().membership !== undefined,
           onDrainChanged: () => cluster().factsChanged(),

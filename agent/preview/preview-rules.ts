@@ -33,7 +33,10 @@ export async function previewRules(
     const { rules = '', name = '' } = other ?? one ?? {};
     return [
       {
-        ...{ rules, rule: name, before: one?.state ?? 'absent', after: other?.state ?? 'absent' },
+        rules,
+        rule: name,
+        before: one?.state ?? 'absent',
+        after: other?.state ?? 'absent',
         reason: (other?.reason ?? '').slice(0, TEXT_LENGTH),
         changes: (other?.planned ?? []).map(({ text, diff, refusal, isPrivate }) => ({
           text: text.slice(0, 400),

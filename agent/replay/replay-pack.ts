@@ -90,7 +90,8 @@ function openParts(
   groups.setGiven(recording.groups);
   const collectors = new RecordedCollectors(clock);
   const evaluator = createEvaluator({
-    ...{ ...common, collectors },
+    ...common,
+    collectors,
     host: recordedMachine(
       recording,
       standaloneClusterFacts(groups, () => false),
@@ -100,7 +101,9 @@ function openParts(
   evaluator.use(added);
   const onChange = () => undefined;
   const checks = new CheckRunner({
-    ...{ ...common, evaluator, sink: NOWHERE },
+    ...common,
+    evaluator,
+    sink: NOWHERE,
     groups: () => groups.names(),
     store: new CheckStore(join(work, 'checks.json'), NO_LOG),
     // Plugin output is not recorded, and this host's programs cannot reproduce it.
@@ -108,7 +111,9 @@ function openParts(
     onChange: () => roles.look(),
   });
   const roles = new Roles({
-    ...{ ...common, evaluator, onChange },
+    ...common,
+    evaluator,
+    onChange,
     groups: () => groups.names(),
     checks: () => checks.reports(),
   });
@@ -119,7 +124,11 @@ function openParts(
     roles.look();
   });
   const { compliance } = openCompliance({
-    ...{ ...common, evaluator, dataDirectory: work, auditOnly: true, searchPath: '' },
+    ...common,
+    evaluator,
+    dataDirectory: work,
+    auditOnly: true,
+    searchPath: '',
     // Rules read files, which takes real time, so they run only on demand.
     clock: { ...timeOf(clock), after: () => () => undefined },
     root: layFiles(recording.files, join(work, 'machine')),

@@ -102,7 +102,14 @@ function seenOf({ metadata, state, sinceMs, roundTripMs, heardMs, accusations }:
   const { id, name, zone, incarnation } = metadata;
   const reporters = accusations.slice(0, 8).map(({ accuser }) => accuser);
   return {
-    ...{ id, name, zone, incarnation, state, sinceMs, heardMs, accusers: reporters },
+    id,
+    name,
+    zone,
+    incarnation,
+    state,
+    sinceMs,
+    heardMs,
+    accusers: reporters,
     roundTripMs: roundTripMs === null ? null : rounded(roundTripMs),
   } satisfies MemberSeen;
 }

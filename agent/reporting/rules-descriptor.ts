@@ -15,11 +15,21 @@ export function rulesDescriptorOf(
   compiled: Pick<CompiledRules, 'rules'>,
 ): RulesDescriptor {
   return fitting({
-    ...{ id, pack, level, path, mode, intervalMs, summary: report.summary.slice(0, 512) },
+    id,
+    pack,
+    level,
+    path,
+    mode,
+    intervalMs,
+    summary: report.summary.slice(0, 512),
     rules: compiled.rules.map(({ definition: { name, title, why }, type, version }) => {
       const found = rules.find((rule) => rule.name === name);
       return {
-        ...{ name, ...(title && { title }), why, type: type.name, version },
+        name,
+        ...(title && { title }),
+        why,
+        type: type.name,
+        version,
         state: found?.state ?? 'pending',
         sinceMs: found?.sinceMs ?? report.sinceMs,
         reason: cut(found?.reason ?? ''),

@@ -116,7 +116,12 @@ export class Monitoring {
     });
     const ofRules = log.part('compliance');
     const { compliance, generators, ...enforcement } = openCompliance({
-      ...{ clock, random, evaluator, fleet, searchPath, log: ofRules },
+      clock,
+      random,
+      evaluator,
+      fleet,
+      searchPath,
+      log: ofRules,
       dataDirectory: deps.dataDirectory,
       ownerDirectory: deps.ownerDirectory,
       nodes: deps.nodes,

@@ -260,7 +260,9 @@ class LinkedUplink implements Uplink {
   #makeCollector(): ReportCollector {
     const { clock, log } = this.#options;
     return new ReportCollector({
-      ...{ clock, log, epoch: this.#epoch },
+      clock,
+      log,
+      epoch: this.#epoch,
       nextEpoch: () => this.#nextEpoch(),
       appliedRevision: () => this.#applier.appliedRevision,
       isReceived: () => this.#reconnector.isConnected,

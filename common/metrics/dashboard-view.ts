@@ -76,12 +76,19 @@ const series = z.strictObject({
 const width = z.enum(PANEL_WIDTHS).exactOptional();
 
 export const targetPanel = z.strictObject({
-  ...{ title, help, unit, group, width },
+  title,
+  help,
+  unit,
+  group,
+  width,
   targets: z.array(z.string().min(1).max(4_096)).min(1).max(TARGETS_MAX),
 });
 
 const nodePanel = z.strictObject({
-  ...{ title, help, unit, width },
+  title,
+  help,
+  unit,
+  width,
   kind: z.enum(PANEL_KINDS).default('line'),
   series: z.array(series).min(1).max(16),
 });

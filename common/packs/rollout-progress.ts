@@ -192,7 +192,10 @@ export function release(rollout: Rollout, fleet: readonly ObservedNode[], nowMs:
     const nodes = next.map((seen) => enter(seen, wave + 1, nowMs));
     return {
       ...rollout,
-      ...{ wave: wave + 1, heldMs: 0, lookedMs: nowMs, reason: '' },
+      wave: wave + 1,
+      heldMs: 0,
+      lookedMs: nowMs,
+      reason: '',
       nodes: [...rollout.nodes, ...nodes],
     };
   }

@@ -50,7 +50,8 @@ export function parseServerStatus(text: string): ServerStatus | undefined {
     uptimeSeconds: number('ServerUptimeSeconds'),
     requests: number('Total Accesses'),
     sentKib: number('Total kBytes'),
-    ...{ busyWorkers, idleWorkers },
+    busyWorkers,
+    idleWorkers,
     connections: number('ConnsTotal'),
     workers: countTasks(fields.get('Scoreboard') ?? ''),
   };

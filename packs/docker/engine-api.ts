@@ -98,7 +98,9 @@ export class EngineApi {
     const { url, ...rest } = this.#base;
     const { status, text } = await fetchText({
       ...rest,
-      ...{ url: `${url}${this.#prefix}${path}`, signal, bytesMax: BYTES_MAX },
+      url: `${url}${this.#prefix}${path}`,
+      signal,
+      bytesMax: BYTES_MAX,
     });
     const [request = path] = path.split('?');
     if (status === 401 || status === 403) {

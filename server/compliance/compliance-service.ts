@@ -104,7 +104,10 @@ function complianceReads(deps: ComplianceServiceDeps) {
       const waivers = await findWaivers(database, nowMs, rules);
       const [label = { rules, rule }] = await withTitles(database, [{ rules, rule }]);
       return {
-        ...{ ...label, members, ...definition, counts: found?.counts ?? NO_RULES },
+        ...label,
+        members,
+        ...definition,
+        counts: found?.counts ?? NO_RULES,
         waivers: waivers.filter((waiver) => ['', rule].includes(waiver.rule)),
       };
     },

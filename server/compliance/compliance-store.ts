@@ -115,7 +115,13 @@ function memberOf({
   const { state, sinceMs, reason, differences, version } = read.data;
   return [
     {
-      ...{ nodeId, nodeName: name, ...statusFieldsOf(node), sinceMs, reason, differences, version },
+      nodeId,
+      nodeName: name,
+      ...statusFieldsOf(node),
+      sinceMs,
+      reason,
+      differences,
+      version,
       state,
       standing: RULE_STATUSES.find((one) => one === standing) ?? 'unknown',
     },

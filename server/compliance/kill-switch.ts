@@ -61,8 +61,12 @@ export async function moveSwitch(
     await saveSwitch(sql, Math.max(wanted.serial + 1, Math.floor(atMs)), pause);
     if (pause === present.pause) return [];
     await audit.record(sql, {
-      ...{ by, action: pause ? 'fleet.pause' : 'fleet.resume', target: 'fleet:all' },
-      ...{ targetName: 'all nodes', before: { pause: present.pause }, after: { pause } },
+      by,
+      action: pause ? 'fleet.pause' : 'fleet.resume',
+      target: 'fleet:all',
+      targetName: 'all nodes',
+      before: { pause: present.pause },
+      after: { pause },
     });
     const actor = by === 'server' ? by : by.user.name;
     const kind = pause ? 'fleet-paused' : 'fleet-resumed';

@@ -148,7 +148,11 @@ async function assemble(
   const floorBytes = options.freeBytesFloor ?? FREE_BYTES_FLOOR;
   const seam = readFreeBytes === undefined ? {} : { readFreeBytes };
   const space = new FreeSpace({
-    ...{ directory, floorBytes, clock, log, ...seam },
+    directory,
+    floorBytes,
+    clock,
+    log,
+    ...seam,
     onSpace: () => void reserve.keep(),
     // Lets users sign in, which needs a small write, and free disk space.
     onNothing: () => void reserve.release(),

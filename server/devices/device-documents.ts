@@ -54,8 +54,13 @@ function checkOf(check: MeasuredCheck, intervalMs: number): CheckDescriptor {
     way: 'evaluated',
     group: DEVICE_GROUP,
     intervalMs,
-    ...{ hides: [], expressions: [], command: [] },
-    ...{ retryMs: null, forMs: 0, delay: null, expectEveryMs: null },
+    hides: [],
+    expressions: [],
+    command: [],
+    retryMs: null,
+    forMs: 0,
+    delay: null,
+    expectEveryMs: null,
   };
 }
 

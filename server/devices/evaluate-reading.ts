@@ -55,7 +55,11 @@ export function evaluateReading(
     documents: documentsHash === before?.documentsHash ? [] : documents,
     samples: deviceSamples(reading, ports),
     memory: {
-      ...{ system, polled, restartedMs, ports, documentsHash },
+      system,
+      polled,
+      restartedMs,
+      ports,
+      documentsHash,
       profiles: profiles.map(({ id }) => id),
       counted: poll.isEarly && before !== null ? before.counted : polled,
       checks: advanced.map(({ tracked }) => tracked),
@@ -92,9 +96,17 @@ function lostChecks(
     .filter(({ id }) => emptyProfiles.includes(id))
     .filter(({ life }) => life.recent.slice(-LOST_POLLS).some((state) => state !== 'unknown'))
     .map(({ id, items }) => ({
-      ...{ id, level: 'core', path: '', summary: '', attempts: 1, emptyOutput: '' },
+      id,
+      level: 'core',
+      path: '',
+      summary: '',
+      attempts: 1,
+      emptyOutput: '',
       items: items.map(({ name }) => ({
-        ...{ name, state: 'unknown', holds: false, attempts: 1 },
+        name,
+        state: 'unknown',
+        holds: false,
+        attempts: 1,
         output: 'the device no longer returns this data',
       })),
     }));

@@ -42,8 +42,14 @@ const STATES: Readonly<Record<PollAttempt['outcome'], NodeState>> = {
 };
 
 const EMPTY_REPORT = report.parse({
-  ...{ epoch: DEVICE_EPOCH, sequence: 1, atMs: 1, appliedRevision: 0 },
-  ...{ frames: [], statuses: [], facts: [], events: [] },
+  epoch: DEVICE_EPOCH,
+  sequence: 1,
+  atMs: 1,
+  appliedRevision: 0,
+  frames: [],
+  statuses: [],
+  facts: [],
+  events: [],
 });
 
 /** Stores the results of polls, and decides a device's state. */

@@ -76,7 +76,10 @@ export async function commitRevision(
   const from = { source: next.source, sourced: next.sourced ?? number };
   await addRevision(sql, { scope, number, files, changed: marked, ...made, ...from });
   await audit.record(sql, {
-    ...{ by, action: 'packs.push', target: `packs:${scope}`, targetName: scope },
+    by,
+    action: 'packs.push',
+    target: `packs:${scope}`,
+    targetName: scope,
     before: { revision: before.number },
     after: { revision: number, reason, files: changed },
   });

@@ -92,7 +92,11 @@ export class DeploymentSigner {
     const expiresMs = issuedMs + DEPLOYMENT_VALID_MS;
     const undone = await rolledBackBefore(database, scope, number);
     const order: PackDeployment = {
-      ...{ scope, revision: number, issuedMs, expiresMs, files: [...files] },
+      scope,
+      revision: number,
+      issuedMs,
+      expiresMs,
+      files: [...files],
       ...(undone.length > 0 && { undone }),
       ...(isForAll && { isForAll }),
     };

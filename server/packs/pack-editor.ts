@@ -109,7 +109,8 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
       const edited = target
         ? editOverrides(edit, { ...target, levels: [shipped(), present] })
         : editPack(edit, {
-            ...{ present, below },
+            present,
+            below,
             origins: edit.does === 'update' ? await originsOf(database, scope) : new Map(),
             ...(edit.does === 'promote' && {
               from: await promotedFrom(database, edit.from, scope),

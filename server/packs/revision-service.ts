@@ -286,7 +286,10 @@ async function dryRunFaults(
     await deps.database.transaction(async (sql) => {
       await checkZone(sql, scope);
       await commitRevision(sql, deps, {
-        ...{ scope, by, author: by.user.name, reason: 'Preview' },
+        scope,
+        by,
+        author: by.user.name,
+        reason: 'Preview',
         next: async (_, before) => ({ ...before, files: await filesAfter(sql, before) }),
         check: (changed) => void paths.push(...changed.map(({ path }) => path)),
       });

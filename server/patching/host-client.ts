@@ -42,7 +42,8 @@ export function createHostClient({ ask, identity, clock }: HostClientDeps): Host
       const run = new ExecRun(
         { task, targets: [target], batchSize: 1, stopOnFailure: true, timeoutMs: STEP_TIMEOUT_MS },
         {
-          ...{ clock, by: by.slice(0, 200) },
+          clock,
+          by: by.slice(0, 200),
           sign: (bytes) => identity.sign(bytes),
           call: (nodeId, call) => ask(nodeId, { ask: 'exec', call }),
         },

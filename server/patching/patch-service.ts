@@ -167,7 +167,9 @@ function runActions({ database, data, clock, audit, bus }: PatchServiceDeps) {
         await data.updateHost(sql, host, {
           state,
           attempt: host.attempt + 1,
-          ...{ isRetrying: host.isOut, isAbandoned: false, nextStep: 'install' },
+          isRetrying: host.isOut,
+          isAbandoned: false,
+          nextStep: 'install',
           reason: '',
           sinceMs: nowMs,
         });

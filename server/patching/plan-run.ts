@@ -66,9 +66,19 @@ export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPre
 /** The rows of a new run. */
 export function hostsOf({ hosts }: PatchPreview, nowMs: number): StoredHost[] {
   return hosts.map(({ nodeId, name, wave, roles, note }) => ({
-    ...{ nodeId, name, wave, roles, sinceMs: nowMs, attempt: 1, isOut: false },
+    nodeId,
+    name,
+    wave,
+    roles,
+    sinceMs: nowMs,
+    attempt: 1,
+    isOut: false,
     ...(wave === 0 ? { state: 'skipped', reason: note } : { state: 'waiting', reason: '' }),
-    ...{ packages: [], needsReboot: false, wasRebooted: false, bootId: '', output: '' },
+    packages: [],
+    needsReboot: false,
+    wasRebooted: false,
+    bootId: '',
+    output: '',
   }));
 }
 

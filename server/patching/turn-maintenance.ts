@@ -26,8 +26,10 @@ export function turnMaintenance(silences: Silences, clock: Clock): TurnMaintenan
     async start(run, host) {
       const { drainMs, holdMs, installTimeoutMs, timeoutMs } = run.plan;
       const edit = silenceEdit.parse({
-        ...{ kind: 'maintenance', matcher: { nodeIds: [host.nodeId] } },
-        ...{ reason: `Patch run ${run.id} by ${run.author}`, startsMs: clock.wallMs() },
+        kind: 'maintenance',
+        matcher: { nodeIds: [host.nodeId] },
+        reason: `Patch run ${run.id} by ${run.author}`,
+        startsMs: clock.wallMs(),
         durationMs: Math.max(60_000, drainMs + holdMs + installTimeoutMs + WAITS * timeoutMs),
       });
       await silences.create(edit, 'server', idOf(run, host)).catch((error: unknown) => {

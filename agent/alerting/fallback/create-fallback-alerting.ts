@@ -49,22 +49,32 @@ function standaloneMember(
   startedMs: number,
 ): MemberView {
   const metadata: MemberView['metadata'] = {
-    ...{ id: uplink.nodeId, incarnation: 0, bootEpochMs: startedMs, name: name() },
-    ...{ hostname: host.hostname, addresses: [], zone: cluster.zone },
-    ...{ groups: [...groups.names()], groupsLeftOut: 0, roles: [], checks: NO_CHECKS },
-    ...{
-      isRelay: false,
-      canRelay: false,
-      reachesServer: false,
-      teller: 'none',
-      agentVersion: version,
-    },
+    id: uplink.nodeId,
+    incarnation: 0,
+    bootEpochMs: startedMs,
+    name: name(),
+    hostname: host.hostname,
+    addresses: [],
+    zone: cluster.zone,
+    groups: [...groups.names()],
+    groupsLeftOut: 0,
+    roles: [],
+    checks: NO_CHECKS,
+    isRelay: false,
+    canRelay: false,
+    reachesServer: false,
+    teller: 'none',
+    agentVersion: version,
     protocol: [1, 1],
   };
   return {
     metadata,
     card: metadata,
-    ...{ state: 'alive', sinceMs: startedMs, accusations: [], heardMs: null, roundTripMs: null },
+    state: 'alive',
+    sinceMs: startedMs,
+    accusations: [],
+    heardMs: null,
+    roundTripMs: null,
   };
 }
 

@@ -106,13 +106,11 @@ export class FallbackAlerting {
     });
     const [silences, post] = [this.#silences, this.#post];
     this.#asked = new MemberAlerts({
-      ...{
-        configStore: this.configStore,
-        post,
-        silences,
-        self: deps.self,
-        fallbackNotifier: this.#notifier,
-      },
+      configStore: this.configStore,
+      post,
+      silences,
+      self: deps.self,
+      fallbackNotifier: this.#notifier,
       silencePost: new SilenceForwarder({ ...deps, silenceStore: silences, post }),
       members: () => this.#members(),
       role: () => this.#role,

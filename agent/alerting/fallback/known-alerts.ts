@@ -109,8 +109,16 @@ function rowOf(
     .filter(({ incidentId }) => incidentId === id)
     .map((one) => one.lastMs);
   return {
-    ...{ id, title, severity, worst, openedMs, closedMs, ack, held },
-    ...{ open: open.length, subjects: subjects.length },
+    id,
+    title,
+    severity,
+    worst,
+    openedMs,
+    closedMs,
+    ack,
+    held,
+    open: open.length,
+    subjects: subjects.length,
     ...(closedMs !== null && subjects.some(({ isGone }) => isGone) && { isGone: true }),
     node: { id: metadata.id, name: metadata.name },
     check: checks.size === 1 ? ([...checks][0] ?? null) : null,
@@ -127,15 +135,18 @@ function unnotified(condition: Condition, heldBy: HeldText): readonly IncidentRo
   const worst: Severity = severity;
   return [
     {
-      ...{
-        id: '',
-        title: titleOf([{ condition, severity, isFlapping }], 'now'),
-        severity,
-        worst,
-        check,
-        held,
-      },
-      ...{ openedMs: sinceMs, closedMs: null, open: 1, subjects: 1, ack: null, toldMs: null },
+      id: '',
+      title: titleOf([{ condition, severity, isFlapping }], 'now'),
+      severity,
+      worst,
+      check,
+      held,
+      openedMs: sinceMs,
+      closedMs: null,
+      open: 1,
+      subjects: 1,
+      ack: null,
+      toldMs: null,
       node: { id: nodeId ?? '', name: nodeName },
       standing: statusOf(false, held),
     },

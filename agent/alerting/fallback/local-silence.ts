@@ -31,7 +31,11 @@ export function silenceOf(
     ...own,
     matcher: alertMatcher.parse({ nodeIds: [node.id] }),
     startsMs,
-    ...{ ticket: '', recurrence: null, endsWhenWell: false },
-    ...{ createdBy: node.name, createdMs: startsMs, endedMs: null },
+    ticket: '',
+    recurrence: null,
+    endsWhenWell: false,
+    createdBy: node.name,
+    createdMs: startsMs,
+    endedMs: null,
   };
 }

@@ -162,7 +162,8 @@ function originalChange({ id, name, zone, change, detail }: MemberChange): reado
   if (change === 'groups-changed') {
     return [...detail.matchAll(/([+-])([^,]+)/g)].map(([, sign, group]) => ({
       type: sign === '+' ? 'group-add' : 'group-remove',
-      ...{ ...node, group },
+      ...node,
+      group,
     }));
   }
   const [before, state] = STATES_OF[change] ?? [];

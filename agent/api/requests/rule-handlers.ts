@@ -51,7 +51,10 @@ function reportedPlan(plan: readonly PlannedRule[]): ReportedPlan {
         planned.some(({ isPrivate }) => isPrivate),
       ),
     }),
-    ...{ name, ...(title && { title }), state, reason: cut(reason) },
+    name,
+    ...(title && { title }),
+    state,
+    reason: cut(reason),
     planned: planned.map((change) => ({ ...reportedChange(change), refusal: cut(change.refusal) })),
   }));
 }

@@ -33,7 +33,9 @@ export default defineCommand({
         targets: isLocal
           ? [{ id, name: 'this node' }]
           : selectTargets(await client.members(), zone, groups),
-        ...{ batchSize: 50, stopOnFailure: false, timeoutMs: 30_000 },
+        batchSize: 50,
+        stopOnFailure: false,
+        timeoutMs: 30_000,
       },
       // The local agent accepts any key for its own logs, because its socket authenticates us.
       { client, out, signer: isLocal ? signerOf(newPrivateKey()) : requireMasterKey(masterKey) },

@@ -26,8 +26,14 @@ export function scriptInstaller(
     const home = join(PROGRAM, next);
     // The caller has checked the free space.
     const values = {
-      ...{ version, home, upload: path, node: node ?? '', platform: node ? '' : platform },
-      ...{ archive: 'agent', archive_sum: sha256, archive_kb: '0' },
+      version,
+      home,
+      upload: path,
+      node: node ?? '',
+      platform: node ? '' : platform,
+      archive: 'agent',
+      archive_sum: sha256,
+      archive_kb: '0',
       executables: `${platform} agent ${sha256} 0`,
     };
     const unpack = 'opsbro_started=0; umask 022; trap opsbro_clean EXIT; opsbro_put_program';

@@ -178,8 +178,14 @@ function encodeResponse(
   const isAuthoritative = rcode === RCODE.ok || rcode === RCODE.nxDomain;
   const echoed = (query.flags ?? 0) & (OPCODE_MASK | dns.RECURSION_DESIRED);
   const option: OptAnswer = {
-    ...{ type: 'OPT', name: '.', udpPayloadSize: EDNS_BYTES_MAX, extendedRcode: rcode >> 4 },
-    ...{ ednsVersion: 0, flags: (edns?.flags ?? 0) & dns.DNSSEC_OK, flag_do: false, options: [] },
+    type: 'OPT',
+    name: '.',
+    udpPayloadSize: EDNS_BYTES_MAX,
+    extendedRcode: rcode >> 4,
+    ednsVersion: 0,
+    flags: (edns?.flags ?? 0) & dns.DNSSEC_OK,
+    flag_do: false,
+    options: [],
   };
   return dns.encode({
     type: 'response',

@@ -33,7 +33,9 @@ export function runProcess(
 ): Promise<JobOutcome> {
   const env = { ...variables, PATH: searchPath, LANG: 'C.UTF-8' } as unknown as NodeJS.ProcessEnv;
   const child = spawn(program, words, {
-    ...{ env, cwd: '/', detached: true },
+    env,
+    cwd: '/',
+    detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const terminate = () => terminateGroup(child.pid, clock);

@@ -65,7 +65,10 @@ export function createComponents(deps: GossipDeps, ends: Ends) {
   const learner = new BroadcastMerger(deps, {
     ...basis,
     ...ends,
-    ...{ own, duplicateIdentity, failureDetector: detector, remoteMembers },
+    own,
+    duplicateIdentity,
+    failureDetector: detector,
+    remoteMembers,
     onReturned: (member) => {
       callOn(member);
       prober.probeNext(member);

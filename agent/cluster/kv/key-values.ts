@@ -85,13 +85,22 @@ export class KeyValues {
     const log = this.#deps.log.part('kv');
     const file = new KvFile(join(config.dataDirectory, 'kv', `${zone}.jsonl`));
     const replica = new KvReplica({
-      ...{ clock, log, file, zone, nodeId, writers: config.kv.writers },
+      clock,
+      log,
+      file,
+      zone,
+      nodeId,
+      writers: config.kv.writers,
       onChange: (entry) => {
         for (const listener of this.#listeners) listener(entry);
       },
     });
     const store = new KvStore({
-      ...{ clock, zone, nodeId, replica, sign: (text) => this.#sign(text) },
+      clock,
+      zone,
+      nodeId,
+      replica,
+      sign: (text) => this.#sign(text),
       nameOf: (id) => this.#cluster.membership?.find(id)?.metadata.name ?? id,
       written: (entry) => this.#peers.broadcast(entry),
     });

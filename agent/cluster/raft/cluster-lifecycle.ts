@@ -36,8 +36,13 @@ export function recovered({ cluster, state }: StoredRaft, selfId: string): Store
   }
   const index = state.snapshot.index + state.entries.length + RECOVERY_INDEX_GAP;
   const barrier = {
-    ...{ name: RECOVERY_LOCK, holder: String(index), owner: 'recovery', limit: 1 },
-    ...{ ttlMs: LOCK_LIMITS.ttlMsMax, token: index, version: index },
+    name: RECOVERY_LOCK,
+    holder: String(index),
+    owner: 'recovery',
+    limit: 1,
+    ttlMs: LOCK_LIMITS.ttlMsMax,
+    token: index,
+    version: index,
   };
   const term = state.term + 1;
   const snapshot = { index, term, voters: [selfId], leases: [...table.leases, barrier] };

@@ -7,8 +7,17 @@ const SLOW_MS = 200;
 const FREQUENT_ELECTIONS = 4;
 
 export const NO_CLUSTER: RaftStatus = {
-  ...{ state: 'client', cluster: '', term: 0, commitIndex: 0, leader: null, voters: [], locks: [] },
-  ...{ failureTolerance: -1, leaderForMs: null, recentElections: 0, diskSyncMs: 0 },
+  state: 'client',
+  cluster: '',
+  term: 0,
+  commitIndex: 0,
+  leader: null,
+  voters: [],
+  locks: [],
+  failureTolerance: -1,
+  leaderForMs: null,
+  recentElections: 0,
+  diskSyncMs: 0,
   warnings: ['No cluster was found in this zone. Create one with "opsbro raft bootstrap".'],
 };
 
@@ -27,7 +36,10 @@ export function describeRaft(replica: RaftReplica, peers: ZonePeers, nowMs: numb
   const responsive = voters.filter(({ isResponsive }) => isResponsive).length;
   const status = {
     state: node.voters.includes(selfId) ? node.role : ('client' as const),
-    ...{ cluster, term: node.term, commitIndex: node.commitIndex, voters },
+    cluster,
+    term: node.term,
+    commitIndex: node.commitIndex,
+    voters,
     leader: isLeader ? { id: selfId, name: peers.nameOf(selfId) } : null,
     failureTolerance: responsive - Math.floor(voters.length / 2) - 1,
     leaderForMs: isLeader ? nowMs - (electionsMs.at(-1) ?? nowMs) : null,

@@ -256,8 +256,12 @@ export class RaftNode {
   #track(id: string): Progress {
     const never = Number.NEGATIVE_INFINITY;
     const progress = this.#progress.get(id) ?? {
-      ...{ nextIndex: this.#log.lastIndex + 1, matchIndex: 0, roundTripMs: null },
-      ...{ sentMs: never, acknowledgedMs: never, keepUntilMs: never },
+      nextIndex: this.#log.lastIndex + 1,
+      matchIndex: 0,
+      roundTripMs: null,
+      sentMs: never,
+      acknowledgedMs: never,
+      keepUntilMs: never,
     };
     progress.keepUntilMs = this.#nowMs + NON_VOTER_MS;
     this.#progress.set(id, progress);
@@ -285,13 +289,11 @@ export class RaftNode {
       previousTerm === undefined
         ? { type: 'snapshot', term, snapshot }
         : {
-            ...{
-              type: 'append',
-              term,
-              previousIndex,
-              previousTerm,
-              commitIndex: this.#commitIndex,
-            },
+            type: 'append',
+            term,
+            previousIndex,
+            previousTerm,
+            commitIndex: this.#commitIndex,
             entries: this.#log.entriesAfter(previousIndex).slice(0, BATCH_MAX),
           };
     const sentMs = this.#nowMs;

@@ -46,7 +46,11 @@ export class RaftReplica {
     this.file = new RaftFile(deps.path, stored, clock);
     this.log = new RaftLog(stored.state, this.file);
     this.node = new RaftNode({
-      ...{ id: peers.selfId, clock, random, log: this.log, snapshotEvery: SNAPSHOT_EVERY },
+      id: peers.selfId,
+      clock,
+      random,
+      log: this.log,
+      snapshotEvery: SNAPSHOT_EVERY,
       send: (to, request, done) => {
         peers
           .request(to, RAFT_TOPIC, { call: 'message', cluster, request } satisfies RaftCall)

@@ -41,7 +41,8 @@ export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFindi
   const { connect, checkServerIdentity } = await import('node:tls');
   const beganMs = nowMs();
   const socket = connect({
-    ...{ host, port },
+    host,
+    port,
     ...(isIP(servername) === 0 && { servername }),
     ...(ca !== undefined && { ca }),
     // Validated below, because the probe must report invalid certificates.
@@ -61,7 +62,8 @@ export async function probeTls(probe: TlsProbe, run: ProbeRun): Promise<TlsFindi
       throw new Error('no certificate presented');
     }
     return {
-      ...{ up: 1, handshakeMs: nowMs() - beganMs },
+      up: 1,
+      handshakeMs: nowMs() - beganMs,
       chain,
       distrust: distrustOf(socket),
       misnamed: checkServerIdentity(servername, certificate)?.message,

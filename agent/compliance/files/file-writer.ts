@@ -145,7 +145,9 @@ export class FileWriter {
     await requireContent(held, old, was);
     if (old !== undefined) await requireRights(old, held.path, wasRights);
     const replacement = {
-      ...{ fresh, old, rights },
+      fresh,
+      old,
+      rights,
       write: (file: FileHandle) => file.writeFile(content),
       approve: async (file: FileHandle) => {
         if (check !== undefined) await this.#requireApproval(check, file, held.path);
@@ -162,7 +164,9 @@ export class FileWriter {
     if (old !== undefined) await requireRights(old, held.path, wasRights);
     let { hash } = change;
     const replacement = {
-      ...{ fresh, old, rights },
+      fresh,
+      old,
+      rights,
       write: async (file: FileHandle) => {
         hash = await download(change, file);
       },

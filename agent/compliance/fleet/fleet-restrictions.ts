@@ -44,11 +44,16 @@ export class FleetRestrictions implements EnforcementFollower {
     });
     this.#switch = new FleetSwitch({ log, path: at('switch.json'), pins: () => this.#pins() });
     this.#waivers = new NodeWaivers({
-      ...{ clock, log, path: at('waivers.json') },
+      clock,
+      log,
+      path: at('waivers.json'),
       groups: () => groups.names(),
     });
     this.#peers = new SwitchPeers({
-      ...{ clock, random, log, cluster },
+      clock,
+      random,
+      log,
+      cluster,
       isConnected: () => uplink.status().state === 'connected',
       held: () => this.held,
       offer: (signed) => {

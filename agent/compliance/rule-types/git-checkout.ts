@@ -44,7 +44,8 @@ export const gitCheckout = defineRuleType({
     const commands: Change[] = [
       { ...where, words: git(fetch), timeoutMs: COMMAND_MS },
       {
-        ...{ ...where, words: git(['checkout', '--quiet', '--detach', commit]) },
+        ...where,
+        words: git(['checkout', '--quiet', '--detach', commit]),
         timeoutMs: COMMAND_MS,
         // It keeps untracked files and refuses to overwrite local edits.
         ...(head !== undefined && { back: git(backTo(head)), probe }),

@@ -79,7 +79,8 @@ function FailingCell({
   return (
     <NumberCell
       {...link}
-      {...{ kind, total }}
+      kind={kind}
+      total={total}
       state="failing"
       note={kind === undefined ? 'none active' : text}
     >

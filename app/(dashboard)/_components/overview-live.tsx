@@ -128,14 +128,14 @@ export function OverviewLive({
         />
       </div>
       {display === 'bro' ? (
-        <BroWall {...{ nodes, counts, compliance, nowMs }} />
+        <BroWall nodes={nodes} counts={counts} compliance={compliance} nowMs={nowMs} />
       ) : (
         <>
           <FleetNumbers counts={counts} compliance={compliance} />
           {/* In one column, the fleet follows the problems and precedes everything else. */}
           <div className="grid grid-cols-1 items-start gap-4 md:gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
             <div className="contents min-w-0 flex-col gap-5 *:first:-order-2 xl:col-start-2 xl:flex">
-              <NeedsAttention {...{ nodes, counts, problems }} nowMs={nowMs} />
+              <NeedsAttention nodes={nodes} counts={counts} problems={problems} nowMs={nowMs} />
               {mayAdd && <SetupChecklist nodes={nodes.length + leftOut} {...progress} />}
               <TopFixes compliance={compliance} />
             </div>

@@ -26,7 +26,13 @@ export default async function NodesPage({ searchParams }: NodesPageProps) {
     const { nodes, sinceMs } = await api.history.fleet({ atMs });
     const { page } = await readParams(searchParams);
     return (
-      <HistoryFrame title="Nodes" path="/nodes" {...{ atMs, sinceMs }} isKnown={nodes.length > 0}>
+      <HistoryFrame
+        title="Nodes"
+        path="/nodes"
+        atMs={atMs}
+        sinceMs={sinceMs}
+        isKnown={nodes.length > 0}
+      >
         <HistoryNodeTable title="All nodes" nodes={nodes} atMs={atMs} page={page + 1} />
       </HistoryFrame>
     );

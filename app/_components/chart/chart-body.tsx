@@ -73,11 +73,17 @@ export function ChartBody({ range, asTable, cursor, ...rest }: ChartBodyProps) {
   return (
     <div className="px-4 pb-3">
       {asTable ? (
-        <ChartTable {...{ title, range, rows, unit }} buckets={bucketsIn(range, span)} />
+        <ChartTable
+          title={title}
+          range={range}
+          rows={rows}
+          unit={unit}
+          buckets={bucketsIn(range, span)}
+        />
       ) : (
         <Lines {...rest} range={range} />
       )}
-      <ChartLegend {...{ title, rows, unit, cursor }} />
+      <ChartLegend title={title} rows={rows} unit={unit} cursor={cursor} />
     </div>
   );
 }
@@ -110,7 +116,11 @@ const Lines = memo(function Lines(props: LinesProps) {
   };
   return (
     <LazyPlot
-      {...{ plot, span, stacked, marks, events }}
+      plot={plot}
+      span={span}
+      stacked={stacked}
+      marks={marks}
+      events={events}
       unit={spec.unit}
       valueMax={spec.valueMax}
       partialFromMs={partialFrom(range, span, time)}

@@ -29,7 +29,14 @@ export function ChartCard({ nodeId, spec, collector, time, onTime }: ChartCardPr
   const changes = useChanges(nodeIds, time, seen);
   return (
     <ChartFigure
-      {...{ frame, nodeId, spec, intervalMs, collector, changes, time, onTime }}
+      frame={frame}
+      nodeId={nodeId}
+      spec={spec}
+      intervalMs={intervalMs}
+      collector={collector}
+      changes={changes}
+      time={time}
+      onTime={onTime}
       {...data}
     />
   );

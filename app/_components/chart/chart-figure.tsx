@@ -150,7 +150,7 @@ const Figure = memo(function Figure(props: FigureProps) {
         <h2 id={id} className="truncate font-medium">
           {title}
         </h2>
-        <ChartMoment {...{ range, cursor, isFromNode }} />
+        <ChartMoment range={range} cursor={cursor} isFromNode={isFromNode} />
         <span className="ml-auto flex shrink-0">
           {!spec.hidesCreateAlert && (
             <CreateAlert
@@ -167,7 +167,9 @@ const Figure = memo(function Figure(props: FigureProps) {
             disabled={isEmpty}
             className="disabled:opacity-40"
           />
-          {range !== undefined && !isEmpty && <ChartMenu {...{ spec, range, rows, span }} />}
+          {range !== undefined && !isEmpty && (
+            <ChartMenu spec={spec} range={range} rows={rows} span={span} />
+          )}
         </span>
         {range !== undefined && <p className="sr-only">{summary}</p>}
       </figcaption>
@@ -180,7 +182,15 @@ const Figure = memo(function Figure(props: FigureProps) {
         )}
         <ChartBody
           {...rest}
-          {...{ spec, range, rows, span, cursor, asTable, time, marks, onCursor: setCursorMs }}
+          spec={spec}
+          range={range}
+          rows={rows}
+          span={span}
+          cursor={cursor}
+          asTable={asTable}
+          time={time}
+          marks={marks}
+          onCursor={setCursorMs}
         />
       </div>
       <div className="px-4 pb-3 text-small empty:hidden">

@@ -69,7 +69,7 @@ export function TimeControls({ time, onTime }: TimeControlsProps) {
           Now
         </Button>
       )}
-      {choosing && <TimeDialog {...{ time, onTime }} onClose={() => setChoosing(false)} />}
+      {choosing && <TimeDialog time={time} onTime={onTime} onClose={() => setChoosing(false)} />}
     </fieldset>
   );
 }

@@ -39,7 +39,12 @@ export function FileTextField({
   return (
     <div className="relative flex flex-col gap-1.5">
       <ExpressionInput
-        {...{ value, onChange, caret, onCaret: setCaret, offers: found, find: completionInFile }}
+        value={value}
+        onChange={onChange}
+        caret={caret}
+        onCaret={setCaret}
+        offers={found}
+        find={completionInFile}
         label={label}
         area={{ name: 'text', rows: 16, disabled, className: 'py-1.5' }}
       />

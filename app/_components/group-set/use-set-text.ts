@@ -57,7 +57,14 @@ export function useSetText(value: string, onChange: (value: string) => void) {
     else commit(text);
   };
   return {
-    ...{ input, text, problem: problemOf(text), offers, chosen, isTyping, take, reach },
+    input,
+    text,
+    problem: problemOf(text),
+    offers,
+    chosen,
+    isTyping,
+    take,
+    reach,
     press: (event: KeyboardEvent) => pressed(event, keys),
     move: setCaret,
     type(typed: string, at: number) {

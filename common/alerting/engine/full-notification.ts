@@ -36,7 +36,10 @@ export function fullNotification(
       },
     ],
     {
-      ...{ channelId, nowMs, settings, notes: [] },
+      channelId,
+      nowMs,
+      settings,
+      notes: [],
       behind: () => children.map(({ condition }) => displayName(condition)).sort(),
       nodesDown: all.filter(({ condition }) => isDown(condition)).length,
     },

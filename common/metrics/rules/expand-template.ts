@@ -32,8 +32,12 @@ export async function expandTemplate(
   if (!text.includes('{{')) return text;
   const root = { ...sample, ExternalLabels: {}, ExternalURL: context.externalUrl };
   const variables = {
-    ...{ '.': root, $: root, $labels: root.Labels, $value: root.Value },
-    ...{ $externalLabels: root.ExternalLabels, $externalURL: root.ExternalURL },
+    '.': root,
+    $: root,
+    $labels: root.Labels,
+    $value: root.Value,
+    $externalLabels: root.ExternalLabels,
+    $externalURL: root.ExternalURL,
   };
   const scope: Scope = new Map(Object.entries(variables).map(([name, value]) => [name, { value }]));
   try {

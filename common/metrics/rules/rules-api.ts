@@ -34,7 +34,10 @@ export function rulesResponse(
     .map(({ name, file, intervalMs, limit, evaluatedMs, durationMs, rules }) => {
       const lastEvaluation = evaluatedMs === 0 ? NEVER : new Date(evaluatedMs).toISOString();
       return {
-        ...{ name, file, limit, lastEvaluation },
+        name,
+        file,
+        limit,
+        lastEvaluation,
         interval: intervalMs / 1_000,
         evaluationTime: durationMs / 1_000,
         rules: rules
@@ -61,7 +64,11 @@ function labelFilter(selectors: readonly string[]): (labels: Labels) => boolean 
 function ruleOf(rule: RuleStatus, withAlerts: boolean): object {
   const { type, name, query, labels, health, lastError, alerts } = rule;
   const common = {
-    ...{ type, name, query, labels, health },
+    type,
+    name,
+    query,
+    labels,
+    health,
     ...(lastError !== '' && { lastError }),
     evaluationTime: rule.durationMs / 1_000,
   };

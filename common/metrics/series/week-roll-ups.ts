@@ -26,8 +26,12 @@ export interface SeriesRollUps {
 const NOTHING = new Float64Array(0);
 
 export const NO_ROLL_UPS: RollUps = {
-  ...{ hours: NOTHING, min: NOTHING, max: NOTHING },
-  ...{ sum: NOTHING, count: NOTHING, last: NOTHING },
+  hours: NOTHING,
+  min: NOTHING,
+  max: NOTHING,
+  sum: NOTHING,
+  count: NOTHING,
+  last: NOTHING,
 };
 
 /** Hours and weeks are counted from the epoch. */
@@ -82,8 +86,12 @@ export function joinRollUps(parts: readonly RollUps[]): RollUps {
 
 function columnsOf(make: (name: keyof RollUps) => Float64Array): RollUps {
   return {
-    ...{ hours: make('hours'), min: make('min'), max: make('max') },
-    ...{ sum: make('sum'), count: make('count'), last: make('last') },
+    hours: make('hours'),
+    min: make('min'),
+    max: make('max'),
+    sum: make('sum'),
+    count: make('count'),
+    last: make('last'),
   };
 }
 

@@ -58,7 +58,11 @@ export function readSnmpCredentials(
   const parsed = snmpCredentials.safeParse(
     communityFile === undefined
       ? {
-          ...{ version: '3', user, authProtocol, privacyProtocol, context },
+          version: '3',
+          user,
+          authProtocol,
+          privacyProtocol,
+          context,
           authPassword: read(authFile),
           privacyPassword: read(privacyFile),
         }

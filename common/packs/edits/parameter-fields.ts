@@ -43,7 +43,12 @@ export function parameterFields(pack: string, { present, below }: Levels): Param
       const { type, help, secret: isSecret = false } = definition;
       const inherited = weaker.findLast((level) => level.has(name))?.get(name);
       return {
-        ...{ name, type, help, isSecret, isSet: own.has(name), ...boundsOf(definition) },
+        name,
+        type,
+        help,
+        isSecret,
+        isSet: own.has(name),
+        ...boundsOf(definition),
         own: isSecret ? null : declaredValue(coerceParameter(definition, own.get(name))),
         inherited: isSecret ? null : declaredValue(coerceParameter(definition, inherited)),
       };

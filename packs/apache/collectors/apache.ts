@@ -68,7 +68,11 @@ function metricsOf(page: ServerStatus, rate: CollectContext['rate']) {
   const { version, mpm, connections, requests, sentKib, workers } = page;
   return {
     available: 1,
-    ...{ version, mpm, connections, requests, workers },
+    version,
+    mpm,
+    connections,
+    requests,
+    workers,
     uptime_seconds: page.uptimeSeconds,
     busy_workers: page.busyWorkers,
     idle_workers: page.idleWorkers,

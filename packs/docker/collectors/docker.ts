@@ -120,7 +120,9 @@ async function queryEngine(api: EngineApi, context: CollectContext, signal: Abor
     return {
       kind: 'data' as const,
       data: {
-        ...{ available: 1, version: info.ServerVersion, images: info.Images },
+        available: 1,
+        version: info.ServerVersion,
+        images: info.Images,
         image_list: await queryImages(api, limit),
         states: statesOf(listed),
         active: withinBytes(activeContainers(listed, known)),

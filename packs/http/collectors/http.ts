@@ -68,7 +68,9 @@ export default defineCollector({
 function metricsOf(finding: ProbeFinding | HttpFinding) {
   const { up, problem, status, sizeBytes, firstByteMs, totalMs, times }: HttpFinding = finding;
   return {
-    ...{ up, problem, status },
+    up,
+    problem,
+    status,
     address: times?.address,
     dns_ms: times?.dnsMs,
     connect_ms: times?.connectMs,

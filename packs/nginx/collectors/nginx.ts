@@ -72,7 +72,9 @@ function metricsOf(
   return {
     available: 1,
     connections: { active, reading, writing, waiting },
-    ...{ accepted, dropped, requests },
+    accepted,
+    dropped,
+    requests,
     accepted_per_second: rate('accepted', accepted),
     dropped_per_second: rate('dropped', dropped),
     requests_per_second: rate('requests', requests),

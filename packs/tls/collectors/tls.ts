@@ -100,7 +100,12 @@ function metricsOf(finding: ProbeFinding | CertificateFinding, wallMs: number) {
   if (!('validToMs' in finding)) return { up, problem };
   const { protocol, subject, issuer, fingerprint, expiry } = finding;
   return {
-    ...{ up, problem, protocol, subject, issuer, fingerprint },
+    up,
+    problem,
+    protocol,
+    subject,
+    issuer,
+    fingerprint,
     handshake_ms: finding.handshakeMs,
     days_left: (expiry.atMs - wallMs) / DAY_MS,
     trusted: finding.distrust === undefined ? 1 : 0,

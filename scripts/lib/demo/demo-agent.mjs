@@ -48,7 +48,10 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
   }
 
   return {
-    ...{ name: called.name, zone: called.zone, nodeId, listen },
+    name: called.name,
+    zone: called.zone,
+    nodeId,
+    listen,
     isRunning: () => child.exitCode === null && child.signalCode === null,
     /** Simulates a power loss. */
     kill: () => void child.kill('SIGKILL'),

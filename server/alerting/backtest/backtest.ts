@@ -77,7 +77,9 @@ export async function backtest(deps: BacktestDeps, request: BacktestRequest): Pr
     return { ...span, nodes: past.length, was: all, would: null, notes };
   }
   return {
-    ...{ ...span, nodes: was.length, notes: [...notes, ...replay.notes()] },
+    ...span,
+    nodes: was.length,
+    notes: [...notes, ...replay.notes()],
     was: await summed(deps, was, span),
     would: await summed(deps, would, span),
   };

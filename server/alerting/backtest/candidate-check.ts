@@ -99,7 +99,10 @@ function compile({ expressions, summary }: CheckDescriptor): CheckPrograms {
   const outputs = { ok: null, warning: null, critical: null };
   const source: CheckType = {
     kind: 'evaluated',
-    ...{ criticalIf: null, warningIf: null, recoverIf: null, unknownIfMissing: true },
+    criticalIf: null,
+    warningIf: null,
+    recoverIf: null,
+    unknownIfMissing: true,
     outputs: { ...outputs, areExpressions: false },
   };
   return {

@@ -98,7 +98,8 @@ async function hourly(
           value === null ? [] : [[firstMs + at * stepMs, value] as const],
         );
         return {
-          ...{ path, labels },
+          path,
+          labels,
           times: Float64Array.from(known, ([atMs]) => atMs),
           values: Float64Array.from(known, ([, value]) => value),
         };

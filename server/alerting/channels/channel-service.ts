@@ -94,7 +94,10 @@ function channelChanges(deps: ChannelServiceDeps) {
         if (isElsewhere) await dropThreads(sql, id);
         await retryQueuedNow(sql, id, nowMs);
         await audit.record(sql, {
-          ...{ by, action: 'channel.save', target: `channel:${id}`, targetName: name },
+          by,
+          action: 'channel.save',
+          target: `channel:${id}`,
+          targetName: name,
           before: before === undefined ? undefined : shown(seal, before),
           after: { name, terms, isOn, ...withoutSecrets(settings) },
         });

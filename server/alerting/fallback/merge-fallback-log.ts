@@ -91,7 +91,10 @@ async function linesOf(
   return changed
     .filter((one) => spoken.has(`${notificationKey(one)} ${one.lastMs}`))
     .map(({ incidentId, channelId, lastMs }) => ({
-      ...{ incidentId, atMs: lastMs, kind: 'told', actor: nodeName },
+      incidentId,
+      atMs: lastMs,
+      kind: 'told',
+      actor: nodeName,
       text: `${names.get(channelId) ?? channelId} was notified by ${nodeName} while the server was unreachable`,
     }));
 }

@@ -85,7 +85,14 @@ function memberOf(stored: StoredMember): IncidentMember {
   const { key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping } = condition;
   const { item, monitor, isMissing, neverWorked, isUnreachable } = condition;
   return {
-    ...{ key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping },
+    key,
+    kind,
+    nodeId,
+    nodeName,
+    check,
+    severity,
+    sinceMs,
+    isFlapping,
     ...(item !== undefined && { item }),
     ...(monitor && { monitor }),
     ...(isMissing && { isMissing }),

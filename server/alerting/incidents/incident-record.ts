@@ -163,7 +163,11 @@ function columnsOf(incident: Incident, holds: Suppressions): IncidentColumns {
   const first = (own.find(({ condition }) => condition.severity !== 'ok') ?? own[0])?.condition;
   const isOneCheck = own.every(({ condition }) => condition.check === first?.check);
   return {
-    ...{ id, cause, title, severity, isSettled },
+    id,
+    cause,
+    title,
+    severity,
+    isSettled,
     rank: RANKS[severity],
     worst: subjects.reduce<Severity>(
       (worst, subject) => (isWorse(subject.worst, worst) ? subject.worst : worst),

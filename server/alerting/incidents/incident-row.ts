@@ -39,7 +39,12 @@ export function incidentRow(stored: StoredRow): IncidentRow {
   const { id, title, severity, worst, openedAt, closedAt, ack, open, members, hold } = stored;
   const { nodeId, nodeName, check } = stored;
   return {
-    ...{ id: String(id), title, severity, worst, ack, open },
+    id: String(id),
+    title,
+    severity,
+    worst,
+    ack,
+    open,
     openedMs: openedAt.getTime(),
     closedMs: closedAt?.getTime() ?? null,
     ...(stored.isGone && { isGone: true }),

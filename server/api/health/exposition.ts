@@ -158,7 +158,10 @@ export function createExposition(services: ExposedServices) {
   }
   for (const { name, help, byReason } of REFUSED) {
     new Counter({
-      ...{ name, help, labelNames: ['reason'], registers: [registry] },
+      name,
+      help,
+      labelNames: ['reason'],
+      registers: [registry],
       collect() {
         this.reset();
         for (const [reason, count] of Object.entries(byReason(services)))

@@ -172,8 +172,12 @@ async function push(
     );
   }
   const { revision } = await client(options).api.packs.push.mutate({
-    ...{ scope, base, changes: [...changes], follows: [...follows] },
-    ...{ reason: options.reason ?? '', rollout: planOf(options) },
+    scope,
+    base,
+    changes: [...changes],
+    follows: [...follows],
+    reason: options.reason ?? '',
+    rollout: planOf(options),
   });
   return revision;
 }

@@ -42,8 +42,11 @@ type Given = ValuesOf<typeof PLAN_OPTIONS> & {
 };
 
 const OPTION_NAMES: Readonly<Record<string, string>> = {
-  ...{ ignore: '--ignore', window: 'window' },
-  ...{ drainMs: '--drain', holdMs: '--hold', timeoutMs: '--timeout' },
+  ignore: '--ignore',
+  window: 'window',
+  drainMs: '--drain',
+  holdMs: '--hold',
+  timeoutMs: '--timeout',
   installTimeoutMs: '--install-timeout',
 };
 
@@ -55,9 +58,17 @@ export function planOf(given: Given, nowMs: number): PatchPlan {
   if (version === undefined ? selection === undefined : !isAgentOnly)
     throw new AppError('INVALID', 'Specify one of --security, --all, --agent or package names.');
   const { data, error } = patchPlan.safeParse({
-    ...{ targets, reboot, restart, canary, parallel, ignore, downtimeRoles: given.allowDowntime },
+    targets,
+    reboot,
+    restart,
+    canary,
+    parallel,
+    ignore,
+    downtimeRoles: given.allowDowntime,
     updates: selection ?? { kind: 'agent', version },
-    ...{ drainMs: given.drain, holdMs: given.hold, timeoutMs: given.timeout },
+    drainMs: given.drain,
+    holdMs: given.hold,
+    timeoutMs: given.timeout,
     installTimeoutMs: given.installTimeout,
     window: windowOf(given, nowMs),
   });

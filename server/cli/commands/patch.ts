@@ -139,7 +139,10 @@ export const PATCH_COMMANDS: readonly Command[] = [
     ] as const
   ).map(([action, summary]) =>
     defineCommand({
-      ...{ path: `patch ${action}`, summary, options: SERVER_OPTIONS, arguments: { run } },
+      path: `patch ${action}`,
+      summary,
+      options: SERVER_OPTIONS,
+      arguments: { run },
       async run({ options, arguments: { run: id }, ...tools }) {
         await tools.client(options).api.patches[action].mutate({ id });
         await show(tools, options, id);
@@ -153,7 +156,10 @@ export const PATCH_COMMANDS: readonly Command[] = [
     ] as const
   ).map(([action, summary]) =>
     defineCommand({
-      ...{ path: `patch ${action}`, summary, options: SERVER_OPTIONS, arguments: { run, node } },
+      path: `patch ${action}`,
+      summary,
+      options: SERVER_OPTIONS,
+      arguments: { run, node },
       async run({ options, arguments: { run: id, node: name }, ...tools }) {
         await tools.client(options).api.patches[action].mutate({ id, node: name });
         await show(tools, options, id);

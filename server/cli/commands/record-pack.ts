@@ -60,7 +60,11 @@ async function record(
   const path = join(options.folder, pack, RECORDINGS, `${fileName(name)}-${day}.yaml`);
   const text = stringify({
     summary: `${name} on ${day}.`,
-    ...{ node: name, platform, begins: new Date(beginsMs).toISOString(), groups, parameters },
+    node: name,
+    platform,
+    begins: new Date(beginsMs).toISOString(),
+    groups,
+    parameters,
     moments: momentsOf(snapshots, options.every),
   });
   writeNew(path, text);

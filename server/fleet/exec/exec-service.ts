@@ -101,7 +101,10 @@ export function createExecService({ database, ask, audit, identity, clock, log }
       const nodes = targets.slice(0, 50).map(({ name }) => name);
       makeRoom();
       await audit.recordAlone({
-        ...{ by, action: 'exec.start', target: `exec:${id}`, targetName: command },
+        by,
+        action: 'exec.start',
+        target: `exec:${id}`,
+        targetName: command,
         after: { command, nodeCount: targets.length, nodes, ...options },
       });
       const run = begin({ task: { kind: 'command', words }, targets, ...options }, by);

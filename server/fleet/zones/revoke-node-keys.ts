@@ -40,7 +40,10 @@ export async function rotateKeysOf(
     await dropKeys(sql, name, 'installed');
     const key = await zoneKeys.install(sql, name, node.nowMs);
     await audit.record(sql, {
-      ...{ by: node.by, action: 'zone.key-rotate', target: `zone:${name}`, targetName: name },
+      by: node.by,
+      action: 'zone.key-rotate',
+      target: `zone:${name}`,
+      targetName: name,
       after: { key },
     });
   }

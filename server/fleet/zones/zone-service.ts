@@ -99,7 +99,9 @@ function treeChanges(deps: ZoneServiceDeps) {
         await removeZone(sql, name);
         const { note, parent } = zone;
         await audit.record(sql, {
-          ...{ by, action: 'zone.remove', ...target(name) },
+          by,
+          action: 'zone.remove',
+          ...target(name),
           before: { note, parent },
         });
       });
@@ -137,7 +139,9 @@ function keyChanges(deps: ZoneServiceDeps) {
         if (isOn) await keys.first(sql, name, clock.wallMs());
         else await dropKeys(sql, name);
         await audit.record(sql, {
-          ...{ by, action: isOn ? 'zone.gossip-on' : 'zone.gossip-off', ...target(name) },
+          by,
+          action: isOn ? 'zone.gossip-on' : 'zone.gossip-off',
+          ...target(name),
           before: { gossip: zone.hasGossip },
           after: { gossip: isOn },
         });
@@ -152,7 +156,9 @@ function keyChanges(deps: ZoneServiceDeps) {
         checkRotation(name, own);
         const id = await keys.install(sql, name, clock.wallMs());
         await audit.record(sql, {
-          ...{ by, action: 'zone.key-rotate', ...target(name) },
+          by,
+          action: 'zone.key-rotate',
+          ...target(name),
           after: { key: id },
         });
       });
@@ -171,7 +177,9 @@ function keyChanges(deps: ZoneServiceDeps) {
           throw new AppError('CONFLICT', `No key rotation is in progress in zone ${name}.`);
         }
         await audit.record(sql, {
-          ...{ by, action: 'zone.key-force', ...target(name) },
+          by,
+          action: 'zone.key-force',
+          ...target(name),
           after: { step: progress },
         });
       });

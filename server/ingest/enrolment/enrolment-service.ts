@@ -170,7 +170,14 @@ function issued(
 function tokenView(token: TokenRow, nowMs: number): EnrolmentTokenRow {
   const { id, note, uses, usesMax, groups, zone, addressRange, needsApproval } = token;
   return {
-    ...{ id, note, uses, usesMax, groups, zone, addressRange, needsApproval },
+    id,
+    note,
+    uses,
+    usesMax,
+    groups,
+    zone,
+    addressRange,
+    needsApproval,
     createdMs: token.createdAt.getTime(),
     createdBy: token.createdByName,
     expiresMs: token.expiresAt.getTime(),

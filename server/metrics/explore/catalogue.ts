@@ -64,8 +64,13 @@ export class CatalogueBuilder {
     if (known !== undefined) return known;
     const words = pathWords(metric, path, labels);
     const made: Held = {
-      ...{ metric, unit: unit as Unit, help, words },
-      ...{ labels: new Map(), nodes: 0, series: 0 },
+      metric,
+      unit: unit as Unit,
+      help,
+      words,
+      labels: new Map(),
+      nodes: 0,
+      series: 0,
     };
     this.#held.set(metric, made);
     return made;

@@ -30,7 +30,9 @@ export function exploredRange(
   const buckets = Math.ceil((toMs / 1_000 - firstSeconds) / stepSeconds);
   const grid = { firstSeconds, stepSeconds, buckets };
   return {
-    ...{ firstMs: firstSeconds * 1_000, stepMs: stepSeconds * 1_000, buckets },
+    firstMs: firstSeconds * 1_000,
+    stepMs: stepSeconds * 1_000,
+    buckets,
     resolution: finest >= 3_600 ? 'hours' : 'samples',
     intervalMs: Math.max(finest, ...steps) * 1_000,
     series: lines.map((line, index) => rangeSeries(line, index, grid)),

@@ -29,11 +29,10 @@ export async function withLastSamples(
   return series.map(({ id, ...record }) => {
     const last = lasts.get(id);
     return {
-      ...{ seriesId: id, ...record },
-      ...{
-        lastMs: last?.atMs ?? null,
-        lastValue: last === undefined || isMarker(last.value) ? null : last.value,
-      },
+      seriesId: id,
+      ...record,
+      lastMs: last?.atMs ?? null,
+      lastValue: last === undefined || isMarker(last.value) ? null : last.value,
     };
   });
 }

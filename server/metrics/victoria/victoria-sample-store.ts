@@ -217,8 +217,13 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
     const { size, outage } = this.#monitor;
     const { refused, clamped } = this.intake.counts;
     return {
-      ...{ openSeries: 0, openSamples: 0, openBytes: 0 },
-      ...{ sealedChunks: 0, sealedSamples: 0, sealedBytes: 0, damagedChunks: 0 },
+      openSeries: 0,
+      openSamples: 0,
+      openBytes: 0,
+      sealedChunks: 0,
+      sealedSamples: 0,
+      sealedBytes: 0,
+      damagedChunks: 0,
       journalRows: size.rows,
       journalBytes: size.sizeBytes,
       appendedSamples: this.#appendedSamples,

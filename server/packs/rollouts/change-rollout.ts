@@ -54,7 +54,10 @@ export async function changeRollout(
     const after = { ...before, ...(await make(before, sql)) };
     await saveRollout(sql, before, after);
     await audit.record(sql, {
-      ...{ by, action: `rollout.${act}`, target: `packs:${scope}`, targetName: scope },
+      by,
+      action: `rollout.${act}`,
+      target: `packs:${scope}`,
+      targetName: scope,
       before: { state: before.state, plan: before.plan },
       after: { state: after.state, plan: after.plan, revision: after.revision },
     });

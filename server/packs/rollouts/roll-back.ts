@@ -20,7 +20,9 @@ export function rollBack(
 ): Promise<number> {
   const former = base === 0 ? 'nothing' : `revision ${base}`;
   return commitRevision(sql, tools, {
-    ...{ scope, by, author: by === 'server' ? by : by.user.name },
+    scope,
+    by,
+    author: by === 'server' ? by : by.user.name,
     reason: `Rolled back to ${former} because ${revision} was stopped: ${reason}`,
     ...restoring(scope, base),
   });

@@ -31,7 +31,9 @@ export async function viewRollouts(
   return rollouts.map(
     ({ authorId: _, superseded: _superseded, nodes, lookedMs, ...rollout }, at) => ({
       ...rollout,
-      ...{ fleet, changedMs: lookedMs, why: reasons.get(rollout.revision) ?? '' },
+      fleet,
+      changedMs: lookedMs,
+      why: reasons.get(rollout.revision) ?? '',
       undoings: undoings[at] ?? [],
       nodes: nodes.map(({ known: _known, pinned: _pinned, ...node }) => ({
         ...node,

@@ -205,7 +205,14 @@ async function listRows({ database, secrets }: PackSecretDeps): Promise<PackSecr
     updatedBy,
     destinations,
   }: StoredSecret): PackSecretRow => ({
-    ...{ pack, name, scope, updatedMs, updatedBy, isInFile: true, nodes: [], withheld: [] },
+    pack,
+    name,
+    scope,
+    updatedMs,
+    updatedBy,
+    isInFile: true,
+    nodes: [],
+    withheld: [],
     label: scopeLabel(names.get(scope) ?? scope),
     destinations: destinations.map(destinationText),
   });

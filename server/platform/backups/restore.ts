@@ -142,7 +142,9 @@ async function fill(
     apiTokensRevoked: revoked.rows.length,
   };
   const log = await recordTransfer(session, {
-    ...{ by: options.by, atMs, after },
+    by: options.by,
+    atMs,
+    after,
     action: 'server.restore',
   });
   return { ...filled, log };

@@ -44,7 +44,9 @@ export default defineCommand({
     try {
       if (to === '' && from !== undefined) to = readSignedBuild(from).version;
       result = await upgradeAgent({
-        ...{ to, from, previous },
+        to,
+        from,
+        previous,
         steadyMs: options.steady ?? STEADY_MS,
         timeoutMs: options.timeout ?? TIMEOUT_MS,
         inputs: { ...tools, flags: { data, config } },

@@ -66,7 +66,9 @@ async function readPanel(
   const found = targets.length === 0 ? [] : await agent.metrics.render(targets, range, POINTS);
   const unit = panel.unit ?? lines[0]?.row.unit ?? 'count';
   return {
-    ...{ title: panel.title, kind: panel.kind, unit },
+    title: panel.title,
+    kind: panel.kind,
+    unit,
     lines: lines.map(({ label, row }) => ({ label, values: valuesOf(found, row.name) })),
   };
 }

@@ -54,7 +54,8 @@ export default defineCommand({
     const result = await applyUpdates(
       { updates, downloadOnly, restart, lockWaitMs, refresh: !skipRefresh },
       {
-        ...{ manager, sleep },
+        manager,
+        sleep,
         run: (words, isShown) => runToEnd(words, isShown ? out.log : () => undefined, systemClock),
         rebootReasons: () => rebootReasons(given),
         stalePrograms: () => stalePrograms(given),

@@ -26,7 +26,12 @@ export interface DeviceForm {
 
 export function deviceForm(device: DeviceRow | undefined): DeviceForm {
   return {
-    ...{ name: '', community: '', user: '', authPassword: '', privacyPassword: '', context: '' },
+    name: '',
+    community: '',
+    user: '',
+    authPassword: '',
+    privacyPassword: '',
+    context: '',
     address: device?.address ?? '',
     hasCredentials: device === undefined,
     version: device?.version ?? '2c',

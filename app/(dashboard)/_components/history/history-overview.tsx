@@ -22,7 +22,13 @@ export function HistoryOverview({ fleet, compliance, events }: HistoryOverviewPr
   const { nodes, atMs, sinceMs } = fleet;
   const needy = nodes.filter(needsAttention);
   return (
-    <HistoryFrame title="Overview" path="/" {...{ atMs, sinceMs }} isKnown={nodes.length > 0}>
+    <HistoryFrame
+      title="Overview"
+      path="/"
+      atMs={atMs}
+      sinceMs={sinceMs}
+      isKnown={nodes.length > 0}
+    >
       <Numbers nodes={nodes} compliance={compliance} />
       <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
         {needy.length === 0 ? (

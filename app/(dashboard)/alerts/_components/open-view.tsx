@@ -67,7 +67,15 @@ export function OpenView({ first, firstParams, channels, mayAct }: OpenViewProps
         </ErrorCard>
       )}
       {page !== undefined && (
-        <OpenList {...{ page, isOld, params, picked, mayAct }} onChange={change} onHold={setHeld} />
+        <OpenList
+          page={page}
+          isOld={isOld}
+          params={params}
+          picked={picked}
+          mayAct={mayAct}
+          onChange={change}
+          onHold={setHeld}
+        />
       )}
       <SelectionBar
         count={picked.selected.size}

@@ -39,7 +39,9 @@ export function SilenceMatchers({ fields, errors, onChange }: SilencePartProps) 
       )}
       <MatcherFields
         groupLabel={nodes.length > 0 ? 'Limit to groups' : 'In groups'}
-        {...{ fields, errors, onChange }}
+        fields={fields}
+        errors={errors}
+        onChange={onChange}
       />
     </>
   );

@@ -39,11 +39,15 @@ function formatsOf(timeZone: string | undefined): Formats {
   const zone = timeZone === undefined ? {} : { timeZone };
   const formats = {
     day: new Intl.DateTimeFormat('en-GB', {
-      ...{ weekday: 'short', day: 'numeric', month: 'short' },
+      weekday: 'short',
+      day: 'numeric',
+      month: 'short',
       ...zone,
     }),
     time: new Intl.DateTimeFormat('en-GB', {
-      ...{ hour: '2-digit', minute: '2-digit', hourCycle: 'h23' },
+      hour: '2-digit',
+      minute: '2-digit',
+      hourCycle: 'h23',
       ...zone,
     }),
   };

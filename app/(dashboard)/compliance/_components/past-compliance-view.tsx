@@ -15,7 +15,8 @@ export function ComplianceHistoryView({ past }: { readonly past: PastCompliance 
     <HistoryFrame
       title="Compliance"
       path="/compliance"
-      {...{ atMs, sinceMs }}
+      atMs={atMs}
+      sinceMs={sinceMs}
       isKnown={rows.length > 0}
     >
       <Card title="Score" note="share of results that pass, excluding waivers">

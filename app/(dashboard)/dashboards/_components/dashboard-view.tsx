@@ -39,7 +39,10 @@ export function DashboardView({ dashboard, mayEdit }: DashboardViewProps) {
   const nodeId = needsNode ? (chosen ?? dashboard.nodeId) : null;
   const nodeIds = useMemo(() => (nodeId === null ? [] : [nodeId]), [nodeId]);
   useCopyCall({
-    ...{ title: 'This dashboard', path: 'dashboards.get', type: 'query', input: { id } },
+    title: 'This dashboard',
+    path: 'dashboards.get',
+    type: 'query',
+    input: { id },
     onNode: pack === null ? undefined : `opsbro dashboards show ${id}`,
   });
   if (isEditing && mayEdit && pack === null)
@@ -57,7 +60,11 @@ export function DashboardView({ dashboard, mayEdit }: DashboardViewProps) {
         trail={[{ href: '/dashboards', label: 'Dashboards' }]}
         note={group === '' ? undefined : `For nodes in ${group}`}
         actions={
-          <DashboardActions {...{ dashboard, mayEdit }} onEdit={() => void setEditing(true)} />
+          <DashboardActions
+            dashboard={dashboard}
+            mayEdit={mayEdit}
+            onEdit={() => void setEditing(true)}
+          />
         }
       />
       <div className="flex flex-wrap items-end gap-x-4 gap-y-2 kiosk:hidden">
@@ -79,9 +86,16 @@ export function DashboardView({ dashboard, mayEdit }: DashboardViewProps) {
         </EmptyState>
       )}
       {nodeId === null ? (
-        <PanelGrid {...{ panels, nodeId, time, onTime }} rows={NONE} collectors={NONE} />
+        <PanelGrid
+          panels={panels}
+          nodeId={nodeId}
+          time={time}
+          onTime={onTime}
+          rows={NONE}
+          collectors={NONE}
+        />
       ) : (
-        <PanelsOfNode {...{ panels, nodeId, time, onTime }} />
+        <PanelsOfNode panels={panels} nodeId={nodeId} time={time} onTime={onTime} />
       )}
     </>
   );
@@ -95,7 +109,7 @@ type PanelsOfNodeProps = Pick<Parameters<typeof PanelGrid>[0], 'panels' | 'time'
 export function PanelsOfNode({ nodeId, ...rest }: PanelsOfNodeProps) {
   const rows = useSeriesRows(nodeId);
   const collectors = useCollectors(nodeId, NONE);
-  return <PanelGrid {...{ nodeId, rows, collectors }} {...rest} />;
+  return <PanelGrid nodeId={nodeId} rows={rows} collectors={collectors} {...rest} />;
 }
 
 interface DashboardNodeProps {

@@ -130,7 +130,14 @@ export function LayoutEditor({
             {'series' in panel && panelRows(panel, rows).length === 0 ? (
               <p className="p-4 text-ink-2">The preview node has no data for this panel.</p>
             ) : (
-              <Panel {...{ panel, rows, nodeId, time, onTime }} collectors={NONE} />
+              <Panel
+                panel={panel}
+                rows={rows}
+                nodeId={nodeId}
+                time={time}
+                onTime={onTime}
+                collectors={NONE}
+              />
             )}
           </li>
         ))}

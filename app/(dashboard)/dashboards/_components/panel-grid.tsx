@@ -50,7 +50,7 @@ export function PanelGrid({ panels, rows, ...rest }: PanelGridProps) {
               key={`${panels.indexOf(panel)} ${panel.title}`}
               className={cx('grid min-w-0 grid-cols-1', WIDTH_CLASSES[panel.width ?? 'half'])}
             >
-              <Panel {...{ panel, rows }} {...rest} />
+              <Panel panel={panel} rows={rows} {...rest} />
             </div>
           ))}
       </div>
@@ -72,8 +72,8 @@ export function Panel({ panel, rows, ...rest }: PanelProps) {
   if ('targets' in panel)
     return <TargetPanel panel={panel} time={rest.time} onTime={rest.onTime} />;
   if (panel.kind === 'number' || panel.kind === 'bar')
-    return <ValuePanel nodeId={rest.nodeId} {...{ panel, rows }} />;
-  return <LinePanel {...{ panel, rows }} {...rest} />;
+    return <ValuePanel nodeId={rest.nodeId} panel={panel} rows={rows} />;
+  return <LinePanel panel={panel} rows={rows} {...rest} />;
 }
 
 interface LinePanelProps extends Omit<PanelProps, 'panel'> {
@@ -89,5 +89,7 @@ function LinePanel({ panel, rows, nodeId, collectors, time, onTime }: LinePanelP
   const spec = useMemo(() => panelSpec(panel, rows), [panel, known]);
   if (spec === undefined || nodeId === null) return null;
   const collector = collectors.find((one) => one.collector === spec.collector);
-  return <ChartCard {...{ nodeId, spec, collector, time, onTime }} />;
+  return (
+    <ChartCard nodeId={nodeId} spec={spec} collector={collector} time={time} onTime={onTime} />
+  );
 }

@@ -25,7 +25,10 @@ export function panelSpec(
     return row === undefined ? [] : [{ metric: row.metric, labels: row.labels }];
   });
   return {
-    ...{ id: panel.title, title: panel.title, unit, select },
+    id: panel.title,
+    title: panel.title,
+    unit,
+    select,
     collector: first.row.metric.split('.', 1)[0] ?? '',
     stacked: panel.kind === 'area',
     ...(unit === 'percent' && { valueMax: 100 }),

@@ -41,7 +41,12 @@ export function TargetPanel({ panel, time, onTime }: TargetPanelProps) {
   const problem = explored?.targets.find((target) => target.problem !== null)?.problem;
   return (
     <ChartFigure
-      {...{ frame, spec, changes, time, onTime, retry }}
+      frame={frame}
+      spec={spec}
+      changes={changes}
+      time={time}
+      onTime={onTime}
+      retry={retry}
       range={problem == null ? explored : undefined}
       error={problem == null ? error : new Error(problem)}
       intervalMs={explored?.intervalMs ?? INTERVAL_MS}

@@ -19,7 +19,9 @@ const SHOWN_MAX = 24;
 export function ValuePanel({ nodeId, panel, rows }: ValuePanelProps) {
   const unit = panelUnit(panel, rows);
   const values = panelRows(panel, rows).map(({ row, label }) => ({
-    ...{ key: row.path, label, value: row.lastValue },
+    key: row.path,
+    label,
+    value: row.lastValue,
   }));
   const isBar = panel.kind === 'bar';
   if (isBar) values.sort((a, b) => (b.value ?? 0) - (a.value ?? 0));

@@ -10,9 +10,16 @@ import { useRefetch } from '@/app/_lib/use-refetch';
 import { type ResultGroup, resultText } from '@/common/fleet/exec';
 
 const KINDS: Readonly<Record<ResultGroup['state'], StatusKind>> = {
-  ...{ ok: 'ok', pending: 'pending', running: 'pending', skipped: 'pending', cancelled: 'warning' },
-  ...{ failed: 'critical', 'timed-out': 'critical', refused: 'critical' },
-  ...{ lost: 'unknown', 'no-response': 'unknown' },
+  ok: 'ok',
+  pending: 'pending',
+  running: 'pending',
+  skipped: 'pending',
+  cancelled: 'warning',
+  failed: 'critical',
+  'timed-out': 'critical',
+  refused: 'critical',
+  lost: 'unknown',
+  'no-response': 'unknown',
 };
 
 export function RunResults({ id }: { id: string }) {

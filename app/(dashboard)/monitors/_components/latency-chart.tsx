@@ -67,7 +67,10 @@ export function LatencyChart({
     <div className="flex min-w-0 flex-col gap-2">
       <TimeControls time={time} onTime={onTime} />
       <ChartFigure
-        {...{ frame, intervalMs, time, onTime }}
+        frame={frame}
+        intervalMs={intervalMs}
+        time={time}
+        onTime={onTime}
         spec={SPEC}
         changes={NO_CHANGES}
         range={data}

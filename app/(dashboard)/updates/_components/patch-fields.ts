@@ -31,10 +31,25 @@ export interface PatchFields
 export type PatchErrors = { readonly [Field in keyof PatchFields]?: string };
 
 export const DEFAULT_FIELDS: PatchFields = {
-  ...{ targets: '*', kind: 'security', packages: '', version: '', reboot: 'if-needed' },
-  ...{ hasWindow: false, starts: '', duration: '4h', repeat: 'weekly', rule: '', timeZone: 'UTC' },
-  ...{ canary: '', parallel: '1', drain: '30s', hold: '1m', timeout: '10m', installTimeout: '1h' },
-  ...{ restart: 'if-needed', ignore: '' },
+  targets: '*',
+  kind: 'security',
+  packages: '',
+  version: '',
+  reboot: 'if-needed',
+  hasWindow: false,
+  starts: '',
+  duration: '4h',
+  repeat: 'weekly',
+  rule: '',
+  timeZone: 'UTC',
+  canary: '',
+  parallel: '1',
+  drain: '30s',
+  hold: '1m',
+  timeout: '10m',
+  installTimeout: '1h',
+  restart: 'if-needed',
+  ignore: '',
 };
 
 const ERRORS: readonly (readonly [path: string, field: keyof PatchFields, text?: string])[] = [

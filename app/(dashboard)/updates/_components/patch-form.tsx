@@ -71,8 +71,12 @@ export function PatchForm(): ReactElement {
   }
 
   const field: FieldProps = (name, label) => ({
-    ...{ name, label, value: fields[name], error: errors[name] },
-    ...{ autoComplete: 'off', spellCheck: false },
+    name,
+    label,
+    value: fields[name],
+    error: errors[name],
+    autoComplete: 'off',
+    spellCheck: false,
     onChange: ({ target }) => set({ [name]: target.value }),
   });
 

@@ -42,7 +42,9 @@ export function CheckBacktest({ detail, nodeId, mayKeep }: CheckBacktestProps) {
   const offered = backtestParameters(detail);
   const tried = valuesFrom(params.with);
   const input = {
-    ...{ check: detail.check, days: Number(params.days), ...readValues(tried, offered).request },
+    check: detail.check,
+    days: Number(params.days),
+    ...readValues(tried, offered).request,
     ...(nodeId === undefined ? {} : { nodeId }),
   };
   const { data, error, isFetching } = useQuery(

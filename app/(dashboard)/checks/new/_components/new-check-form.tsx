@@ -146,7 +146,9 @@ export function NewCheckForm({ metrics, fromChart, labels, nodeId }: NewCheckFor
             <Segmented label="Evaluated" options={KINDS} value={kind} onChange={setKind} />
           </div>
           <MetricChoice
-            {...{ metrics, suggested, selection }}
+            metrics={metrics}
+            suggested={suggested}
+            selection={selection}
             error={errors.fields.path}
             onChange={(next) => {
               setSelection(next);

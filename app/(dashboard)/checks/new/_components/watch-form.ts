@@ -7,9 +7,18 @@ export const WATCH_TITLES = { running: 'Must be running', log: 'Log alert' } as 
 export const RUNNING_LISTS = ['units', 'processes', 'commands', 'containers'] as const;
 
 const EMPTY = {
-  ...{ summary: '', if_group: '' },
-  ...{ units: '', processes: '', commands: '', containers: '', for: '15s' },
-  ...{ source: '', pattern: '', exclude: '', count: '1', window: '5m' },
+  summary: '',
+  if_group: '',
+  units: '',
+  processes: '',
+  commands: '',
+  containers: '',
+  for: '15s',
+  source: '',
+  pattern: '',
+  exclude: '',
+  count: '1',
+  window: '5m',
 };
 
 /** The form's text fields. A list has one entry per line. */

@@ -28,7 +28,10 @@ export function ExploreCharts({ targets, choice, compare, answer, ...rest }: Exp
   const { explored, error, retry } = answer;
   const earlier = earlierOf(compare, time);
   const past = useExplored({
-    ...{ ...choice, targets, time, shiftMs: earlier.shiftMs },
+    ...choice,
+    targets,
+    time,
+    shiftMs: earlier.shiftMs,
     isWanted: compare !== 'nothing',
   });
   const { shiftMs, words } = earlier;
@@ -52,7 +55,9 @@ export function ExploreCharts({ targets, choice, compare, answer, ...rest }: Exp
     );
   }
   if (explored === undefined) return <Skeleton className="h-72" />;
-  return looks.map((look) => <Chart key={look.unit} {...{ look, explored, retry }} {...rest} />);
+  return looks.map((look) => (
+    <Chart key={look.unit} look={look} explored={explored} retry={retry} {...rest} />
+  ));
 }
 
 interface ChartProps extends Pick<ExploreChartsProps, 'time' | 'onTime'> {
@@ -67,7 +72,14 @@ function Chart({ look, explored, retry, time, onTime }: ChartProps) {
   const { intervalMs } = explored;
   return (
     <ChartFigure
-      {...{ frame, spec: look, range: explored, intervalMs, changes, time, onTime, retry }}
+      frame={frame}
+      spec={look}
+      range={explored}
+      intervalMs={intervalMs}
+      changes={changes}
+      time={time}
+      onTime={onTime}
+      retry={retry}
       error={undefined}
     />
   );

@@ -68,7 +68,8 @@ function lookOf(
   const short = shortNames(compared.map(nameOf));
   const labels = new Map(compared.map((index, place) => [index, short[place]]));
   return {
-    ...{ title, unit },
+    title,
+    unit,
     prepare: (range) =>
       lines.flatMap(({ index, isReference }, place) => {
         const line = range.series[index];

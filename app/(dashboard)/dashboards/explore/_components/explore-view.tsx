@@ -79,7 +79,10 @@ export function ExploreView({ mayEdit }: { mayEdit: boolean }) {
         <CataloguePanel
           catalogue={catalogue.data}
           error={catalogue.error?.message}
-          {...{ group, node, over, onAdd: add }}
+          group={group}
+          node={node}
+          over={over}
+          onAdd={add}
           className={targets.length > 0 && !isChoosing ? 'max-lg:hidden' : ''}
           onChoice={(next) => void setParams(next)}
         />
@@ -102,7 +105,14 @@ export function ExploreView({ mayEdit }: { mayEdit: boolean }) {
           {targets.length === 0 ? (
             <StartingPoints catalogue={catalogue.data} onAdd={add} />
           ) : (
-            <ExploreCharts {...{ targets, choice, compare, time, onTime, answer }} />
+            <ExploreCharts
+              targets={targets}
+              choice={choice}
+              compare={compare}
+              time={time}
+              onTime={onTime}
+              answer={answer}
+            />
           )}
         </div>
       </div>

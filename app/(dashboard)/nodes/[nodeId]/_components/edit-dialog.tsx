@@ -107,7 +107,8 @@ function Intervals({ node, fields, onChange }: IntervalsProps) {
       open={changed > 0}
     >
       <IntervalFields
-        {...{ node, collectors }}
+        node={node}
+        collectors={collectors}
         values={fields.intervals}
         onChange={(intervals) => onChange({ ...fields, intervals })}
       />

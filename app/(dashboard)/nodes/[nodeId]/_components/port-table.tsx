@@ -81,7 +81,7 @@ export function PortTable({ first }: { readonly first: DeviceDetail }): ReactEle
         </thead>
         <tbody>
           {shown.map((port) => (
-            <PortRow key={port.name} {...{ nodeId, port, isOld }} />
+            <PortRow key={port.name} nodeId={nodeId} port={port} isOld={isOld} />
           ))}
         </tbody>
       </Table>

@@ -22,7 +22,9 @@ export function zonesOf({ nodes, zones: places }: Omit<Topology, 'edges'>): Zone
     byZone.set(name, others);
   }
   const zones = [...byZone].map(([name, members]) => ({
-    ...{ name, parent: tree.parentOf(name), nodes: relaysFirst(members) },
+    name,
+    parent: tree.parentOf(name),
+    nodes: relaysFirst(members),
     way: [name, ...tree.above(name)].reverse().join(' '),
   }));
   return zones.sort(

@@ -65,7 +65,8 @@ export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevel
     router.refresh();
   };
   const beginning = {
-    ...{ name, scopes },
+    name,
+    scopes,
     onClose: close,
     onChoose: (chosen: RequestedEdit) => {
       setBegun(undefined);

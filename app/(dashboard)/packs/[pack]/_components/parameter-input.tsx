@@ -21,10 +21,16 @@ export function ParameterInput({ field, text, onChange }: ParameterInputProps) {
   if (choices !== undefined) {
     const options = choices.map((value) => ({ value, label: value }));
     options.unshift({ value: '', label: `Default: ${otherwise}` });
-    return <SelectField {...{ label, hint: help, value: text, options, onChange }} />;
+    return (
+      <SelectField label={label} hint={help} value={text} options={options} onChange={onChange} />
+    );
   }
   const common = {
-    ...{ label, name, value: text, autoComplete: 'off', spellCheck: false },
+    label,
+    name,
+    value: text,
+    autoComplete: 'off',
+    spellCheck: false,
     hint: otherwise === '' ? help : `${help} Default: ${otherwise}.`,
     onChange: ({ target }: { readonly target: { readonly value: string } }) =>
       onChange(target.value),
@@ -45,7 +51,10 @@ function numberProps(field: ParameterField, text: string) {
   const { type, min, max } = field;
   const misfit = text === '' ? undefined : parameterMismatch(field, Number(text));
   return {
-    ...{ type: 'number', step: type === 'int' ? 1 : 'any', min, max },
+    type: 'number',
+    step: type === 'int' ? 1 : 'any',
+    min,
+    max,
     error: misfit && `Expected ${misfit}.`,
   };
 }

@@ -52,7 +52,10 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
     }),
   );
   useCopyCall({
-    ...{ title: 'Listed values', path: 'kv.list', type: 'query', input: asked },
+    title: 'Listed values',
+    path: 'kv.list',
+    type: 'query',
+    input: asked,
     onNode: `opsbro kv-store list ${asked.prefix}`.trim(),
   });
   const zone = data === undefined ? '' : `zone ${data.zone}`;

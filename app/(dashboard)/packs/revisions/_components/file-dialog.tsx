@@ -70,7 +70,9 @@ export function FileDialog({ scope, base, file, known, onClose }: FileDialogProp
           value={text}
           onChange={setText}
           draft={{ scope, base, changes }}
-          {...{ isDrafted, isRemoved, known }}
+          isDrafted={isDrafted}
+          isRemoved={isRemoved}
+          known={known}
         />
         {file !== undefined && (
           <CheckField label="Delete this file" checked={isRemoved} onChange={setIsRemoved} />

@@ -82,7 +82,7 @@ export function ChannelDialog(props: ChannelDialogProps) {
           />
         </div>
         {channel === undefined && <LineField onRead={change} />}
-        <KindFields {...{ fields, channel }} errors={errors.values} onChange={change} />
+        <KindFields fields={fields} channel={channel} errors={errors.values} onChange={change} />
         <ChannelTemplates fields={fields} errors={textErrors} onChange={change} />
         <ChannelTerms fields={fields} hourlyError={errors.hourlyMax} onChange={change} />
         <CheckField
@@ -117,7 +117,9 @@ function useDraft(channel: ChannelRow | undefined) {
   const [unwritten, setUnwritten] = useState<ChannelPreview['problems']>({});
   const { edit, errors } = channelOf(fields, channel);
   return {
-    ...{ fields, edit, setUnwritten },
+    fields,
+    edit,
+    setUnwritten,
     errors: isTried ? errors : { values: {} },
     /** Template errors are shown immediately. */
     textErrors: { ...unwritten, ...errors.values },

@@ -129,7 +129,7 @@ interface RouteAboutProps {
 function RouteAbout({ fields, errors, onChange }: RouteAboutProps) {
   return (
     <>
-      <MatcherFields groupLabel="Node groups" {...{ fields, errors, onChange }} />
+      <MatcherFields groupLabel="Node groups" fields={fields} errors={errors} onChange={onChange} />
       <SeverityPicker
         value={fields.severities}
         onChange={(severities) => onChange({ severities })}

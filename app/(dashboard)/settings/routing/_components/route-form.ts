@@ -87,7 +87,8 @@ export function routeOf(
     name: fields.name,
     matcher: {
       // Preserve matcher fields that the form does not show.
-      ...{ nodeIds: route?.matcher.nodeIds ?? [], kinds: route?.matcher.kinds ?? [] },
+      nodeIds: route?.matcher.nodeIds ?? [],
+      kinds: route?.matcher.kinds ?? [],
       group: fields.group.trim(),
       roles: namesOf(fields.roles),
       checks: namesOf(fields.checks),

@@ -45,7 +45,12 @@ export function WaiveDialog(props: WaiveDialogProps) {
   const groups = useQuery(trpc.groups.names.queryOptions(undefined, { enabled: nodeId === '' }));
   const save = useMutation(trpc.compliance.waive.mutationOptions({ onSuccess: onDone }));
   const wanted = () => ({
-    ...{ rules, rule, nodeId, group, reason: reason.trim(), owner: owner.trim() },
+    rules,
+    rule,
+    nodeId,
+    group,
+    reason: reason.trim(),
+    owner: owner.trim(),
     expiresMs: shownNowMs() + Number(days) * DAY_MS,
   });
   const isReady = reason.trim().length >= 3 && owner.trim() !== '';

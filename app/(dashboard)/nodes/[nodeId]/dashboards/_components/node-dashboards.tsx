@@ -42,7 +42,7 @@ export function NodeDashboards({ nodeId, dashboards }: NodeDashboardsProps) {
               {title}
             </Link>
           </p>
-          <PanelsOfNode {...{ nodeId, panels, time, onTime }} />
+          <PanelsOfNode nodeId={nodeId} panels={panels} time={time} onTime={onTime} />
         </section>
       ))}
     </>
