@@ -42,6 +42,7 @@ import { createCollectorService } from './monitoring/collectors/collector-servic
 import { createCollectorStore } from './monitoring/collectors/collector-store';
 import { DeployedMonitors } from './monitors/deployed-monitors';
 import { openMonitorsModule } from './monitors/monitors-module';
+import { ParentFeed } from './monitors/parents/parent-feed';
 import { createFormWriter } from './packs/form-writer';
 import { createCustomCheckService } from './packs/forms/custom-check-service';
 import { createThresholdService } from './packs/forms/threshold-service';
@@ -54,6 +55,7 @@ import { WatchedClock } from './platform/jobs/watched-clock';
 import { openPlatformModule } from './platform/platform-module';
 import { openRequestModule } from './platform/requests/request-service';
 import type { TimelineService } from './platform/timeline/timeline-service';
+import { PROBLEM_SOURCES } from './problem-sources';
 import { createProvisioningService } from './provisioning/provisioning-service';
 import { openStatusPageModule } from './status-page/status-page-module';
 
@@ -150,7 +152,11 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     maintenanceAt: (nowMs) => findMaintenance(database, nowMs),
   });
   const history = openHistoryModule(topic('history'));
-  const alerting = openAlertingModule(topic('alerts'));
+  const alerting = openAlertingModule({
+    ...topic('alerts'),
+    sources: PROBLEM_SOURCES,
+    parents: new ParentFeed(shared),
+  });
   const { revisions, packEditor: editor } = packs.services;
   const writeForm = createFormWriter({ database, clock, revisions });
   const forms = { database, revisions, editor, writeForm };

@@ -238,9 +238,9 @@ describe('SQL', () => {
         writers.set(table, new Set(writers.get(table)).add(path.split('/')[1]));
       }
     }
-    // Ingest owns the session and vitals columns of a node, and monitoring its check counts.
+    // Ingest owns the session and vitals of a node, devices its poll state, monitoring its checks.
     expect([...writers].filter(([, topics]) => topics.size > 1)).toEqual([
-      ['Node', new Set(['fleet', 'ingest', 'monitoring'])],
+      ['Node', new Set(['devices', 'fleet', 'ingest', 'monitoring'])],
     ]);
   });
 });

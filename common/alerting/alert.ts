@@ -6,7 +6,7 @@ import type { MonitorLabel } from '@/common/monitoring/monitor-label';
 export const SEVERITIES = ['unknown', 'warning', 'critical'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-/** Kinds of alert subject. `external` comes from another monitoring system. */
+/** Kinds of alert subject. `external` covers everything else: see `sourceOf`. */
 export const SUBJECT_KINDS = ['node', 'check', 'external'] as const;
 export type SubjectKind = (typeof SUBJECT_KINDS)[number];
 
@@ -38,6 +38,8 @@ export interface Condition extends AlertSubject {
   readonly sinceMs: number;
   /** The check output or the node's problem, in one line. */
   readonly text: string;
+  /** The source's own headline, without the node. */
+  readonly title?: string;
   readonly isFlapping: boolean;
   /** Unknown without ever having had a measured result: a set-up task rather than a failure. */
   readonly neverWorked?: boolean;

@@ -19,3 +19,8 @@ export function clipped(text: string, lengthMax: number): string {
   const kept = text.slice(0, Math.max(0, lengthMax - 1)).replace(/[\ud800-\udbff]$/, '');
   return lengthMax < 1 ? '' : `${kept.trimEnd()}…`;
 }
+
+/** The first sentence of the first line, without its full stop. */
+export function firstSentence(text: string): string {
+  return text.trim().split(/[\r\n]|\.(?: |$)/m, 1)[0] ?? '';
+}

@@ -1,12 +1,12 @@
 import type { MessageSource } from '@/common/alerting/alert-message';
 import type { AlertEffects } from '@/common/alerting/engine/alert-effects';
 import { AlertEngine } from '@/common/alerting/engine/alert-engine';
-import type { AlertSettings } from '@/common/alerting/engine/alert-settings';
+import type { AlertSettings, ChildLink } from '@/common/alerting/engine/alert-settings';
 import type { Clock } from '@/common/base/clock';
 import type { Database } from '@/server/db/database';
-import { ParentFeed } from '@/server/monitors/parents/parent-feed';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
+import type { ProblemSource } from '@/server/platform/problem-source';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { readAlertSettings } from './alert-settings-store';
 import { type Changed, ConditionFeed, type Listening } from './condition-feed';
@@ -16,6 +16,13 @@ import { type AckRequest, findAckRequests } from './incidents/ack-store';
 import type { Suppressions } from './incidents/incident-record';
 import { dropStrayMembers, readSavedAlerts } from './incidents/incident-store';
 
+/** The parents of nodes and monitors. */
+export interface ParentResults {
+  links(): Promise<readonly ChildLink[]>;
+  /** Supplies the results that the engine waits for. */
+  refresh(engine: AlertEngine): Promise<void>;
+}
+
 export interface AlertDispatcherDeps {
   readonly database: Database;
   readonly entries: TimelineStore;
@@ -23,6 +30,8 @@ export interface AlertDispatcherDeps {
   readonly clock: Clock;
   readonly claim: Claim;
   readonly source: MessageSource;
+  readonly sources: readonly ProblemSource[];
+  readonly parents: ParentResults;
 }
 
 /** Possible changes since the last evaluation. */
@@ -42,7 +51,6 @@ export class AlertDispatcher {
   readonly #deps: AlertDispatcherDeps;
   readonly #engine: AlertEngine;
   readonly #feed: ConditionFeed;
-  readonly #parents: ParentFeed;
   readonly #writer: EffectsWriter;
   #settings = '';
   #holds: Suppressions = new Map();
@@ -50,12 +58,11 @@ export class AlertDispatcher {
 
   private constructor(
     deps: AlertDispatcherDeps,
-    parts: { engine: AlertEngine; feed: ConditionFeed; parents: ParentFeed; writer: EffectsWriter },
+    parts: { engine: AlertEngine; feed: ConditionFeed; writer: EffectsWriter },
   ) {
     this.#deps = deps;
     this.#engine = parts.engine;
     this.#feed = parts.feed;
-    this.#parents = parts.parents;
     this.#writer = parts.writer;
   }
 
@@ -65,15 +72,13 @@ export class AlertDispatcher {
     await mergeFallbackLog(deps);
     await dropStrayMembers(database);
     const saved = await readSavedAlerts(database);
-    const parents = new ParentFeed(deps);
-    const settings = await readSettings(deps, parents);
+    const settings = await readSettings(deps);
     const known = saved.incidents
       .flatMap(({ subjects }) => subjects.map(({ condition }) => condition))
       .filter(({ severity, isFlapping }) => severity !== 'ok' || isFlapping);
     return new AlertDispatcher(deps, {
       engine: new AlertEngine({ settings, saved }),
       feed: new ConditionFeed({ ...deps, known, listening, origin: deps.source.url ?? '' }),
-      parents,
       writer: new EffectsWriter(deps, saved.incidents),
     });
   }
@@ -104,7 +109,7 @@ export class AlertDispatcher {
       this.#engine.observe(conditions, clock.wallMs());
       this.#engine.forget(gone, clock.wallMs());
     }
-    await this.#parents.refresh(this.#engine);
+    await this.#deps.parents.refresh(this.#engine);
     const acks = await findAckRequests(database);
     for (const { incidentId, ack } of acks) {
       this.#engine.acknowledge(incidentId, ack, clock.wallMs());
@@ -120,7 +125,7 @@ export class AlertDispatcher {
   }
 
   async #configure(): Promise<void> {
-    const settings = await readSettings(this.#deps, this.#parents);
+    const settings = await readSettings(this.#deps);
     const written = JSON.stringify(settings);
     if (written === this.#settings) return;
     this.#settings = written;
@@ -140,10 +145,12 @@ export class AlertDispatcher {
   }
 }
 
-async function readSettings(
-  { database, clock, source }: AlertDispatcherDeps,
-  parents: ParentFeed,
-): Promise<AlertSettings> {
+async function readSettings({
+  database,
+  clock,
+  source,
+  parents,
+}: AlertDispatcherDeps): Promise<AlertSettings> {
   const settings = await readAlertSettings(database, source, clock.wallMs());
   return { ...settings, fleet: { ...settings.fleet, children: await parents.links() } };
 }

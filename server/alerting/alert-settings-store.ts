@@ -5,8 +5,8 @@ import type { AlertFleet, AlertSettings, FleetRole } from '@/common/alerting/eng
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
+import { channelSubject } from './channels/channel-problems';
 import { listChannels, type StoredChannel } from './channels/channel-store';
-import { channelCheck } from './external-condition-queries';
 import { listRoutes, type StoredRoute } from './route-store';
 import { findSilences } from './silences/silence-store';
 
@@ -51,7 +51,7 @@ function failureRoutes(channels: readonly StoredChannel[]): readonly AlertRoute[
     const others = channels.filter(({ id, trouble }) => id !== failing.id && trouble === null);
     if (failing.trouble === null) return [];
     const name = `channel ${failing.name} is failing`.slice(0, 64);
-    const matcher = { kinds: ['external'], checks: [channelCheck(failing.name)] };
+    const matcher = { kinds: ['external'], checks: [channelSubject(failing).check] };
     const channelIds = others.map(({ id }) => id).slice(0, 20);
     const steps = channelIds.length === 0 ? [] : [{ afterMs: 0, channelIds }];
     const route = alertRoute.safeParse({ name, matcher, steps });

@@ -10,6 +10,7 @@ import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import type { AlertDispatcherDeps } from './alert-dispatcher';
 import { AlertLeaderJob } from './alert-leader-job';
 import { createAlertService } from './alert-service';
 import { createAlertmanagerService } from './alertmanager-service';
@@ -22,7 +23,7 @@ import { expireAlerts } from './retention-store';
 import { createRouteService } from './route-service';
 import { createSilenceService } from './silences/silence-service';
 
-export interface AlertingModuleDeps {
+export interface AlertingModuleDeps extends Pick<AlertDispatcherDeps, 'sources' | 'parents'> {
   readonly lifecycle: Lifecycle;
   readonly database: Database;
   readonly entries: TimelineStore;
@@ -65,7 +66,7 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
   leaderJob.start();
   worker.start();
   heartbeat.start();
-  const silences = createSilenceService(deps);
+  const silences = createSilenceService(deps, deps.sources);
   deps.lifecycle.onStop(async () => {
     await heartbeat.stop();
     await leaderJob.stop();

@@ -7,12 +7,13 @@ import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
+import type { ProblemSource } from '@/server/platform/problem-source';
+import { EXTERNAL_ALERT_TTL_MS, storedAlertSource } from './external-alert-queries';
 import {
   deleteUnlistedAlerts,
   resolveExternalAlerts,
   saveExternalAlerts,
 } from './external-alert-store';
-import { EXTERNAL_ALERT_TTL_MS } from './external-condition-queries';
 
 export interface AlertmanagerServiceDeps {
   readonly database: Database;
@@ -23,6 +24,8 @@ export interface AlertmanagerServiceDeps {
 
 /** Alertmanager delays a repeat until the next `group_interval`, by default five minutes. */
 const REPEAT_DELAY_MS = 10 * 60_000;
+
+export const alertmanagerProblems: ProblemSource = storedAlertSource('alertmanager');
 
 /** Receives Alertmanager alerts, so that all notifications come from one place. */
 export function createAlertmanagerService({

@@ -3,7 +3,7 @@ import { checkKey, checkSubjects, withOpenChecks } from '@/common/alerting/check
 import type { Sql } from '@/server/db/database';
 import { checkState, type StatusColumns } from '@/server/monitoring/checks/check-columns';
 import { LAST_PROBLEM } from '@/server/monitoring/checks/check-row';
-import { placeOf, type WatchedNode } from './node-condition-queries';
+import { placeOf, type WatchedNode } from '@/server/monitoring/watched-node-queries';
 
 interface StoredState
   extends Pick<

@@ -1,29 +1,25 @@
 import type { Condition } from '@/common/alerting/alert';
+import { sourceOf } from '@/common/alerting/problem-sources';
 import type { Clock } from '@/common/base/clock';
 import { nodeState, RETURN_MS_MAX } from '@/common/fleet/node';
 import type { Database } from '@/server/db/database';
 import { findInactiveNodes } from '@/server/fleet/nodes/admission-store';
-import { findMonitorConditions } from '@/server/monitors/monitor-conditions';
-import { withStopReasons } from './agent-stop-queries';
-import { findCheckConditions, findFailingNodes } from './check-condition-queries';
-import { findDeploymentConditions } from './deployment-conditions';
-import { findExternalConditions } from './external-condition-queries';
 import {
   findNodes,
   findStaleNodes,
-  nodeCondition,
-  nodeKey,
   type WatchedNode,
-} from './node-condition-queries';
-import { findExpectedWarnings, findPatchConditions } from './patch-conditions';
-import { findRecoveries } from './recovery-queries';
+} from '@/server/monitoring/watched-node-queries';
+import { type ProblemSource, readSource } from '@/server/platform/problem-source';
+import { withStopReasons } from './agent-stop-queries';
+import { findCheckConditions, findFailingNodes } from './check-condition-queries';
+import { nodeCondition, nodeKey } from './node-conditions';
 import { withCauses } from './shared-cause-queries';
 
 /** The inputs to re-evaluate. */
 export interface Changed {
   /** Nodes whose checks or groups changed. */
   readonly nodeIds: Iterable<string>;
-  /** Whether external alerts or channel statuses changed. */
+  /** Whether the problems of a source may have changed. */
   readonly isOutside: boolean;
 }
 
@@ -42,6 +38,7 @@ export interface Listening {
 export interface ConditionFeedDeps {
   readonly database: Database;
   readonly clock: Clock;
+  readonly sources: readonly ProblemSource[];
   /** The server's public URL, for links. */
   readonly origin?: string | undefined;
   /** Problems known to the previous feed. */
@@ -61,7 +58,7 @@ export class ConditionFeed {
   readonly #deps: ConditionFeedDeps;
   /** By node, then by key. Conditions without a node are under ''. */
   readonly #wrong = new Map<string, Map<string, Condition>>();
-  /** Nodes with a warning that waits for their patch turn. They are read again in every round. */
+  /** Nodes with a problem that a source expects. They are read again in every round. */
   readonly #deferred = new Set<string>();
   #listening: Listening;
 
@@ -99,18 +96,15 @@ export class ConditionFeed {
   }
 
   async #lookAtExternal(): Promise<ObservedConditions> {
-    const { database, clock } = this.#deps;
-    const [known, nowMs] = [this.#wrong.get(''), clock.wallMs()];
-    const found = [
-      ...(await findExternalConditions(database, nowMs, this.#deps.origin)),
-      ...(await findMonitorConditions(database)),
-      ...(await findDeploymentConditions(database, nowMs, known)),
-      ...(await findPatchConditions(database, this.#deps.origin ?? '', known)),
-    ];
-    const keys = new Set(found.map(({ key }) => key));
-    const before = [...(known?.values() ?? [])];
-    const ended = before.filter(({ key }) => !keys.has(key));
-    return this.#compared([...found, ...(await findRecoveries(database, ended, nowMs))], before);
+    const { database: sql, clock, sources, origin = '' } = this.#deps;
+    const before = [...(this.#wrong.get('')?.values() ?? [])];
+    const found: Condition[] = [];
+    for (const source of sources) {
+      const own = before.filter((one) => sourceOf(one) === source.name);
+      const known = new Map(own.map((one) => [one.key, one]));
+      found.push(...(await readSource(source, { sql, nowMs: clock.wallMs(), origin, known })));
+    }
+    return this.#compared(found, before);
   }
 
   /** Nodes with problems that were removed, revoked or quarantined and are no longer monitored. */
@@ -150,7 +144,7 @@ export class ConditionFeed {
   }
 
   async #lookAtChecks(nodeIds: readonly string[]): Promise<ObservedConditions> {
-    const { database, clock } = this.#deps;
+    const { database, clock, sources } = this.#deps;
     const active = (await findNodes(database, nodeIds)).filter((one) => one.admission === 'active');
     const nodes = new Map(active.map((node) => [node.id, node]));
     const before = nodeIds.flatMap((id) =>
@@ -159,7 +153,9 @@ export class ConditionFeed {
     const all = await findCheckConditions(database, nodes, before);
     const known = new Map(before.map((one) => [one.key, one]));
     const unknown = all.filter(({ key }) => !known.has(key));
-    const expected = await findExpectedWarnings(database, unknown, clock.wallMs());
+    const expected: Condition[] = [];
+    for (const source of sources)
+      expected.push(...((await source.expected?.(unknown, database, clock.wallMs())) ?? []));
     for (const id of nodeIds) this.#deferred.delete(id);
     for (const { nodeId } of expected) this.#deferred.add(nodeId ?? '');
     const found = all.filter((one) => !expected.includes(one));

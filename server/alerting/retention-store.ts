@@ -1,7 +1,7 @@
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import type { Database } from '@/server/db/database';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
-import { EXTERNAL_ALERT_TTL_MS } from './external-condition-queries';
+import { EXTERNAL_ALERT_TTL_MS } from './external-alert-queries';
 
 const DAY_MS = 86_400_000;
 /** Retention periods for incidents and deliveries. */

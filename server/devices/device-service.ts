@@ -14,11 +14,11 @@ import {
 } from '@/common/monitoring/devices/device';
 import { parseDeviceAddress, type SnmpCredentials } from '@/common/monitoring/devices/snmp-target';
 import { nodeIdOf } from '@/common/node/node-id';
-import { findNodesNamed } from '@/server/alerting/node-condition-queries';
 import type { Database, Sql } from '@/server/db/database';
 import { findTargets } from '@/server/fleet/exec/target-queries';
 import type { DocumentStore } from '@/server/fleet/nodes/document-store';
 import { saveMemberOf } from '@/server/fleet/nodes/node-group-store';
+import { findNodesNamed } from '@/server/monitoring/watched-node-queries';
 import { findProbingNodes } from '@/server/monitors/probing-node-queries';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';

@@ -1,10 +1,17 @@
 import type { Severity } from '@/common/alerting/alert';
+import { checkOf, checkWord, externalSubject } from '@/common/alerting/problem-sources';
 import { severityOf } from '@/common/alerting/severity-label';
 import { digestOf } from '@/common/base/digest';
 import { storable } from '@/common/base/text';
 import { keyOf, type Labels } from '@/common/metrics/promql/vector';
 import type { RuleAlert, RuleGroupStatus } from '@/common/metrics/rules/rule-status';
-import { RULE_FINGERPRINT_PREFIX } from '@/server/alerting/external-condition-queries';
+import {
+  instanceHost,
+  RULE_FINGERPRINT_PREFIX,
+  storedAlertSource,
+} from '@/server/alerting/external-alert-queries';
+import type { ProblemSource } from '@/server/platform/problem-source';
+import { DeployedRules } from './deployed-rules';
 import { groupKey } from './rule-group-store';
 
 const TEXT_LENGTH_MAX = 1_024;
@@ -21,6 +28,19 @@ export interface FiringAlert {
   readonly link: string;
   readonly saidAt: string;
 }
+
+export const ruleProblems: ProblemSource = {
+  // For remote write data, `node` is the name of the token, so `instance` comes first.
+  ...storedAlertSource(
+    'metric-rule',
+    (labels) => instanceHost(labels) || (labels.node ?? '').toLowerCase(),
+  ),
+  subjects: async (sql) =>
+    (await new DeployedRules(sql).groups())
+      .flatMap(({ rules }) => rules)
+      .filter(({ type }) => type === 'alerting')
+      .map(({ name }) => externalSubject('', checkOf('metric-rule', checkWord(name)))),
+};
 
 /** The firing alerts of a group by fingerprint, plus one alert if any of its rules fails. */
 export function firingAlerts(group: RuleGroupStatus | undefined): Map<string, FiringAlert> {

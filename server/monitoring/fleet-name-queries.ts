@@ -1,3 +1,4 @@
+import { sourcesMatching } from '@/common/alerting/problem-sources';
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
 import { compileGroupSet } from '@/common/expression/group-set/group-set';
@@ -28,8 +29,6 @@ const NAMES = {
   Item: `SELECT DISTINCT item ->> 'name' AS name FROM "NodeCheck", jsonb_array_elements(items) item WHERE items IS NOT NULL`,
 } as const;
 
-/** Alerts that exist only while they fire. */
-const RAISED_ON_DEMAND = /^(?:rules|alertmanager|server|packs|channels)\./;
 const CANDIDATES_MAX = 500;
 
 /** Matches typed names against the fleet. It reads each list at most once, so use one per request. */
@@ -89,7 +88,8 @@ export class FleetNames {
       ...nodeIds.map((typed) => this.#nodeProblem(typed)),
       group.trim() === '' ? [] : this.#groupProblem(group),
       ...checks
-        .filter((name) => !RAISED_ON_DEMAND.test(name))
+        // The problems of other sources exist only while they fire.
+        .filter((name) => sourcesMatching(name).every((source) => source === 'monitor'))
         .map((name) => this.#nameProblem('Check', name)),
       ...roles.map((name) => this.#nameProblem('Role', name)),
       ...items.map((name) => this.#nameProblem('Item', name)),

@@ -2,7 +2,7 @@ import { DEFAULT_GROUP_WAIT_MS } from '@/common/alerting/alert-route';
 import { compileMatcher } from '@/common/alerting/engine/matcher';
 import { listRoutes } from '@/server/alerting/route-store';
 import type { Sql } from '@/server/db/database';
-import { monitorSubject } from './monitor-conditions';
+import { monitorSubject } from './monitor-problems';
 
 /** Time for the dispatcher to read the condition and queue the notification. */
 const DISPATCH_MS = 10_000;

@@ -2,7 +2,7 @@ import { compileMatcher } from '@/common/alerting/engine/matcher';
 import { spansOf } from '@/common/alerting/engine/node-maintenance';
 import type { SilenceSpan } from '@/common/alerting/engine/silence-calendar';
 import type { StoredSilence } from '@/server/alerting/silences/silence-store';
-import { monitorSubject } from './monitor-conditions';
+import { monitorSubject } from './monitor-problems';
 import { ROLE_PREFIX } from './monitor-store';
 
 /** Tests whether a silence would suppress an outage of a monitor, or of a whole `role:ID`. */

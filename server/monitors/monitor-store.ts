@@ -207,3 +207,11 @@ export async function findHeartbeats(sql: Sql): Promise<Map<string, Heartbeat>> 
     rows.map((row) => [row.name, { atMs: row.pingAt.getTime(), isFailure: row.pingFailed }]),
   );
 }
+
+export async function findMonitorNames(sql: Sql): Promise<string[]> {
+  const { rows } = await sql.query<{ name: string }>(
+    'SELECT name FROM "Monitor" WHERE NOT starts_with(name, $1)',
+    [ROLE_PREFIX],
+  );
+  return rows.map(({ name }) => name);
+}

@@ -8,6 +8,7 @@ import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useConnectionLost } from '@/app/_lib/use-connection-lost';
 import type { IncidentRow } from '@/common/alerting/incident';
+import { sourceOfCheck } from '@/common/alerting/problem-sources';
 import type { CheckProblem } from '@/common/base/check-counts';
 import { formatPlural } from '@/common/base/format';
 import type { Attention, NodeCounts, NodeRow } from '@/common/fleet/node';
@@ -62,9 +63,6 @@ const CAUSES: Readonly<Record<Attention['kind'], Cause>> = {
   'collectors-failing': { status: 'warning', title: 'Collectors without data', href: '/nodes' },
 };
 
-/** Alerts that can name a node without being one of its checks. */
-const RAISED_BY_SERVER = /^(packs|rules|alertmanager)\./;
-
 interface NeedsAttentionProps {
   readonly nodes: readonly NodeRow[];
 
@@ -83,9 +81,9 @@ export function NeedsAttention({ nodes, counts, problems, nowMs }: NeedsAttentio
   const serverProblems = useServerProblems();
   const { incidents, isCut } = useOpenIncidents();
   const outside = incidents.filter(({ node, check }) => {
-    if (check === 'server.backup' || check?.startsWith('server.sample-'))
-      return serverProblems.length === 0;
-    return node === null || RAISED_BY_SERVER.test(check ?? '');
+    const source = sourceOfCheck(check ?? '');
+    if (source === 'backup' || source === 'sample-store') return serverProblems.length === 0;
+    return node === null || source !== undefined;
   });
   const isClear = Object.values(useSummary()).every((states) => counterOf(states).failing === 0);
   const lost = useConnectionLost();

@@ -1,19 +1,16 @@
 import type { Condition } from '../alert';
+import { sourceOf } from '../problem-sources';
 
 /** Results must be absent for this long before a channel for warnings is notified. */
 export const LOST_RESULTS_MS = 180_000;
-
-export function isMonitor({ key }: Condition): boolean {
-  return key.startsWith('external:monitor-');
-}
 
 /**
  * Whether a check or monitor that worked is now unknown. For Prometheus alerts, `unknown` is only
  * the lowest severity.
  */
 export function hasLostResults(condition: Condition): boolean {
-  const { kind, severity, neverWorked } = condition;
-  return severity === 'unknown' && !neverWorked && (kind === 'check' || isMonitor(condition));
+  if (condition.severity !== 'unknown' || condition.neverWorked) return false;
+  return ['check', 'monitor'].includes(sourceOf(condition));
 }
 
 /** The collector whose failure this problem reports. Agents of all versions name it in the output. */

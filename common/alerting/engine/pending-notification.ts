@@ -2,7 +2,7 @@ import { isOtherVariant, isWorse } from '../alert';
 import type { MessageKind } from '../alert-message';
 import type { AlertRoute, ChannelTerms } from '../alert-route';
 import { DEFAULT_GROUP_WAIT_MS } from '../alert-route';
-import { isIncompleteSchedule } from '../patch-schedule';
+import { sourceOf, traitsOf } from '../problem-sources';
 import { hasLostResults, LOST_RESULTS_MS } from './lost-results';
 import type { NotificationLog } from './notification-log';
 import type { NotifiedSubject } from './notified';
@@ -157,7 +157,7 @@ class Drafts {
       condition,
       condition.severity,
     )) {
-      if (route.repeatMs === 0 || isIncompleteSchedule(condition)) continue;
+      if (route.repeatMs === 0 || traitsOf(sourceOf(condition)).hasNoReminders) continue;
       const draft = this.#draftOf(channelId);
       draft.repeatMs = Math.min(draft.repeatMs, Math.max(route.repeatMs, ACKNOWLEDGED_REPEAT_MS));
     }
@@ -165,7 +165,7 @@ class Drafts {
 
   #take(subject: Subject, { channelId, afterMs, route }: Recipient, isNotified: boolean): void {
     const draft = this.#draftOf(channelId);
-    if (route.repeatMs > 0 && !isIncompleteSchedule(subject.condition))
+    if (route.repeatMs > 0 && !traitsOf(sourceOf(subject.condition)).hasNoReminders)
       draft.repeatMs = Math.min(draft.repeatMs, route.repeatMs);
     if (isNotified) return;
     draft.changes.push({ subject, from: undefined });

@@ -1,7 +1,6 @@
 import { clipped } from '@/common/base/text';
 import { type Condition, SEVERITIES, type Severity, subjectName } from '../alert';
-import { isServerOutage } from '../server-outage';
-import { isMonitor } from './lost-results';
+import { sourceOf, traitsOf } from '../problem-sources';
 
 /** A subject as named in a notification. */
 export interface Named {
@@ -17,10 +16,6 @@ export type Tense = 'now' | 'still' | 'over' | 'gone' | 'was';
 const NAMES_MAX = 3;
 const CHECKS_MAX = 2;
 const OUTPUT_LENGTH_MAX = 240;
-
-/** Problems that the server raises about itself. Their first sentence states the problem. */
-const OWN_PROBLEM =
-  /^(?:server\.(?:backup|sample-)|packs\.(?:deployment|rollback)$|patch\.(?:run|schedule)-)/;
 
 /** Singular and plural verb forms for each tense. */
 type Verbs = Readonly<Record<Tense, readonly [one: string, several: string]>>;
@@ -107,7 +102,7 @@ export function titleOf(
   if (first.kind === 'node') {
     return listed(groupsOf(subjects, tense).map((group) => nodesTitle(group, tense, relays)));
   }
-  if (isServerOutage(first)) return `the OpsBro server ${SERVER[tense]}`;
+  if (sourceOf(first) === 'server-outage') return `the OpsBro server ${SERVER[tense]}`;
   const plain = tense === 'now' ? outputTitle(subjects) : undefined;
   if (plain !== undefined) return plain;
   const names = [...new Set(subjects.map(checkOf))].sort();
@@ -124,7 +119,7 @@ export function titleOf(
 function outputTitle(subjects: readonly Named[]): string | undefined {
   const [first] = subjects;
   if (first === undefined) return undefined;
-  const { kind, check, item, text, severity } = first.condition;
+  const { kind, check, item, title, text, severity } = first.condition;
   const isAlike = (one: Named) =>
     !one.isFlapping &&
     one.severity === severity &&
@@ -135,26 +130,19 @@ function outputTitle(subjects: readonly Named[]): string | undefined {
   if (!isInformative || !subjects.every(isAlike)) return undefined;
   const output = clipped(line.replace(/ \(threshold [^)]*\)/, ''), OUTPUT_LENGTH_MAX);
   const unknown = `${checkOf(first)} ${first.condition.neverWorked ? 'needs set-up' : 'has no result'}: ${output}`;
-  if (isMonitor(first.condition))
+  if (sourceOf(first.condition) === 'monitor')
     return {
       unknown,
       warning: `${checkOf(first)}: ${output}`,
       critical: `${checkOf(first)} is down: ${output}`,
     }[first.severity];
-  if (kind !== 'check') return ownProblemTitle(subjects, check ?? '', output);
   const nodes = nodesOf(subjects);
+  if (kind !== 'check')
+    return (
+      title && `${[nodes, clipped(title, OUTPUT_LENGTH_MAX)].filter(Boolean).join(': ')} (${check})`
+    );
   if (severity === 'unknown') return `${nodes}: ${unknown}`;
   return item === undefined ? `${nodes}: ${output} (${check})` : `${nodes}: ${output}`;
-}
-
-function ownProblemTitle(
-  subjects: readonly Named[],
-  check: string,
-  output: string,
-): string | undefined {
-  if (!OWN_PROBLEM.test(check)) return undefined;
-  const [sentence] = output.split(/\.(?: |$)/, 1);
-  return `${[nodesOf(subjects), sentence].filter(Boolean).join(': ')} (${check})`;
 }
 
 function nodesOf(subjects: readonly Named[]): string {
@@ -168,7 +156,8 @@ function checkOf({ condition }: Named): string {
 function checkTitle(what: string, subjects: readonly Named[], tense: Tense): string {
   if (
     subjects.every(
-      (one) => isMonitor(one.condition) && one.severity === 'critical' && !one.isFlapping,
+      (one) =>
+        sourceOf(one.condition) === 'monitor' && one.severity === 'critical' && !one.isFlapping,
     )
   )
     return `${what} ${DOWN[tense][0]}`;
@@ -239,13 +228,9 @@ function stateOf(group: readonly Named[], tense: Tense): string {
   return group[0]?.isFlapping ? BOUNCING[tense][0] : (group[0]?.severity ?? '');
 }
 
-/** A Prometheus alert also ends when its series disappear, so its end is not a measured OK. */
 function resolvedState(group: readonly Named[]): string {
-  const hasRule = group.some(
-    (one) => one.condition.kind === 'external' && /^(rules|alertmanager)\./.test(checkOf(one)),
-  );
-  if (hasRule) return 'no longer firing';
-  if (group.every((one) => checkOf(one).startsWith('patch.run-'))) return 'no longer stopped';
+  const [own] = group.flatMap(({ condition }) => traitsOf(sourceOf(condition)).endedState ?? []);
+  if (own !== undefined) return own;
   return group.every(({ severity }) => severity === 'unknown')
     ? 'reporting results again'
     : 'OK again';

@@ -11,9 +11,9 @@ import type { Database } from '@/server/db/database';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import { checkRow } from '@/server/monitoring/checks/check-row';
 import { findWorstInstances } from '@/server/monitoring/checks/check-store';
+import { findNodes, placeOf } from '@/server/monitoring/watched-node-queries';
 import { readAlertSettings } from '../alert-settings-store';
 import { listChannels } from '../channels/channel-store';
-import { findNodes, placeOf } from '../node-condition-queries';
 import { type BacktestSubject, findHistoricalConditions } from './historical-condition-queries';
 import { createReplay } from './replay';
 

@@ -1,6 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { Sql } from '@/server/db/database';
+import type { ProblemSource } from '@/server/platform/problem-source';
 import { findLastSeenTogether, findNotifiers, findNotSeenSince } from './notifier-store';
 
 /** The minimum time before an agent considers its server offline. */
@@ -58,3 +59,10 @@ export class NotifierReturn {
     return rows.map(({ id }) => id);
   }
 }
+
+/** Agents raise this problem. A server that evaluates alerts again has ended it. */
+export const serverOutageProblems: ProblemSource = {
+  name: 'server-outage',
+  list: async () => [],
+  recovery: async () => ({ text: 'agents report to the server again' }),
+};

@@ -3,7 +3,7 @@ import type { Incident, IncidentSubject } from '@/common/alerting/engine/inciden
 import { CHECK_STATES } from '@/common/base/check-state';
 import { AppError } from '@/common/base/errors';
 import type { Sql } from '@/server/db/database';
-import { nodeText } from '../node-condition-queries';
+import { nodeText } from '../node-conditions';
 import { readIncident } from './incident-store';
 
 /** Allows for reporting delay and clock skew between agent and server. */

@@ -1,3 +1,5 @@
+import type { AlertMatcher } from '@/common/alerting/alert-matcher';
+import { compileMatcher } from '@/common/alerting/engine/matcher';
 import { previewSilence } from '@/common/alerting/engine/preview';
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import type { SilenceEdit } from '@/common/alerting/silence';
@@ -5,9 +7,9 @@ import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view'
 import type { Sql } from '@/server/db/database';
 import { nodeNames } from '@/server/fleet/nodes/node-store';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
+import type { ProblemSource } from '@/server/platform/problem-source';
 import { findOpenConditions } from '../open-condition-queries';
-import { countScope } from './silence-scope-queries';
-import { countSuppressed, type StoredSilence } from './silence-store';
+import { countNodes, countSuppressed, type StoredSilence } from './silence-store';
 
 const CONDITIONS_SHOWN = 50;
 
@@ -44,15 +46,38 @@ export async function previewOf(
   sql: Sql,
   given: SilenceEdit,
   nowMs: number,
-  fleet: FleetNames = new FleetNames(sql),
+  {
+    fleet = new FleetNames(sql),
+    sources = [],
+  }: { fleet?: FleetNames; sources?: readonly ProblemSource[] },
 ): Promise<SilencePreview> {
   const edit = { ...given, matcher: await fleet.resolve(given.matcher) };
   const { held, spans } = previewSilence(edit, await findOpenConditions(sql), nowMs);
+  const countOf = (name: ProblemSource['name']): Promise<number> =>
+    countCovered(
+      sql,
+      edit.matcher,
+      sources.find((source) => source.name === name),
+    );
   return {
-    ...(await countScope(sql, edit.matcher)),
+    nodes: await countNodes(sql, edit.matcher),
+    monitors: await countOf('monitor'),
+    metricRules: await countOf('metric-rule'),
     conditions: held.slice(0, CONDITIONS_SHOWN),
     conditionsTotal: held.length,
     windows: spans,
     warnings: await fleet.unmatched(edit.matcher),
   };
+}
+
+/** Counts the subjects that a matcher covers, whether or not they are failing. */
+async function countCovered(
+  sql: Sql,
+  matcher: AlertMatcher,
+  source: ProblemSource | undefined,
+): Promise<number> {
+  const matches = compileMatcher({ ...matcher, severities: [] });
+  return ((await source?.subjects?.(sql)) ?? []).filter((subject) =>
+    matches({ ...subject, severity: 'ok', sinceMs: 0, text: '', isFlapping: false }, 'ok'),
+  ).length;
 }

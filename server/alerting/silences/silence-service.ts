@@ -10,6 +10,7 @@ import type { Actor } from '@/server/platform/actor';
 import type { AuditAuthor } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
+import type { ProblemSource } from '@/server/platform/problem-source';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { previewOf, silenceRows } from './silence-preview';
 import {
@@ -51,7 +52,11 @@ const YEAR_MS = 366 * 86_400_000;
 
 export type SilenceService = ReturnType<typeof createSilenceService>;
 
-export function createSilenceService(deps: SilenceServiceDeps) {
+/** @param sources whose subjects a preview counts */
+export function createSilenceService(
+  deps: SilenceServiceDeps,
+  sources: readonly ProblemSource[] = [],
+) {
   const { database, clock } = deps;
   return {
     /** Active and scheduled silences. `all` adds those of the last year. */
@@ -66,7 +71,7 @@ export function createSilenceService(deps: SilenceServiceDeps) {
 
     /** @throws {AppError} INVALID for an invalid recurrence or group expression */
     preview: (edit: SilenceEdit): Promise<SilencePreview> =>
-      previewOf(database, edit, clock.wallMs()),
+      previewOf(database, edit, clock.wallMs(), { sources }),
 
     ...silenceChanges(deps),
   };
@@ -123,7 +128,7 @@ function silenceChanges(deps: SilenceServiceDeps) {
       const nowMs = clock.wallMs();
       const fleet = new FleetNames(database);
       const edit = { ...given, matcher: await fleet.resolve(given.matcher) };
-      const { windows, warnings } = await previewOf(database, edit, nowMs, fleet);
+      const { windows, warnings } = await previewOf(database, edit, nowMs, { fleet });
       const { nodeIds } = edit.matcher;
       const unknown = await fleet.unmatched({ nodeIds });
       if (unknown.length > 0 && unknown.length === nodeIds.length)

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { AlertMatcher } from '@/common/alerting/alert-matcher';
+import { sourcesMatching, traitsOf } from '@/common/alerting/problem-sources';
 import {
   type FormerDuration,
   formerDuration,
@@ -190,8 +191,7 @@ export async function countNodes(
   const isSelected = group.trim() === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const ids = values.push(nodeIds);
   const names = values.push(roles);
-  // The server can raise these for any node, although no node has such a check.
-  const isAnyNode = checks.some((check) => /^(?:rules|alertmanager|packs)\./.test(check));
+  const isAnyNode = checks.flatMap(sourcesMatching).some((name) => traitsOf(name).mayNameNode);
   const wanted = `$${values.push(isAnyNode ? [] : checks)}::text[]`;
   const { rows } = await sql.query<{ nodes: number }>(
     `SELECT count(*)::int4 AS nodes FROM "Node" WHERE admission = 'active' AND ${isSelected}

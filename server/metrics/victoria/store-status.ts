@@ -1,5 +1,8 @@
 import { z } from 'zod';
+import { externalSubject } from '@/common/alerting/problem-sources';
+import { firstSentence } from '@/common/base/text';
 import { jobStateStore } from '@/server/platform/jobs/job-state-store';
+import type { ProblemSource } from '@/server/platform/problem-source';
 
 const problem = z.object({
   sinceMs: z.number(),
@@ -68,4 +71,27 @@ export function storeProblems(
     problems.push({ name: 'sample-loss', severity: 'warning', sinceMs: loss.fromMs, text });
   }
   return problems;
+}
+
+export const sampleStoreProblems: ProblemSource = {
+  name: 'sample-store',
+  list: async ({ sql, nowMs }) =>
+    storeProblems((await storeStatus.find(sql)) ?? {}, nowMs).map(({ name, ...problem }) => ({
+      ...subjectOf(name),
+      title: firstSentence(problem.text),
+      ...problem,
+    })),
+  /** Lost samples do not come back, and without a status the store is no longer in use. */
+  async recovery({ key }, { sql }) {
+    const status = await storeStatus.find(sql);
+    if (status && !status.outage && key === subjectOf('sample-store').key)
+      return { text: 'VictoriaMetrics is available and has all queued samples.' };
+    if (status && !status.settings && key === subjectOf('sample-store-settings').key)
+      return { text: 'VictoriaMetrics has the required flags.' };
+    return undefined;
+  },
+};
+
+function subjectOf(name: StoreProblem['name']): ReturnType<typeof externalSubject> {
+  return externalSubject(name, `server.${name}`);
 }

@@ -4,12 +4,14 @@ import { chunked } from '@/common/base/chunked';
 import type { Clock } from '@/common/base/clock';
 import { nodeStatus } from '@/common/fleet/node';
 import { splitRef } from '@/common/fleet/parent-ref';
-import { findNodes, nodeKey } from '@/server/alerting/node-condition-queries';
+import type { ParentResults } from '@/server/alerting/alert-dispatcher';
+import { nodeKey } from '@/server/alerting/node-conditions';
 import type { Database } from '@/server/db/database';
 import { hasNodeParents } from '@/server/fleet/nodes/node-parent-store';
+import { findNodes } from '@/server/monitoring/watched-node-queries';
 import type { Bus } from '@/server/platform/live/bus';
 import { DeployedMonitors } from '../deployed-monitors';
-import { MONITOR_KEY_PREFIX } from '../monitor-conditions';
+import { monitorSubject } from '../monitor-problems';
 import { findMonitors } from '../monitor-store';
 import { readDeployedGraph } from './deployed-graph';
 
@@ -25,7 +27,7 @@ const NAMES_PER_EVENT = 100;
 const REQUEST_EVERY_MS = 1_000;
 
 /** Supplies the engine with parents and their latest results, and requests the probes it needs. */
-export class ParentFeed {
+export class ParentFeed implements ParentResults {
   readonly #deps: ParentFeedDeps;
   readonly #deployed: DeployedMonitors;
   #requestDueMs = 0;
@@ -58,7 +60,7 @@ export class ParentFeed {
     const keys = [...engine.awaitedParents(clock.wallMs())];
     const confirmed = [
       ...(await this.#confirmNodes(idsOf(keys, nodeKey('')))),
-      ...(await this.#confirmMonitors(idsOf(keys, MONITOR_KEY_PREFIX))),
+      ...(await this.#confirmMonitors(idsOf(keys, monitorSubject('').key))),
     ];
     engine.confirmParents(new Map(confirmed), clock.wallMs());
     this.#requestProbes([...engine.awaitedParents(clock.wallMs()), ...engine.returningChildren()]);
@@ -88,7 +90,7 @@ export class ParentFeed {
       ),
     );
     return names.flatMap((name) => {
-      const key = MONITOR_KEY_PREFIX + name;
+      const key = monitorSubject(name).key;
       if (!probed.has(name)) return [[key, nowMs]];
       const status = stored.get(name)?.status;
       const isWorking = status?.failingSinceMs === null && status.state !== 'critical';
@@ -100,7 +102,7 @@ export class ParentFeed {
     const { clock, bus } = this.#deps;
     if (keys.length === 0 || clock.nowMs() < this.#requestDueMs) return;
     this.#requestDueMs = clock.nowMs() + REQUEST_EVERY_MS;
-    for (const names of chunked(idsOf(keys, MONITOR_KEY_PREFIX), NAMES_PER_EVENT))
+    for (const names of chunked(idsOf(keys, monitorSubject('').key), NAMES_PER_EVENT))
       bus.publish({ kind: 'probe', names });
     for (const names of chunked(idsOf(keys, nodeKey('')), NAMES_PER_EVENT))
       bus.publish({ kind: 'poll', names });
@@ -109,7 +111,7 @@ export class ParentFeed {
 
 function keyOf(ref: string): string {
   const { kind, id } = splitRef(ref);
-  return kind === 'node' ? nodeKey(id) : MONITOR_KEY_PREFIX + id;
+  return kind === 'node' ? nodeKey(id) : monitorSubject(id).key;
 }
 
 function idsOf(keys: readonly string[], prefix: string): string[] {

@@ -1,12 +1,15 @@
 import { z } from 'zod';
+import { checkOf, externalSubject } from '@/common/alerting/problem-sources';
 import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import { firstSentence } from '@/common/base/text';
 import type { Sql } from '@/server/db/database';
 import type { Claim } from '../jobs/claims';
 import { jobStateStore } from '../jobs/job-state-store';
 import type { Bus } from '../live/bus';
+import type { ProblemSource } from '../problem-source';
 
 export interface BackupWatchDeps {
   readonly database: Sql;
@@ -37,13 +40,17 @@ const GRACE_MS = 3_600_000;
 
 const store = jobStateStore('backup', backupStatus);
 
-export async function findBackupProblem(sql: Sql): Promise<BackupStatus['problem']> {
-  return (await store.find(sql))?.problem ?? null;
-}
-
-export async function hasBackupSucceeded(sql: Sql): Promise<boolean> {
-  return (await store.find(sql))?.hasSucceeded === true;
-}
+export const backupProblems: ProblemSource = {
+  name: 'backup',
+  async list({ sql }) {
+    const problem = (await store.find(sql))?.problem;
+    if (!problem) return [];
+    const subject = externalSubject('backup', checkOf('backup'));
+    return [{ ...subject, severity: 'warning', title: firstSentence(problem.text), ...problem }];
+  },
+  recovery: async (_, { sql }) =>
+    (await store.find(sql))?.hasSucceeded ? { text: 'The last backup succeeded.' } : undefined,
+};
 
 /** Tracks failed and overdue backups in the database, where alerting finds them. */
 export class BackupWatch {

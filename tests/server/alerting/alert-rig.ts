@@ -12,9 +12,11 @@ import { saveChannel } from '@/server/alerting/channels/channel-store';
 import { encryptChannel } from '@/server/alerting/channels/channel-values';
 import { DeliveryWorker } from '@/server/alerting/channels/delivery-worker';
 import { saveRoute } from '@/server/alerting/route-store';
+import { ParentFeed } from '@/server/monitors/parents/parent-feed';
 import { HELD } from '@/server/platform/jobs/claims';
 import { createBus } from '@/server/platform/live/bus';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
+import { PROBLEM_SOURCES } from '@/server/problem-sources';
 import { FakeClock } from '../../support/fake-clock';
 import { openTestDatabase, quietLog, type TestDatabase } from '../../support/test-database';
 import { newPublicKey } from '../../support/test-server';
@@ -31,6 +33,8 @@ export class AlertRig implements AsyncDisposable {
   readonly #directory = mkdtempSync(join(tmpdir(), 'opsbro-alerts-'));
   readonly seal = openSecretCipher(this.#directory);
   readonly worker: DeliveryWorker;
+  /** Nodes that do not report while time passes. */
+  readonly offline = new Set<string>();
   #desk: AlertDispatcher | undefined;
 
   private constructor(database: TestDatabase, receiver: AlertReceiver, courier: ChannelSender) {
@@ -52,12 +56,19 @@ export class AlertRig implements AsyncDisposable {
     await this.database.reset();
     this.receiver.messages.length = 0;
     this.receiver.status = 200;
+    this.offline.clear();
     await this.restart();
   }
 
-  /** Starts a new engine from the stored state. */
-  async restart(): Promise<void> {
-    this.#desk = await AlertDispatcher.open(this.#deps);
+  /**
+   * Starts a new engine from the stored state.
+   * @param isListening skips the wait for nodes to reconnect
+   */
+  async restart(isListening = false): Promise<void> {
+    this.#desk = await AlertDispatcher.open(
+      this.#deps,
+      isListening ? this.desk.listening : undefined,
+    );
   }
 
   get desk(): AlertDispatcher {
@@ -68,7 +79,9 @@ export class AlertRig implements AsyncDisposable {
   get #deps() {
     const { database, bus, clock } = this;
     const source = { name: 'test', url: 'https://ops.example.org' };
-    return { database, bus, clock, source, claim: HELD, entries: createTimelineStore(database) };
+    const feeds = { sources: PROBLEM_SOURCES, parents: new ParentFeed({ database, bus, clock }) };
+    const entries = createTimelineStore(database);
+    return { database, bus, clock, source, claim: HELD, entries, ...feeds };
   }
 
   /** @param line the channel URL; defaults to the receiver */
@@ -143,7 +156,10 @@ export class AlertRig implements AsyncDisposable {
   async pass(durationMs: number): Promise<void> {
     this.clock.freeze(durationMs);
     const lastReportAt = new Date(this.clock.wallMs());
-    await this.database.prisma.node.updateMany({ data: { lastReportAt } });
+    await this.database.prisma.node.updateMany({
+      where: { id: { notIn: [...this.offline] } },
+      data: { lastReportAt },
+    });
     await this.look();
   }
 

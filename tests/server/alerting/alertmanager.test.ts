@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { alertmanagerMessage } from '@/common/alerting/alertmanager';
-import { findExternalConditions } from '@/server/alerting/external-condition-queries';
 import { apiToken } from '../../support/api-token';
+import { findProblems } from '../../support/problems';
 import { startTestServer, type TestServer, viewer } from '../../support/test-server';
 import { addNodes } from '../fleet/nodes/fleet';
 
@@ -92,7 +92,7 @@ test('silenced alerts close when their group omits them or their repeats stop', 
     })),
   });
   const open = async (hours = 0) =>
-    (await findExternalConditions(server.database, Date.now() + hours * 3_600_000))
+    (await findProblems(server.database, Date.now() + hours * 3_600_000))
       .map(({ check }) => check.replace('alertmanager.', ''))
       .sort();
 

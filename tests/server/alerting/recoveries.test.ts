@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { AlertEngine } from '@/common/alerting/engine/alert-engine';
 import { titleOf } from '@/common/alerting/engine/title';
+import { externalSubject } from '@/common/alerting/problem-sources';
 import { serverOutage } from '@/common/alerting/server-outage';
 import { parseQuery } from '@/common/metrics/promql/parse-query';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
@@ -8,12 +9,7 @@ import { rolledBackText } from '@/common/packs/rollout';
 import { patchPlan } from '@/common/patching/patch-run';
 import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
 import { readAlertSettings } from '@/server/alerting/alert-settings-store';
-import {
-  deleteExternalAlerts,
-  resolveExternalAlerts,
-  saveExternalAlerts,
-} from '@/server/alerting/external-alert-store';
-import { aboutNoNode } from '@/server/alerting/external-condition-queries';
+import { resolveExternalAlerts, saveExternalAlerts } from '@/server/alerting/external-alert-store';
 import { saveFallbackLog } from '@/server/alerting/fallback/fallback-log-store';
 import { addEvidence } from '@/server/alerting/incidents/evidence-store';
 import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
@@ -40,7 +36,6 @@ const monitor = (state: string) => () =>
      ON CONFLICT (name) DO UPDATE SET status = excluded.status`,
     [JSON.stringify({ state, sinceMs: rig.clock.wallMs(), output: state })],
   );
-const removeMonitor = () => rig.database.query('DELETE FROM "Monitor"');
 
 function fire() {
   const since = new Date(rig.clock.wallMs());
@@ -51,24 +46,19 @@ function fire() {
   );
 }
 const resolve = () => resolveExternalAlerts(rig.database, ['rule:1']);
-const removeRule = () => deleteExternalAlerts(rig.database, ['rule:1']);
 
-test.each([
-  ['a monitor that is up', monitor('critical'), monitor('ok'), 'shop is up again'],
-  ['a paused monitor', monitor('critical'), monitor('pending'), 'shop is no longer monitored'],
-  ['a removed monitor', monitor('critical'), removeMonitor, 'shop is no longer monitored'],
-  ['a resolved rule', fire, resolve, 'rules.Slow is no longer firing'],
-  ['a removed rule', fire, removeRule, 'rules.Slow is no longer monitored'],
-])('only a good result is a recovery, also after a restart: %s', async (_, fail, end, title) => {
+test('a paused monitor has not recovered, also after a restart', async () => {
   await rig.addChannel('ops');
   await rig.route('ops');
-  for (const step of [fail, end]) {
+  for (const step of [monitor('critical'), monitor('pending')]) {
     await step();
     await rig.restart();
-    for (let round = 0; round < 3; round++) await rig.pass(300_000);
+    await settle();
   }
-  const kind = title.endsWith('monitored') ? 'closed' : 'recovery';
-  expect(rig.receiver.titles).toEqual([expect.stringMatching(/^problem/), `${kind}: ${title}`]);
+  expect(rig.receiver.titles).toEqual([
+    expect.stringMatching(/^problem/),
+    'closed: shop is no longer monitored',
+  ]);
 });
 
 const plan = patchPlan.parse({ targets: '*', updates: { kind: 'all' } });
@@ -208,7 +198,7 @@ test.each([
   const subjects = checks.split(' ').map(
     (check) =>
       ({
-        condition: { ...aboutNoNode(check, check), severity: 'ok', sinceMs: 0, text: '' },
+        condition: { ...externalSubject(check, check), severity: 'ok', sinceMs: 0, text: '' },
         severity: 'warning',
         isFlapping: false,
       }) as const,

@@ -3,11 +3,12 @@ import { causesOf } from '@/common/alerting/engine/cause';
 import { titleOf } from '@/common/alerting/engine/title';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import { deviceSettings } from '@/common/monitoring/devices/device';
-import { findNodes, findStaleNodes, nodeCondition } from '@/server/alerting/node-condition-queries';
+import { nodeCondition } from '@/server/alerting/node-conditions';
 import type { Database } from '@/server/db/database';
 import { addDevice } from '@/server/devices/device-store';
 import { markStale } from '@/server/fleet/nodes/staleness-store';
 import { recordedStatusSql, statusSql } from '@/server/fleet/nodes/status-sql';
+import { findNodes, findStaleNodes } from '@/server/monitoring/watched-node-queries';
 import { openTestDatabase } from '../../support/test-database';
 
 const NOW_MS = Date.UTC(2026, 0, 1);

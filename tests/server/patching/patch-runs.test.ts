@@ -6,9 +6,9 @@ import { titleOf } from '@/common/alerting/engine/title';
 import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import { isActive, outlookOf } from '@/common/patching/patch-halt';
 import { hostsText, pendingNote, pendingText } from '@/common/patching/patch-run';
-import { findPatchConditions } from '@/server/alerting/patch-conditions';
 import { saveSwitch } from '@/server/compliance/switch-store';
 import type { Database } from '@/server/db/database';
+import { findProblems } from '../../support/problems';
 import { openTestDatabase } from '../../support/test-database';
 import { openFleet } from './patch-fleet';
 
@@ -22,7 +22,7 @@ const open = async (roles: Record<string, string[]> = WEB) => {
 };
 const inMaintenance = async () =>
   (await fleet.silences.list(false)).flatMap(({ matcher }) => matcher.nodeIds);
-const alerts = () => findPatchConditions(database, 'https://ops.example.org');
+const alerts = () => findProblems(database, 0, 'https://ops.example.org');
 const reasonOf = async (id: number, node: string) => (await fleet.service.host(id, node)).reason;
 const setHealth = (health: string, ...names: string[]) =>
   database.query(
@@ -521,12 +521,12 @@ describe('a failure', () => {
     Object.assign(fleet.nodes.a, { needsReboot: true, comesBack: false });
     const id = await fleet.start();
     await fleet.until(id, 'stopped');
-    const known = new Map((await alerts()).map((alert) => [alert.key, alert]));
+    const known = await alerts();
     fleet.nodes.a.isOnline = true;
     await fleet.look(5);
     expect(fleet.nodes.a.isDraining).toBe(true);
     await fleet.service.retry(id, 'a', fleet.by);
-    expect(await findPatchConditions(database, '', known)).toMatchObject([{ severity: 'ok' }]);
+    expect(await findProblems(database, 0, '', known)).toMatchObject([{ severity: 'ok' }]);
     await fleet.until(id, 'done');
     expect(await reasonOf(id, 'a')).toBe('Updated 1 package and rebooted.');
     expect(fleet.nodes.a.boots).toBe(2);
@@ -618,7 +618,7 @@ describe('a schedule', () => {
         `Scheduled patch run ${id + 1} is incomplete (patch.schedule-${id})`,
       );
       expect(hostsText((await runs())[0])).toBe('2 hosts');
-      const since = () => findPatchConditions(database, '', new Map([[alert.key, alert]]));
+      const since = () => findProblems(database, 0, '', [alert]);
       await nextWindow();
       expect(await since()).toMatchObject([
         { key: alert.key, sinceMs: alert.sinceMs, severity: 'warning', variant: alert.variant },

@@ -1,7 +1,7 @@
 import { AppError } from '@/common/base/errors';
 import { type Random, seededRandom } from '@/common/base/random';
 import { type PatchRunView, patchPlan, type StoredHostRow } from '@/common/patching/patch-run';
-import { findPatchConditions } from '@/server/alerting/patch-conditions';
+import { patchRunProblems } from '@/server/patching/patch-problems';
 import { PatchWorld, TICK_MS } from './patch-world';
 import type { Disruption, HostTraits, SimulatedHost } from './simulated-host';
 
@@ -269,7 +269,7 @@ class PatchStory {
 
   async #checkHosts(run: PatchRunView): Promise<void> {
     const { hosts, data } = this.#world;
-    const alerts = await findPatchConditions(undefined as never, '', new Map(), data);
+    const alerts = await patchRunProblems(data).list({ origin: '', known: new Map() } as never);
     const texts = hosts.map((host) => {
       const row = run.hosts.find(({ name }) => name === host.traits.name);
       this.#checkHost(host, row, run, alerts.length > 0 && row.state === 'failed');

@@ -2,6 +2,7 @@ import { notFound, redirect } from 'next/navigation';
 import { createLoader } from 'nuqs/server';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { pageOfCheck } from '@/common/alerting/problem-sources';
 import { sumOfCounts } from '@/common/base/check-counts';
 import { checkPageParams, statesQuery } from './_components/check-page-params';
 import { CheckPageView } from './_components/check-page-view';
@@ -30,11 +31,8 @@ export default async function CheckPage({ params, searchParams }: PageProps<'/ch
     detail.definitions.length > 0 || sumOfCounts(detail.counts) + sumOfCounts(detail.silent) > 0;
   if (!isKnown && page.rows.length === 0) {
     // Incidents link to their check, and these alerts are not checks of a node.
-    if (check.startsWith('monitors.'))
-      redirect(`/monitors/${encodeURIComponent(check.slice('monitors.'.length))}`);
-    if (check === 'packs.rollback') redirect('/packs/revisions');
-    if (check === 'server.backup') redirect('/settings/backups');
-    if (check.startsWith('server.sample-')) redirect('/settings/health');
+    const own = pageOfCheck(check);
+    if (own !== undefined) redirect(own);
     notFound();
   }
   const spans = await api.checks.spans({ check, nodeIds: page.rows.map((row) => row.nodeId) });

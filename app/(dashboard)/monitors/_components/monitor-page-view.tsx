@@ -16,6 +16,7 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { curlFlags } from '@/app/_lib/call-text';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
+import { checkOf } from '@/common/alerting/problem-sources';
 import type { MonitorDetail } from '@/common/monitoring/monitor-view';
 import { SilenceDialog } from '../../alerts/_components/silence-dialog';
 import { LatencyChart } from './latency-chart';
@@ -116,7 +117,7 @@ function Actions({ monitor }: { monitor: MonitorDetail }): ReactElement {
       <RemoveButton names={[name]} title={title} onRemoved={() => router.push('/monitors')} />
       {dialog === 'silence' && (
         <SilenceDialog
-          starts={[{ nodes: [], checks: [`monitors.${name}`] }]}
+          starts={[{ nodes: [], checks: [checkOf('monitor', name)] }]}
           onDone={close}
           onClose={close}
         />

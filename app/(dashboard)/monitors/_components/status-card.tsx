@@ -12,6 +12,7 @@ import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
+import { checkOf } from '@/common/alerting/problem-sources';
 import type { MonitorDetail } from '@/common/monitoring/monitor-view';
 import { MonitorState, ProbeResults } from './monitor-status';
 import { usePolling } from './use-polling';
@@ -24,7 +25,7 @@ export function StatusCard({ monitor }: { monitor: MonitorDetail }): ReactElemen
   const trpc = useTRPC();
   const test = useMutation(trpc.monitors.test.mutationOptions());
   const { data: alerts } = useQuery(
-    trpc.alerts.list.queryOptions({ check: `monitors.${name}` }, usePolling()),
+    trpc.alerts.list.queryOptions({ check: checkOf('monitor', name) }, usePolling()),
   );
   const canTest = useMayEdit() && definition !== null && definition.type !== 'heartbeat';
   return (

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { STALE_MARKER, toStoredValue } from '@/common/metrics/series/stale-marker';
-import { findExternalConditions } from '@/server/alerting/external-condition-queries';
 import { createPrometheusService } from '@/server/metrics/prometheus/prometheus-service';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import type { VictoriaConfig } from '@/server/metrics/victoria/victoria-config';
 import { VictoriaSampleStore } from '@/server/metrics/victoria/victoria-sample-store';
 import { FakeClock } from '../../../support/fake-clock';
+import { findProblems } from '../../../support/problems';
 import { openTestDatabase, quietLog, type TestDatabase } from '../../../support/test-database';
 import { startTestServer } from '../../../support/test-server';
 import { ageQueue, TestVictoria } from '../../../support/test-victoria';
@@ -154,7 +154,7 @@ test('a full queue drops the oldest samples and reports the loss', async () => {
 
 test('the time without a server does not count toward the outage alert', async () => {
   const alerts = async () =>
-    (await findExternalConditions(database, clock.wallMs())).map(({ check }) => check);
+    (await findProblems(database, clock.wallMs())).map(({ check }) => check);
   async function restart(downMs: number): Promise<void> {
     await clock.advance(downMs);
     store = newStore();

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { findMonitorConditions } from '@/server/monitors/monitor-conditions';
 import { FakeClock } from '../../../support/fake-clock';
+import { findProblems } from '../../../support/problems';
 import { admin, startTestServer, type TestServer } from '../../../support/test-server';
 import { addNodes } from '../../fleet/nodes/fleet';
 
@@ -95,7 +95,7 @@ test('a job that reports its own failure counts as reachable', async () => {
   const where = { name: 'router' };
   const { token } = await server.database.prisma.monitor.findUniqueOrThrow({ where });
   await server.services.monitors.receiveHeartbeat(token, true);
-  expect(await findMonitorConditions(server.database)).toMatchObject([
+  expect(await findProblems(server.database)).toMatchObject([
     { severity: 'critical', hasResponded: true },
   ]);
 });

@@ -7,13 +7,13 @@ import {
   WAITS_FOR_TURN,
 } from '@/common/compliance/compliance';
 import { rolledBackText } from '@/common/packs/rollout';
-import { findExternalConditions } from '@/server/alerting/external-condition-queries';
 import { addRuleEvents } from '@/server/compliance/rule-event-store';
 import type { Database } from '@/server/db/database';
 import { RolloutDriver } from '@/server/packs/rollouts/rollout-driver';
 import { revisionFor, rolledBackBefore } from '@/server/packs/rollouts/rollout-store';
 import { createBus, type LiveEvent } from '@/server/platform/live/bus';
 import { FakeClock } from '../../../support/fake-clock';
+import { findProblems } from '../../../support/problems';
 import { QuietLog } from '../../../support/quiet-log';
 import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
 
@@ -460,10 +460,10 @@ test('an unrelated edit is deployed during a rollout and survives its rollback, 
   expect(await pathsFor(canary)).toContain(check);
   expect(await pathsFor(canary)).not.toContain(risky);
   expect(await rolledBackBefore(server.database, scope, await newest())).toEqual([revision, first]);
-  expect(await findExternalConditions(server.database, clock.wallMs())).toMatchObject([
+  expect(await findProblems(server.database, clock.wallMs())).toMatchObject([
     { check: 'packs.rollback', text: expect.stringContaining('linux.memory is critical') },
   ]);
-  expect(await findExternalConditions(server.database, clock.wallMs() + 61 * MINUTE)).toEqual([]);
+  expect(await findProblems(server.database, clock.wallMs() + 61 * MINUTE)).toEqual([]);
 });
 
 test('an abort restores the earlier files, and a rollback to its revision undoes it', async () => {
@@ -485,7 +485,7 @@ test('a change that an abort could not revert raises an alert with a link', asyn
   const revision = await push();
   await pass(LOOK);
   await server.as(admin).rollouts.abort({ scope, reason: 'Wrong' });
-  const alerts = () => findExternalConditions(server.database, clock.wallMs(), 'https://ops');
+  const alerts = () => findProblems(server.database, clock.wallMs(), 'https://ops');
   const report = (to: 'error' | 'not-eligible', what: string) => {
     const text = rolledBackText(scope, revision) + what;
     const event = { rules: 'shop.web', rule: 'a', atMs: clock.wallMs(), changes: [], text };
@@ -513,7 +513,7 @@ test('the alert of a rollback names the remaining changes of each host', async (
     const event = { rules: 'shop.web', rule, atMs: clock.wallMs(), changes: [], text };
     return addRuleEvents(server.database, nodeId, [{ ...event, from: 'fixed', to }]);
   };
-  const alert = async () => (await findExternalConditions(server.database, clock.wallMs()))[0];
+  const alert = async () => (await findProblems(server.database, clock.wallMs()))[0];
   await report('n1', 'a');
   const first = await alert();
   await report('n2', 'a', 'not-eligible');

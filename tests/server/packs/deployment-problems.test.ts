@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { findDeploymentConditions } from '@/server/alerting/deployment-conditions';
 import { saveApplied } from '@/server/packs/node-packs-store';
+import { findProblems } from '../../support/problems';
 import { startTestServer, type TestServer } from '../../support/test-server';
 import { addNodes } from '../fleet/nodes/fleet';
 
@@ -15,8 +15,7 @@ const report = (minute: number, refused: number, reason: string) =>
     [{ scope: 'global', revision: 0, refused, reason }],
     startMs + minute * MINUTE_MS,
   );
-const conditions = (minute: number) =>
-  findDeploymentConditions(server.database, startMs + minute * MINUTE_MS);
+const conditions = (minute: number) => findProblems(server.database, startMs + minute * MINUTE_MS);
 
 beforeAll(async () => {
   server = await startTestServer();

@@ -1,18 +1,27 @@
 import { type Condition, severityOfCheck } from '@/common/alerting/alert';
-import { MONITOR_PACK } from '@/common/monitoring/monitor-path';
+import { checkOf, externalSubject, nameInCheck } from '@/common/alerting/problem-sources';
 import { failureResult } from '@/common/monitoring/monitor-state';
-import { aboutNoNode } from '@/server/alerting/external-condition-queries';
 import type { Sql } from '@/server/db/database';
-import { findFailingMonitors } from './monitor-store';
-
-export const MONITOR_KEY_PREFIX = 'external:monitor-';
+import type { ProblemSource } from '@/server/platform/problem-source';
+import { findFailingMonitors, findMonitorNames, findMonitors } from './monitor-store';
 
 /** Routes and silences match a monitor as the check `monitors.<name>`. */
-export function monitorSubject(name: string): ReturnType<typeof aboutNoNode> {
-  return aboutNoNode(MONITOR_KEY_PREFIX + name, `${MONITOR_PACK}.${name}`);
+export function monitorSubject(name: string): ReturnType<typeof externalSubject> {
+  return externalSubject(`monitor-${name}`, checkOf('monitor', name));
 }
 
-export async function findMonitorConditions(sql: Sql): Promise<Condition[]> {
+export const monitorProblems: ProblemSource = {
+  name: 'monitor',
+  list: ({ sql }) => findConditions(sql),
+  async recovery({ check }, { sql }) {
+    const name = nameInCheck('monitor', check);
+    const status = (await findMonitors(sql, [name])).get(name)?.status;
+    return status?.state === 'ok' ? { text: status.output } : undefined;
+  },
+  subjects: async (sql) => (await findMonitorNames(sql)).map(monitorSubject),
+};
+
+async function findConditions(sql: Sql): Promise<Condition[]> {
   return (await findFailingMonitors(sql)).map(({ name, status, failedAt, pingFailed }) => ({
     ...monitorSubject(name),
     monitor: status.about ?? { name, title: name, target: '' },

@@ -1,15 +1,8 @@
-import { type Condition, type Severity, severityOfNode } from '@/common/alerting/alert';
-import {
-  DEVICE_STATE_TEXTS,
-  type NodeSigns,
-  type NodeState,
-  nodeState,
-  STALE_AFTER_MS,
-} from '@/common/fleet/node';
+import { type NodeSigns, STALE_AFTER_MS } from '@/common/fleet/node';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { isLiveSql, statusColumns } from '@/server/fleet/nodes/status-sql';
-import { rolesSql } from '@/server/monitoring/roles/roles-sql';
+import { rolesSql } from './roles/roles-sql';
 
 /** A node's alert details and status. */
 export interface WatchedNode extends NodeSigns {
@@ -80,51 +73,6 @@ async function readNodes(
       ...statusFieldsOf(signs),
     };
   });
-}
-
-export function nodeKey(nodeId: string): string {
-  return `node:${nodeId}`;
-}
-
-const WORDS: Readonly<Record<NodeState, string>> = {
-  live: 'is reporting',
-  down: 'is down: unreachable from its peers and the server',
-  unreporting: 'is reachable by its peers but does not report to the server',
-  stale: 'has not reported for longer than 30 s',
-  left: 'has left the cluster',
-  pending: 'has not reported yet',
-};
-
-const DEVICE_STATES = { critical: 'down', warning: 'unreporting', unknown: 'stale' } as const;
-
-/**
- * The output of a node alert at this severity.
- * @param last the alert's latest condition
- */
-export function nodeText(severity: Severity, last: Pick<Condition, 'text'>): string {
-  if (Object.values(DEVICE_STATE_TEXTS).some((text) => last.text.startsWith(text)))
-    return DEVICE_STATE_TEXTS[DEVICE_STATES[severity]];
-  return WORDS[severity === 'critical' ? 'down' : 'unreporting'];
-}
-
-/** A node's condition, derived from the shared node status rule. */
-export function nodeCondition(node: WatchedNode, nowMs: number): Condition {
-  const state = nodeState(node, nowMs);
-  const isDevice = node.deviceState !== undefined;
-  const severity = isDevice && state === 'stale' ? 'unknown' : severityOfNode(state);
-  const reason = severity !== 'ok' && node.pollError ? `. ${node.pollError}` : '';
-  return {
-    key: nodeKey(node.id),
-    kind: 'node',
-    ...placeOf(node),
-    check: null,
-    severity,
-    sinceMs: severity === 'ok' ? nowMs : (node.lastReportMs ?? nowMs),
-    text: isDevice ? DEVICE_STATE_TEXTS[state] + reason : WORDS[state],
-    isFlapping: false,
-    // Its problem is often one of credentials or polling, which must not extend another incident.
-    ...(isDevice && { causes: [`device:${node.id}`] }),
-  };
 }
 
 /** The node fields of a condition. */
