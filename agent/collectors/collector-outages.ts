@@ -4,7 +4,7 @@ import type { CollectorRunner } from './runner';
 
 export interface CollectorOutagesDeps {
   readonly memory: CollectorMemory;
-  readonly runner: Pick<CollectorRunner, 'has' | 'report' | 'tree'>;
+  readonly runner: Pick<CollectorRunner, 'has' | 'hasCredentials' | 'report' | 'tree'>;
 }
 
 const MEMORY_KEY = 'outages';
@@ -12,7 +12,7 @@ const MEMORY_KEY = 'outages';
 /** The problem of a collector that has worked: empty after a recovery, null if it never had one. */
 type Problem = string | null;
 
-/** Remembers which collectors have worked, so that a failure differs from missing set-up. */
+/** A failure differs from missing set-up if the collector has worked, or was given credentials. */
 export class CollectorOutages {
   readonly #runner: CollectorOutagesDeps['runner'];
   readonly #memory: CollectorMemory;
@@ -51,8 +51,9 @@ export class CollectorOutages {
     const { state, reason, fix, hanging } = this.#runner.report(name);
     const isRepeated = this.#failed.delete(name);
     if (state === 'ok') return this.#problemAfterData(name, before);
-    if (before === undefined || state === 'pending') return before;
-    if (state === 'not-eligible') return null;
+    const isExpected = before !== undefined || this.#runner.hasCredentials(name);
+    if (!isExpected || state === 'pending') return before;
+    if (state === 'not-eligible') return before === undefined ? undefined : null;
     this.#failed.add(name);
     // One failed run of an hourly collector is not an outage.
     return isRepeated || hanging ? `${reason}\n${fix}`.trim() || state : before;

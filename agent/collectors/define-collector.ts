@@ -41,6 +41,8 @@ export interface CollectorParameters {
   number(name: string): number;
   flag(name: string): boolean;
   texts(name: string): readonly string[];
+  /** An operator has set a password or token, and so expects the collector to work. */
+  readonly hasCredentials?: boolean;
 }
 
 export interface CollectContext {

@@ -148,6 +148,10 @@ export class CollectorRunner {
     return this.#lives.has(name);
   }
 
+  hasCredentials(name: string): boolean {
+    return this.#lives.get(name)?.parameters.hasCredentials === true;
+  }
+
   /** @throws {AppError} NOT_FOUND */
   report(name: string): CollectorReport {
     return reportOf(this.#find(name));

@@ -32,5 +32,8 @@ export function collectorParameters({
     number: (name) => Number(read(name, ['int', 'float'])),
     flag: (name) => read(name, ['bool']) === true,
     texts: (name) => [read(name, ['strings'])].flat().map(String),
+    hasCredentials: parameters.some(
+      ({ definition, level, value }) => definition.secret && level !== 'core' && value !== '',
+    ),
   };
 }

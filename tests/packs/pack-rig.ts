@@ -84,6 +84,7 @@ export class PackRig {
     const parameters = pack.parameters.map((each) => ({
       ...each,
       value: this.parameters[`${pack.name}.${each.name}`] ?? each.value,
+      level: `${pack.name}.${each.name}` in this.parameters ? 'local' : each.level,
     }));
     if (pack.name !== this.#pack || this.watch === undefined) return { ...pack, parameters };
     const document = { summary: 'Watch', ...this.watch };

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { CollectorOutages } from '@/agent/collectors/collector-outages';
 import { forgetItem } from '@/agent/monitoring/forget-item';
 import { DAY_MS } from '@/common/base/duration';
 import nginx from '@/packs/nginx/collectors/nginx';
@@ -82,6 +83,28 @@ test('a service that always denied access is up, and its outage shows at the nex
   expect(await rig.check('memory')).toBe('not for this machine');
   await stop(INSTALLED);
   expect(await rig.check('answers')).toMatch(/^critical/);
+});
+
+test.each([
+  '-WRONGPASS invalid username-password pair or user is disabled.',
+  '-ERR invalid password',
+  "-NOPERM this user has no permissions to run the 'info' command",
+  '-ERR AUTH <password> called without any password configured for the default user.',
+  '-DENIED Redis is running in protected mode',
+])('a stored password that never worked is an outage, not OK: %s', async (reply) => {
+  const { rig, state } = await withRedis(REFUSAL);
+  // One reply to AUTH, and one to INFO.
+  state.reply = `${reply}\r\n`.repeat(2);
+  rig.parameters['redis.password'] = 'wrong';
+  rig.restart();
+  expect(await rig.check('answers')).toMatch(/^unknown: .*Redis denied access/);
+  const outages = new CollectorOutages({ memory: rig.runner.memory, runner: rig.runner });
+  for (let run = 0; run < 2; run++) outages.note('redis');
+  expect(outages.list()).toMatchObject([{ problem: expect.stringContaining('denied access') }]);
+  state.reply = `+OK\r\n$${INFO.length}\r\n${INFO}\r\n`;
+  expect(await rig.check('answers', 60_000)).toMatch(/^ok/);
+  outages.note('redis');
+  expect(outages.list()).toEqual([{ name: 'redis', problem: '' }]);
 });
 
 test('another program on its port does not make nginx OK', async () => {

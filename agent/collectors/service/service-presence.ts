@@ -89,12 +89,16 @@ export class ServiceWatch {
     this.#remember(context, { state: 'seen', hadMetrics, untilMs });
   }
 
-  /** Records that the service is up without metrics, which is a problem only if it had them. */
+  /** Records that the service is up without metrics, a problem if it had them or has credentials. */
   withoutMetrics(context: ServiceContext, outcome: MissingConfiguration): MissingConfiguration {
     const hadMetrics = recallService(context.memory, this.#signs.pack)?.hadMetrics ?? false;
     this.answered(context, hadMetrics);
     const { reason } = outcome;
-    return { ...outcome, facts: hadMetrics ? { problem: reason } : { limited: reason } };
+    return {
+      ...outcome,
+      facts:
+        hadMetrics || context.parameters.hasCredentials ? { problem: reason } : { limited: reason },
+    };
   }
 
   refused({ host, parameters }: ServiceContext, outcome: MissingConfiguration): void {

@@ -237,7 +237,8 @@ export const CLUSTER_FUNCTIONS = [
   defineFunction({
     name: 'collectors_get_outages',
     group: 'gossip',
-    summary: 'Lists the collectors that worked on this node and then failed.',
+    summary:
+      'Lists the collectors that failed after they worked, or despite a configured password.',
     parameters: [],
     returns:
       'a list of mappings with name and problem; problem is empty once the collector works again',

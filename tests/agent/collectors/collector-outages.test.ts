@@ -18,6 +18,7 @@ test.each([
   let run = '';
   const runner = {
     has: () => true,
+    hasCredentials: () => false,
     report: () => ({
       state: { down: 'ok', restart: 'pending' }[run] ?? run,
       reason: 'denied',
