@@ -32,8 +32,7 @@ export async function findIncident(
     findEvents(database, id),
     deliveriesOfIncident(database, id),
   ]);
-  const nodeIds = new Set(members.flatMap(({ nodeId }) => nodeId ?? []));
-  const related = await changesAround(entries, [...nodeIds], row.openedMs);
+  const related = await changesAround({ database, entries }, members, row.openedMs);
   const shared = row.check === null ? sharedText(rows[0]?.cause ?? '') : [];
   return { ...row, shared, members, events, deliveries, related };
 }

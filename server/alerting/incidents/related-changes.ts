@@ -1,16 +1,17 @@
+import type { AlertSubject } from '@/common/alerting/alert';
 import type { AlertMessage } from '@/common/alerting/alert-message';
 import type { Incident } from '@/common/alerting/engine/incident';
 import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
-import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
-import { isOverridesPath } from '@/common/packs/parameters/parameter-overrides';
 import type { Sql } from '@/server/db/database';
-import { findChanged } from '@/server/packs/revision-store';
+import { entriesAffecting } from '@/server/packs/revision-effects';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 
 /** The window before and after the start of an incident. */
 const AROUND_MS = 30 * 60_000;
 const SHOWN_MAX = 10;
 const LATER_MAX = 3;
+/** Read before those that cannot affect the incident are omitted. */
+const CANDIDATES_MAX = 30;
 /** A notification lists only changes within this time before the incident. */
 const BEFORE_MS = 10 * 60_000;
 /** Per message. */
@@ -32,40 +33,39 @@ const SHOWN_KINDS: readonly TimelineKind[] = [
   ...NOTIFIED_KINDS,
   'agent-started',
   'agent-stopped',
-  'desired-state-applied',
   'member-died',
 ];
 
 type Entries = Pick<TimelineStore, 'within'>;
 
-/** Events on an incident's nodes, or fleet-wide, around its start. */
+interface Stores {
+  readonly database: Sql;
+  readonly entries: Entries;
+}
+
+/** Events on an incident's nodes, or fleet-wide, around its start, if they can affect its checks. */
 export async function changesAround(
-  entries: Entries,
-  nodeIds: readonly string[],
+  { database, entries }: Stores,
+  subjects: readonly Pick<AlertSubject, 'nodeId' | 'check'>[],
   openedMs: number,
 ): Promise<readonly TimelineEntry[]> {
-  const span = { kinds: SHOWN_KINDS, nodeIds: nodeIds.slice(0, NODES_MAX) };
+  const nodeIds = [...new Set(subjects.flatMap(({ nodeId }) => nodeId ?? []))].slice(0, NODES_MAX);
+  const checks = subjects.flatMap(({ check }) => check ?? []);
+  const within = async (fromMs: number, untilMs: number): Promise<TimelineEntry[]> => {
+    const span = { kinds: SHOWN_KINDS, nodeIds, fromMs, untilMs, limit: CANDIDATES_MAX };
+    return entriesAffecting(database, await entries.within(span), checks);
+  };
   // Separate limits keep later changes from displacing the possible causes.
   return [
-    ...(await entries.within({
-      ...span,
-      fromMs: openedMs - AROUND_MS,
-      untilMs: openedMs,
-      limit: SHOWN_MAX,
-    })),
-    ...(await entries.within({
-      ...span,
-      fromMs: openedMs + 1,
-      untilMs: openedMs + AROUND_MS,
-      limit: LATER_MAX,
-    })),
+    ...(await within(openedMs - AROUND_MS, openedMs)).slice(-SHOWN_MAX),
+    ...(await within(openedMs + 1, openedMs + AROUND_MS)).slice(-LATER_MAX),
   ];
 }
 
 /** Adds the changes made shortly before each new incident to a message, newest first and once. */
 export async function withRelated(
   message: AlertMessage,
-  { database, entries }: { readonly database: Sql; readonly entries: Entries },
+  { database, entries }: Stores,
   find: (incidentId: string) => Incident | undefined,
 ): Promise<AlertMessage> {
   const incidents: AlertMessage['incidents'][number][] = [];
@@ -80,7 +80,7 @@ export async function withRelated(
         : [];
     const checks = subjects.flatMap(({ condition: { check } }) => check ?? []);
     const related = [
-      ...new Set((await affecting(database, found, checks)).toReversed().map(inWords)),
+      ...new Set((await entriesAffecting(database, found, checks)).toReversed().map(inWords)),
     ]
       .filter((text) => !listed.has(text))
       .slice(0, NOTIFIED_MAX - listed.size);
@@ -88,35 +88,6 @@ export async function withRelated(
     incidents.push({ ...incident, related });
   }
   return { ...message, incidents };
-}
-
-/** Omits revisions that only defined other checks or monitors. */
-async function affecting(
-  sql: Sql,
-  found: readonly TimelineEntry[],
-  checks: readonly string[],
-): Promise<TimelineEntry[]> {
-  const kept: TimelineEntry[] = [];
-  for (const entry of found) {
-    const [, number, scope = GLOBAL_SCOPE] =
-      /\(revision (\d+)(?: of (\S+))?\)$/.exec(entry.text) ??
-      /revision (\d+) of the packs for (\S+?):?(?: |$)/.exec(entry.text) ??
-      [];
-    const isRevision = entry.kind === 'configuration-pushed' && number !== undefined;
-    const changed = isRevision ? await findChanged(sql, scope, Number(number)) : undefined;
-    if (changed?.some(({ path }) => canAffect(path, checks)) ?? true) kept.push(entry);
-  }
-  return kept;
-}
-
-function canAffect(path: string, checks: readonly string[]): boolean {
-  const [pack, folder = '', ...rest] = path.replace(/\.ya?ml$/, '').split('/');
-  if (folder === 'parameters' || isOverridesPath(path))
-    return checks.some((check) => check.startsWith(`${pack}.`));
-  if (/^(?:checks|monitoring|watches|targets|rules|dashboards|devices|pack)$/.test(folder))
-    return checks.includes(`${pack}.${rest.join('/')}`);
-  // Rules and generators can change anything on a host.
-  return true;
 }
 
 function inWords({ nodeName, text, actor }: TimelineEntry): string {
@@ -134,6 +105,6 @@ function changesBefore(
     nodeIds: nodeIds.slice(0, NODES_MAX),
     fromMs: openedMs - BEFORE_MS,
     untilMs: openedMs,
-    limit: SHOWN_MAX,
+    limit: CANDIDATES_MAX,
   });
 }

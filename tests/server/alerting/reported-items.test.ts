@@ -4,6 +4,7 @@ import { requestAck } from '@/server/alerting/incidents/ack-store';
 import { changesAround } from '@/server/alerting/incidents/related-changes';
 import { saveStatuses } from '@/server/monitoring/checks/check-status-store';
 import { findVitalStates } from '@/server/monitoring/checks/vital-state-queries';
+import { saveTexts } from '@/server/packs/revision-store';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { checkFile } from '../../agent/monitoring/checks/check-file';
 import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
@@ -164,6 +165,48 @@ test('a notification lists only the revisions that can affect its check, newest 
   ]);
 });
 
+test.each([
+  ['custom/detectors/app-log', '', 'groups: [app]', false],
+  ['mail/handlers/ops', '', 'to: ops', false],
+  [
+    'linux/parameters',
+    'disk_warning: 80',
+    'disk_warning: 80\ncheck_overrides: [cpu enabled=false]',
+    false,
+  ],
+  ['linux/parameters', 'disk_warning: 80', 'disk_warning: 80\nmemory_warning: 70', false],
+  ['linux/parameter-overrides', '', 'groups: {db: {cpu_warning: 70}}', false],
+  ['linux/parameters', 'disk_warning: 80', 'cpu_warning: 70', true],
+  ['linux/parameters', '', 'check_overrides: [linux.disks mount=/ disk_warning=5]', true],
+  ['linux/parameter-overrides', '', 'groups: {db: {disk_critical: 70}}', true],
+  ['linux/parameters', '', 'of_a_collector: 1', true],
+])(
+  'a change of %s from "%s" to "%s" can affect linux.disks: %s',
+  async (name, before, after, isShown) => {
+    const { database, clock } = rig;
+    const [path, at] = [`${name}.yaml`, new Date(clock.wallMs())];
+    const hashes = await saveTexts(database, [before, after]);
+    for (const [index, sha256] of hashes.entries()) {
+      const revision = {
+        scope: 'global',
+        number: index + 1,
+        createdAt: at,
+        author: 'a',
+        reason: '',
+      };
+      await database.prisma.packRevision.create({
+        data: { ...revision, files: [{ path, sha256 }], changed: [{ path }] },
+      });
+    }
+    await database.prisma.timelineEntry.create({
+      data: { at, kind: 'configuration-pushed', actor: 'server', text: 'edit (revision 2)' },
+    });
+    const stores = { database, entries: createTimelineStore(database) };
+    const subject = { nodeId: 'db-1', check: 'linux.disks' };
+    expect(await changesAround(stores, [subject], clock.wallMs())).toHaveLength(Number(isShown));
+  },
+);
+
 test('many later changes do not displace the one before an alert', async () => {
   const openedMs = rig.clock.wallMs();
   await rig.database.prisma.timelineEntry.createMany({
@@ -172,7 +215,11 @@ test('many later changes do not displace the one before an alert', async () => {
       ...{ kind: 'node-edited', actor: 'server', text: `edit ${at}` },
     })),
   });
-  const shown = await changesAround(createTimelineStore(rig.database), [], openedMs);
+  const shown = await changesAround(
+    { database: rig.database, entries: createTimelineStore(rig.database) },
+    [],
+    openedMs,
+  );
   expect(shown.map(({ text }) => text)).toEqual(['edit 0', 'edit 17', 'edit 18', 'edit 19']);
 });
 
