@@ -1,15 +1,16 @@
-import { byWorst, type Condition } from '../alert';
+import { byWorst, type Condition, subjectName } from '../alert';
 import type { Acknowledgement } from '../silence';
 import { Dependencies } from './alert-dependencies';
 import type { AlertEffects, SavedAlerts } from './alert-effects';
 import type { AlertSettings } from './alert-settings';
+import { isCollectorCause } from './cause';
 import { adoptChildren, releaseChildren } from './child-placement';
 import { EffectsDraft } from './effects-draft';
 import { EngineClock } from './engine-clock';
 import { explain, type OpenProblem } from './explanation';
 import { IncidentRegistry } from './incident-registry';
 import { Notifier } from './notifier';
-import type { OpenIncident, Subject } from './open-incident';
+import { isNotified, type OpenIncident, type Subject } from './open-incident';
 import { coversChild } from './parent-coverage';
 import { type Covers, Parents } from './parents';
 import { Reachability } from './reachability';
@@ -103,13 +104,29 @@ export class AlertEngine {
     for (const key of keys) {
       const subject = this.#subjects.find(key);
       if (subject === undefined || subject.condition.severity === 'ok') continue;
+      const isSideEffect = this.#isSideEffect(subject);
       const { order: _, isMissing: __, ...condition } = subject.condition;
       const ended = { severity: 'ok', isFlapping: false, text: 'no longer monitored' } as const;
       this.observe([{ ...condition, ...ended, sinceMs: nowMs }], nowMs);
       subject.isGone = true;
+      if (isSideEffect) this.#dismiss(subject);
       if (condition.kind === 'node') this.#reach.nodes.forget(condition.nodeId ?? '');
       this.#needs.forget(key);
     }
+  }
+
+  /** Whether it is only an unsent consequence of another problem in its incident. */
+  #isSideEffect(subject: Subject): boolean {
+    const { condition, incident } = subject;
+    if (incident === null || incident.subjects.size === 1 || isNotified(subject)) return false;
+    if (condition.neverWorked) return isCollectorCause(incident.cause);
+    return incident.symptomsLike(condition).length > 0;
+  }
+
+  /** Its removal says nothing about whether the fault recovered. */
+  #dismiss(subject: Subject): void {
+    subject.incident?.remove(subject, `${subjectName(subject.condition)} no longer applies`);
+    this.#subjects.remove(subject);
   }
 
   configure(settings: AlertSettings, wallMs: number): void {
@@ -252,7 +269,7 @@ export class AlertEngine {
     );
   }
 
-  /** An OK subject can only be hidden. Silences and acknowledgements do not suppress recoveries. */
+  /** An OK subject can only be hidden: a channel that knows a problem must learn of its end. */
   readonly #holdOf = (subject: Subject): Suppression | null => {
     const { condition, incident } = subject;
     const hidden = this.#parents.find(condition.key)?.hold ?? this.#reach.hiding(condition);

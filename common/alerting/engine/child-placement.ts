@@ -1,7 +1,7 @@
 import { endedKey } from './merge-saved';
-import type { OpenIncident, Subject } from './open-incident';
+import { isNotified, type OpenIncident, type Subject } from './open-incident';
 import { displayName, type Parents } from './parents';
-import { isNotified, type SubjectRegistry } from './subject-registry';
+import type { SubjectRegistry } from './subject-registry';
 
 /**
  * Moves unreachable children into their parent's incident, and out again if they outlast the grace

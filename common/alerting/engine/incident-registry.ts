@@ -8,6 +8,7 @@ import {
   splitCauses,
 } from './cause';
 import { OpenIncident, type Subject } from './open-incident';
+import { covers, mayBeSymptom } from './symptoms';
 
 /** A problem with the same cause joins an incident within this time of the last addition. */
 const JOIN_MS = 300_000;
@@ -57,11 +58,31 @@ export class IncidentRegistry {
     }
     for (const subject of subjects) {
       const { condition } = subject;
-      const causes = causesOf(condition, neededBy(subject));
+      const needed = neededBy(subject);
+      if (needed === null && this.#joinFault(subject, nowMs)) continue;
+      const causes = causesOf(condition, needed);
       const isBurst =
         causes.some(isItemCause) && (items.get(condition.check)?.size ?? 0) > SEPARATE_ITEMS_MAX;
       this.#assign(subject, isBurst ? [burstCause(condition)] : causes, nowMs);
     }
+  }
+
+  /** Adds a further symptom of a service that has just failed to the incident of that failure. */
+  #joinFault(subject: Subject, nowMs: number): boolean {
+    const { condition } = subject;
+    if (!mayBeSymptom(condition)) return false;
+    for (const incident of this.#incidents.values()) {
+      const recent = incident
+        .symptomsLike(condition)
+        .filter((one) => one.condition.severity !== 'ok' && nowMs - one.changedMs < JOIN_MS);
+      const isCovered = recent.some((one) => covers(one.condition, condition));
+      if (recent.length === 0 || (incident.ack?.isSticky && !isCovered)) continue;
+      subject.incident = incident;
+      incident.change(subject);
+      if (!isCovered) incident.worsen();
+      return true;
+    }
+    return false;
   }
 
   #assign(subject: Subject, causes: readonly string[], nowMs: number): void {
@@ -112,10 +133,13 @@ export class IncidentRegistry {
   }
 }
 
-/** A sticky acknowledgement must not hide new problems, and an item keeps its acknowledgement. */
+/**
+ * Only a relapse reopens an incident. A sticky acknowledgement must not hide new problems, and an
+ * item keeps its acknowledgement.
+ */
 function isJoinable(incident: OpenIncident | undefined, nowMs: number): incident is OpenIncident {
-  if (incident === undefined) return false;
-  const { cause, closedMs, joinedMs, ack } = incident;
-  if (isCollectorCause(cause) && closedMs === null) return true;
+  if (!incident?.isFailing) return false;
+  const { cause, joinedMs, ack } = incident;
+  if (isCollectorCause(cause)) return true;
   return nowMs - joinedMs < JOIN_MS && (ack === null || !(ack.isSticky || isItemCause(cause)));
 }

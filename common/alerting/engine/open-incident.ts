@@ -3,6 +3,7 @@ import type { Acknowledgement } from '../silence';
 import type { Incident, IncidentSubject } from './incident';
 import { NotificationLog } from './notification-log';
 import type { NotifiedIncident } from './notified';
+import { CATCH_UP_MS, isSameFault, mayBeSymptom } from './symptoms';
 import { type Named, titleOf } from './title';
 
 /** A subject that is firing, or has fired in an incident that is not final. */
@@ -25,6 +26,8 @@ export class OpenIncident {
   waitingMs: number | null = null;
   ack: Acknowledgement | null = null;
   readonly subjects = new Map<string, Subject>();
+  /** The keys that were ever added, by node. */
+  readonly #keys = new Map<string | null, Set<string>>();
   readonly ledgers = new Map<string, NotificationLog>();
   /** Since when each channel has had a pending notification. */
   readonly pendingMs = new Map<string, number>();
@@ -60,9 +63,7 @@ export class OpenIncident {
     incident.ack = saved.ack;
     incident.isKnown = true;
     incident.isRestored = true;
-    for (const subject of saved.subjects) {
-      incident.subjects.set(subject.condition.key, { ...subject, incident });
-    }
+    for (const subject of saved.subjects) incident.#add({ ...subject, incident });
     return incident;
   }
 
@@ -72,10 +73,30 @@ export class OpenIncident {
 
   /** Records a subject's state change. */
   change(subject: Subject): void {
-    this.subjects.set(subject.condition.key, subject);
+    this.#add(subject);
     this.changed.add(subject);
     this.isChanged = true;
     this.dueMs = 0;
+  }
+
+  #add(subject: Subject): void {
+    const { key, nodeId, kind } = subject.condition;
+    this.subjects.set(key, subject);
+    if (kind === 'check') this.#keys.set(nodeId, (this.#keys.get(nodeId) ?? new Set()).add(key));
+  }
+
+  /** The subjects, failing or ended, that are other symptoms of the same fault. */
+  symptomsLike(condition: Condition): readonly Subject[] {
+    if (!mayBeSymptom(condition)) return [];
+    return [...(this.#keys.get(condition.nodeId) ?? [])]
+      .flatMap((key) => this.subjects.get(key) ?? [])
+      .filter((other) => isSameFault(other.condition, condition));
+  }
+
+  get isFailing(): boolean {
+    for (const { condition } of this.subjects.values())
+      if (condition.severity !== 'ok') return true;
+    return false;
   }
 
   /** Removes a subject that no channel was notified of. */
@@ -87,9 +108,10 @@ export class OpenIncident {
     this.dueMs = 0;
   }
 
-  /** Handles a change of node name, groups, roles or items without a state change. */
+  /** Handles a change of text, node name, groups, roles or items without a state change. */
   rename(condition: Condition, before: Condition): void {
     if (condition.nodeName !== before.nodeName) this.isChanged = true;
+    if (condition.severity !== 'ok' && condition.text !== before.text) this.isChanged = true;
     if (condition.continuedItems?.length !== before.continuedItems?.length) this.isChanged = true;
     if (!isPlacedAlike(condition, before)) this.dueMs = 0;
   }
@@ -116,15 +138,25 @@ export class OpenIncident {
 
   /** Expires the acknowledgement, and closes or reopens the incident. */
   refresh(nowMs: number): void {
-    if (this.ack !== null && this.ack.untilMs !== null && this.ack.untilMs <= nowMs)
-      this.setAcknowledgement(null);
-    const isOpen = [...this.subjects.values()].some(({ condition }) => condition.severity !== 'ok');
+    if (this.ack !== null && this.#hasOutlived(this.ack, nowMs)) this.setAcknowledgement(null);
+    const isOpen = this.isFailing;
     if (isOpen === (this.closedMs === null)) return;
     this.closedMs = isOpen ? null : nowMs;
     this.isReopened = isOpen;
     this.isChanged = true;
     // An acknowledgement lasts only until recovery.
     if (isOpen && this.ack !== null) this.setAcknowledgement(null);
+  }
+
+  /** A symptom that was never notified and outlasts its fault is a problem that nobody has seen. */
+  #hasOutlived({ untilMs, atMs }: Acknowledgement, nowMs: number): boolean {
+    if (untilMs !== null && untilMs <= nowMs) return true;
+    const hasEnded = ({ condition, changedMs }: Subject): boolean =>
+      condition.severity === 'ok' && changedMs > atMs && changedMs + CATCH_UP_MS <= nowMs;
+    return [...this.subjects.values()]
+      .filter(hasEnded)
+      .flatMap(({ condition }) => this.symptomsLike(condition))
+      .some((other) => other.condition.severity !== 'ok' && !isNotified(other));
   }
 
   notificationLogOf(channelId: string): NotificationLog {
@@ -166,6 +198,11 @@ export class OpenIncident {
       subjects: subjects.map(toIncidentSubject),
     };
   }
+}
+
+/** Whether a channel knows it as failing. */
+export function isNotified({ condition, incident }: Subject): boolean {
+  return [...(incident?.ledgers.values() ?? [])].some((log) => log.openOf(condition.key));
 }
 
 /** Unreachable children are counted, not named. */

@@ -10,6 +10,7 @@ import { notifiedAs } from './notified';
 import type { OpenIncident, Subject } from './open-incident';
 import { dueMsOf, type Recipient, type Routing } from './routing';
 import type { Suppression } from './suppression';
+import { CATCH_UP_MS } from './symptoms';
 import { groupWaitMs, notifiableMs } from './waits';
 
 /**
@@ -88,6 +89,7 @@ export function compareWithNotified(incident: OpenIncident, court: ComparisonCon
     if (hold === null) drafts.addRecipients(subject);
     else if (hold.by === 'acknowledgement') drafts.remember(subject);
   }
+  drafts.mute(subjects.filter(({ subject }) => subject.condition.severity !== 'ok'));
   const pending = drafts.toPending();
   incident.isRestored = false;
   return { pending, nextMs: drafts.nextMs };
@@ -104,12 +106,26 @@ class Drafts {
     this.#court = court;
   }
 
-  /** A short gap in the results of a known problem is not worth an update. */
+  /** A short gap in results is not worth an update, nor is the end of one symptom before another. */
   awaitsResults({ condition, changedMs }: Subject): boolean {
-    const lostMs = changedMs + LOST_RESULTS_MS;
-    if (!hasLostResults(condition) || lostMs <= this.#court.nowMs) return false;
-    this.nextMs = Math.min(this.nextMs, lostMs);
+    const isPartial =
+      condition.severity === 'ok' &&
+      this.#incident.symptomsLike(condition).some((other) => other.condition.severity !== 'ok');
+    const untilMs = changedMs + (isPartial ? CATCH_UP_MS : LOST_RESULTS_MS);
+    if (!(isPartial || hasLostResults(condition)) || untilMs <= this.#court.nowMs) return false;
+    this.nextMs = Math.min(this.nextMs, untilMs);
     return true;
+  }
+
+  /** Withholds partial recoveries from the channels for which everything that remains is silenced. */
+  mute(failing: readonly { readonly subject: Subject; readonly hold: Suppression | null }[]): void {
+    for (const [channelId, { changes, ended }] of this.#drafts) {
+      if (ended === 0 || ended < changes.length) continue;
+      const log = this.#incident.ledgers.get(channelId);
+      const known = failing.filter(({ subject }) => log?.openOf(subject.condition.key));
+      if (known.length > 0 && known.every(({ hold }) => hold?.by === 'silence'))
+        this.#drafts.delete(channelId);
+    }
   }
 
   /** Finds changes since the last notification. */

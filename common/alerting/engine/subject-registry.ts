@@ -1,5 +1,5 @@
 import { type Condition, isOtherVariant, isWorse } from '../alert';
-import type { OpenIncident, Subject } from './open-incident';
+import { isNotified, type OpenIncident, type Subject } from './open-incident';
 
 /** Subjects that are firing or belong to an incident that is not final. Others are not stored. */
 export class SubjectRegistry {
@@ -49,7 +49,7 @@ export class SubjectRegistry {
     subject.changedMs = nowMs;
     subject.isGone = false;
     if (isWorse(severity, subject.worst) && severity !== 'ok') subject.worst = severity;
-    if (severity === 'ok' && subject.incident === null) this.#remove(subject);
+    if (severity === 'ok' && subject.incident === null) this.remove(subject);
     return subject;
   }
 
@@ -77,7 +77,7 @@ export class SubjectRegistry {
   /** Releases the subjects of a final incident. */
   release(incident: OpenIncident): void {
     for (const subject of incident.subjects.values()) {
-      if (subject.incident === incident) this.#remove(subject);
+      if (subject.incident === incident) this.remove(subject);
     }
   }
 
@@ -98,7 +98,7 @@ export class SubjectRegistry {
     return subject;
   }
 
-  #remove(subject: Subject): void {
+  remove(subject: Subject): void {
     const { key } = subject.condition;
     if (this.#subjects.get(key) === subject) this.#subjects.delete(key);
     this.#loose.delete(subject);
@@ -120,11 +120,6 @@ function startsAnew(subject: Subject, isChild: boolean): boolean {
   const { severity, isUnreachable, isFlapping } = subject.condition;
   if (severity !== 'ok') return false;
   return isUnreachable === true || (isChild && !isFlapping && !isNotified(subject));
-}
-
-/** Whether a channel knows it as failing. */
-export function isNotified({ condition, incident }: Subject): boolean {
-  return [...(incident?.ledgers.values() ?? [])].some((log) => log.openOf(condition.key));
 }
 
 function isSameState(one: Condition, other: Condition): boolean {

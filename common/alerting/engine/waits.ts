@@ -4,6 +4,7 @@ import { isCollectorCause } from './cause';
 import { failedCollectorOf, LOST_RESULTS_MS } from './lost-results';
 import type { Subject } from './open-incident';
 import { dueMsOf, type Recipient } from './routing';
+import { CATCH_UP_MS, covers } from './symptoms';
 
 /** Node failures are not confirmed by repeated attempts, and one outage reaches nodes gradually. */
 const NODE_WAIT_MS = 30_000;
@@ -21,11 +22,14 @@ export function groupWaitMs({ kind, isAgentStopped }: Condition, route: AlertRou
 
 /**
  * When a new problem enters a recipient's group wait.
- * @returns Infinity while the channel already knows about the collector that causes it
+ * @returns Infinity while the channel already knows about its fault
  */
 export function notifiableMs(subject: Subject, recipient: Recipient, nowMs: number): number {
   const { condition, changedMs, incident } = subject;
-  const stepMs = dueMsOf(recipient, incident?.waitingMs ?? nowMs);
+  const stepMs = Math.max(
+    dueMsOf(recipient, incident?.waitingMs ?? nowMs),
+    coveredUntilMs(subject, recipient),
+  );
   // Each agent gets its own time to start again, so that a rolling restart sends nothing.
   if (condition.isAgentStopped) return Math.max(stepMs, changedMs + nodeWaitMs(recipient.route));
   const isOfCollector =
@@ -36,4 +40,17 @@ export function notifiableMs(subject: Subject, recipient: Recipient, nowMs: numb
   const isCatchingUp = log !== undefined && condition.severity === 'unknown';
   if (!recipient.isForLostResults && !isCatchingUp) return stepMs;
   return Math.max(stepMs, Math.max(changedMs, log?.lastMs ?? 0) + LOST_RESULTS_MS);
+}
+
+/** A symptom is not news while the channel knows its fault, or until it has had time to end too. */
+function coveredUntilMs({ condition, incident }: Subject, { channelId }: Recipient): number {
+  const log = incident?.ledgers.get(channelId);
+  const times = (incident?.symptomsLike(condition) ?? []).map((other) => {
+    const severity = log?.openOf(other.condition.key)?.severity;
+    if (severity === undefined || !covers({ ...other.condition, severity }, condition)) return 0;
+    return other.condition.severity === 'ok'
+      ? other.changedMs + CATCH_UP_MS
+      : Number.POSITIVE_INFINITY;
+  });
+  return Math.max(0, ...times);
 }

@@ -123,6 +123,7 @@ function takeDeparted({ incident, members }: Known): MemberId[] {
 function isSame(one: IncidentSubject, other: IncidentSubject): boolean {
   return (
     one.condition.severity === other.condition.severity &&
+    one.condition.text === other.condition.text &&
     one.condition.isFlapping === other.condition.isFlapping &&
     one.condition.isUnreachable === other.condition.isUnreachable &&
     one.condition.continuedItems?.length === other.condition.continuedItems?.length &&

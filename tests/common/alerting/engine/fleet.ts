@@ -107,6 +107,10 @@ export class Watchroom {
     this.engine = new AlertEngine({ settings, saved: this.#store.load() });
   }
 
+  saved() {
+    return this.#store.load();
+  }
+
   /** The titles sent since the last call. */
   take(): readonly string[] {
     return this.sent.splice(0).map(({ channelId, message }) => {

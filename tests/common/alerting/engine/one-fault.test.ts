@@ -1,0 +1,169 @@
+import { expect, test } from 'vitest';
+import { channelTerms, routesOrDefault } from '@/common/alerting/alert-route';
+import { checkOf, HOUR, MINUTE, nodeOf, SECOND, settingsOf, silenceOf, Watchroom } from './fleet';
+
+const settings = (edit = {}) => settingsOf({ routes: routesOrDefault([], ['mail']), ...edit });
+const on = (check: string, severity, item?: string, node = 'h1') =>
+  checkOf(node, check, severity, item === undefined ? {} : { item });
+const missing = (unit: string, node?: string) => on('linux.services', 'critical', unit, node);
+const failed = (unit: string) => on('linux.failed-units', 'warning', unit);
+const down = (check: string) => on(check, 'critical');
+const ok = (condition) => ({ ...condition, severity: 'ok' });
+const ack = { by: 'ada', atMs: 0, comment: '', untilMs: null, isSticky: false };
+
+/** Observes each condition and lets time pass. Returns the kind and alert of each message. */
+function play(room: Watchroom, durationMs: number, ...conditions): string[] {
+  for (const condition of conditions) {
+    room.see(condition);
+    room.pass(durationMs);
+  }
+  if (conditions.length === 0) room.pass(durationMs);
+  return room.sent
+    .splice(0)
+    .map(({ message }) => `${message.kind} ${message.incidents.map(({ id }) => id)}`);
+}
+
+const FAULTS = [
+  ['a killed service', missing('billing.service'), failed('billing.service')],
+  ['a crash loop', on('linux.crash-loops', 'critical', 'q.service'), missing('q.service')],
+  ['a killed Redis', down('redis.answers'), failed('redis-server.service')],
+  ['a PostgreSQL cluster', down('postgresql.answers'), missing('postgresql@15-main.service')],
+  ['PostgreSQL on Red Hat', down('postgresql.answers'), failed('postgresql-16.service')],
+  ['a stopped engine', down('docker.answers'), missing('docker.service'), failed('docker.socket')],
+  [
+    'an engine and its container',
+    down('docker.answers'),
+    on('docker.containers', 'critical', 'db'),
+  ],
+] as const;
+
+test.each(FAULTS)(
+  '%s is one alert with one recovery, in any order and across restarts',
+  (_, ...all) => {
+    for (const ending of [all, all.toReversed()]) {
+      const room = new Watchroom(settings());
+      expect(play(room, 26 * SECOND, ...all)).toEqual(['problem 1']);
+      room.restart(settings());
+      expect(play(room, HOUR)).toEqual([]);
+      expect(play(room, 26 * SECOND, ok(ending[0]))).toEqual([]);
+      room.restart(settings());
+      expect(play(room, 26 * SECOND, ...ending.slice(1).map(ok))).toEqual(['recovery 1']);
+      expect(play(room, HOUR)).toEqual([]);
+    }
+  },
+);
+
+test.each([
+  ['a higher severity', failed('a.service'), missing('a.service')],
+  ['the engine of a container', on('docker.containers', 'critical', 'db'), down('docker.answers')],
+  ['the service of an instance', missing('postgresql@14-old.service'), down('postgresql.answers')],
+])('%s is sent as an update, and ends the acknowledgement', (_, first, second) => {
+  const room = new Watchroom(settings());
+  play(room, MINUTE, first);
+  room.engine.acknowledge('1', ack, room.nowMs);
+  expect(play(room, MINUTE, second)).toEqual(['update 1']);
+});
+
+test('a further symptom keeps the acknowledgement', () => {
+  const room = new Watchroom(settings());
+  play(room, MINUTE, missing('a.service'));
+  room.engine.acknowledge('1', ack, room.nowMs);
+  expect(play(room, 5 * HOUR, failed('a.service'))).toEqual([]);
+});
+
+test.each([
+  ['another unit', missing('a.service'), failed('b.service'), MINUTE],
+  ['another host', missing('a.service', 'h2'), failed('a.service'), MINUTE],
+  ['a similar name', down('redis.answers'), failed('redis-exporter.service'), MINUTE],
+  ['another instance', missing('worker@1.service'), failed('worker@2.service'), MINUTE],
+  ['a much later failure', down('postgresql.answers'), failed('postgresql@14-b.service'), HOUR],
+])('%s has its own alert', (_, first, second, gapMs) => {
+  expect(play(new Watchroom(settings()), gapMs, first, second)).toEqual(['problem 1', 'problem 2']);
+});
+
+test('a symptom that outlasts the others is notified, and there is no recovery', () => {
+  const room = new Watchroom(settings());
+  const [engine, container] = [down('docker.answers'), on('docker.containers', 'critical', 'db')];
+  play(room, 5 * MINUTE - SECOND, engine, container);
+  expect(play(room, 4 * MINUTE, ok(engine))).toEqual(['update 1']);
+  expect(play(room, MINUTE, ok(container))).toEqual(['recovery 1']);
+});
+
+test('an acknowledgement does not hide a symptom that outlasts the fault', () => {
+  const room = new Watchroom(settings());
+  const [engine, container] = [down('docker.answers'), on('docker.containers', 'critical', 'db')];
+  play(room, MINUTE, engine);
+  room.engine.acknowledge('1', { ...ack, atMs: room.nowMs, isSticky: true }, room.nowMs);
+  expect(play(room, HOUR, container)).toEqual([]);
+  expect(play(room, 4 * MINUTE, ok(engine))).toEqual(['update 1']);
+});
+
+test('a symptom reaches the channel that only its route has', () => {
+  const terms = channelTerms.parse({});
+  const [all] = routesOrDefault([], ['mail']);
+  const [units] = routesOrDefault([], ['chat']);
+  const routes = [{ ...units, matcher: { ...units.matcher, checks: ['linux.*'] } }, all];
+  const room = new Watchroom(settings({ routes, channels: { mail: terms, chat: terms } }));
+  expect(play(room, MINUTE, down('redis.answers'), failed('redis.service'))).toEqual([
+    'problem 1',
+    'problem 1',
+  ]);
+});
+
+test('a rejected password is one alert that recovers, although some of its checks never applied', () => {
+  const room = new Watchroom(settings());
+  const lost = (check: string, neverWorked = false) =>
+    checkOf('h1', check, 'unknown', { text: 'collector redis: incorrect password', neverWorked });
+  const unused = [lost('redis.memory', true), lost('redis.replication', true)];
+  const working = [lost('redis.answers'), on('system.collectors', 'warning', 'redis')];
+  expect(play(room, 45 * SECOND, ...unused, ...working)).toEqual(['problem 1']);
+  expect(new Set(room.engine.problems(room.nowMs).map((one) => one.incidentId))).toEqual(
+    new Set(['1']),
+  );
+  room.engine.forget(
+    unused.map(({ key }) => key),
+    room.nowMs,
+  );
+  expect(play(room, 5 * SECOND, ...working.map(ok))).toEqual([]);
+  const [{ subjects }] = room.saved().incidents;
+  expect(subjects.map(({ isGone }) => isGone)).toEqual([false, false]);
+  expect(play(room, HOUR)).toEqual(['recovery 1']);
+});
+
+test.each([
+  ['a host', (node: string) => nodeOf(node, 'critical')],
+  ['a check', (node: string) => on('site.port', 'critical', undefined, node)],
+  ['an item', (node: string) => missing('worker@1.service', node)],
+])(
+  "the outage of %s does not reopen another host's alert, but a relapse reopens its own",
+  (_, of) => {
+    const room = new Watchroom(settings());
+    expect(play(room, MINUTE, of('h3'), ok(of('h3')), of('h2'), ok(of('h2')), of('h2'))).toEqual([
+      'problem 1',
+      'recovery 1',
+      'problem 2',
+      'recovery 2',
+      'problem 2',
+    ]);
+  },
+);
+
+test.each([
+  ['both hosts', {}],
+  ['the failing host', { nodeIds: ['h3'] }],
+])('while %s are silenced, a partial recovery waits for the end of the silence', (_, matcher) => {
+  const room = new Watchroom(settings());
+  const [h2, h3] = ['h2', 'h3'].map((node) => missing('worker@1.service', node));
+  expect(play(room, 5 * SECOND, h2, h3)).toEqual(['problem 1']);
+  room.engine.configure(settings({ silences: [silenceOf({ matcher })] }), room.nowMs);
+  expect(play(room, 50 * MINUTE, ok(h2))).toEqual([]);
+  expect(play(room, 20 * MINUTE)).toEqual(['update 1']);
+  expect(play(room, MINUTE, ok(h3))).toEqual(['recovery 1']);
+});
+
+test('a title follows the current value without a notification', () => {
+  const room = new Watchroom(settings());
+  const disk = (text: string) => ({ ...on('linux.disks', 'warning', '/'), text });
+  expect(play(room, MINUTE, disk('/ is 91 % full'), disk('/ is 94 % full'))).toEqual(['problem 1']);
+  expect(room.saved().incidents[0].title).toBe('h1: / is 94 % full');
+});
