@@ -37,14 +37,7 @@ describe.skipIf(!canRunHosts)('game day', () => {
   const fleet = new Fleet();
   const runs = faults.map((fault) => new FaultRun(fault, fleet));
   const unexplained = () =>
-    fleet.changes.filter(
-      (change) =>
-        !faults.some(
-          (fault) =>
-            isAbout(fault, change) ||
-            (fault.host === change.nodeName && fault.also?.includes(change.check)),
-        ),
-    );
+    fleet.changes.filter((change) => !faults.some((fault) => isAbout(fault, change)));
   let routineError: unknown;
 
   beforeAll(async () => {
@@ -70,7 +63,7 @@ describe.skipIf(!canRunHosts)('game day', () => {
 
   for (const run of runs) {
     const { id, text, isForgotten, relapses } = run.fault;
-    test(`${id} is notified once with its cause, and ends only after its repair`, () => {
+    test(`${id} is one alert with its cause, and ends only after its repair`, () => {
       const cycle = [
         'cause',
         'problem',
@@ -80,6 +73,7 @@ describe.skipIf(!canRunHosts)('game day', () => {
       const received = run.changes.map(describeChange).join('\n');
       expect(run.errors, received).toEqual([]);
       expect(run.timeline(), received).toEqual(relapses ? [...cycle, ...cycle] : cycle);
+      expect([...new Set(run.changes.map(({ alert }) => alert))], received).toHaveLength(1);
       expect(run.changes[0].message).toMatch(text);
     });
   }

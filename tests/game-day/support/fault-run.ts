@@ -25,14 +25,19 @@ export class FaultRun {
     return this.#fleet.changes.filter((change) => isAbout(this.fault, change));
   }
 
-  /** Actions and notifications in order, without changes of severity. */
+  /** Actions and notifications in order, without changes of severity and further symptoms. */
   timeline(): string[] {
-    const notified = this.changes
-      .filter((change) => change.from === 'ok' || isEnd(change))
-      .map(({ receivedMs, to, isGone }) => {
-        if (isGone) return { atMs: receivedMs, name: 'no longer monitored' };
-        return { atMs: receivedMs, name: to === 'ok' ? 'recovery' : 'problem' };
-      });
+    const failing = new Set<string>();
+    const notified = this.changes.flatMap((change) => {
+      const { receivedMs: atMs, check, from, isGone } = change;
+      if (isEnd(change)) {
+        failing.delete(check);
+        return failing.size > 0 ? [] : { atMs, name: isGone ? 'no longer monitored' : 'recovery' };
+      }
+      const isNew = from === 'ok' && (failing.size === 0 || failing.has(check));
+      failing.add(check);
+      return isNew ? { atMs, name: 'problem' } : [];
+    });
     return [...this.#steps, ...notified].sort((a, b) => a.atMs - b.atMs).map(({ name }) => name);
   }
 

@@ -26,7 +26,7 @@ export interface Fault {
   readonly isFleetWide?: true;
   /** What the message must say about the item and the cause. */
   readonly text: RegExp;
-  /** Other checks on the host that the fault rightly affects. */
+  /** Other checks that may report the same fault, in the same alert. */
   readonly also?: readonly string[];
   /** The alert ends as no longer monitored instead of OK. */
   readonly isForgotten?: true;
@@ -37,7 +37,7 @@ export interface Fault {
 export function isAbout(fault: Fault, { kind, nodeName, check, item = '' }: Notified): boolean {
   return (
     (fault.isFleetWide || nodeName === fault.host) &&
-    (kind === 'node' ? kind : check) === fault.check &&
+    [fault.check, ...(fault.also ?? [])].includes(kind === 'node' ? kind : check) &&
     (fault.item === undefined || item.includes(fault.item))
   );
 }

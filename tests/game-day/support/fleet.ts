@@ -105,9 +105,12 @@ export class Fleet {
       echo correct horse battery | opsbro server users create-admin admin@example.org`,
     );
     await this.call('zones.switchGossip', { name: 'default', isOn: true });
-    // A full run sends more than the default limit of 60 messages an hour.
-    const terms = { hourlyMax: 1_000 };
-    await this.call('channels.save', { name: 'ops', kind: 'webhook', values: { address }, terms });
+    await this.call('channels.save', {
+      name: 'ops',
+      kind: 'webhook',
+      values: { address },
+      terms: {},
+    });
   }
 
   async #installAgent(name: HostName): Promise<void> {

@@ -9,6 +9,8 @@ export interface Notified {
   readonly receivedMs: number;
   /** The subject and text that a person reads. */
   readonly message: string;
+  /** The number of its alert. */
+  readonly alert: string;
   readonly kind: string;
   readonly nodeName: string;
   readonly check: string;
@@ -33,7 +35,7 @@ export async function startWebhook(address: string, logPath: string) {
     const message = `${body.data.subject}\n${body.data.text}`;
     for (const incident of body.data.incidents) {
       for (const change of incident.changes)
-        changes.push({ ...change, message, receivedMs: received.getTime() });
+        changes.push({ ...change, alert: incident.id, message, receivedMs: received.getTime() });
     }
     response.end();
   }).listen(0, address);
