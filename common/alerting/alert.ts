@@ -1,6 +1,7 @@
 import type { CheckState } from '@/common/base/check-state';
 import type { NodeState } from '@/common/fleet/node';
 import type { MonitorLabel } from '@/common/monitoring/monitor-label';
+import { labelOfCheck } from './problem-sources';
 
 /** Severities in ascending order. */
 export const SEVERITIES = ['unknown', 'warning', 'critical'] as const;
@@ -38,7 +39,7 @@ export interface Condition extends AlertSubject {
   readonly sinceMs: number;
   /** The check output or the node's problem, in one line. */
   readonly text: string;
-  /** The source's own headline, without the node. */
+  /** The source's headline for the problem, without the node. It remains after a recovery. */
   readonly title?: string;
   readonly isFlapping: boolean;
   /** Unknown without ever having had a measured result: a set-up task rather than a failure. */
@@ -74,13 +75,14 @@ export function isOtherVariant(
   return one.variant !== undefined && other.variant !== undefined && one.variant !== other.variant;
 }
 
-/** `/data (linux.disks)` for an item, the title for a monitor, otherwise the check ID. Empty for a node. */
+/** `/data (linux.disks)` for an item, the ID for a check, otherwise a plain name. Empty for a node. */
 export function subjectName({
+  kind,
   check,
   item,
   monitor,
-}: Pick<AlertSubject, 'check' | 'item' | 'monitor'>): string {
-  if (monitor !== undefined) return monitor.title;
+}: Pick<AlertSubject, 'kind' | 'check' | 'item' | 'monitor'>): string {
+  if (kind === 'external') return monitor?.title ?? labelOfCheck(check ?? '');
   return item === undefined ? (check ?? '') : `${item} (${check})`;
 }
 

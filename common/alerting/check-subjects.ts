@@ -31,7 +31,9 @@ export function checkSubjects(status: Status): CheckSubject[] {
     }));
   if (status.state === 'pending') return ofItems;
   if (items.every(({ isOutdated }) => isOutdated)) return [subjectOf(status), ...ofItems];
-  const { sinceMs, output: text } = status;
+  // While an item fails, the output is about that item.
+  const { sinceMs } = status;
+  const text = status.state === 'ok' ? status.output : '';
   return [{ severity: 'ok', sinceMs, text, isFlapping: false }, ...ofItems];
 }
 

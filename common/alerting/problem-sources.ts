@@ -4,7 +4,9 @@ import type { AlertSubject, Condition } from './alert';
 interface SourceTraits {
   /** Starts the check name by which routes and silences match them. */
   readonly prefix: string;
-  /** Their page in the dashboard. @param name the check name without its prefix */
+  /** What a message calls the subject. @param name the check name without its prefix */
+  readonly label?: (name: string) => string;
+  /** Their page in the dashboard. */
   readonly page?: (name: string) => string;
   /** They may concern any node, although no node has such a check. */
   readonly mayNameNode?: boolean;
@@ -15,26 +17,48 @@ interface SourceTraits {
 }
 
 /** A Prometheus alert also ends when its series disappear. */
-const PROMETHEUS = { mayNameNode: true, endedState: 'no longer firing' };
+const PROMETHEUS = {
+  label: (name: string) => name,
+  mayNameNode: true,
+  endedState: 'no longer firing',
+};
 
 /** The sources whose problems are stored with the kind `external`. */
 const EXTERNAL_SOURCES = {
   monitor: { prefix: 'monitors.', page: (name) => `/monitors/${encodeURIComponent(name)}` },
   'metric-rule': { prefix: 'rules.', ...PROMETHEUS },
   alertmanager: { prefix: 'alertmanager.', ...PROMETHEUS },
-  channel: { prefix: 'channels.', page: () => '/settings/channels' },
-  backup: { prefix: 'server.backup', page: () => '/settings/backups' },
-  'sample-store': { prefix: 'server.sample-', page: () => '/settings/health' },
-  'server-outage': { prefix: 'server.reachable' },
-  rollback: { prefix: 'packs.rollback', page: () => '/packs/revisions' },
-  deployment: { prefix: 'packs.deployment', mayNameNode: true },
+  channel: {
+    prefix: 'channels.',
+    label: (name) => `channel ${name}`,
+    page: () => '/settings/channels',
+  },
+  backup: {
+    prefix: 'server.backup',
+    label: () => 'the server backup',
+    page: () => '/settings/backups',
+  },
+  'sample-store': {
+    prefix: 'server.sample-',
+    label: () => 'the metrics store',
+    page: () => '/settings/health',
+  },
+  'server-outage': { prefix: 'server.reachable', label: () => 'the OpsBro server' },
+  rollback: {
+    prefix: 'packs.rollback',
+    label: () => 'the pack rollback',
+    page: () => '/packs/revisions',
+  },
+  deployment: { prefix: 'packs.deployment', label: () => 'the pack deployment', mayNameNode: true },
   'patch-run': {
     prefix: 'patch.run-',
+    label: (id) => `patch run ${id}`,
     page: (id) => `/updates/${encodeURIComponent(id)}`,
     endedState: 'no longer stopped',
   },
   'patch-schedule': {
     prefix: 'patch.schedule-',
+    label: (id) => `patch schedule ${id}`,
     page: (id) => `/updates/${encodeURIComponent(id)}`,
     hasNoReminders: true,
   },
@@ -90,6 +114,12 @@ export function checkWord(text: string): string {
 export function pageOfCheck(check: string): string | undefined {
   const source = sourceOfCheck(check);
   return source && traitsOf(source).page?.(nameInCheck(source, check));
+}
+
+/** What a message calls the subject of a check name that belongs to a source. */
+export function labelOfCheck(check: string): string {
+  const source = sourceOfCheck(check);
+  return (source && traitsOf(source).label?.(nameInCheck(source, check))) ?? check;
 }
 
 /** A device's problem is often one of credentials or polling, so it joins no other alert. */

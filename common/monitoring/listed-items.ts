@@ -47,9 +47,31 @@ export function listedItems(list: Value): readonly ListedItem[] | Missing {
 }
 
 /** The item that this one is a finding of, from its field `parent_item`. */
-export function parentOf({ value }: ListedItem): string | undefined {
-  const name = value instanceof Dict ? value.entries.get('sparent_item')?.[1] : undefined;
-  return typeof name === 'string' ? boundedName(name) : undefined;
+export function parentOf(item: ListedItem): string | undefined {
+  const name = fieldOf(item, 'parent_item');
+  return name === undefined ? undefined : boundedName(name);
+}
+
+/** Starts an output with the item's name, unless it mentions that or the field `item_title`. */
+export function itemOutput(item: ListedItem, output: string): string {
+  const text = output.slice(0, ITEM_LIMITS.outputLength);
+  const isNamed = [item.name, fieldOf(item, 'item_title')].some(
+    (name) => name && mentions(text, name),
+  );
+  return (isNamed ? text : `${item.name}: ${text}`).slice(0, ITEM_LIMITS.outputLength);
+}
+
+/** Whether the name appears as a whole word. */
+function mentions(text: string, name: string): boolean {
+  const parts = text.split(name);
+  return parts
+    .slice(1)
+    .some((after, at) => !/\w/.test(`${parts[at]?.at(-1) ?? ''}${after[0] ?? ''}`));
+}
+
+function fieldOf({ value }: ListedItem, key: string): string | undefined {
+  const found = value instanceof Dict ? value.entries.get(`s${key}`)?.[1] : undefined;
+  return typeof found === 'string' ? found : undefined;
 }
 
 /** A checksum distinguishes long names with the same beginning. */

@@ -37,6 +37,7 @@ export function storedAlertSource(
           ...(nodes.get(hostOf(labels)) ?? { nodeName: instanceOf(labels) }),
           severity: SEVERITIES.find((one) => one === severity) ?? 'warning',
           sinceMs: since.getTime(),
+          title: [row.name, text.trim()].filter(Boolean).join(': '),
           text,
           ...(link !== '' && { link }),
         }),

@@ -40,7 +40,7 @@ export async function readSource(
   for (const ended of context.known.values()) {
     const recovery = listed.has(ended.key) ? undefined : await source.recovery(ended, context);
     if (recovery === undefined) continue;
-    const { order: _, title: __, ...subject } = ended;
+    const { order: _, ...subject } = ended;
     conditions.push({
       ...subject,
       severity: 'ok',

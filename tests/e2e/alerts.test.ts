@@ -234,10 +234,10 @@ test('a notification pending at a server kill is sent once after restart, as is 
   await queue.tell('ok', 'none waits');
   await until(
     async () => about(mailbox.subjects),
-    (subjects) => subjects.some((one) => one.includes('OK again')),
+    (subjects) => subjects.some((one) => one.startsWith('Resolved')),
   );
   const problem = `${hostname()}: 10,000 wait (${queue.id})`;
-  const recovery = `${queue.id} is OK again on ${hostname()}`;
+  const recovery = `Resolved on ${hostname()}: none waits (${queue.id})`;
   expect(about(mailbox.subjects)).toEqual([problem, recovery]);
   expect(about(told())).toEqual([`alert.problem ${problem}`, `alert.recovery ${recovery}`]);
 });

@@ -136,7 +136,7 @@ test('one of three agents notifies while the server is down, and the resolution 
   await expect.poll(() => receiver.messages.length, PATIENCE).toBe(2);
   await sleep(12_000);
   expect(receiver.titles.slice(1)).toEqual([
-    expect.stringMatching(/^recovery: test\.backup is OK again on web-3$/),
+    'recovery: Resolved on web-3: the backup is ok (test.backup)',
   ]);
   expect(receiver.messages[1]?.incidents[0]?.id).toBe(receiver.messages[0]?.incidents[0]?.id);
 }, 300_000);

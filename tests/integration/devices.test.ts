@@ -167,7 +167,7 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
     await device.set(operStatus(1), 1);
     await pollNow();
     await expect.poll(detail, WAIT).toMatchObject({ polledBy: [...members.keys()][0], error: '' });
-    await expect.poll(() => titles.at(-1), WAIT).toBe('Gi1 (snmp.ports) is OK again on switch-1');
+    await expect.poll(() => titles.at(-1), WAIT).toMatch(/^Resolved on switch-1: .*Gi1.* is up$/);
     expect(await nodeAlert()).toBeUndefined();
   });
 

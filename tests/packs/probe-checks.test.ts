@@ -33,12 +33,12 @@ describe.each(['http', 'tcp', 'dns'])('the checks of %s', (name) => {
     };
     expect(await see({ shop: 1, mail: 1 })).toEqual([]);
     expect(await see({ shop: 2_000, mail: null })).toEqual([
-      'answers critical: mail: down (refused)',
-      'slow warning: slow: shop (2 s, 1 s or more)',
+      'answers critical: mail is down (refused)',
+      'slow warning: shop is slow (2 s, 1 s or more)',
     ]);
     expect(await see({ shop: null }, ['target 2 (invalid: it is empty)'])).toEqual([
       'answers critical: target 2 (invalid: it is empty)',
-      'answers critical: shop: down (refused)',
+      'answers critical: shop is down (refused)',
       'answers pending: no longer checked: mail is no longer present',
     ]);
     await see({ shop: 1 });

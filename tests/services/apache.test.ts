@@ -70,7 +70,7 @@ describe.runIf(hasPrograms(SERVER))('apache', () => {
     });
     expect(await pack.verdicts.groups()).toEqual(['apache']);
     expect(await pack.verdicts.check('answers')).toMatch(/^ok: Apache responded in \d/);
-    expect(await pack.verdicts.check('workers')).toMatch(/^ok: \d+ idle workers/);
+    expect(await pack.verdicts.check('workers')).toMatch(/^ok: Apache has \d+ idle workers/);
 
     await apache.kill();
     await pack.run();
@@ -85,7 +85,7 @@ describe.runIf(hasPrograms(SERVER))('apache', () => {
     const url = `http://127.0.0.1:${port}/server-status?auto`;
     using pack = await packOnMachine('apache', { url });
     await pack.run();
-    expect(await pack.verdicts.check('workers')).toMatch(/^warning: all 1 workers are busy/);
+    expect(await pack.verdicts.check('workers')).toMatch(/^warning: all 1 Apache workers are busy/);
   });
 
   test('a missing status page is reported with setup instructions', async () => {

@@ -83,7 +83,7 @@ describe.runIf(isRoot && hasPrograms(ENGINE, CLIENT, BUSYBOX))('docker', () => {
     await expect.poll(busyPercent, { interval: 1_000 }).toBeGreaterThan(10);
     expect(pack.value('containers.web.cpu_percent')).toBeLessThan(50);
     expect(await pack.verdicts.groups()).toEqual(['docker']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^ok: the engine is up/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^ok: the Docker engine is up/);
 
     docker('rm', '-f', 'sick', 'looping');
     await pack.run();

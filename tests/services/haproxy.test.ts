@@ -52,7 +52,7 @@ describe.runIf(hasPrograms(SERVER))('haproxy', () => {
     };
     await expect
       .poll(servers)
-      .toBe('warning: server shop/web-2 is down; server shop/web-3 is down');
+      .toBe('warning: HAProxy: server shop/web-2 is down; HAProxy: server shop/web-3 is down');
     for (let count = 0; count < 20; count += 1) await answers(ports.front);
     expect(await pack.run()).toMatchObject({ state: 'ok', reason: '' });
     expect(pack.value('frontends.shop-in.requests_per_second')).toBeGreaterThan(1);
@@ -69,7 +69,7 @@ describe.runIf(hasPrograms(SERVER))('haproxy', () => {
     await expect
       .poll(servers)
       .toBe(
-        'critical: no server available for backend shop; server shop/web-1 is down; server shop/web-2 is down; server shop/web-3 is down',
+        'critical: HAProxy: no server available for backend shop; HAProxy: server shop/web-1 is down; HAProxy: server shop/web-2 is down; HAProxy: server shop/web-3 is down',
       );
 
     await haproxy.kill();

@@ -110,8 +110,9 @@ describe.runIf(hasPrograms(SERVER))('MongoDB', () => {
     };
     for (const [change, expected, reason = ''] of [
       [{}, /^ok/],
-      [{ user: '' }, /^ok: .*need set-up/, 'Unauthorized'],
-      [{ password: 'wr0ng-horse' }, /^ok: .*need set-up/, 'AuthenticationFailed'],
+      [{ user: '' }, /^unknown/, 'Unauthorized'],
+      [{ user: '', password: '' }, /^ok: .*need set-up/, 'Unauthorized'],
+      [{ password: 'wr0ng-horse' }, /^unknown/, 'AuthenticationFailed'],
       [{ tls_ca: tls.otherCa }, /^unknown.*not trusted/],
       [{ host: `localhost:${port}/?tlsInsecure=true&appName=` }, /^unknown.*not a URL/],
     ] as const) {

@@ -83,7 +83,7 @@ describe.runIf(isReady)('mysql', () => {
     expect(pack.value('com_select/s')).toBeGreaterThan(0);
     expect(await pack.verdicts.groups()).toEqual(['mysql']);
     expect(await pack.verdicts.check('answers')).toMatch(/^ok: MariaDB \d+\.\d+\.\d+ responded in/);
-    expect(await pack.verdicts.check('connections')).toMatch(/^ok: \d of 20 connections/);
+    expect(await pack.verdicts.check('connections')).toMatch(/^ok: \d of 20 MySQL connections/);
     expect(await pack.verdicts.check('replication')).toBe('not for this machine');
     expect(await pack.verdicts.check('galera')).toBe('not for this machine');
     expect(sql("SHOW GLOBAL STATUS LIKE 'Aborted_clients'")).toBe('Aborted_clients\t0\n');
@@ -172,7 +172,9 @@ describe.runIf(isReady)('mysql', () => {
       })
       .toBe(0);
     expect(pack.facts).toMatchObject({ source: `127.0.0.1:${port}` });
-    expect(await pack.verdicts.check('replication')).toBe('ok: channel default is 0 s behind');
+    expect(await pack.verdicts.check('replication')).toBe(
+      'ok: MySQL replication channel default is 0 s behind',
+    );
 
     source.sql('CREATE DATABASE shop; CREATE TABLE shop.goods (id INT PRIMARY KEY)');
     const hasTable = () => succeeds(CLIENT, '-S', replica.socket, '-e', 'SELECT 1 FROM shop.goods');
@@ -181,7 +183,7 @@ describe.runIf(isReady)('mysql', () => {
     source.sql('INSERT INTO shop.goods VALUES (1)');
     await expect.poll(running).toBe(0);
     expect(await pack.verdicts.check('replication')).toMatch(
-      /^critical: replication channel default is stopped or lagging: .*Duplicate entry/,
+      /^critical: MySQL replication channel default is stopped or lagging: .*Duplicate entry/,
     );
   });
 

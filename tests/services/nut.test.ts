@@ -74,19 +74,21 @@ test.runIf(hasPrograms(SERVER, DRIVER, CLIENT))(
       expect(await pack.verdicts.check(check)).toMatch(/^ok/);
 
     simulate(server.directory, 'rack', 'OB');
-    await eventually('power').toBe('warning: rack is on battery (80 % charged, 12 min of runtime)');
+    await eventually('power').toBe(
+      'warning: UPS rack is on battery (80 % charged, 12 min of runtime)',
+    );
     simulate(server.directory, 'rack', 'OB LB');
-    await eventually('power').toMatch(/^critical: rack is on battery and the battery is low/);
+    await eventually('power').toMatch(/^critical: UPS rack is on battery and the battery is low/);
     simulate(server.directory, 'desk', 'OL RB OVER');
     await eventually('battery').toBe('warning: desk needs a new battery');
     expect(await pack.verdicts.check('load')).toBe('critical: desk is overloaded at 35 % load');
 
     rack.signal('SIGSTOP');
-    await eventually('data').toMatch(/^critical: rack is not monitored: its data is stale/);
+    await eventually('data').toMatch(/^critical: UPS rack is not monitored: its data is stale/);
     expect(pack.value('ups.rack.charge_percent')).toBeUndefined();
     await rack.kill();
     await eventually('data').toMatch(
-      /^critical: rack is not monitored: its driver is not connected/,
+      /^critical: UPS rack is not monitored: its driver is not connected/,
     );
 
     server.signal('SIGSTOP');

@@ -77,7 +77,9 @@ test.runIf(process.getuid?.() === 0 && hasPrograms(MASTER))(
 
     send();
     send();
-    await expect.poll(() => check('queue'), POLL).toMatch(/^warning: 2 queued, 2 deferred/);
+    await expect
+      .poll(() => check('queue'), POLL)
+      .toMatch(/^warning: Postfix has 2 messages queued, 2 deferred/);
     expect(postfix('postqueue', '-j').match(/"deferred"/g)).toHaveLength(2);
 
     server.signal('SIGSTOP');
@@ -96,7 +98,7 @@ test.runIf(process.getuid?.() === 0 && hasPrograms(MASTER))(
     expect(await check('stalled')).toMatch(/^ok/);
     slow.stdin.end();
     await once(slow, 'exit');
-    expect(await check('queue')).toMatch(/^critical: 3 queued, 2 deferred/);
+    expect(await check('queue')).toMatch(/^critical: Postfix has 3 messages queued, 2 deferred/);
     for (const name of readdirSync(join(queue, 'maildrop')))
       utimesSync(join(queue, 'maildrop', name), 1, 1);
     expect(await check('stalled')).toMatch(/^critical: a new message has waited/);

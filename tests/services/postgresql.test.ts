@@ -106,8 +106,12 @@ describe.runIf(isReady)('postgresql', () => {
     expect(await allowed.verdicts.check('answers')).toMatch(
       /^ok: PostgreSQL \d+\.\d+ responded in/,
     );
-    expect(await allowed.verdicts.check('connections')).toMatch(/^ok: 1 of 30 connections/);
-    expect(await allowed.verdicts.check('wraparound')).toMatch(/^ok: 0\.0 % of transaction IDs/);
+    expect(await allowed.verdicts.check('connections')).toMatch(
+      /^ok: 1 of 30 PostgreSQL connections/,
+    );
+    expect(await allowed.verdicts.check('wraparound')).toMatch(
+      /^ok: 0\.0 % of PostgreSQL transaction IDs/,
+    );
     expect(await allowed.verdicts.check('transactions')).toMatch(/^ok: .* for 0 min/);
     for (const other of ['replication', 'slots', 'archiving']) {
       expect(await allowed.verdicts.check(other)).toBe('not for this machine');
@@ -200,7 +204,9 @@ describe.runIf(isReady)('postgresql', () => {
     };
     await expect.poll(receiving).toBe(1);
     expect(other.facts).toMatchObject({ is_standby: true });
-    expect(await other.verdicts.check('replication')).toMatch(/^ok: [\d.]+ s behind/);
+    expect(await other.verdicts.check('replication')).toMatch(
+      /^ok: the PostgreSQL standby is [\d.]+ s behind/,
+    );
 
     primary.sql('SELECT pg_switch_wal()');
     const failing = async () => {
@@ -211,7 +217,9 @@ describe.runIf(isReady)('postgresql', () => {
     expect(pack.value('replicas')).toBe(1);
     expect(pack.value('slots_inactive')).toBe(1);
     expect(pack.value('slot_retained_bytes')).toBeGreaterThan(1_000_000);
-    expect(await pack.verdicts.check('archiving')).toMatch(/^critical: archive_command is failing/);
+    expect(await pack.verdicts.check('archiving')).toMatch(
+      /^critical: PostgreSQL's archive_command is failing/,
+    );
     expect(await pack.verdicts.check('slots')).toMatch(/^ok: 0\.0 GB/);
 
     await primary.server.kill();

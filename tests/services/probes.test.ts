@@ -66,7 +66,7 @@ server:
     ]);
     expect(await pack.verdicts.groups()).toEqual(['dns-probe']);
     expect(await pack.verdicts.check('answers')).toMatch(
-      /^critical: moved: down .*; down \(A of none\.example .*name not found\)$/,
+      /^critical: moved is down .*; .* is down \(A of none\.example .*name not found\)$/,
     );
     expect(await pack.verdicts.check('slow')).toMatch(/^ok/);
 
@@ -98,11 +98,11 @@ describe.runIf(hasPrograms(SSHD) && isRoot)('the TCP probe', () => {
     });
     await pack.run();
     expect(pack.value('targets.ssh.up')).toBe(1);
-    expect(await pack.verdicts.check('answers')).toBe('ok: ssh: up');
+    expect(await pack.verdicts.check('answers')).toBe('ok: ssh is up');
     await sshd.kill();
     await pack.run();
     expect(await pack.verdicts.check('answers')).toMatch(
-      /^critical: ssh: down .*connection refused/,
+      /^critical: ssh is down .*connection refused/,
     );
   });
 });

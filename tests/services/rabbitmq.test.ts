@@ -130,7 +130,7 @@ describe.runIf(isReady)('rabbitmq', () => {
     await expect.poll(alarms).toMatch(/^ok: \d/);
     expect(await pack.verdicts.check('cluster')).toMatch(/^ok: \S+ is running$/);
     expect(await pack.verdicts.check('files')).toMatch(/^ok/);
-    expect(await pack.verdicts.check('queues')).toBe('ok: orders has 7 messages');
+    expect(await pack.verdicts.check('queues')).toBe('ok: RabbitMQ queue orders has 7 messages');
 
     ctl('set_vm_memory_high_watermark', 'absolute', '1MB');
     const alarm = async () => {

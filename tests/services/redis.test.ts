@@ -53,8 +53,8 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
 
     expect(await pack.verdicts.groups()).toEqual(['redis']);
     expect(await pack.verdicts.check('answers')).toMatch(/^ok: redis 7\.\S+ responded in \d/);
-    expect(await pack.verdicts.check('memory')).toMatch(/^ok: 1\.\d % of maxmemory/);
-    expect(await pack.verdicts.check('clients')).toMatch(/^ok: 1 of \d+ clients/);
+    expect(await pack.verdicts.check('memory')).toMatch(/^ok: 1\.\d % of Redis's maxmemory/);
+    expect(await pack.verdicts.check('clients')).toMatch(/^ok: 1 of \d+ Redis clients/);
     expect(await pack.verdicts.check('persistence')).toMatch(/^ok/);
     expect(await pack.verdicts.check('replication')).toBe('not for this machine');
   });
@@ -83,7 +83,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     redisCli(port, 'eval', fill, '0');
     await pack.run();
     expect(await pack.verdicts.check('memory')).toMatch(
-      /^critical: (9[7-9]|1\d\d)\.\d % of maxmemory/,
+      /^critical: (9[7-9]|1\d\d)\.\d % of Redis's maxmemory/,
     );
     redisCli(port, 'config', 'set', 'maxmemory-policy', 'allkeys-lru');
     await pack.run();
@@ -145,12 +145,16 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     };
     await expect.poll(link).toBe(1);
     expect(replica.facts).toMatchObject({ role: 'slave', master: `127.0.0.1:${port}` });
-    expect(await replica.verdicts.check('replication')).toBe(`ok: connected to 127.0.0.1:${port}`);
+    expect(await replica.verdicts.check('replication')).toBe(
+      `ok: the Redis replica is connected to 127.0.0.1:${port}`,
+    );
     await pack.run();
     expect(pack.value('connected_slaves')).toBe(1);
     await primary.kill();
     await expect.poll(link).toBe(0);
-    expect(await replica.verdicts.check('replication')).toMatch(/^critical: the connection to 127/);
+    expect(await replica.verdicts.check('replication')).toMatch(
+      /^critical: the Redis replica's connection to 127/,
+    );
   });
 
   test('TLS requires a trusted certificate', async () => {

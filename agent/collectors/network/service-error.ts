@@ -78,9 +78,22 @@ function codeOf(cause: unknown): string {
   return String(code ?? inner ?? '');
 }
 
+/** Plain words for the reasons of OpenSSL. The first match applies. */
+const TLS_REASONS: readonly (readonly [RegExp, string])[] = [
+  [
+    /wrong version number|packet length too long|record layer failure|unknown protocol/,
+    'it does not use TLS on this port',
+  ],
+  [/protocol version|unsupported protocol/, 'it supports no common TLS version'],
+  [/certificate required|bad certificate/, 'it requires a valid client certificate'],
+  [/unrecognized name/, 'it has no certificate for this host name'],
+  [/handshake failure/, 'it rejected the TLS handshake'],
+];
+
 function wordsOf(cause: unknown, code: string): string {
-  const { library, reason } = Object(cause) as { library?: unknown; reason?: unknown };
-  // OpenSSL's own message is meant for its developers.
-  if (library === 'SSL routines') return `TLS handshake failed (${reason})`;
-  return (cause instanceof Error ? cause.message : String(cause)) || code;
+  const message = cause instanceof Error ? cause.message : String(cause);
+  // OpenSSL's own message is meant for its developers. After a write, Node.js passes on only that.
+  const reason = /:SSL routines:[^:]*:([^:\n]+)/.exec(message)?.[1];
+  if (reason === undefined) return message || code;
+  return TLS_REASONS.find(([mark]) => mark.test(reason))?.[1] ?? `TLS handshake failed (${reason})`;
 }

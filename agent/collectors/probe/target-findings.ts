@@ -18,7 +18,9 @@ export function availabilityOf(
       (text): Finding => ({ name: text.replace(/ \(.*/s, ''), state: 'critical', text }),
     ),
     ...[...results].map(([{ name }, { up, problem = 'unknown error' }]) =>
-      findingOf(name, 'up', { failures: up === 0 ? [`down (${problem})`] : [] }),
+      findingOf(name, `${name} is up`, {
+        failures: up === 0 ? [`${name} is down (${problem})`] : [],
+      }),
     ),
   ];
 }
@@ -30,7 +32,9 @@ export function speedOf<Result extends ProbeFinding>(
   const speed = [...results].map(([target, result]): Finding => {
     if (result.up === 0) return { name: target.name, state: 'skipped', text: '' };
     const slow = slowTargets(new Map([[target, result]]), timeMsOf);
-    return findingOf(target.name, 'not slow', { warnings: slow.map((text) => `slow: ${text}`) });
+    return findingOf(target.name, `${target.name} is not slow`, {
+      warnings: slow.map((text) => `${target.name} is slow${text.slice(target.name.length)}`),
+    });
   });
   return { slow: slowTargets(results, timeMsOf), speed };
 }

@@ -1,6 +1,6 @@
 import { rankOf } from '@/common/base/check-counts';
 import { isProblem } from '@/common/base/check-state';
-import { type CheckEvent, type CheckResult, ITEM_LIMITS } from '@/common/monitoring/check';
+import { type CheckEvent, type CheckResult } from '@/common/monitoring/check';
 import {
   afterEnd,
   afterResult,
@@ -13,6 +13,7 @@ import {
 import type { ItemStatus } from '@/common/monitoring/check-status';
 import {
   type ItemMemory,
+  itemOutput,
   type ListedItem,
   NEW_ITEM,
   parentOf,
@@ -94,7 +95,7 @@ export class ItemRegistry {
       if (untilMs <= at.nowMs) this.#forgottenUntilMs.delete(name);
     }
     const measured = (item: TrackedItem, result: CheckResult) => {
-      const { life, events } = afterResult(item.life, named(item.name, result), policy, at);
+      const { life, events } = afterResult(item.life, named(item, result), policy, at);
       // Alerting recognises a continued problem by its start, also if it is less severe.
       const { sinceMs } = item.life === whole && isProblem(life.state) ? whole : life;
       return this.#step(item, { life: { ...life, sinceMs }, events });
@@ -205,16 +206,6 @@ export class ItemRegistry {
   }
 }
 
-function named(name: string, result: CheckResult): CheckResult {
-  const text = result.output.slice(0, ITEM_LIMITS.outputLength);
-  const output = mentions(text, name) ? text : `${name}: ${text}`;
-  return { ...result, perfdata: [], output: output.slice(0, ITEM_LIMITS.outputLength) };
-}
-
-/** Whether the name appears as a whole word. */
-function mentions(text: string, name: string): boolean {
-  const parts = text.split(name);
-  return parts
-    .slice(1)
-    .some((after, at) => !/\w/.test(`${parts[at]?.at(-1) ?? ''}${after[0] ?? ''}`));
+function named(item: ListedItem, result: CheckResult): CheckResult {
+  return { ...result, perfdata: [], output: itemOutput(item, result.output) };
 }

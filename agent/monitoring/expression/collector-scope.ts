@@ -39,9 +39,8 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
     if (report === undefined) return unknown(name, collectors.names());
     const missing = (reason: string): Missing =>
       report.state === 'error' ? new CollectorFailure(reason) : new Missing(reason);
-    if (data === undefined && isAbsent(report))
-      return new CollectorAbsence(`collector ${name}: ${report.state}, ${report.reason}`);
-    if (data === undefined) return missing(`collector ${name}: ${report.state}, ${report.reason}`);
+    if (data === undefined && isAbsent(report)) return new CollectorAbsence(reasonOf(name, report));
+    if (data === undefined) return missing(reasonOf(name, report));
     const ageMs = clock.wallMs() - data.atMs;
     if (ageMs > Math.max(STALE_MS_MIN, STALE_INTERVALS * report.intervalMs)) {
       // An age would change the reason on every run, so the text uses a fixed value.
@@ -76,6 +75,11 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
   };
 }
 
+/** Alerting finds the collector's name in this form. */
+function reasonOf(name: string, { state, reason }: CollectorCondition): string {
+  return `collector ${name}: ${reason || state}`;
+}
+
 function isAbsent({ state, reason }: CollectorCondition): boolean {
   return state === 'not-eligible' && !reason.startsWith('disabled');
 }
@@ -87,7 +91,7 @@ function unconfigured(
   { facts }: CollectedData,
 ): Missing | undefined {
   if (report?.state !== 'missing-configuration') return undefined;
-  const reason = `collector ${name}: ${report.state}, ${report.reason}`;
+  const reason = reasonOf(name, report);
   return 'problem' in Object(facts) ? new CollectorFailure(reason) : new Missing(reason);
 }
 

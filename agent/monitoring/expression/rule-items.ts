@@ -16,16 +16,26 @@ function redacted(text: string): string {
 
 /** A rule as an entry for `for_each`. */
 export function ruleItems(name: string, rule: RuleResult): Json[] {
-  return [{ name, state: rule.state, detail: redacted(ruleNote(rule)) }];
+  return [
+    {
+      name,
+      item_title: rule.title ?? rule.name,
+      state: rule.state,
+      detail: redacted(ruleNote(rule)),
+    },
+  ];
 }
 
 /** A rule, followed by a child item for each of its violations. */
 export function violationItems(name: string, rule: RuleResult): Json[] {
   if (rule.state !== 'drifted' || rule.differences.length === 0) return ruleItems(name, rule);
+  const item_title = rule.title ?? rule.name;
   return [
-    { name, state: 'itemized', detail: '' },
+    { name, item_title, state: 'itemized', detail: '' },
     ...rule.differences.map((difference) => ({
       name: `${name} (${redacted(subjectOf(difference))})`,
+      item_title,
+      subject: redacted(subjectOf(difference)),
       parent_item: name,
       state: rule.state,
       detail: redacted(differenceText(difference)),

@@ -145,10 +145,14 @@ function withPlacement(condition: Condition, { isUnreachable }: Condition): Cond
 
 /** A flapping subject keeps its worst severity, so that transitions cause no notifications. */
 function steadied(condition: Condition, before: Condition): Condition {
+  // A later output may already be an unconfirmed failure, and the recovery quotes it.
+  const text =
+    condition.severity === 'ok' && before.severity === 'ok' ? before.text : condition.text;
   // The recovery's title depends on what had failed.
   if (condition.severity === 'ok' && before.isAgentStopped)
-    return { ...condition, isAgentStopped: true };
-  if (!condition.isFlapping || !isWorse(before.severity, condition.severity)) return condition;
+    return { ...condition, text, isAgentStopped: true };
+  if (!condition.isFlapping || !isWorse(before.severity, condition.severity))
+    return text === condition.text ? condition : { ...condition, text };
   return { ...condition, severity: before.severity };
 }
 

@@ -1,6 +1,8 @@
-import { clipped } from '@/common/base/text';
+import { clipped, firstSentence } from '@/common/base/text';
+import { isBuiltInCheck } from '@/common/monitoring/service-checks';
 import { type Condition, SEVERITIES, type Severity, subjectName } from '../alert';
 import { sourceOf, traitsOf } from '../problem-sources';
+import { withoutSymptoms } from './symptoms';
 
 /** A subject as named in a notification. */
 export interface Named {
@@ -89,21 +91,22 @@ const ARE: Readonly<Record<Tense, string>> = {
 
 /**
  * A one-line title, such as `db-1: /data is 100 % full` or `linux.cpu is critical on 5 nodes`.
- * @param subjects at least one, with a common cause
+ * @param all at least one, with a common cause
  * @param relays of their zone, if its other nodes are reachable only through them
  */
 export function titleOf(
-  subjects: readonly Named[],
+  all: readonly Named[],
   tense: Tense,
   relays: readonly string[] = [],
 ): string {
+  const subjects = withoutSymptoms(all);
   const first = subjects[0]?.condition;
   if (first === undefined) return 'no problems';
   if (first.kind === 'node') {
     return listed(groupsOf(subjects, tense).map((group) => nodesTitle(group, tense, relays)));
   }
   if (sourceOf(first) === 'server-outage') return `the OpsBro server ${SERVER[tense]}`;
-  const plain = tense === 'now' ? outputTitle(subjects) : undefined;
+  const plain = outputTitle(subjects, tense);
   if (plain !== undefined) return plain;
   const names = [...new Set(subjects.map(checkOf))].sort();
   if (names.length > CHECKS_MAX) return checksTitle(subjects, tense, names.length);
@@ -115,34 +118,52 @@ export function titleOf(
   );
 }
 
+/** Introduces a quoted output that is not a new problem. */
+const LEADS: Readonly<Partial<Record<Tense, string>>> = { still: 'Still open', over: 'Resolved' };
+
 /** The output itself, if the subjects are the same check or item and agree on it. */
-function outputTitle(subjects: readonly Named[]): string | undefined {
+function outputTitle(subjects: readonly Named[], tense: Tense): string | undefined {
   const [first] = subjects;
-  if (first === undefined) return undefined;
-  const { kind, check, item, title, text, severity } = first.condition;
+  const line = first && headlineOf(first, tense);
+  if (first === undefined || !line) return undefined;
   const isAlike = (one: Named) =>
-    !one.isFlapping &&
-    one.severity === severity &&
-    one.condition.text === text &&
-    checkOf(one) === checkOf(first);
-  const [line = ''] = text.trim().split(/[\r\n]/, 1);
-  const isInformative = line !== '' && line.toLowerCase() !== severity;
-  if (!isInformative || !subjects.every(isAlike)) return undefined;
+    one.severity === first.severity &&
+    checkOf(one) === checkOf(first) &&
+    headlineOf(one, tense) === line;
+  if (!subjects.every(isAlike)) return undefined;
+  const { kind, check, item, neverWorked } = first.condition;
   const output = clipped(line.replace(/ \(threshold [^)]*\)/, ''), OUTPUT_LENGTH_MAX);
-  const unknown = `${checkOf(first)} ${first.condition.neverWorked ? 'needs set-up' : 'has no result'}: ${output}`;
+  const unknown = `${checkOf(first)} ${neverWorked ? 'needs set-up' : 'has no result'}: ${output}`;
   if (sourceOf(first.condition) === 'monitor')
     return {
       unknown,
       warning: `${checkOf(first)}: ${output}`,
       critical: `${checkOf(first)} is down: ${output}`,
     }[first.severity];
-  const nodes = nodesOf(subjects);
-  if (kind !== 'check')
-    return (
-      title && `${[nodes, clipped(title, OUTPUT_LENGTH_MAX)].filter(Boolean).join(': ')} (${check})`
-    );
-  if (severity === 'unknown') return `${nodes}: ${unknown}`;
-  return item === undefined ? `${nodes}: ${output} (${check})` : `${nodes}: ${output}`;
+  const place = [LEADS[tense], nodesOf(subjects)].filter(Boolean).join(' on ');
+  if (kind === 'external') return place === '' ? output : `${place}: ${output}`;
+  if (first.severity === 'unknown') return `${place}: ${unknown}`;
+  // The output of a plugin or of a user's own check may not say what it is about.
+  const isClear = item !== undefined || isBuiltInCheck(check ?? '');
+  return `${place}: ${output}${isClear ? '' : ` (${check})`}`;
+}
+
+/** The subject's own words for this tense, if it has any. */
+function headlineOf({ condition, severity, isFlapping }: Named, tense: Tense): string | undefined {
+  const source = sourceOf(condition);
+  const isCurrent = condition.severity === (tense === 'over' ? 'ok' : severity);
+  if (isFlapping || tense === 'gone' || (source === 'monitor' && tense !== 'now')) return undefined;
+  if (tense === 'was') return firstLine(condition.title);
+  if (!isCurrent || (tense === 'over' && (severity === 'unknown' || traitsOf(source).endedState)))
+    return undefined;
+  if (source !== 'check' && source !== 'monitor')
+    return tense === 'over' ? firstSentence(condition.text) : firstLine(condition.title);
+  const line = firstLine(condition.text);
+  return line.toLowerCase() === condition.severity ? undefined : line;
+}
+
+function firstLine(text = ''): string {
+  return text.trim().split(/[\r\n]/, 1)[0] ?? '';
 }
 
 function nodesOf(subjects: readonly Named[]): string {

@@ -8,7 +8,7 @@ variables:
 critical_if: "{{variables.used}} >= {{parameters.connections_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.connections_warning}}"
 recover_if: "{{variables.used}} < {{parameters.connections_warning}} - 5"
-ok_output: "{{variables.shown}} % of connections in use"
-warning_output: "{{variables.shown}} % of connections in use (threshold {{parameters.connections_warning}} %): raise maxconn in /etc/haproxy/haproxy.cfg"
-critical_output: "{{variables.shown}} % of connections in use (threshold {{parameters.connections_critical}} %): raise maxconn in /etc/haproxy/haproxy.cfg"
+ok_output: "{{variables.shown}} % of HAProxy connections are in use"
+warning_output: "{{variables.shown}} % of HAProxy connections are in use (threshold {{parameters.connections_warning}} %): raise maxconn in /etc/haproxy/haproxy.cfg"
+critical_output: "{{variables.shown}} % of HAProxy connections are in use (threshold {{parameters.connections_critical}} %): raise maxconn in /etc/haproxy/haproxy.cfg"
 attempts: 3

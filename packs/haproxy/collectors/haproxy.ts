@@ -144,7 +144,11 @@ function assess(line: StatLine): Finding {
   const name = nameOf(line);
   // After a reload, a server is "UP 1/3" until its first health check.
   if (!isDown(line))
-    return { name, state: /^MAINT|^UP \d/.test(line.status) ? 'skipped' : 'ok', text: 'up' };
+    return {
+      name,
+      state: /^MAINT|^UP \d/.test(line.status) ? 'skipped' : 'ok',
+      text: `${line.kind} ${name} is up`,
+    };
   return line.kind === 'server'
     ? { name, state: 'warning', text: `server ${name} is down` }
     : { name, state: 'critical', text: `no server available for backend ${name}` };

@@ -2,12 +2,14 @@ summary: Services that should be running
 if: "{{collector.systemd_units.running}} >= 0"
 interval: 30s
 for_each: "{{collector.systemd_units.daemons}}"
+variables:
+  cause: "': ' + {{collector.systemd_units.causes}}[{{item.name}}] if {{item.name}} in {{collector.systemd_units.causes}} else ''"
 skip_if: "not is_missing({{item.starting}})"
 # Only the absence of a service is a problem.
 critical_if: "False"
 ok_output: "{{item.name}} is running"
 when_missing: critical
-missing_output: "{{item.name}} is not running"
+missing_output: "{{item.name}} is not running{{variables.cause}}"
 # Some enabled services do their work at boot and exit.
 remember_if: >-
   {{item.kind}} == 'supervised'

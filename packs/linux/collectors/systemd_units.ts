@@ -47,6 +47,7 @@ export default defineCollector({
         'Failed units with their cause, and units that are starting.',
       ),
     ),
+    causes: optional(fact<Record<string, string>>('Why each unit in failed_units has failed.')),
     loops: optional(
       fact<UnitProblem[]>(
         'Crash-looping services with their cause, and services that just restarted.',
@@ -106,6 +107,11 @@ function factsOf(host: Host, units: readonly Unit[], enabled: readonly string[])
   return {
     boot,
     failed_units: namesOf(failures),
+    causes: Object.fromEntries(
+      failures
+        .flatMap(({ name, cause }) => (cause === undefined ? [] : [[name, cause]]))
+        .slice(0, 50),
+    ),
     crash_looping: namesOf(loops),
     failures: withinBytes(
       failures.map((one) => (one.cause === undefined ? one : { ...one, boot })),

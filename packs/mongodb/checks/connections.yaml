@@ -3,7 +3,7 @@ if_group: mongodb
 if: "{{collector.mongodb.connections_percent}} >= 0"
 interval: 30s
 variables:
-  shown: "'%d of %d connections' % ({{collector.mongodb.connections}}, {{collector.mongodb.max_connections}})"
+  shown: "'%d of %d MongoDB connections are in use' % ({{collector.mongodb.connections}}, {{collector.mongodb.max_connections}})"
 critical_if: "{{collector.mongodb.connections_percent}} >= {{parameters.connections_critical}}"
 warning_if: "{{collector.mongodb.connections_percent}} >= {{parameters.connections_warning}}"
 ok_output: "{{variables.shown}}"

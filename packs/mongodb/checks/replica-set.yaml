@@ -5,8 +5,8 @@ interval: 30s
 for_each: "{{collector.mongodb.replica_members}}"
 warning_if: "{{item.state}} == 'warning'"
 critical_if: "{{item.state}} == 'critical'"
-ok_output: "{{item.text}}"
-critical_output: "{{item.text}}"
-warning_output: "{{item.text}}"
+ok_output: "MongoDB {{item.name}}: {{item.text}}"
+critical_output: "MongoDB {{item.name}}: {{item.text}}"
+warning_output: "MongoDB {{item.name}}: {{item.text}}"
 # Allow time for an election.
 for: 1m

@@ -5,9 +5,9 @@ interval: 10s
 variables:
   status: >-
     '%s %s responded in %s ms' % ({{collector.mysql.product}}, {{collector.mysql.version}}, {{collector.mysql.latency_ms}})
-    if is_missing({{collector.mysql.limited}}) else 'the server is up; its metrics need set-up: see opsbro collectors state'
+    if is_missing({{collector.mysql.limited}}) else 'MySQL is up; its metrics need set-up: see opsbro collectors state'
 critical_if: "is_missing({{collector.mysql.limited}}) and {{collector.mysql.available}} == 0"
 ok_output: "{{variables.status}}"
-critical_output: "the server is not responding: {{collector.mysql.problem}}"
+critical_output: "MySQL is not responding: {{collector.mysql.problem}}"
 # A restart must not alert.
 attempts: 3

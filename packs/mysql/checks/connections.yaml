@@ -4,10 +4,10 @@ if: "{{collector.mysql.connections_percent}} >= 0"
 interval: 30s
 variables:
   used: "{{collector.mysql.connections_percent}}"
-  shown: "'%d of %d connections' % ({{collector.mysql.threads_connected}}, {{collector.mysql.max_connections}})"
+  shown: "'%d of %d MySQL connections' % ({{collector.mysql.threads_connected}}, {{collector.mysql.max_connections}})"
 critical_if: "{{variables.used}} >= {{parameters.connections_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.connections_warning}}"
-ok_output: "{{variables.shown}}"
+ok_output: "{{variables.shown}} are in use"
 warning_output: "{{variables.shown}} are in use (threshold {{parameters.connections_warning}} %); at 100 % clients are rejected"
 critical_output: "{{variables.shown}} are in use (threshold {{parameters.connections_critical}} %); at 100 % clients are rejected"
 attempts: 2

@@ -3,6 +3,6 @@ if_group: mysql
 if: "{{collector.mysql.wsrep_ready}} >= 0"
 interval: 10s
 critical_if: "{{collector.mysql.wsrep_ready}} == 0"
-ok_output: "ready, with {{collector.mysql.wsrep_cluster_size}} members"
-critical_output: "not ready: the node is disconnected from its cluster or has lost quorum, and rejects queries"
+ok_output: "the Galera node is ready, with {{collector.mysql.wsrep_cluster_size}} members"
+critical_output: "the Galera node is not ready: it is disconnected from its cluster or has lost quorum, and rejects queries"
 attempts: 3

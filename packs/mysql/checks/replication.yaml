@@ -5,9 +5,9 @@ interval: 30s
 for_each: "{{collector.mysql.channels}}"
 critical_if: "{{item.running}} == 0 or {{item.lag_seconds}} >= {{parameters.replica_lag_critical}}"
 warning_if: "{{item.lag_seconds}} >= {{parameters.replica_lag_warning}}"
-ok_output: "channel {{item.name}} is {{item.lag_seconds}} s behind"
-warning_output: "replication channel {{item.name}} is {{item.lag_seconds}} s behind (threshold {{parameters.replica_lag_warning}} s)"
-critical_output: "replication channel {{item.name}} is stopped or lagging: {{item.problem}}"
+ok_output: "MySQL replication channel {{item.name}} is {{item.lag_seconds}} s behind"
+warning_output: "MySQL replication channel {{item.name}} is {{item.lag_seconds}} s behind (threshold {{parameters.replica_lag_warning}} s)"
+critical_output: "MySQL replication channel {{item.name}} is stopped or lagging: {{item.problem}}"
 # Allow a minute for the primary to restart.
 for: 1m
 unknown_if_missing: false

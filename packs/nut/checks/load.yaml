@@ -8,7 +8,7 @@ variables:
   shown: "'' if is_missing({{item.load_percent}}) else ' at %d %% load' % {{item.load_percent}}"
 critical_if: "'OVER' in {{item.flags}}"
 warning_if: "not is_missing({{item.load_percent}}) and {{item.load_percent}} >= {{parameters.load_warning}}"
-ok_output: "{{item.name}} is not overloaded{{variables.shown}}"
-warning_output: "{{item.name}} is nearly overloaded{{variables.shown}} (threshold {{parameters.load_warning}} %)"
-critical_output: "{{item.name}} is overloaded{{variables.shown}}"
+ok_output: "UPS {{item.name}} is not overloaded{{variables.shown}}"
+warning_output: "UPS {{item.name}} is nearly overloaded{{variables.shown}} (threshold {{parameters.load_warning}} %)"
+critical_output: "UPS {{item.name}} is overloaded{{variables.shown}}"
 attempts: 2

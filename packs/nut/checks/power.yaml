@@ -6,8 +6,8 @@ for_each: "{{collector.nut.units}}"
 skip_if: "{{item.problem}} != ''"
 critical_if: "{{item.power_state}} == 'critical'"
 warning_if: "{{item.power_state}} == 'warning'"
-ok_output: "{{item.name}} {{item.power}}"
-warning_output: "{{item.name}} {{item.power}}"
-critical_output: "{{item.name}} {{item.power}}"
+ok_output: "UPS {{item.name}} {{item.power}}"
+warning_output: "UPS {{item.name}} {{item.power}}"
+critical_output: "UPS {{item.name}} {{item.power}}"
 # A battery may last only minutes.
 attempts: 1

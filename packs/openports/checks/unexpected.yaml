@@ -5,4 +5,4 @@ for_each: "{{collector.openports.unexpected_ports}}"
 warning_if: "True"
 warning_output: "unexpected open port {{item.name}} of {{item.process}}"
 when_missing: ok
-missing_output: "{{item.name}} is closed or allowed"
+missing_output: "port {{item.name}} is closed or allowed"

@@ -3,7 +3,7 @@ if_group: postfix
 if: "{{collector.postfix.queued}} >= 0"
 interval: 60s
 variables:
-  shown: "'%d queued, %d deferred, %d corrupt' % ({{collector.postfix.queued}}, {{collector.postfix.deferred}}, {{collector.postfix.corrupt}})"
+  shown: "'Postfix has %d messages queued, %d deferred and %d corrupt' % ({{collector.postfix.queued}}, {{collector.postfix.deferred}}, {{collector.postfix.corrupt}})"
 critical_if: "{{collector.postfix.queued}} >= {{parameters.queue_critical}}"
 warning_if: "{{collector.postfix.queued}} >= {{parameters.queue_warning}} or {{collector.postfix.corrupt}} > 0"
 ok_output: "{{variables.shown}}"

@@ -7,8 +7,8 @@ for_each: >-
   + {{collector.rabbitmq.temporary_queues}}
 critical_if: "{{item.messages}} >= {{parameters.queue_critical}}"
 warning_if: "{{item.messages}} >= {{parameters.queue_warning}}"
-ok_output: "{{item.name}} has {{item.messages}} messages"
-warning_output: "{{item.name}} has {{item.messages}} messages (threshold {{parameters.queue_warning}})"
-critical_output: "{{item.name}} has {{item.messages}} messages (threshold {{parameters.queue_critical}})"
+ok_output: "RabbitMQ queue {{item.name}} has {{item.messages}} messages"
+warning_output: "RabbitMQ queue {{item.name}} has {{item.messages}} messages (threshold {{parameters.queue_warning}})"
+critical_output: "RabbitMQ queue {{item.name}} has {{item.messages}} messages (threshold {{parameters.queue_critical}})"
 # Short bursts are normal.
 for: 10m

@@ -4,10 +4,10 @@ if: "{{collector.redis.clients_percent}} >= 0"
 interval: 30s
 variables:
   used: "{{collector.redis.clients_percent}}"
-  shown: "'%d of %d clients' % ({{collector.redis.connected_clients}}, {{collector.redis.maxclients}})"
+  shown: "'%d of %d Redis clients' % ({{collector.redis.connected_clients}}, {{collector.redis.maxclients}})"
 critical_if: "{{variables.used}} >= {{parameters.clients_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.clients_warning}}"
-ok_output: "{{variables.shown}}"
+ok_output: "{{variables.shown}} are connected"
 warning_output: "{{variables.shown}} are connected (threshold {{parameters.clients_warning}} %)"
 critical_output: "{{variables.shown}} are connected (threshold {{parameters.clients_critical}} %)"
 attempts: 2

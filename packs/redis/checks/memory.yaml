@@ -9,7 +9,7 @@ variables:
 critical_if: "{{variables.used}} >= {{parameters.memory_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.memory_warning}}"
 recover_if: "{{variables.used}} < {{parameters.memory_warning}} - 3"
-ok_output: "{{variables.shown}} % of maxmemory is used"
-warning_output: "{{variables.shown}} % of maxmemory is used (threshold {{parameters.memory_warning}} %); at 100 % writes are rejected"
-critical_output: "{{variables.shown}} % of maxmemory is used (threshold {{parameters.memory_critical}} %); at 100 % writes are rejected"
+ok_output: "{{variables.shown}} % of Redis's maxmemory is used"
+warning_output: "{{variables.shown}} % of Redis's maxmemory is used (threshold {{parameters.memory_warning}} %); at 100 % writes are rejected"
+critical_output: "{{variables.shown}} % of Redis's maxmemory is used (threshold {{parameters.memory_critical}} %); at 100 % writes are rejected"
 attempts: 2

@@ -4,6 +4,6 @@ if: "len(handlers_get_results()) >= 0"
 interval: 1m
 for_each: "handlers_get_results()"
 warning_if: "{{item.failed}}"
-ok_output: "{{item.name}} succeeded"
-warning_output: "{{item.name}}: {{item.detail}}"
+ok_output: "handler {{item.name}} succeeded"
+warning_output: "handler {{item.name}} failed: {{item.detail}}"
 attempts: 1

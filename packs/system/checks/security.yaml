@@ -11,10 +11,10 @@ skip_if: "not {{variables.passes}} and not {{item.remembered}} and not {{variabl
 remember_if: "{{variables.passes}}"
 warning_if: "({{item.remembered}} or {{variables.is_violation}}) and {{item.state}} == 'drifted'"
 unknown_if: "not {{variables.passes}} and {{item.state}} != 'itemized'"
-ok_output: '"{{item.name}}" {{variables.status}}'
-missing_output: '"{{item.name}}" is no longer found'
-warning_output: '"{{item.name}}" no longer passes: {{item.detail}}'
-unknown_output: '"{{item.name}}" cannot be evaluated: {{item.detail}}'
+ok_output: 'the security rule "{{item.item_title}}" {{variables.status}}'
+missing_output: 'a violation of "{{item.item_title}}" was fixed: {{item.subject}}'
+warning_output: 'the security rule "{{item.item_title}}" no longer passes: {{item.detail}}'
+unknown_output: 'the security rule "{{item.item_title}}" cannot be evaluated: {{item.detail}}'
 # New drift is inspected again after 15 seconds, so a temporary state of a package upgrade is ignored.
 attempts: 3
 retry_interval: 10s

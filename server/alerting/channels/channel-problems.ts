@@ -16,11 +16,19 @@ export const channelProblems: ProblemSource = {
       const { name, isOn, trouble } = channel;
       if (!isOn || trouble === null || trouble.sinceMs >= nowMs - CHANNEL_FAILURE_MS) return [];
       const text = `delivery to channel “${name}” is failing: ${trouble.reason}`;
-      return { ...channelSubject(channel), severity: 'critical', sinceMs: trouble.sinceMs, text };
+      return {
+        ...channelSubject(channel),
+        severity: 'critical',
+        sinceMs: trouble.sinceMs,
+        title: text,
+        text,
+      };
     }),
   async recovery({ key }, { sql }) {
     const channel = (await listChannels(sql)).find((one) => channelSubject(one).key === key);
     const isWorking = channel?.isOn && channel.trouble === null;
-    return isWorking ? { text: 'a notification was delivered' } : undefined;
+    return isWorking
+      ? { text: `a notification was delivered to channel “${channel.name}”` }
+      : undefined;
   },
 };

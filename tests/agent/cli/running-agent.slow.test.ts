@@ -222,7 +222,7 @@ describe('a running agent', () => {
   test('reports missing values and errors in expressions', async () => {
     const absent = await built.on('evaluator', 'eval', '{{collector.absent.value}} > 1');
     expect(absent).toMatchObject({ code: 1, stdout: '' });
-    expect(absent.stderr).toContain('missing: collector absent: not-eligible, no such device');
+    expect(absent.stderr).toContain('missing: collector absent: no such device');
     const wrong = await built.on('evaluator', 'eval', 'lenn(1)');
     expect(wrong.code).toBe(1);
     expect(wrong.stderr).toContain('unknown function lenn. Did you mean len?\n  lenn(1)\n  ^^^^');

@@ -73,14 +73,14 @@ describe('the checks of apache', () => {
     expect(await judgeShipped('apache.answers', workers(74, 1))).toMatchObject({ state: 'ok' });
     expect(await judgeShipped('apache.workers', workers(74, 1))).toMatchObject({
       state: 'ok',
-      output: '74 idle workers, 1 busy',
+      output: 'Apache has 74 idle workers and 1 busy',
     });
   });
 
   test('warn when no worker is free, and are critical without a response', async () => {
     expect(await judgeShipped('apache.workers', workers(0, 150))).toMatchObject({
       state: 'warning',
-      output: expect.stringContaining('all 150 workers'),
+      output: expect.stringContaining('all 150 Apache workers'),
     });
     const gone = { data: { apache: { available: 0, problem: 'connection refused' } } };
     expect(await judgeShipped('apache.answers', gone)).toMatchObject({

@@ -49,9 +49,9 @@ test.each([
   [
     event('Reboot', 'WEB-1', 'Mon, 01 Jun 2026 10:00:00 GMT'),
     200,
-    /^warning: Reboot is scheduled for Mon/,
+    /^warning: Azure maintenance: Reboot is scheduled for Mon/,
   ],
-  [event('Preempt', 'web-1'), 200, /^critical: Preempt has started/],
+  [event('Preempt', 'web-1'), 200, /^critical: Azure maintenance: Preempt has started/],
   [undefined, 200, /^unknown.*did not return Azure metadata/],
   [[], 429, /^unknown.*HTTP 429/],
 ])(

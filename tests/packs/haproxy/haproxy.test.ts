@@ -116,8 +116,12 @@ describe('the checks of haproxy', () => {
   });
 
   test.each([
-    ['UP', 'warning', 'server shop/web-2 is down'],
-    ['DOWN', 'critical', 'no server available for backend shop; server shop/web-2 is down'],
+    ['UP', 'warning', 'HAProxy: server shop/web-2 is down'],
+    [
+      'DOWN',
+      'critical',
+      'HAProxy: no server available for backend shop; HAProxy: server shop/web-2 is down',
+    ],
   ])('name a down server in a backend that is %s', async (backend, state, output) => {
     const stat = `# pxname,svname,status,type,\nshop,web-1,MAINT,2,\nshop,web-2,DOWN,2,\nshop,BACKEND,${backend},1,\n`;
     await using _server = await replay(ANSWER.split('# pxname')[0] + stat, socket);

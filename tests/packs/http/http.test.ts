@@ -81,8 +81,20 @@ describe('http', () => {
         },
       },
       ...{ down: [], slow: [] },
-      availability: [{ name: `localhost:${server.port}/ok`, state: 'ok', text: 'up' }],
-      speed: [{ name: `localhost:${server.port}/ok`, state: 'ok', text: 'not slow' }],
+      availability: [
+        {
+          name: `localhost:${server.port}/ok`,
+          state: 'ok',
+          text: expect.stringMatching(/\/ok is up$/),
+        },
+      ],
+      speed: [
+        {
+          name: `localhost:${server.port}/ok`,
+          state: 'ok',
+          text: expect.stringMatching(/\/ok is not slow$/),
+        },
+      ],
     });
     expect(JSON.stringify(told)).not.toContain('hush');
   });
@@ -202,4 +214,32 @@ describe('a target of http', () => {
   ])('that expects %s: %i is %s', (text, status, isExpected) => {
     expect(parseStatuses(text)?.(status)).toBe(isExpected);
   });
+});
+
+test.each([
+  ['plain HTTP', undefined, 'it does not use TLS on this port'],
+  [
+    'an old version',
+    { minVersion: 'TLSv1', maxVersion: 'TLSv1.1' },
+    'it supports no common TLS version',
+  ],
+  ['a client certificate', { requestCert: true }, 'it requires a valid client certificate'],
+  [
+    'no common cipher',
+    { maxVersion: 'TLSv1.2', ciphers: 'PSK-AES128-CBC-SHA' },
+    'it rejected the TLS handshake',
+  ],
+  ['no certificate', { cert: undefined, key: undefined }, 'it rejected the TLS handshake'],
+])('a TLS failure is reported in plain words: %s', async (_, options, words) => {
+  const nowMs = Date.now();
+  const pair = await makeCertificate({
+    name: 'localhost',
+    validFromMs: nowMs,
+    validToMs: nowMs + 60_000,
+  });
+  await using server = await listening(
+    options ? createTlsServer({ ...pair, ...options }, site) : createServer(site),
+  );
+  const { targets } = await probe(`https://localhost:${server.port}/ok name=shop verify=no`);
+  expect(targets.shop.problem).toMatch(new RegExp(`: ${words}$`));
 });

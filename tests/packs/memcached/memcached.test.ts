@@ -54,7 +54,7 @@ test('reports memory, connections and rates, and checks are OK', async () => {
   const checks = verdicts(Object(outcome).data);
   expect(await checks.groups()).toEqual(['memcached']);
   expect(await checks.check('answers')).toMatch(/^ok: memcached 1\.6\.18 responded in/);
-  expect(await checks.check('connections')).toBe('ok: 1 of 1024 connections');
+  expect(await checks.check('connections')).toBe('ok: 1 of 1024 memcached connections are open');
 });
 
 test('the hit ratio covers requests since the last run', () => {
@@ -68,7 +68,7 @@ test('nearly all connections in use are critical', async () => {
   const text = RECORDED.replace('curr_connections 1', 'curr_connections 1000');
   const data = memcachedData(parseStats(text), () => undefined);
   expect(await verdicts({ available: 1, ...data }).check('connections')).toMatch(
-    /^critical: 1000 of 1024 connections are open \(threshold 95 %\)/,
+    /^critical: 1000 of 1024 memcached connections are open \(threshold 95 %\)/,
   );
 });
 

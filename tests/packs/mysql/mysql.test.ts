@@ -60,7 +60,9 @@ test('reports connections, memory and replication of a MariaDB replica', async (
     seconds_behind_master: 0,
   });
   expect(told()).not.toHaveProperty('wsrep_ready');
-  expect(await check('replication', told())).toBe('ok: channel default is 0 s behind');
+  expect(await check('replication', told())).toBe(
+    'ok: MySQL replication channel default is 0 s behind',
+  );
   expect(await check('galera', told())).toBe('not for this machine');
 });
 
@@ -100,7 +102,7 @@ test('one stopped source among several is critical, with its error', async () =>
   const data = told({ replicas: [row, { ...broken, Seconds_Behind_Master: null }] });
   expect(data).toMatchObject({ replica_running: 0, seconds_behind_master: 0 });
   expect(await check('replication', data)).toBe(
-    "critical: replication channel eu is stopped or lagging: Duplicate entry '1'",
+    "critical: MySQL replication channel eu is stopped or lagging: Duplicate entry '1'",
   );
 });
 
@@ -109,9 +111,11 @@ test('a replica that is behind warns, and is critical when it is far behind', as
     told({
       replicas: recorded.replicas.map((row) => ({ ...row, Seconds_Behind_Master: seconds })),
     });
-  expect(await check('replication', behind(299))).toBe('ok: channel default is 299 s behind');
+  expect(await check('replication', behind(299))).toBe(
+    'ok: MySQL replication channel default is 299 s behind',
+  );
   expect(await check('replication', behind(300))).toBe(
-    'warning: replication channel default is 300 s behind (threshold 300 s)',
+    'warning: MySQL replication channel default is 300 s behind (threshold 300 s)',
   );
   expect(await check('replication', behind(4_000))).toMatch(/^critical: /);
 });
@@ -119,8 +123,8 @@ test('a replica that is behind warns, and is critical when it is far behind', as
 test('a member of a Galera cluster that refuses queries is critical', async () => {
   const member = (ready: string) =>
     told({ status: { wsrep_cluster_size: '3', wsrep_ready: ready } });
-  expect(await check('galera', member('ON'))).toBe('ok: ready, with 3 members');
-  expect(await check('galera', member('OFF'))).toMatch(/^critical: not ready/);
+  expect(await check('galera', member('ON'))).toBe('ok: the Galera node is ready, with 3 members');
+  expect(await check('galera', member('OFF'))).toMatch(/^critical: the Galera node is not ready/);
 });
 
 test('connections near the limit warn, and InnoDB buffer hits are a ratio', async () => {
@@ -129,7 +133,9 @@ test('connections near the limit warn, and InnoDB buffer hits are a ratio', asyn
     { innodb_buffer_pool_read_requests: 200, innodb_buffer_pool_reads: 10 },
   );
   expect(data.buffer_pool_hit_percent).toBe(95);
-  expect(await check('connections', data)).toMatch(/^warning: 130 of 151 connections are in use/);
+  expect(await check('connections', data)).toMatch(
+    /^warning: 130 of 151 MySQL connections are in use/,
+  );
 });
 
 test('a non-MySQL listener is reported, and a host without a server is not queried', async () => {

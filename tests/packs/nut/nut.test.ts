@@ -46,19 +46,19 @@ async function checksOf(units: Units) {
 }
 
 test.each([
-  ['OL CHRG', 'power', 'ok: rack is on mains power'],
-  ['OB DISCHRG', 'power', 'warning: rack is on battery'],
-  ['OB LB', 'power', 'critical: rack is on battery and the battery is low'],
-  ['OL LB', 'power', 'warning: rack has a low battery'],
-  ['OB CAL', 'power', 'ok: rack is calibrating its battery'],
-  ['FSD OL', 'power', 'critical: rack is shutting down its load'],
-  ['OL OFF', 'power', 'critical: rack is off and supplies no power'],
-  ['OL BYPASS', 'power', 'warning: rack is bypassed and gives no protection'],
-  ['OL RB', 'battery', 'warning: rack needs a new battery'],
-  ['OL OVER', 'load', 'critical: rack is overloaded'],
-  ['OL', 'load', 'ok: rack is not overloaded'],
-  ['WAIT', 'data', 'critical: rack is not monitored: its status (WAIT) names no power source'],
-  ['', 'data', 'critical: rack is not monitored: its status (empty) names no power source'],
+  ['OL CHRG', 'power', 'ok: UPS rack is on mains power'],
+  ['OB DISCHRG', 'power', 'warning: UPS rack is on battery'],
+  ['OB LB', 'power', 'critical: UPS rack is on battery and the battery is low'],
+  ['OL LB', 'power', 'warning: UPS rack has a low battery'],
+  ['OB CAL', 'power', 'ok: UPS rack is calibrating its battery'],
+  ['FSD OL', 'power', 'critical: UPS rack is shutting down its load'],
+  ['OL OFF', 'power', 'critical: UPS rack is off and supplies no power'],
+  ['OL BYPASS', 'power', 'warning: UPS rack is bypassed and gives no protection'],
+  ['OL RB', 'battery', 'warning: UPS rack needs a new battery'],
+  ['OL OVER', 'load', 'critical: UPS rack is overloaded'],
+  ['OL', 'load', 'ok: UPS rack is not overloaded'],
+  ['WAIT', 'data', 'critical: UPS rack is not monitored: its status (WAIT) names no power source'],
+  ['', 'data', 'critical: UPS rack is not monitored: its status (empty) names no power source'],
 ])('the status "%s" makes nut.%s %s', async (status, check, verdict) => {
   const checks = await checksOf({ rack: { 'ups.status': status } });
   expect(await checks.check(check)).toContain(verdict);
@@ -70,8 +70,12 @@ test('a UPS with stale data does not hide the others, and is not reported as on 
     rack: { 'ups.status': 'OL', 'ups.load': '093.0' },
   });
   expect(await checks.groups()).toEqual(['nut']);
-  expect(await checks.check('data')).toMatch(/^critical: Desk is not monitored: its data is stale/);
-  expect(await checks.check('load')).toMatch(/^warning: rack is nearly overloaded at 93 % load/);
+  expect(await checks.check('data')).toMatch(
+    /^critical: UPS Desk is not monitored: its data is stale/,
+  );
+  expect(await checks.check('load')).toMatch(
+    /^warning: UPS rack is nearly overloaded at 93 % load/,
+  );
   expect(await checks.check('power')).not.toContain('Desk is on');
 });
 

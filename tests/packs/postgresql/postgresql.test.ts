@@ -49,21 +49,33 @@ test('a standby reports its replication status', async () => {
   const row = recorded('standby');
   expect(postgresqlData(row, none)).toMatchObject({ is_standby: true, standby_receiving: 1 });
   expect(await check('replication', { ...row, standby_lag_seconds: '1.5' })).toBe(
-    'ok: 1.5 s behind',
+    'ok: the PostgreSQL standby is 1.5 s behind',
   );
   expect(await check('replication', { ...row, wal_receivers: '0' })).toMatch(/^warning: /);
   expect(await check('replication', { ...row, standby_lag_seconds: '7200.5' })).toBe(
-    'critical: 7200.5 s behind (threshold 3600 s)',
+    'critical: the PostgreSQL standby is 7200.5 s behind (threshold 3600 s)',
   );
 });
 
 test.each([
-  ['connections', { connections: '96' }, /^critical: 96 of 100 connections are in use/],
-  ['slots', { slots: { a: 0, b: 20_000_000_000 } }, /^warning: 20\.0 GB retained by the slot b/],
+  ['connections', { connections: '96' }, /^critical: 96 of 100 PostgreSQL connections are in use/],
+  [
+    'slots',
+    { slots: { a: 0, b: 20_000_000_000 } },
+    /^warning: the PostgreSQL slot b retains 20\.0 GB/,
+  ],
   ['transactions', { oldest_transaction_seconds: '36000.2' }, /^warning: .* for 600 min/],
-  ['wraparound', { xid_age: 1_200_000_000 }, /^warning: 55\.9 % of transaction IDs used/],
-  ['wraparound', { xid_age: 2_000_000_000 }, /^critical: 93\.1 % of transaction IDs used/],
-  ['archiving', { archive_failing: 1 }, /^critical: archive_command is failing/],
+  [
+    'wraparound',
+    { xid_age: 1_200_000_000 },
+    /^warning: 55\.9 % of PostgreSQL transaction IDs are used/,
+  ],
+  [
+    'wraparound',
+    { xid_age: 2_000_000_000 },
+    /^critical: 93\.1 % of PostgreSQL transaction IDs are used/,
+  ],
+  ['archiving', { archive_failing: 1 }, /^critical: PostgreSQL's archive_command is failing/],
 ] as const)('the check %s detects %o', async (name, changes, verdict) => {
   expect(await check(name, { ...recorded('primary'), ...changes })).toMatch(verdict);
 });

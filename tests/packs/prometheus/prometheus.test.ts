@@ -196,6 +196,6 @@ test('the check names unresponsive targets', async () => {
   expect(await judge({ up: 1 })).toMatchObject({ state: 'ok' });
   expect(await judge({ up: 0, problem: 'connection refused' })).toEqual({
     state: 'critical',
-    output: '9100: down (connection refused)',
+    output: '9100 is down (connection refused)',
   });
 });

@@ -84,7 +84,12 @@ test('reports queues, messages, memory and cluster from three responses, and che
 });
 
 test.each([
-  ['alarms', '"disk_free_alarm": false', '"disk_free_alarm": true', /^critical: .*disk alarm 1/],
+  [
+    'alarms',
+    '"disk_free_alarm": false',
+    '"disk_free_alarm": true',
+    /^critical: .*low on disk space/,
+  ],
   [
     'cluster',
     '"partitions": []',
@@ -97,9 +102,24 @@ test.each([
     '"running": false',
     /^critical: rabbit@mq2 is stopped or unreachable/,
   ],
-  ['queues', '"messages": 3', '"messages": 25000', /^warning: work has 25000 messages/],
-  ['queues', '"messages": 3', '"messages": 250000', /^critical: work has 250000 messages/],
-  ['files', '"fd_used": 39', '"fd_used": 19000', /^warning: 95\.0 % of file descriptors in use/],
+  [
+    'queues',
+    '"messages": 3',
+    '"messages": 25000',
+    /^warning: RabbitMQ queue work has 25000 messages/,
+  ],
+  [
+    'queues',
+    '"messages": 3',
+    '"messages": 250000',
+    /^critical: RabbitMQ queue work has 250000 messages/,
+  ],
+  [
+    'files',
+    '"fd_used": 39',
+    '"fd_used": 19000',
+    /^warning: 95\.0 % of RabbitMQ's file descriptors are in use/,
+  ],
 ])('the check %s detects %s changing to %s', async (name, from, to, verdict) => {
   const outcome = await told(answers((text) => text.replaceAll(from, to)));
   expect(await verdicts(outcome).check(name)).toMatch(verdict);

@@ -60,7 +60,7 @@ test('a primary reports its memory, clients, keys and replicas', async () => {
   const checks = verdicts(Object(outcome).data);
   expect(await checks.groups()).toEqual(['redis']);
   expect(await checks.check('answers')).toMatch(/^ok: redis 7\.0\.15 responded in/);
-  expect(await checks.check('memory')).toMatch(/^ok: [12]\.\d % of maxmemory/);
+  expect(await checks.check('memory')).toMatch(/^ok: [12]\.\d % of Redis's maxmemory/);
   expect(await checks.check('replication')).toBe('not for this machine');
 });
 
@@ -70,7 +70,7 @@ test('a replica reports its replication status', async () => {
     data: { role: 'slave', master: '127.0.0.1:21401', master_link_up: 1 },
   });
   expect(await verdicts(Object(outcome).data).check('replication')).toBe(
-    'ok: connected to 127.0.0.1:21401',
+    'ok: the Redis replica is connected to 127.0.0.1:21401',
   );
 });
 
@@ -80,8 +80,10 @@ test('a replica without its primary, and a disk that is full, are critical', asy
     .replace(/master_last_io_seconds_ago:\d+/, 'master_last_io_seconds_ago:-1')
     .replace('rdb_last_bgsave_status:ok', 'rdb_last_bgsave_status:err');
   const checks = verdicts({ available: 1, ...infoData(parseInfo(text), NOW) });
-  expect(await checks.check('replication')).toMatch(/^critical: the connection to 127/);
-  expect(await checks.check('persistence')).toMatch(/^critical: the last save failed/);
+  expect(await checks.check('replication')).toMatch(
+    /^critical: the Redis replica's connection to 127/,
+  );
+  expect(await checks.check('persistence')).toMatch(/^critical: the last Redis save failed/);
 });
 
 const NOW = { rate: () => undefined, wallMs: 1_800_000_000_000 };
@@ -92,7 +94,9 @@ test('an unresponsive primary is reported before the link drops', async () => {
     'master_last_io_seconds_ago:75',
   );
   const checks = verdicts({ available: 1, ...infoData(parseInfo(text), NOW) });
-  expect(await checks.check('replication')).toBe('warning: no data from 127.0.0.1:21401 for 75 s');
+  expect(await checks.check('replication')).toBe(
+    'warning: the Redis replica has had no data from 127.0.0.1:21401 for 75 s',
+  );
 });
 
 test('replication lag is that of the slowest replica', () => {

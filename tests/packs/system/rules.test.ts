@@ -77,7 +77,9 @@ test('a security rule alerts only after it has passed, until it passes or is acc
   expect(await checkAfter('compliant')).toEqual({ [rule]: 'ok', 'ssh.waived: no root': 'ok' });
   agent.restart();
   expect(await checkAfter('drifted')).toEqual({ [rule]: 'warning' });
-  expect(agent.runner.report('security').output).toBe(`"${rule}" no longer passes: cause`);
+  expect(agent.runner.report('security').output).toBe(
+    `the security rule "no root" no longer passes: cause`,
+  );
   expect(await checkAfter('error')).toEqual({ [rule]: 'unknown' });
   expect(await checkAfter('unknown')).toEqual({ [rule]: 'unknown' });
   await checkAfter('drifted');

@@ -116,12 +116,7 @@ describe('tls', () => {
   });
 
   test.each([
-    [
-      'speaks no TLS',
-      (end: () => void) => end(),
-      '',
-      /TLS handshake failed \(wrong version number\)\)$/,
-    ],
+    ['speaks no TLS', (end: () => void) => end(), '', /it does not use TLS on this port\)$/],
     ['says nothing', () => undefined, ' timeout=200ms', /timed out\)$/],
   ])('a server that %s is down', async (_, serve, words, reason) => {
     await using server = await smallServer((socket) => serve(() => socket.end('hello')));

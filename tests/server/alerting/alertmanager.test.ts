@@ -52,7 +52,7 @@ test('an Alertmanager alert stays open until resolved, regardless of its size', 
   expect(await send(token, firing)).toEqual({ status: 200, answer: { accepted: 1, taken: 1 } });
   await expect
     .poll(titles, PATIENCE)
-    .toEqual(['critical: alertmanager.HighLatency is critical on shop-1']);
+    .toEqual([expect.stringMatching(/^critical: shop-1: HighLatency: LABELS.{100,240}$/)]);
   // The alert belongs to the node, so its silences, maintenance and group routes apply.
   const { rows } = await server.as(viewer).alerts.list({ nodeId: 'shop-1' });
   expect(rows).toMatchObject([{ node: { name: 'shop-1' } }]);

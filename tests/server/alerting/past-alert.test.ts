@@ -57,7 +57,7 @@ function form(values: Readonly<Record<string, string>> = {}) {
 
 test('a channel is tested with a past alert, marked as a test', async () => {
   const preview = await server.as(admin).channels.preview(form());
-  expect(preview.subject).toBe('a test: db-1: /var is 97 % full (linux.disks)');
+  expect(preview.subject).toBe('a test: db-1: /var is 97 % full');
   expect(preview.text).toContain(OUTPUT);
   expect(preview.text).toMatch(/^This is a test with alert 1: Ada is testing this channel\./);
 

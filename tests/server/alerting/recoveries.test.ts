@@ -189,8 +189,8 @@ test('a rule that failed or was removed does not count as evaluated', () => {
 });
 
 test.each([
-  ['alertmanager.A', 'alertmanager.A is no longer firing'],
-  ['monitors.a rules.A', 'monitors.a is OK again and rules.A is no longer firing'],
+  ['alertmanager.A', 'A is no longer firing'],
+  ['monitors.a rules.A', 'A is no longer firing and monitors.a is OK again'],
   ['rules.A rules.B rules.C rules.D', '4 checks are no longer firing'],
   ['monitors.a monitors.b monitors.c rules.A', '4 checks are no longer firing'],
   ['monitors.a monitors.b monitors.c monitors.d', '4 checks are OK again'],

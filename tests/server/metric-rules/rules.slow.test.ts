@@ -54,13 +54,13 @@ async function get(path: string) {
 
 async function incidents(): Promise<string[]> {
   const { rows } = await server.as(viewer).alerts.list({});
-  return rows.map(({ title }) => title).filter((title) => title.includes('rules.'));
+  return rows.filter(({ check }) => check?.startsWith('rules.')).map(({ title }) => title);
 }
 
 test('a deployed rule file records series, opens an incident and resolves it', async () => {
   await write(1_500);
   await deploy(RULES);
-  await expect.poll(incidents, PATIENCE).toEqual(['rules.LongQueue is critical on shop-1']);
+  await expect.poll(incidents, PATIENCE).toEqual(['shop-1: LongQueue: 1.5k jobs on shop-1:9100']);
   const labels = { alertname: 'LongQueue', instance: 'shop-1:9100', severity: 'page' };
   const alert = { labels, state: 'firing', annotations: { summary: '1.5k jobs on shop-1:9100' } };
   expect(await get('alerts')).toMatchObject({ alerts: [alert] });

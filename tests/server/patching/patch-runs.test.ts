@@ -501,7 +501,7 @@ describe('a failure', () => {
     expect(alert.text).toMatch(/a is out of service and keeps its turn.*Setting up site/s);
     expect(
       titleOf([{ condition: alert, severity: 'critical', isFlapping: false }], 'now'),
-    ).toContain(`Patch run ${id} stopped at a (patch.run-${id})`);
+    ).toContain(`Patch run ${id} stopped at a`);
     expect(await inMaintenance()).toEqual([]);
 
     await expect(fleet.service.resume(id, fleet.by)).rejects.toThrow('Retry or release');
@@ -615,7 +615,7 @@ describe('a schedule', () => {
         /a: Not updated: openssl \(held\).\nb: Skipped. b is not connected/,
       );
       expect(titleOf([{ condition: alert, severity: 'warning', isFlapping: false }], 'now')).toBe(
-        `Scheduled patch run ${id + 1} is incomplete (patch.schedule-${id})`,
+        `Scheduled patch run ${id + 1} is incomplete`,
       );
       expect(hostsText((await runs())[0])).toBe('2 hosts');
       const since = () => findProblems(database, 0, '', [alert]);

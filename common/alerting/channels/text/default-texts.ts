@@ -12,8 +12,8 @@ const SUBJECT = `
 {%- if kind == 'escalation' %}Unacknowledged: {% endif %}
 {{- incidents[0].title | default('no problems') }}
 {%- set others = incidents | len - 1 + left_out %}
-{%- if others > 0 and incidents[1] and incidents[1].severity == 'ok' %} and {{ others }} {{ 'more ' if severity == 'ok' }}resolved
-{%- elif others == 1 %} and 1 more incident{% elif others > 1 %} and {{ others }} more incidents{% endif %}
+{%- if others > 0 and incidents[1] and incidents[1].severity == 'ok' %}; {{ others }} other alert{{ 's' if others > 1 }} resolved
+{%- elif others == 1 %}; 1 more alert{% elif others > 1 %}; {{ others }} more alerts{% endif %}
 `;
 
 const CHANGE = `{% if change.name %}{{ change.name }}: {% endif %}
@@ -40,7 +40,7 @@ ${CHANGE}{% if change.text %}: {{ change.text }}{% endif %}
 shortly before: {{ each }}
 {% endfor %}
 {% endfor %}
-{% if left_out %}and {{ left_out }} more incident{{ 's' if left_out > 1 }}
+{% if left_out %}and {{ left_out }} more alert{{ 's' if left_out > 1 }}
 {% endif %}
 {{ source.name }}{% if fleet.nodes_down %}: {{ fleet.nodes_down }} of {{ fleet.nodes }} nodes down{% endif %}
 `;
@@ -83,7 +83,7 @@ Shortly before: {{ each }}.
 
 {% endfor %}
 {% if left_out %}
-And {{ left_out }} more incident{{ 's' if left_out > 1 }}.
+And {{ left_out }} more alert{{ 's' if left_out > 1 }}.
 
 {% endif %}
 {% if fleet.nodes_down %}{{ fleet.nodes_down }} of {{ fleet.nodes }} nodes down. {% endif %}

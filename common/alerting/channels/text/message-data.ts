@@ -2,6 +2,7 @@ import type { Json } from '@/common/base/json';
 import { clipped } from '@/common/base/text';
 import { fromJson } from '@/common/expression/json';
 import type { Value } from '@/common/expression/values';
+import { subjectName } from '../../alert';
 import type { AlertMessage, MessageChange, MessageIncident } from '../../alert-message';
 import { cleanText } from './marked-text';
 
@@ -65,7 +66,11 @@ function changeData(change: MessageChange): Json {
   };
   const names =
     monitor === undefined
-      ? [change.nodeName, change.check, change.item]
+      ? [
+          change.nodeName,
+          change.kind === 'external' ? subjectName(change) : change.check,
+          change.item,
+        ]
       : [monitor.title, monitor.target && `(${monitor.target})`];
   return {
     kind: change.kind,

@@ -57,7 +57,7 @@ test.each([
   expect(await afterAnHour()).toMatchObject({
     applies: true,
     state: 'unknown',
-    output: expect.stringContaining('error, test'),
+    output: expect.stringContaining(': test'),
   });
   source.state = 'not-eligible';
   expect(await afterAnHour()).toMatchObject({ applies: false });

@@ -58,9 +58,7 @@ const shown = (text: string) => reprOf(createProgram(text, LANGUAGE).evaluate(ar
 const runAll = () => Promise.all(runner.names().map((name) => runner.runNow(name)));
 
 test('before the first run everything is missing, with the reason', () => {
-  expect(shown('{{collector.system.ctxt/s}} > 5')).toBe(
-    'missing (collector system: pending, not run yet)',
-  );
+  expect(shown('{{collector.system.ctxt/s}} > 5')).toBe('missing (collector system: not run yet)');
 });
 
 test('numbers and facts of a run are one tree', async () => {
@@ -74,9 +72,7 @@ test('numbers and facts of a run are one tree', async () => {
 });
 
 test('a missing value has a reason', () => {
-  expect(shown('{{collector.redis.up}}')).toBe(
-    'missing (collector redis: not-eligible, no redis here)',
-  );
+  expect(shown('{{collector.redis.up}}')).toBe('missing (collector redis: no redis here)');
   expect(shown('{{collector.systm.os}}')).toBe(
     'missing (collector systm not found; did you mean system?)',
   );

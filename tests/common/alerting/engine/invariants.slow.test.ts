@@ -21,7 +21,7 @@ const RULES: readonly (readonly [Rule, string])[] = [
   ['a', 'no recovery is sent for a problem that was not notified'],
   ['b', 'each notified problem has exactly one resolution'],
   ['c', 'open problems are notified to all routed channels once suppression ends'],
-  ['d', 'the recovery of a notified problem is sent during a silence'],
+  ['d', 'the recovery of a whole notified incident is sent during a silence'],
   ['e', 'nothing is notified twice, across restarts or under another name'],
   ['f', 'a silence applies on its days and hours, also across DST changes'],
   ['g', 'problems behind a down or just recovered node or relay are inhibited'],

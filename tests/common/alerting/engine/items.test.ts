@@ -14,7 +14,7 @@ const disk = (
 ) =>
   checkOf('db-1', 'linux.disks', severity, {
     item,
-    text: `${item} is full (threshold 95 %)`,
+    text: severity === 'ok' ? `${item} has room` : `${item} is full (threshold 95 %)`,
     ...about,
   });
 const sticky = { by: 'ada', atMs: 0, comment: '', untilMs: null, isSticky: true };
@@ -32,9 +32,7 @@ test.each([true, false])(
     expect(after(room, 10 * SECOND, disk('/data'))).toEqual(['mail problem: db-1: /data is full']);
     room.engine.acknowledge('1', { ...sticky, atMs: room.nowMs, isSticky }, room.nowMs);
     expect(after(room, 10 * SECOND, disk('/var'))).toEqual(['mail problem: db-1: /var is full']);
-    expect(after(room, 4 * HOUR)).toEqual([
-      'mail reminder: /var (linux.disks) is still critical on db-1',
-    ]);
+    expect(after(room, 4 * HOUR)).toEqual(['mail reminder: Still open on db-1: /var is full']);
   },
 );
 
@@ -67,7 +65,7 @@ test('a relapse and a disappearance are notified within the group interval', () 
   const room = defaults();
   after(room, MINUTE, disk('/data'));
   expect(after(room, 10 * SECOND, disk('/data', 'ok'))).toEqual([
-    'mail recovery: /data (linux.disks) is OK again on db-1',
+    'mail recovery: Resolved on db-1: /data has room',
   ]);
   expect(after(room, 10 * SECOND, disk('/data'))).toEqual(['mail problem: db-1: /data is full']);
   const missing = disk('/data', 'critical', { isMissing: true, text: '/data is missing' });
@@ -130,7 +128,7 @@ test('a broken collector is one message and one recovery, however many checks re
     ...after(room, 2 * MINUTE, reader('redis.answers')),
     ...after(room, 10 * MINUTE, collector),
     ...after(room, HOUR, reader('redis.memory')),
-    ...after(room, MINUTE, { ...collector, severity: 'ok' }),
+    ...after(room, MINUTE, { ...collector, severity: 'ok', text: 'collector redis is working' }),
     ...after(
       room,
       HOUR,
@@ -139,7 +137,7 @@ test('a broken collector is one message and one recovery, however many checks re
     ),
   ]).toEqual([
     'mail problem: db-1: collector redis is failing',
-    'mail recovery: redis (system.collectors) is OK again on db-1',
+    'mail recovery: Resolved on db-1: collector redis is working',
   ]);
 });
 

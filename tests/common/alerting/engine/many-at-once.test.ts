@@ -63,8 +63,8 @@ test('many incidents are notified in one message with a count', () => {
 test('the subject counts further recoveries as resolved', () => {
   const subjects = roomOf('ntfy').sent.map(({ message }) => messageTexts(message).subject(200));
   expect(subjects).toEqual([
-    expect.stringMatching(/ and 129 more incidents$/),
-    expect.stringMatching(/is OK again on web-1 and 129 more resolved$/),
+    expect.stringMatching(/; 129 more alerts$/),
+    expect.stringMatching(/is OK again on web-1; 129 other alerts resolved$/),
   ]);
 });
 
@@ -86,5 +86,7 @@ test('a recovery beside a new problem is not counted as an incident', () => {
   room.pass(20 * MINUTE);
   room.see(checkOf('web-1', 'app.old', 'ok'), checkOf('db-1', 'app.new', 'critical'));
   room.pass(10 * MINUTE);
-  expect(messageTexts(room.sent[1].message).subject(200)).toMatch(/db-1.* and 1 resolved$/);
+  expect(messageTexts(room.sent[1].message).subject(200)).toMatch(
+    /db-1.*; 1 other alert resolved$/,
+  );
 });

@@ -219,7 +219,11 @@ export class PlayedStory {
     this.#pass(HOUR - 1);
     for (const condition of this.#fleet.truth) {
       if (condition.severity !== 'ok' || !this.#fleet.isVisible(condition, this.#nowMs)) continue;
-      this.#expectNobodyHolds(condition, 'd');
+      const isPartial = this.#store.open.some(
+        ({ closedMs, subjects }) =>
+          closedMs === null && subjects.some((one) => one.condition.key === condition.key),
+      );
+      if (!isPartial) this.#expectNobodyHolds(condition, 'd');
     }
     this.#expectTaken();
   }

@@ -130,7 +130,7 @@ test('zone notifiers receive the fallback configuration, and the server resumes 
     gone: [],
   });
   await desk.stop();
-  expect(receiver.titles).toEqual(['problem: gate: full (linux.disks)']);
+  expect(receiver.titles).toEqual(['problem: gate: full']);
 
   // The server does not know this check, so it closes the alert and notifies the same recipients.
   await gate.agent.until('the server told the end', () => receiver.messages.length > 1);

@@ -60,15 +60,15 @@ test('a failure notifies through the default route, and only a complete backup r
   await rig.addChannel('ops');
   await rig.route('ops');
   await backUp({ isRestorable: false });
-  expect(await notifications()).toEqual([
-    'problem: The last backup failed: damaged (server.backup)',
-  ]);
+  expect(await notifications()).toEqual(['problem: The last backup failed: damaged']);
   await rig.restart();
   await backUp({ withKeys: false });
   expect(await problemsAfter(0)).toEqual(['The last backup failed: damaged']);
   expect(await notifications()).toHaveLength(1);
   await backUp({});
-  expect((await notifications()).slice(1)).toEqual(['recovery: server.backup is OK again']);
+  expect((await notifications()).slice(1)).toEqual([
+    'recovery: Resolved: The last backup succeeded',
+  ]);
 });
 
 test('an unusable backup directory opens an incident and degrades the server', async () => {
