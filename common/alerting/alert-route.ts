@@ -66,8 +66,8 @@ export const channelTerms = z.strictObject({
   severity: z.enum(['unknown', 'warning', 'critical']).default('warning'),
   tellsRecovery: z.boolean().default(true),
   /**
-   * Maximum notifications per hour; the excess is batched and sent later. With a limit above one,
-   * a fifth (at least one) is reserved for new critical alerts.
+   * Messages per hour, of which the last fifth is reserved for new critical alerts. The excess is
+   * sent in digests, which delay a new problem by 2 minutes at the default, and never by over 5.
    */
   hourlyMax: z.number().int().min(1).max(10_000).default(60),
 });

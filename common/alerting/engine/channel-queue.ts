@@ -1,29 +1,30 @@
-import { HOUR_MS } from '@/common/base/duration';
 import type { ChannelTerms } from '../alert-route';
-import type { NotifiedChannel } from './notified';
+import { countMessage, isInDigests, limitText, releaseMs, type Urgency } from './hourly-limit';
+import { isNewFailure, type NotifiedChannel } from './notified';
+import type { OpenIncident } from './open-incident';
 import type { PendingNotification } from './pending-notification';
 
-/** Share of the rate limit reserved for urgent alerts, so that minor ones cannot crowd them out. */
-const RESERVE_SHARE = 0.2;
-
-/** Incidents delayed by the rate limit. */
-interface Waited {
-  /** Total number of incidents. */
-  readonly all: number;
-  /** The number included in this notification. */
-  readonly notified: number;
+/** The times of a pending notification. */
+export interface DueTimes {
+  /** When the route's waits end. */
+  readonly dueMs: number;
+  /** When the hourly limit lets it pass. */
+  readonly releaseMs: number;
 }
 
-/** A channel's pending notifications and rate limit. */
+/** More incidents are only counted in a note. */
+const NUMBERS_MAX = 10;
+
+/** A channel's pending notifications and hourly limit. */
 export class ChannelQueue {
   readonly channelId: string;
   /** By incident ID. */
-  readonly #pending = new Map<string, PendingNotification>();
+  readonly #pending = new Map<string, PendingNotification & { readonly urgency: Urgency }>();
   #sentMs: readonly number[];
   /** Whether there are unsaved changes. */
   isChanged = false;
-  /** Incidents that became due while the channel was rate-limited. */
-  readonly #waited = new Set<string>();
+  /** Incidents that the limit has withheld since the last message. */
+  readonly #withheld = new Set<OpenIncident>();
 
   constructor(channelId: string, sentMs: readonly number[] = []) {
     this.channelId = channelId;
@@ -33,22 +34,24 @@ export class ChannelQueue {
   /** Sets an incident's pending notification; undefined if the channel is up to date. */
   put(incidentId: string, pending: PendingNotification | undefined): void {
     if (pending === undefined) this.#pending.delete(incidentId);
-    else this.#pending.set(incidentId, pending);
+    else this.#pending.set(incidentId, { ...pending, urgency: urgencyOf(pending) });
   }
 
-  dueMsOf(incidentId: string): number | undefined {
-    return this.#pending.get(incidentId)?.dueMs;
+  dueMsOf(incidentId: string, { hourlyMax }: ChannelTerms): DueTimes | undefined {
+    const pending = this.#pending.get(incidentId);
+    if (pending === undefined) return undefined;
+    return { dueMs: pending.dueMs, releaseMs: releaseMs(this.#sentMs, hourlyMax, pending.urgency) };
   }
 
   /** @returns the batch to send now: due notifications and any others eligible to join them */
-  take(nowMs: number, terms: ChannelTerms): readonly PendingNotification[] {
+  take(nowMs: number, { hourlyMax }: ChannelTerms): readonly PendingNotification[] {
     const due = [...this.#pending.values()].filter(({ dueMs }) => dueMs <= nowMs);
-    if (due.length === 0) return [];
-    if (due.every(({ isUrgent }) => this.#freeMs(nowMs, terms, isUrgent) > nowMs)) {
-      for (const { incident } of due) this.#waited.add(incident.id);
+    if (due.every(({ urgency }) => releaseMs(this.#sentMs, hourlyMax, urgency) > nowMs)) {
+      for (const { incident } of due) this.#withheld.add(incident);
       return [];
     }
     const batch = [...this.#pending.values()].filter(({ earliestMs }) => earliestMs <= nowMs);
+    if (isInDigests(this.#sentMs, hourlyMax, nowMs)) return batch;
     // A recovery message holds only recoveries. Closed incidents follow in their own message.
     const isRecovery =
       batch.some(({ kind }) => kind === 'recovery') &&
@@ -56,22 +59,28 @@ export class ChannelQueue {
     return isRecovery ? batch.filter(({ kind }) => kind !== 'closed') : batch;
   }
 
-  send(nowMs: number, notified: readonly PendingNotification[]): Waited {
-    this.#sentMs = [...this.#sentMs.filter((sentMs) => sentMs > nowMs - HOUR_MS), nowMs];
+  /** @returns the message's notes about the limit */
+  send(
+    nowMs: number,
+    batch: readonly PendingNotification[],
+    { hourlyMax }: ChannelTerms,
+  ): readonly string[] {
+    const { sentMs, announcement } = countMessage(this.#sentMs, hourlyMax, nowMs);
+    this.#sentMs = sentMs;
     this.isChanged = true;
-    const waited = this.#waited.size;
-    const late = notified.filter(({ incident }) => this.#waited.has(incident.id));
-    this.#waited.clear();
-    return { all: waited, notified: late.length };
+    const delay = this.#delayNote(batch, hourlyMax);
+    this.#withheld.clear();
+    return [announcement, delay].filter((note) => note !== undefined);
   }
 
   /** When the next notification is due. */
-  nextMs(nowMs: number, terms: ChannelTerms): number {
-    const freeMs = this.#freeMs(nowMs, terms, false);
-    const urgentMs = this.#freeMs(nowMs, terms, true);
+  nextMs(nowMs: number, { hourlyMax }: ChannelTerms): number {
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const { dueMs, isUrgent } of this.#pending.values()) {
-      nextMs = Math.min(nextMs, dueMs > nowMs ? dueMs : isUrgent ? urgentMs : freeMs);
+    for (const { dueMs, urgency } of this.#pending.values()) {
+      nextMs = Math.min(
+        nextMs,
+        dueMs > nowMs ? dueMs : releaseMs(this.#sentMs, hourlyMax, urgency),
+      );
     }
     return nextMs;
   }
@@ -85,20 +94,24 @@ export class ChannelQueue {
     return { channelId: this.channelId, sentMs: this.#sentMs };
   }
 
-  /**
-   * When the channel can next send. Half the reserve is available immediately. The rest is spread
-   * until normal sending resumes, so an urgent alert never waits that whole period.
-   */
-  #freeMs(nowMs: number, { hourlyMax }: ChannelTerms, isUrgent: boolean): number {
-    const recent = this.#sentMs.filter((sentMs) => sentMs > nowMs - HOUR_MS);
-    const reserve = hourlyMax === 1 ? 0 : Math.ceil(hourlyMax * RESERVE_SHARE);
-    const first = recent.at(reserve - hourlyMax);
-    if (first === undefined) return 0;
-    const freeMs = first + HOUR_MS;
-    if (!isUrgent) return freeMs;
-    const left = hourlyMax - recent.length;
-    if (left <= 0) return (recent.at(-hourlyMax) ?? 0) + HOUR_MS;
-    const lastMs = recent.at(-1) ?? 0;
-    return left > reserve / 2 ? 0 : lastMs + Math.ceil((freeMs - lastMs) / left);
+  /** Names the limit, and the problems that ended before the channel was notified of them. */
+  #delayNote(batch: readonly PendingNotification[], hourlyMax: number): string | undefined {
+    const late = batch.filter(({ incident }) => this.#withheld.has(incident)).length;
+    const missed = [...this.#withheld]
+      .filter(({ closedMs, ledgers }) => closedMs !== null && !ledgers.has(this.channelId))
+      .map(({ id }) => `#${id}`);
+    const limit = `the channel ${limitText(hourlyMax)}`;
+    const delayed = `${late < batch.length ? 'part of this message' : 'this'} was delayed by ${limit}`;
+    if (missed.length === 0) return late === 0 ? undefined : delayed;
+    const more = missed.length > NUMBERS_MAX ? ` and ${missed.length - NUMBERS_MAX} more` : '';
+    const [was, has] = missed.length === 1 ? ['was', 'has'] : ['were', 'have'];
+    const withheld = `${missed.slice(0, NUMBERS_MAX).join(', ')}${more} ${was} withheld`;
+    return `${late === 0 ? `${withheld} by ${limit}` : `${delayed}; ${withheld}`} and ${has} since resolved`;
   }
+}
+
+function urgencyOf({ isUrgent, changes }: PendingNotification): Urgency {
+  if (isUrgent) return 'critical';
+  const isProblem = changes.some(({ subject, from }) => isNewFailure(subject.condition, from));
+  return isProblem ? 'problem' : 'routine';
 }

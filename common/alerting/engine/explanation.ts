@@ -1,7 +1,9 @@
 import type { Condition } from '../alert';
+import type { DueTimes } from './channel-queue';
+import { isNewFailure } from './notified';
 import type { Subject } from './open-incident';
 import type { Routing } from './routing';
-import type { Suppression } from './suppression';
+import type { Suppression, Withheld } from './suppression';
 import { notifiableMs } from './waits';
 
 /** An open problem and its notification status. */
@@ -19,7 +21,7 @@ interface Reasons {
   readonly routing: Routing;
   readonly holdOf: (subject: Subject) => Suppression | null;
   /** When the channel's next notification is due; undefined if it is up to date. */
-  readonly dueMsOf: (channelId: string, incidentId: string) => number | undefined;
+  readonly dueMsOf: (channelId: string, incidentId: string) => DueTimes | undefined;
   readonly nowMs: number;
 }
 
@@ -44,13 +46,26 @@ function unsentReason(subject: Subject, { routing, dueMsOf, nowMs }: Reasons): S
     if (routing.routesOf(condition, condition.severity).length > 0) return { by: 'no-channel' };
     return { by: routing.hasLater(condition, condition.severity) ? 'other-hours' : 'no-route' };
   }
-  const dues = seats
-    .filter(({ channelId }) => !incident?.ledgers.get(channelId)?.openOf(condition.key))
-    .map((seat) => {
-      const stepMs = notifiableMs(subject, seat, nowMs);
-      return Math.max(stepMs, dueMsOf(seat.channelId, incident?.id ?? '') ?? 0);
-    });
+  const dues: number[] = [];
+  const withheld = new Map<string, Withheld>();
+  for (const seat of seats) {
+    const { channelId } = seat;
+    const notified = incident?.ledgers.get(channelId)?.openOf(condition.key);
+    if (!isNewFailure(condition, notified)) continue;
+    const stepMs = notified === undefined ? notifiableMs(subject, seat, nowMs) : 0;
+    const { dueMs = 0, releaseMs = 0 } = dueMsOf(channelId, incident?.id ?? '') ?? {};
+    const hourlyMax = routing.termsOf(channelId)?.hourlyMax;
+    if (hourlyMax !== undefined && stepMs <= nowMs && releaseMs > Math.max(dueMs, nowMs)) {
+      withheld.set(channelId, { channelId, hourlyMax, untilMs: releaseMs });
+      dues.push(releaseMs);
+    } else if (notified === undefined) dues.push(Math.max(stepMs, dueMs));
+  }
   if (dues.length === 0) return null;
   const untilMs = Math.min(...dues);
-  return Number.isFinite(untilMs) ? { by: 'gathering', untilMs } : { by: 'collector' };
+  if (!Number.isFinite(untilMs)) return { by: 'collector' };
+  return {
+    by: 'gathering',
+    untilMs,
+    ...(withheld.size > 0 && { withheld: [...withheld.values()] }),
+  };
 }

@@ -1,4 +1,4 @@
-import type { Condition, Severity } from '../alert';
+import { type Condition, isOtherVariant, isWorse, type Severity } from '../alert';
 
 /** What a channel knows about an incident. Only differences from this are sent. */
 export interface NotifiedIncident {
@@ -25,9 +25,16 @@ export function notifiedAs(condition: Condition): NotifiedSubject {
   return { severity, isFlapping, ...(isMissing && { isMissing }), ...(variant && { variant }) };
 }
 
-/** A channel's recent sends, for rate limiting. */
+/** Whether a condition is new or worse to a channel that was last notified of `from`. */
+export function isNewFailure(condition: Condition, from: NotifiedSubject | undefined): boolean {
+  if (condition.severity === 'ok') return false;
+  if (from === undefined || isWorse(condition.severity, from.severity)) return true;
+  return (condition.isMissing === true && !from.isMissing) || isOtherVariant(condition, from);
+}
+
+/** A channel's recent sends, for its hourly limit. */
 export interface NotifiedChannel {
   readonly channelId: string;
-  /** Send times in the last hour, oldest first. */
+  /** Send times, oldest first. They cover at least the last hour. */
   readonly sentMs: readonly number[];
 }

@@ -1,7 +1,6 @@
 import { chunked } from '@/common/base/chunked';
-import type { ChannelTerms } from '../alert-route';
 import type { AlertSettings, DeliveryTerms } from './alert-settings';
-import { ChannelQueue } from './channel-queue';
+import { ChannelQueue, type DueTimes } from './channel-queue';
 import type { EffectsDraft } from './effects-draft';
 import { type NotificationDraft, writeMessage } from './message-writer';
 import type { NotifiedChannel } from './notified';
@@ -77,7 +76,7 @@ export class Notifier {
         record(one, queue.channelId, nowMs);
         notified.add(one.incident);
       }
-      const notes = notesOf(queue.send(nowMs, pending), pending.length, terms);
+      const notes = queue.send(nowMs, pending, terms);
       const draft = {
         channelId: queue.channelId,
         nowMs,
@@ -112,8 +111,9 @@ export class Notifier {
   }
 
   /** When a channel's next notification is due; undefined if it is up to date. */
-  dueMsOf(channelId: string, incidentId: string): number | undefined {
-    return this.#queues.get(channelId)?.dueMsOf(incidentId);
+  dueMsOf(channelId: string, incidentId: string): DueTimes | undefined {
+    const terms = this.routing.termsOf(channelId);
+    return terms && this.#queues.get(channelId)?.dueMsOf(incidentId, terms);
   }
 
   nextMs(nowMs: number): number {
@@ -149,19 +149,4 @@ function record(
   ledger.takenBy = ledger.open === 0 ? null : (incident.ack?.by ?? null);
   ledger.isChanged = true;
   if (changes.length > 0) incident.pendingMs.delete(channelId);
-}
-
-function notesOf(
-  waited: { readonly all: number; readonly notified: number },
-  notified: number,
-  { hourlyMax }: ChannelTerms,
-): readonly string[] {
-  if (waited.all === 0) return [];
-  const what = waited.notified < notified ? 'part of this message' : 'this';
-  const wait = `${what} was delayed by the channel limit of ${hourlyMax} messages per hour`;
-  const over = waited.all - waited.notified;
-  if (over === 0) return [wait];
-  const more =
-    over === 1 ? '1 more was suppressed and has' : `${over} more were suppressed and have`;
-  return [`${wait}; ${more} since resolved`];
 }

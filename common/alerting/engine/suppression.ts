@@ -1,3 +1,12 @@
+import { limitText } from './hourly-limit';
+
+/** A notification that waits for a channel's next digest. */
+export interface Withheld {
+  readonly channelId: string;
+  readonly hourlyMax: number;
+  readonly untilMs: number;
+}
+
 /** Why a problem's notifications are suppressed or delayed. */
 export type Suppression =
   | {
@@ -46,8 +55,17 @@ export type Suppression =
   | { readonly by: 'other-hours' }
   /** The routed channels require a higher severity or no longer exist. */
   | { readonly by: 'no-channel' }
-  /** The group wait, which later escalation steps also wait for. */
-  | { readonly by: 'gathering'; readonly untilMs: number };
+  /** The group wait, a later escalation step, or the hourly limit of some channels. */
+  | {
+      readonly by: 'gathering';
+      readonly untilMs: number;
+      readonly withheld?: readonly Withheld[];
+    };
+
+/** The channels whose hourly limit withholds a problem. */
+export function withheldBy(hold: Suppression | null): readonly Withheld[] {
+  return (hold?.by === 'gathering' && hold.withheld) || [];
+}
 
 /** Whether the suppression is deliberate or caused by another problem. */
 export function isIntentional({ by }: Suppression): boolean {
@@ -96,7 +114,12 @@ export function suppressionText(hold: Suppression, timeOf: (atMs: number) => str
       return 'outside the active hours of all matching routes';
     case 'no-channel':
       return 'no channel on its routes accepts this alert';
-    case 'gathering':
-      return `notification scheduled for ${timeOf(hold.untilMs)}`;
+    case 'gathering': {
+      const [first] = withheldBy(hold);
+      if (first === undefined) return `notification scheduled for ${timeOf(hold.untilMs)}`;
+      // Times are shown to the minute.
+      const byMs = Math.ceil(first.untilMs / 60_000) * 60_000;
+      return `withheld by the channel ${limitText(first.hourlyMax)}; due by ${timeOf(byMs)}`;
+    }
   }
 }

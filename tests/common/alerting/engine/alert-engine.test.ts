@@ -109,7 +109,7 @@ describe('notifications', () => {
     room.pass(HOUR);
     expect(room.sent.map(({ message }) => message.notes)).toEqual([
       [
-        'this was delayed by the channel limit of 2 messages per hour; 1 more was suppressed and has since resolved',
+        'this was delayed by the channel limit of 2 messages per hour; #5 was withheld and has since resolved',
       ],
     ]);
     expect(room.take()).toEqual(['mail problem: c.c is critical on db-1; d.d is critical on db-1']);

@@ -1,12 +1,31 @@
 import { expect, test } from 'vitest';
-import { checkOf, HOUR, MINUTE, SECOND, Watchroom } from './fleet';
+import { channelTerms } from '@/common/alerting/alert-route';
+import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
+import { suppressionText } from '@/common/alerting/engine/suppression';
+import { checkOf, HOUR, MINUTE, SECOND, settingsOf, Watchroom } from './fleet';
+
+const GROUP_WAIT = 30 * SECOND;
 
 /** The delay until the notification. */
 function waitOf(room: Watchroom, check: string, sinceMs: number): number {
   const told = room.sent.find(({ message }) =>
-    message.incidents.some(({ title }) => title.startsWith(`${check} is critical`)),
+    message.incidents.some(({ changes }) => changes.some((one) => one.check === check)),
   );
   return (told?.atMs ?? Number.POSITIVE_INFINITY) - sinceMs;
+}
+
+function busiestHour({ sent }: Watchroom): number {
+  const times = sent.map(({ atMs }) => atMs);
+  const inHour = (fromMs: number) => times.filter((atMs) => atMs >= fromMs && atMs < fromMs + HOUR);
+  return Math.max(...times.map((fromMs) => inHour(fromMs).length));
+}
+
+function limitedTo(hourlyMax: number, kind = 'ntfy') {
+  return settingsOf({ channels: { mail: deliveryTerms(kind, channelTerms.parse({ hourlyMax })) } });
+}
+
+function notesOf({ sent }: Watchroom): readonly string[] {
+  return sent.flatMap(({ message }) => message.notes);
 }
 
 /** Sends enough minor problems to reach the channel's rate limit. */
@@ -25,13 +44,12 @@ test('a critical problem is notified immediately after any number of minor ones'
   room.see(checkOf('db-2', 'mysql.answers', 'critical'));
   room.pass(HOUR);
   expect(waitOf(room, 'mysql.answers', sinceMs)).toBe(30 * SECOND);
-  const notes = room.sent.flatMap(({ message }) => message.notes);
-  expect(notes[0]).toBe(
+  expect(notesOf(room).at(-1)).toBe(
     'part of this message was delayed by the channel limit of 60 messages per hour',
   );
 });
 
-test('many critical problems are notified promptly within the channel rate limit', () => {
+test('many critical problems are notified promptly, near the hourly limit', () => {
   const room = roomAfterStorm();
   const waits: number[] = [];
   const begun = Array.from({ length: 300 }, (_, at) => {
@@ -43,10 +61,74 @@ test('many critical problems are notified promptly within the channel rate limit
   });
   room.pass(HOUR);
   for (const { check, sinceMs } of begun) waits.push(waitOf(room, check, sinceMs));
-  expect(Math.max(...waits)).toBeLessThanOrEqual(11 * MINUTE);
-  const times = room.sent.map(({ atMs }) => atMs);
-  const inHour = times.map((fromMs) => {
-    return times.filter((atMs) => atMs >= fromMs && atMs < fromMs + HOUR).length;
-  });
-  expect(Math.max(...inHour)).toBeLessThanOrEqual(60);
+  expect(Math.max(...waits)).toBeLessThanOrEqual(GROUP_WAIT + 2 * MINUTE);
+  expect(busiestHour(room)).toBeLessThanOrEqual(75);
+});
+
+test.each([
+  [1, 'ntfy', 5, 13],
+  [2, 'pagerduty', 5, 13],
+  [5, 'webhook', 5, 16],
+  [24, 'mail', 5, 30],
+  [60, 'webhook', 2, 66],
+  [60, 'pagerduty', 2, 66],
+])(
+  'a limit of %i on %s is announced once, and delays no warning by over %i minutes, across restarts',
+  (hourlyMax, kind, minutes, messagesMax) => {
+    const settings = limitedTo(hourlyMax, kind);
+    const room = new Watchroom(settings);
+    const begun = Array.from({ length: 240 }, (_, at) => {
+      const [check, sinceMs] = [`slight.part-${at}`, room.nowMs];
+      if (at % 7 === 6) room.restart(settings);
+      room.see(checkOf('db-1', check, 'warning'));
+      room.pass((31 + (at % 5)) * SECOND);
+      return { check, sinceMs };
+    });
+    room.pass(HOUR);
+    const waits = begun.map(({ check, sinceMs }) => waitOf(room, check, sinceMs));
+    expect(Math.max(...waits)).toBeLessThanOrEqual(GROUP_WAIT + minutes * MINUTE);
+    expect(busiestHour(room)).toBeLessThanOrEqual(messagesMax);
+    const announced = notesOf(room).filter((note) => note.includes('combined into digests'));
+    expect(announced).toEqual([expect.stringContaining(`limit of ${hourlyMax} message`)]);
+    // It precedes the first delay.
+    expect(notesOf(room)[0]).toBe(announced[0]);
+  },
+);
+
+test.each([
+  ['a new', 'app.second', 'warning'],
+  ['a worsened', 'app.first', 'critical'],
+] as const)('the explanation of %s problem names the limit and the time', (_, check, severity) => {
+  const room = new Watchroom(limitedTo(1));
+  room.see(checkOf('db-1', 'app.first', 'warning'));
+  room.pass(MINUTE);
+  const withheld = checkOf('db-1', check, severity);
+  room.see(withheld);
+  room.pass(2 * MINUTE);
+  const hold = room.engine.problem(withheld.key, room.nowMs)?.hold;
+  expect(hold && suppressionText(hold, String)).toContain('limit of 1 message per hour');
+  room.pass(HOUR);
+  // Earlier versions read this reason and time from the database.
+  expect(hold).toMatchObject({ by: 'gathering', untilMs: room.sent[1]?.atMs });
+});
+
+test('recoveries alone do not exceed a small limit', () => {
+  const room = new Watchroom(limitedTo(1));
+  for (const severity of ['warning', 'ok'] as const) {
+    room.see(checkOf('db-1', 'app.first', severity));
+    room.pass(10 * MINUTE);
+  }
+  room.pass(HOUR);
+  expect(room.sent.map(({ message }) => message.kind)).toEqual(['problem', 'recovery']);
+  expect(busiestHour(room)).toBe(1);
+});
+
+test('one digest holds both recoveries and closed problems', () => {
+  const room = roomAfterStorm();
+  room.pass(2 * MINUTE);
+  room.take();
+  room.engine.forget([checkOf('db-1', 'slight.part-1', 'ok').key], room.nowMs);
+  room.see(checkOf('db-1', 'slight.part-2', 'ok'));
+  room.pass(2 * MINUTE);
+  expect(room.sent.map(({ message }) => message.incidents.length)).toEqual([2]);
 });

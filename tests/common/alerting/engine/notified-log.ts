@@ -16,6 +16,7 @@ export type Rule =
   | 'h'
   | 'ack'
   | 'cap'
+  | 'digest'
   | 'hours'
   | 'id'
   | 'needs'

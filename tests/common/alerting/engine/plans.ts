@@ -80,7 +80,7 @@ export const CHANNELS = {
   mail: channelTerms.parse({}),
   chat: channelTerms.parse({ hourlyMax: 4 }),
   pager: deliveryTerms('pagerduty', channelTerms.parse({ severity: 'critical' })),
-  quiet: channelTerms.parse({ tellsRecovery: false }),
+  quiet: channelTerms.parse({ tellsRecovery: false, hourlyMax: 1 }),
 };
 
 export function settingsOfPlan(plan: number, silences: AlertSettings['silences']): AlertSettings {

@@ -3,7 +3,7 @@ import type { MessageChange } from '@/common/alerting/alert-message';
 import type { AlertEffects, OutgoingMessage } from '@/common/alerting/engine/alert-effects';
 import { AlertEngine } from '@/common/alerting/engine/alert-engine';
 import { AlertStore } from './alert-store';
-import { HOUR, SECOND } from './fleet';
+import { HOUR, MINUTE, SECOND } from './fleet';
 import { nameOf, type Rule, ToldLedger, type Violation } from './notified-log';
 import { type PlainSilence, plainSilence } from './plain-silence';
 import { CHANNELS, PLANS, settingsOfPlan } from './plans';
@@ -12,6 +12,9 @@ import { WatchedFleet } from './watched-fleet';
 
 /** Index of the subject that is neither behind a relay nor inhibited by anything. */
 const LONE_NODE = 9;
+
+/** Five minutes, after the 30 seconds by which further failures of an incident are spaced. */
+const WITHHELD_MS_MAX = 5 * MINUTE + 30 * SECOND;
 
 /** Runs a scenario on an engine and checks every message against the invariants. */
 export class PlayedStory {
@@ -31,6 +34,8 @@ export class PlayedStory {
     Object.keys(CHANNELS).map((id) => [id, new ToldLedger(id, this.violations)]),
   );
   readonly #sentMs = new Map<string, number[]>();
+  /** Since when each problem has been withheld, by channel and key. */
+  #withheldMs = new Map<string, number>();
 
   constructor({ startMs, events }: Story) {
     this.#nowMs = startMs;
@@ -87,6 +92,7 @@ export class PlayedStory {
 
   #jump(byMs: number): void {
     this.#nowMs += byMs;
+    this.#withheldMs.clear();
     if (byMs > -1_000) return;
     this.#fleet.setBack(-byMs);
     for (const ledger of this.#ledgers.values()) ledger.setBack(-byMs);
@@ -158,6 +164,22 @@ export class PlayedStory {
     this.#ended.push(...this.#silences.filter(isEnded));
     this.#silences = this.#silences.filter((one) => !isEnded(one));
     for (const one of sent) this.#read(one);
+    this.#expectDigests();
+  }
+
+  #expectDigests(): void {
+    const before = this.#withheldMs;
+    this.#withheldMs = new Map();
+    for (const { condition, hold } of this.#engine.problems(this.#nowMs)) {
+      if (hold?.by !== 'gathering') continue;
+      if (hold.untilMs <= this.#nowMs) this.#fault('digest', `${nameOf(condition)} is overdue`);
+      for (const { channelId, untilMs } of hold.withheld ?? []) {
+        const name = `${channelId}: ${nameOf(condition)}`;
+        const sinceMs = before.get(name) ?? this.#nowMs;
+        this.#withheldMs.set(name, sinceMs);
+        if (untilMs - sinceMs > WITHHELD_MS_MAX) this.#fault('digest', `${name} waits too long`);
+      }
+    }
   }
 
   /** A recent group may wait a little longer, but the messages are the same. */
@@ -182,7 +204,13 @@ export class PlayedStory {
     const sent = (this.#sentMs.get(channelId) ?? []).filter((sentMs) => sentMs > hourAgoMs);
     this.#sentMs.set(channelId, [...sent, atMs]);
     const { hourlyMax } = CHANNELS[channelId as keyof typeof CHANNELS];
-    if (sent.length >= hourlyMax) this.#fault('cap', `${channelId} is sent too much`);
+    if (sent.length < hourlyMax) return;
+    const isNews = message.incidents.some(
+      ({ changes }) => changes.length === 0 || changes.some(({ from, to }) => isWorse(to, from)),
+    );
+    const gapMs = Math.min((2 * HOUR) / hourlyMax, isNews ? 5 * MINUTE : HOUR);
+    if (atMs - (sent.at(-1) ?? 0) < gapMs - 5 * SECOND)
+      this.#fault('cap', `${channelId} is sent too much`);
   }
 
   #expectMeasured(change: MessageChange, kind: string): void {
