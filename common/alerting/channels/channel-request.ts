@@ -20,7 +20,11 @@ export interface HttpRequest {
   readonly signing?: { readonly id: string; readonly secret: string };
   /** Interprets the body of a successful HTTP response. */
   readonly evaluateResponse?: (answer: Json) => ResponseVerdict;
+  /** The fix for a 4xx response that concerns the channel rather than the message. */
+  readonly findFix?: FindFix;
 }
+
+export type FindFix = (answer: Json, text: string) => string | undefined;
 
 export interface ResponseVerdict {
   /** Why the message was rejected and how to fix it; absent on success. */

@@ -6,6 +6,8 @@ const TIMEOUT_MS = 30_000;
 /** Limits the wait for output, which background children may hold open. */
 const OUTPUT_MS = 500;
 const OUTPUT_LENGTH_MAX = 2_000;
+/** `EX_TEMPFAIL`, and a shell's codes for a command that is not executable or not found. */
+const RETRY_CODES: readonly number[] = [75, 126, 127];
 /** The program does not inherit this process's environment. */
 const ENVIRONMENT = {
   PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
@@ -14,8 +16,8 @@ const ENVIRONMENT = {
 } as const;
 
 /**
- * Runs a locally allowlisted program without a shell. Exit code 0 means delivered, 75
- * (`EX_TEMPFAIL`) means retry, and any other means rejected.
+ * Runs a locally allowlisted program without a shell. Exit code 0 means delivered, those in
+ * `RETRY_CODES` mean retry, and any other means rejected.
  * @param allowed absolute program paths, which the dashboard and packs cannot extend
  */
 export async function runProgram(
@@ -75,7 +77,7 @@ function outcomeOf(code: number | null, output: string, isLate: boolean): Delive
     };
   if (code === 0) return { is: 'delivered', response: detail || 'exit code 0' };
   const words = code === null ? 'The program was killed' : `The program exited with code ${code}`;
-  const is = code === 75 || code === null ? 'failed' : 'refused';
+  const is = code === null || RETRY_CODES.includes(code) ? 'failed' : 'refused';
   return { is, response: detail === '' ? `${words}.` : `${words}: ${detail}` };
 }
 

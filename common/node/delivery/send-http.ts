@@ -29,7 +29,7 @@ export async function sendHttp(request: HttpRequest, tools: HttpTools): Promise<
       },
       tools.fetch,
     );
-    return outcomeOf(response, request);
+    return outcomeOf(response, request, tools.clock.wallMs());
   } catch (error) {
     return { is: 'failed', response: `Cannot reach the service: ${networkErrorText(error)}.` };
   }
@@ -40,20 +40,24 @@ function signed({ signing, body }: HttpRequest, { clock }: HttpTools) {
   return signatureHeaders({ id: signing.id, atMs: clock.wallMs(), body }, signing.secret);
 }
 
-function outcomeOf(response: HttpResponse, { evaluateResponse }: HttpRequest): DeliveryOutcome {
+function outcomeOf(
+  response: HttpResponse,
+  { evaluateResponse, findFix }: HttpRequest,
+  nowMs: number,
+): DeliveryOutcome {
   const { status, text } = response;
   const answer = jsonOf(text);
   const detail = wordsOf(answer, text);
   if (response.ok)
     return outcomeOfVerdict(evaluateResponse?.(answer) ?? {}, detail || `HTTP ${status}`);
   if (status >= 500 || TRANSIENT_STATUSES.has(status)) {
-    const wait = retryAfterMs(response.headers['retry-after'], answer);
+    const wait = retryAfterMs(response.headers['retry-after'], answer, nowMs);
     const words =
       status === 429 ? 'Rate limited by the service' : 'The service returned a server error';
     const outcome: DeliveryOutcome = { is: 'failed', response: sentence(words, status, detail) };
     return wait === undefined ? outcome : { ...outcome, retryAfterMs: wait };
   }
-  const wrong = status < 400 ? MOVED : CONFIGURATION_ERRORS[status];
+  const wrong = status < 400 ? MOVED : (findFix?.(answer, text) ?? CONFIGURATION_ERRORS[status]);
   if (wrong !== undefined) return misconfigured(sentence(wrong, status, detail));
   const words = status === 413 ? 'The message is too large' : 'The service rejected the message';
   return { is: 'refused', response: sentence(words, status, detail) };
@@ -76,9 +80,14 @@ const MOVED = 'Redirects are not followed; enter the final URL';
 /** Errors caused by the channel's configuration rather than the message. */
 const CONFIGURATION_ERRORS: Readonly<Record<number, string>> = {
   401: 'Authentication failed; enter the token or password again',
+  402: 'Payment is required; check the billing of the account',
   403: 'Access denied; check the permissions of the token or account',
   404: 'The endpoint no longer exists; create it again and enter the new URL',
+  405: 'The endpoint does not accept this kind of request; check the URL',
   410: 'The endpoint no longer exists; create it again and enter the new URL',
+  415: 'The endpoint does not accept JSON; check the URL and the receiver',
+  421: 'The server does not serve this host name; check the URL',
+  426: 'The endpoint requires another protocol, such as HTTPS; check the URL',
 };
 
 function sentence(words: string, status: number, detail: string): string {

@@ -1,5 +1,6 @@
+import type { Json } from '@/common/base/json';
 import type { ChannelKind } from '../channel-kind';
-import { type Delivery, postJson } from '../channel-request';
+import { type Delivery, postJson, textIn } from '../channel-request';
 import { parameterOf, queryText } from '../channel-url';
 import { COLOURS } from '../colours';
 import { withHeadline } from '../text/headline';
@@ -72,7 +73,13 @@ function requests({ message, values, texts }: Delivery) {
     // Host data must not trigger mentions.
     allowed_mentions: { parse: [] },
   };
-  return [postJson(`${webhook}${queryText({ wait: 'true', thread_id: thread })}`, body)];
+  const request = postJson(`${webhook}${queryText({ wait: 'true', thread_id: thread })}`, body);
+  return [{ ...request, findFix }];
+}
+
+function findFix(answer: Json): string | undefined {
+  const isForum = textIn(answer, 'code') === '220001';
+  return isForum ? 'The webhook belongs to a forum channel; enter a “Thread”' : undefined;
 }
 
 function markdown({ text, isBold, url }: Line[number]): string {

@@ -72,7 +72,13 @@ function requests({ message, values }: Delivery) {
       ...(action === 'trigger' ? details(message, incident) : {}),
     })),
   );
-  return events.map((event) => postJson(`https://${host || HOST}/v2/enqueue`, event));
+  const url = `https://${host || HOST}/v2/enqueue`;
+  return events.map((event) => ({ ...postJson(url, event), findFix }));
+}
+
+function findFix(_: Json, text: string): string | undefined {
+  if (!/invalid routing key/i.test(text)) return undefined;
+  return 'PagerDuty does not know the integration key; check it and the region';
 }
 
 function actionsOf(

@@ -1,7 +1,7 @@
 import type { Json } from '@/common/base/json';
 import type { Severity } from '../../alert';
 import type { ChannelKind } from '../channel-kind';
-import { type Delivery, linkOf, postJson } from '../channel-request';
+import { type Delivery, linkOf, postJson, textIn } from '../channel-request';
 import { parameterOf } from '../channel-url';
 import { withHeadline } from '../text/headline';
 import type { Line } from '../text/marked-text';
@@ -70,7 +70,14 @@ function requests({ message, values, texts }: Delivery) {
   };
   const contentType = 'application/vnd.microsoft.card.adaptive';
   const attachments = [{ contentType, contentUrl: null, content: card }];
-  return [postJson(webhook, { type: 'message', summary: subject, attachments })];
+  const request = postJson(webhook, { type: 'message', summary: subject, attachments });
+  return [{ ...request, findFix: workflowFix }];
+}
+
+/** Power Automate and Logic Apps send this for a disabled, suspended or deleted workflow. */
+export function workflowFix(answer: Json): string | undefined {
+  if (textIn(answer, 'error', 'code') !== 'WorkflowTriggerIsNotEnabled') return undefined;
+  return 'The workflow is not running; turn it on, or create another and enter its URL';
 }
 
 /** Teams accepts 28 KB including the envelope. */

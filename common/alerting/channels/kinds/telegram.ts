@@ -81,5 +81,24 @@ function requests(delivery: Delivery) {
   };
   const request = postJson(`https://api.telegram.org/bot${token}/sendMessage`, body);
   const evaluate = (answer: Json) => threadsFrom(delivery, textIn(answer, 'result', 'message_id'));
-  return [{ ...request, evaluateResponse: evaluate }];
+  const findFix = (answer: Json) => fixOf(answer, first !== undefined);
+  return [{ ...request, evaluateResponse: evaluate, findFix }];
+}
+
+/** Telegram reports these faults of a chat with HTTP 400. */
+function fixOf(answer: Json, isReply: boolean): string | undefined {
+  const chat = textIn(answer, 'parameters', 'migrate_to_chat_id') ?? '';
+  if (/^-?\d{1,20}$/.test(chat)) return `The group became a supergroup; change “Chat” to ${chat}`;
+  const description = textIn(answer, 'description') ?? '';
+  if (/chat not found/i.test(description)) {
+    return 'The bot cannot find the chat; check “Chat” and add the bot to it';
+  }
+  if (/not enough rights/i.test(description)) {
+    return 'The bot is restricted; allow it to send messages in the chat';
+  }
+  // A reply may fail because of its own topic, and is then sent again as a new message.
+  if (!isReply && /topic_closed|thread not found/i.test(description)) {
+    return 'The topic is closed or deleted; reopen it or change “Topic”';
+  }
+  return undefined;
 }

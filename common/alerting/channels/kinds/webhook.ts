@@ -3,6 +3,7 @@ import type { ChannelKind } from '../channel-kind';
 import { type Delivery, postJson } from '../channel-request';
 import { loginText } from '../channel-url';
 import { inBytes } from '../text/marked-text';
+import { workflowFix } from './teams';
 
 export const webhook: ChannelKind = {
   name: 'webhook',
@@ -56,7 +57,7 @@ export function envelopeOf({ message, texts }: Pick<Delivery, 'message' | 'texts
 
 function requests(delivery: Delivery) {
   const { address = '', secret = '' } = delivery.values;
-  const request = postJson(address, envelopeOf(delivery));
+  const request = { ...postJson(address, envelopeOf(delivery)), findFix: workflowFix };
   const { id } = delivery.message;
   return [
     secret === ''

@@ -48,6 +48,8 @@ test('only locally allowed programs run', async () => {
 
 test.each([
   ['exit 75', 'failed', 'The program exited with code 75.'],
+  ['not-installed 2>/dev/null', 'failed', 'The program exited with code 127.'],
+  ['/etc/passwd 2>/dev/null', 'failed', 'The program exited with code 126.'],
   ['echo no such user >&2; exit 1', 'refused', 'The program exited with code 1: no such user'],
   ['kill -9 $$', 'failed', 'The program was killed.'],
   ['head -c 9000000 /dev/zero | tr "\\0" x; exit 0', 'delivered', 'x'.repeat(300)],
