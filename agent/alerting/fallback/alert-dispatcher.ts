@@ -144,9 +144,10 @@ export class AlertDispatcher {
   async #send({ channelId, message }: OutgoingMessage): Promise<boolean> {
     const { clock, log, notes } = this.#deps;
     const notified = { ...message, notes: [...notes(), ...message.notes] };
-    const { is, response, retryAfterMs } = await this.#deliver(channelId, notified);
+    const outcome = await this.#deliver(channelId, notified);
+    const { is, response } = outcome;
     const titles = message.incidents.map(({ title }) => title);
-    if (is === 'failed') this.#store.missed(channelId, clock.wallMs(), retryAfterMs);
+    if (is === 'failed') this.#store.missed(channelId, clock.wallMs(), outcome);
     else
       this.#store.reachedPart(
         channelId,

@@ -1,12 +1,18 @@
 import type { AlertEffects, SavedAlerts } from '@/common/alerting/engine/alert-effects';
-import type { NotifiedIncident } from '@/common/alerting/engine/notified';
+import type { NotifiedChannel, NotifiedIncident } from '@/common/alerting/engine/notified';
+import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
+import { earlyRetryMs, newProblemsOf } from '@/common/node/delivery/early-retry';
 import { applyEffects } from './apply-effects';
 
 interface Unreached {
   /** The state last delivered to the channel. */
   readonly told: readonly NotifiedIncident[];
+  /** Its send times before the failure, since failed attempts do not count towards its limit. */
+  readonly sent: readonly NotifiedChannel[];
   /** Null while a delivery is in progress. */
   readonly retryMs: number | null;
+  /** The earliest retry that a new alert may cause. */
+  readonly earliestMs: number | null;
 }
 
 const PAUSES_MS = [15, 30, 60, 120, 300, 600, 900].map((seconds) => seconds * 1_000);
@@ -20,6 +26,8 @@ export class NotificationLog {
   readonly #unreached = new Map<string, Unreached>();
   /** Consecutive failures. */
   readonly #failures = new Map<string, number>();
+  /** The problems that each channel is owed. A resumed engine reports them again, but they are not new. */
+  readonly #owed = new Map<string, ReadonlySet<string>>();
 
   constructor(saved: SavedAlerts) {
     this.#saved = saved;
@@ -27,14 +35,26 @@ export class NotificationLog {
 
   /** @returns the messages to send; call `reached` or `missed` for each of their channels */
   take(effects: AlertEffects, nowMs: number): AlertEffects['messages'] {
-    const before = this.#saved.told;
+    const before = this.#saved;
     this.#saved = applyEffects(this.#saved, effects, nowMs);
+    for (const { channelId, message } of effects.messages)
+      this.#owe(channelId, newProblemsOf(message));
     const messages = effects.messages.filter(({ channelId }) => !this.#unreached.has(channelId));
     for (const { channelId } of messages) {
-      const notified = before.filter((one) => one.channelId === channelId);
-      this.#unreached.set(channelId, { told: notified, retryMs: null });
+      const told = before.told.filter((one) => one.channelId === channelId);
+      const sent = before.channels.filter((one) => one.channelId === channelId);
+      this.#unreached.set(channelId, { told, sent, retryMs: null, earliestMs: null });
     }
     return messages;
+  }
+
+  /** A new problem cuts the backoff of a failing channel short. */
+  #owe(channelId: string, problems: readonly string[]): void {
+    const owed = this.#owed.get(channelId) ?? new Set();
+    if (problems.every((problem) => owed.has(problem))) return;
+    this.#owed.set(channelId, new Set([...owed, ...problems]));
+    const unreached = this.#unreached.get(channelId);
+    if (unreached) this.#unreached.set(channelId, { ...unreached, retryMs: unreached.earliestMs });
   }
 
   /** Records the delivery of one of a channel's messages, which covers these incidents. */
@@ -50,15 +70,17 @@ export class NotificationLog {
   reached(channelId: string): void {
     this.#unreached.delete(channelId);
     this.#failures.delete(channelId);
+    this.#owed.delete(channelId);
   }
 
-  /** @param waitMs the retry delay requested by the receiver */
-  missed(channelId: string, nowMs: number, waitMs = 0): void {
+  missed(channelId: string, nowMs: number, outcome: DeliveryOutcome): void {
     const failures = this.#failures.get(channelId) ?? 0;
     this.#failures.set(channelId, failures + 1);
     const pauseMs = PAUSES_MS[Math.min(failures, PAUSES_MS.length - 1)] ?? 0;
-    const notified = this.#unreached.get(channelId)?.told ?? [];
-    this.#unreached.set(channelId, { told: notified, retryMs: nowMs + Math.max(pauseMs, waitMs) });
+    const { told = [], sent = [] } = this.#unreached.get(channelId) ?? {};
+    const retryMs = nowMs + Math.max(pauseMs, outcome.retryAfterMs ?? 0);
+    const earliestMs = Math.min(retryMs, nowMs + earlyRetryMs(outcome));
+    this.#unreached.set(channelId, { told, sent, retryMs, earliestMs });
   }
 
   /** @returns whether a channel is due for a retry, in which case an engine resumes from `known` */
@@ -82,7 +104,11 @@ export class NotificationLog {
     const incidents = this.#saved.incidents.map((incident) =>
       incident.isSettled && owed.has(incident.id) ? { ...incident, isSettled: false } : incident,
     );
-    return { ...this.#saved, told: notified, incidents };
+    const channels = [
+      ...this.#saved.channels.filter(({ channelId }) => !this.#unreached.has(channelId)),
+      ...[...this.#unreached.values()].flatMap((one) => one.sent),
+    ];
+    return { ...this.#saved, told: notified, incidents, channels };
   }
 }
 

@@ -74,7 +74,9 @@ export async function sendMail(
     const not = refused.length === 0 ? '' : `; rejected recipients: ${refused.join(', ')}`;
     return { is: 'delivered', response: `${sent.response}${not}`.slice(0, 300) };
   } catch (error) {
-    return outcomeOf(error);
+    // Mail servers treat frequent rejected attempts as a brute-force attack.
+    const { mayRetryEarly: _, ...outcome } = outcomeOf(error);
+    return outcome;
   } finally {
     transport.close();
   }

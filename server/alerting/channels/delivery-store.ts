@@ -9,8 +9,17 @@ export interface QueuedDelivery {
   readonly message: AlertMessage;
   readonly createdMs: number;
   readonly attempts: number;
-  /** The earliest send time. */
+  /** The time of the next regular attempt. */
   readonly dueMs: number;
+  /** Null before the first failure. */
+  readonly lastFailure: LastFailure | null;
+}
+
+/** Stored in the queued message, so that it survives a restart and a failover. */
+export interface LastFailure {
+  readonly startedMs: number;
+  /** The earliest retry that a new alert may cause. */
+  readonly earliestMs: number;
 }
 
 /** The batch limit per channel, larger than the backlog of a day-long network outage. */
@@ -67,8 +76,10 @@ export async function findQueued(sql: Sql, channelId: string): Promise<readonly 
     createdAt: Date;
     attempts: number;
     at: Date;
+    lastFailure: LastFailure | null;
   }>(
-    `SELECT id, message, "createdAt", attempts, at FROM "AlertDelivery"
+    `SELECT id, message - 'lastFailure' AS message, message->'lastFailure' AS "lastFailure",
+       "createdAt", attempts, at FROM "AlertDelivery"
      WHERE state = 'waiting' AND "channelId" = $1 ORDER BY id LIMIT ${WAITING_MAX}`,
     [channelId],
   );
@@ -99,18 +110,24 @@ export async function beginAttempt(sql: Sql, id: bigint): Promise<boolean> {
   return affected === 1;
 }
 
-/**
- * Records an attempt's result.
- * @param atMs the retry time, or the completion time
- */
+interface AttemptEnd {
+  readonly state: DeliveryState;
+  readonly response: string;
+  /** The retry time, or the completion time. */
+  readonly atMs: number;
+  readonly lastFailure?: LastFailure;
+}
+
+/** Records an attempt's result. */
 export async function endAttempt(
   sql: Sql,
   id: bigint,
-  { state, response, atMs }: { state: DeliveryState; response: string; atMs: number },
+  { state, response, atMs, lastFailure }: AttemptEnd,
 ): Promise<void> {
   await sql.query(
-    `UPDATE "AlertDelivery" SET state = $2, response = $3, at = $4 WHERE id = $1 AND state = 'waiting'`,
-    [id, state, response, new Date(atMs)],
+    `UPDATE "AlertDelivery" SET state = $2, response = $3, at = $4, message = message || $5::jsonb
+     WHERE id = $1 AND state = 'waiting'`,
+    [id, state, response, new Date(atMs), JSON.stringify({ lastFailure })],
   );
 }
 

@@ -6,6 +6,7 @@ import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
+import { earlyRetryMs, newProblemsOf } from '@/common/node/delivery/early-retry';
 import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
@@ -139,7 +140,7 @@ export class DeliveryWorker {
       const waiting = await findQueued(database, channelId);
       const [first] = waiting;
       if (first === undefined) return;
-      const restMs = first.dueMs - clock.wallMs();
+      const restMs = nextAttemptMs(first, waiting) - clock.wallMs();
       if (restMs > 0) {
         this.#arm(Math.min(restMs, POLL_INTERVAL_MS));
         return;
@@ -190,13 +191,14 @@ export class DeliveryWorker {
 
   async #deliver(channel: StoredChannel, { id, attempts, createdMs, ...waiting }: QueuedDelivery) {
     const { clock } = this.#deps;
+    const startedMs = clock.wallMs();
     const isWaiting = await this.#written((sql) => beginAttempt(sql, id));
     if (!isWaiting) return;
     const message = await this.#current(channel, waiting.message);
     const outcome = await this.#send(channel, markLate(message, clock.wallMs()));
     const nowMs = clock.wallMs();
     const isOver = message.incidents.every(({ closedMs }) => closedMs !== null);
-    const end = endOf(outcome, { attempts, nowMs, createdMs, isOver });
+    const end = endOf(outcome, { attempts, startedMs, nowMs, createdMs, isOver });
     const { response, threads = {} } = outcome;
     await this.#deps.database.transaction(async (sql) => {
       await endAttempt(sql, id, { ...end, response });
@@ -247,19 +249,37 @@ export class DeliveryWorker {
   }
 }
 
+/** A problem that was queued after the last attempt cuts the backoff short. */
+function nextAttemptMs(
+  { dueMs, lastFailure }: QueuedDelivery,
+  waiting: readonly QueuedDelivery[],
+): number {
+  if (lastFailure === null) return dueMs;
+  const hasNewProblem = waiting.some(
+    ({ createdMs, message }) =>
+      createdMs > lastFailure.startedMs && newProblemsOf(message).length > 0,
+  );
+  return hasNewProblem ? Math.min(dueMs, lastFailure.earliestMs) : dueMs;
+}
+
 interface Attempt {
   readonly attempts: number;
+  readonly startedMs: number;
   readonly nowMs: number;
   readonly createdMs: number;
   /** All of its problems are resolved. */
   readonly isOver: boolean;
 }
 
-function endOf(outcome: DeliveryOutcome, { attempts, nowMs, createdMs, isOver }: Attempt) {
+function endOf(
+  outcome: DeliveryOutcome,
+  { attempts, startedMs, nowMs, createdMs, isOver }: Attempt,
+) {
   if (outcome.is !== 'failed') return { state: outcome.is, atMs: nowMs };
   const pauseMs = PAUSES_MS[Math.min(attempts, PAUSES_MS.length - 1)] ?? 0;
   const atMs = nowMs + Math.max(pauseMs, outcome.retryAfterMs ?? 0);
+  const lastFailure = { startedMs, earliestMs: nowMs + earlyRetryMs(outcome) };
   return isOver && atMs - createdMs > RETRY_PERIOD_MS
     ? ({ state: 'expired', atMs: nowMs } as const)
-    : ({ state: 'waiting', atMs } as const);
+    : ({ state: 'waiting', atMs, lastFailure } as const);
 }

@@ -8,6 +8,8 @@ export class AlertReceiver implements AsyncDisposable {
   readonly messages: AlertMessage[] = [];
   /** Response status; 0 closes the connection. */
   status = 200;
+  /** Response headers. */
+  headers: Readonly<Record<string, string>> = {};
   /** Response status overrides by path. */
   readonly refusals = new Map<string, number>();
   readonly #server: Server;
@@ -26,7 +28,7 @@ export class AlertReceiver implements AsyncDisposable {
         // Webhooks wrap the message in an envelope.
         if (status === 200) receiver.messages.push(said.data ?? said);
         if (status === 0) response.destroy();
-        else response.writeHead(status).end('seen');
+        else response.writeHead(status, receiver.headers).end('seen');
       }),
     );
     receiver.#server.listen(port, '127.0.0.1');

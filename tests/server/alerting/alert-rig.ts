@@ -56,6 +56,8 @@ export class AlertRig implements AsyncDisposable {
     await this.database.reset();
     this.receiver.messages.length = 0;
     this.receiver.status = 200;
+    this.receiver.headers = {};
+    this.receiver.refusals.clear();
     this.offline.clear();
     await this.restart();
   }

@@ -63,5 +63,5 @@ test.each([
 test('a missing program is retried', async () => {
   const outcome = await send('exec:///nowhere/tell', aMessage(), ['/nowhere/tell']);
   const response = 'Cannot run /nowhere/tell: ENOENT.';
-  expect(outcome).toEqual({ is: 'failed', response, retryAfterMs: 300_000 });
+  expect(outcome).toEqual({ is: 'failed', response, retryAfterMs: 300_000, mayRetryEarly: true });
 });
