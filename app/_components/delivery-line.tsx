@@ -17,7 +17,7 @@ const SHOWN: Readonly<Record<DeliveryState, DeliveryShown>> = {
   delivered: { kind: 'ok', word: 'delivered', verb: 'received' },
   refused: { kind: 'critical', word: 'rejected', verb: 'did not receive' },
   expired: { kind: 'critical', word: 'expired after a week', verb: 'did not receive' },
-  merged: { kind: 'pending', word: 'merged into a later message', verb: 'received' },
+  merged: { kind: 'pending', word: 'merged into a later message', verb: 'was due to receive' },
 };
 
 const KINDS: Readonly<Record<DeliveryRow['kind'], string>> = {

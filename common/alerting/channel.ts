@@ -48,6 +48,10 @@ export interface ChannelRow {
   readonly isOn: boolean;
   /** Number of queued notifications. */
   readonly waiting: number;
+  /** Number of alerts in those notifications. */
+  readonly waitingAlerts: number;
+  /** The alerts whose problems the hourly limit withholds until the next digest; null if none. */
+  readonly withheld: { readonly alerts: number; readonly untilMs: number } | null;
   /** Start and reason of the current delivery failure; null if healthy. */
   readonly trouble: { readonly sinceMs: number; readonly reason: string } | null;
   readonly deliveredMs: number | null;

@@ -32,8 +32,27 @@ export interface IncidentRow {
   /** Why notifications are suppressed; empty if they are not. */
   readonly held: string;
   readonly ack: Acknowledgement | null;
-  /** Time of the last notification; null if none was sent. */
+  /** When a channel last accepted a notification; null if none has. */
   readonly toldMs: number | null;
+  /** The delivery state by channel. Absent if an agent responds during a server outage. */
+  readonly notifications?: readonly ChannelNotification[];
+}
+
+/** The state of the latest notification about an incident to one channel. */
+export interface ChannelNotification {
+  readonly channelId: string;
+  readonly channelName: string;
+  /**
+   * `withheld`: by the hourly limit or a disabled channel. `failing`: being retried. `dropped`:
+   * rejected, expired, or its channel was removed.
+   */
+  readonly state: 'queued' | 'withheld' | 'failing' | 'dropped' | 'delivered';
+  /** Why it is withheld, failing or dropped; otherwise empty. */
+  readonly reason: string;
+  /** When the hourly limit releases it; otherwise null. */
+  readonly untilMs: number | null;
+  /** When the channel last accepted a notification about the incident; null if it has not. */
+  readonly deliveredMs: number | null;
 }
 
 export interface IncidentPage {
@@ -91,9 +110,9 @@ export interface IncidentMember {
   /** Link to the external monitor; empty for OpsBro's own alerts. */
   readonly link: string;
   readonly isFlapping: boolean;
-  /** Channels notified of the alert and not yet of its resolution. */
+  /** Channels that accepted the latest change of the problem, until it is resolved. */
   readonly toldTo: readonly string[];
-  /** Why notifications are suppressed or pending; empty if all were sent. */
+  /** Why notifications are suppressed, pending or undelivered; empty if all were delivered. */
   readonly why: string;
 }
 

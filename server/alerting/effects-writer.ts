@@ -4,6 +4,8 @@ import type {
   OutgoingMessage,
 } from '@/common/alerting/engine/alert-effects';
 import type { Incident } from '@/common/alerting/engine/incident';
+import { withheldBy } from '@/common/alerting/engine/suppression';
+import { notificationText } from '@/common/alerting/notification-text';
 import type { Clock } from '@/common/base/clock';
 import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
@@ -12,10 +14,11 @@ import type { NewEntry, TimelineStore } from '@/server/platform/timeline/timelin
 import { listChannels } from './channels/channel-store';
 import { addDeliveries } from './channels/delivery-store';
 import { type AckRequest, completeAcks } from './incidents/ack-store';
-import { addEvents } from './incidents/event-store';
+import { addEvents, type NewEvent } from './incidents/event-store';
 import {
   type IncidentColumns,
   IncidentRecord,
+  type MemberRow,
   type Suppressions,
 } from './incidents/incident-record';
 import {
@@ -24,6 +27,7 @@ import {
   writeMembers,
   writeNotified,
 } from './incidents/incident-store';
+import { withheldNotification } from './incidents/notification-queries';
 import { withRelated } from './incidents/related-changes';
 import { endSilences } from './silences/silence-store';
 
@@ -50,6 +54,8 @@ const MEMBERS_AT_ONCE = 500;
 export class EffectsWriter {
   readonly #deps: EffectsWriterDeps;
   readonly #record: IncidentRecord;
+  /** Until when each incident is withheld from each channel, as recorded in its activity. */
+  readonly #withheldMs = new Map<string, number>();
 
   constructor(deps: EffectsWriterDeps, saved: readonly Incident[]) {
     this.#deps = deps;
@@ -74,7 +80,8 @@ export class EffectsWriter {
         await writeMembers(sql, members.slice(from, from + MEMBERS_AT_ONCE));
       });
     }
-    const names = await this.#channelNames(effects.history);
+    const names = await this.#channelNames(effects.history.flatMap((line) => line.channelId ?? []));
+    const withheld = await this.#withheldEvents(members);
     const added = await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
       await completeAcks(sql, acks);
@@ -83,6 +90,7 @@ export class EffectsWriter {
       await writeNotified(sql, effects);
       await addDeliveries(sql, messages, names);
       await this.#writeHistory(sql, withoutDone(effects, acks), names);
+      await addEvents(sql, withheld);
       return entries.add(sql, timeline);
     });
     for (const entry of added) bus.publish({ kind: 'timeline', entry });
@@ -102,14 +110,34 @@ export class EffectsWriter {
       sql,
       history.map(({ channelId, text, ...line }) => {
         const channel = channelId === null ? undefined : (names.get(channelId) ?? channelId);
-        const words = channel === undefined ? text : `notifying ${channel}: ${text}`;
+        const words = channel === undefined ? text : `queued for ${channel}: ${text}`;
         return { ...line, actor: 'server', text: words };
       }),
     );
   }
 
-  async #channelNames(history: readonly IncidentLine[]): Promise<ReadonlyMap<string, string>> {
-    if (history.every(({ channelId }) => channelId === null)) return new Map();
+  /** Explains the delay later on, also for a problem that ends before its digest. */
+  async #withheldEvents(members: readonly MemberRow[]): Promise<readonly NewEvent[]> {
+    const atMs = this.#deps.clock.wallMs();
+    for (const [key, untilMs] of this.#withheldMs) if (untilMs < atMs) this.#withheldMs.delete(key);
+    const fresh = members.flatMap(({ incidentId, hold }) =>
+      withheldBy(hold).flatMap((limit) => {
+        const key = `${incidentId} ${limit.channelId}`;
+        if (this.#withheldMs.get(key) === limit.untilMs) return [];
+        this.#withheldMs.set(key, limit.untilMs);
+        return { incidentId, limit };
+      }),
+    );
+    const names = await this.#channelNames(fresh.map(({ limit }) => limit.channelId));
+    return fresh.map(({ incidentId, limit }) => {
+      const name = names.get(limit.channelId) ?? limit.channelId;
+      const text = notificationText(withheldNotification(limit, name));
+      return { incidentId, atMs, kind: 'changed', actor: 'server', text };
+    });
+  }
+
+  async #channelNames(wantedIds: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    if (wantedIds.length === 0) return new Map();
     const channels = await listChannels(this.#deps.database);
     return new Map(channels.map(({ id, name }) => [id, name]));
   }

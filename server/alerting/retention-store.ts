@@ -41,10 +41,14 @@ export async function expireAlerts(database: Database, nowMs: number): Promise<v
       WHERE ${isExpired('least("endedAt", "overAt")', INCIDENTS_MS)} LIMIT $2)`,
     before: old,
   });
+  // Without the record of an undelivered message, its incident would read as notified.
   await inBatches(database, {
     text: `DELETE FROM "AlertDelivery" WHERE id IN (
       SELECT id FROM "AlertDelivery"
-      WHERE ${isExpired('"createdAt"', DELIVERIES_MS)} AND state <> 'waiting' LIMIT $2)`,
+      WHERE ${isExpired('"createdAt"', DELIVERIES_MS)} AND state <> 'waiting'
+        AND (state IN ('delivered', 'merged') OR NOT EXISTS (
+          SELECT FROM "AlertIncident" incident WHERE incident.id = ANY("incidentIds")))
+      LIMIT $2)`,
     before: new Date(nowMs - DELIVERIES_MS),
   });
   await inBatches(database, {

@@ -147,12 +147,10 @@ export class AlertDispatcher {
     const outcome = await this.#deliver(channelId, notified);
     const { is, response } = outcome;
     const titles = message.incidents.map(({ title }) => title);
+    const ids = message.incidents.map(({ id }) => id);
+    if (is === 'refused') this.#store.rejected(channelId, ids);
     if (is === 'failed') this.#store.missed(channelId, clock.wallMs(), outcome);
-    else
-      this.#store.reachedPart(
-        channelId,
-        message.incidents.map(({ id }) => id),
-      );
+    else this.#store.reachedPart(channelId, ids);
     if (is === 'delivered') log.info('notification sent', { channel: channelId, titles });
     else log.warn('notification failed', { channel: channelId, titles, is, response });
     return is !== 'failed';

@@ -57,6 +57,16 @@ export class NotificationLog {
     if (unreached) this.#unreached.set(channelId, { ...unreached, retryMs: unreached.earliestMs });
   }
 
+  /** Marks the notification about these incidents as rejected. It is not sent again. */
+  rejected(channelId: string, incidentIds: readonly string[]): void {
+    const told = this.#saved.told.map((one) =>
+      one.channelId === channelId && incidentIds.includes(one.incidentId)
+        ? { ...one, isRejected: true }
+        : one,
+    );
+    this.#saved = { ...this.#saved, told };
+  }
+
   /** Records the delivery of one of a channel's messages, which covers these incidents. */
   reachedPart(channelId: string, incidentIds: readonly string[]): void {
     const unreached = this.#unreached.get(channelId);

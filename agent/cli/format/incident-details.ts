@@ -1,5 +1,6 @@
 import { subjectName } from '@/common/alerting/alert';
 import type { DeliveryRow, IncidentDetail, IncidentMember } from '@/common/alerting/incident';
+import { notificationText } from '@/common/alerting/notification-text';
 import { formatAgo, formatDuration } from '@/common/base/duration';
 import { formatBytes } from '@/common/base/format';
 import type { Output } from '../output';
@@ -18,6 +19,7 @@ export function incidentLines(
   return [
     out.paint('bold', `#${id} ${title}`),
     status(incident, nowMs),
+    ...(incident.notifications ?? []).map(notificationText),
     ...section('Alerts', members.slice(0, MEMBERS_SHOWN).map(memberLine)),
     ...(more > 0 ? [`  and ${more} more`] : []),
     ...section(

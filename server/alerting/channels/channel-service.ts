@@ -24,8 +24,15 @@ import {
 } from './channel-store';
 import { channelTests } from './channel-test';
 import { editedChannel, encryptChannel, missingChannel, tryDecryptChannel } from './channel-values';
-import { countQueued, deliveriesOfChannel, dropQueued, retryQueuedNow } from './delivery-store';
+import {
+  countQueued,
+  countQueuedAlerts,
+  deliveriesOfChannel,
+  dropQueued,
+  retryQueuedNow,
+} from './delivery-store';
 import { dropThreads } from './thread-store';
+import { countWithheld } from './withheld-queries';
 
 export interface ChannelServiceDeps {
   readonly database: Transactional;
@@ -48,15 +55,19 @@ export function createChannelService(deps: ChannelServiceDeps) {
     /** URLs and arguments can be credentials, so only users who may edit them see them. */
     async list(by: Actor): Promise<readonly ChannelRow[]> {
       const mayChange = mayActAs(by.user, 'admin');
-      const [channels, waiting, routes] = await Promise.all([
+      const [channels, waiting, waitingAlerts, withheld, routes] = await Promise.all([
         listChannels(database),
         countQueued(database),
+        countQueuedAlerts(database),
+        countWithheld(database),
         listRoutes(database),
       ]);
       return channels.map((channel) => ({
         ...channelRow(seal, channel),
         ...(mayChange ? {} : { values: {} }),
         waiting: waiting.get(channel.id) ?? 0,
+        waitingAlerts: waitingAlerts.get(channel.id) ?? 0,
+        withheld: withheld.get(channel.id) ?? null,
         routes: routesTo(routes, channel.id),
         isDefault: routes.length === 0,
       }));

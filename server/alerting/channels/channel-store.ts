@@ -9,7 +9,7 @@ export interface StoredChannel {
   readonly sealed: Uint8Array;
   readonly terms: ChannelTerms;
   readonly isOn: boolean;
-  /** Send times within the last hour. */
+  /** Recent send times, for the hourly limit. */
   readonly sentMs: readonly number[];
   readonly deliveredMs: number | null;
   readonly trouble: { readonly sinceMs: number; readonly reason: string } | null;

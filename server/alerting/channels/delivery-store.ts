@@ -1,5 +1,6 @@
 import type { AlertMessage, MessageKind } from '@/common/alerting/alert-message';
 import type { OutgoingMessage } from '@/common/alerting/engine/alert-effects';
+import type { NotifiedIncident } from '@/common/alerting/engine/notified';
 import type { DeliveryRow, DeliveryState } from '@/common/alerting/incident';
 import type { Sql } from '@/server/db/database';
 
@@ -44,12 +45,51 @@ export async function addDeliveries(
         names.get(channelId) ?? channelId,
         message.kind,
         titleOf(message),
-        message.incidents.flatMap(({ id }) => (/^\d+$/.test(id) ? [BigInt(id)] : [])),
+        incidentIdsOf(message),
         JSON.stringify(message),
         at,
       ],
     );
   }
+}
+
+function incidentIdsOf({ incidents }: AlertMessage): bigint[] {
+  return incidents.flatMap(({ id }) => (/^\d+$/.test(id) ? [BigInt(id)] : []));
+}
+
+/** A notification that an agent sent while the server was unreachable. */
+export interface AgentDelivery {
+  readonly notified: NotifiedIncident;
+  readonly channelName: string;
+  readonly title: string;
+  readonly nodeName: string;
+}
+
+/** Records an agent's latest notification about an incident. Its text is not known. */
+export async function addAgentDelivery(
+  sql: Sql,
+  { notified, channelName, title, nodeName }: AgentDelivery,
+): Promise<void> {
+  const { incidentId, channelId, messages, lastMs, subjects, isRejected } = notified;
+  const isOver = Object.values(subjects).every(({ severity }) => severity === 'ok');
+  const firing = messages === 1 ? 'problem' : 'update';
+  await sql.query(
+    `INSERT INTO "AlertDelivery" ("messageId", "channelId", "channelName", kind, title,
+       "incidentIds", message, "createdAt", state, at, response)
+     VALUES ($1, $2, $3, $4, $5, ARRAY[$6::int8], '{}', $7, $8, $7, $9)
+     ON CONFLICT ("messageId", "channelId") DO NOTHING`,
+    [
+      `agent ${incidentId} ${messages}`,
+      channelId,
+      channelName,
+      isOver ? 'recovery' : firing,
+      title,
+      BigInt(incidentId),
+      new Date(lastMs),
+      isRejected ? 'refused' : 'delivered',
+      `${isRejected ? 'rejected when sent' : 'sent'} by ${nodeName} while the server was unreachable`,
+    ],
+  );
 }
 
 /** The list title, such as `linux.disks is critical on db-1, and 2 more`. */
@@ -66,6 +106,15 @@ export async function countQueued(sql: Sql): Promise<ReadonlyMap<string, number>
      WHERE state = 'waiting' GROUP BY 1`,
   );
   return new Map(rows.map(({ channelId, waiting }) => [channelId, waiting]));
+}
+
+/** The number of alerts in each channel's queue. */
+export async function countQueuedAlerts(sql: Sql): Promise<ReadonlyMap<string, number>> {
+  const { rows } = await sql.query<{ channelId: string; alerts: number }>(
+    `SELECT "channelId", count(DISTINCT alert)::int4 AS alerts
+     FROM "AlertDelivery", unnest("incidentIds") alert WHERE state = 'waiting' GROUP BY 1`,
+  );
+  return new Map(rows.map(({ channelId, alerts }) => [channelId, alerts]));
 }
 
 /** In creation order. */
@@ -144,9 +193,17 @@ export async function mergeQueued(
   );
   await sql.query(
     `UPDATE "AlertDelivery" SET message = $2::jsonb, title = $3, kind = $4,
+       "incidentIds" = $6::int8[],
        attempts = (SELECT max(attempts) FROM "AlertDelivery" WHERE id = ANY($5::int8[]))
      WHERE id = $1`,
-    [merged.into, JSON.stringify(message), titleOf(message), message.kind, merged.ids],
+    [
+      merged.into,
+      JSON.stringify(message),
+      titleOf(message),
+      message.kind,
+      merged.ids,
+      incidentIdsOf(message),
+    ],
   );
 }
 
@@ -211,8 +268,13 @@ async function findDeliveries(
   limit: number,
 ): Promise<readonly DeliveryRow[]> {
   const { rows } = await sql.query<StoredDelivery>(
-    `SELECT id, "channelId", "channelName", kind, title, "createdAt", state, attempts, at, response
-     FROM "AlertDelivery" WHERE ${condition} ORDER BY id DESC LIMIT ${limit}`,
+    // A queued message waits for those ahead of it.
+    `SELECT id, "channelId", "channelName", kind, title, "createdAt", state, attempts, response,
+       CASE WHEN state <> 'waiting' THEN at ELSE (
+         SELECT max(ahead.at) FROM "AlertDelivery" ahead
+         WHERE ahead.state = 'waiting' AND ahead."channelId" = own."channelId" AND ahead.id <= own.id
+       ) END AS at
+     FROM "AlertDelivery" own WHERE ${condition} ORDER BY id DESC LIMIT ${limit}`,
     [value],
   );
   return rows.map(({ id, createdAt, at, ...row }) => {

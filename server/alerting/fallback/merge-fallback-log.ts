@@ -1,3 +1,4 @@
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Incident } from '@/common/alerting/engine/incident';
 import { mergeSaved } from '@/common/alerting/engine/merge-saved';
 import type { NotifiedIncident } from '@/common/alerting/engine/notified';
@@ -6,7 +7,8 @@ import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
 import { listChannels } from '../channels/channel-store';
-import { addEvents, type NewEvent } from '../incidents/event-store';
+import { addAgentDelivery } from '../channels/delivery-store';
+import { addEvents } from '../incidents/event-store';
 import { IncidentRecord } from '../incidents/incident-record';
 import {
   readSavedAlerts,
@@ -61,7 +63,7 @@ async function join(
   await replaceMembers(sql, incidents, rows.members);
   await writeIncidents(sql, rows.incidents);
   await writeNotified(sql, { told: notified, channels });
-  await addEvents(sql, await linesOf(sql, fallbackLog, notified));
+  await recordSent(sql, fallbackLog.nodeName, saved, joined);
   const { nodeIds, told: notifications } = fallbackLog;
   await endSilencesOf(sql, notifications.endedSilenceIds, { nodeIds: [...nodeIds], nowMs });
   return incidents;
@@ -80,21 +82,24 @@ function changedOf<Item>(
   return after.filter((item) => known.get(keyOf(item)) !== JSON.stringify(item));
 }
 
-/** Incident history entries: who was notified, and by whom. */
-async function linesOf(
+/** Records what the agent sent. Its log also repeats what the server had only queued. */
+async function recordSent(
   sql: Sql,
-  { nodeName, told: notifications }: FallbackLog,
-  changed: readonly NotifiedIncident[],
-): Promise<readonly NewEvent[]> {
+  nodeName: string,
+  saved: SavedAlerts,
+  joined: SavedAlerts,
+): Promise<void> {
   const names = new Map((await listChannels(sql)).map(({ id, name }) => [id, name]));
-  const spoken = new Set(notifications.told.map((one) => `${notificationKey(one)} ${one.lastMs}`));
-  return changed
-    .filter((one) => spoken.has(`${notificationKey(one)} ${one.lastMs}`))
-    .map(({ incidentId, channelId, lastMs }) => ({
-      incidentId,
-      atMs: lastMs,
-      kind: 'told',
-      actor: nodeName,
-      text: `${names.get(channelId) ?? channelId} was notified by ${nodeName} while the server was unreachable`,
-    }));
+  const titles = new Map(joined.incidents.map(({ id, title }) => [id, title]));
+  const knownMs = new Map(saved.told.map((one) => [notificationKey(one), one.lastMs]));
+  for (const notified of joined.told) {
+    const { incidentId, channelId, lastMs, isRejected } = notified;
+    if (lastMs <= (knownMs.get(notificationKey(notified)) ?? 0)) continue;
+    const channelName = names.get(channelId) ?? channelId;
+    const title = titles.get(incidentId) ?? '';
+    await addAgentDelivery(sql, { notified, channelName, title, nodeName });
+    const what = isRejected ? 'rejected a notification from' : 'was notified by';
+    const text = `${channelName} ${what} ${nodeName} while the server was unreachable`;
+    await addEvents(sql, [{ incidentId, atMs: lastMs, kind: 'told', actor: nodeName, text }]);
+  }
 }

@@ -1,14 +1,25 @@
 import type { Condition, Severity } from '@/common/alerting/alert';
 import { sharedText } from '@/common/alerting/engine/cause';
-import { type Suppression, suppressionText } from '@/common/alerting/engine/suppression';
-import type { IncidentDetail, IncidentEvent, IncidentMember } from '@/common/alerting/incident';
+import {
+  type Suppression,
+  suppressionText,
+  withheldBy,
+} from '@/common/alerting/engine/suppression';
+import type {
+  ChannelNotification,
+  IncidentDetail,
+  IncidentEvent,
+  IncidentMember,
+} from '@/common/alerting/incident';
+import { notificationText } from '@/common/alerting/notification-text';
 import { AppError } from '@/common/base/errors';
 import type { EvidenceSummary } from '@/common/monitoring/check-evidence';
 import type { Database } from '@/server/db/database';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { utcText } from '@/server/platform/utc-text';
 import { deliveriesOfIncident } from '../channels/delivery-store';
-import { INCIDENT_COLUMNS, incidentRow, type StoredRow } from './incident-row';
+import { INCIDENT_COLUMNS, incidentRows, type StoredRow } from './incident-row';
+import { type FindUndelivered, findUndelivered } from './undelivered-queries';
 import { changesAround } from './related-changes';
 
 const MEMBERS_MAX = 500;
@@ -25,10 +36,10 @@ export async function findIncident(
     `SELECT ${INCIDENT_COLUMNS}, incident.cause FROM "AlertIncident" incident WHERE id = $1`,
     [id],
   );
-  const [row] = rows.map(incidentRow);
+  const [row] = await incidentRows(database, rows);
   if (row === undefined) throw new AppError('NOT_FOUND', `Incident ${incidentId} not found.`);
   const [members, events, deliveries] = await Promise.all([
-    findMembers(database, id),
+    findMembers(database, id, row.notifications ?? []),
     findEvents(database, id),
     deliveriesOfIncident(database, id),
   ]);
@@ -45,7 +56,10 @@ interface StoredMember {
   /** The node's current output, if it concerns the same problem. */
   readonly output: string | null;
   readonly evidence: EvidenceSummary | null;
-  readonly toldTo: readonly string[] | null;
+  /** The channels for which the problem was queued and its resolution was not. */
+  readonly recipients: readonly { readonly id: string; readonly name: string }[] | null;
+  /** The channels for which any of its changes was queued. */
+  readonly queuedFor: readonly string[];
 }
 
 /** An incident opens after its failure, by minutes if the node has just returned. */
@@ -59,15 +73,21 @@ const EVIDENCE = `SELECT jsonb_build_object('id', found.id::text, 'processes', f
     AND found.at <= coalesce(incident."closedAt", 'infinity')
   ORDER BY found.at DESC LIMIT 1`;
 
-async function findMembers(database: Database, id: bigint): Promise<readonly IncidentMember[]> {
+async function findMembers(
+  database: Database,
+  id: bigint,
+  notifications: readonly ChannelNotification[],
+): Promise<readonly IncidentMember[]> {
   const { rows } = await database.query<StoredMember>(
     `SELECT member.condition, member."isGone", member.hold,
        CASE WHEN member.condition->>'item' IS NULL THEN now.output ELSE item->>'output' END AS output,
        (${EVIDENCE}) AS evidence,
-       (SELECT array_agg(channel.name ORDER BY channel.name)
+       (SELECT jsonb_agg(jsonb_build_object('id', channel.id, 'name', channel.name) ORDER BY channel.name)
         FROM "AlertTold" told JOIN "AlertChannel" channel ON channel.id = told."channelId"
         WHERE told."incidentId" = member."incidentId"
-          AND coalesce(told.members->member.key->>'severity', 'ok') <> 'ok') AS "toldTo"
+          AND coalesce(told.members->member.key->>'severity', 'ok') <> 'ok') AS recipients,
+       ARRAY(SELECT told."channelId" FROM "AlertTold" told
+         WHERE told."incidentId" = member."incidentId" AND told.members ? member.key) AS "queuedFor"
      FROM "AlertMember" member JOIN "AlertIncident" incident ON incident.id = member."incidentId"
      LEFT JOIN "NodeCheck" now ON now."nodeId" = member."nodeId" AND now."check" = member."check"
        AND member.severity <> 'ok' AND now.state NOT IN ('ok', 'pending')
@@ -77,11 +97,16 @@ async function findMembers(database: Database, id: bigint): Promise<readonly Inc
      ORDER BY member.condition ? 'isUnreachable', member.rank, member."nodeName", member.key LIMIT ${MEMBERS_MAX}`,
     [id],
   );
-  return rows.map(memberOf);
+  const undeliveredOf = await findUndelivered(database, id, notifications);
+  return rows.map((row) => memberOf(row, undeliveredOf));
 }
 
-function memberOf(stored: StoredMember): IncidentMember {
-  const { condition, isGone, hold, output, toldTo, evidence } = stored;
+function memberOf(stored: StoredMember, undeliveredOf: FindUndelivered): IncidentMember {
+  const { condition, isGone, output, recipients, evidence } = stored;
+  const undelivered = undeliveredOf(stored);
+  const toldTo = (recipients ?? [])
+    .filter(({ id }) => undelivered.every(({ channelId }) => channelId !== id))
+    .map(({ name }) => name);
   const { key, kind, nodeId, nodeName, check, severity, sinceMs, isFlapping } = condition;
   const { item, monitor, isMissing, neverWorked, isUnreachable } = condition;
   return {
@@ -102,20 +127,18 @@ function memberOf(stored: StoredMember): IncidentMember {
     ...(evidence && { evidence }),
     text: output ?? condition.text,
     link: condition.link ?? '',
-    toldTo: toldTo ?? [],
-    why: whyOf(severity, toldTo ?? [], { hold, isGone }),
+    toldTo,
+    why: [whyOf(stored), ...undelivered.map(notificationText)].filter(Boolean).join('; '),
   };
 }
 
-function whyOf(
-  severity: Severity | 'ok',
-  recipients: readonly string[],
-  { hold, isGone }: Pick<StoredMember, 'hold' | 'isGone'>,
-): string {
+function whyOf({ condition, hold, isGone, recipients }: StoredMember): string {
   if (isGone) return 'no longer monitored';
+  // The delivery state explains this, with the channel's name.
+  if (withheldBy(hold).length > 0) return '';
   if (hold !== null) return suppressionText(hold, utcText);
-  if (severity === 'ok') return recipients.length > 0 ? 'resolved notification pending' : 'OK';
-  return recipients.length > 0 ? '' : 'notification pending';
+  if (condition.severity === 'ok') return recipients ? 'resolved notification pending' : 'OK';
+  return recipients ? '' : 'notification pending';
 }
 
 async function findEvents(database: Database, id: bigint): Promise<readonly IncidentEvent[]> {

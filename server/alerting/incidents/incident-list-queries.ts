@@ -8,7 +8,7 @@ import { AppError } from '@/common/base/errors';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
-import { INCIDENT_COLUMNS, incidentRow, type StoredRow } from './incident-row';
+import { INCIDENT_COLUMNS, incidentRows, type StoredRow } from './incident-row';
 
 type Filter = Pick<IncidentQuery, 'query' | 'group' | 'nodeId' | 'check' | 'severities'>;
 
@@ -60,7 +60,7 @@ export async function findOpenIncidents(sql: Sql, query: IncidentQuery): Promise
   const rows = await findRows(sql, conditions, { order, limit: query.limit });
   const last = rows.length > query.limit ? rows[query.limit - 1] : undefined;
   return {
-    rows: rows.slice(0, query.limit).map(incidentRow),
+    rows: await incidentRows(sql, rows.slice(0, query.limit)),
     total: [...new Set(wanted)].reduce((sum, status) => sum + counts[status], 0),
     next: last === undefined ? null : `${last.rank} ${last.openedAt.getTime()} ${last.id}`,
     counts,
@@ -96,7 +96,7 @@ export async function findClosedIncidents(
   const rows = await findRows(sql, conditions, { order, limit: query.limit });
   const last = rows.length > query.limit ? rows[query.limit - 1] : undefined;
   return {
-    rows: rows.slice(0, query.limit).map(incidentRow),
+    rows: await incidentRows(sql, rows.slice(0, query.limit)),
     total: counted[0]?.total ?? 0,
     next: last === undefined ? null : `${last.closedAt?.getTime()} ${last.id}`,
   };

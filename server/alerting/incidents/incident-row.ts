@@ -1,9 +1,11 @@
 import type { Severity } from '@/common/alerting/alert';
 import { INCIDENT_STATUSES } from '@/common/alerting/alert-query';
 import { type Suppression, suppressionText } from '@/common/alerting/engine/suppression';
-import type { IncidentRow } from '@/common/alerting/incident';
+import type { ChannelNotification, IncidentRow } from '@/common/alerting/incident';
 import type { Acknowledgement } from '@/common/alerting/silence';
+import type { Sql } from '@/server/db/database';
 import { utcText } from '@/server/platform/utc-text';
+import { findNotifications } from './notification-queries';
 
 /** Whether "AlertIncident" incident was closed with a subject that did not recover. */
 export const IS_GONE = `(incident."closedAt" IS NOT NULL AND EXISTS (
@@ -13,7 +15,7 @@ export const IS_GONE = `(incident."closedAt" IS NOT NULL AND EXISTS (
 export const INCIDENT_COLUMNS = `incident.id, incident.title, incident.severity, incident.rank,
   incident.worst, incident."openedAt", incident."closedAt", incident.ack, incident.standing,
   incident.hold, incident.open, incident.members, incident."nodeId", incident."nodeName",
-  incident."check", incident."toldAt", ${IS_GONE} AS "isGone"`;
+  incident."check", ${IS_GONE} AS "isGone"`;
 
 export interface StoredRow {
   readonly id: bigint;
@@ -32,12 +34,24 @@ export interface StoredRow {
   readonly nodeName: string;
   readonly check: string;
   readonly isGone: boolean;
-  readonly toldAt: Date | null;
 }
 
-export function incidentRow(stored: StoredRow): IncidentRow {
+/** Completes stored rows with their delivery state. */
+export async function incidentRows(sql: Sql, stored: readonly StoredRow[]): Promise<IncidentRow[]> {
+  const notifications = await findNotifications(
+    sql,
+    stored.map(({ id }) => id),
+  );
+  return stored.map((row) => incidentRow(row, notifications.get(String(row.id)) ?? []));
+}
+
+function incidentRow(
+  stored: StoredRow,
+  notifications: readonly ChannelNotification[],
+): IncidentRow {
   const { id, title, severity, worst, openedAt, closedAt, ack, open, members, hold } = stored;
   const { nodeId, nodeName, check } = stored;
+  const delivered = notifications.flatMap(({ deliveredMs }) => deliveredMs ?? []);
   return {
     id: String(id),
     title,
@@ -53,6 +67,7 @@ export function incidentRow(stored: StoredRow): IncidentRow {
     check: check === '' ? null : check,
     standing: INCIDENT_STATUSES.find((one) => one === stored.standing) ?? 'needs-you',
     held: hold === null ? '' : suppressionText(hold, utcText),
-    toldMs: stored.toldAt?.getTime() ?? null,
+    toldMs: delivered.length === 0 ? null : Math.max(...delivered),
+    notifications,
   };
 }

@@ -217,6 +217,7 @@ export async function writeNotified(
          "lastAt" = excluded."lastAt", "takenBy" = excluded."takenBy", members = excluded.members`,
       [JSON.stringify(rows)],
     );
+    // Only earlier versions read this column, which holds the time of queueing.
     await sql.query(
       `UPDATE "AlertIncident" SET "toldAt" = told.at
        FROM (SELECT "incidentId", max("lastAt") AS at FROM "AlertTold"

@@ -1,4 +1,12 @@
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { incidentQuery } from '@/common/alerting/alert-query';
+import { saveFallbackLog } from '@/server/alerting/fallback/fallback-log-store';
+import { readSavedAlerts } from '@/server/alerting/incidents/incident-store';
+import { expireAlerts } from '@/server/alerting/retention-store';
+import { countWithheld } from '@/server/alerting/channels/withheld-queries';
+import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
+import { findOpenIncidents } from '@/server/alerting/incidents/incident-list-queries';
+import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { AlertRig } from '../alert-rig';
 
 const MINUTE = 60_000;
@@ -187,4 +195,178 @@ test('a failing channel does not block the others, which are notified of the fai
   await rig.pass(6 * MINUTE);
   await rig.pass(MINUTE);
   expect(rig.receiver.titles).toContain('problem: channels.broken is critical');
+});
+
+async function fail(nodeId: string, check: string, afterMs = MINUTE): Promise<void> {
+  await rig.check(nodeId, check, 'critical');
+  await rig.pass(afterMs);
+}
+
+describe('a new alert on a failing channel', () => {
+  /** Fails until the next regular attempt is at least five minutes away. */
+  async function backOff(status: number): Promise<void> {
+    rig.receiver.status = status;
+    await fail('db-1', 'linux.disks');
+    for (const seconds of [5, 15, 30, 60, 120]) await rig.pass(seconds * 1_000);
+  }
+
+  const attempts = async () => Math.max(...(await deliveries()).map((one) => one.attempts));
+
+  test.each([500, 0, 404, 429])('is sent at once after the repair of status %i', async (status) => {
+    await backOff(status);
+    rig.receiver.status = 200;
+    await fail('db-2', 'linux.memory', 30_000);
+    const ids = rig.receiver.messages.flatMap(({ incidents }) => incidents.map(({ id }) => id));
+    expect(ids.sort()).toEqual(['1', '2']);
+  });
+
+  test('waits for the time that the service asked for, and no longer', async () => {
+    rig.receiver.headers = { 'retry-after': '120' };
+    await backOff(429);
+    for (const minutes of [2, 2, 2, 2]) await rig.pass(minutes * MINUTE);
+    rig.receiver.status = 200;
+    await fail('db-2', 'linux.memory', 119_000);
+    expect(rig.receiver.messages).toEqual([]);
+    await rig.pass(1_000);
+    expect(rig.receiver.messages).toHaveLength(1);
+  });
+
+  test('causes one attempt in 30 seconds during a storm, and a recovery causes none', async () => {
+    await backOff(500);
+    const before = await attempts();
+    for (let at = 0; at < 6; at++) await fail('db-2', `app.part-${at}`, 10_000);
+    expect(await attempts()).toBe(before + 2);
+    await rig.check('db-2', 'app.part-0', 'ok');
+    await rig.pass(MINUTE);
+    expect(await attempts()).toBe(before + 2);
+  });
+});
+
+describe('the delivery state of an alert', () => {
+  const setChannel = (change: string) => rig.database.query(`UPDATE "AlertChannel" SET ${change}`);
+  const alert = (id = '1') => findIncident(rig.database, createTimelineStore(rig.database), id);
+
+  async function expectUndelivered(state: string, reason: RegExp, id = '1'): Promise<void> {
+    const { toldMs, members, notifications } = await alert(id);
+    expect(toldMs).toBeNull();
+    expect(members).toMatchObject([{ toldTo: [], why: expect.stringMatching(reason) }]);
+    expect(notifications).toMatchObject([{ channelName: 'ops', state, deliveredMs: null }]);
+    const { rows } = await findOpenIncidents(rig.database, incidentQuery.parse({}));
+    expect(rows.find((row) => row.id === id)).toMatchObject({ toldMs, notifications });
+  }
+
+  test('is failing until the channel accepts the message', async () => {
+    rig.receiver.status = 500;
+    await fail('db-1', 'linux.disks');
+    await expectUndelivered('failing', /ops.*HTTP 500/);
+    rig.receiver.status = 200;
+    await rig.pass(MINUTE);
+    expect(await alert()).toMatchObject({
+      toldMs: rig.clock.wallMs(),
+      members: [{ toldTo: ['ops'], why: '' }],
+      notifications: [{ state: 'delivered' }],
+    });
+  });
+
+  test('is dropped after a rejection, for as long as the alert is stored', async () => {
+    rig.receiver.status = 400;
+    await fail('db-1', 'linux.disks');
+    await expectUndelivered('dropped', /ops.*HTTP 400/);
+    await expireAlerts(rig.database, rig.clock.wallMs() + 100 * 24 * HOUR);
+    await expectUndelivered('dropped', /ops.*HTTP 400/);
+  });
+
+  test('follows a disabled and then removed channel', async () => {
+    rig.receiver.status = 500;
+    await fail('db-1', 'linux.disks');
+    await setChannel('"isOn" = false');
+    await expectUndelivered('withheld', /disabled/);
+    await rig.database.query('DELETE FROM "AlertChannel"');
+    await rig.pass(MINUTE);
+    await expectUndelivered('dropped', /removed/);
+  });
+
+  test('follows the message that it was merged into, also if an earlier version merged it', async () => {
+    rig.receiver.status = 500;
+    await fail('db-1', 'linux.disks');
+    await fail('db-2', 'linux.memory', 4 * MINUTE);
+    await rig.pass(2 * MINUTE);
+    await expectUndelivered('failing', /HTTP 500/);
+    expect((await alert()).deliveries.map(({ state }) => state)).toEqual(['waiting', 'merged']);
+    await rig.database.query(
+      `UPDATE "AlertDelivery" SET "incidentIds" = '{2}' WHERE state = 'waiting'`,
+    );
+    await expectUndelivered('failing', /HTTP 500/);
+    rig.receiver.status = 200;
+    await rig.pass(MINUTE);
+    expect((await alert()).toldMs).toBe(rig.clock.wallMs());
+  });
+
+  test('is expired a week after the recovery', async () => {
+    rig.receiver.status = 500;
+    await fail('db-1', 'linux.disks');
+    await rig.check('db-1', 'linux.disks', 'ok');
+    for (const days of [1, 8]) await rig.pass(days * 24 * HOUR);
+    expect(await alert()).toMatchObject({ toldMs: null, notifications: [{ state: 'dropped' }] });
+  });
+
+  test('differs by channel and by problem', async () => {
+    await rig.addChannel('other', `webhook+${rig.receiver.url.replace('/alerts', '/other')}`);
+    await rig.route('ops', 'other');
+    await fail('db-1', 'linux.disks');
+    rig.receiver.refusals.set('/other', 500);
+    await fail('db-2', 'linux.disks');
+    const { members, notifications } = await alert();
+    expect(members.map(({ toldTo }) => toldTo)).toEqual([['ops', 'other'], ['ops']]);
+    expect(notifications).toMatchObject([
+      { channelName: 'ops', state: 'delivered', deliveredMs: rig.clock.wallMs() },
+      { channelName: 'other', state: 'failing', deliveredMs: rig.clock.wallMs() - MINUTE },
+    ]);
+  });
+
+  test.each([
+    ['sent', { lastMs: 1_000 }, 'delivered'],
+    ['saw rejected', { lastMs: 1_000, isRejected: true }, 'dropped'],
+    ['only repeats', { lastMs: 0 }, 'dropped'],
+  ])('includes what an agent %s during an outage', async (_, { lastMs, ...flags }, state) => {
+    rig.receiver.status = 400;
+    await fail('db-1', 'linux.disks');
+    const saved = await readSavedAlerts(rig.database);
+    const sentMs = rig.clock.wallMs() + lastMs;
+    const told = saved.told.map((one) => ({ ...one, ...flags, messages: 2, lastMs: sentMs }));
+    rig.clock.freeze(MINUTE);
+    const atMs = rig.clock.wallMs();
+    await saveFallbackLog(rig.database, { nodeId: 'db-1', told: { ...saved, told }, atMs });
+    await rig.restart(true);
+    const isDelivered = state === 'delivered';
+    expect(await alert()).toMatchObject({
+      toldMs: isDelivered ? sentMs : null,
+      members: [{ toldTo: isDelivered ? ['ops'] : [] }],
+      notifications: [{ state }],
+    });
+  });
+
+  test('is withheld until the digest, also after a restart', async () => {
+    await setChannel(`terms = jsonb_set(terms, '{hourlyMax}', '1')`);
+    await fail('db-1', 'linux.disks');
+    const untilMs = rig.clock.wallMs() + 5 * MINUTE;
+    await fail('db-2', 'linux.memory');
+    await rig.restart(true);
+    await rig.pass(MINUTE);
+    await expectUndelivered('withheld', /limit of 1 message per hour/, '2');
+    const { notifications, events, standing } = await alert('2');
+    expect({ standing, notifications }).toMatchObject({
+      standing: 'needs-you',
+      notifications: [{ untilMs }],
+    });
+    expect(events.map(({ text }) => text)).toContainEqual(expect.stringMatching(/^withheld/));
+    expect(await countWithheld(rig.database)).toEqual(new Map([['ops', { alerts: 1, untilMs }]]));
+    await rig.pass(3 * MINUTE);
+    expect((await alert('2')).toldMs).toBe(untilMs);
+    expect(await countWithheld(rig.database)).toEqual(new Map());
+    await rig.check('db-2', 'linux.memory', 'ok');
+    await rig.pass(MINUTE);
+    const recovery = { state: 'withheld', untilMs: untilMs + HOUR, deliveredMs: untilMs };
+    expect((await alert('2')).notifications).toMatchObject([recovery]);
+  });
 });

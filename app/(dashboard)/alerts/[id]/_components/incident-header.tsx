@@ -8,6 +8,7 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentDetail } from '@/common/alerting/incident';
 import { formatPlural, formatSeconds } from '@/common/base/format';
+import { NotificationStatus } from '../../_components/notification-status';
 import { SEVERITY_STATUS, SeverityStatus } from '../../_components/severity-status';
 import { openText } from '../../_components/status-text';
 import { useIncidentActions } from '../../_components/use-incident-actions';
@@ -66,6 +67,11 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
       />
       <FormError>{release.error?.message}</FormError>
       <SuppressionNotice incident={incident} />
+      {(incident.notifications ?? []).length > 0 && (
+        <p className="text-ink-2 [overflow-wrap:anywhere]">
+          <NotificationStatus row={{ ...incident, held: '' }} />
+        </p>
+      )}
       {actions.dialog}
     </>
   );

@@ -6,7 +6,8 @@ import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
 import type { ChannelRow } from '@/common/alerting/channel';
-import { formatAge, formatPlural } from '@/common/base/format';
+import { limitText } from '@/common/alerting/engine/hourly-limit';
+import { formatAge, formatExact, formatPlural } from '@/common/base/format';
 import type { ChannelAction } from './channel-list';
 
 interface ChannelTableProps {
@@ -84,16 +85,34 @@ const MIN_SEVERITY_LABELS = {
   critical: 'critical only',
 } as const;
 
-function Delivery({ channel: { isOn, trouble, waiting, deliveredMs } }: { channel: ChannelRow }) {
+/** `, 2 alerts waiting, 1 alert withheld` */
+function backlogText({ waitingAlerts, withheld }: ChannelRow): string {
+  const waiting = waitingAlerts === 0 ? '' : `, ${formatPlural(waitingAlerts, 'alert')} waiting`;
+  return withheld ? `${waiting}, ${formatPlural(withheld.alerts, 'alert')} withheld` : waiting;
+}
+
+function Delivery({ channel }: { readonly channel: ChannelRow }) {
+  const { isOn, trouble, withheld, deliveredMs } = channel;
   const age = useNow((nowMs) => (trouble === null ? '' : formatAge(nowMs - trouble.sinceMs)));
-  if (!isOn) return <Status kind="revoked" word="Disabled" />;
-  const wait = waiting === 0 ? '' : `, ${formatPlural(waiting, 'message')} queued`;
+  const wait = backlogText(channel);
+  if (!isOn) return <Status kind="revoked" word={`Disabled${wait}`} />;
   if (trouble !== null) {
     return (
       <span className="max-sm:text-right">
         <Status kind="critical" word={`Failing for ${age}${wait}`} />
         <span className="block text-small text-ink-3 [overflow-wrap:anywhere]">
           {trouble.reason}
+        </span>
+      </span>
+    );
+  }
+  if (withheld !== null) {
+    return (
+      <span className="max-sm:text-right">
+        <Status kind="warning" word={`Sending digests${wait}`} />
+        <span className="block text-small text-ink-3">
+          {limitText(channel.terms.hourlyMax)}; next digest at{' '}
+          {formatExact(withheld.untilMs, 'UTC')}
         </span>
       </span>
     );
