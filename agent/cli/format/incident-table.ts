@@ -29,14 +29,29 @@ export async function showIncidents(
       { title: 'duration', align: 'right' },
       { title: 'summary', flexible: true },
       { title: 'handled by', flexible: true },
+      { title: 'delivery' },
     ],
-    rows: rows.map(({ id, severity, worst, openedMs, closedMs, title, ack, held, isGone }) => [
-      id,
-      out.paint(isGone ? 'dim' : PAINTS[severity], severity === 'ok' ? `was ${worst}` : severity),
-      formatAgo(openedMs, nowMs),
-      formatDuration((closedMs ?? nowMs) - openedMs),
-      title,
-      ack?.by ?? held,
-    ]),
+    rows: rows.map(
+      ({
+        id,
+        severity,
+        worst,
+        openedMs,
+        closedMs,
+        title,
+        ack,
+        held,
+        isGone,
+        notifications = [],
+      }) => [
+        id,
+        out.paint(isGone ? 'dim' : PAINTS[severity], severity === 'ok' ? `was ${worst}` : severity),
+        formatAgo(openedMs, nowMs),
+        formatDuration((closedMs ?? nowMs) - openedMs),
+        title,
+        ack?.by ?? held,
+        [...new Set(notifications.map(({ state }) => state))].join(', '),
+      ],
+    ),
   });
 }

@@ -3,6 +3,7 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import type { IncidentRow } from '@/common/alerting/incident';
+import { NotificationStatus } from './notification-status';
 import { SeverityStatus } from './severity-status';
 import { openText } from './status-text';
 
@@ -63,20 +64,5 @@ export function IncidentTableRow({ row, isSelected, onSelect }: IncidentTableRow
         {id}
       </Td>
     </tr>
-  );
-}
-
-/** Whether a notification was sent, or why not. */
-function NotificationStatus({ row: { held, toldMs } }: Pick<IncidentTableRowProps, 'row'>) {
-  return (
-    <>
-      {held !== '' && <span className="block text-ink-2 first-letter:uppercase">{held}</span>}
-      {toldMs !== null && (
-        <>
-          Notified <RelativeTime atMs={toldMs} />
-        </>
-      )}
-      {held === '' && toldMs === null && 'No notifications yet'}
-    </>
   );
 }
