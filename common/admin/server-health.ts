@@ -1,4 +1,4 @@
-/** Server health, as reported by `/readyz` and the dashboard. */
+/** Server health, as shown by the dashboard and `opsbro server status`. */
 export interface ServerHealth {
   readonly version: string;
   /** The commit of the build; empty if it is unknown. */

@@ -1,6 +1,8 @@
 import type { ServerHealth } from '@/common/admin/server-health';
 import type { Clock } from '@/common/base/clock';
 import { COMMIT } from '@/common/base/commit';
+import { messageOf } from '@/common/base/errors';
+import { findDeliveryProblems } from '@/server/alerting/channels/delivery-health';
 import type { Database, DatabaseHealth } from '@/server/db/database';
 import type { Committer } from '@/server/ingest/committer';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
@@ -28,47 +30,59 @@ const MIB = 1024 * 1024;
 export function createHealthService(deps: HealthServiceDeps) {
   const startedMs = deps.clock.wallMs();
 
+  /** The health of this process, from memory. */
+  function server(stored: readonly string[] = []): ServerHealth {
+    const database = deps.database.health();
+    const loop = deps.loop.delay();
+    const problems = [...problemsOf(database, loop.p99Ms), ...(deps.problems?.() ?? []), ...stored];
+    const store = deps.samples.stats();
+    const ingest = deps.committer.stats();
+    const connections = deps.connections();
+    const memory = process.memoryUsage();
+    return {
+      version: deps.version,
+      commit: COMMIT,
+      nodeVersion: process.versions.node,
+      startedMs,
+      nowMs: deps.clock.wallMs(),
+      state: database.state === 'open' ? (problems.length === 0 ? 'ok' : 'degraded') : 'failing',
+      problems,
+      servers: { own: deps.database.channel.id, others: deps.database.channel.others },
+      memory: { rssBytes: memory.rss, heapUsedBytes: memory.heapUsed },
+      loop,
+      database: { kind: deps.database.kind, ...database },
+      ingest: {
+        agentsConnected: connections.agents,
+        pagesConnected: connections.pages,
+        reports: ingest.reports,
+        repeatedReports: ingest.repeated,
+        samples: ingest.samples,
+        refusedSamples: Object.values(store.refused).reduce((sum, count) => sum + count, 0),
+        commitMsMedian: ingest.commitMsMedian,
+        commitMsMax: ingest.commitMsMax,
+      },
+      store: {
+        series: store.openSeries,
+        openSamples: store.openSamples,
+        sealedChunks: store.sealedChunks,
+        sealedBytes: store.sealedBytes,
+        journalBytes: store.journalBytes,
+        ...(store.external && { external: store.external }),
+      },
+      dataDirectory: deps.dataDirectory,
+    };
+  }
+
   return {
-    server(): ServerHealth {
-      const database = deps.database.health();
-      const loop = deps.loop.delay();
-      const problems = [...problemsOf(database, loop.p99Ms), ...(deps.problems?.() ?? [])];
-      const store = deps.samples.stats();
-      const ingest = deps.committer.stats();
-      const connections = deps.connections();
-      const memory = process.memoryUsage();
-      return {
-        version: deps.version,
-        commit: COMMIT,
-        nodeVersion: process.versions.node,
-        startedMs,
-        nowMs: deps.clock.wallMs(),
-        state: database.state === 'open' ? (problems.length === 0 ? 'ok' : 'degraded') : 'failing',
-        problems,
-        servers: { own: deps.database.channel.id, others: deps.database.channel.others },
-        memory: { rssBytes: memory.rss, heapUsedBytes: memory.heapUsed },
-        loop,
-        database: { kind: deps.database.kind, ...database },
-        ingest: {
-          agentsConnected: connections.agents,
-          pagesConnected: connections.pages,
-          reports: ingest.reports,
-          repeatedReports: ingest.repeated,
-          samples: ingest.samples,
-          refusedSamples: Object.values(store.refused).reduce((sum, count) => sum + count, 0),
-          commitMsMedian: ingest.commitMsMedian,
-          commitMsMax: ingest.commitMsMax,
-        },
-        store: {
-          series: store.openSeries,
-          openSamples: store.openSamples,
-          sealedChunks: store.sealedChunks,
-          sealedBytes: store.sealedBytes,
-          journalBytes: store.journalBytes,
-          ...(store.external && { external: store.external }),
-        },
-        dataDirectory: deps.dataDirectory,
-      };
+    server,
+
+    /** The one list of problems for the dashboard, the API and the CLI. Readiness ignores it. */
+    async report(): Promise<ServerHealth> {
+      if (deps.database.health().state !== 'open') return server();
+      const delivery = await findDeliveryProblems(deps.database).catch((error: unknown) => [
+        `The delivery status cannot be read: ${messageOf(error)}`,
+      ]);
+      return server(delivery);
     },
 
     /** Rejected samples by reason. */

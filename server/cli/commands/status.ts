@@ -18,7 +18,9 @@ export const STATUS_COMMANDS = [
       check: z
         .boolean()
         .default(false)
-        .describe('Exit with an error if the server is degraded or a channel is failing.'),
+        .describe(
+          'Exit with an error if the server is degraded, or a channel is failing or withholds a problem.',
+        ),
     },
     arguments: {},
     run: (given) => status(given, given.options),
@@ -50,15 +52,9 @@ async function status(
     await client.api.health.server.query(),
     await client.api.backups.state.query(),
   ];
-  const channels = health.state === 'failing' ? [] : await client.api.channels.list.query();
-  const problems = [
-    ...health.problems,
-    ...channels.flatMap(({ name, isOn, trouble }) =>
-      isOn && trouble !== null ? `Channel “${name}” is failing: ${trouble.reason}` : [],
-    ),
-  ];
+  const { problems } = health;
   if (options.json) out.json({ pid, health, backups, problems });
-  else printStatus(out, pid, { ...health, problems }, backups.lastOkMs);
+  else printStatus(out, pid, health, backups.lastOkMs);
   if (options.check && problems.length > 0)
     throw new AppError('CONFLICT', `The server needs attention: ${problems[0]}`);
 }
@@ -69,8 +65,7 @@ function printStatus(
   health: ServerHealth,
   last: number | null,
 ): void {
-  const unhealthy = health.state === 'failing' ? 'FAILING' : 'DEGRADED';
-  const state = health.problems.length === 0 ? 'ok' : unhealthy;
+  const state = health.state === 'ok' ? 'ok' : health.state.toUpperCase();
   const { database, ingest } = health;
   out.line(`OpsBro ${formatVersion(health.version, health.commit)}, pid ${pid}: ${state}`);
   for (const problem of health.problems) out.line(`  problem: ${problem}`);

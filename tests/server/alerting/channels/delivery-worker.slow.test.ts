@@ -3,6 +3,7 @@ import { incidentQuery } from '@/common/alerting/alert-query';
 import { saveFallbackLog } from '@/server/alerting/fallback/fallback-log-store';
 import { readSavedAlerts } from '@/server/alerting/incidents/incident-store';
 import { expireAlerts } from '@/server/alerting/retention-store';
+import { findDeliveryProblems } from '@/server/alerting/channels/delivery-health';
 import { countWithheld } from '@/server/alerting/channels/withheld-queries';
 import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
 import { findOpenIncidents } from '@/server/alerting/incidents/incident-list-queries';
@@ -361,9 +362,12 @@ describe('the delivery state of an alert', () => {
     });
     expect(events.map(({ text }) => text)).toContainEqual(expect.stringMatching(/^withheld/));
     expect(await countWithheld(rig.database)).toEqual(new Map([['ops', { alerts: 1, untilMs }]]));
+    expect(await findDeliveryProblems(rig.database)).toEqual([
+      expect.stringMatching(/“ops” withholds 1 alert until .* limit of 1 message per hour/),
+    ]);
     await rig.pass(3 * MINUTE);
     expect((await alert('2')).toldMs).toBe(untilMs);
-    expect(await countWithheld(rig.database)).toEqual(new Map());
+    expect(await findDeliveryProblems(rig.database)).toEqual([]);
     await rig.check('db-2', 'linux.memory', 'ok');
     await rig.pass(MINUTE);
     const recovery = { state: 'withheld', untilMs: untilMs + HOUR, deliveredMs: untilMs };

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { systemClock } from '@/common/node/system-clock';
+import { recordDeliveryFailure } from '@/server/alerting/channels/channel-store';
 import { consolePath } from '@/server/api/console/console-path';
 import { type ConsoleServer, openConsoleServer } from '@/server/api/console/console-server';
 import type { CliOutput } from '@/server/cli/cli-output';
@@ -104,6 +105,21 @@ test('every list command supports JSON output', async () => {
     expect([words, code]).toEqual([words, 0]);
     expect(() => JSON.parse(said.join(''))).not.toThrow();
   }
+});
+
+test('a failing channel fails only "status --check", with the problems of the health API', async () => {
+  const channel = { name: 'ops', kind: 'webhook', values: { address: server.url }, terms: {} };
+  const saved = await run('call', 'channels.save', JSON.stringify(channel), '--data', data);
+  const { id } = JSON.parse(saved.said.join(''));
+  await recordDeliveryFailure(server.database, id, { reason: 'HTTP 500.', nowMs: Date.now() });
+  const { code, said } = await run('status', '--check', '--json', '--data', data);
+  const { problems, health } = JSON.parse(said.join(''));
+  expect(code).not.toBe(0);
+  expect(problems).toContain('Channel “ops” is failing: HTTP 500.');
+  expect(health).toMatchObject({ state: 'degraded', problems });
+  // The container's health check runs this.
+  expect((await run('status', '--data', data)).code).toBe(0);
+  await run('call', 'channels.remove', JSON.stringify({ id }), '--data', data);
 });
 
 test('a pack folder is deployed, diffed and rolled back', async () => {

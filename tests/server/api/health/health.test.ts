@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock as clock } from '@/common/node/system-clock';
+import { recordDeliveryFailure } from '@/server/alerting/channels/channel-store';
 import { createHealthService } from '@/server/api/health/health-service';
 import type { Database, DatabaseHealth } from '@/server/db/database';
 import { createCommitter } from '@/server/ingest/committer';
 import { createSampleStore } from '@/server/metrics/storage/sample-store';
 import { openTestDatabase, quietLog, type TestDatabase } from '../../../support/test-database';
-import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
+import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
 import { seriesOf, startTestAgent } from '../../ingest/test-agent';
 
 const CALM = { meanMs: 1, p99Ms: 2, maxMs: 3 };
@@ -99,6 +100,20 @@ describe('the health of a server', () => {
       expect(service.server()).toMatchObject({ state, problems });
     },
   );
+
+  test('is degraded by a failing channel, while the server stays ready', async () => {
+    const api = server.as(admin);
+    const values = { address: `${server.url}/healthz` };
+    const { id } = await api.channels.save({ name: 'ops', kind: 'webhook', values, terms: {} });
+    await recordDeliveryFailure(real, id, { reason: 'HTTP 500.', nowMs: clock.wallMs() });
+    const { state, problems } = await api.health.server();
+    expect(problems).toContain('Channel “ops” is failing: HTTP 500.');
+    expect(state).toBe('degraded');
+    expect((await fetch(`${server.url}/readyz`)).status).toBe(200);
+    expect(await exposed('opsbro_server_ready')).toBe(1);
+    await api.channels.save({ id, name: 'ops', kind: 'webhook', values, terms: {}, isOn: false });
+    expect((await api.health.server()).problems.join()).not.toContain('ops');
+  });
 
   test.each([
     [{ state: 'open', full: false }, 200, 1, 0],

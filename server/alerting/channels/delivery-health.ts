@@ -1,0 +1,18 @@
+import { limitText } from '@/common/alerting/engine/hourly-limit';
+import { formatExact, formatPlural } from '@/common/base/format';
+import type { Sql } from '@/server/db/database';
+import { listChannels } from './channel-store';
+import { countWithheld } from './withheld-queries';
+
+/** One sentence for each enabled channel that is failing or withholds a problem. */
+export async function findDeliveryProblems(sql: Sql): Promise<readonly string[]> {
+  const [channels, withheld] = await Promise.all([listChannels(sql), countWithheld(sql)]);
+  return channels.flatMap(({ id, name, isOn, trouble, terms }) => {
+    if (!isOn) return [];
+    if (trouble !== null) return `Channel “${name}” is failing: ${trouble.reason}`;
+    const own = withheld.get(id);
+    if (own === undefined) return [];
+    const what = `${formatPlural(own.alerts, 'alert')} until ${formatExact(own.untilMs, 'UTC')}`;
+    return `Channel “${name}” withholds ${what}, because of its ${limitText(terms.hourlyMax)}.`;
+  });
+}
