@@ -1,7 +1,7 @@
 import type { AlertEffects, SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { NotifiedChannel, NotifiedIncident } from '@/common/alerting/engine/notified';
 import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
-import { earlyRetryMs, newProblemsOf } from '@/common/node/delivery/early-retry';
+import { cappedPauseMs, earlyRetryMs, newProblemsOf } from '@/common/node/delivery/early-retry';
 import { applyEffects } from './apply-effects';
 
 interface Unreached {
@@ -25,7 +25,7 @@ export class NotificationLog {
   #saved: SavedAlerts;
   readonly #unreached = new Map<string, Unreached>();
   /** Consecutive failures. */
-  readonly #failures = new Map<string, number>();
+  readonly #failures = new Map<string, { readonly count: number; readonly sinceMs: number }>();
   /** The problems that each channel is owed. A resumed engine reports them again, but they are not new. */
   readonly #owed = new Map<string, ReadonlySet<string>>();
 
@@ -84,9 +84,10 @@ export class NotificationLog {
   }
 
   missed(channelId: string, nowMs: number, outcome: DeliveryOutcome): void {
-    const failures = this.#failures.get(channelId) ?? 0;
-    this.#failures.set(channelId, failures + 1);
-    const pauseMs = PAUSES_MS[Math.min(failures, PAUSES_MS.length - 1)] ?? 0;
+    const { count = 0, sinceMs = nowMs } = this.#failures.get(channelId) ?? {};
+    this.#failures.set(channelId, { count: count + 1, sinceMs });
+    const stepMs = PAUSES_MS[Math.min(count, PAUSES_MS.length - 1)] ?? 0;
+    const pauseMs = cappedPauseMs(stepMs, nowMs - sinceMs);
     const { told = [], sent = [] } = this.#unreached.get(channelId) ?? {};
     const retryMs = nowMs + Math.max(pauseMs, outcome.retryAfterMs ?? 0);
     const earliestMs = Math.min(retryMs, nowMs + earlyRetryMs(outcome));

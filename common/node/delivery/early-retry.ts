@@ -10,6 +10,14 @@ export function earlyRetryMs({ retryAfterMs = 0, mayRetryEarly }: DeliveryOutcom
   return Math.max(SPACING_MS, mayRetryEarly ? 0 : retryAfterMs);
 }
 
+/** No regular step of the backoff exceeds the time since the first attempt by this much. */
+const STEP_MARGIN_MS = 90_000;
+
+/** Keeps early retries, which count as attempts, from lengthening the backoff. */
+export function cappedPauseMs(pauseMs: number, failingMs: number): number {
+  return Math.min(pauseMs, Math.max(0, failingMs) + STEP_MARGIN_MS);
+}
+
 /** Identifies the new and worsened problems in a message. */
 export function newProblemsOf({ incidents }: AlertMessage): readonly string[] {
   return incidents.flatMap(({ id, changes }) =>

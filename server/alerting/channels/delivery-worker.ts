@@ -6,7 +6,7 @@ import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
-import { earlyRetryMs, newProblemsOf } from '@/common/node/delivery/early-retry';
+import { cappedPauseMs, earlyRetryMs, newProblemsOf } from '@/common/node/delivery/early-retry';
 import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
@@ -198,7 +198,8 @@ export class DeliveryWorker {
     const outcome = await this.#send(channel, markLate(message, clock.wallMs()));
     const nowMs = clock.wallMs();
     const isOver = message.incidents.every(({ closedMs }) => closedMs !== null);
-    const end = endOf(outcome, { attempts, startedMs, nowMs, createdMs, isOver });
+    const failingMs = nowMs - message.createdMs;
+    const end = endOf(outcome, { attempts, startedMs, nowMs, createdMs, failingMs, isOver });
     const { response, threads = {} } = outcome;
     await this.#deps.database.transaction(async (sql) => {
       await endAttempt(sql, id, { ...end, response });
@@ -267,17 +268,19 @@ interface Attempt {
   readonly startedMs: number;
   readonly nowMs: number;
   readonly createdMs: number;
+  /** The age of the oldest message merged into this one. */
+  readonly failingMs: number;
   /** All of its problems are resolved. */
   readonly isOver: boolean;
 }
 
 function endOf(
   outcome: DeliveryOutcome,
-  { attempts, startedMs, nowMs, createdMs, isOver }: Attempt,
+  { attempts, startedMs, nowMs, createdMs, failingMs, isOver }: Attempt,
 ) {
   if (outcome.is !== 'failed') return { state: outcome.is, atMs: nowMs };
   const pauseMs = PAUSES_MS[Math.min(attempts, PAUSES_MS.length - 1)] ?? 0;
-  const atMs = nowMs + Math.max(pauseMs, outcome.retryAfterMs ?? 0);
+  const atMs = nowMs + Math.max(cappedPauseMs(pauseMs, failingMs), outcome.retryAfterMs ?? 0);
   const lastFailure = { startedMs, earliestMs: nowMs + earlyRetryMs(outcome) };
   return isOver && atMs - createdMs > RETRY_PERIOD_MS
     ? ({ state: 'expired', atMs: nowMs } as const)

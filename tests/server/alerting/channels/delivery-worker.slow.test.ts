@@ -240,6 +240,10 @@ describe('a new alert on a failing channel', () => {
     await rig.check('db-2', 'app.part-0', 'ok');
     await rig.pass(MINUTE);
     expect(await attempts()).toBe(before + 2);
+    // The early attempts have not raised the pause to 15 minutes.
+    rig.receiver.status = 200;
+    await rig.pass(6 * MINUTE);
+    expect(rig.receiver.messages).toHaveLength(1);
   });
 });
 
