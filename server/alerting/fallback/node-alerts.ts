@@ -1,5 +1,6 @@
 import { alertMatcher } from '@/common/alerting/alert-matcher';
 import { incidentHistoryQuery, incidentQuery } from '@/common/alerting/alert-query';
+import type { IncidentPage, IncidentRow } from '@/common/alerting/incident';
 import { silenceEdit } from '@/common/alerting/silence';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
@@ -71,9 +72,11 @@ export function createNodeAlerts({ database, silences, clock }: NodeAlertsDeps):
     const node = { nodeId, name: found?.name ?? nodeId };
     switch (request.ask) {
       case 'incidents':
-        return (await findOpenIncidents(database, incidentQuery.parse({ nodeId }))).rows;
+        return rowsForNode(await findOpenIncidents(database, incidentQuery.parse({ nodeId })));
       case 'history':
-        return (await findClosedIncidents(database, incidentHistoryQuery.parse({ nodeId }))).rows;
+        return rowsForNode(
+          await findClosedIncidents(database, incidentHistoryQuery.parse({ nodeId })),
+        );
       case 'silences': {
         const ids = new Set((await ownSilences(nodeId)).map(({ id }) => id));
         return (await silences.list(false)).filter(({ id }) => ids.has(id));
@@ -97,4 +100,12 @@ export function createNodeAlerts({ database, silences, clock }: NodeAlertsDeps):
         throw new AppError('FORBIDDEN', ASKS_FOR_PERSON);
     }
   };
+}
+
+/** A service's response may name recipients, which a node must not learn. */
+function rowsForNode({ rows }: IncidentPage): readonly IncidentRow[] {
+  return rows.map(({ notifications = [], ...row }) => ({
+    ...row,
+    notifications: notifications.map((one) => ({ ...one, reason: '' })),
+  }));
 }

@@ -5,6 +5,8 @@ import { readSavedAlerts } from '@/server/alerting/incidents/incident-store';
 import { expireAlerts } from '@/server/alerting/retention-store';
 import { findDeliveryProblems } from '@/server/alerting/channels/delivery-health';
 import { countWithheld } from '@/server/alerting/channels/withheld-queries';
+import { createNodeAlerts } from '@/server/alerting/fallback/node-alerts';
+import type { SilenceService } from '@/server/alerting/silences/silence-service';
 import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
 import { findOpenIncidents } from '@/server/alerting/incidents/incident-list-queries';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
@@ -264,6 +266,10 @@ describe('the delivery state of an alert', () => {
     rig.receiver.status = 500;
     await fail('db-1', 'linux.disks');
     await expectUndelivered('failing', /ops.*HTTP 500/);
+    const ofNode = createNodeAlerts({ ...rig, silences: {} as SilenceService });
+    expect(await ofNode('db-1', { ask: 'incidents' })).toMatchObject([
+      { notifications: [{ state: 'failing', reason: '' }] },
+    ]);
     rig.receiver.status = 200;
     await rig.pass(MINUTE);
     expect(await alert()).toMatchObject({
