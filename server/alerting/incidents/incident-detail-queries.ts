@@ -19,8 +19,8 @@ import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { utcText } from '@/server/platform/utc-text';
 import { deliveriesOfIncident } from '../channels/delivery-store';
 import { INCIDENT_COLUMNS, incidentRows, type StoredRow } from './incident-row';
-import { type FindUndelivered, findUndelivered } from './undelivered-queries';
 import { changesAround } from './related-changes';
+import { type FindUndelivered, findUndelivered } from './undelivered-queries';
 
 const MEMBERS_MAX = 500;
 const EVENTS_MAX = 500;

@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { incidentQuery } from '@/common/alerting/alert-query';
-import { saveFallbackLog } from '@/server/alerting/fallback/fallback-log-store';
-import { readSavedAlerts } from '@/server/alerting/incidents/incident-store';
-import { expireAlerts } from '@/server/alerting/retention-store';
 import { findDeliveryProblems } from '@/server/alerting/channels/delivery-health';
 import { countWithheld } from '@/server/alerting/channels/withheld-queries';
+import { saveFallbackLog } from '@/server/alerting/fallback/fallback-log-store';
 import { createNodeAlerts } from '@/server/alerting/fallback/node-alerts';
-import type { SilenceService } from '@/server/alerting/silences/silence-service';
 import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
 import { findOpenIncidents } from '@/server/alerting/incidents/incident-list-queries';
+import { readSavedAlerts } from '@/server/alerting/incidents/incident-store';
+import { expireAlerts } from '@/server/alerting/retention-store';
+import type { SilenceService } from '@/server/alerting/silences/silence-service';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { AlertRig } from '../alert-rig';
 
