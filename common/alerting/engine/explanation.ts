@@ -2,7 +2,7 @@ import type { Condition } from '../alert';
 import type { DueTimes } from './channel-queue';
 import { isNewFailure } from './notified';
 import type { Subject } from './open-incident';
-import type { Routing } from './routing';
+import type { Recipient, Routing } from './routing';
 import type { Suppression, Withheld } from './suppression';
 import { notifiableMs } from './waits';
 
@@ -38,34 +38,44 @@ export function explain(subject: Subject, reasons: Reasons): OpenProblem {
   };
 }
 
-function unsentReason(subject: Subject, { routing, dueMsOf, nowMs }: Reasons): Suppression | null {
-  const { condition, incident } = subject;
+function unsentReason(subject: Subject, reasons: Reasons): Suppression | null {
+  const { condition } = subject;
+  const { routing } = reasons;
   const seats = routing.recipientsOf(condition, condition.severity);
   if (seats.length === 0) {
     if (condition.neverWorked) return { by: 'setup' };
     if (routing.routesOf(condition, condition.severity).length > 0) return { by: 'no-channel' };
     return { by: routing.hasLater(condition, condition.severity) ? 'other-hours' : 'no-route' };
   }
-  const dues: number[] = [];
-  const withheld = new Map<string, Withheld>();
-  for (const seat of seats) {
-    const { channelId } = seat;
-    const notified = incident?.ledgers.get(channelId)?.openOf(condition.key);
-    if (!isNewFailure(condition, notified)) continue;
-    const stepMs = notified === undefined ? notifiableMs(subject, seat, nowMs) : 0;
-    const { dueMs = 0, releaseMs = 0 } = dueMsOf(channelId, incident?.id ?? '') ?? {};
-    const hourlyMax = routing.termsOf(channelId)?.hourlyMax;
-    if (hourlyMax !== undefined && stepMs <= nowMs && releaseMs > Math.max(dueMs, nowMs)) {
-      withheld.set(channelId, { channelId, hourlyMax, untilMs: releaseMs });
-      dues.push(releaseMs);
-    } else if (notified === undefined) dues.push(Math.max(stepMs, dueMs));
-  }
-  if (dues.length === 0) return null;
-  const untilMs = Math.min(...dues);
+  return waitReason(seats.flatMap((seat) => waitOf(subject, seat, reasons) ?? []));
+}
+
+interface Wait {
+  readonly untilMs: number;
+  /** Set if the hourly limit determines the time. */
+  readonly withheld?: Withheld;
+}
+
+function waitReason(waits: readonly Wait[]): Suppression | null {
+  if (waits.length === 0) return null;
+  const untilMs = Math.min(...waits.map((wait) => wait.untilMs));
   if (!Number.isFinite(untilMs)) return { by: 'collector' };
-  return {
-    by: 'gathering',
-    untilMs,
-    ...(withheld.size > 0 && { withheld: [...withheld.values()] }),
-  };
+  const withheld = waits.flatMap((wait) => wait.withheld ?? []);
+  return { by: 'gathering', untilMs, ...(withheld.length > 0 && { withheld }) };
+}
+
+/** How long a recipient waits for a new problem, or for a worsened one that its limit withholds. */
+function waitOf(subject: Subject, seat: Recipient, reasons: Reasons): Wait | undefined {
+  const { condition, incident } = subject;
+  const { routing, dueMsOf, nowMs } = reasons;
+  const { channelId } = seat;
+  const notified = incident?.ledgers.get(channelId)?.openOf(condition.key);
+  if (!isNewFailure(condition, notified)) return undefined;
+  const stepMs = notified === undefined ? notifiableMs(subject, seat, nowMs) : 0;
+  const { dueMs = 0, releaseMs = 0 } = dueMsOf(channelId, incident?.id ?? '') ?? {};
+  const hourlyMax = routing.termsOf(channelId)?.hourlyMax;
+  if (hourlyMax !== undefined && stepMs <= nowMs && releaseMs > Math.max(dueMs, nowMs)) {
+    return { untilMs: releaseMs, withheld: { channelId, hourlyMax, untilMs: releaseMs } };
+  }
+  return notified === undefined ? { untilMs: Math.max(stepMs, dueMs) } : undefined;
 }

@@ -114,12 +114,18 @@ export function suppressionText(hold: Suppression, timeOf: (atMs: number) => str
       return 'outside the active hours of all matching routes';
     case 'no-channel':
       return 'no channel on its routes accepts this alert';
-    case 'gathering': {
-      const [first] = withheldBy(hold);
-      if (first === undefined) return `notification scheduled for ${timeOf(hold.untilMs)}`;
-      // Times are shown to the minute.
-      const byMs = Math.ceil(first.untilMs / 60_000) * 60_000;
-      return `withheld by the channel ${limitText(first.hourlyMax)}; due by ${timeOf(byMs)}`;
-    }
+    case 'gathering':
+      return waitText(hold.untilMs, withheldBy(hold), timeOf);
   }
+}
+
+function waitText(
+  untilMs: number,
+  [withheld]: readonly Withheld[],
+  timeOf: (atMs: number) => string,
+): string {
+  if (withheld === undefined) return `notification scheduled for ${timeOf(untilMs)}`;
+  // Times are shown to the minute.
+  const byMs = Math.ceil(withheld.untilMs / 60_000) * 60_000;
+  return `withheld by the channel ${limitText(withheld.hourlyMax)}; due by ${timeOf(byMs)}`;
 }

@@ -57,7 +57,12 @@ function outcomeOf(
     const outcome: DeliveryOutcome = { is: 'failed', response: sentence(words, status, detail) };
     return wait === undefined ? outcome : { ...outcome, retryAfterMs: wait };
   }
-  const wrong = status < 400 ? MOVED : (findFix?.(answer, text) ?? CONFIGURATION_ERRORS[status]);
+  return rejection(status, detail, findFix?.(answer, text));
+}
+
+/** @param fix if the channel's type recognises the response as a fault of the channel */
+function rejection(status: number, detail: string, fix: string | undefined): DeliveryOutcome {
+  const wrong = status < 400 ? MOVED : (fix ?? CONFIGURATION_ERRORS[status]);
   if (wrong !== undefined) return misconfigured(sentence(wrong, status, detail));
   const words = status === 413 ? 'The message is too large' : 'The service rejected the message';
   return { is: 'refused', response: sentence(words, status, detail) };

@@ -1,4 +1,4 @@
-import type { Condition, Severity } from '@/common/alerting/alert';
+import type { Condition } from '@/common/alerting/alert';
 import { sharedText } from '@/common/alerting/engine/cause';
 import {
   type Suppression,

@@ -88,19 +88,24 @@ function notificationOf(stored: Stored, channel: StoredChannel | undefined): Cha
   const channelName = channel?.name ?? stored.channelName ?? 'a removed channel';
   // Only the records of delivered messages expire before their incident.
   const deliveredMs = (state === null ? stored.lastAt : stored.deliveredAt)?.getTime() ?? null;
-  const as = (shown: ChannelNotification['state'], reason = ''): ChannelNotification => {
-    return { channelId, channelName, state: shown, reason, untilMs: null, deliveredMs };
-  };
-  if (state === 'refused') return as('dropped', stored.response ?? '');
-  if (state === 'expired') return as('dropped', `expired after a week: ${stored.response}`);
-  if (state === 'waiting') {
-    if (channel === undefined) return as('dropped', 'the channel was removed');
-    if (!channel.isOn) return as('withheld', 'the channel is disabled');
-    return channel.trouble === null ? as('queued') : as('failing', channel.trouble.reason);
-  }
-  if (owedAt === null || !channel?.isOn) return as('delivered');
+  const own = { channelId, channelName, untilMs: null, deliveredMs, ...stateOf(stored, channel) };
+  if (own.state !== 'delivered' || owedAt === null || !channel?.isOn) return own;
   const { hourlyMax } = channel.terms;
   const untilMs = releaseMs(channel.sentMs, hourlyMax, 'routine');
-  if (untilMs <= owedAt.getTime()) return as('delivered');
+  if (untilMs <= owedAt.getTime()) return own;
   return withheldNotification({ channelId, hourlyMax, untilMs }, channelName, deliveredMs);
+}
+
+/** The state of the latest message. */
+function stateOf(
+  { state, response }: Stored,
+  channel: StoredChannel | undefined,
+): Pick<ChannelNotification, 'state' | 'reason'> {
+  if (state === 'refused') return { state: 'dropped', reason: response ?? '' };
+  if (state === 'expired') return { state: 'dropped', reason: `expired after a week: ${response}` };
+  if (state !== 'waiting') return { state: 'delivered', reason: '' };
+  if (channel === undefined) return { state: 'dropped', reason: 'the channel was removed' };
+  if (!channel.isOn) return { state: 'withheld', reason: 'the channel is disabled' };
+  if (channel.trouble === null) return { state: 'queued', reason: '' };
+  return { state: 'failing', reason: channel.trouble.reason };
 }
