@@ -67,7 +67,7 @@ export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
         lastMs: moment,
         // Absent in earlier versions.
         takenBy: machineText(128).nullable().default(null),
-        isRejected: z.boolean().exactOptional(),
+        isUndelivered: z.boolean().exactOptional(),
         subjects: z.record(
           key,
           z.object({

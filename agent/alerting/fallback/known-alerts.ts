@@ -106,7 +106,7 @@ function rowOf(
   const reasons = open.map(({ condition }) => heldBy(condition));
   const held = reasons.every((reason) => reason !== '') ? (reasons[0] ?? '') : '';
   const notifiedMs = told.told
-    .filter(({ incidentId, isRejected }) => incidentId === id && !isRejected)
+    .filter(({ incidentId, isUndelivered }) => incidentId === id && !isUndelivered)
     .map((one) => one.lastMs);
   return {
     id,

@@ -61,7 +61,7 @@ export class NotificationLog {
   rejected(channelId: string, incidentIds: readonly string[]): void {
     const told = this.#saved.told.map((one) =>
       one.channelId === channelId && incidentIds.includes(one.incidentId)
-        ? { ...one, isRejected: true }
+        ? { ...one, isUndelivered: true }
         : one,
     );
     this.#saved = { ...this.#saved, told };

@@ -11,8 +11,8 @@ export interface NotifiedIncident {
   readonly takenBy: string | null;
   /** By subject key; `ok` after the recovery was sent. */
   readonly subjects: Readonly<Record<string, NotifiedSubject>>;
-  /** Set by an agent if the channel rejected the last notification. */
-  readonly isRejected?: boolean;
+  /** The channel rejected an agent's notification, or has accepted none of the server's. */
+  readonly isUndelivered?: boolean;
 }
 
 export interface NotifiedSubject {

@@ -70,7 +70,7 @@ export async function addAgentDelivery(
   sql: Sql,
   { notified, channelName, title, nodeName }: AgentDelivery,
 ): Promise<void> {
-  const { incidentId, channelId, messages, lastMs, subjects, isRejected } = notified;
+  const { incidentId, channelId, messages, lastMs, subjects, isUndelivered } = notified;
   const isOver = Object.values(subjects).every(({ severity }) => severity === 'ok');
   const firing = messages === 1 ? 'problem' : 'update';
   await sql.query(
@@ -86,8 +86,8 @@ export async function addAgentDelivery(
       title,
       BigInt(incidentId),
       new Date(lastMs),
-      isRejected ? 'refused' : 'delivered',
-      `${isRejected ? 'rejected when sent' : 'sent'} by ${nodeName} while the server was unreachable`,
+      isUndelivered ? 'refused' : 'delivered',
+      `${isUndelivered ? 'rejected when sent' : 'sent'} by ${nodeName} while the server was unreachable`,
     ],
   );
 }

@@ -18,6 +18,7 @@ import { findFleetRoles } from '../alert-settings-store';
 import { listChannels } from '../channels/channel-store';
 import { decryptChannel } from '../channels/channel-values';
 import { readSavedAlerts } from '../incidents/incident-store';
+import { markUndelivered } from '../incidents/notification-queries';
 import { listRoutes } from '../route-store';
 import { findSilences } from '../silences/silence-store';
 import { bytesOf, notificationStateOf } from './notification-state';
@@ -126,7 +127,7 @@ export class FallbackConfigCache {
         // A role with missing nodes would inhibit too many alerts.
         roles: fittingRoles.length === roles.length ? fittingRoles : [],
       },
-      saved: await readSavedAlerts(database),
+      saved: await markUndelivered(database, await readSavedAlerts(database)),
       byZone: new Map(),
       restMs: Math.floor((await database.prisma.node.count()) / 100) * REST_MS_PER_HUNDRED_NODES,
     };

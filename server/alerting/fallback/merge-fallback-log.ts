@@ -93,12 +93,12 @@ async function recordSent(
   const titles = new Map(joined.incidents.map(({ id, title }) => [id, title]));
   const knownMs = new Map(saved.told.map((one) => [notificationKey(one), one.lastMs]));
   for (const notified of joined.told) {
-    const { incidentId, channelId, lastMs, isRejected } = notified;
+    const { incidentId, channelId, lastMs, isUndelivered } = notified;
     if (lastMs <= (knownMs.get(notificationKey(notified)) ?? 0)) continue;
     const channelName = names.get(channelId) ?? channelId;
     const title = titles.get(incidentId) ?? '';
     await addAgentDelivery(sql, { notified, channelName, title, nodeName });
-    const what = isRejected ? 'rejected a notification from' : 'was notified by';
+    const what = isUndelivered ? 'rejected a notification from' : 'was notified by';
     const text = `${channelName} ${what} ${nodeName} while the server was unreachable`;
     await addEvents(sql, [{ incidentId, atMs: lastMs, kind: 'told', actor: nodeName, text }]);
   }

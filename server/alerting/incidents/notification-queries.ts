@@ -1,3 +1,4 @@
+import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import { limitText, releaseMs } from '@/common/alerting/engine/hourly-limit';
 import type { Withheld } from '@/common/alerting/engine/suppression';
 import type { ChannelNotification, DeliveryState } from '@/common/alerting/incident';
@@ -72,6 +73,19 @@ export async function findNotifications(
   return new Map(
     [...grouped(sorted, ([id]) => id)].map(([id, own]) => [id, own.map(([, one]) => one)]),
   );
+}
+
+/** Marks what was only queued, so that an agent does not show it as notified during an outage. */
+export async function markUndelivered(sql: Sql, saved: SavedAlerts): Promise<SavedAlerts> {
+  const found = await findNotifications(
+    sql,
+    saved.incidents.map(({ id }) => BigInt(id)),
+  );
+  const told = saved.told.map((one) => {
+    const own = found.get(one.incidentId)?.find(({ channelId }) => channelId === one.channelId);
+    return own?.deliveredMs === null ? { ...one, isUndelivered: true } : one;
+  });
+  return { ...saved, told };
 }
 
 export function withheldNotification(

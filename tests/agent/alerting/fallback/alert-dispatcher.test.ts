@@ -100,5 +100,7 @@ test('a rejected notification is marked as such for the server', async () => {
   channel.outcome = { is: 'refused', response: 'HTTP 400' };
   await pass(60, 'app.first');
   expect(channel.attempts).toBe(1);
-  expect(savedAlerts.parse(dispatcher.notificationLog).told).toMatchObject([{ isRejected: true }]);
+  expect(savedAlerts.parse(dispatcher.notificationLog).told).toMatchObject([
+    { isUndelivered: true },
+  ]);
 });

@@ -7,6 +7,7 @@ import { createNodeAlerts } from '@/server/alerting/fallback/node-alerts';
 import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
 import { findOpenIncidents } from '@/server/alerting/incidents/incident-list-queries';
 import { readSavedAlerts } from '@/server/alerting/incidents/incident-store';
+import { markUndelivered } from '@/server/alerting/incidents/notification-queries';
 import { expireAlerts } from '@/server/alerting/retention-store';
 import type { SilenceService } from '@/server/alerting/silences/silence-service';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
@@ -266,6 +267,9 @@ describe('the delivery state of an alert', () => {
     rig.receiver.status = 500;
     await fail('db-1', 'linux.disks');
     await expectUndelivered('failing', /ops.*HTTP 500/);
+    const forAgents = async () =>
+      markUndelivered(rig.database, await readSavedAlerts(rig.database));
+    expect((await forAgents()).told).toMatchObject([{ isUndelivered: true }]);
     const ofNode = createNodeAlerts({ ...rig, silences: {} as SilenceService });
     expect(await ofNode('db-1', { ask: 'incidents' })).toMatchObject([
       { notifications: [{ state: 'failing', reason: '' }] },
@@ -277,6 +281,7 @@ describe('the delivery state of an alert', () => {
       members: [{ toldTo: ['ops'], why: '' }],
       notifications: [{ state: 'delivered' }],
     });
+    expect((await forAgents()).told[0]).not.toHaveProperty('isUndelivered');
   });
 
   test('is dropped after a rejection, for as long as the alert is stored', async () => {
@@ -337,7 +342,7 @@ describe('the delivery state of an alert', () => {
 
   test.each([
     ['sent', { lastMs: 1_000 }, 'delivered'],
-    ['saw rejected', { lastMs: 1_000, isRejected: true }, 'dropped'],
+    ['saw rejected', { lastMs: 1_000, isUndelivered: true }, 'dropped'],
     ['only repeats', { lastMs: 0 }, 'dropped'],
   ])('includes what an agent %s during an outage', async (_, { lastMs, ...flags }, state) => {
     rig.receiver.status = 400;
