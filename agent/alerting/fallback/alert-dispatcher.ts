@@ -144,14 +144,13 @@ export class AlertDispatcher {
   async #send({ channelId, message }: OutgoingMessage): Promise<boolean> {
     const { clock, log, notes } = this.#deps;
     const notified = { ...message, notes: [...notes(), ...message.notes] };
-    const { is, response, retryAfterMs } = await this.#deliver(channelId, notified);
+    const outcome = await this.#deliver(channelId, notified);
+    const { is, response } = outcome;
     const titles = message.incidents.map(({ title }) => title);
-    if (is === 'failed') this.#store.missed(channelId, clock.wallMs(), retryAfterMs);
-    else
-      this.#store.reachedPart(
-        channelId,
-        message.incidents.map(({ id }) => id),
-      );
+    const ids = message.incidents.map(({ id }) => id);
+    if (is === 'refused') this.#store.rejected(channelId, ids);
+    if (is === 'failed') this.#store.missed(channelId, clock.wallMs(), outcome);
+    else this.#store.reachedPart(channelId, ids);
     if (is === 'delivered') log.info('notification sent', { channel: channelId, titles });
     else log.warn('notification failed', { channel: channelId, titles, is, response });
     return is !== 'failed';

@@ -1,7 +1,9 @@
 import type { Condition } from '../alert';
+import type { DueTimes } from './channel-queue';
+import { isNewFailure } from './notified';
 import type { Subject } from './open-incident';
-import type { Routing } from './routing';
-import type { Suppression } from './suppression';
+import type { Recipient, Routing } from './routing';
+import type { Suppression, Withheld } from './suppression';
 import { notifiableMs } from './waits';
 
 /** An open problem and its notification status. */
@@ -19,7 +21,7 @@ interface Reasons {
   readonly routing: Routing;
   readonly holdOf: (subject: Subject) => Suppression | null;
   /** When the channel's next notification is due; undefined if it is up to date. */
-  readonly dueMsOf: (channelId: string, incidentId: string) => number | undefined;
+  readonly dueMsOf: (channelId: string, incidentId: string) => DueTimes | undefined;
   readonly nowMs: number;
 }
 
@@ -36,21 +38,44 @@ export function explain(subject: Subject, reasons: Reasons): OpenProblem {
   };
 }
 
-function unsentReason(subject: Subject, { routing, dueMsOf, nowMs }: Reasons): Suppression | null {
-  const { condition, incident } = subject;
+function unsentReason(subject: Subject, reasons: Reasons): Suppression | null {
+  const { condition } = subject;
+  const { routing } = reasons;
   const seats = routing.recipientsOf(condition, condition.severity);
   if (seats.length === 0) {
     if (condition.neverWorked) return { by: 'setup' };
     if (routing.routesOf(condition, condition.severity).length > 0) return { by: 'no-channel' };
     return { by: routing.hasLater(condition, condition.severity) ? 'other-hours' : 'no-route' };
   }
-  const dues = seats
-    .filter(({ channelId }) => !incident?.ledgers.get(channelId)?.openOf(condition.key))
-    .map((seat) => {
-      const stepMs = notifiableMs(subject, seat, nowMs);
-      return Math.max(stepMs, dueMsOf(seat.channelId, incident?.id ?? '') ?? 0);
-    });
-  if (dues.length === 0) return null;
-  const untilMs = Math.min(...dues);
-  return Number.isFinite(untilMs) ? { by: 'gathering', untilMs } : { by: 'collector' };
+  return waitReason(seats.flatMap((seat) => waitOf(subject, seat, reasons) ?? []));
+}
+
+interface Wait {
+  readonly untilMs: number;
+  /** Set if the hourly limit determines the time. */
+  readonly withheld?: Withheld;
+}
+
+function waitReason(waits: readonly Wait[]): Suppression | null {
+  if (waits.length === 0) return null;
+  const untilMs = Math.min(...waits.map((wait) => wait.untilMs));
+  if (!Number.isFinite(untilMs)) return { by: 'collector' };
+  const withheld = waits.flatMap((wait) => wait.withheld ?? []);
+  return { by: 'gathering', untilMs, ...(withheld.length > 0 && { withheld }) };
+}
+
+/** How long a recipient waits for a new problem, or for a worsened one that its limit withholds. */
+function waitOf(subject: Subject, seat: Recipient, reasons: Reasons): Wait | undefined {
+  const { condition, incident } = subject;
+  const { routing, dueMsOf, nowMs } = reasons;
+  const { channelId } = seat;
+  const notified = incident?.ledgers.get(channelId)?.openOf(condition.key);
+  if (!isNewFailure(condition, notified)) return undefined;
+  const stepMs = notified === undefined ? notifiableMs(subject, seat, nowMs) : 0;
+  const { dueMs = 0, releaseMs = 0 } = dueMsOf(channelId, incident?.id ?? '') ?? {};
+  const hourlyMax = routing.termsOf(channelId)?.hourlyMax;
+  if (hourlyMax !== undefined && stepMs <= nowMs && releaseMs > Math.max(dueMs, nowMs)) {
+    return { untilMs: releaseMs, withheld: { channelId, hourlyMax, untilMs: releaseMs } };
+  }
+  return notified === undefined ? { untilMs: Math.max(stepMs, dueMs) } : undefined;
 }

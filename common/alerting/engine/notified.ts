@@ -1,4 +1,4 @@
-import type { Condition, Severity } from '../alert';
+import { type Condition, isOtherVariant, isWorse, type Severity } from '../alert';
 
 /** What a channel knows about an incident. Only differences from this are sent. */
 export interface NotifiedIncident {
@@ -11,6 +11,8 @@ export interface NotifiedIncident {
   readonly takenBy: string | null;
   /** By subject key; `ok` after the recovery was sent. */
   readonly subjects: Readonly<Record<string, NotifiedSubject>>;
+  /** The channel rejected an agent's notification, or has accepted none of the server's. */
+  readonly isUndelivered?: boolean;
 }
 
 export interface NotifiedSubject {
@@ -25,9 +27,16 @@ export function notifiedAs(condition: Condition): NotifiedSubject {
   return { severity, isFlapping, ...(isMissing && { isMissing }), ...(variant && { variant }) };
 }
 
-/** A channel's recent sends, for rate limiting. */
+/** Whether a condition is new or worse to a channel that was last notified of `from`. */
+export function isNewFailure(condition: Condition, from: NotifiedSubject | undefined): boolean {
+  if (condition.severity === 'ok') return false;
+  if (from === undefined || isWorse(condition.severity, from.severity)) return true;
+  return (condition.isMissing === true && !from.isMissing) || isOtherVariant(condition, from);
+}
+
+/** A channel's recent sends, for its hourly limit. */
 export interface NotifiedChannel {
   readonly channelId: string;
-  /** Send times in the last hour, oldest first. */
+  /** Send times, oldest first. They cover at least the last hour. */
   readonly sentMs: readonly number[];
 }
