@@ -17,7 +17,7 @@ const SELECTION = process.env.OPSBRO_GAME_DAY ?? '';
 /** Agents learn some services only after 90 seconds. The quick subset uses none of those. */
 const WARM_UP_MS = SELECTION === 'quick' ? 20_000 : 130_000;
 /** For a duplicate of the last recovery to arrive. */
-const SETTLE_MS = SELECTION === 'quick' ? 15_000 : 90_000;
+const SETTLE_MS = SELECTION === 'quick' ? 15_000 : 130_000;
 /** Delivery is at least once: agents repeat what a server sent just before it stopped. */
 const BETWEEN_ROUNDS_MS = 30_000;
 

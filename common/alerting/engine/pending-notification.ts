@@ -6,7 +6,7 @@ import { sourceOf, traitsOf } from '../problem-sources';
 import { hasLostResults, LOST_RESULTS_MS } from './lost-results';
 import type { NotificationLog } from './notification-log';
 import type { NotifiedSubject } from './notified';
-import { notifiedAs } from './notified';
+import { isNewFailure, notifiedAs } from './notified';
 import type { OpenIncident, Subject } from './open-incident';
 import { dueMsOf, type Recipient, type Routing } from './routing';
 import type { Suppression } from './suppression';
@@ -255,7 +255,9 @@ class Drafts {
       isWorse(subject.condition.severity, ledger?.worst ?? 'ok'),
     );
     // New, resolved and worsened problems are sent promptly. Other updates are spaced out.
-    const intervalMs = draft.changes.some(isNewFailure)
+    const intervalMs = draft.changes.some(({ subject, from }) =>
+      isNewFailure(subject.condition, from),
+    )
       ? Math.min(draft.intervalMs, NEW_FAILURE_INTERVAL_MS)
       : draft.intervalMs;
     const earliestMs =
@@ -294,11 +296,6 @@ class Drafts {
 function pace(draft: Draft, route: Pick<AlertRoute, 'gatherMs' | 'intervalMs'> | undefined): void {
   draft.gatherMs = Math.min(draft.gatherMs, route?.gatherMs ?? DEFAULT_GROUP_WAIT_MS);
   draft.intervalMs = Math.min(draft.intervalMs, route?.intervalMs ?? 300_000);
-}
-
-function isNewFailure({ subject: { condition }, from }: Change): boolean {
-  if (from === undefined || isWorse(condition.severity, from.severity)) return true;
-  return (condition.isMissing === true && !from.isMissing) || isOtherVariant(condition, from);
 }
 
 function isNewlyCritical({ subject: { condition }, from }: Change): boolean {

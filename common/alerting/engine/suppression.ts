@@ -48,7 +48,7 @@ export type Suppression =
   | { readonly by: 'parent-check'; readonly untilMs: number }
   /** It has never had a result. */
   | { readonly by: 'setup' }
-  /** Another alert has already reported the collector that it reads. */
+  /** Its fault, such as a failing collector or a stopped service, has already been notified. */
   | { readonly by: 'collector' }
   | { readonly by: 'no-route' }
   /** Its routes are outside their active hours. */
@@ -107,7 +107,7 @@ export function suppressionText(hold: Suppression, timeOf: (atMs: number) => str
     case 'setup':
       return 'needs set-up: it has never had a result, so nobody is notified';
     case 'collector':
-      return 'covered by the notification about its collector';
+      return 'covered by the notification about the same fault';
     case 'no-route':
       return 'no route matches';
     case 'other-hours':

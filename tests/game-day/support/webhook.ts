@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 /** One state change in a notification, which can batch several incidents. */
 export interface Notified {
   readonly receivedMs: number;
-  /** The subject and text that a person reads. */
+  /** The title and text that a person reads. */
   readonly message: string;
   /** The number of its alert. */
   readonly alert: string;
@@ -32,10 +32,11 @@ export async function startWebhook(address: string, logPath: string) {
       logPath,
       `${JSON.stringify({ received, sender: request.socket.remoteAddress, body })}\n`,
     );
-    const message = `${body.data.subject}\n${body.data.text}`;
     for (const incident of body.data.incidents) {
-      for (const change of incident.changes)
+      for (const change of incident.changes) {
+        const message = `${incident.title}\n${change.text}`;
         changes.push({ ...change, alert: incident.id, message, receivedMs: received.getTime() });
+      }
     }
     response.end();
   }).listen(0, address);
