@@ -2,8 +2,7 @@ import type { Cluster } from '@/agent/cluster/cluster';
 import type { CollectorRunner } from '@/agent/collectors/runner';
 import type { AgentDeps } from '@/agent/runtime/agent-deps';
 import type { Monitoring } from '@/agent/runtime/monitoring';
-import { messageOf } from '@/common/base/errors';
-import { repeat } from '@/common/base/repeat';
+import { Job } from '@/common/base/job';
 import { DRAINING_GROUP, type PatchStatus, type PatchTask } from '@/common/fleet/patch';
 import type { HostTurn } from './host-turn';
 import type { ListRefresher } from './list-refresher';
@@ -27,7 +26,7 @@ export class Patching {
   readonly #store: TurnStore;
   #turn: Promise<HostTurn> | undefined;
   #refresher: ListRefresher | undefined;
-  #stopRefreshing: (() => Promise<void>) | undefined;
+  #refreshJob: Job | undefined;
 
   constructor(deps: Deps, parts: PatchingParts) {
     this.#deps = deps;
@@ -42,13 +41,16 @@ export class Patching {
   start(): void {
     const { clock, config, log } = this.#deps;
     if (!config.updates.allow.includes('install')) return;
-    const onError = (error: unknown) =>
-      log.warn('cannot refresh the package lists', { reason: messageOf(error) });
-    this.#stopRefreshing = repeat(() => this.#refresh(), { clock, pauseMs: 300_000, onError });
+    this.#refreshJob = new Job({
+      clock,
+      pauseMs: 300_000,
+      run: () => this.#refresh(),
+      onError: (reason) => log.warn('cannot refresh the package lists', { reason }),
+    }).start();
   }
 
   stop(): void {
-    void this.#stopRefreshing?.();
+    void this.#refreshJob?.stop();
   }
 
   async #refresh(): Promise<void> {

@@ -7,7 +7,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { environmentVariables } from '@/agent/platform/env';
 import { spawnFailure } from '@/agent/platform/spawn-failure';
 import type { Clock } from '@/common/base/clock';
-import { repeat } from '@/common/base/repeat';
+import { Job } from '@/common/base/job';
 import { isWaitingForLock } from './update-failure';
 import type { ProgramEnd } from './update-plan';
 
@@ -44,11 +44,7 @@ export async function runToEnd(
     read();
     if (child?.pid !== undefined && isWaitingForLock(output)) process.kill(-child.pid, 'SIGTERM');
   };
-  const stopReading = repeat(watch, {
-    clock,
-    pauseMs: POLL_MS,
-    onError: () => undefined,
-  });
+  const reader = new Job({ clock, pauseMs: POLL_MS, run: watch, onError: () => undefined }).start();
   try {
     const variables = { HOME: '/root', ...environmentVariables(), PATH, LC_ALL: 'C.UTF-8' };
     const env = { ...variables, LANGUAGE: '', NODE_OPTIONS: '' } as unknown as NodeJS.ProcessEnv;
@@ -59,7 +55,7 @@ export async function runToEnd(
   } catch (error) {
     return { isOk: false, output: spawnFailure(program, error) };
   } finally {
-    await stopReading();
+    await reader.stop();
     closeSync(file);
   }
 }

@@ -1,5 +1,5 @@
-import type { Cancel } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import { AlertDispatcher, type AlertDispatcherDeps } from './alert-dispatcher';
 import type { Listening } from './condition-feed';
@@ -24,16 +24,13 @@ const PAUSE_MS_MAX = 10_000;
 /** Runs alerting, from reports to the notification queue, on the server that holds the claim. */
 export class AlertLeaderJob {
   readonly #deps: AlertLeaderJobDeps;
-  readonly #stop = new AbortController();
+  readonly #job: Job;
   #dispatcher: AlertDispatcher | undefined;
   readonly #pending = new PendingEvents();
   readonly #notifiers: NotifierReturn;
   /** Since when reports have arrived, while waiting for fallback notifiers. */
   #listening: Listening | undefined;
   #lookedMs: number;
-  #looking: Promise<void> = Promise.resolve();
-  #cancel: Cancel = () => undefined;
-  #dueMs = Number.POSITIVE_INFINITY;
   /** The duration of the last evaluation, up to a limit, which is the pause before the next. */
   #spentMs = 0;
 
@@ -41,6 +38,7 @@ export class AlertLeaderJob {
     this.#deps = deps;
     this.#lookedMs = deps.clock.nowMs();
     this.#notifiers = new NotifierReturn(deps.database, deps.clock);
+    this.#job = new Job({ clock: deps.clock, pauseMs: ROUND_MS, run: () => this.#look() });
   }
 
   /** Null while this server is not the leader. */
@@ -50,36 +48,23 @@ export class AlertLeaderJob {
 
   start(): void {
     void this.#follow();
-    this.#arm(0);
+    this.#job.wakeWithin(0);
   }
 
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    this.#cancel();
-    await this.#looking;
+  stop(): Promise<void> {
+    return this.#job.stop();
   }
 
   async #follow(): Promise<void> {
-    for await (const events of this.#deps.bus.follow(WATCHED_EVENTS, this.#stop.signal)) {
+    for await (const events of this.#deps.bus.follow(WATCHED_EVENTS, this.#job.signal)) {
       const reasons = events.filter((event) => this.#pending.receive(event));
-      if (reasons.length > 0) this.#arm(Math.max(BATCH_DELAY_MS, this.#spentMs));
+      if (reasons.length > 0) this.#job.wakeWithin(Math.max(BATCH_DELAY_MS, this.#spentMs));
     }
   }
 
-  #arm(delayMs: number): void {
-    const { clock } = this.#deps;
-    const dueMs = clock.nowMs() + delayMs;
-    if (this.#stop.signal.aborted || this.#dueMs <= dueMs) return;
-    this.#cancel();
-    this.#dueMs = dueMs;
-    this.#cancel = clock.after(delayMs, () => {
-      this.#looking = this.#looking.then(() => this.#look());
-    });
-  }
-
-  async #look(): Promise<void> {
+  /** @returns the pause before the next evaluation, which also applies after a failure */
+  async #look(): Promise<number> {
     const { clock, log } = this.#deps;
-    this.#dueMs = Number.POSITIVE_INFINITY;
     const startMs = clock.nowMs();
     try {
       if (this.#deps.claim.isHeld) await this.#round(startMs);
@@ -92,7 +77,7 @@ export class AlertLeaderJob {
     this.#spentMs = Math.min(clock.nowMs() - startMs, PAUSE_MS_MAX);
     const nextMs = this.#dispatcher?.nextMs ?? Number.POSITIVE_INFINITY;
     const restMs = Math.min(ROUND_MS, nextMs - clock.wallMs());
-    this.#arm(Math.max(BATCH_DELAY_MS, this.#spentMs, restMs));
+    return Math.max(BATCH_DELAY_MS, this.#spentMs, restMs);
   }
 
   async #round(nowMs: number): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Heartbeat } from '@/common/alerting/channel';
-import type { Cancel, Clock } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
+import type { Clock } from '@/common/base/clock';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import { requestUrl } from '@/common/node/http-client';
 import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
@@ -23,28 +23,25 @@ const TIMEOUT_MS = 10_000;
 /** A dead man's switch: requests the configured URL, if any, every minute while alerting works. */
 export class HeartbeatSender {
   readonly #deps: HeartbeatSenderDeps;
-  readonly #stop = new AbortController();
-  #cancel: Cancel = () => undefined;
-  #sending: Promise<void> = Promise.resolve();
+  readonly #job: Job;
   #last: Heartbeat['last'] = null;
 
   constructor(deps: HeartbeatSenderDeps) {
     this.#deps = deps;
-  }
-
-  start(): void {
-    this.#cancel = this.#deps.clock.after(EVERY_MS, () => {
-      this.#sending = this.#beat().catch((error: unknown) => {
-        this.#deps.log.warn('failed to send heartbeat', { reason: messageOf(error) });
-      });
-      this.start();
+    this.#job = new Job({
+      clock: deps.clock,
+      pauseMs: EVERY_MS,
+      run: (signal) => this.#beat(signal),
+      onError: (reason) => deps.log.warn('failed to send heartbeat', { reason }),
     });
   }
 
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    this.#cancel();
-    await this.#sending;
+  start(): void {
+    this.#job.start();
+  }
+
+  stop(): Promise<void> {
+    return this.#job.stop();
   }
 
   /** Shows the destination without the secret parts of the URL. */
@@ -69,14 +66,16 @@ export class HeartbeatSender {
     return setting === null ? undefined : String(seal.open(NAME, setting.sealed));
   }
 
-  async #beat(): Promise<void> {
+  async #beat(signal: AbortSignal): Promise<void> {
     const { clock, isWorking } = this.#deps;
+    // A slow response must not delay the next heartbeat.
+    this.#job.wakeWithin(EVERY_MS);
     const url = await this.#url();
-    if (url === undefined || !(await isWorking()) || this.#stop.signal.aborted) return;
+    if (url === undefined || !(await isWorking()) || signal.aborted) return;
     const end = new AbortController();
     const abort = () => end.abort();
     const cancel = clock.after(TIMEOUT_MS, abort);
-    this.#stop.signal.addEventListener('abort', abort, { once: true });
+    signal.addEventListener('abort', abort, { once: true });
     try {
       const response = await requestUrl(url, { signal: end.signal, bytesMax: 0, truncates: true });
       this.#last = { atMs: clock.wallMs(), isTaken: response.ok, response: `${response.status}` };
@@ -85,7 +84,7 @@ export class HeartbeatSender {
       this.#last = { atMs: clock.wallMs(), isTaken: false, response: 'no response' };
     } finally {
       cancel();
-      this.#stop.signal.removeEventListener('abort', abort);
+      signal.removeEventListener('abort', abort);
     }
   }
 }

@@ -1,6 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 
 export interface FreeSpaceOptions {
@@ -26,23 +27,20 @@ export class FreeSpace {
   full = false;
 
   readonly #options: FreeSpaceOptions;
-  #cancel: () => void = () => undefined;
-  #stopped = false;
+  readonly #job: Job;
 
   constructor(options: FreeSpaceOptions) {
     this.#options = options;
+    this.#job = new Job({ clock: options.clock, pauseMs: PERIOD_MS, run: () => this.#read() });
   }
 
   /** Reads once, then every `PERIOD_MS` until stopped. */
-  async start(): Promise<void> {
-    await this.#read();
-    if (this.#stopped) return;
-    this.#cancel = this.#options.clock.after(PERIOD_MS, () => void this.start());
+  start(): Promise<void> {
+    return this.#job.wake();
   }
 
   stop(): void {
-    this.#stopped = true;
-    this.#cancel();
+    void this.#job.stop();
   }
 
   async #read(): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { MINUTE_MS } from '@/common/base/duration';
-import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 
 export interface MaintenanceOptions {
@@ -26,35 +26,34 @@ export class Maintenance {
   readonly #options: MaintenanceOptions;
   readonly #doneMs = new Map<string, number>();
   #sizeDueMs = Number.NEGATIVE_INFINITY;
-  #cancel: () => void = () => undefined;
-  #stopped = false;
+  readonly #job: Job;
 
   constructor(options: MaintenanceOptions) {
     this.#options = options;
+    this.#job = new Job({
+      clock: options.clock,
+      pauseMs: PERIOD_MS,
+      run: () => this.#look(),
+      onError: (reason) => options.log.warn('database maintenance failed', { reason }),
+    });
     for (const { name } of TASKS) this.#doneMs.set(name, options.clock.nowMs());
   }
 
   /** Runs once, then periodically until stopped. */
-  async start(): Promise<void> {
-    try {
-      await this.#look();
-    } catch (error) {
-      this.#options.log.warn('database maintenance failed', { reason: messageOf(error) });
-    }
-    if (this.#stopped) return;
-    this.#cancel = this.#options.clock.after(PERIOD_MS, () => void this.start());
+  start(): Promise<void> {
+    return this.#job.wake();
   }
 
+  /** Does not wait for a running statement, which may take minutes. */
   stop(): void {
-    this.#stopped = true;
-    this.#cancel();
+    void this.#job.stop();
   }
 
   async #look(): Promise<void> {
     const walBytes = await this.#measure();
     if (!this.#options.hasSpace()) return;
     for (const task of TASKS) {
-      if (this.#stopped) return;
+      if (this.#job.signal.aborted) return;
       const elapsedMs = this.#options.clock.nowMs() - (this.#doneMs.get(task.name) ?? 0);
       if (!task.isDue(elapsedMs, walBytes)) continue;
       for (const statement of await this.#statements(task)) {
@@ -84,7 +83,7 @@ export class Maintenance {
 
   async #run(task: string, statement: string): Promise<void> {
     await this.#quietMoment();
-    if (this.#stopped) return;
+    if (this.#job.signal.aborted) return;
     const { ask, clock, log } = this.#options;
     const startedMs = clock.nowMs();
     await ask(statement, TASK_LIMIT_MS);
@@ -94,7 +93,7 @@ export class Maintenance {
 
   async #quietMoment(): Promise<void> {
     for (let tries = 0; tries < QUIET_TRIES_MAX; tries += 1) {
-      if (this.#stopped || this.#options.waiting() === 0) return;
+      if (this.#job.signal.aborted || this.#options.waiting() === 0) return;
       await new Promise<void>((resolve) => {
         this.#options.clock.after(QUIET_DELAY_MS, resolve);
       });

@@ -1,6 +1,7 @@
 import { PrismaPg } from '@prisma/adapter-pg';
 import { Client, Pool, type QueryArrayConfig } from 'pg';
 import type { Clock } from '@/common/base/clock';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Database, SqlValue } from './database';
 import { PrismaClient } from './generated/client';
@@ -12,7 +13,6 @@ import { openFailure } from './postgres-failure';
 import { PostgresPool } from './postgres-pool';
 import { postgresSession } from './postgres-session';
 import { prismaAdapter, type Translate } from './prisma-adapter';
-import { SizeGauge } from './size-gauge';
 import { runTransaction } from './transaction';
 import { toObjects } from './values';
 
@@ -52,6 +52,8 @@ export interface PostgresDatabaseOptions {
 const STATEMENT_LIMIT_MS = 30_000;
 const TRANSACTION_LIMIT_MS = 60_000;
 const CONNECTIONS_MAX = 10;
+/** PostgreSQL scans its files to compute the size of a database. */
+const SIZE_PERIOD_MS = 60_000;
 /** The timeout for a migration statement, and for waiting on another server's migration. */
 const MIGRATION_LIMIT_MS = 600_000;
 
@@ -118,12 +120,26 @@ async function assemble(
     const result = await connection.run((session) => session.query(text, values));
     return { rows: toObjects<Row>(result), affected: result.affected };
   }
-  const size = new SizeGauge({ sql: { query }, clock, log });
-  await size.start();
+  let sizeBytes: number | null = null;
+  const sizeJob = new Job({
+    clock,
+    pauseMs: SIZE_PERIOD_MS,
+    async run() {
+      const { rows } = await query<{ sizeBytes: number }>(
+        'SELECT pg_database_size(current_database())::float8 AS "sizeBytes"',
+      );
+      sizeBytes = rows[0]?.sizeBytes ?? null;
+    },
+    onError(reason) {
+      sizeBytes = null;
+      log.debug('failed to read database size', { reason });
+    },
+  });
+  await sizeJob.wake();
   let closing: Promise<void> | undefined;
 
   async function close(): Promise<void> {
-    size.stop();
+    void sizeJob.stop();
     await prisma.$disconnect();
     await channel.close();
     await pool.close();
@@ -138,7 +154,7 @@ async function assemble(
     health: () => ({
       state: pool.state,
       version: pool.version,
-      sizeBytes: size.sizeBytes,
+      sizeBytes,
       freeBytes: null,
       full: false,
       waiting: pool.waiting,

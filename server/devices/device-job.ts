@@ -1,5 +1,6 @@
-import type { Cancel, Clock } from '@/common/base/clock';
+import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { ScheduledDevice } from './device-store';
@@ -33,22 +34,27 @@ const PARALLEL = { healthy: 8, failing: 4 } as const;
 /** Polls each device at its interval, on the server that holds the claim. */
 export class DeviceJob {
   readonly #deps: DeviceJobDeps;
-  readonly #stop = new AbortController();
+  readonly #job: Job;
   readonly #last = new Map<string, LastPoll>();
   readonly #running = new Map<string, { lane: keyof typeof PARALLEL; done: Promise<void> }>();
   /** Due devices, longest overdue first. */
   #waiting: ScheduledDevice[] = [];
-  #round: Promise<void> = Promise.resolve();
-  #cancel: Cancel = () => undefined;
 
   constructor(deps: DeviceJobDeps) {
     this.#deps = deps;
+    this.#job = new Job({
+      clock: deps.clock,
+      claim: deps.claim,
+      pauseMs: IDLE_MS,
+      run: async () => this.#schedule(await deps.list()),
+      onStandby: () => this.#schedule([]),
+      onError: (reason) => deps.log.warn('failed to list devices', { reason }),
+    });
   }
 
   /** Starts the polls that are due. Never rejects. */
   wake(): Promise<void> {
-    this.#round = this.#round.then(() => this.#run());
-    return this.#round;
+    return this.#job.wake();
   }
 
   /** Polls these devices again soon, whatever their interval. Other IDs are ignored. */
@@ -60,28 +66,12 @@ export class DeviceJob {
   }
 
   async stop(): Promise<void> {
-    this.#stop.abort();
-    this.#cancel();
-    await this.#round;
+    await this.#job.stop();
     await Promise.all([...this.#running.values()].map(({ done }) => done));
   }
 
-  async #run(): Promise<void> {
-    const { clock, claim, log } = this.#deps;
-    this.#cancel();
-    if (this.#stop.signal.aborted) return;
-    let devices: readonly ScheduledDevice[] = [];
-    try {
-      if (claim.isHeld) devices = await this.#deps.list();
-      this.#schedule(devices);
-    } catch (error) {
-      log.warn('failed to list devices', { reason: messageOf(error) });
-    }
-    if (this.#stop.signal.aborted) return;
-    this.#cancel = clock.after(devices.length === 0 ? IDLE_MS : ROUND_MS, () => void this.wake());
-  }
-
-  #schedule(devices: readonly ScheduledDevice[]): void {
+  /** @returns the time until the next round */
+  #schedule(devices: readonly ScheduledDevice[]): number {
     const ids = new Set(devices.map(({ nodeId }) => nodeId));
     for (const nodeId of this.#last.keys()) if (!ids.has(nodeId)) this.#last.delete(nodeId);
     const nowMs = this.#deps.clock.nowMs();
@@ -89,6 +79,7 @@ export class DeviceJob {
       .filter((device) => !this.#running.has(device.nodeId) && this.#dueMs(device) <= nowMs)
       .sort((a, b) => this.#dueMs(a) - this.#dueMs(b));
     this.#fill();
+    return devices.length === 0 ? IDLE_MS : ROUND_MS;
   }
 
   #dueMs({ nodeId, revision, failures, settings }: ScheduledDevice): number {
@@ -107,7 +98,7 @@ export class DeviceJob {
   #start(device: ScheduledDevice): boolean {
     const { clock, log } = this.#deps;
     const { nodeId, revision, failures } = device;
-    const { signal } = this.#stop;
+    const { signal } = this.#job;
     const lane = failures === 0 ? 'healthy' : 'failing';
     const busy = [...this.#running.values()].filter((one) => one.lane === lane).length;
     if (signal.aborted || busy >= PARALLEL[lane]) return false;

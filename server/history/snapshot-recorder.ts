@@ -1,5 +1,5 @@
 import type { Clock } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import { WALL_MS_MAX } from '@/common/base/moment';
 import {
@@ -27,12 +27,6 @@ export interface SnapshotRecorderDeps {
   readonly claim: Claim;
 }
 
-export interface SnapshotRecorder {
-  /** Snapshots all nodes immediately. */
-  look(): Promise<void>;
-  stop(): Promise<void>;
-}
-
 /** The resolution of the history. */
 const POLL_INTERVAL_MS = 60_000;
 
@@ -52,53 +46,24 @@ const LAST_MS = WALL_MS_MAX;
  * Records node changes once a minute by comparing the database with the last snapshots. It is
  * independent of ingest, and a restart or failover costs only one longer round.
  */
-export function startSnapshotRecorder(deps: SnapshotRecorderDeps): SnapshotRecorder {
-  const { clock, log, database } = deps;
+export function startSnapshotRecorder(deps: SnapshotRecorderDeps): Job {
+  const { clock, log, database, claim } = deps;
   const seen = new SeenStamps();
   let looks = 0;
-  let looking = Promise.resolve();
-  let stopped = false;
-  let cancel = clock.after(POLL_INTERVAL_MS, lookLater);
 
-  async function lookOnce(): Promise<void> {
-    if (!mayWrite(deps)) return;
+  async function run(signal: AbortSignal): Promise<void> {
+    const { state, full } = database.health();
+    if (state !== 'open' || full) return;
     looks += 1;
     await sampleProcesses(database, clock.wallMs());
     for await (const stamps of allStamps(database)) {
-      if (stopped) return;
+      if (signal.aborted) return;
       await writeChanged(deps, seen, stamps, looks);
     }
   }
 
-  function look(): Promise<void> {
-    const looked = looking.then(lookOnce);
-    looking = looked.catch(() => undefined);
-    return looked;
-  }
-
-  function lookLater(): void {
-    void look()
-      .catch((error: unknown) =>
-        log.warn('failed to write a snapshot', { reason: messageOf(error) }),
-      )
-      .then(() => {
-        if (!stopped) cancel = clock.after(POLL_INTERVAL_MS, lookLater);
-      });
-  }
-
-  return {
-    look,
-    async stop() {
-      stopped = true;
-      cancel();
-      await looking;
-    },
-  };
-}
-
-function mayWrite({ database, claim }: SnapshotRecorderDeps): boolean {
-  const { state, full } = database.health();
-  return state === 'open' && !full && claim.isHeld;
+  const onError = (reason: string) => log.warn('failed to write a snapshot', { reason });
+  return new Job({ clock, claim, pauseMs: POLL_INTERVAL_MS, run, onError }).start();
 }
 
 /** The stamps of all nodes, in batches. */

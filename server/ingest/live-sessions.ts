@@ -1,5 +1,5 @@
-import type { Cancel, Clock } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
+import type { Clock } from '@/common/base/clock';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Admission } from '@/common/fleet/node';
 import type { Bus, LiveEventOf } from '@/server/platform/live/bus';
@@ -43,9 +43,9 @@ const POLL_INTERVAL_MS = 15_000;
 export function createLiveSessions({ bus, clock, log, statuses }: LiveSessionsDeps): LiveSessions {
   const byNode = new Map<string, Map<string, LiveSession>>();
   const ended = new Map<string, { readonly moment: number; readonly reason: string }>();
-  const stopping = new AbortController();
+  const onError = (reason: string) => log.warn('failed to check sessions', { reason });
+  const job = new Job({ clock, pauseMs: POLL_INTERVAL_MS, run: look, onError });
   let moment = 0;
-  let cancel: Cancel | undefined;
 
   function end({ nodeId, holder, reason }: LiveEventOf<'agent-session'>): void {
     moment += 1;
@@ -55,36 +55,22 @@ export function createLiveSessions({ bus, clock, log, statuses }: LiveSessionsDe
     }
   }
 
-  async function look(): Promise<void> {
+  async function look(): Promise<number> {
     const looked = [...byNode.values()].flatMap((sessions) => [...sessions.values()]);
-    if (looked.length === 0) return;
+    if (looked.length === 0) return Number.POSITIVE_INFINITY;
     const found = await statuses([...byNode.keys()]);
     for (const session of looked) {
       const reason = whyOver(session, found.get(session.nodeId));
       if (reason !== undefined) session.close(reason);
     }
-  }
-
-  function lookNow(): void {
-    look().catch((error: unknown) => {
-      log.warn('failed to check sessions', { reason: messageOf(error) });
-    });
-  }
-
-  function lookLater(): void {
-    if (byNode.size === 0 || stopping.signal.aborted) return;
-    cancel ??= clock.after(POLL_INTERVAL_MS, () => {
-      cancel = undefined;
-      lookNow();
-      lookLater();
-    });
+    return POLL_INTERVAL_MS;
   }
 
   async function follow(): Promise<void> {
-    for await (const events of bus.follow('agent-session', stopping.signal)) events.forEach(end);
+    for await (const events of bus.follow('agent-session', job.signal)) events.forEach(end);
   }
   async function followGaps(): Promise<void> {
-    for await (const _ of bus.follow('resync', stopping.signal)) lookNow();
+    for await (const _ of bus.follow('resync', job.signal)) void job.wake();
   }
   void follow();
   void followGaps();
@@ -96,17 +82,14 @@ export function createLiveSessions({ bus, clock, log, statuses }: LiveSessionsDe
       byNode.set(session.nodeId, sessions.set(session.sessionId, session));
       const end = ended.get(session.nodeId);
       if (end !== undefined && end.moment > sinceMoment) session.close(end.reason);
-      lookLater();
+      job.wakeWithin(POLL_INTERVAL_MS);
     },
     remove({ nodeId, sessionId }) {
       const sessions = byNode.get(nodeId);
       sessions?.delete(sessionId);
       if (sessions?.size === 0) byNode.delete(nodeId);
     },
-    stop() {
-      stopping.abort();
-      cancel?.();
-    },
+    stop: () => void job.stop(),
   };
 }
 

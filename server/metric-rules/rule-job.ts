@@ -1,5 +1,4 @@
-import type { Cancel } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
 import {
@@ -59,53 +58,42 @@ interface Schedule {
 export class RuleJob {
   readonly #deps: RuleJobDeps;
   readonly #retries: ReadRetries;
-  readonly #stop = new AbortController();
+  readonly #job: Job;
   readonly #schedules = new Map<string, Schedule>();
   /** Mirrors the database while this server holds the claim. */
   #statuses: Map<string, RuleGroupStatus> | undefined;
-  #running: Promise<void> = Promise.resolve();
-  #cancel: Cancel = () => undefined;
 
   constructor(deps: RuleJobDeps) {
     this.#retries = new ReadRetries(deps.prometheus, deps.clock);
     this.#deps = { ...deps, prometheus: this.#retries };
+    this.#job = new Job({
+      clock: deps.clock,
+      claim: deps.claim,
+      pauseMs: RETRY_MS,
+      run: () => this.#round(),
+      onStandby: () => {
+        this.#statuses = undefined;
+      },
+      onError: (reason) => {
+        this.#statuses = undefined;
+        deps.log.warn('failed to evaluate rules', { reason });
+      },
+    });
   }
 
   start(): void {
     void this.#followDeployments();
-    this.#wake();
+    void this.#job.wake();
   }
 
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    this.#cancel();
-    await this.#running;
+  stop(): Promise<void> {
+    return this.#job.stop();
   }
 
   async #followDeployments(): Promise<void> {
-    for await (const _ of this.#deps.bus.follow(['packs', 'resync'], this.#stop.signal)) {
-      this.#wake();
+    for await (const _ of this.#deps.bus.follow(['packs', 'resync'], this.#job.signal)) {
+      void this.#job.wake();
     }
-  }
-
-  #wake(): void {
-    this.#running = this.#running.then(() => this.#run());
-  }
-
-  async #run(): Promise<void> {
-    const { clock, claim, log } = this.#deps;
-    const { signal } = this.#stop;
-    this.#cancel();
-    let waitMs = RETRY_MS;
-    try {
-      signal.throwIfAborted();
-      if (claim.isHeld) waitMs = await this.#round();
-      else this.#statuses = undefined;
-    } catch (error) {
-      this.#statuses = undefined;
-      if (!signal.aborted) log.warn('failed to evaluate rules', { reason: messageOf(error) });
-    }
-    if (!signal.aborted) this.#cancel = clock.after(waitMs, () => this.#wake());
   }
 
   /** @returns the time until the next group is due */
@@ -148,7 +136,7 @@ export class RuleJob {
         const run = {
           nowMs: Math.round(clock.wallMs()),
           record: recorder.record.bind(recorder),
-          signal: this.#stop.signal,
+          signal: this.#job.signal,
         };
         await evaluateGroup(this.#deps, { ...group, rules }, run);
       }
@@ -182,7 +170,7 @@ export class RuleJob {
     const { recorder } = schedule;
     await recorder.retain(keyedRules(group.rules), queryTimeMs(this.#deps, group, nowMs));
     const record = recorder.record.bind(recorder);
-    const run = { nowMs, previous, record, signal: this.#stop.signal };
+    const run = { nowMs, previous, record, signal: this.#job.signal };
     const isStored = await this.#commit(key, await evaluateGroup(this.#deps, group, run));
     if (!isStored) schedule.dueMs = clock.nowMs() + RETRY_MS;
     return schedule.dueMs;

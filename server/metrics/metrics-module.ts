@@ -116,9 +116,9 @@ async function openVictoriaStore(
   const store = new VictoriaSampleStore(config, { ...deps, claim: deps.claims.claim('rules') });
   const metrics = createMetricService({ store, externalStore: store, forward: forwarding.take });
   await store.open();
-  const stopPolling = pollLiveSamples({ store, metrics, clock: deps.clock });
+  const poller = pollLiveSamples({ store, metrics, clock: deps.clock });
   async function close(): Promise<void> {
-    await Promise.all([stopPolling(), store.close()]);
+    await Promise.all([poller.stop(), store.close()]);
   }
   return { samples: store, metrics, externalStore: store, close };
 }

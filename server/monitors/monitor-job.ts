@@ -1,5 +1,4 @@
-import type { Cancel } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { DeployedMonitors } from './deployed-monitors';
 import { MonitorRecorder, type MonitorRecorderDeps } from './monitor-recorder';
 import { PassiveMonitors } from './passive-monitors';
@@ -23,15 +22,25 @@ interface Evaluators {
 /** Evaluates monitors and records the state of roles, on the server that holds the claim. */
 export class MonitorJob {
   readonly #deps: MonitorJobDeps;
-  readonly #stop = new AbortController();
+  readonly #job: Job;
   #evaluators: Evaluators | undefined;
   #rolesDueMs = 0;
-  #running: Promise<void> = Promise.resolve();
-  #isQueued = false;
-  #cancel: Cancel = () => undefined;
 
   constructor(deps: MonitorJobDeps) {
     this.#deps = deps;
+    this.#job = new Job({
+      clock: deps.clock,
+      claim: deps.claim,
+      pauseMs: RETRY_MS,
+      run: () => this.#round(),
+      onStandby: () => {
+        this.#evaluators = undefined;
+      },
+      onError: (reason) => {
+        this.#evaluators = undefined;
+        deps.log.warn('failed to evaluate monitors', { reason });
+      },
+    });
   }
 
   start(): void {
@@ -39,10 +48,8 @@ export class MonitorJob {
     void this.wake();
   }
 
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    this.#cancel();
-    await this.#running;
+  stop(): Promise<void> {
+    return this.#job.stop();
   }
 
   /** Evaluates the roles now, and probes the named monitor again. Never rejects. */
@@ -54,35 +61,16 @@ export class MonitorJob {
 
   /** Runs a round now. Never rejects. */
   wake(): Promise<void> {
-    if (!this.#isQueued) this.#running = this.#running.then(() => this.#run());
-    this.#isQueued = true;
-    return this.#running;
+    return this.#job.wake();
   }
 
   async #follow(): Promise<void> {
     const kinds = ['packs', 'probe', 'resync'] as const;
-    for await (const events of this.#deps.bus.follow(kinds, this.#stop.signal)) {
+    for await (const events of this.#deps.bus.follow(kinds, this.#job.signal)) {
       const names = events.flatMap((event) => (event.kind === 'probe' ? event.names : []));
       for (const name of names) this.#evaluators?.probes.expedite(name);
       void this.wake();
     }
-  }
-
-  async #run(): Promise<void> {
-    const { clock, claim, log } = this.#deps;
-    const { signal } = this.#stop;
-    this.#isQueued = false;
-    this.#cancel();
-    let waitMs = RETRY_MS;
-    try {
-      signal.throwIfAborted();
-      if (claim.isHeld) waitMs = await this.#round();
-      else this.#evaluators = undefined;
-    } catch (error) {
-      this.#evaluators = undefined;
-      if (!signal.aborted) log.warn('failed to evaluate monitors', { reason: messageOf(error) });
-    }
-    if (!signal.aborted) this.#cancel = clock.after(waitMs, () => void this.wake());
   }
 
   /** @returns the time until the next round */

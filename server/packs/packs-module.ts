@@ -1,10 +1,12 @@
 import { AppError } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
+import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import type { ValidateDeployment } from '@/common/packs/pack-validation';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { type AgentPacksDeps, createAgentPacks } from './agent-packs';
+import { RENEWED_MS } from './deployment-signer';
 import { createPackEditor } from './pack-editor';
-import { renewDeployments } from './renew-deployments';
 import { createRevisionService, type RevisionServiceDeps } from './revision-service';
 import { RolloutDriver } from './rollouts/rollout-driver';
 import { createRolloutService } from './rollouts/rollout-service';
@@ -32,12 +34,14 @@ export async function openPacksModule(given: PacksModuleDeps) {
     if (!AppError.is(error)) throw error;
     deps.log.error('failed to encrypt the secrets in pack revisions', { reason: error.message });
   });
-  const stopDriver = new RolloutDriver(deps).start();
-  const stopRenewing = renewDeployments(deps);
-  deps.lifecycle.onStop(() => {
-    stopRenewing();
-    return stopDriver();
-  });
+  const driver = new RolloutDriver(deps).start();
+  // Agents can forward a freshly signed deployment for hours during a server outage.
+  const renewal = new Job({
+    clock: deps.clock,
+    pauseMs: RENEWED_MS,
+    run: async () => deps.bus.deliver({ kind: 'packs', scope: GLOBAL_SCOPE }),
+  }).start();
+  deps.lifecycle.onStop(() => Promise.all([renewal.stop(), driver.stop()]));
   return {
     services: {
       revisions: createRevisionService(deps),

@@ -1,5 +1,4 @@
-import { messageOf } from '@/common/base/errors';
-import { repeat } from '@/common/base/repeat';
+import { Job } from '@/common/base/job';
 import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { createHostClient, type HostClientDeps } from './host-client';
@@ -30,9 +29,14 @@ export function openPatchingModule(given: PatchingModuleDeps): PatchService {
     claim: given.claims.claim('patches'),
   };
   const driver = new PatchDriver(deps);
-  const onError = (error: unknown) =>
-    log.warn('failed to check patch runs', { reason: messageOf(error) });
-  lifecycle.onStop(repeat(() => driver.look(), { clock, onError, pauseMs: POLL_INTERVAL_MS }));
+  const onError = (reason: string) => log.warn('failed to check patch runs', { reason });
+  const job = new Job({
+    clock,
+    pauseMs: POLL_INTERVAL_MS,
+    run: () => driver.look(),
+    onError,
+  }).start();
+  lifecycle.onStop(() => job.stop());
   lifecycle.onExpire('patch runs', (nowMs) => expireRuns(database, nowMs));
   return createPatchService(deps);
 }

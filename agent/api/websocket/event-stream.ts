@@ -6,7 +6,7 @@ import { socketAddressText } from '@/agent/config/socket-address';
 import type { AgentModule } from '@/agent/platform/agent-module';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import { repeat } from '@/common/base/repeat';
+import { Job } from '@/common/base/job';
 import { hasToken } from '../http-port/access-control';
 import { readPortSecrets } from '../http-port/port-secrets';
 import { CALL_LIMITS } from '../local/http-call';
@@ -113,7 +113,8 @@ export async function startEventStream(deps: EventStreamDeps): Promise<AgentModu
       state.isResponsive = false;
     }
   };
-  const stopPing = repeat(ping, { clock: deps.clock, pauseMs: PING_MS, onError: () => undefined });
+  const onError = () => undefined;
+  const pings = new Job({ clock: deps.clock, pauseMs: PING_MS, run: ping, onError }).start();
   return {
     status: () => ({
       state: 'running',
@@ -122,7 +123,7 @@ export async function startEventStream(deps: EventStreamDeps): Promise<AgentModu
     }),
     stop() {
       unsubscribe();
-      void stopPing();
+      void pings.stop();
       for (const client of clients.keys()) client.terminate();
       server.close();
       server.closeAllConnections();

@@ -2,10 +2,9 @@ import type { ModuleConfig } from '@/agent/config/module-settings';
 import { socketAddressText } from '@/agent/config/socket-address';
 import type { AgentModule } from '@/agent/platform/agent-module';
 import type { Clock } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
-import { repeat } from '@/common/base/repeat';
 import type { Cluster } from '../cluster';
 import { RoleHealthCache } from '../health/role-health-cache';
 import type { ZonePeers } from '../zone-peers';
@@ -66,10 +65,10 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
   }
 
   const close = await listenForDns(responder, address, port, clock);
-  const onError = (error: unknown) => log.error('DNS refresh failed', { reason: messageOf(error) });
+  const onError = (reason: string) => log.error('DNS refresh failed', { reason });
   // Separate loops, so that a slow member cannot delay the removal of a dead one.
-  const loops = [rebuild, () => health.refresh()].map((work) =>
-    repeat(work, { clock, pauseMs: REFRESH_MS, onError }),
+  const loops = [rebuild, () => health.refresh()].map((run) =>
+    new Job({ clock, pauseMs: REFRESH_MS, run, onError }).start(),
   );
   return {
     names: () =>
@@ -88,7 +87,7 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
     }),
     stop() {
       close();
-      for (const stop of loops) void stop();
+      for (const loop of loops) void loop.stop();
     },
   };
 }

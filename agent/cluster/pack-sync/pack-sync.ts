@@ -7,10 +7,10 @@ import type { PackStore } from '@/agent/packs/pack-store';
 import type { AgentModule } from '@/agent/platform/agent-module';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import { parseJson } from '@/common/base/json';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
-import { repeat } from '@/common/base/repeat';
 import { writeFileAtomic } from '@/common/node/atomic-file';
 import type { Cluster } from '../cluster';
 import { readMasterKey } from '../master-key';
@@ -64,7 +64,7 @@ export class PackSync implements AgentModule {
   readonly #bundles = new Map<string, { version: number; signed: SignedBundle }>();
   readonly #refused = new Map<string, { version: number; atMs: number; reason: string }>();
   readonly #counters = { installed: 0, refused: 0, malformed: 0 };
-  readonly #stop: () => Promise<void>;
+  readonly #job: Job;
   #installing: Promise<unknown> = Promise.resolve();
 
   constructor(deps: PackSyncDeps) {
@@ -80,8 +80,8 @@ export class PackSync implements AgentModule {
       if (signed && bundle) this.#bundles.set(keyOf(bundle), { version: bundle.version, signed });
     }
     cluster.serve(TOPIC, ({ id }, body) => this.#respond(id, body));
-    const onError = (error: unknown) => log.debug('pull failed', { reason: messageOf(error) });
-    this.#stop = repeat(() => this.#pull(), { clock, pauseMs: PULL_MS, onError });
+    const onError = (reason: string) => log.debug('pull failed', { reason });
+    this.#job = new Job({ clock, pauseMs: PULL_MS, run: () => this.#pull(), onError }).start();
   }
 
   /** Signs a pack of this node's own `packs/LEVEL` directory, and installs it here first. */
@@ -134,7 +134,7 @@ export class PackSync implements AgentModule {
   }
 
   stop(): void {
-    void this.#stop();
+    void this.#job.stop();
   }
 
   #ownRoot(level: string): string {

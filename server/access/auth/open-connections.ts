@@ -1,5 +1,6 @@
-import type { Cancel, Clock } from '@/common/base/clock';
+import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Actor, ActorSource } from '@/server/platform/actor';
 import type { Bus, LiveEventOf } from '@/server/platform/live/bus';
@@ -32,10 +33,9 @@ const POLLS_PER_REVALIDATION = 30;
  */
 export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnectionsDeps) {
   const open = new Set<OpenConnection>();
-  const stopping = new AbortController();
+  const job = new Job({ clock, pauseMs: POLL_INTERVAL_MS, run: look });
   let changes = 0;
   let looks = 0;
-  let cancel: Cancel | undefined;
 
   const closeWhere = (isSelected: (connection: OpenConnection) => boolean) =>
     closeSome(open, isSelected);
@@ -53,33 +53,27 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
     closeWhere((connection) => refused.has(connection));
   }
 
-  function look(): void {
+  async function look(): Promise<number> {
     const nowMs = clock.wallMs();
     closeWhere(({ untilMs }) => untilMs <= nowMs);
     looks += 1;
     if (looks % POLLS_PER_REVALIDATION === 0 && open.size > 0) askSoon();
-    lookLater();
+    return Math.min(...[...open].map(delayFor));
   }
 
-  /** Schedules the next check no later than the earliest expiry. */
-  function lookLater(): void {
-    cancel?.();
-    cancel = undefined;
-    if (open.size === 0) return;
-    const untilMs = Math.min(...[...open].map((connection) => connection.untilMs));
-    const delayMs = Math.min(POLL_INTERVAL_MS, Math.max(0, untilMs - clock.wallMs()));
-    cancel = clock.after(delayMs, look);
+  function delayFor({ untilMs }: OpenConnection): number {
+    return Math.min(POLL_INTERVAL_MS, Math.max(0, untilMs - clock.wallMs()));
   }
 
   const listening = (async () => {
-    for await (const events of bus.follow('access', stopping.signal)) {
+    for await (const events of bus.follow('access', job.signal)) {
       changes += events.length;
       for (const event of events) closeWhere(({ actor }) => concerns(event, actor));
     }
   })();
 
   const resyncing = (async () => {
-    for await (const _ of bus.follow('resync', stopping.signal)) {
+    for await (const _ of bus.follow('resync', job.signal)) {
       changes += 1;
       askSoon();
     }
@@ -100,15 +94,12 @@ export function createOpenConnections({ bus, clock, log, stillOpen }: OpenConnec
     add(connection: OpenConnection, changesBefore: number): (() => void) | undefined {
       if (changesBefore !== changes) return undefined;
       open.add(connection);
-      if (cancel === undefined || connection.untilMs < clock.wallMs() + POLL_INTERVAL_MS)
-        lookLater();
+      job.wakeWithin(delayFor(connection));
       return () => open.delete(connection);
     },
 
     async stop(): Promise<void> {
-      cancel?.();
-      stopping.abort();
-      await Promise.all([listening, resyncing]);
+      await Promise.all([job.stop(), listening, resyncing]);
     },
   };
 }

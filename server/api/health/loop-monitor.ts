@@ -1,5 +1,6 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type { Clock } from '@/common/base/clock';
+import { Job } from '@/common/base/job';
 
 export interface LoopDelay {
   readonly meanMs: number;
@@ -19,7 +20,7 @@ const NS_PER_MS = 1e6;
 export function createLoopMonitor(clock: Clock) {
   const histogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   let last: LoopDelay | undefined;
-  let cancel = () => {};
+  const job = new Job({ clock, pauseMs: WINDOW_MS, run: turn });
 
   // The histogram includes the timer's own period.
   const ms = (ns: number) => Math.max(0, ns / NS_PER_MS - RESOLUTION_MS);
@@ -32,19 +33,18 @@ export function createLoopMonitor(clock: Clock) {
     };
   };
 
-  function turn(): void {
+  async function turn(): Promise<void> {
     last = current();
     histogram.reset();
-    cancel = clock.after(WINDOW_MS, turn);
   }
 
   return {
     start(): void {
       histogram.enable();
-      cancel = clock.after(WINDOW_MS, turn);
+      job.start();
     },
     stop(): void {
-      cancel();
+      void job.stop();
       histogram.disable();
     },
     delay: (): LoopDelay => last ?? current(),

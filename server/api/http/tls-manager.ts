@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { TlsView } from '@/common/fleet/enrolment';
 import { checkCertificate, type TlsCertificate } from './tls-certificate';
@@ -52,8 +53,7 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
   let options = optionsOf(certificate);
   let problem = '';
   reportProblem();
-  let cancel = clock.after(POLL_INTERVAL_MS, () => void look());
-  let isStopped = false;
+  const job = new Job({ clock, pauseMs: POLL_INTERVAL_MS, run: look }).start();
 
   /** Reports each problem once. */
   function reportProblem(): void {
@@ -85,7 +85,6 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
     if (deps.given === undefined || found !== stamp) await reload();
     stamp = found;
     reportProblem();
-    if (!isStopped) cancel = clock.after(POLL_INTERVAL_MS, () => void look());
   }
 
   return {
@@ -100,10 +99,7 @@ export async function openTls(deps: TlsManagerDeps): Promise<TlsManager> {
     ownFingerprint: () => (certificate.mode === 'own' ? certificate.fingerprint : undefined),
     onChange: (take) => void takers.push(take),
     reload,
-    stop() {
-      isStopped = true;
-      cancel();
-    },
+    stop: () => void job.stop(),
   };
 }
 

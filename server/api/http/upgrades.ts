@@ -2,6 +2,7 @@ import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocketServer } from 'ws';
 import type { Clock } from '@/common/base/clock';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import { bearerOf } from '@/server/access/tokens/token-format';
 import {
@@ -56,7 +57,9 @@ export function acceptUpgrades(server: Server, deps: UpgradeDeps): () => void {
       sockets.emit('connection', accepted, request);
     });
   });
-  return watchSlowReaders(deps);
+  const run = async () => disconnectSlowReaders(deps);
+  const job = new Job({ clock: deps.clock, pauseMs: POLL_INTERVAL_MS, run }).start();
+  return () => void job.stop();
 }
 
 function socketsFor(
@@ -93,15 +96,10 @@ function refuse(socket: Duplex, reason: string): void {
   );
 }
 
-function watchSlowReaders({ userSockets, agents, clock, log }: UpgradeDeps): () => void {
-  let cancel = clock.after(POLL_INTERVAL_MS, look);
-  function look(): void {
-    for (const socket of [...userSockets.clients, ...agents.clients]) {
-      if (socket.bufferedAmount <= BUFFERED_BYTES_MAX) continue;
-      log.warn('slow client disconnected', { bufferedBytes: socket.bufferedAmount });
-      socket.terminate();
-    }
-    cancel = clock.after(POLL_INTERVAL_MS, look);
+function disconnectSlowReaders({ userSockets, agents, log }: UpgradeDeps): void {
+  for (const socket of [...userSockets.clients, ...agents.clients]) {
+    if (socket.bufferedAmount <= BUFFERED_BYTES_MAX) continue;
+    log.warn('slow client disconnected', { bufferedBytes: socket.bufferedAmount });
+    socket.terminate();
   }
-  return () => cancel();
 }

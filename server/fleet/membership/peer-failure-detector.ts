@@ -1,5 +1,5 @@
-import type { Cancel, Clock } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
+import type { Clock } from '@/common/base/clock';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import { REPORT_INTERVAL_MS, STALE_AFTER_MS } from '@/common/fleet/node';
 import { peerConsensus } from '@/common/fleet/peer-verdict';
@@ -37,66 +37,46 @@ const OVERDUE_MS = REPORT_INTERVAL_MS + 2_000;
 export class PeerFailureDetector {
   readonly #deps: PeerFailureDetectorDeps;
   readonly #presences: LivenessProbes;
-  readonly #stop = new AbortController();
-  #looking: Promise<void> = Promise.resolve();
-  #cancel: Cancel | undefined;
-  #dueMs = Number.POSITIVE_INFINITY;
-  /** A report has arrived since the last round began. */
-  #isLogged = false;
+  readonly #job: Job;
 
   constructor(deps: PeerFailureDetectorDeps) {
     this.#deps = deps;
     this.#presences = new LivenessProbes({ ...deps, onAnswer: () => this.#reported() });
+    this.#job = new Job({
+      clock: deps.clock,
+      claim: deps.claim,
+      pauseMs: ROUND_MS,
+      run: () => this.#look(),
+      onError: (reason) => deps.log.warn('failed to evaluate peer reports', { reason }),
+    });
   }
 
   start(): void {
-    const reported = this.#deps.bus.follow('members', this.#stop.signal);
+    const reported = this.#deps.bus.follow('members', this.#job.signal);
     void (async () => {
       for await (const _ of reported) this.#reported();
     })();
-    this.#arm(ROUND_MS);
+    this.#job.start();
   }
 
   async stop(): Promise<void> {
-    this.#stop.abort();
-    this.#cancel?.();
-    await this.#looking;
+    await this.#job.stop();
     await this.#presences.stop();
   }
 
   /** Resolves once the current round is written and pending probes have finished. */
   async idle(): Promise<void> {
-    await this.#looking;
+    await this.#job.idle();
     await this.#presences.idle();
   }
 
+  /** The delay starts after the current round, so that constant reports leave the database a pause. */
   #reported(): void {
-    this.#isLogged = true;
-    this.#arm(BATCH_DELAY_MS);
-  }
-
-  #arm(delayMs: number): void {
-    const { clock } = this.#deps;
-    const dueMs = clock.nowMs() + delayMs;
-    if (this.#stop.signal.aborted || this.#dueMs <= dueMs) return;
-    this.#cancel?.();
-    this.#dueMs = dueMs;
-    this.#cancel = clock.after(delayMs, () => {
-      this.#isLogged = false;
-      this.#looking = this.#look()
-        .catch((error: unknown) => {
-          this.#deps.log.warn('failed to evaluate peer reports', { reason: messageOf(error) });
-        })
-        .then(() => {
-          this.#dueMs = Number.POSITIVE_INFINITY;
-          this.#arm(this.#isLogged ? BATCH_DELAY_MS : ROUND_MS);
-        });
-    });
+    void this.#job.idle().then(() => this.#job.wakeWithin(BATCH_DELAY_MS));
   }
 
   async #look(): Promise<void> {
-    const { claim, opinions, clock } = this.#deps;
-    if (!claim.isHeld) return;
+    const { opinions, clock } = this.#deps;
     const nowMs = clock.wallMs();
     const staleBefore = new Date(nowMs - STALE_AFTER_MS);
     const doubted = await opinions.doubted(new Date(nowMs - DOUBT_MS), staleBefore);

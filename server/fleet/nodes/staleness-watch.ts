@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import { RETURN_MS_MAX, STALE_AFTER_MS } from '@/common/fleet/node';
 import type { Database } from '@/server/db/database';
@@ -19,10 +20,6 @@ export interface StalenessWatchDeps {
   readonly claim: Claim;
 }
 
-export interface StalenessWatch {
-  stop(): Promise<void>;
-}
-
 const ROUND_MS = 5_000;
 /** After a longer gap between rounds, reports may have been missed too. */
 const STALL_MS = 3 * ROUND_MS;
@@ -32,18 +29,15 @@ const STALL_MS = 3 * ROUND_MS;
  * status for availability. It waits 90 seconds after a start, a hang, or a database outage or full
  * disk, because agents could not report and reconnect gradually.
  */
-export function startStalenessWatch(deps: StalenessWatchDeps): StalenessWatch {
+export function startStalenessWatch(deps: StalenessWatchDeps): Job {
   const { clock, log } = deps;
-  let round = Promise.resolve();
-  let stopped = false;
-  let cancel = clock.after(ROUND_MS, look);
   // Read before new reports arrive.
   let absence: Promise<number | undefined> = absenceBefore(deps);
   /** When the server began receiving reports. */
   let listeningMs = clock.nowMs();
   let lookedMs = listeningMs;
 
-  async function lookOnce(): Promise<void> {
+  async function look(): Promise<void> {
     const { state, full } = deps.database.health();
     // Reports are being rejected, so nodes must not be marked stale.
     if (state !== 'open' || full) return;
@@ -65,23 +59,8 @@ export function startStalenessWatch(deps: StalenessWatchDeps): StalenessWatch {
     lookedMs = nowMs;
   }
 
-  function look(): void {
-    round = lookOnce()
-      .catch((error: unknown) =>
-        log.warn('failed to record stale nodes', { reason: messageOf(error) }),
-      )
-      .then(() => {
-        if (!stopped) cancel = clock.after(ROUND_MS, look);
-      });
-  }
-
-  return {
-    async stop() {
-      stopped = true;
-      cancel();
-      await round;
-    },
-  };
+  const onError = (reason: string) => log.warn('failed to record stale nodes', { reason });
+  return new Job({ clock, pauseMs: ROUND_MS, run: look, onError }).start();
 }
 
 /** The start of the preceding server outage, if it was long enough to matter. */

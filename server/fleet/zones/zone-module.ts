@@ -31,7 +31,8 @@ export async function openZoneModule(deps: ZoneModuleDeps) {
   await addZone(database, { name: DEFAULT_ZONE, note: '', parent: null }, clock.wallMs());
   const keys = new ZoneKeys(openZoneSecret(deps.directory));
   const progress = new ZoneProgress({ ...deps, keys });
-  deps.lifecycle.onStop(progress.start());
+  const job = progress.start();
+  deps.lifecycle.onStop(() => job.stop());
   return {
     services: { zones: createZoneService({ ...deps, keys }) },
     agents: createAgentZones({ ...deps, keys, progress }),

@@ -1,7 +1,6 @@
 import type { Clock } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
-import { repeat } from '@/common/base/repeat';
 import type { Database } from '@/server/db/database';
 import type { Bus } from '@/server/platform/live/bus';
 import type { ZoneKeys } from './zone-keys';
@@ -28,13 +27,10 @@ export class ZoneProgress {
     this.#deps = deps;
   }
 
-  /** @returns a stop function */
-  start(): () => Promise<void> {
+  start(): Job {
     const { clock, log } = this.#deps;
-    const onError = (error: unknown) => {
-      log.warn('failed to check zone keys', { reason: messageOf(error) });
-    };
-    return repeat(() => this.look(), { clock, onError, pauseMs: POLL_INTERVAL_MS });
+    const onError = (reason: string) => log.warn('failed to check zone keys', { reason });
+    return new Job({ clock, pauseMs: POLL_INTERVAL_MS, run: () => this.look(), onError }).start();
   }
 
   async look(): Promise<void> {

@@ -1,6 +1,7 @@
-import type { Cancel, Clock } from '@/common/base/clock';
+import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { SeriesFrame } from '../storage/sample-store';
 import type { ForwardEnd, ForwardedSample, ForwardTarget } from './forward-target';
@@ -38,16 +39,16 @@ export class Forwarder {
   readonly #waitingMax: number;
   readonly #queue: SeriesFrame[] = [];
   readonly #stats = { sent: 0, refused: 0, dropped: 0 };
+  readonly #job: Job;
   #waiting = 0;
-  #cancel: Cancel | undefined;
   #isSending = false;
-  #isClosed = false;
   #retryMs = RETRY_MS_MIN;
   #failure: { readonly sinceMs: number; readonly reason: string } | undefined;
 
   constructor(deps: ForwarderDeps) {
     this.#deps = deps;
     this.#waitingMax = deps.waitingMax ?? WAITING_MAX;
+    this.#job = new Job({ clock: deps.clock, pauseMs: BATCH_DELAY_MS, run: () => this.#send() });
   }
 
   take(frames: readonly SeriesFrame[]): void {
@@ -56,8 +57,8 @@ export class Forwarder {
       this.#waiting += frame.seriesIds.length;
     }
     while (this.#waiting > this.#waitingMax) this.#stats.dropped += this.#shift();
-    if (this.#failure === undefined && this.#waiting >= BATCH_MAX) this.#sendAfter(0);
-    else if (this.#cancel === undefined) this.#sendAfter(BATCH_DELAY_MS);
+    // New samples must not shorten the pause before a retry.
+    if (!this.#isSending && this.#failure === undefined) this.#job.wakeWithin(this.#delayMs());
   }
 
   stats(): ForwardStats {
@@ -73,8 +74,7 @@ export class Forwarder {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#cancel?.();
+    void this.#job.stop();
     this.#deps.target.close();
   }
 
@@ -84,13 +84,13 @@ export class Forwarder {
     return count;
   }
 
-  #sendAfter(delayMs: number): void {
-    if (this.#isSending || this.#isClosed) return;
-    this.#cancel?.();
-    this.#cancel = this.#deps.clock.after(delayMs, () => void this.#send());
+  #delayMs(): number {
+    if (this.#queue.length === 0) return Number.POSITIVE_INFINITY;
+    return this.#waiting >= BATCH_MAX ? 0 : BATCH_DELAY_MS;
   }
 
-  async #send(): Promise<void> {
+  /** @returns the pause before the next batch */
+  async #send(): Promise<number> {
     this.#isSending = true;
     const batch: SeriesFrame[] = [];
     for (let count = 0; count < BATCH_MAX && this.#queue.length > 0; count += this.#shift()) {
@@ -99,12 +99,10 @@ export class Forwarder {
     const samples = batch.reduce((sum, { seriesIds }) => sum + seriesIds.length, 0);
     const end = await this.#attempt(batch);
     this.#isSending = false;
-    this.#cancel = undefined;
     if (end.is === 'later') {
       this.#queue.unshift(...batch);
       this.#waiting += samples;
-      this.#failed(end.reason);
-      return;
+      return this.#failed(end.reason);
     }
     this.#retryMs = RETRY_MS_MIN;
     this.#failure = undefined;
@@ -113,7 +111,7 @@ export class Forwarder {
     if (end.is === 'refused') {
       log.warn('forwarded samples rejected', { target: target.name, samples, reason: end.reason });
     }
-    if (this.#queue.length > 0) this.#sendAfter(this.#waiting >= BATCH_MAX ? 0 : BATCH_DELAY_MS);
+    return this.#delayMs();
   }
 
   async #attempt(batch: readonly SeriesFrame[]): Promise<ForwardEnd> {
@@ -125,12 +123,14 @@ export class Forwarder {
     }
   }
 
-  #failed(reason: string): void {
+  /** @returns the pause before the retry */
+  #failed(reason: string): number {
     const { log, target, clock } = this.#deps;
     if (this.#failure === undefined)
       log.warn('forwarding failed, samples queued', { target: target.name, reason });
     this.#failure = { sinceMs: this.#failure?.sinceMs ?? clock.nowMs(), reason };
-    this.#sendAfter(this.#retryMs);
-    this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS_MAX);
+    const pauseMs = this.#retryMs;
+    this.#retryMs = Math.min(pauseMs * 2, RETRY_MS_MAX);
+    return pauseMs;
   }
 }

@@ -1,5 +1,6 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Database } from '@/server/db/database';
 import { parseReplacement, type Replacement } from './journal-replacement';
@@ -30,15 +31,15 @@ const SEALED_TOPIC = 'sealed';
  */
 export class JournalFollower {
   readonly #deps: JournalFollowerDeps;
+  readonly #job: Job;
   readonly #cancels: Cancel[] = [];
   #announced: number[] = [];
   #reading: Promise<void> | undefined;
   #checks = 0;
-  #cancelCheck: Cancel = () => undefined;
-  #stopped = false;
 
   constructor(deps: JournalFollowerDeps) {
     this.#deps = deps;
+    this.#job = new Job({ clock: deps.clock, pauseMs: CHECK_MS, run: () => this.#checkAgain() });
   }
 
   start(): void {
@@ -56,7 +57,7 @@ export class JournalFollower {
         missed: () => void this.#release(undefined),
       }),
     );
-    this.#arm();
+    this.#job.start();
   }
 
   /** Announces that the hours before `hour`, which may be infinite, are sealed. */
@@ -76,22 +77,14 @@ export class JournalFollower {
   }
 
   async stop(): Promise<void> {
-    this.#stopped = true;
-    this.#cancelCheck();
     for (const cancel of this.#cancels) cancel();
-    await this.#reading;
-  }
-
-  #arm(): void {
-    if (this.#stopped) return;
-    this.#cancelCheck = this.#deps.clock.after(CHECK_MS, () => void this.#checkAgain());
+    await Promise.all([this.#job.stop(), this.#reading]);
   }
 
   async #checkAgain(): Promise<void> {
     await this.check();
     this.#checks += 1;
     if (this.#checks % CHECKS_PER_RELEASE === 0) await this.#release(undefined);
-    this.#arm();
   }
 
   #onRow(id: number): void {
@@ -102,7 +95,7 @@ export class JournalFollower {
   }
 
   async #readAnnounced(): Promise<void> {
-    while (this.#announced.length > 0 && !this.#stopped) {
+    while (this.#announced.length > 0 && !this.#job.signal.aborted) {
       const ids = this.#announced.splice(0, ROWS_AT_ONCE);
       await this.#attempt('failed to read journal rows', async () => {
         // Missing rows were replaced by a snapshot before they could be read.
@@ -119,7 +112,7 @@ export class JournalFollower {
   }
 
   async #attempt(what: string, work: () => Promise<void>): Promise<void> {
-    if (this.#stopped) return;
+    if (this.#job.signal.aborted) return;
     try {
       await work();
     } catch (error) {

@@ -1,5 +1,6 @@
-import type { Cancel, Clock } from '@/common/base/clock';
+import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { EmbeddedSampleStore, SampleStoreStats } from './sample-store';
@@ -33,9 +34,6 @@ export interface Sealer {
 
 /** Seals a minute after each round, and periodically checkpoints. Failures are logged and retried. */
 export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
-  let cancel: Cancel = () => {};
-  const stopping = new AbortController();
-  let round = Promise.resolve();
   let checkpointDueMs = clock.nowMs() + CHECKPOINT_MS;
   let snapshotBytes = 0;
 
@@ -51,13 +49,7 @@ export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
     }
   }
 
-  async function runRound(): Promise<void> {
-    if (claim.isHeld) await work();
-    arm();
-  }
-
-  async function work(): Promise<void> {
-    const { signal } = stopping;
+  async function run(signal: AbortSignal): Promise<void> {
     await attempt('seal', signal);
     const nowMs = clock.nowMs();
     const grownBytes = store.stats().journalBytes - snapshotBytes;
@@ -68,19 +60,10 @@ export function startSealer({ store, clock, log, claim }: SealerDeps): Sealer {
     }
   }
 
-  function arm(): void {
-    if (stopping.signal.aborted) return;
-    cancel = clock.after(ROUND_MS, () => {
-      round = runRound();
-    });
-  }
-
-  arm();
+  const job = new Job({ clock, claim, pauseMs: ROUND_MS, run }).start();
   return {
     async stop() {
-      stopping.abort();
-      cancel();
-      await round;
+      await job.stop();
       const { journalBytes, openBytes } = store.stats();
       const isShort = Math.max(journalBytes, openBytes) <= JOURNAL_BYTES_MAX;
       if (claim.isHeld && isShort) await attempt('checkpoint');

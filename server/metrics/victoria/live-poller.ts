@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/base/clock';
+import { Job } from '@/common/base/job';
 import type { Samples } from '@/common/metrics/series/samples';
-import { repeat } from '@/server/platform/jobs/repeat';
 import type { MetricService } from '../metric-service';
 import type { SampleStore, SeriesFrame } from '../storage/sample-store';
 
@@ -16,11 +16,8 @@ interface LivePollerDeps {
   readonly clock: Clock;
 }
 
-/**
- * Publishes new samples of the series that pages watch, whichever server received them.
- * @returns a function that stops it
- */
-export function pollLiveSamples({ store, metrics, clock }: LivePollerDeps): () => Promise<void> {
+/** Publishes new samples of the series that pages watch, whichever server received them. */
+export function pollLiveSamples({ store, metrics, clock }: LivePollerDeps): Job {
   let publishedMs = new Map<number, number>();
 
   async function poll(): Promise<void> {
@@ -35,7 +32,7 @@ export function pollLiveSamples({ store, metrics, clock }: LivePollerDeps): () =
   }
 
   // The queue monitor reports outages.
-  return repeat(clock, POLL_MS, () => poll().catch(() => undefined));
+  return new Job({ clock, pauseMs: POLL_MS, run: poll, onError: () => undefined }).start();
 }
 
 function framesAfter(

@@ -1,4 +1,5 @@
 import { AppError, messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { HistoryCopyStatus } from '@/common/metrics/history-copy';
 import type { Range, RangeQuery, SeriesRow } from '@/common/metrics/range';
 import { mergeSamples, NO_SAMPLES, type Samples, within } from '@/common/metrics/series/samples';
@@ -6,7 +7,6 @@ import { withoutMarkers } from '@/common/metrics/series/stale-marker';
 import type { RollUps } from '@/common/metrics/series/week-roll-ups';
 import type { Sql } from '@/server/db/database';
 import { HELD } from '@/server/platform/jobs/claims';
-import { repeat } from '@/server/platform/jobs/repeat';
 import { RULE_SOURCE } from '../prometheus/rule-source';
 import { Buckets, type Grid } from '../storage/buckets';
 import { IndexedStore } from '../storage/indexed-store';
@@ -92,11 +92,9 @@ export class VictoriaSampleStore extends IndexedStore implements SampleStore, Ex
     await copyJournal(database);
     await this.#expiry.open();
     await this.#uncopied.refresh();
-    this.#stops = [
-      this.index.follow(),
-      repeat(clock, SEND_MS, () => this.send()),
-      repeat(clock, CHECK_MS, () => this.check()),
-    ];
+    const sender = new Job({ clock, pauseMs: SEND_MS, run: () => this.send() }).start();
+    const checker = new Job({ clock, pauseMs: CHECK_MS, run: () => this.check() }).start();
+    this.#stops = [this.index.follow(), () => sender.stop(), () => checker.stop()];
   }
 
   async close(): Promise<void> {

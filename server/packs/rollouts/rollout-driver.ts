@@ -1,6 +1,6 @@
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
-import { repeat } from '@/common/base/repeat';
 import { isOpen } from '@/common/packs/rollout';
 import { frozenBy } from '@/common/packs/rollout-policy';
 import { evaluateRollout, isDue, type Rollout, release } from '@/common/packs/rollout-progress';
@@ -41,13 +41,10 @@ export class RolloutDriver {
     this.#deps = deps;
   }
 
-  /** @returns a stop function */
-  start(): () => Promise<void> {
+  start(): Job {
     const { clock, log } = this.#deps;
-    const onError = (error: unknown) => {
-      log.warn('failed to check rollouts', { reason: messageOf(error) });
-    };
-    return repeat(() => this.look(), { clock, onError, pauseMs: POLL_INTERVAL_MS });
+    const onError = (reason: string) => log.warn('failed to check rollouts', { reason });
+    return new Job({ clock, pauseMs: POLL_INTERVAL_MS, run: () => this.look(), onError }).start();
   }
 
   async look(): Promise<void> {

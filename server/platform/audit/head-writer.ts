@@ -1,5 +1,6 @@
-import type { Cancel, Clock } from '@/common/base/clock';
-import { AppError, messageOf } from '@/common/base/errors';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import { type AuditLink, CHAIN_START } from './audit-chain';
 import type { AuditHead } from './audit-head';
@@ -21,15 +22,19 @@ const EVERY_MS = 30_000;
 /** Advances the head over committed rows while the chain is intact. */
 export class HeadWriter {
   readonly #deps: HeadWriterDeps;
+  readonly #job: Job;
   #head = CHAIN_START;
-  #isClosed = false;
   /** The log was tampered with: the head stays where it is, as evidence. */
   #isBroken = false;
-  #timer: { readonly dueMs: number; readonly cancel: Cancel } | undefined;
-  #following = Promise.resolve();
 
   constructor(deps: HeadWriterDeps) {
     this.#deps = deps;
+    this.#job = new Job({
+      clock: deps.clock,
+      pauseMs: EVERY_MS,
+      run: () => this.#advance(),
+      onError: (reason) => deps.log.warn('failed to write audit.head', { reason }),
+    });
   }
 
   /** Resumes from the saved head. The first run accepts the existing log. */
@@ -48,40 +53,16 @@ export class HeadWriter {
       this.#fail(error.message, last);
     }
     if (last.seq < this.#head.seq) this.#fail(`rows up to ${this.#head.seq} were removed`, last);
-    await this.#follow();
-    this.#soon(EVERY_MS);
+    await this.#job.wake();
   }
 
   changed(): void {
-    this.#soon(AFTER_CHANGE_MS);
+    this.#job.wakeWithin(AFTER_CHANGE_MS);
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-    await this.#follow();
-  }
-
-  #soon(delayMs: number): void {
-    const { clock } = this.#deps;
-    const dueMs = clock.nowMs() + delayMs;
-    if (this.#isClosed || this.#isBroken) return;
-    if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
-    this.#timer?.cancel();
-    const cancel = clock.after(delayMs, () => {
-      this.#timer = undefined;
-      void this.#follow().then(() => this.#soon(EVERY_MS));
-    });
-    this.#timer = { dueMs, cancel };
-  }
-
-  #follow(): Promise<void> {
-    this.#following = this.#following
-      .then(() => this.#advance())
-      .catch((error: unknown) => {
-        this.#deps.log.warn('failed to write audit.head', { reason: messageOf(error) });
-      });
-    return this.#following;
+    await this.#job.wake();
+    await this.#job.stop();
   }
 
   async #advance(): Promise<void> {

@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '@/common/base/clock';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Database } from '@/server/db/database';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
@@ -9,7 +10,6 @@ import { runTransferProcess } from '@/server/db/transfer/transfer-process';
 import type { AuditService } from '../audit/audit-service';
 import type { Claim } from '../jobs/claims';
 import type { Lifecycle } from '../jobs/lifecycle';
-import { repeat } from '../jobs/repeat';
 import { findRetentionMs } from '../jobs/retention-job';
 import type { Bus } from '../live/bus';
 import { createBackupFiles } from './backup-files';
@@ -56,7 +56,9 @@ export async function openBackupModule(deps: BackupModuleDeps) {
   rmSync(scratch, { recursive: true, force: true });
   const watch = new BackupWatch({ ...deps, intervalMs });
   await watch.update();
-  deps.lifecycle.onStop(repeat(deps.clock, WATCH_INTERVAL_MS, () => watch.update()));
+  const run = () => watch.update();
+  const watchJob = new Job({ clock: deps.clock, pauseMs: WATCH_INTERVAL_MS, run }).start();
+  deps.lifecycle.onStop(() => watchJob.stop());
   const backups = new BackupService({
     ...deps,
     watch,

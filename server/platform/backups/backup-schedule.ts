@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Claim } from '../jobs/claims';
 import type { BackupFiles } from './backup-files';
@@ -28,18 +29,9 @@ const POLL_INTERVAL_MS = 60_000;
 const RETRY_MS = 15 * 60_000;
 
 /** Creates rolling backups when due and deletes expired ones. */
-export function startBackupSchedule(deps: BackupScheduleDeps) {
+export function startBackupSchedule(deps: BackupScheduleDeps): Job {
   const { files, backups, claim, clock, log, intervalMs } = deps;
-  let stopped = false;
   let notBeforeMs = Number.NEGATIVE_INFINITY;
-  let round = Promise.resolve();
-  let cancel = clock.after(INITIAL_DELAY_MS, look);
-
-  function look(): void {
-    round = turn().then(() => {
-      if (!stopped) cancel = clock.after(POLL_INTERVAL_MS, look);
-    });
-  }
 
   async function turn(): Promise<void> {
     if (!isDue()) return;
@@ -55,7 +47,7 @@ export function startBackupSchedule(deps: BackupScheduleDeps) {
   }
 
   function isDue(): boolean {
-    if (stopped || intervalMs === 0 || !claim.isHeld || clock.nowMs() < notBeforeMs) return false;
+    if (intervalMs === 0 || clock.nowMs() < notBeforeMs) return false;
     // A backup from when the clock was far ahead does not count.
     const hasRecent = files
       .list()
@@ -74,11 +66,7 @@ export function startBackupSchedule(deps: BackupScheduleDeps) {
     }
   }
 
-  return {
-    async stop(): Promise<void> {
-      stopped = true;
-      cancel();
-      await round;
-    },
-  };
+  const job = new Job({ clock, claim, pauseMs: POLL_INTERVAL_MS, run: turn });
+  job.wakeWithin(INITIAL_DELAY_MS);
+  return job;
 }

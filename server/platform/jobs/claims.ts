@@ -1,5 +1,6 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Database, Sql } from '@/server/db/database';
 import { ClaimStore } from './claim-store';
@@ -35,16 +36,23 @@ const TOPIC = 'claims';
 export class Claims {
   readonly #deps: ClaimsDeps;
   readonly #store: ClaimStore;
+  readonly #renewal: Job;
   readonly #jobs = new Set<string>();
   #held: ReadonlySet<string> = new Set();
-  #cancel: Cancel = () => undefined;
   #unfollow: Cancel = () => undefined;
-  #looking: Promise<void> = Promise.resolve();
-  #stopped = false;
 
   constructor(deps: ClaimsDeps) {
     this.#deps = deps;
     this.#store = new ClaimStore(deps.database, deps.database.channel.id);
+    this.#renewal = new Job({
+      clock: deps.clock,
+      pauseMs: POLL_INTERVAL_MS,
+      run: () => this.#renew(),
+      onError: (reason) => {
+        deps.log.warn('failed to renew job leases', { reason });
+        this.#held = new Set();
+      },
+    });
   }
 
   /** Starts competing for a job. */
@@ -80,17 +88,15 @@ export class Claims {
   async start(): Promise<void> {
     const { channel } = this.#deps.database;
     if (!channel.isShared) return;
-    const look = () => void this.#lookSoon();
+    const look = () => void this.#renewal.wake();
     this.#unfollow = channel.follow(TOPIC, { receive: look, missed: look });
-    await this.#lookSoon();
+    await this.#renewal.wake();
   }
 
   /** Releases all claims. */
   async stop(): Promise<void> {
-    this.#stopped = true;
-    this.#cancel();
     this.#unfollow();
-    await this.#looking;
+    await this.#renewal.stop();
     if (this.#held.size === 0) return;
     this.#held = new Set();
     await this.#store.giveBack().catch((error: unknown) => {
@@ -99,26 +105,11 @@ export class Claims {
     this.#deps.database.channel.publish(TOPIC, '');
   }
 
-  #lookSoon(): Promise<void> {
-    this.#cancel();
-    this.#looking = this.#looking.then(() => this.#look());
-    return this.#looking;
-  }
-
-  async #look(): Promise<void> {
-    if (this.#stopped) return;
-    const { clock, log } = this.#deps;
-    try {
-      const held = new Set(await this.#store.claim([...this.#jobs]));
-      for (const job of held) if (!this.#held.has(job)) log.info('job lease acquired', { job });
-      for (const job of this.#held) if (!held.has(job)) log.warn('job lease lost', { job });
-      this.#held = held;
-    } catch (error) {
-      log.warn('failed to renew job leases', { reason: messageOf(error) });
-      this.#held = new Set();
-    }
-    if (this.#stopped) return;
-    this.#cancel();
-    this.#cancel = clock.after(POLL_INTERVAL_MS, () => void this.#lookSoon());
+  async #renew(): Promise<void> {
+    const { log } = this.#deps;
+    const held = new Set(await this.#store.claim([...this.#jobs]));
+    for (const job of held) if (!this.#held.has(job)) log.info('job lease acquired', { job });
+    for (const job of this.#held) if (!held.has(job)) log.warn('job lease lost', { job });
+    this.#held = held;
   }
 }

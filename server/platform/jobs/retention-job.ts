@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { formatDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import { advanceRetentionTime, retentionTime, retentionTimeAt } from '@/common/base/retention-time';
 import type { Sql } from '@/server/db/database';
@@ -9,7 +10,6 @@ import { saveClockReading, trimClockReadings } from './clock-reading-store';
 import { jobStateStore } from './job-state-store';
 import { findLastActivityMs } from './last-activity-queries';
 import type { Lifecycle } from './lifecycle';
-import { repeat } from './repeat';
 import type { WatchedClock } from './watched-clock';
 
 export interface RetentionJobDeps {
@@ -83,7 +83,8 @@ export class RetentionJob {
   /** Call once every topic has registered its expiry. */
   start(): void {
     const { clock, lifecycle } = this.#deps;
-    lifecycle.onStop(repeat(clock, POLL_INTERVAL_MS, () => this.poll()));
+    const job = new Job({ clock, pauseMs: POLL_INTERVAL_MS, run: () => this.poll() }).start();
+    lifecycle.onStop(() => job.stop());
   }
 
   /** Runs if due. After a failure, it is due again at once. */

@@ -35,8 +35,10 @@ test('the external heartbeat is sent every minute while alert delivery works', a
   await expect.poll(last).toEqual({ atMs: clock.wallMs(), isTaken: true, response: '200' });
   expect((await heartbeat.show()).host).toBe(`127.0.0.1:${outside.port}`);
   works = false;
-  await clock.advance(5 * MINUTE);
-  await expect.poll(() => looks).toBe(6);
+  for (let count = 2; count <= 6; count++) {
+    await clock.advance(MINUTE);
+    await expect.poll(() => looks).toBe(count);
+  }
   works = true;
   await clock.advance(MINUTE);
   await expect.poll(last).toMatchObject({ atMs: clock.wallMs() });

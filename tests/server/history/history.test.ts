@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { AppError } from '@/common/base/errors';
+import type { Job } from '@/common/base/job';
 import {
   changesBetween,
   type PartDifference,
@@ -7,7 +8,7 @@ import {
   type SnapshotPart,
 } from '@/common/fleet/node-snapshot';
 import { createHistoryService, type HistoryService } from '@/server/history/history-service';
-import { type SnapshotRecorder, startSnapshotRecorder } from '@/server/history/snapshot-recorder';
+import { startSnapshotRecorder } from '@/server/history/snapshot-recorder';
 import {
   addSnapshots,
   expireSnapshots,
@@ -26,7 +27,7 @@ const MINUTE_MS = 60_000;
 
 let database: TestDatabase;
 let clock: FakeClock;
-let recorder: SnapshotRecorder;
+let recorder: Job;
 let past: HistoryService;
 
 beforeAll(async () => {
@@ -65,7 +66,7 @@ async function check(state: string, name = 'linux.disk'): Promise<number> {
  */
 async function looked(): Promise<number> {
   await clock.advance(MINUTE_MS);
-  await recorder.look();
+  await recorder.wake();
   return clock.wallMs();
 }
 
