@@ -1,36 +1,26 @@
-import type { Clock } from '@/common/base/clock';
-import { MINUTE_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { DeviceSettings, PollAttempt } from '@/common/monitoring/devices/device';
 import { POLL_LIMITS, pollResult } from '@/common/monitoring/devices/device-reading';
 import type { SnmpCredentials, SnmpTarget } from '@/common/monitoring/devices/snmp-target';
-import type { Database } from '@/server/db/database';
-import { findProbingNodes, type ProbingNode } from '@/server/monitors/probing-node-queries';
+import { NodeSelector, type ProbingDeps } from '@/server/monitors/node-selector';
+import type { ProbingNode } from '@/server/monitors/probing-node-queries';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
-import type { RequestNode } from '@/server/platform/requests/request-service';
-
-export interface DevicePollerDeps {
-  readonly database: Database;
-  readonly clock: Clock;
-  readonly ask: RequestNode;
-}
 
 const CANDIDATES = 5;
 /** One node with a network problem must not make a device appear down. */
 const OPINIONS = 2;
-const AVOID_MS = 10 * MINUTE_MS;
 const TIMEOUT_MS = POLL_LIMITS.durationMs + 10_000;
 
 /** Chooses the node that polls a device, and replaces it when it fails. */
 export class DevicePoller {
-  readonly #deps: DevicePollerDeps;
-  /** Until when nodes that could not poll are picked last. */
-  readonly #avoided = new Map<string, number>();
+  readonly #deps: ProbingDeps;
+  readonly #selector: NodeSelector;
   /** By address: the node that last got a response. */
   readonly #preferred = new Map<string, string>();
 
-  constructor(deps: DevicePollerDeps) {
+  constructor(deps: ProbingDeps) {
     this.#deps = deps;
+    this.#selector = new NodeSelector(deps, 'devices');
   }
 
   async poll(settings: DeviceSettings, credentials: SnmpCredentials): Promise<PollAttempt> {
@@ -50,31 +40,25 @@ export class DevicePoller {
   }
 
   async #candidates({ address, nodes, group }: DeviceSettings): Promise<readonly ProbingNode[]> {
-    const { database, clock } = this.#deps;
-    for (const [id, untilMs] of this.#avoided)
-      if (untilMs < clock.nowMs()) this.#avoided.delete(id);
     const preferred = this.#preferred.get(address) ?? '';
-    const found = await findProbingNodes(
-      database,
-      { nodes, group, probes: CANDIDATES },
-      { capability: 'devices', preferred: [preferred], avoided: [...this.#avoided.keys()] },
-      clock.wallMs(),
-    );
-    const rankOf = ({ id }: ProbingNode) => (this.#avoided.has(id) ? 2 : Number(id !== preferred));
+    const found = await this.#selector.select({ nodes, group, probes: CANDIDATES }, [preferred]);
+    // Named nodes come in alphabetical order.
+    const rankOf = ({ id }: ProbingNode) =>
+      this.#selector.isAvoided(id) ? 2 : Number(id !== preferred);
     return [...found].sort((a, b) => rankOf(a) - rankOf(b));
   }
 
   async #ask({ id, name, isMissing }: ProbingNode, target: SnmpTarget): Promise<PollAttempt> {
     if (isMissing) return noPoller(`Node ${name} not found. Edit the device to choose another.`);
-    const { ask, clock } = this.#deps;
+    const { ask } = this.#deps;
     try {
       const response = await ask(id, { ask: 'poll-device', target }, { timeoutMs: TIMEOUT_MS });
       const result = parseResponse(response, bySchema(pollResult));
-      this.#avoided.delete(id);
+      this.#selector.stopAvoiding(id);
       return { ...result, polledBy: name };
     } catch (error) {
       if (!AppError.is(error)) throw error;
-      this.#avoided.set(id, clock.nowMs() + AVOID_MS);
+      this.#selector.avoid(id);
       return noPoller(error.message.includes(name) ? error.message : `${name}: ${error.message}`);
     }
   }

@@ -3,17 +3,18 @@ import type { Log } from '@/common/base/log';
 import { untilAborted } from '@/common/base/until-aborted';
 import type { PollAttempt } from '@/common/monitoring/devices/device';
 import type { SecretStore } from '@/server/access/secrets/secret-store';
+import type { ProbingDeps } from '@/server/monitors/node-selector';
 import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { DeviceCredentials } from './device-credentials';
 import { DeviceJob } from './device-job';
-import { DevicePoller, type DevicePollerDeps } from './device-poller';
+import { DevicePoller } from './device-poller';
 import { DeviceService, type DeviceServiceDeps } from './device-service';
 import { listScheduledDevices, type ScheduledDevice } from './device-store';
 import { PollRecorder, type PollRecorderDeps } from './poll-recorder';
 
 interface DevicesModuleDeps
-  extends DevicePollerDeps,
+  extends ProbingDeps,
     PollRecorderDeps,
     Omit<DeviceServiceDeps, 'credentials' | 'poller' | 'wake'> {
   readonly log: Log;

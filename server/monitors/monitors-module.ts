@@ -9,15 +9,16 @@ import {
   type MonitorService,
   type MonitorServiceDeps,
 } from './monitor-service';
+import type { ProbingDeps } from './node-selector';
 import {
   createParentService,
   type ParentService,
   type ParentServiceDeps,
 } from './parents/parent-service';
-import { Prober, type ProberDeps } from './prober';
+import { Prober } from './prober';
 
 type MonitorsModuleDeps = Omit<
-  MonitorJobDeps & MonitorSecretsDeps & MonitorServiceDeps & ParentServiceDeps & ProberDeps,
+  MonitorJobDeps & MonitorSecretsDeps & MonitorServiceDeps & ParentServiceDeps & ProbingDeps,
   'claim' | 'deployed' | 'prober' | 'probe' | 'monitors' | 'monitorSecrets' | 'wake'
 > & { readonly claims: Claims; readonly lifecycle: Lifecycle };
 

@@ -1,4 +1,3 @@
-import type { Clock } from '@/common/base/clock';
 import { memberId } from '@/common/fleet/member';
 import type { ProbedMonitor } from '@/common/monitoring/monitor';
 import { plainResult, quorumResult } from '@/common/monitoring/monitor-state';
@@ -7,37 +6,26 @@ import type { Probe, ProbeResult } from '@/common/monitoring/probe';
 import { capabilityFor, probeOf } from '@/common/monitoring/probe-request';
 import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
 import { CAPABILITIES, lacks } from '@/common/protocol/capabilities';
-import type { Database } from '@/server/db/database';
-import type { RequestNode } from '@/server/platform/requests/request-service';
+import { NodeSelector, type ProbingDeps } from './node-selector';
 import { noResult, ProbeQueue } from './probe-queue';
-import { findProbingNodes, type ProbingNode } from './probing-node-queries';
-
-export interface ProberDeps {
-  readonly database: Database;
-  readonly clock: Clock;
-  readonly ask: RequestNode;
-}
+import type { ProbingNode } from './probing-node-queries';
 
 /** What is known about the nodes, for probes with the same requirements. */
 interface NodeRanking {
-  /** Until when nodes that could not probe are picked last. */
-  readonly avoided: Map<string, number>;
-  /** Nodes that have returned a result. They are picked before untried nodes, which may fail. */
+  readonly selector: NodeSelector;
+  /** Nodes that have returned a result. */
   readonly preferred: Set<string>;
-  /** Running queries, shared by the monitors of a round. */
-  readonly selections: Map<string, Promise<readonly ProbingNode[]>>;
 }
 
-const AVOID_MS = 10 * 60_000;
 const SELECTIONS_MAX = 3;
 
 /** Chooses the nodes that probe a monitor, and combines their results. */
 export class Prober {
-  readonly #deps: ProberDeps;
+  readonly #deps: ProbingDeps;
   readonly #queue: ProbeQueue;
   readonly #rankings = new Map<string, NodeRanking>();
 
-  constructor(deps: ProberDeps) {
+  constructor(deps: ProbingDeps) {
     this.#deps = deps;
     this.#queue = new ProbeQueue(deps.ask);
   }
@@ -49,7 +37,7 @@ export class Prober {
     let nodes: readonly ProbingNode[] = [];
     // Replace automatically picked nodes that cannot probe, such as those with an older agent.
     for (let round = 0; round < SELECTIONS_MAX; round++) {
-      nodes = await this.#select(monitor, probe, ranking);
+      nodes = await ranking.selector.select(monitor, [...ranking.preferred]);
       const untried = nodes.filter(({ id }) => !results.has(id));
       await Promise.all(
         untried.map(async (node) => results.set(node.id, await this.#probe(node, probe, ranking))),
@@ -80,43 +68,20 @@ export class Prober {
   #rankingFor(monitor: ProbedMonitor, probe: Probe): NodeRanking {
     const key = `${monitor.type === 'ping'} ${capabilityFor(probe)} ${'ca' in monitor ? monitor.ca : ''}`;
     const ranking = this.#rankings.get(key) ?? {
-      avoided: new Map(),
+      selector: new NodeSelector(this.#deps, capabilityFor(probe)),
       preferred: new Set(),
-      selections: new Map(),
     };
     this.#rankings.set(key, ranking);
     return ranking;
   }
 
-  #select(
-    monitor: ProbedMonitor,
-    probe: Probe,
-    { avoided, preferred, selections }: NodeRanking,
-  ): Promise<readonly ProbingNode[]> {
-    const key = JSON.stringify([monitor.nodes, monitor.group, monitor.probes, avoided.size]);
-    const running = selections.get(key);
-    if (running !== undefined) return running;
-    const { database, clock } = this.#deps;
-    for (const [id, untilMs] of avoided) if (untilMs < clock.nowMs()) avoided.delete(id);
-    const order = {
-      capability: capabilityFor(probe),
-      preferred: [...preferred],
-      avoided: [...avoided.keys()],
-    };
-    const selection = findProbingNodes(database, monitor, order, clock.wallMs()).finally(() =>
-      selections.delete(key),
-    );
-    selections.set(key, selection);
-    return selection;
-  }
-
   async #probe(
     node: ProbingNode,
     probe: Probe,
-    { avoided, preferred }: NodeRanking,
+    { selector, preferred }: NodeRanking,
   ): Promise<NodeProbeResult> {
     const result = refusal(node, probe) ?? (await this.#queue.send(node, probe));
-    if (result.state === 'unknown') avoided.set(node.id, this.#deps.clock.nowMs() + AVOID_MS);
+    if (result.state === 'unknown') selector.avoid(node.id);
     else preferred.add(node.id);
     const isRemoved = node.isMissing && memberId.safeParse(node.name).success;
     return { ...result, node: isRemoved ? 'a removed node' : node.name };

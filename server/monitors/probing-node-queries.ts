@@ -13,6 +13,8 @@ export interface ProbingNode {
   readonly isMissing?: boolean;
 }
 
+export type WantedNodes = Pick<ProbedMonitor, 'nodes' | 'group' | 'probes'>;
+
 /** What changes the order of the automatic choice. */
 export interface ProbingOrder {
   readonly capability: Capability;
@@ -27,7 +29,7 @@ export interface ProbingOrder {
  */
 export async function findProbingNodes(
   sql: Sql,
-  { nodes, group, probes }: Pick<ProbedMonitor, 'nodes' | 'group' | 'probes'>,
+  { nodes, group, probes }: WantedNodes,
   { capability, preferred, avoided }: ProbingOrder,
   nowMs: number,
 ): Promise<readonly ProbingNode[]> {
