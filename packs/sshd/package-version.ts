@@ -1,6 +1,5 @@
+import { readDpkgStatus, STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
 import type { Host } from '@/agent/collectors/host';
-import { parseInstalled, STATUS_FILE } from '../linux/debian/installed-packages';
-import { stanzasOf } from '../linux/debian/stanza';
 import { perHost } from '../linux/per-host';
 
 const PACKAGE = 'openssh-server';
@@ -15,10 +14,8 @@ export async function packageVersion(host: Host): Promise<string | undefined> {
   const known = memory(host);
   if (modifiedMs === undefined || modifiedMs === known.modifiedMs) return known.version;
   known.version = undefined;
-  for await (const stanza of stanzasOf(host.stream(STATUS_FILE), (name) => name === PACKAGE)) {
-    const installed = parseInstalled(stanza);
-    if (installed?.name === PACKAGE) known.version = installed.version;
-  }
+  const packages = await readDpkgStatus(host.stream(STATUS_FILE), (name) => name === PACKAGE);
+  known.version = packages.findLast(({ name }) => name === PACKAGE)?.version || undefined;
   known.modifiedMs = modifiedMs;
   return known.version;
 }

@@ -1,9 +1,10 @@
 import { execFile } from 'node:child_process';
+import { createReadStream } from 'node:fs';
 import { access, readdir, readFile, stat } from 'node:fs/promises';
+import { readDpkgStatus, STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { Missing, type Value } from '@/common/expression/values';
 
-const DPKG = '/var/lib/dpkg/status';
 const APK = '/lib/apk/db/installed';
 const PACMAN = '/var/lib/pacman/local';
 const RPM = ['/var/lib/rpm', '/usr/lib/sysimage/rpm'];
@@ -49,7 +50,7 @@ export function createPackagesReader(
   run = runHere,
 ): () => Promise<InstalledPackages> {
   const readers = [
-    listReader(at(DPKG), async (path) => dpkgPackages(await readFile(path, 'utf8'))),
+    listReader(at(STATUS_FILE), dpkgPackages),
     listReader(at(APK), async (path) => apkPackages(await readFile(path, 'utf8'))),
     listReader(at(PACMAN), async (path) => pacmanPackages(await readdir(path))),
   ];
@@ -80,13 +81,9 @@ function listReader(
   };
 }
 
-function dpkgPackages(text: string): Versions {
+async function dpkgPackages(path: string): Promise<Versions> {
   const versions = new Map<string, string>();
-  for (const stanza of text.split('\n\n')) {
-    const [, name] = /^Package: (.+)$/m.exec(stanza) ?? [];
-    if (name === undefined || !/^Status: .* installed$/m.test(stanza)) continue;
-    const [, version = ''] = /^Version: (.+)$/m.exec(stanza) ?? [];
-    const [, architecture] = /^Architecture: (.+)$/m.exec(stanza) ?? [];
+  for (const { name, version, architecture } of await readDpkgStatus(createReadStream(path))) {
     versions.set(name, version).set(`${name}:${architecture}`, version);
   }
   return versions;

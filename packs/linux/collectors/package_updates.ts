@@ -1,3 +1,4 @@
+import { STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
 import {
   defineCollector,
   missingConfiguration,
@@ -7,7 +8,6 @@ import {
 import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge, optional, type ValuesOf } from '@/agent/collectors/shape';
-import { STATUS_FILE } from '../debian/installed-packages';
 import { aptFreshness } from '../debian/list-dates';
 import { LISTS_FOLDER } from '../debian/package-lists';
 import { findPendingUpdates, type PendingUpdates } from '../debian/pending-updates';

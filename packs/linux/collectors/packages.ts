@@ -1,8 +1,9 @@
+import { STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge } from '@/agent/collectors/shape';
-import { readInstalledPackages, STATUS_FILE } from '../debian/installed-packages';
+import { readInstalledPackages } from '../debian/installed-packages';
 import { perHost } from '../per-host';
 import { queryOn } from '../updates/query-updates';
 

@@ -1,7 +1,7 @@
+import { compareDebVersions } from '@/agent/collectors/debian/deb-version';
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { fact } from '@/agent/collectors/shape';
-import { compareDebVersions } from '../debian/deb-version';
 import { detectContainer } from '../virtualisation/container';
 
 const MODULES = '/lib/modules';

@@ -1,3 +1,4 @@
+import { STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
 import {
   defineCollector,
   missingConfiguration,
@@ -6,7 +7,6 @@ import {
 import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge } from '@/agent/collectors/shape';
-import { STATUS_FILE } from '../debian/installed-packages';
 import { perHost } from '../per-host';
 import { isStillStale, scanProcesses } from '../processes/stale-processes';
 import { type StaleProgram, staleProgramsOf } from '../systemd/restart-policy';

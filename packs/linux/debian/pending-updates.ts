@@ -1,9 +1,9 @@
+import { compareDebVersions } from '@/agent/collectors/debian/deb-version';
+import { fieldOf, stanzasOf } from '@/agent/collectors/debian/stanza';
 import type { Host } from '@/agent/collectors/host';
 import type { Update } from '../updates/query-updates';
-import { compareDebVersions } from './deb-version';
 import { type InstalledPackages, packageKey, readInstalledPackages } from './installed-packages';
 import { findPackageLists, openPackageList, type PackageList } from './package-lists';
-import { fieldOf, stanzasOf } from './stanza';
 
 export interface PendingUpdates {
   readonly installed: number;

@@ -1,15 +1,16 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
+import { fieldOf, stanzasOf } from '@/agent/collectors/debian/stanza';
 import type { Host } from '@/agent/collectors/host';
 import { createSystemHost } from '@/agent/collectors/system-host';
 import { systemClock } from '@/common/node/system-clock';
 import packageUpdates, { countApk } from '@/packs/linux/collectors/package_updates';
-import { parseInstalled } from '@/packs/linux/debian/installed-packages';
+import { readInstalledPackages } from '@/packs/linux/debian/installed-packages';
 import { parseArchive } from '@/packs/linux/debian/package-lists';
 import { findPendingUpdates } from '@/packs/linux/debian/pending-updates';
-import { fieldOf, stanzasOf } from '@/packs/linux/debian/stanza';
 import { collectFrom, dataFrom, hostWith, recordedHost } from '../../support/recorded-host';
 import { movingHost } from './moving-host';
 
@@ -326,8 +327,9 @@ describe('the files of Debian', () => {
 
   test.each(['', 'Package: a\n', 'Package: a\nStatus: install ok installed\nVersion: 1\n'])(
     'an incomplete stanza is not a package: %j',
-    (stanza) => {
-      expect(parseInstalled(stanza)).toBeUndefined();
+    async (stanza) => {
+      const host = { stream: () => Readable.from([Buffer.from(stanza)]) } as unknown as Host;
+      expect((await readInstalledPackages(host)).packages.size).toBe(0);
     },
   );
 
