@@ -9,6 +9,7 @@ import { normalizeMonitor } from './monitor-spelling';
 import { PROBE_SCHEMAS, PROBE_TIMEOUT_MS_LIMIT } from './probe-definition';
 import { durationMs, durationText, flag, scalarText, wholeNumber } from './probe-fields';
 import { isPlainCredential, secretsIn } from './probe-secrets';
+import { PROBE_TYPES } from './probe-types';
 
 const TAGS_MAX = 20;
 const PROBING_NODES_MAX = 5;
@@ -97,7 +98,7 @@ const normalized = z
   .discriminatedUnion(
     'type',
     [http, tcp, tls, dns, ping, heartbeat],
-    'expected a monitor of type http, tcp, tls, dns, ping or heartbeat',
+    `expected a monitor of type ${Object.keys(PROBE_TYPES).join(', ')} or heartbeat`,
   )
   .superRefine((monitor, context) => {
     if (monitor.type === 'heartbeat') return;

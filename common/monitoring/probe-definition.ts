@@ -12,6 +12,7 @@ import {
   wholeNumber,
 } from './probe-fields';
 import { isSecretReference, splitHeader } from './probe-secrets';
+import type { ProbeType } from './probe-types';
 
 export const DNS_RECORDS = ['A', 'AAAA', 'CAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT'] as const;
 export type DnsRecordType = (typeof DNS_RECORDS)[number];
@@ -190,9 +191,8 @@ const ping = z.strictObject({
 });
 
 /** What to test and what to expect. Monitors and the targets of the probe packs share it. */
-export const PROBE_SCHEMAS = { http, tcp, tls, dns, ping } as const;
+export const PROBE_SCHEMAS = { http, tcp, tls, dns, ping } satisfies Record<ProbeType, z.ZodType>;
 export const probeDefinition = z.discriminatedUnion('type', [http, tcp, tls, dns, ping]);
 
 export type ProbeDefinition = z.output<typeof probeDefinition>;
-export type ProbeType = ProbeDefinition['type'];
 export type ProbeOfType<Type extends ProbeType> = Extract<ProbeDefinition, { type: Type }>;

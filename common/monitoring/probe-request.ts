@@ -9,6 +9,7 @@ import {
 import { splitRecords } from './probe-expectations';
 import { durationMs, HOST_FORM, splitAddress } from './probe-fields';
 import type { ProbeSecrets } from './probe-secrets';
+import { PROBE_TYPES, type ProbeCapability } from './probe-types';
 
 /** The request for a monitor's probe: in the form of version 0.1.0 if that can express it. */
 export function probeOf(monitor: ProbeDefinition, secrets: ProbeSecrets = {}): Probe {
@@ -21,8 +22,8 @@ export function probeOf(monitor: ProbeDefinition, secrets: ProbeSecrets = {}): P
 }
 
 /** What an agent must support to run the probe. */
-export function capabilityFor({ type }: Probe): 'monitors' | 'probe-definitions' {
-  return type === 'definition' ? 'probe-definitions' : 'monitors';
+export function capabilityFor(probe: Probe): ProbeCapability | 'monitors' {
+  return probe.type === 'definition' ? PROBE_TYPES[probe.definition.type].capability : 'monitors';
 }
 
 function basicProbe(definition: ProbeDefinition): Probe | undefined {
@@ -42,7 +43,7 @@ function basicProbe(definition: ProbeDefinition): Probe | undefined {
     }
     case 'ping':
       return { type, timeoutMs, host: target };
-    case 'tls':
+    default:
       return undefined;
   }
 }

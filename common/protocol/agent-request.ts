@@ -83,8 +83,11 @@ export const agentRequest = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('kv-put'), ...kvWrite.shape }),
   /** `true` once it is deleted. */
   z.strictObject({ ask: z.literal('kv-delete'), ...kvDeletion.shape }),
-  /** One `ProbeResult` per probe, for monitors. */
-  z.strictObject({ ask: z.literal('probe'), probes: z.array(probe).max(PROBES_PER_REQUEST) }),
+  /** One `ProbeResult` per probe. A probe that this version cannot read becomes null. */
+  z.strictObject({
+    ask: z.literal('probe'),
+    probes: z.array(probe.nullable().catch(null)).max(PROBES_PER_REQUEST),
+  }),
   /** A `PollResult`. */
   z.strictObject({ ask: z.literal('poll-device'), target: snmpTarget }),
   /** A `JobStatus`. The node verifies the request's signature and applies its own allowlist. */

@@ -3,6 +3,7 @@ import { messageOf } from '@/common/base/errors';
 import { splitTarget } from '@/common/base/target-line';
 import { splitAddress } from '@/common/monitoring/probe-fields';
 import { fieldsOfOptions, type ProbeOption } from '@/common/monitoring/probe-options';
+import { MONITOR_TYPES } from '@/common/monitoring/probe-types';
 
 export interface ImportLine {
   readonly line: number;
@@ -13,7 +14,6 @@ export interface ImportLine {
   readonly fields: () => Record<string, unknown>;
 }
 
-const TYPE = /^(?:http|tcp|tls|dns|ping|heartbeat)$/i;
 const CSV_HEADER = /^(?=[\w\s",;()-]+$)(?:.*[,;\t])? *"?(?:target|url|host|type)"? *(?:[,;\t]|$)/i;
 const ALIASES: ReadonlyMap<string, string> = new Map([
   ['url', 'target'],
@@ -38,7 +38,8 @@ export function importLines(pasted: string): ImportLine[] {
 
 function lineFields(content: string): Record<string, unknown> {
   const words = splitTarget(content);
-  const type = TYPE.test(words[0] ?? '') ? words.shift()?.toLowerCase() : undefined;
+  const type = MONITOR_TYPES.find(({ value }) => value === words[0]?.toLowerCase())?.value;
+  if (type !== undefined) words.shift();
   const target = type === 'heartbeat' ? undefined : words.shift();
   if (/^[^?]*[,;]|[,;](?:$|https?:)/.test(target ?? ''))
     throw new Error('expected one target per line; CSV needs a header row such as name,url');

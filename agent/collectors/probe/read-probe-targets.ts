@@ -1,12 +1,9 @@
 import { messageOf } from '@/common/base/errors';
 import { isUrl } from '@/common/base/parse-url';
 import { normalizeMonitor } from '@/common/monitoring/monitor-spelling';
-import {
-  type ProbeOfType,
-  type ProbeType,
-  probeDefinition,
-} from '@/common/monitoring/probe-definition';
+import { type ProbeOfType, probeDefinition } from '@/common/monitoring/probe-definition';
 import { fieldsOfOptions, type ProbeOption } from '@/common/monitoring/probe-options';
+import type { ProbeType } from '@/common/monitoring/probe-types';
 import { type ProbeTarget, readTargets, type TargetForm } from './probe-target';
 import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from './run-probes';
 

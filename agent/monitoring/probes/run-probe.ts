@@ -23,11 +23,21 @@ export type ProbeHost = Pick<Host, 'nowMs' | 'wallMs' | 'run' | 'platform' | 'tr
 
 const OUTPUT_LENGTH_MAX = 300;
 const SPACING_MS = 10;
+const UNSUPPORTED: ProbeResult = {
+  state: 'unknown',
+  output: 'This agent does not support the type or an option of the monitor. Upgrade it.',
+  latencyMs: null,
+};
 
 /** Starts probes one after another, so that they do not inflate each other's latency. */
-export function runProbeBatch(probes: readonly Probe[], host: ProbeHost): Promise<ProbeResult[]> {
+export function runProbeBatch(
+  probes: readonly (Probe | null)[],
+  host: ProbeHost,
+): Promise<ProbeResult[]> {
   return Promise.all(
-    probes.map((probe, index) => sleep(index * SPACING_MS).then(() => runProbe(probe, host))),
+    probes.map((probe, index) =>
+      sleep(index * SPACING_MS).then(() => (probe === null ? UNSUPPORTED : runProbe(probe, host))),
+    ),
   );
 }
 

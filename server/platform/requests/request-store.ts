@@ -105,7 +105,7 @@ function hasSecrets(request: RequestEnvelope['question']): boolean {
   return (
     request.ask === 'probe' &&
     request.probes.some(
-      (probe) => probe.type === 'definition' && Object.keys(probe.secrets).length > 0,
+      (probe) => probe?.type === 'definition' && Object.keys(probe.secrets).length > 0,
     )
   );
 }

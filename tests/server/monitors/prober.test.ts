@@ -1,6 +1,8 @@
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { AppError } from '@/common/base/errors';
 import { monitorDefinition, type ProbedMonitor } from '@/common/monitoring/monitor';
+import { PROBE_TYPES } from '@/common/monitoring/probe-types';
+import { CAPABILITIES } from '@/common/protocol/capabilities';
 import { Prober } from '@/server/monitors/prober';
 import { FakeClock } from '../../support/fake-clock';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
@@ -68,4 +70,45 @@ test('a node that can no longer probe is replaced in the same run', async () => 
   await addLiveNodes(['web-2']);
   capable = new Set(['web-2']);
   expect(await prober.run(monitor)).toMatchObject({ state: 'ok', nodes: [{ node: 'web-2' }] });
+});
+
+const CAPABILITIES_OF_0_2_0 =
+  'check-overrides monitors probe-definitions exec patching modules devices check-items watches node-parameters fix-rule'.split(
+    ' ',
+  );
+
+test('no later type of probe is sent to an agent of version 0.2.0', () => {
+  const sent = Object.entries(PROBE_TYPES).filter(([, { capability }]) =>
+    CAPABILITIES_OF_0_2_0.includes(capability),
+  );
+  expect(sent.map(([type]) => type).sort()).toEqual(['dns', 'http', 'ping', 'tcp', 'tls']);
+});
+
+test.each([
+  ['http', 'https://shop.example'],
+  ['tcp', 'shop.example:5432'],
+  ['tls', 'shop.example'],
+  ['dns', 'shop.example'],
+  ['ping', 'shop.example'],
+])('an agent that lacks the capability of %s never receives that type', async (type, target) => {
+  // Stands in for a type that is newer than the agent on web-1.
+  using _ = vi.spyOn(PROBE_TYPES[type], 'capability', 'get').mockReturnValue('patch-restart');
+  const announce = (id: string, capabilities: readonly string[]) =>
+    database.query('UPDATE "Node" SET capabilities = $2::text::jsonb WHERE id = $1', [
+      id,
+      JSON.stringify(capabilities),
+    ]);
+  const newer = monitorDefinition.parse({ type, target, slow: '1s' }) as ProbedMonitor;
+  await announce('web-1', CAPABILITIES_OF_0_2_0);
+  const results = await Promise.all(
+    [newer, { ...newer, nodes: ['web-1'] }, monitor].map((one) => prober.run(one)),
+  );
+  expect(results.map(({ state }) => state)).toEqual(['unknown', 'unknown', 'ok']);
+  expect(asked).toEqual(['web-1']);
+
+  await addLiveNodes(['web-2']);
+  await announce('web-2', Object.keys(CAPABILITIES));
+  capable.add('web-2');
+  expect(await prober.run(newer)).toMatchObject({ state: 'ok' });
+  expect(asked).toEqual(['web-1', 'web-2']);
 });

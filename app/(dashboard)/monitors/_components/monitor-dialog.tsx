@@ -15,16 +15,10 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { MonitorDefinition } from '@/common/monitoring/monitor';
 import { suggestedName } from '@/common/monitoring/monitor-label';
 import type { MonitorDetail } from '@/common/monitoring/monitor-view';
+import { MONITOR_TYPES, type MonitorType } from '@/common/monitoring/probe-types';
 import { MonitorFields } from './monitor-fields';
-import type { MonitorForm, MonitorType } from './monitor-form';
-import {
-  activeFields,
-  definitionOf,
-  enteredSecrets,
-  MONITOR_TYPES,
-  monitorForm,
-  titleOf,
-} from './monitor-form';
+import type { MonitorForm } from './monitor-form';
+import { activeFields, definitionOf, enteredSecrets, monitorForm, titleOf } from './monitor-form';
 import { ProbeResults } from './monitor-status';
 
 interface MonitorDialogProps {

@@ -2,18 +2,8 @@ import type { inferRouterInputs } from '@trpc/server';
 import type { MonitorDefinition } from '@/common/monitoring/monitor';
 import { targetOf, titleOfTarget } from '@/common/monitoring/monitor-label';
 import { type ProbeSecrets, secretsIn } from '@/common/monitoring/probe-secrets';
+import { MONITOR_TYPES, type MonitorType } from '@/common/monitoring/probe-types';
 import type { AppRouter } from '@/server/api/app-router';
-
-export type MonitorType = MonitorDefinition['type'];
-
-export const MONITOR_TYPES = [
-  { value: 'http', label: 'HTTP' },
-  { value: 'tcp', label: 'TCP' },
-  { value: 'tls', label: 'TLS' },
-  { value: 'dns', label: 'DNS' },
-  { value: 'ping', label: 'Ping' },
-  { value: 'heartbeat', label: 'Heartbeat' },
-] as const satisfies readonly { value: MonitorType; label: string }[];
 
 const DEFAULTS = {
   title: '',

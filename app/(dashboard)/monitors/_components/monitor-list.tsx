@@ -21,11 +21,11 @@ import {
   MONITORS_PER_PAGE,
   type MonitorPage,
 } from '@/common/monitoring/monitor-view';
+import { MONITOR_TYPES } from '@/common/monitoring/probe-types';
 import { ReportLinks } from '../../status-page/_components/report-links';
 import { ImportDialog } from './import-dialog';
 import { SelectionActions } from './monitor-actions';
 import { MonitorDialog } from './monitor-dialog';
-import { MONITOR_TYPES } from './monitor-form';
 import { MONITOR_PARAMS } from './monitor-params';
 import { MonitorTable } from './monitor-table';
 import { usePolling } from './use-polling';

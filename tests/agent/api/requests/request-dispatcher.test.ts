@@ -1,16 +1,20 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { completePath } from '@/agent/api/requests/complete-path';
 import { RequestDispatcher, type RequestHandlers } from '@/agent/api/requests/request-dispatcher';
+import { createSystemHost } from '@/agent/collectors/system-host';
 import { standaloneClusterFacts } from '@/agent/monitoring/expression/cluster-facts';
 import { createEvaluator } from '@/agent/monitoring/expression/evaluator';
 import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
 import { restrictedFacts } from '@/agent/monitoring/expression/restricted-facts';
+import { runProbeBatch } from '@/agent/monitoring/probes/run-probe';
 import { AppError } from '@/common/base/errors';
 import { seededRandom } from '@/common/base/random';
 import { FUNCTIONS } from '@/common/expression/function-table';
+import { systemClock } from '@/common/node/system-clock';
 import { type AgentRequest, agentResponse } from '@/common/protocol/agent-request';
 import { FakeClock } from '@/tests/support/fake-clock';
 import { QuietLog } from '@/tests/support/quiet-log';
+import { smallServer } from '@/tests/support/small-server';
 import { upTo } from '@/tests/support/up-to';
 
 let clock: FakeClock;
@@ -47,6 +51,25 @@ describe('a server request', () => {
     expect(await answerTo(evaluate, {})).toBe(
       'NOT_FOUND: This agent has no handler for “evaluate”.',
     );
+  });
+
+  const definition = { type: 'tcp', target: '127.0.0.1:1' };
+  test.each([
+    ['type', { type: 'definition', definition: { ...definition, type: 'grpc' }, secrets: {} }],
+    ['option', { type: 'definition', definition: { ...definition, send: 'PING' }, secrets: {} }],
+    ['value', { type: 'definition', definition: { ...definition, timeout: '1h' }, secrets: {} }],
+    ['field', { type: 'definition', definition, secrets: {}, source: 'eth1' }],
+    ['form', { type: 'script', steps: [] }],
+    ['encoding', 'tcp 127.0.0.1:1'],
+  ])('runs the other probes of a batch in which one has an unknown %s', async (_, unknown) => {
+    await using target = await smallServer((socket) => socket.end());
+    const known = { type: 'tcp', timeoutMs: 5_000, host: '127.0.0.1', port: target.port };
+    const response = await answerTo(
+      { ask: 'probe', probes: [known, unknown, known] },
+      { probe: ({ probes }) => runProbeBatch(probes, createSystemHost(systemClock)) },
+    );
+    expect(response.match(/(?<="state":")\w+/g)).toEqual(['ok', 'unknown', 'ok']);
+    expect(response).toMatch(/upgrade/i);
   });
 
   test.each([
