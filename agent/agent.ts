@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import { HOST_SHUTDOWN } from '@/common/fleet/agent-stop';
+import { COLLECTOR_STATES, type CollectorState } from '@/common/fleet/collector';
 import { type DesiredState, NO_DESIRED_STATE } from '@/common/fleet/desired-state';
 import { Reactions } from './alerting/reactions';
 import { type AgentInfo, agentInfo } from './api/agent-info';
@@ -15,7 +16,6 @@ import { KeyValues } from './cluster/kv/key-values';
 import { ZonePeers } from './cluster/zone-peers';
 import { CollectorMemory } from './collectors/collector-memory';
 import { CollectorOutages } from './collectors/collector-outages';
-import { countStates } from './collectors/count-states';
 import { hostingDrivers } from './collectors/hosting-drivers';
 import { CollectorRunner } from './collectors/runner';
 import { recallService } from './collectors/service/service-memory';
@@ -424,4 +424,13 @@ export class Agent {
     this.#runner.setIntervals(state.collectorIntervalsMs);
     this.#deps.log.info('desired state applied', { revision: state.revision });
   }
+}
+
+/** How many collectors are in each state. */
+function countStates(
+  collectors: readonly { readonly state: CollectorState }[],
+): Record<CollectorState, number> {
+  const counts = Object.fromEntries(COLLECTOR_STATES.map((state) => [state, 0]));
+  for (const { state } of collectors) counts[state] = (counts[state] ?? 0) + 1;
+  return counts as Record<CollectorState, number>;
 }

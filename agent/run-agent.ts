@@ -1,7 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { getHeapSpaceStatistics } from 'node:v8';
-import type { Cancel } from '@/common/base/clock';
+import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { createChannelSender } from '@/common/node/delivery/channel-sender';
 import { isWindows } from '@/common/node/is-windows';
@@ -22,8 +23,7 @@ import { createSystemHost } from './collectors/system-host';
 import type { AgentConfig } from './config/config';
 import type { EffectiveSetting } from './config/effective-settings';
 import { lazyMetricApi } from './metrics/metric-api';
-import { openSampleStore } from './metrics/open-sample-store';
-import type { SampleStore } from './metrics/sample-store';
+import { SampleStore } from './metrics/sample-store';
 import { packLocations, pushedDirectory } from './packs/pack-locations';
 import { PackStore, type Packs } from './packs/pack-store';
 import { environmentVariables } from './platform/env';
@@ -288,4 +288,22 @@ function timePassed(durationMs: number): Promise<void> {
   return new Promise((resolve) => {
     systemClock.after(durationMs, resolve);
   });
+}
+
+/**
+ * @returns undefined if the store is disabled or its directory is unusable; the agent runs without
+ *   it
+ */
+function openSampleStore(
+  { dataDirectory, store: { enabled, bytes } }: AgentConfig,
+  { clock, log }: { readonly clock: Clock; readonly log: Log },
+): SampleStore | undefined {
+  if (!enabled) return undefined;
+  const directory = join(dataDirectory, 'samples');
+  try {
+    return new SampleStore({ clock, log, directory, bytes });
+  } catch (error) {
+    log.error('local sample storage is unavailable', { directory, reason: messageOf(error) });
+    return undefined;
+  }
 }

@@ -1,12 +1,11 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { parseDuration } from '@/common/base/duration';
+import { HOUR_MS, parseDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { OidcSettings } from './access/auth/oidc-settings';
 import { environmentWarnings } from './env-warnings';
 import type { ForwardConfig } from './metrics/forwarding/forwarding';
 import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
-import { parseRetention, parseSize } from './metrics/storage/parse-retention';
 import type { Retention, RetentionLimit } from './metrics/storage/retention';
 import { RETENTION_MS_MIN } from './metrics/storage/sample-intake';
 import {
@@ -23,6 +22,8 @@ const hostAndPort = z
   .string()
   .regex(HOST_AND_PORT)
   .refine((text) => Number(text.split(':').at(-1)) <= 65_535);
+
+const SIZE_UNITS: Readonly<Record<string, number>> = { MB: 1e6, GB: 1e9, TB: 1e12 };
 
 function keeping(usual: string, ageMsMin = 0) {
   return z
@@ -257,4 +258,21 @@ function tlsFiles(cert: string | undefined, key: string | undefined): ServerConf
   if (cert === undefined && key === undefined) return undefined;
   const missing = cert === undefined ? 'OPSBRO_TLS_CERT' : 'OPSBRO_TLS_KEY';
   throw new AppError('INVALID', `${missing}: the certificate and its key must be set together.`);
+}
+
+/** @param text such as `30d` or `30d 20GB` @returns `undefined` for anything else, and for less than an hour */
+function parseRetention(text: string): RetentionLimit | undefined {
+  const [, age = '', size, unit = ''] =
+    /^(\S+)(?:\s+(\d+(?:\.\d+)?)\s?([MGT]B))?$/.exec(text.trim()) ?? [];
+  const ageMsMax = parseDuration(age) ?? 0;
+  if (ageMsMax < HOUR_MS) return undefined;
+  return size === undefined
+    ? { ageMsMax }
+    : { ageMsMax, sizeBytesMax: Number(size) * (SIZE_UNITS[unit] ?? 1) };
+}
+
+/** @param text such as `20GB` @returns bytes, or `undefined` for anything else */
+function parseSize(text: string): number | undefined {
+  const [, size, unit = ''] = /^(\d+(?:\.\d+)?)\s?([MGT]B)$/.exec(text.trim()) ?? [];
+  return size === undefined ? undefined : Number(size) * (SIZE_UNITS[unit] ?? 1);
 }

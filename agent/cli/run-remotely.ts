@@ -1,10 +1,12 @@
 import { hostname, userInfo } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalClient } from '@/agent/api/local/local-client';
+import type { Clock } from '@/common/base/clock';
 import { type ExecPlan, type ResultGroup, resultText } from '@/common/fleet/exec';
 import type { Signer } from '@/common/node/ed25519';
 import { ExecRun } from '@/common/node/exec-run';
+import { systemClock } from '@/common/node/system-clock';
 import type { ExitCode } from './define-command';
-import { foregroundClock } from './foreground-clock';
 import type { Output } from './output';
 
 export interface RemoteRunTools {
@@ -12,6 +14,19 @@ export interface RemoteRunTools {
   readonly signer: Signer;
   readonly out: Output;
 }
+
+/** The system clock for a command that waits: a pending timer keeps the process alive. */
+const foregroundClock: Clock = {
+  ...systemClock,
+  after(delayMs, callback) {
+    const cancelled = new AbortController();
+    sleep(Math.max(0, delayMs), undefined, { signal: cancelled.signal }).then(
+      callback,
+      () => undefined,
+    );
+    return () => cancelled.abort();
+  },
+};
 
 /** Runs a plan through the local agent. The key stays in this process, and a signal cancels the run. */
 export async function runRemotely(

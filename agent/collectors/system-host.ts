@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process';
 import {
   closeSync,
   constants,
@@ -19,8 +20,9 @@ import { isWindows } from '@/common/node/is-windows';
 import { type Host, HostFileError, type InterfaceAddress } from './host';
 import { createPortableMachine } from './portable-machine';
 import { createSpaceReader } from './space-reader';
-import { streamOutput } from './stream-output';
 import { windowsHost } from './windows-host';
+
+const ERROR_LENGTH_MAX = 500;
 
 /**
  * The machine that this process runs on.
@@ -186,4 +188,26 @@ function interfaceAddresses(): readonly InterfaceAddress[] {
       internal,
     })),
   );
+}
+
+/** Implements `Host.streamOutput`. */
+async function* streamOutput(
+  [program = '', ...args]: readonly string[],
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  const env = { LC_ALL: 'C' } as unknown as NodeJS.ProcessEnv;
+  const child = spawn(program, args, { env, signal, stdio: ['ignore', 'pipe', 'pipe'] });
+  let message = '';
+  const append = (text: unknown): void => {
+    message = `${message}${text}`.slice(0, ERROR_LENGTH_MAX);
+  };
+  child.on('error', append);
+  child.stderr.on('data', append);
+  const exitCode = new Promise<number | null>((resolve) => child.once('close', resolve));
+  try {
+    yield* child.stdout;
+    if ((await exitCode) !== 0) throw new Error(`${program} failed: ${message.trim()}`);
+  } finally {
+    child.kill();
+  }
 }

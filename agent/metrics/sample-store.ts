@@ -16,7 +16,7 @@ import {
 } from '@/common/metrics/series/roll-up';
 import { mergeSamples, NO_SAMPLES, type Samples } from '@/common/metrics/series/samples';
 import { withoutMarkers } from '@/common/metrics/series/stale-marker';
-import { SampleDraft } from './sample-draft';
+import { frameRecord } from './frame-record';
 import { SampleTier } from './sample-tier';
 import type { SeriesVisitor } from './seal-journal';
 import { SeriesRegistry, type StoredSeries } from './series-registry';
@@ -317,4 +317,31 @@ function rollUpsOf(id: number, columns: ReadonlyMap<number, Samples>): HourRollU
       ? []
       : [{ hour, min, max, sum, count, last }],
   );
+}
+
+interface Frame {
+  readonly slots: number[];
+  readonly values: number[];
+}
+
+/** Samples waiting for the journal, grouped by timestamp. */
+class SampleDraft {
+  readonly #frames = new Map<number, Frame>();
+
+  add(atMs: number, slot: number, value: number): void {
+    let frame = this.#frames.get(atMs);
+    if (frame === undefined) {
+      frame = { slots: [], values: [] };
+      this.#frames.set(atMs, frame);
+    }
+    frame.slots.push(slot);
+    frame.values.push(value);
+  }
+
+  /** Oldest first. */
+  records(): Buffer[] {
+    return [...this.#frames]
+      .sort(([a], [b]) => a - b)
+      .map(([atMs, { slots, values }]) => frameRecord(atMs, slots, values));
+  }
 }

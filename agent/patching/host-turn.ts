@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
+import { z } from 'zod';
 import type { AgentConfig } from '@/agent/config/config';
 import { environmentVariables } from '@/agent/platform/env';
 import type { Monitoring } from '@/agent/runtime/monitoring';
 import { AppError } from '@/common/base/errors';
+import { parseJson } from '@/common/base/json';
 import { clipped } from '@/common/base/text';
 import {
   PATCH_LIMITS,
@@ -10,13 +12,14 @@ import {
   type PatchStatus,
   type PatchStep,
   type PatchTask,
+  type UpdateResult,
   type UpdateSelection,
+  updateResult,
 } from '@/common/fleet/patch';
 import { baselineOf } from './health-baseline';
 import { HealthWatch, type HealthWatchDeps, healthNow } from './health-watch';
 import { hostRefusals } from './host-refusals';
-import { createJobLauncher, type JobLauncher, opsbroCommand } from './job-launcher';
-import { failure, printedResult } from './job-result';
+import { createJobLauncher, type JobLauncher, type JobState, opsbroCommand } from './job-launcher';
 import { patchDirectory, type StoredTurn, type TurnStore } from './turn-store';
 
 export interface HostTurnDeps extends HealthWatchDeps {
@@ -41,6 +44,16 @@ const START_MS_MAX = 60_000;
 const REBOOT = ['sh', '-c', 'sleep 2; exec reboot'];
 const REBOOT_CHECK = 'linux.reboot-required';
 const INTERRUPTED = 'Check the host, then retry. An agent upgrade rolls back by itself.';
+
+/** The output of `opsbro agent upgrade --json`. */
+const upgradeResult = z
+  .object({ outcome: z.string(), from: z.string(), to: z.string(), message: z.string() })
+  .transform(({ outcome, from, to, message }): UpdateResult => {
+    const result = failure(message);
+    if (outcome === 'current') return { ...result, outcome };
+    if (outcome !== 'upgraded') return result;
+    return { ...result, outcome: 'updated', packages: [{ name: 'OpsBro agent', from, to }] };
+  });
 
 /** Performs the steps of a patch run on this host, and reports on them. */
 export class HostTurn {
@@ -209,4 +222,15 @@ export class HostTurn {
 
 function selectionWords(updates: UpdateSelection): readonly string[] {
   return updates.kind === 'packages' ? updates.packages : [`--${updates.kind}`];
+}
+
+function failure(message: string): UpdateResult {
+  const text = clipped(message, PATCH_LIMITS.messageLength);
+  return { outcome: 'failed', message: text, packages: [], rebootReasons: [] };
+}
+
+/** The result that a finished job printed. Without one, the job has failed. */
+function printedResult({ stdout, log }: JobState): UpdateResult {
+  const { data } = z.union([updateResult, upgradeResult]).safeParse(parseJson(stdout));
+  return data ?? failure(`The update ended without a result. ${log.trim().split('\n').at(-1)}`);
 }

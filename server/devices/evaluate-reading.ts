@@ -5,7 +5,6 @@ import { advanceCheck, type MeasuredCheck } from './advance-check';
 import { deviceDocuments } from './device-documents';
 import type { DeviceMemory, PollTime } from './device-memory';
 import { type DeviceSample, deviceSamples } from './device-samples';
-import { secondsBetween } from './poll-interval';
 import { portCheck } from './port-check';
 import { type PortPoll, trackPorts } from './track-ports';
 
@@ -21,6 +20,11 @@ export interface EvaluatedReading extends Pick<Report, 'checks' | 'checkEvents' 
 }
 
 const LOST_POLLS = 20;
+
+/** Allows for the duration of a poll. */
+const SLACK_SECONDS = 30;
+/** The uptime is a 32-bit count of centiseconds, which wraps after 497 days. */
+const UPTIME_WRAP_SECONDS = 2 ** 32 / 100;
 
 /** Turns a poll into the checks and samples of a report. */
 export function evaluateReading(
@@ -110,4 +114,18 @@ function lostChecks(
         output: 'the device no longer returns this data',
       })),
     }));
+}
+
+/**
+ * The time between two polls, preferably by the device's clock, which no network delay affects.
+ * @returns null if the device restarted or was replaced
+ */
+function secondsBetween(before: PollTime, now: PollTime): number | null {
+  const serverSeconds = (now.atMs - before.atMs) / 1_000;
+  if (before.uptimeSeconds === null || now.uptimeSeconds === null) return serverSeconds;
+  const seconds = now.uptimeSeconds - before.uptimeSeconds;
+  if (seconds === 0) return serverSeconds;
+  const unwrapped = seconds < 0 ? seconds + UPTIME_WRAP_SECONDS : seconds;
+  const toleranceSeconds = SLACK_SECONDS + 0.05 * serverSeconds;
+  return Math.abs(unwrapped - serverSeconds) <= toleranceSeconds ? unwrapped : null;
 }

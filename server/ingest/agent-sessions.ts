@@ -3,6 +3,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { DesiredState } from '@/common/fleet/desired-state';
+import type { TimelineKind } from '@/common/fleet/timeline';
 import { skewText } from '@/common/monitoring/attention';
 import type { Report } from '@/common/protocol/report';
 import type { ServerIdentity } from '@/server/access/identity/server-identity';
@@ -30,7 +31,6 @@ import type { NodeAdmitter } from './enrolment/admit-node';
 import { createEnrolmentQueue } from './enrolment-queue';
 import { createHandshakeQueue, type HandshakeQueue } from './handshake-queue';
 import { createLiveSessions } from './live-sessions';
-import { type EntryDeps, recordEntry } from './record-entry';
 import { createSessionOpener } from './session-opener';
 import { statusOf } from './session-store';
 import { createSlotTable, type SlotTable } from './slot-table';
@@ -296,4 +296,21 @@ async function recordSkew(
 async function recordExcess(deps: EntryDeps, nodeId: string): Promise<void> {
   const text = `exceeds the limit of ${SERIES_PER_NODE_MAX} series per node or 2,000 bytes per series name, so some series are dropped: disable a collector, or drop a label with many or long values`;
   await recordEntry(deps, { kind: 'samples-lost', nodeId, text });
+}
+
+interface EntryDeps {
+  readonly database: Database;
+  readonly entries: TimelineStore;
+  readonly bus: Bus;
+  readonly clock: Clock;
+}
+
+/** Records and publishes a timeline entry about a node. */
+async function recordEntry(
+  { database, entries, bus, clock }: EntryDeps,
+  noticed: { readonly kind: TimelineKind; readonly nodeId: string; readonly text: string },
+): Promise<void> {
+  const entry = { ...noticed, atMs: clock.wallMs(), actor: 'server' };
+  const reported = await database.transaction((sql) => entries.add(sql, [entry]));
+  for (const one of reported) bus.publish({ kind: 'timeline', entry: one });
 }

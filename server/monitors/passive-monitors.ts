@@ -1,3 +1,5 @@
+import { DEFAULT_GROUP_WAIT_MS } from '@/common/alerting/alert-route';
+import { compileMatcher } from '@/common/alerting/engine/matcher';
 import type { Clock } from '@/common/base/clock';
 import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { HeartbeatMonitor } from '@/common/monitoring/monitor';
@@ -12,11 +14,12 @@ import {
 } from '@/common/monitoring/monitor-state';
 import type { MonitorResult } from '@/common/monitoring/monitor-view';
 import { durationMs } from '@/common/monitoring/probe-fields';
-import type { Database } from '@/server/db/database';
+import { listRoutes } from '@/server/alerting/route-store';
+import type { Database, Sql } from '@/server/db/database';
 import { createRoleStore } from '@/server/monitoring/roles/role-store';
 import type { Bus } from '@/server/platform/live/bus';
 import type { DeployedMonitor } from './deployed-monitors';
-import { failureHoldMs } from './failure-holds';
+import { monitorSubject } from './monitor-problems';
 import type { MonitorRecorder } from './monitor-recorder';
 import {
   findHeartbeats,
@@ -42,6 +45,9 @@ interface CachedResult {
   readonly isLate: boolean;
   readonly result: MonitorResult;
 }
+
+/** Time for the dispatcher to read the condition and queue the notification. */
+const DISPATCH_MS = 10_000;
 
 /** Evaluates what needs no probe: heartbeats, roles, and paused or invalid monitors. */
 export class PassiveMonitors {
@@ -149,4 +155,17 @@ export class PassiveMonitors {
       nowMs === before?.checkedMs ? nowMs + 1 : nowMs,
     );
   }
+}
+
+/** How long a reported failure must keep firing to outlast the group wait of its routes. */
+async function failureHoldMs(sql: Sql, name: string): Promise<number> {
+  const failure = { ...monitorSubject(name), severity: 'critical', sinceMs: 0, text: '' } as const;
+  const routes = await listRoutes(sql);
+  let waitMs = routes.length === 0 ? DEFAULT_GROUP_WAIT_MS : 0;
+  for (const { route } of routes) {
+    if (!compileMatcher(route.matcher)(failure, 'critical')) continue;
+    waitMs = Math.max(waitMs, route.gatherMs);
+    if (!route.goesOn && !route.hours) break;
+  }
+  return waitMs + DISPATCH_MS;
 }

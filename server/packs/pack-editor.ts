@@ -28,11 +28,15 @@ import type { Database, Sql } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
 import { revisionOf } from './commit-revision';
 import { listPacks } from './configuration/pack-store';
-import { DeployedParameters, nodeOfScope } from './parameter-queries';
+import { DeployedParameters, type DraftChanges, nodeOfScope } from './parameter-queries';
 import { findOrigins, findTexts } from './revision-store';
 import { findRulePacks } from './rule-packs';
-import { findSecretWarnings } from './secrets/draft-warnings';
-import { listPackSecrets, OWNER_PREFIX } from './secrets/secret-assignment';
+import {
+  findWithheldSecrets,
+  listPackSecrets,
+  OWNER_PREFIX,
+  type SecretAssignment,
+} from './secrets/secret-assignment';
 
 export interface PackEditorDeps {
   readonly database: Database;
@@ -41,6 +45,8 @@ export interface PackEditorDeps {
 }
 
 export type PackEditor = ReturnType<typeof createPackEditor>;
+
+const NAMED_MAX = 5;
 
 /** Computes whole-pack edits, which are then pushed like any other change. */
 export function createPackEditor({ database, shipped }: PackEditorDeps) {
@@ -203,4 +209,25 @@ function manifestsOf(texts: PackTexts) {
 
 function packOf(path: string): string {
   return path.split('/', 1)[0] ?? '';
+}
+
+/** One warning for each secret that nodes would stop receiving after a deployment. */
+async function findSecretWarnings(sql: Sql, draft: DraftChanges): Promise<string[]> {
+  const after = await findWithheldSecrets(sql, draft);
+  if (after.length === 0) return [];
+  const before = new Set((await findWithheldSecrets(sql)).map(keyOf));
+  const added = after.filter((one) => !before.has(keyOf(one)));
+  return [...new Set(added.map(nameOf))].map((name) => {
+    const nodes = added.filter((one) => nameOf(one) === name).map(({ node }) => node.name);
+    const more = nodes.length > NAMED_MAX ? ` and ${nodes.length - NAMED_MAX} more` : '';
+    return `This changes the target of the secret ${name}. It will be withheld from ${nodes.slice(0, NAMED_MAX).join(', ')}${more} unless you enter it again.`;
+  });
+}
+
+function nameOf({ secret }: SecretAssignment): string {
+  return `${secret.pack}.${secret.name}`;
+}
+
+function keyOf(assignment: SecretAssignment): string {
+  return `${assignment.node.id} ${nameOf(assignment)}`;
 }

@@ -1,3 +1,6 @@
+import { AppError } from '@/common/base/errors';
+import { didYouMean } from '@/common/base/nearest';
+import { coerceParameter, parameterMismatch } from '@/common/base/parameter';
 import { hashOfText } from '@/common/node/text-hash';
 import {
   GLOBAL_SCOPE,
@@ -5,13 +8,17 @@ import {
   type PackFileChange,
   type RevisionFile,
 } from '@/common/packs/pack-revision';
-import { packOfParameters } from '@/common/packs/parameters/parameter-overrides';
+import type { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
+import {
+  OVERRIDES_FILE,
+  overrideRefusal,
+  packOfParameters,
+} from '@/common/packs/parameters/parameter-overrides';
 import type { Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import { DeployedParameters } from './parameter-queries';
 import type { StoredRevision } from './revision-store';
 import { type FileSecretTools, ParameterFiles } from './secrets/file-secrets';
-import { validateOverrideValues } from './validate-overrides';
 
 /**
  * Replaces the secrets of a draft with placeholders.
@@ -82,4 +89,27 @@ function validate(files: ParameterFiles, scope: string, packs: readonly string[]
 
 function packsOf(paths: readonly string[]): string[] {
   return [...new Set(paths.flatMap((path) => packOfParameters(path) ?? []))];
+}
+
+/**
+ * Checks the values for groups and nodes against the pack's definitions.
+ * @throws {AppError} INVALID
+ */
+function validateOverrideValues(pack: string, { definitions, overrides }: LayeredParameters): void {
+  function problemOf(name: string, value: unknown): string | undefined {
+    const definition = definitions.get(name);
+    if (definition === undefined)
+      return `unknown parameter ${name}; ${didYouMean(name, [...definitions.keys()])}`;
+    const expected = parameterMismatch(definition, coerceParameter(definition, value));
+    return overrideRefusal(name, definition) ?? (expected && `${name}: expected ${expected}`);
+  }
+  // Only agents know the definitions of a pack that is installed on the hosts.
+  if (definitions.size === 0) return;
+  for (const { keys, values } of overrides) {
+    const problem = Object.entries(values)
+      .map(([name, value]) => problemOf(name, value))
+      .find(Boolean);
+    if (problem !== undefined)
+      throw new AppError('INVALID', `${pack}/${OVERRIDES_FILE}: ${keys.join('.')}: ${problem}.`);
+  }
 }

@@ -2,9 +2,14 @@ import type { HandlerContext, HandlerEvent } from '@/agent/packs/define-handler'
 import type { PackedHandler } from '@/agent/packs/handler-loader';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
+import type { Json } from '@/common/base/json';
 import type { Log } from '@/common/base/log';
+import { seededRandom } from '@/common/base/random';
+import { templateLanguage } from '@/common/expression/jinja/template-language';
+import { createTextTemplate } from '@/common/expression/jinja/text-template';
+import { variableScope } from '@/common/expression/jinja/variables';
+import { fromJson } from '@/common/expression/json';
 import { eventData } from './event-data';
-import { renderTemplate } from './render-template';
 
 export interface HandlerTools {
   readonly clock: Clock;
@@ -168,4 +173,19 @@ export class HandlerQueue {
     }
     this.#last = { state: 'error', text, lastMs: clock.wallMs() };
   }
+}
+
+/**
+ * Renders a Jinja template with these values and trims the result.
+ * @throws {ExpressionError} with the line and column of the error
+ */
+function renderTemplate(
+  source: string,
+  data: Readonly<Record<string, Json>>,
+  clock: Clock,
+): string {
+  const values = new Map(Object.entries(data).map(([name, value]) => [name, fromJson(value)]));
+  const scope = variableScope(values);
+  const around = { scope, clock, random: seededRandom(clock.wallMs()) };
+  return createTextTemplate(source, templateLanguage()).render(around).text.trim();
 }

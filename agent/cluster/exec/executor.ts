@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { appendFileSync, mkdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentConfig } from '@/agent/config/config';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -19,7 +19,6 @@ import {
 import { isCommandAllowed } from '@/common/fleet/exec-allowlist';
 import type { PatchTask } from '@/common/fleet/patch';
 import { fingerprintOf, isSignedBy } from '@/common/node/ed25519';
-import { appendAudit } from './audit-file';
 import { CommandRunner } from './command-runner';
 import { ExecJob, type JobOutcome } from './exec-job';
 import { isLogAllowed, readLog } from './read-log';
@@ -35,6 +34,8 @@ export interface ExecutorDeps extends ProcessContext {
   /** Performs a step of a patch run, which checks its own permission. @throws {AppError} */
   patch?(task: PatchTask): Promise<void>;
 }
+
+const AUDIT_BYTES_MAX = 8 * 2 ** 20;
 
 /** The caller on the agent's own socket. It may read allowed logs without a trusted signature. */
 export const LOCAL_CALLER = 'local';
@@ -203,4 +204,11 @@ export class Executor {
 
 function refusal(message: string): AppError {
   return new AppError('FORBIDDEN', message);
+}
+
+/** Appends one JSON line durably. The previous 8 MiB are kept in `<path>.1`. */
+function appendAudit(path: string, record: object): void {
+  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  if (size > AUDIT_BYTES_MAX) renameSync(path, `${path}.1`);
+  appendFileSync(path, `${JSON.stringify(record)}\n`, { mode: 0o600, flush: true });
 }

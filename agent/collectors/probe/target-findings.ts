@@ -1,7 +1,7 @@
+import { formatDuration } from '@/common/base/duration';
 import { type Finding, findingOf } from '../findings';
 import { fact, type Spec } from '../shape';
 import type { ProbeFinding } from './run-probes';
-import { slowTargets } from './slow-targets';
 
 export const AVAILABILITY: Spec<Finding[]> = fact(
   'Whether each target is up: name, state and text.',
@@ -33,4 +33,22 @@ export function speedOf<Result extends ProbeFinding>(
     return findingOf(target.name, 'not slow', { warnings: slow.map((text) => `slow: ${text}`) });
   });
   return { slow: slowTargets(results, timeMsOf), speed };
+}
+
+interface Timed {
+  readonly name: string;
+  /** The slow threshold; 0 disables it. */
+  readonly slowMs: number;
+}
+
+/** Targets that are up but slow: `shop (2 s, 1 s or more)`. */
+function slowTargets<Finding extends ProbeFinding>(
+  findings: ReadonlyMap<Timed, Finding | ProbeFinding>,
+  timeMsOf: (finding: Partial<Finding> & ProbeFinding) => number | undefined,
+): string[] {
+  return [...findings].flatMap(([{ name, slowMs }, finding]) => {
+    const timeMs = timeMsOf(finding as Partial<Finding> & ProbeFinding);
+    if (finding.up === 0 || timeMs === undefined || slowMs === 0 || timeMs < slowMs) return [];
+    return [`${name} (${formatDuration(timeMs)}, ${formatDuration(slowMs)} or more)`];
+  });
 }

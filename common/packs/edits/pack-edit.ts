@@ -1,3 +1,4 @@
+import { mergeDiff3 } from 'node-diff3';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
@@ -11,10 +12,11 @@ import {
   parametersDefined,
   withParameters,
 } from './level-parameters';
-import { mergeTexts } from './merge-texts';
 import { withoutValues, withValues } from './set-values';
 
 const pack = z.string().regex(PACK_NAME_FORM, 'expected a pack name');
+
+const LINE_END = /\r?\n/;
 
 /** Pack operations at a level, other than direct file writes. */
 export const packEdit = z.discriminatedUnion('does', [
@@ -242,4 +244,23 @@ function noPack(name: string, texts: PackTexts): AppError {
   const near = nearest(name, names);
   const hint = near === undefined ? `expected one of ${names.join(', ')}` : `did you mean ${near}`;
   return new AppError('NOT_FOUND', `Pack ${name} not found; ${hint}.`);
+}
+
+interface MergedText {
+  /** Conflicts use diff3 markers: `<<<<<<<`, `|||||||`, `=======` and `>>>>>>>`. */
+  readonly text: string;
+  readonly isConflict: boolean;
+}
+
+/**
+ * Line-based three-way merge.
+ * @param base the common ancestor
+ */
+function mergeTexts(own: string, base: string, shipped: string): MergedText {
+  const { conflict, result } = mergeDiff3(own, base, shipped, {
+    excludeFalseConflicts: true,
+    stringSeparator: LINE_END,
+    label: { a: 'yours', o: 'before', b: 'shipped' },
+  });
+  return { text: result.join('\n'), isConflict: conflict };
 }

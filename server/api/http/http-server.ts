@@ -7,8 +7,6 @@ import {
   type ClientAddress,
   createClientAddress,
 } from '@/server/platform/client-address';
-import { isInstallPath } from '../install/install-path';
-import { sendOpenApi } from '../openapi/send-openapi';
 import type { HostRule } from './origin';
 import { sendJson, sendText } from './responses';
 import { secure } from './security-headers';
@@ -209,4 +207,15 @@ function refusePath(response: ServerResponse): void {
 
 export function pathOf(request: IncomingMessage): string {
   return (request.url ?? '/').split('?', 1)[0] ?? '/';
+}
+
+/** Whether the path is an agent download. `/agent` itself is a WebSocket. */
+function isInstallPath(path: string): boolean {
+  return path === '/install.sh' || path.startsWith('/agent/');
+}
+
+/** Sends the OpenAPI document. */
+async function sendOpenApi(response: ServerResponse): Promise<void> {
+  const { default: document } = await import('../openapi/openapi.json');
+  sendJson(response, 200, document);
 }

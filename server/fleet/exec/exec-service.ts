@@ -2,9 +2,20 @@ import { randomBytes } from 'node:crypto';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import { commandText, type ExecPlan, type LogTask, resultText } from '@/common/fleet/exec';
-import type { TargetAllowlist } from '@/common/fleet/exec-view';
-import { type ExecRunView, type ExecStart, nodeModules } from '@/common/fleet/exec-view';
+import {
+  commandText,
+  type ExecPlan,
+  type ExecTarget,
+  type LogTask,
+  resultText,
+} from '@/common/fleet/exec';
+import {
+  type ExecRunView,
+  type ExecStart,
+  nodeModules,
+  reportedModules,
+  type TargetAllowlist,
+} from '@/common/fleet/exec-view';
 import type { EvidenceLog } from '@/common/monitoring/check-evidence';
 import { ExecRun } from '@/common/node/exec-run';
 import type { ServerIdentity } from '@/server/access/identity/server-identity';
@@ -16,7 +27,6 @@ import { createRateLimit } from '@/server/platform/rate-limit';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import { findCapturedLog } from './captured-log-queries';
-import { readAllowlists } from './read-allowlists';
 import { findTargets } from './target-queries';
 
 export interface ExecServiceDeps {
@@ -33,6 +43,8 @@ export type ExecService = ReturnType<typeof createExecService>;
 type Run = Omit<ExecRunView, 'groups' | 'isFinished'> & { run: ExecRun; isFinished: boolean };
 
 const RUNS_MAX = 20;
+
+const ALLOWLISTS_MAX = 50;
 
 /** Signs and coordinates runs. Their output stays in this process; the audit log has the outcome. */
 export function createExecService({ database, ask, audit, identity, clock, log }: ExecServiceDeps) {
@@ -186,4 +198,19 @@ export function createExecService({ database, ask, audit, identity, clock, log }
     modules: async (nodeId: string) =>
       parseResponse(await ask(nodeId, { ask: 'modules' }), bySchema(nodeModules)),
   };
+}
+
+/** Asks the first targets what they allow. The allowlist of one that does not respond is unknown. */
+function readAllowlists(
+  ask: RequestNode,
+  targets: readonly ExecTarget[],
+): Promise<TargetAllowlist[]> {
+  return Promise.all(
+    targets.slice(0, ALLOWLISTS_MAX).map(async (target) => {
+      const response = await ask(target.id, { ask: 'modules' }).catch(() => null);
+      const { data } = reportedModules.safeParse(response);
+      const isOff = data?.modules.some(({ name, state }) => name === 'exec' && state !== 'running');
+      return { ...target, allow: isOff ? [] : (data?.allowedCommands ?? null) };
+    }),
+  );
 }

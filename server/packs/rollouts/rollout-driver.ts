@@ -1,13 +1,20 @@
 import { messageOf } from '@/common/base/errors';
 import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
+import type { FileDifference } from '@/common/packs/pack-revision';
 import { isOpen } from '@/common/packs/rollout';
 import { frozenBy } from '@/common/packs/rollout-policy';
-import { evaluateRollout, isDue, type Rollout, release } from '@/common/packs/rollout-progress';
+import {
+  evaluateRollout,
+  isDue,
+  type ObservedNode,
+  type Rollout,
+  release,
+} from '@/common/packs/rollout-progress';
 import type { Sql } from '@/server/db/database';
 import { findChanged } from '../revision-store';
+import { shippedPacks } from '../shipped-packs';
 import type { ChangeTools } from './change-rollout';
-import { withoutNewFindings } from './new-findings';
 import { observeNodes } from './node-health-queries';
 import { rollBack } from './roll-back';
 import {
@@ -29,6 +36,9 @@ interface Step {
   readonly before: StoredRollout;
   readonly after: Rollout;
 }
+
+const PROBE_PACK = /^(http|tcp|dns|tls)\//;
+const CHECK_FILE = /^([^/]+)\/(?:checks|monitoring)\/(.+)\.ya?ml$/;
 
 /**
  * Advances rollouts every two seconds. Each round is one transaction with all state in the
@@ -117,4 +127,24 @@ function wordsOf(before: Rollout, after: Rollout): string | undefined {
   if (after.wave === before.wave) return undefined;
   const reached = after.nodes.filter(({ wave }) => wave === after.wave).length;
   return `advanced to wave ${after.wave} of ${after.plan.waves.length}: ${reached} of its nodes`;
+}
+
+/**
+ * Drops the signals of checks that a revision adds or gives new targets. They report problems that
+ * were there before, and a rollback would only hide them.
+ */
+function withoutNewFindings(
+  nodes: readonly ObservedNode[],
+  changed: readonly FileDifference[],
+): ObservedNode[] {
+  const probes = changed.flatMap(({ path }) => PROBE_PACK.exec(path)?.[1] ?? []);
+  const added = changed
+    .filter(({ path, change }) => change === 'added' && !shippedPacks().has(path))
+    .map(({ path }) => path.replace(CHECK_FILE, 'check:$1.$2'));
+  const isNew = (key: string) =>
+    added.includes(key) || probes.some((pack) => key.startsWith(`check:${pack}.`));
+  return nodes.map((node) => ({
+    ...node,
+    signs: node.signs.filter(({ key, parent }) => !isNew(parent ?? key)),
+  }));
 }

@@ -1,10 +1,9 @@
-import { initTRPC } from '@trpc/server';
+import { initTRPC, TRPCError } from '@trpc/server';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { withStandardNames } from '@/common/base/standard-names';
 import { authorise, type Policy, reasonOf } from '../policy';
 import type { Context } from './context';
-import { counted, isIterable } from './counted-subscription';
 import deprecatedFields from './deprecated-fields.json' with { type: 'json' };
 import { asTrpcError } from './error-codes';
 import { inputErrors } from './input-errors';
@@ -29,6 +28,9 @@ const trpc = initTRPC
       return { ...shape, message, data: { ...data, reason: reasonOf(error.cause) } };
     },
   });
+
+/** Several times the number that a page uses. */
+const SUBSCRIPTIONS_MAX = 256;
 
 /** tRPC formats zod issues as JSON, which is unreadable in a terminal or the UI. */
 function messageFor(cause: unknown, message: string): string {
@@ -89,3 +91,28 @@ export const provenAdminProcedure = procedureFor({ role: 'admin', proven: true }
 
 /** For changes to hosts that grant no arbitrary access, so that a token with the scope may make them. */
 export const enforcerProcedure = procedureFor({ role: 'operator', grant: 'enforce' });
+
+/**
+ * Counts a subscription against its socket's limit from its first iteration to its end.
+ * @throws {TRPCError} wrapping AppError BUSY if the limit is reached
+ */
+async function* counted(
+  values: AsyncIterable<unknown>,
+  subscriptions: { open: number },
+): AsyncGenerator<unknown> {
+  if (subscriptions.open >= SUBSCRIPTIONS_MAX) {
+    const message = `Limit of ${SUBSCRIPTIONS_MAX} subscriptions per connection reached. Stop some first.`;
+    const cause = new AppError('BUSY', message);
+    throw asTrpcError(new TRPCError({ code: 'INTERNAL_SERVER_ERROR', cause }));
+  }
+  subscriptions.open += 1;
+  try {
+    yield* values;
+  } finally {
+    subscriptions.open -= 1;
+  }
+}
+
+function isIterable(value: unknown): value is AsyncIterable<unknown> {
+  return typeof value === 'object' && value !== null && Symbol.asyncIterator in value;
+}

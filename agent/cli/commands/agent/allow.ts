@@ -1,8 +1,10 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
+import { keyFilePath, readKeyFile, writeKeyFile } from '@/agent/cluster/transport/key-file';
 import { OWNER_DIRECTORY } from '@/agent/compliance/allowlist';
 import { configFilePath, loadConfig } from '@/agent/config/load-config';
 import { readKnownZones } from '@/agent/uplink/zone-store';
@@ -20,7 +22,6 @@ import { agentFlags } from '../../agent-flags';
 import { type CommandTools, type CommonOptions, defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { AllowlistFile } from '../../permissions/allowlist-file';
-import { editMasterKey } from '../../permissions/edit-master-key';
 import { editPermissions } from '../../permissions/edit-permissions';
 import { showPermissions } from '../../permissions/show-permissions';
 import { configureService } from '../../service/configure-service';
@@ -125,4 +126,33 @@ function selectAgent(
   requireRoot('opsbro agent allow');
   const config = flags.config ?? paths.config ?? given.environment.opsbro.CONFIG;
   return { manager, flags: { data: paths.data, config: config && resolve(config) } };
+}
+
+/**
+ * Prepares to set or remove a zone's public master key.
+ * @throws {AppError} NOT_FOUND without a zone key, or if another master key would be removed
+ */
+function editMasterKey(
+  { dataDirectory, zone }: { readonly dataDirectory: string; readonly zone: string },
+  publicKey: string,
+  revoke: boolean,
+): { write(): void } {
+  if (!existsSync(keyFilePath(dataDirectory, zone))) {
+    throw new AppError(
+      'NOT_FOUND',
+      `This node has no key for zone ${zone}. Enable gossip on the server or run "opsbro zone key import" first. Requests from the dashboard need no master key.`,
+    );
+  }
+  const keys = readKeyFile(dataDirectory, zone);
+  const masterKey = Buffer.from(publicKey, 'base64');
+  if (revoke && !(keys.masterKey !== undefined && masterKey.equals(keys.masterKey))) {
+    throw new AppError(
+      'NOT_FOUND',
+      `That is not the master key of zone ${zone}. "opsbro agent allow" shows it.`,
+    );
+  }
+  return {
+    write: () =>
+      writeKeyFile(dataDirectory, zone, { ...keys, masterKey: revoke ? undefined : masterKey }),
+  };
 }

@@ -1,6 +1,7 @@
-import { defineCommand } from '../../define-command';
+import { waitUntil } from '@/agent/cli/wait-until';
+import { AppError } from '@/common/base/errors';
+import { type CommandTools, defineCommand } from '../../define-command';
 import { timeoutOption } from '../../timeout-option';
-import { waitInitialized } from '../../wait-initialized';
 
 export default defineCommand({
   path: 'agent wait-initialized',
@@ -17,3 +18,26 @@ export default defineCommand({
     return 0;
   },
 });
+
+/** @returns what the agent is still waiting for; empty once every collector has run */
+function waitInitialized(
+  { agent, out }: Pick<CommandTools, 'agent' | 'out'>,
+  timeoutMs: number,
+): Promise<string> {
+  return waitUntil({
+    timeoutMs,
+    out,
+    async ask() {
+      try {
+        const { pending } = (await (await agent()).info()).collectors;
+        return pending === 0 ? '' : `${pending} collectors have not run yet.`;
+      } catch (error) {
+        if (AppError.is(error) && ['UNREACHABLE', 'BUSY'].includes(error.code))
+          return error.message;
+        throw error;
+      }
+    },
+    isDone: (reason) => reason === '',
+    describe: (reason) => reason,
+  });
+}

@@ -1,11 +1,26 @@
+import type { Output, Paint } from '@/agent/cli/output';
 import { withStandardNames } from '@/common/base/standard-names';
 import type { MemberChange } from '@/common/fleet/member';
 import { defineCommand } from '../../define-command';
-import { changeText } from '../../format/member-change-text';
 import { evidenceText, namesOf } from '../../format/member-text';
 import { timestampText } from '../../format/timestamp-text';
 import { jsonOption } from '../../json-option';
 import { negativeResult } from '../../negative-result';
+
+const CHANGE_LABELS: Record<MemberChange['change'], readonly [Paint | null, string]> = {
+  joined: ['green', '+ joined'],
+  suspected: ['yellow', '◆ suspected'],
+  refuted: ['green', '● refuted'],
+  died: ['red', '▲ dead'],
+  returned: ['green', '● returned'],
+  left: ['dim', '○ left'],
+  forgotten: ['dim', '- forgotten'],
+  renamed: [null, 'renamed'],
+  'zone-changed': [null, 'zone changed'],
+  'relay-changed': [null, 'relay'],
+  'groups-changed': [null, 'groups'],
+  twice: ['red', '▲ duplicate identity'],
+};
 
 export default defineCommand({
   path: 'gossip history',
@@ -48,3 +63,9 @@ export default defineCommand({
     });
   },
 });
+
+/** Formats a member change with a symbol, so that colour is never the only indicator. */
+function changeText(change: MemberChange['change'], out: Output): string {
+  const [paint, words] = CHANGE_LABELS[change];
+  return paint === null ? words : out.paint(paint, words);
+}

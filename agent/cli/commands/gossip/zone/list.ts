@@ -1,10 +1,19 @@
+import { join } from 'node:path';
+import { agentFlags } from '@/agent/cli/agent-flags';
+import type { ZoneCommandContext } from '@/agent/cli/install-zone-key';
 import type { ZoneView } from '@/agent/cluster/cluster-api';
+import { readKeyFiles } from '@/agent/cluster/transport/key-file';
+import { readZoneFiles } from '@/agent/cluster/zone-files';
+import { zoneViews } from '@/agent/cluster/zone-views';
+import { loadConfig } from '@/agent/config/load-config';
+import { readKnownZones } from '@/agent/uplink/zone-store';
+import { AppError } from '@/common/base/errors';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
 import { defineCommand } from '../../../define-command';
 import { jsonOption } from '../../../json-option';
 import { negativeResult } from '../../../negative-result';
 import type { Output } from '../../../output';
 import { runningAgent } from '../../../running-agent';
-import { zonesOnDisk } from '../../../zones-on-disk';
 
 const RELATIONS: Record<ZoneView['relation'], string> = {
   own: 'local',
@@ -76,4 +85,20 @@ function inTree(zones: readonly ZoneView[]): Leaf[] {
   for (const zone of zones) if (!parts.has(zone.name)) add(zone, 0);
   for (const zone of zones) add(zone, 0);
   return leaves;
+}
+
+/**
+ * The zones that the agent will load at its next start, without members.
+ * @throws {AppError} INVALID for an unreadable file
+ */
+function zonesOnDisk(given: ZoneCommandContext): readonly ZoneView[] {
+  const { dataDirectory, zone } = loadConfig({ ...given, flags: agentFlags(given) });
+  const known = readKnownZones(dataDirectory);
+  const { places, faults } =
+    known === undefined
+      ? readZoneFiles(join(dataDirectory, 'zones'))
+      : { places: known.zones, faults: [] };
+  if (faults.length > 0) throw new AppError('INVALID', faults.join(' '));
+  const keys = { zones: () => [...readKeyFiles(dataDirectory).keys()] };
+  return zoneViews({ own: zone || known?.zone || DEFAULT_ZONE, places, members: [], keys });
 }

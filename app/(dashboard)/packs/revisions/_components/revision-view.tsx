@@ -17,10 +17,10 @@ import type { RolloutView } from '@/common/packs/rollout';
 import type { RolloutPolicy } from '@/common/packs/rollout-policy';
 import { FileDialog } from './file-dialog';
 import type { KnownNames } from './file-editor';
-import { LastRollout } from './last-rollout';
 import { NodeRevisions } from './node-revisions';
 import { PolicyCard } from './policy-card';
 import { RevisionDialog } from './revision-dialog';
+import { RolloutBoard } from './rollout-board';
 import { SourceNote } from './source-note';
 
 interface RevisionViewProps {
@@ -211,4 +211,20 @@ function RevisionHistory({ rows, onShow }: RevisionHistoryProps) {
       </Table>
     </Card>
   );
+}
+
+interface LastRolloutProps {
+  readonly scope: string;
+  readonly first: readonly RolloutView[];
+  readonly mayChange: boolean;
+}
+
+/** The current or most recent rollout, updated live. */
+function LastRollout({ scope, first, mayChange }: LastRolloutProps) {
+  const { rollouts } = useTRPC();
+  const live = { initialData: [...first], refetchInterval: REFRESH_MS };
+  const { data, refetch } = useQuery(rollouts.list.queryOptions({ scope }, live));
+  const [last] = data;
+  if (last === undefined) return null;
+  return <RolloutBoard rollout={last} mayChange={mayChange} onChange={() => void refetch()} />;
 }
