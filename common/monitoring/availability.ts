@@ -111,19 +111,23 @@ function usesOf({ node, check, maintenance }: Past, nowMs: number) {
     ]),
   ];
   changes.sort((one, other) => one.atMs - other.atMs);
-  let stands: { node: Use; check: Use } = {
+  let current: { node: Use; check: Use } = {
     node: 'unknown',
     check: check === undefined ? 'up' : 'unknown',
   };
-  let works = 0;
+  let openWindows = 0;
   return changes.map(({ atMs, maintenance: more = 0, ...change }, index) => {
-    stands = { ...stands, ...change };
-    works += more;
+    current = { ...current, ...change };
+    openWindows += more;
     const untilMs = Math.min(nowMs, changes[index + 1]?.atMs ?? nowMs);
-    return { fromMs: atMs, untilMs, use: works > 0 ? ('maintenance' as const) : countsAs(stands) };
+    return {
+      fromMs: atMs,
+      untilMs,
+      use: openWindows > 0 ? ('maintenance' as const) : countsAs(current),
+    };
   });
 
-  function countsAs(now: typeof stands): Use {
+  function countsAs(now: typeof current): Use {
     if (check === undefined) return now.node;
     return now.node === 'up' ? now.check : 'unknown';
   }

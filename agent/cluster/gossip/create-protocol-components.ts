@@ -58,7 +58,7 @@ export function createComponents(deps: GossipDeps, ends: Ends) {
   const detector = new FailureDetector(deps, {
     ...basis,
     probe,
-    onBuried: (member) => border.forwardDeath(member),
+    onDeath: (member) => border.forwardDeath(member),
   });
   const duplicateIdentity = new DuplicateIdentity(deps, { ...basis, ...ends, own });
   const remoteMembers = new RemoteMembers(deps, basis);

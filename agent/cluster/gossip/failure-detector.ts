@@ -21,7 +21,7 @@ interface FailureDetectorParts {
   readonly history: History;
   readonly limit: SuspicionLimit;
   readonly counters: GossipCounters;
-  readonly onBuried: (member: Member) => void;
+  readonly onDeath: (member: Member) => void;
   /** @returns false if the probe cannot start now */
   readonly probe: (member: Member, done: (outcome: ProbeOutcome) => void) => boolean;
 }
@@ -73,7 +73,7 @@ export class FailureDetector {
   close(member: Member): void {
     const { suspicion } = member;
     if (suspicion === null) return;
-    if (member.state === 'suspect') this.#closeAccounts(suspicion);
+    if (member.state === 'suspect') this.#releaseQuotas(suspicion);
     suspicion.end();
     for (const { report } of suspicion.reports) {
       this.#parts.queue.drop(suspectKey(report.subject, report.accuser));
@@ -89,7 +89,7 @@ export class FailureDetector {
       this.suspect(member, outcome);
       const { suspicion } = member;
       if (suspicion === null || suspicion.isOver) return;
-      suspicion.isBuriedElsewhere = true;
+      suspicion.isDeadElsewhere = true;
       this.#await(member, suspicion);
     });
   }
@@ -133,17 +133,17 @@ export class FailureDetector {
     const onLate = () => this.#parts.awareness.change(1);
     const timer = { clock, transport, graceMs: config.graceMs, onLate };
     suspicion.await((delayMs) =>
-      lagAwareTimer(timer, delayMs, () => this.#detector(member, suspicion)),
+      lagAwareTimer(timer, delayMs, () => this.#decide(member, suspicion)),
     );
   }
 
-  #detector(member: Member, suspicion: Suspicion): void {
+  #decide(member: Member, suspicion: Suspicion): void {
     if (member.suspicion !== suspicion || member.state !== 'suspect') return;
     const { keys } = this.#deps;
     const seenMs = member.roundTrip?.lastSeenMs ?? Number.NEGATIVE_INFINITY;
     const isConfirmed = suspicion.hasReporter(keys.id) || suspicion.reports.length > 1;
     if (seenMs > suspicion.sinceMs) this.#clearSuspicion(member);
-    else if (isConfirmed) this.#bury(member, suspicion);
+    else if (isConfirmed) this.#declareDead(member, suspicion);
     else this.#confirmByProbe(member, suspicion);
   }
 
@@ -155,7 +155,7 @@ export class FailureDetector {
       else if (member.suspicion === suspicion) this.#clearSuspicion(member);
     });
     if (!isProbed) {
-      const again = () => this.#detector(member, suspicion);
+      const again = () => this.#decide(member, suspicion);
       suspicion.await(() => clock.after(config.probeIntervalMs, again));
     }
   }
@@ -168,19 +168,19 @@ export class FailureDetector {
     this.#parts.history.add(member.broadcast.metadata, 'refuted', 'suspect → alive: it responded');
   }
 
-  #bury(member: Member, suspicion: Suspicion): void {
+  #declareDead(member: Member, suspicion: Suspicion): void {
     const { clock, log } = this.#deps;
     const { counters, history, roster } = this.#parts;
     suspicion.end();
-    this.#closeAccounts(suspicion);
+    this.#releaseQuotas(suspicion);
     roster.change(member, { state: 'dead', nowMs: clock.nowMs() });
     counters.deaths += 1;
     history.add(member.broadcast.metadata, 'died', 'suspect → dead', suspicion.reports);
     log.info('member died', { member: member.id, accusers: suspicion.reports.length });
-    this.#parts.onBuried(member);
+    this.#parts.onDeath(member);
   }
 
-  #closeAccounts({ reports }: Suspicion): void {
+  #releaseQuotas({ reports }: Suspicion): void {
     for (const { report } of reports) {
       if (report.accuser !== this.#deps.keys.id) this.#parts.limit.close(report.accuser);
     }

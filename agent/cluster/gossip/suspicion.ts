@@ -23,7 +23,7 @@ export class Suspicion {
    * Peers stop suspecting a member once it is dead, so a late observer gets no confirmation. A
    * peer's unsigned list counts as a second suspicion, but never a third.
    */
-  isBuriedElsewhere = false;
+  isDeadElsewhere = false;
   readonly #clock: Clock;
   readonly #config: GossipConfig;
   readonly #presentCount: number;
@@ -89,7 +89,7 @@ export class Suspicion {
     const minMs = suspicionFactor * scale * probeIntervalMs * this.#share();
     const wanted = this.#confirmationsWanted;
     if (wanted === 0) return minMs;
-    const others = Math.max(this.reports.length - 1, this.isBuriedElsewhere ? 1 : 0);
+    const others = Math.max(this.reports.length - 1, this.isDeadElsewhere ? 1 : 0);
     const confirmed = Math.min(wanted, others);
     const progress = Math.log(confirmed + 1) / Math.log(wanted + 1);
     return minMs * (suspicionMaxFactor - (suspicionMaxFactor - 1) * progress);

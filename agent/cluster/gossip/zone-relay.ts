@@ -108,7 +108,7 @@ export class ZoneRelay {
     if (isNew) this.soon();
     const metadata = this.#metadataOf(broadcast);
     const isOfOwnZone = metadata?.zone === own.metadata.zone;
-    // Suspicions stay within the zone; deaths are forwarded by `buried`.
+    // Suspicions stay within the zone; deaths are forwarded by `forwardDeath`.
     if (metadata === undefined || (broadcast.kind === 'accused' && isOfOwnZone)) return;
     const shown = this.#forOtherZones(broadcast);
     if (shown !== null) this.#spread(shown, metadata);

@@ -42,8 +42,13 @@ export function socketsIn(text: string): readonly SocketRow[] {
   const [, ...lines] = text.trimEnd().split('\n');
   return lines.map((line) => {
     const [, local = '', remote = '', state = '', , , , uid] = line.trim().split(/\s+/);
-    const stands = STATES[state] ?? 'other';
-    return { local: addressIn(local), remote: addressIn(remote), state: stands, uid: Number(uid) };
+    const stateName = STATES[state] ?? 'other';
+    return {
+      local: addressIn(local),
+      remote: addressIn(remote),
+      state: stateName,
+      uid: Number(uid),
+    };
   });
 }
 

@@ -62,12 +62,12 @@ function isLastWorking(
   serving: readonly MemberView[],
   health: KnownNodes['health'],
 ): boolean {
-  const works = ({ metadata }: MemberView) => {
+  const isWorking = ({ metadata }: MemberView) => {
     const shared = metadata.roles.filter((role) => drained.metadata.roles.includes(role));
     if (health === undefined || shared.length === 0) return metadata.checks.critical === 0;
     return shared.every((role) => health.isPassing(metadata, role));
   };
-  return works(drained) && !serving.some(works);
+  return isWorking(drained) && !serving.some(isWorking);
 }
 
 /** The generator template language: the common one plus cluster membership. */

@@ -83,11 +83,11 @@ export class PeerFailureDetector {
     const ids = doubted.map(({ id }) => id);
     const bySubject = gathered(await opinions.opinions(ids, staleBefore));
     this.#presences.forgetOld();
-    const found = doubted.map((node) => this.#detector(node, bySubject.get(node.id) ?? [], nowMs));
+    const found = doubted.map((node) => this.#evaluate(node, bySubject.get(node.id) ?? [], nowMs));
     await this.#note(found.filter(isChange));
   }
 
-  #detector(node: SuspectedNode, opinions: readonly Opinion[], nowMs: number): Change {
+  #evaluate(node: SuspectedNode, opinions: readonly Opinion[], nowMs: number): Change {
     // A node that changes zone leaves the old one, but is not gone.
     const isOfMove = ({ state, zone }: Opinion) =>
       state === 'left' && node.zone !== '' && zone !== node.zone;
