@@ -1,13 +1,20 @@
 import { messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
-import { repeat } from '@/common/base/repeat';
+import type { FileDifference } from '@/common/packs/pack-revision';
 import { isOpen } from '@/common/packs/rollout';
 import { frozenBy } from '@/common/packs/rollout-policy';
-import { evaluateRollout, isDue, type Rollout, release } from '@/common/packs/rollout-progress';
+import {
+  evaluateRollout,
+  isDue,
+  type ObservedNode,
+  type Rollout,
+  release,
+} from '@/common/packs/rollout-progress';
 import type { Sql } from '@/server/db/database';
 import { findChanged } from '../revision-store';
+import { shippedPacks } from '../shipped-packs';
 import type { ChangeTools } from './change-rollout';
-import { withoutNewFindings } from './new-findings';
 import { observeNodes } from './node-health-queries';
 import { rollBack } from './roll-back';
 import {
@@ -30,6 +37,9 @@ interface Step {
   readonly after: Rollout;
 }
 
+const PROBE_PACK = /^(http|tcp|dns|tls)\//;
+const CHECK_FILE = /^([^/]+)\/(?:checks|monitoring)\/(.+)\.ya?ml$/;
+
 /**
  * Advances rollouts every two seconds. Each round is one transaction with all state in the
  * database, so a crash loses nothing and any server can continue.
@@ -41,13 +51,10 @@ export class RolloutDriver {
     this.#deps = deps;
   }
 
-  /** @returns a stop function */
-  start(): () => Promise<void> {
+  start(): Job {
     const { clock, log } = this.#deps;
-    const onError = (error: unknown) => {
-      log.warn('failed to check rollouts', { reason: messageOf(error) });
-    };
-    return repeat(() => this.look(), { clock, onError, pauseMs: POLL_INTERVAL_MS });
+    const onError = (reason: string) => log.warn('failed to check rollouts', { reason });
+    return new Job({ clock, pauseMs: POLL_INTERVAL_MS, run: () => this.look(), onError }).start();
   }
 
   async look(): Promise<void> {
@@ -120,4 +127,24 @@ function wordsOf(before: Rollout, after: Rollout): string | undefined {
   if (after.wave === before.wave) return undefined;
   const reached = after.nodes.filter(({ wave }) => wave === after.wave).length;
   return `advanced to wave ${after.wave} of ${after.plan.waves.length}: ${reached} of its nodes`;
+}
+
+/**
+ * Drops the signals of checks that a revision adds or gives new targets. They report problems that
+ * were there before, and a rollback would only hide them.
+ */
+function withoutNewFindings(
+  nodes: readonly ObservedNode[],
+  changed: readonly FileDifference[],
+): ObservedNode[] {
+  const probes = changed.flatMap(({ path }) => PROBE_PACK.exec(path)?.[1] ?? []);
+  const added = changed
+    .filter(({ path, change }) => change === 'added' && !shippedPacks().has(path))
+    .map(({ path }) => path.replace(CHECK_FILE, 'check:$1.$2'));
+  const isNew = (key: string) =>
+    added.includes(key) || probes.some((pack) => key.startsWith(`check:${pack}.`));
+  return nodes.map((node) => ({
+    ...node,
+    signs: node.signs.filter(({ key, parent }) => !isNew(parent ?? key)),
+  }));
 }
