@@ -1,8 +1,9 @@
 import type { AlertMessage } from '@/common/alerting/alert-message';
 import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
 import { PART_MAX } from '@/common/alerting/engine/notifier';
-import type { Cancel, Clock } from '@/common/base/clock';
+import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
@@ -60,64 +61,45 @@ export class DeliveryWorker {
   readonly #lanes = new Map<string, Promise<void>>();
   /** Channels that may have received messages while their worker was finishing. */
   readonly #again = new Set<string>();
-  #cancel: Cancel = () => undefined;
-  #dueMs = Number.POSITIVE_INFINITY;
-  #isStopped = false;
-  #looking: Promise<void> = Promise.resolve();
+  readonly #job: Job;
 
   constructor(deps: DeliveryWorkerDeps) {
+    const { clock, claim, database, log } = deps;
     this.#deps = deps;
+    this.#job = new Job({
+      clock,
+      claim,
+      pauseMs: POLL_INTERVAL_MS,
+      run: async () => {
+        for (const channelId of (await countQueued(database)).keys()) this.#open(channelId);
+      },
+      onError: (reason) => log.warn('failed to load deliveries', { reason }),
+    });
   }
 
   start(): void {
-    this.#arm(0);
+    this.#job.wakeWithin(0);
   }
 
   /** Call after queueing a message or fixing a channel. */
   wake(): void {
-    this.#arm(0);
+    this.#job.wakeWithin(0);
   }
 
   /** Waits for in-flight deliveries. */
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#cancel();
-    await this.#looking;
+    await this.#job.stop();
     await Promise.all(this.#lanes.values());
   }
 
   /** Resolves when nothing is being sent. */
   async idle(): Promise<void> {
-    await this.#looking;
+    await this.#job.idle();
     while (this.#lanes.size > 0) await Promise.all(this.#lanes.values());
   }
 
-  #arm(delayMs: number): void {
-    const { clock } = this.#deps;
-    const dueMs = clock.nowMs() + delayMs;
-    if (this.#isStopped || this.#dueMs <= dueMs) return;
-    this.#cancel();
-    this.#dueMs = dueMs;
-    this.#cancel = clock.after(delayMs, () => {
-      this.#dueMs = Number.POSITIVE_INFINITY;
-      this.#looking = this.#looking.then(() => this.#look());
-    });
-  }
-
-  async #look(): Promise<void> {
-    this.#arm(POLL_INTERVAL_MS);
-    const { claim, database, log } = this.#deps;
-    if (!claim.isHeld) return;
-    try {
-      const waiting = await countQueued(database);
-      for (const channelId of waiting.keys()) this.#open(channelId);
-    } catch (error) {
-      log.warn('failed to load deliveries', { reason: messageOf(error) });
-    }
-  }
-
   #open(channelId: string): void {
-    if (this.#isStopped) return;
+    if (this.#job.signal.aborted) return;
     if (this.#lanes.has(channelId)) {
       this.#again.add(channelId);
       return;
@@ -136,13 +118,13 @@ export class DeliveryWorker {
   /** Sends all due messages, stopping at the first that needs a retry. */
   async #empty(channelId: string): Promise<void> {
     const { database, clock } = this.#deps;
-    while (!this.#isStopped) {
+    while (!this.#job.signal.aborted) {
       const waiting = await findQueued(database, channelId);
       const [first] = waiting;
       if (first === undefined) return;
       const restMs = nextAttemptMs(first, waiting) - clock.wallMs();
       if (restMs > 0) {
-        this.#arm(Math.min(restMs, POLL_INTERVAL_MS));
+        this.#job.wakeWithin(Math.min(restMs, POLL_INTERVAL_MS));
         return;
       }
       const channel = await findChannel(database, channelId);
