@@ -2,6 +2,11 @@ import { fieldOf, stanzasOf } from './stanza';
 
 export const STATUS_FILE = '/var/lib/dpkg/status';
 
+/** A package that only waits for triggers is configured and usable. */
+const INSTALLED = ['installed', 'triggers-pending', 'triggers-awaited'];
+/** Its files are on the host, but its installation or removal did not finish. */
+export const UNFINISHED: readonly string[] = ['unpacked', 'half-configured', 'half-installed'];
+
 /** An absent version or architecture is empty. */
 export interface DpkgPackage {
   readonly name: string;
@@ -12,18 +17,19 @@ export interface DpkgPackage {
 }
 
 /**
- * The fully installed packages in the content of dpkg's status file.
+ * The packages in the content of dpkg's status file, by default the installed ones.
  * @param isWanted see `stanzasOf`
  */
 export async function readDpkgStatus(
   pieces: AsyncIterable<Uint8Array>,
   isWanted?: (name: string) => boolean,
+  states: readonly string[] = INSTALLED,
 ): Promise<DpkgPackage[]> {
   const packages: DpkgPackage[] = [];
   for await (const stanza of stanzasOf(pieces, isWanted)) {
-    const [want, , state] = fieldOf(stanza, 'Status')?.split(' ') ?? [];
+    const [want, , state = ''] = fieldOf(stanza, 'Status')?.split(' ') ?? [];
     const name = fieldOf(stanza, 'Package');
-    if (state !== 'installed' || !name) continue;
+    if (!states.includes(state) || !name) continue;
     const version = fieldOf(stanza, 'Version') ?? '';
     const architecture = fieldOf(stanza, 'Architecture') ?? '';
     packages.push({ name, version, architecture, held: want === 'hold' });

@@ -35,7 +35,7 @@ export const packageInstalled = defineRuleType({
     const manager = await findPackageManager(machine.files);
     const wrong: (readonly [name: string, need: Need, difference: Difference])[] = [];
     for (const name of packages) {
-      const found = await versionOf(name);
+      const found = await versionOf(name, undefined, !installed);
       if (found instanceof Missing) throw new AppError('INVALID', found.reason);
       const state = { installed, oldest, found };
       const need = needOf(state, manager?.name);

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { createReadStream } from 'node:fs';
 import { access, readdir, readFile, stat } from 'node:fs/promises';
-import { readDpkgStatus, STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
+import { readDpkgStatus, STATUS_FILE, UNFINISHED } from '@/agent/collectors/debian/dpkg-status';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { Missing, type Value } from '@/common/expression/values';
 
@@ -19,6 +19,8 @@ type Versions = ReadonlyMap<string, string>;
 export type InstalledPackages = (
   name: string,
   signal?: AbortSignal,
+  /** Also counts a package whose installation or removal did not finish. */
+  withUnfinished?: boolean,
 ) => Promise<string | undefined | Missing>;
 
 /** Runs a program to completion. */
@@ -54,10 +56,13 @@ export function createPackagesReader(
     listReader(at(APK), async (path) => apkPackages(await readFile(path, 'utf8'))),
     listReader(at(PACMAN), async (path) => pacmanPackages(await readdir(path))),
   ];
+  const readUnfinished = listReader(at(STATUS_FILE), (path) => dpkgPackages(path, UNFINISHED));
   return async () => {
     for (const read of readers) {
       const versions = await read();
-      if (versions !== undefined) return async (name) => versions.get(name);
+      if (versions === undefined) continue;
+      return async (name, _signal, withUnfinished) =>
+        versions.get(name) ?? (withUnfinished ? (await readUnfinished())?.get(name) : undefined);
     }
     const hasRpm = await Promise.all(RPM.map((path) => exists(at(path))));
     if (hasRpm.includes(true)) return askRpm(run);
@@ -81,9 +86,13 @@ function listReader(
   };
 }
 
-async function dpkgPackages(path: string): Promise<Versions> {
+async function dpkgPackages(path: string, states?: readonly string[]): Promise<Versions> {
   const versions = new Map<string, string>();
-  for (const { name, version, architecture } of await readDpkgStatus(createReadStream(path))) {
+  for (const { name, version, architecture } of await readDpkgStatus(
+    createReadStream(path),
+    undefined,
+    states,
+  )) {
     versions.set(name, version).set(`${name}:${architecture}`, version);
   }
   return versions;

@@ -33,6 +33,24 @@ test('packages missing from dpkg are installed one at a time, by argument list',
   expect(none.changes).toMatchObject([{ object: 'package nginx' }]);
 });
 
+test.each([
+  ['triggers-pending', 0],
+  ['triggers-awaited', 0],
+  ['unpacked', 1],
+  ['half-configured', 1],
+  ['half-installed', 1],
+])('a package that is %s is not absent', async (state, missing) => {
+  machine.put(
+    '/var/lib/dpkg/status',
+    `Package: telnetd\nStatus: install ok ${state}\nVersion: 1\n`,
+  );
+  machine.put('/usr/bin/apt-get', '');
+  const inspect = (installed: boolean) =>
+    machine.inspect(packageInstalled, { packages: ['telnetd'], installed });
+  expect((await inspect(false)).differences).toHaveLength(1);
+  expect((await inspect(true)).differences).toHaveLength(missing);
+});
+
 test('a version below the minimum is upgraded to the latest', async () => {
   machine.put('/lib/apk/db/installed', 'P:nginx\nV:1.22.1-r9\n\nP:busybox\nV:1.36.0-r1\n');
   machine.put('/etc/apk/world', '');
