@@ -1,3 +1,4 @@
+import type { Handling } from '@/common/base/health';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { EvidenceSummary } from '@/common/monitoring/check-evidence';
 import type { MonitorLabel } from '@/common/monitoring/monitor-label';
@@ -29,6 +30,8 @@ export interface IncidentRow {
   /** The check shared by all subjects; null if none. */
   readonly check: string | null;
   readonly standing: IncidentStatus;
+  /** Why it does not need attention; null if it does, or is closed. */
+  readonly handling: Handling | null;
   /** Why notifications are suppressed; empty if they are not. */
   readonly held: string;
   readonly ack: Acknowledgement | null;

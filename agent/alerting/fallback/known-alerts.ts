@@ -4,8 +4,9 @@ import type { Incident } from '@/common/alerting/engine/incident';
 import { maintenanceAt } from '@/common/alerting/engine/node-maintenance';
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
 import { SilenceWatch } from '@/common/alerting/engine/silence-watch';
-import { suppressionText } from '@/common/alerting/engine/suppression';
+import { type Suppression, suppressionText } from '@/common/alerting/engine/suppression';
 import { titleOf } from '@/common/alerting/engine/title';
+import { handlingOf } from '@/common/alerting/handling';
 import type { IncidentRow } from '@/common/alerting/incident';
 import type { Silence } from '@/common/alerting/silence';
 import type { SilenceRow } from '@/common/alerting/silence-view';
@@ -35,13 +36,13 @@ export interface RequestedNode {
 
 /** Most severe first. Problems without a notification have no number yet. */
 export function openRows(known: KnownAlerts, node: RequestedNode): readonly IncidentRow[] {
-  const heldBy = heldText(known.silences, node.nowMs);
+  const holdOf = silenceOf(known.silences, node.nowMs);
   const open = known.told.incidents.filter(({ closedMs }) => closedMs === null);
-  const rows = open.map((incident) => rowOf(incident, known, node, heldBy));
+  const rows = open.map((incident) => rowOf(incident, known, node, holdOf));
   const keys = new Set(open.flatMap((one) => one.subjects.map(({ condition }) => condition.key)));
   const alone = node.wrong
     .filter(({ key }) => !keys.has(key))
-    .flatMap((one) => unnotified(one, heldBy));
+    .flatMap((one) => unnotified(one, holdOf));
   return [...rows, ...alone].sort((one, other) => byWorst(one.severity, other.severity));
 }
 
@@ -49,7 +50,7 @@ export function openRows(known: KnownAlerts, node: RequestedNode): readonly Inci
 export function closedRows(known: KnownAlerts, node: RequestedNode): readonly IncidentRow[] {
   return known.told.incidents
     .filter(({ closedMs }) => closedMs !== null)
-    .map((incident) => rowOf(incident, known, node, () => ''))
+    .map((incident) => rowOf(incident, known, node, () => null))
     .sort((one, other) => (other.closedMs ?? 0) - (one.closedMs ?? 0));
 }
 
@@ -79,17 +80,16 @@ function isOf(nodeId: string): (silence: Silence) => boolean {
   return ({ matcher: { nodeIds } }) => nodeIds.length === 1 && nodeIds[0] === nodeId;
 }
 
-type HeldText = (condition: Condition) => string;
+type HoldOf = (condition: Condition) => Suppression | null;
 
-function heldText(silences: readonly Silence[], nowMs: number): HeldText {
+function silenceOf(silences: readonly Silence[], nowMs: number): HoldOf {
   const watch = new SilenceWatch(silences);
   watch.look(nowMs);
   return (condition) => {
     const held = watch.matchingSilence(condition);
-    if (held === undefined) return '';
+    if (held === undefined) return null;
     const { id: silenceId, kind, createdBy: who, reason } = held.silence;
-    const hold = { by: 'silence', silenceId, kind, who, reason, untilMs: held.untilMs } as const;
-    return suppressionText(hold, (atMs) => formatExact(atMs, 'UTC'));
+    return { by: 'silence', silenceId, kind, who, reason, untilMs: held.untilMs };
   };
 }
 
@@ -97,14 +97,14 @@ function rowOf(
   incident: Incident,
   { told }: KnownAlerts,
   { metadata }: RequestedNode,
-  heldBy: HeldText,
+  holdOf: HoldOf,
 ): IncidentRow {
   const { id, title, severity, openedMs, closedMs, ack, subjects } = incident;
   const open = subjects.filter(({ condition }) => condition.severity !== 'ok');
   const worst = subjects.map((one) => one.worst).sort(byWorst)[0] ?? 'unknown';
   const checks = new Set(subjects.map(({ condition }) => condition.check));
-  const reasons = open.map(({ condition }) => heldBy(condition));
-  const held = reasons.every((reason) => reason !== '') ? (reasons[0] ?? '') : '';
+  const holds = open.map(({ condition }) => holdOf(condition));
+  const hold = holds.includes(null) ? null : (holds[0] ?? null);
   const notifiedMs = told.told
     .filter(({ incidentId }) => incidentId === id)
     .map((one) => one.lastMs);
@@ -116,22 +116,21 @@ function rowOf(
     openedMs,
     closedMs,
     ack,
-    held,
     open: open.length,
     subjects: subjects.length,
     ...(closedMs !== null && subjects.some(({ isGone }) => isGone) && { isGone: true }),
     node: { id: metadata.id, name: metadata.name },
     check: checks.size === 1 ? ([...checks][0] ?? null) : null,
-    standing: statusOf(ack !== null, held),
+    ...statusOf(ack !== null, hold),
+    ...(closedMs !== null && { handling: null }),
     toldMs: notifiedMs.length === 0 ? null : Math.max(...notifiedMs),
   };
 }
 
 /** A problem that has not lasted long enough for a notification. */
-function unnotified(condition: Condition, heldBy: HeldText): readonly IncidentRow[] {
+function unnotified(condition: Condition, holdOf: HoldOf): readonly IncidentRow[] {
   const { severity, check, nodeId, nodeName, sinceMs, isFlapping } = condition;
   if (severity === 'ok') return [];
-  const held = heldBy(condition);
   const worst: Severity = severity;
   return [
     {
@@ -140,7 +139,6 @@ function unnotified(condition: Condition, heldBy: HeldText): readonly IncidentRo
       severity,
       worst,
       check,
-      held,
       openedMs: sinceMs,
       closedMs: null,
       open: 1,
@@ -148,12 +146,18 @@ function unnotified(condition: Condition, heldBy: HeldText): readonly IncidentRo
       ack: null,
       toldMs: null,
       node: { id: nodeId ?? '', name: nodeName },
-      standing: statusOf(false, held),
+      ...statusOf(false, holdOf(condition)),
     },
   ];
 }
 
-function statusOf(isAcknowledged: boolean, held: string): IncidentRow['standing'] {
-  if (isAcknowledged) return 'acknowledged';
-  return held === '' ? 'needs-you' : 'held';
+function statusOf(
+  isAcknowledged: boolean,
+  hold: Suppression | null,
+): Pick<IncidentRow, 'standing' | 'handling' | 'held'> {
+  return {
+    standing: isAcknowledged ? 'acknowledged' : hold === null ? 'needs-you' : 'held',
+    handling: handlingOf(isAcknowledged, hold),
+    held: hold === null ? '' : suppressionText(hold, (atMs) => formatExact(atMs, 'UTC')),
+  };
 }

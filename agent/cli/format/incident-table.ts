@@ -1,5 +1,6 @@
 import type { IncidentRow } from '@/common/alerting/incident';
 import { formatAgo, formatDuration } from '@/common/base/duration';
+import { withHandling } from '@/common/base/health';
 import { withStandardNames } from '@/common/base/standard-names';
 import { systemClock } from '@/common/node/system-clock';
 import type { Incidents } from '../alert-client';
@@ -30,9 +31,12 @@ export async function showIncidents(
       { title: 'summary', flexible: true },
       { title: 'handled by', flexible: true },
     ],
-    rows: rows.map(({ id, severity, worst, openedMs, closedMs, title, ack, held, isGone }) => [
+    rows: rows.map(({ id, severity, worst, openedMs, closedMs, title, ack, held, ...row }) => [
       id,
-      out.paint(isGone ? 'dim' : PAINTS[severity], severity === 'ok' ? `was ${worst}` : severity),
+      out.paint(
+        row.isGone || row.handling ? 'dim' : PAINTS[severity],
+        severity === 'ok' ? `was ${worst}` : withHandling(severity, row.handling),
+      ),
       formatAgo(openedMs, nowMs),
       formatDuration((closedMs ?? nowMs) - openedMs),
       title,

@@ -1,6 +1,7 @@
 import type { Severity } from '@/common/alerting/alert';
 import { INCIDENT_STATUSES } from '@/common/alerting/alert-query';
 import { type Suppression, suppressionText } from '@/common/alerting/engine/suppression';
+import { handlingOf } from '@/common/alerting/handling';
 import type { IncidentRow } from '@/common/alerting/incident';
 import type { Acknowledgement } from '@/common/alerting/silence';
 import { utcText } from '@/server/platform/utc-text';
@@ -52,6 +53,8 @@ export function incidentRow(stored: StoredRow): IncidentRow {
     node: nodeId === '' ? null : { id: nodeId, name: nodeName },
     check: check === '' ? null : check,
     standing: INCIDENT_STATUSES.find((one) => one === stored.standing) ?? 'needs-you',
+    handling:
+      closedAt !== null || stored.standing === 'needs-you' ? null : handlingOf(ack !== null, hold),
     held: hold === null ? '' : suppressionText(hold, utcText),
     toldMs: stored.toldAt?.getTime() ?? null,
   };
