@@ -1,3 +1,4 @@
+import { CHECK_STATES_BY_RANK } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
 import { formatAge } from '@/common/base/format';
 import type { MemberState } from '@/common/fleet/member';
@@ -9,7 +10,7 @@ const ROWS_MAX = 100;
 const DETAIL_LENGTH_MAX = 300;
 
 const WORST_FIRST: readonly (CheckState | MemberState)[] = [
-  ...(['critical', 'warning', 'unknown', 'stale', 'pending', 'ok'] as const),
+  ...CHECK_STATES_BY_RANK,
   ...(['dead', 'suspect', 'alive', 'left'] as const),
 ];
 

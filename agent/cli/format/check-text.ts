@@ -1,3 +1,4 @@
+import { rankOf } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import type { Output, Paint } from '../output';
@@ -12,12 +13,15 @@ const MARKS: Record<CheckState, { readonly shape: string; readonly paint: Paint 
   ok: { shape: '●', paint: 'green' },
 };
 
-/** Most urgent first. */
-const ORDER = Object.keys(MARKS);
-
 export function checkStateText(state: CheckState, out: Output): string {
   const { shape, paint } = MARKS[state];
   return out.paint(paint, `${shape} ${state}`);
+}
+
+/** A check whose last result is an unconfirmed failure does not read as OK. */
+export function reportStateText({ state, soft }: CheckReport, out: Output): string {
+  const isRetrying = state === 'ok' && soft !== null;
+  return isRetrying ? out.paint('yellow', '◐ retrying') : checkStateText(state, out);
 }
 
 /** `▲ 1 critical  ● 22 ok  ○ 1 not applicable` */
@@ -27,6 +31,8 @@ export function checkCountsText(checks: readonly CheckReport[], out: Output): st
     const count = own.filter((check) => check.state === state).length;
     return count === 0 ? [] : [out.paint(paint, `${shape} ${count} ${state}`)];
   });
+  const retrying = own.filter(({ state, soft }) => state === 'ok' && soft !== null).length;
+  if (retrying > 0) parts.push(out.paint('yellow', `(${retrying} of them retrying)`));
   const others = checks.length - own.length;
   if (others > 0) parts.push(out.paint('dim', `○ ${others} not applicable`));
   return parts.length === 0 ? 'no checks' : parts.join('  ');
@@ -35,8 +41,8 @@ export function checkCountsText(checks: readonly CheckReport[], out: Output): st
 /** Most severe first, then by name. Inapplicable checks come last. */
 export function byUrgency(left: CheckReport, right: CheckReport): number {
   if (left.applies !== right.applies) return left.applies ? -1 : 1;
-  const order = ORDER.indexOf(left.state) - ORDER.indexOf(right.state);
-  return order === 0 ? left.id.localeCompare(right.id) : order;
+  const order = rankOf(left.state) - rankOf(right.state);
+  return order || Number(!left.soft) - Number(!right.soft) || left.id.localeCompare(right.id);
 }
 
 /** The first line of the output, with status details. */
@@ -51,7 +57,8 @@ export function checkNote({
   if (!applies) return reason;
   const notes: string[] = [];
   if (soft !== null) {
-    notes.push(attempts > 1 ? `${soft.state}, attempt ${soft.attempt} of ${attempts}` : soft.state);
+    notes.push(`unconfirmed ${soft.state}`);
+    if (soft.attempt < attempts) notes.push(`attempt ${soft.attempt} of ${attempts}`);
   }
   if (isFlapping) notes.push('flapping');
   const [line = ''] = output.split('\n');

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { withStandardNames } from '@/common/base/standard-names';
 import { defineCommand } from '../../define-command';
-import { checkNote, checkStateText } from '../../format/check-text';
+import { checkNote, reportStateText } from '../../format/check-text';
 import { jsonOption } from '../../json-option';
 
 export default defineCommand({
@@ -12,7 +12,7 @@ export default defineCommand({
   async run({ options, arguments: { name }, agent, out }) {
     const check = await (await agent()).runCheck(name);
     if (options.json) out.json(withStandardNames(check, ['way']));
-    else out.line(`${checkStateText(check.state, out)} ${check.id}: ${checkNote(check)}`);
+    else out.line(`${reportStateText(check, out)} ${check.id}: ${checkNote(check)}`);
     return check.state === 'ok' ? 0 : 1;
   },
 });

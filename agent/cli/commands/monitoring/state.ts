@@ -3,7 +3,7 @@ import { withStandardNames } from '@/common/base/standard-names';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
-import { byUrgency, checkCountsText, checkNote, checkStateText } from '../../format/check-text';
+import { byUrgency, checkCountsText, checkNote, reportStateText } from '../../format/check-text';
 import { jsonOption } from '../../json-option';
 import type { Output } from '../../output';
 
@@ -37,5 +37,5 @@ export default defineCommand({
 function row(check: CheckReport, nowMs: number, out: Output): string[] {
   if (!check.applies) return [out.paint('dim', '○ –'), check.id, '–', checkNote(check)];
   const lasting = formatDuration(nowMs - check.sinceMs);
-  return [checkStateText(check.state, out), check.id, lasting, checkNote(check)];
+  return [reportStateText(check, out), check.id, lasting, checkNote(check)];
 }
