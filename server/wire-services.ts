@@ -146,11 +146,11 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
   const zones = await openZoneModule(topic('zones'));
   const packs = await openPacksModule(topic('packs'));
   const access = openAccessModule({ ...base, scopes: scopesOf(appRouter._def.procedures) });
-  const { membership } = openMembershipModule(topic('membership'));
   const nodes = openNodeModule({
     ...topic('nodes'),
     maintenanceAt: (nowMs) => findMaintenance(database, nowMs),
   });
+  const { membership } = openMembershipModule({ ...topic('membership'), nodes });
   const history = openHistoryModule(topic('history'));
   const alerting = openAlertingModule({
     ...topic('alerts'),
@@ -227,7 +227,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     agentBuilds,
     devices,
     search: createSearchService(sources),
-    summary: createSummaryService(sources),
+    summary: createSummaryService({ ...sources, nodes, health }),
     thresholds: createThresholdService(forms),
     watches: createWatchService(forms),
     customChecks: createCustomCheckService({ ...forms, previewRules: queryRules.preview }),

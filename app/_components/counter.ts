@@ -1,27 +1,49 @@
-import type { CheckCounts } from '@/common/base/check-counts';
-import { PROBLEM_STATES, sumOfCounts } from '@/common/base/check-counts';
+import type { HealthCount } from '@/common/alerting/problem-summary';
 import { formatCount } from '@/common/base/format';
+import { type HealthLabel, labelOf, lookOf, needsAttention } from '@/common/base/health';
 import type { StatusKind } from './ui/status';
 
-export interface Counter {
-  readonly failing: number;
-
-  readonly total: number;
-  /** Undefined if there is nothing to count. Zero is OK only if there are results behind it. */
-  readonly kind: StatusKind | undefined;
-  /** `2 critical, 1 warning` */
-  readonly text: string;
+export interface LabelCount {
+  readonly label: HealthLabel;
+  readonly kind: StatusKind;
+  readonly word: string;
+  readonly isMuted: boolean;
+  readonly count: number;
 }
 
-/** How every counter and badge presents a set of states. */
-export function counterOf(counts: CheckCounts): Counter {
-  const states = PROBLEM_STATES.filter((state) => counts[state] > 0);
-  const failing = sumOfCounts(counts, PROBLEM_STATES);
-  const named = counts.pending > 0 ? [...states, 'pending' as const] : states;
+/** Merges the states of each handling. */
+export function byLabel(counts: readonly HealthCount[]): LabelCount[] {
+  const labels = new Map<HealthLabel, LabelCount>();
+  for (const one of counts) {
+    const label = labelOf(one);
+    const before = labels.get(label) ?? { ...lookOf(one), label, count: 0 };
+    labels.set(label, { ...before, count: before.count + one.count });
+  }
+  return [...labels.values()];
+}
+
+/** How every counter and badge presents a section. */
+export function counterOf(counts: readonly HealthCount[]) {
+  const sum = (some: readonly HealthCount[]) => some.reduce((all, { count }) => all + count, 0);
+  const listed = (some: readonly HealthCount[]) =>
+    byLabel(some).map(({ count, word }) => `${formatCount(count)} ${word.toLowerCase()}`);
+  const unhandled = counts.filter(needsAttention);
+  const handled = counts.filter(({ handling }) => handling !== null);
+  const pending = counts.filter(({ state }) => state === 'pending');
+  const settled = counts.filter(({ state }) => state !== 'pending');
+  const first = settled[0] ?? pending[0];
+  const attention = sum(unhandled);
+  const verb = attention === 1 ? 'needs attention' : 'need attention';
   return {
-    failing,
-    total: sumOfCounts(counts),
-    kind: states[0] ?? (['ok', 'pending'] as const).find((state) => counts[state] > 0),
-    text: named.map((state) => `${formatCount(counts[state])} ${state}`).join(', '),
+    attention,
+    verb,
+    /** Without the pending ones, because a check is pending until it is known not to apply. */
+    total: sum(settled),
+    /** Undefined if there is nothing to count. Zero is OK only if there are results behind it. */
+    look: first && lookOf(first),
+    /** `2 critical, 1 silenced` */
+    text: listed([...unhandled, ...handled, ...pending]).join(', '),
+    /** `2 need attention, 1 silenced` */
+    summary: [`${formatCount(attention)} ${verb}`, ...listed(handled)].join(', '),
   };
 }

@@ -4,10 +4,11 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
 import { createContext, useContext } from 'react';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ProblemSummary } from '@/common/alerting/problem-summary';
+import type { CountedSection, ProblemSummary } from '@/common/alerting/problem-summary';
 import { usePausedAtMs } from '../_lib/live-store';
 import { useAlertUpdates } from '../_lib/use-alert-updates';
 import { useCheckUpdates } from '../_lib/use-check-updates';
+import { counterOf } from './counter';
 
 /** Results also become stale without an event. */
 const REFRESH_MS = 10_000;
@@ -35,6 +36,11 @@ export function SummaryProvider({
   useAlertUpdates(() => void refetch());
   useCheckUpdates(undefined, () => void refetch({ cancelRefetch: false }));
   return <Summary value={data}>{children}</Summary>;
+}
+
+/** `2 need attention, 1 silenced`, for the whole fleet. */
+export function useAttentionText(section: CountedSection): string {
+  return counterOf(useSummary().sections[section]).summary;
 }
 
 export function useSummary(): ProblemSummary {

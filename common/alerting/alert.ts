@@ -1,3 +1,4 @@
+import { rankOf } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
 import type { NodeState } from '@/common/fleet/node';
 import type { MonitorLabel } from '@/common/monitoring/monitor-label';
@@ -97,14 +98,10 @@ export function severityOfNode(state: NodeState): Severity | 'ok' {
 }
 
 export function isWorse(severity: Severity | 'ok', than: Severity | 'ok'): boolean {
-  return rankOf(severity) > rankOf(than);
+  return rankOf(severity) < rankOf(than);
 }
 
 /** For sorting, worst first. */
 export function byWorst(one: Severity | 'ok', other: Severity | 'ok'): number {
-  return rankOf(other) - rankOf(one);
-}
-
-function rankOf(severity: Severity | 'ok'): number {
-  return severity === 'ok' ? -1 : SEVERITIES.indexOf(severity);
+  return rankOf(one) - rankOf(other);
 }

@@ -1,7 +1,16 @@
 import type { CheckCounts } from '../base/check-counts';
+import type { Health } from '../base/health';
+
+export interface HealthCount extends Health {
+  readonly count: number;
+}
+
+export type CountedSection = 'alerts' | 'nodes' | 'checks' | 'monitors' | 'metricRules';
 
 /** The numbers behind the counters and badges of all pages. */
 export interface ProblemSummary {
+  /** Counts by state and handling, worst first. */
+  readonly sections: Readonly<Record<CountedSection, readonly HealthCount[]>>;
   /** Open alerts of every source, by severity. */
   readonly alerts: CheckCounts;
   /** The open alerts that are neither acknowledged nor suppressed. */

@@ -1,14 +1,11 @@
 import { CHECK_STATES, type CheckState, isProblem } from './check-state';
+import { formatPlural } from './format';
+import { HEALTH_STATES } from './health';
 
-/** Worst first. The index is the sort rank. */
-export const CHECK_STATES_BY_RANK = [
-  'critical',
-  'warning',
-  'unknown',
-  'stale',
-  'pending',
-  'ok',
-] as const satisfies readonly CheckState[];
+/** Worst first. The index is the stored rank. */
+export const CHECK_STATES_BY_RANK: readonly CheckState[] = Object.keys(HEALTH_STATES).flatMap(
+  (one) => CHECK_STATES.filter((state) => state === one),
+);
 
 /** States that need attention, worst first. */
 export const PROBLEM_STATES: readonly CheckState[] = CHECK_STATES_BY_RANK.filter(isProblem);
@@ -33,6 +30,11 @@ export function sumOfCounts(
   states: readonly CheckState[] = CHECK_STATES,
 ): number {
   return states.reduce((sum, state) => sum + counts[state], 0);
+}
+
+/** `19 checks, 3 pending`. Until its first run, a check is pending even if it does not apply. */
+export function checkCountText(total: number, pending: number): string {
+  return formatPlural(total - pending, 'check') + (pending > 0 ? `, ${pending} pending` : '');
 }
 
 /** A failing check, aggregated over reporting nodes. */

@@ -1,10 +1,15 @@
+import type { Health } from '@/common/base/health';
 import type { MemberChange, MemberState } from './member';
 import type { NodeSigns } from './node';
 import type { GoneMember, MemberSeen } from './reported-membership';
 import type { ZonePlace } from './zone-tree';
 
 /** A node in the cluster topology. */
-export interface TopologyNode extends NodeSigns {
+export interface TopologyNode extends ClusterNode {
+  readonly health: Health;
+}
+
+export interface ClusterNode extends NodeSigns {
   readonly id: string;
   readonly name: string;
   readonly zone: string;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { HEALTH_LABELS } from '@/common/base/health';
 import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { NODE_SORTS, NODE_STATUSES } from './node';
@@ -10,6 +11,8 @@ export const nodeQuery = z.strictObject({
   /** A group set expression: `debian & !db`. */
   group: machineText(GROUP_SET_LIMITS.length, 1).optional(),
   state: z.enum(NODE_STATUSES).optional(),
+  /** A handling, or a health state without one. */
+  health: z.enum(HEALTH_LABELS).optional(),
   /** Omit SNMP devices. */
   agentsOnly: z.boolean().optional(),
   sort: z.enum(NODE_SORTS).default('name'),

@@ -1,5 +1,6 @@
 import type { CheckCounts, CheckProblem } from '@/common/base/check-counts';
 import type { FactValue } from '@/common/base/fact';
+import type { Health } from '@/common/base/health';
 import { formatPlural } from '../base/format';
 import type { PeerVerdict } from './peer-verdict';
 
@@ -134,6 +135,8 @@ export interface NodeMaintenance {
 /** Summary of a node. */
 export interface NodeRow {
   readonly id: string;
+  /** Its worst problem that needs attention, or else its worst handled one. */
+  readonly health: Health;
   readonly admission: Admission;
   /** Null unless in maintenance, which ends at `untilMs`. */
   readonly maintenance: NodeMaintenance | null;
@@ -229,6 +232,7 @@ export interface CollectorView {
 
 export const NODE_SORTS = [
   'name',
+  'health',
   'state',
   'checks',
   'cpu',
@@ -258,11 +262,13 @@ export interface Overview {
   readonly collectorsFailing: number;
   /** Up to 50 failing checks of reporting nodes, most severe first. */
   readonly problems: readonly CheckProblem[];
-  /** Stale nodes, failing checks and failing collectors, most severe first. */
+  /** The problems of every source that need attention, most severe first. */
   readonly attention: readonly Attention[];
+  /** Those that are acknowledged or suppressed. */
+  readonly handled: readonly Attention[];
 }
 
-export interface Attention {
+export interface Attention extends Health {
   readonly kind:
     | 'node-quarantined'
     | 'node-pending'
@@ -273,8 +279,15 @@ export interface Attention {
     | 'check-warning'
     | 'check-unknown'
     | 'clock-skew'
-    | 'collectors-failing';
-  /** One affected node. */
+    | 'collectors-failing'
+    | 'monitor'
+    | 'metric-rule'
+    | 'alert'
+    | 'server';
+  readonly title: string;
+  /** Its page in the dashboard. */
+  readonly path: string;
+  /** One affected node; empty if there is none. */
   readonly nodeId: string;
   readonly nodeName: string;
   /** One sentence, without the node's name. */

@@ -1,5 +1,6 @@
 import type { CheckCounts } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
+import type { Handling } from '@/common/base/health';
 import type { ReportedParameter } from '@/common/base/pack-descriptor';
 import type { NodeSigns } from '@/common/fleet/node';
 import type { CheckExplanationPart } from './check-report';
@@ -15,6 +16,8 @@ export interface CheckRow extends NodeSigns, CheckStatus {
   readonly pack: string;
   /** Soft state: failures that are not yet confirmed. */
   readonly soft: SoftResult | null;
+  /** Set if the alerts of all its failing items are handled. */
+  readonly handling: Handling | null;
   /** Why notifications are inhibited; otherwise empty. */
   readonly held: string;
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
 import { enteredMonitor, monitorName } from './monitor';
-import { MONITOR_FILTERS } from './monitor-view';
+import { MONITOR_FILTERS, MONITOR_LABELS } from './monitor-view';
 
 /** Values for the `${NAME}` references of a monitor. They cannot be read back. */
 export const secretValues = z.record(
@@ -33,6 +33,8 @@ export const monitorQuery = z.strictObject({
   query: machineText(256).default(''),
   tag: machineText(256).default(''),
   status: z.enum(MONITOR_FILTERS).nullable().default(null),
+  /** A handling, or a status without one. */
+  label: z.enum(MONITOR_LABELS).nullable().default(null),
   /** Starts at 0, with 50 monitors each. */
   page: z.int().min(0).default(0),
 });

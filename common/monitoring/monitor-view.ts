@@ -1,4 +1,5 @@
 import type { CheckState, ResultState } from '@/common/base/check-state';
+import { HANDLINGS, type Handling } from '@/common/base/health';
 import type { Availability } from './availability';
 import type { CheckSpan } from './check-span';
 import type { MonitorDefinition } from './monitor';
@@ -49,6 +50,8 @@ export interface MonitorRow {
   readonly definition: MonitorDefinition | null;
   /** Null before the first evaluation. */
   readonly status: MonitorStatus | null;
+  /** Why its failure does not need attention; otherwise null. */
+  readonly handling: Handling | null;
   /** The name of the failed parent that makes it unreachable; absent otherwise. */
   readonly unreachableBehind?: string;
   /** States over the last day. */
@@ -60,6 +63,13 @@ export interface MonitorRow {
 
 export const MONITOR_FILTERS = ['down', 'warning', 'unknown', 'pending', 'up', 'paused'] as const;
 export type MonitorFilter = (typeof MONITOR_FILTERS)[number];
+/** In the order of the list. A handled monitor has only its handling as a label. */
+export const MONITOR_LABELS = [
+  ...MONITOR_FILTERS.slice(0, MONITOR_FILTERS.indexOf('pending')),
+  ...HANDLINGS,
+  ...MONITOR_FILTERS.slice(MONITOR_FILTERS.indexOf('pending')),
+];
+export type MonitorListLabel = MonitorFilter | Handling;
 export const MONITORS_PER_PAGE = 50;
 /** Latency samples are stored under this source, with the label `monitor`. */
 export const MONITOR_SOURCE = 'monitors';
@@ -72,6 +82,8 @@ export interface MonitorPage {
   readonly names: readonly string[];
   /** Matches by status, ignoring the status filter. */
   readonly counts: Readonly<Record<MonitorFilter, number>>;
+  /** Likewise by label, for those that occur. */
+  readonly labels: Readonly<Partial<Record<MonitorListLabel, number>>>;
   /** The tags of all monitors. */
   readonly tags: readonly string[];
 }
@@ -92,6 +104,7 @@ export interface MonitorDetail extends MonitorRow {
   /** Active silences that cover it. */
   readonly silences: readonly {
     readonly id: string;
+    readonly kind: 'silence' | 'maintenance';
     readonly createdBy: string;
     readonly endMs: number;
   }[];

@@ -4,7 +4,7 @@ import { severityOf } from '@/common/alerting/severity-label';
 import { digestOf } from '@/common/base/digest';
 import { storable } from '@/common/base/text';
 import { keyOf, type Labels } from '@/common/metrics/promql/vector';
-import type { RuleAlert, RuleGroupStatus } from '@/common/metrics/rules/rule-status';
+import type { RuleAlert, RuleGroupStatus, RuleStatus } from '@/common/metrics/rules/rule-status';
 import {
   instanceHost,
   RULE_FINGERPRINT_PREFIX,
@@ -48,6 +48,12 @@ export function firingAlerts(group: RuleGroupStatus | undefined): Map<string, Fi
   const alerts = group.rules.flatMap((rule) => rule.alerts);
   const firing = [...alerts.filter(({ state }) => state === 'firing'), ...failureAlert(group)];
   return new Map(firing.map((alert) => rowOf(group, alert)).map((row) => [row.fingerprint, row]));
+}
+
+/** The keys of a rule's current problems. */
+export function problemKeys(group: RuleGroupStatus, rule: RuleStatus): string[] {
+  const fingerprints = [...firingAlerts({ ...group, rules: [rule] }).keys()];
+  return fingerprints.map((fingerprint) => externalSubject(fingerprint, '').key);
 }
 
 /** Whether the rule behind an alert still exists and ran without an error. */

@@ -1,10 +1,13 @@
+import { metricRuleState } from '@/common/alerting/metric-rule-state';
 import { AppError } from '@/common/base/errors';
 import { parseRuleFile } from '@/common/metrics/rules/rule-file';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
+import { findHandling } from '@/server/fleet/nodes/handling-queries';
 import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { DeployedRules } from './deployed-rules';
 import { evaluateGroup, unevaluatedGroup } from './evaluate-group';
+import { problemKeys } from './rule-alerts';
 import { findGroupStatuses, groupKey } from './rule-group-store';
 import { RuleJob, type RuleJobDeps } from './rule-job';
 
@@ -33,7 +36,15 @@ export function openRulesModule(deps: RulesModuleDeps) {
     async list() {
       const statuses = await findGroupStatuses(database);
       const groups = await deployed.groups();
-      return groups.map((group) => statuses.get(groupKey(group)) ?? unevaluatedGroup(group));
+      const handlingOf = await findHandling(database);
+      return groups.map((deployedGroup) => {
+        const group = statuses.get(groupKey(deployedGroup)) ?? unevaluatedGroup(deployedGroup);
+        const rules = group.rules.map((rule) => ({
+          ...rule,
+          handling: handlingOf(problemKeys(group, rule), metricRuleState(rule)),
+        }));
+        return { ...group, rules };
+      });
     },
     async preview(text) {
       const groups = parseRuleFile('rules.yaml', text);

@@ -7,17 +7,18 @@ import type { CheckSpan } from '@/common/monitoring/check-span';
 import type { MonitorQuery } from '@/common/monitoring/monitor-input';
 import { type MonitorLabel, monitorLabel, targetOf } from '@/common/monitoring/monitor-label';
 import {
-  MONITOR_FILTERS,
+  MONITOR_LABELS,
   MONITORS_PER_PAGE,
   type MonitorDetail,
   type MonitorFilter,
+  type MonitorListLabel,
   type MonitorOutage,
   type MonitorPage,
   type MonitorRow,
 } from '@/common/monitoring/monitor-view';
 import { findSilences } from '@/server/alerting/silences/silence-store';
-import type { Database } from '@/server/db/database';
-import { findUnreachable } from '@/server/fleet/nodes/unreachable-queries';
+import type { Database, Sql } from '@/server/db/database';
+import { findHandling, findUnreachable } from '@/server/fleet/nodes/handling-queries';
 import type { Actor } from '@/server/platform/actor';
 import type { DeployedMonitor, DeployedMonitors } from './deployed-monitors';
 import { HISTORY_DAYS, type MonitorHistory, readMonitorHistory } from './monitor-history';
@@ -62,11 +63,7 @@ export function createMonitorReader(deps: MonitorReaderDeps): MonitorReader {
       monitors.map(({ name }) => name),
       clock.wallMs(),
     );
-    const unreachable = await findUnreachable(database);
-    return monitors.map((monitor) => ({
-      ...rowOf(deps, monitor, histories.get(monitor.name), by),
-      ...reachOf(monitor.name, unreachable),
-    }));
+    return monitors.map(await rowReader(deps, histories, by));
   }
 
   return {
@@ -74,16 +71,13 @@ export function createMonitorReader(deps: MonitorReaderDeps): MonitorReader {
 
     async page(query, by) {
       const all = await deployed.list();
-      const { matches, counts } = filterMonitors(
-        all,
-        await findMonitorStates(database, clock.wallMs()),
-        query,
-      );
+      const states = await withStates(database, all, clock.wallMs());
+      const { matches, ...counts } = filterMonitors(states, query);
       const start = query.page * MONITORS_PER_PAGE;
       return {
         rows: await rowsOf(matches.slice(start, start + MONITORS_PER_PAGE), by),
         names: matches.map(({ name }) => name),
-        counts,
+        ...counts,
         tags: [...new Set(all.flatMap(({ definition }) => definition?.tags ?? []))].sort(
           TITLE_ORDER.compare,
         ),
@@ -93,10 +87,10 @@ export function createMonitorReader(deps: MonitorReaderDeps): MonitorReader {
     async get(name, by) {
       const monitor = await deployed.find(name);
       const { definition } = monitor;
-      const history = (await readMonitorHistory(database, [name], clock.wallMs())).get(name);
+      const histories = await readMonitorHistory(database, [name], clock.wallMs());
+      const history = histories.get(name);
       return {
-        ...rowOf(deps, monitor, history, by),
-        ...reachOf(name, await findUnreachable(database)),
+        ...(await rowReader(deps, histories, by))(monitor),
         outages: history === undefined ? [] : await recentOutages(deps, name, history),
         storedSecrets:
           definition === null ? [] : await monitorSecrets.storedNames({ name, definition }),
@@ -118,11 +112,21 @@ export function createMonitorReader(deps: MonitorReaderDeps): MonitorReader {
   };
 }
 
+/** Adds each monitor's current state and handling, and the key of its problem. */
+export async function withStates(sql: Sql, monitors: readonly DeployedMonitor[], nowMs: number) {
+  const [states, handlingOf] = [await findMonitorStates(sql, nowMs), await findHandling(sql)];
+  return monitors.map((monitor) => {
+    const { name, definition } = monitor;
+    const [state, keys] = [states.get(name) ?? 'pending', [monitorSubject(name).key]];
+    const handling = definition?.paused ? null : handlingOf(keys, state);
+    return { ...monitor, title: definition?.title || name, state, handling, keys };
+  });
+}
+
 function filterMonitors(
-  all: readonly DeployedMonitor[],
-  states: ReadonlyMap<string, CheckState>,
-  { query, tag, status }: MonitorQuery,
-): { matches: DeployedMonitor[]; counts: MonitorPage['counts'] } {
+  all: Awaited<ReturnType<typeof withStates>>,
+  { query, tag, status, label }: MonitorQuery,
+): { matches: DeployedMonitor[] } & Pick<MonitorPage, 'counts' | 'labels'> {
   const words = query.toLowerCase().split(/\s+/);
   const counts = { down: 0, warning: 0, unknown: 0, pending: 0, up: 0, paused: 0 };
   const found = all
@@ -137,50 +141,50 @@ function filterMonitors(
         (tag === '' || definition?.tags.includes(tag)) && words.every((word) => text.includes(word))
       );
     })
-    .map((monitor) => ({
-      ...monitor,
-      title: monitor.definition?.title || monitor.name,
-      filter: monitor.definition?.paused
-        ? ('paused' as const)
-        : FILTER_OF_STATE[states.get(monitor.name) ?? 'pending'],
-    }));
-  for (const { filter } of found) counts[filter] += 1;
+    .map((monitor) => {
+      const filter = monitor.definition?.paused ? 'paused' : FILTER_OF_STATE[monitor.state];
+      return { ...monitor, filter, label: monitor.handling ?? filter } as const;
+    });
+  const labels: Partial<Record<MonitorListLabel, number>> = {};
+  for (const one of found) {
+    counts[one.filter] += 1;
+    labels[one.label] = (labels[one.label] ?? 0) + 1;
+  }
   const matches = found
-    .filter(({ filter }) => status === null || filter === status)
+    .filter((one) => one.filter === (status ?? one.filter) && one.label === (label ?? one.label))
     .sort(
       (a, b) =>
-        MONITOR_FILTERS.indexOf(a.filter) - MONITOR_FILTERS.indexOf(b.filter) ||
+        MONITOR_LABELS.indexOf(a.label) - MONITOR_LABELS.indexOf(b.label) ||
         TITLE_ORDER.compare(a.title, b.title),
     );
-  return { matches, counts };
+  return { matches, counts, labels };
 }
 
-function rowOf(
-  { clock, origin }: MonitorReaderDeps,
-  { name, definition }: DeployedMonitor,
-  history: MonitorHistory | undefined,
+async function rowReader(
+  { database, clock, origin }: MonitorReaderDeps,
+  histories: ReadonlyMap<string, MonitorHistory>,
   { user }: Actor,
-): MonitorRow {
-  const { status = null, spans = [], availability = [], token } = history ?? {};
-  const showsUrl =
-    definition?.type === 'heartbeat' && user.role !== 'viewer' && token !== undefined;
-  return {
-    name,
-    title: definition?.title || name,
-    definition,
-    status,
-    spans: spansSince(spans, clock.wallMs() - DAY_MS),
-    availability,
-    heartbeatUrl: showsUrl ? `${origin}/api/heartbeat/${token}` : null,
+): Promise<(monitor: DeployedMonitor) => MonitorRow> {
+  const unreachable = await findUnreachable(database);
+  const handlingOf = await findHandling(database);
+  return ({ name, definition }) => {
+    const { status = null, spans = [], availability = [], token } = histories.get(name) ?? {};
+    const { key } = monitorSubject(name);
+    const unreachableBehind = unreachable.get(key);
+    const showsUrl =
+      definition?.type === 'heartbeat' && user.role !== 'viewer' && token !== undefined;
+    return {
+      name,
+      title: definition?.title || name,
+      definition,
+      status,
+      handling: definition?.paused ? null : handlingOf([key], status?.state ?? 'pending'),
+      ...(unreachableBehind !== undefined && { unreachableBehind }),
+      spans: spansSince(spans, clock.wallMs() - DAY_MS),
+      availability,
+      heartbeatUrl: showsUrl ? `${origin}/api/heartbeat/${token}` : null,
+    };
   };
-}
-
-function reachOf(
-  name: string,
-  unreachable: ReadonlyMap<string, string>,
-): Pick<MonitorRow, 'unreachableBehind'> {
-  const unreachableBehind = unreachable.get(monitorSubject(name).key);
-  return unreachableBehind === undefined ? {} : { unreachableBehind };
 }
 
 async function recentOutages(
@@ -213,7 +217,7 @@ async function activeSilences(
       const span = readCalendar(silence).next(nowMs);
       return span === null || span.startMs > nowMs
         ? []
-        : [{ id: silence.id, createdBy: silence.createdBy, endMs: span.endMs }];
+        : [{ id: silence.id, kind: silence.kind, createdBy: silence.createdBy, endMs: span.endMs }];
     });
 }
 

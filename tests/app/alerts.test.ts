@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { handledBy } from '@/app/(dashboard)/_components/prepare-handled';
 import {
   alertParams,
   historyQueryOf,
@@ -248,22 +247,6 @@ describe('a backtest', () => {
     expect(problemText(alerts)).toBe('3 problems, median duration 2 min');
     expect(messageText(alerts)).toBe('6 messages to Ops room, 1 to Pager');
     expect(messageText({ ...alerts, messages: [] })).toContain('no notifications');
-  });
-});
-
-describe('an overview item that needs attention', () => {
-  const item = { check: 'linux.cpu', nodeId: 'a', nodes: 1 };
-  const node = { id: 'a', name: 'alpha' };
-  const taken = incident({ id: '5', check: 'linux.cpu', node, standing: 'acknowledged' });
-
-  test('is marked once it is being handled', () => {
-    expect(handledBy(item, [taken])?.id).toBe('5');
-    expect(handledBy({ ...item, nodeId: 'b' }, [taken])).toBeUndefined();
-  });
-
-  test('is not marked while another of its alerts is unattended', () => {
-    const waiting = incident({ check: 'linux.cpu', node: { id: 'b', name: 'beta' } });
-    expect(handledBy({ ...item, nodes: 2 }, [taken, waiting])).toBeUndefined();
   });
 });
 

@@ -1,24 +1,21 @@
 import { expect, test } from 'vitest';
 import { counterOf } from '@/app/_components/counter';
-import { healthOf } from '@/app/_components/ui/health-of';
 import { fillShortGaps } from '@/app/(dashboard)/_components/fill-short-gaps';
 import {
   byGroup,
-  checksText,
-  countStatuses,
   diskText,
   fleetDensity,
-  nodeKind,
   vitalsText,
 } from '@/app/(dashboard)/_components/fleet-view';
-import { moodOf, nodeCounterStatus } from '@/app/(dashboard)/_components/health-status';
+import { moodOf } from '@/app/(dashboard)/_components/health-status';
 import { mergeRows } from '@/app/(dashboard)/_components/merge-rows';
 import { noProblemsText } from '@/app/(dashboard)/_components/prepare-attention';
 import { latestOf, vitalsHistory } from '@/app/(dashboard)/_components/vitals-history';
-import { countsOf, NO_CHECKS } from '@/common/base/check-counts';
+import { CHECK_STATES_BY_RANK, checkCountText, NO_CHECKS } from '@/common/base/check-counts';
 import { type NodeRow, STALE_AFTER_MS } from '@/common/fleet/node';
+import { currentHealth } from '@/common/fleet/node-health';
 import type { Range, RangeSeries } from '@/common/metrics/range';
-import { attentionOf } from '@/common/monitoring/attention';
+import { attentionOfCheck, attentionOfNode } from '@/common/monitoring/attention';
 
 const NOW_MS = 1_800_000_000_000;
 
@@ -52,6 +49,7 @@ function node(id: string, over: Partial<NodeRow> = {}): NodeRow {
     maintenance: null,
     checks: NO_CHECKS,
     admission: 'active',
+    health: { state: 'healthy', handling: null },
     clockSkewMs: null,
     ...over,
   };
@@ -75,72 +73,55 @@ test('an outdated row, as after a reconnect, is ignored', () => {
   expect(mergeRows(shown, [node('a', { lastReportMs: NOW_MS - 5_000 })])).toEqual(shown);
 });
 
-test('a non-reporting node is stale regardless of its collector states', () => {
-  const silent = { lastReportMs: NOW_MS - STALE_AFTER_MS - 1, collectorsFailing: 3 };
-  expect(nodeKind(node('a', silent), NOW_MS)).toBe('stale');
-  expect(nodeKind(node('a', { collectorsFailing: 1 }), NOW_MS)).toBe('warning');
-  expect(nodeKind(node('a', { lastReportMs: null }), NOW_MS)).toBe('pending');
-  expect(nodeKind(node('a'), NOW_MS)).toBe('ok');
+test('a node has no data as soon as its report is overdue, whatever its last health', () => {
+  const laterMs = NOW_MS + STALE_AFTER_MS;
+  const silenced = node('a', { health: { state: 'critical', handling: 'silenced' } });
+  expect(currentHealth(silenced, NOW_MS)).toBe(silenced.health);
+  for (const one of [node('a'), silenced])
+    expect(currentHealth(one, laterMs)).toEqual({ state: 'no-data', handling: null });
+  const down = node('a', { health: { state: 'down', handling: 'acknowledged' } });
+  expect(currentHealth(down, laterMs)).toBe(down.health);
 });
 
-test('the worst check of a reporting node takes precedence over its collectors', () => {
-  const of = (...counts: number[]) =>
-    nodeKind(node('a', { checks: countsOf(counts), collectorsFailing: 1 }), NOW_MS);
-  expect([of(1, 2), of(0, 1), of(0, 0, 1, 1), of(0, 0, 0, 1)]).toEqual([
-    'critical',
-    'warning',
-    'unknown',
-    'stale',
-  ]);
-  const well = node('a', { checks: countsOf([0, 0, 0, 0, 3, 5]) });
-  expect(nodeKind(well, NOW_MS)).toBe('ok');
-  expect(checksText(well)).toBe('3 pending, 5 OK');
-  expect(checksText(node('a'))).toBe('');
+test('the order of check states, whose ranks are stored, does not change', () => {
+  expect(CHECK_STATES_BY_RANK.join()).toBe('critical,warning,unknown,stale,pending,ok');
 });
 
-test('a node whose checks are all pending is not shown as healthy', () => {
-  expect(nodeKind(node('a', { checks: { ...NO_CHECKS, pending: 9 } }), NOW_MS)).toBe('pending');
+/** `critical silenced`, each counted once. */
+const counted = (...all: string[]) =>
+  all
+    .map((one) => one.split(' '))
+    .map(([state, handling = null]) => ({ state, handling, count: 1 }));
+
+test.each([
+  [['critical'], 1, 'critical', false],
+  [['pending', 'ok'], 0, 'ok', false],
+  [['pending'], 0, 'pending', false],
+  [['unknown', 'stale'], 2, 'unknown', false],
+  [['warning', 'critical silenced', 'ok'], 1, 'warning', false],
+  [['critical silenced', 'ok'], 0, 'critical', true],
+  [[], 0, undefined, undefined],
+])('a counter of %j shows %i as %s', (all, count, kind, isMuted) => {
+  const { attention, look } = counterOf(counted(...all));
+  expect([attention, look?.kind, look?.isMuted]).toEqual([count, kind, isMuted]);
 });
 
-test('a zero on the overview is green only if there are results behind it', () => {
-  const of = (counts: Partial<typeof NO_CHECKS>) => counterOf({ ...NO_CHECKS, ...counts }).kind;
-  expect(of({ critical: 1 })).toBe('critical');
-  expect(of({ ok: 7, pending: 2 })).toBe('ok');
-  expect(of({ pending: 9 })).toBe('pending');
-  expect(of({ unknown: 5, stale: 1 })).toBe('unknown');
-  expect(of({ ok: 9, warning: 1 })).toBe('warning');
-  expect(of({})).toBeUndefined();
-
-  const reportedAt = (lastReportMs: number | null) =>
-    nodeCounterStatus(countStatuses([node('a', { lastReportMs })], NOW_MS));
-  expect([NOW_MS, 0, null].map(reportedAt)).toEqual(['ok', 'critical', 'pending']);
-});
-
-test('the wall display is not all good while a monitor has a problem without an incident', () => {
-  const having = (source: string, state: string) => ({
-    [source]: { ...NO_CHECKS, ok: 1, [state]: 1 },
-  });
-  expect(moodOf(['ok'], having('monitors', 'pending'))).toBe('ok');
-  expect(moodOf(['ok'], having('monitors', 'critical'))).toBe('critical');
-  expect(moodOf(['ok'], having('monitors', 'stale'))).toBe('warning');
-  expect(moodOf(['ok'], having('metricRules', 'unknown'))).toBe('warning');
-  expect(moodOf(['ok'], having('alerts', 'warning'))).toBe('warning');
-  expect(moodOf(['ok', 'stale'], having('monitors', 'ok'))).toBe('critical');
-  expect(moodOf(['pending'], having('monitors', 'ok'))).toBe('unknown');
+test('no total includes checks that may turn out not to apply', () => {
+  expect(counterOf(counted('pending', 'ok'))).toMatchObject({ total: 1, text: '1 pending' });
+  expect(checkCountText(22, 3)).toBe('19 checks, 3 pending');
 });
 
 test.each([
-  [{}, 'Healthy', 'checks'],
-  [{ serverAlert: 'warning' }, 'Warning', 'alerts'],
-  [{ serverAlert: 'critical', checks: { ...NO_CHECKS, warning: 1 } }, 'Critical', 'alerts'],
-  [{ serverAlert: 'warning', checks: { ...NO_CHECKS, critical: 1 } }, 'Critical', 'checks'],
-  [{ collectorsFailing: 1, collectorsUnconfigured: 1 }, 'Needs set-up', 'collectors'],
-  [{ collectorsFailing: 2, collectorsUnconfigured: 1 }, 'Collector failing', 'collectors'],
-] as const)('a node with %j reads %s', (fields, word, source) => {
-  expect(healthOf(node('a', { checks: { ...NO_CHECKS, ok: 3 }, ...fields }))).toMatchObject({
-    word,
-    source,
-  });
+  [['healthy', 'pending'], 'ok'],
+  [['healthy', 'down'], 'critical'],
+  [['healthy', 'no-data'], 'critical'],
+  [['healthy', 'stale'], 'warning'],
+  [['healthy', 'unknown'], 'warning'],
+  [['down maintenance', 'warning'], 'warning'],
+  [['healthy', 'down maintenance'], 'handled'],
+  [['pending', 'ok'], 'unknown'],
+])('the wall display of %j is %s', (all, mood) => {
+  expect(moodOf(counted(...all))).toBe(mood);
 });
 
 test.each([
@@ -157,30 +138,15 @@ test.each([
   expect(fillShortGaps(valuesOf(given), 10_000)).toEqual(valuesOf(drawn));
 });
 
-test('a check that fails on many nodes is listed once, after stale nodes', () => {
-  const problem = { nodeId: 'a', nodeName: 'a', sinceMs: 5, output: '97 % used' };
-  const problems = [
-    { ...problem, check: 'linux.memory', state: 'critical' as const, nodes: 300 },
-    { ...problem, check: 'linux.cpu', state: 'stale' as const, nodes: 1 },
-  ];
-  const fleet = [node('a', { clockSkewMs: 99_000 }), node('b', { lastReportMs: 0 })];
-  const told = attentionOf(fleet, problems, NOW_MS);
-  expect(told.map(({ kind, check, nodes }) => [kind, check, nodes])).toEqual([
-    ['node-stale', null, 1],
-    ['check-critical', 'linux.memory', 300],
-    ['check-unknown', 'linux.cpu', 1],
-    ['clock-skew', null, 1],
-  ]);
-  expect(told[1]?.text).toBe('linux.memory is critical: 97 % used');
-});
-
-test('the states of all nodes add up to the fleet', () => {
-  const out = node('d', { lastReportMs: 0, admission: 'revoked' });
-  const fleet = [node('a'), node('b', { lastReportMs: null }), node('c', { lastReportMs: 0 }), out];
-  expect(countStatuses(fleet, NOW_MS)).toEqual({
-    ...{ live: 1, stale: 1, pending: 1, down: 0, unreporting: 0, left: 0 },
-    ...{ waiting: 0, quarantined: 0, revoked: 1 },
+test('a check that fails on many nodes is listed once', () => {
+  const problem = { nodeId: 'a', nodeName: 'a', sinceMs: 5, output: '97 % used', handling: null };
+  const memory = { ...problem, check: 'linux.memory', nodes: 300 };
+  expect(attentionOfCheck({ ...memory, state: 'critical' })).toMatchObject({
+    kind: 'check-critical',
+    nodes: 300,
+    text: 'linux.memory is critical: 97 % used',
   });
+  expect(attentionOfCheck({ ...memory, state: 'stale' }).kind).toBe('check-unknown');
 });
 
 test('a node is listed in each of its groups, with ungrouped nodes last', () => {
@@ -197,19 +163,6 @@ test('unknown node values are not shown as zero', () => {
   expect(vitalsText(node('a'))).toBe('CPU 12%, memory 45%, disk —');
 });
 
-test('a node needs attention as soon as it is stale', () => {
-  const fleet = [node('bad', { collectorsFailing: 2 }), node('a'), node('b', { lastReportMs: 0 })];
-  const told = attentionOf(fleet, [], NOW_MS).map(({ kind, nodeId }) => [kind, nodeId]);
-  expect(told).toEqual([
-    ['node-stale', 'b'],
-    ['collectors-failing', 'bad'],
-  ]);
-  const laterMs = NOW_MS + STALE_AFTER_MS;
-  const silent = attentionOf(fleet, [], laterMs).filter(({ kind }) => kind === 'node-stale');
-  expect(silent).toHaveLength(countStatuses(fleet, laterMs).stale);
-  expect(silent.map(({ nodeId }) => nodeId)).toEqual(['b', 'bad', 'a']);
-});
-
 test('clock skew over 30 s needs attention while the node reports', () => {
   const fleet = [
     node('right', { clockSkewMs: -30_000 }),
@@ -217,7 +170,9 @@ test('clock skew over 30 s needs attention while the node reports', () => {
     node('silent', { clockSkewMs: 7_200_000, lastReportMs: 0 }),
     node('ahead', { clockSkewMs: 7_200_000 }),
   ];
-  const told = attentionOf(fleet, [], NOW_MS).filter(({ kind }) => kind === 'clock-skew');
+  const told = fleet
+    .flatMap((one) => attentionOfNode(one, NOW_MS))
+    .filter(({ kind }) => kind === 'clock-skew');
   expect(told.map(({ nodeId, text }) => [nodeId, text])).toEqual([
     ['behind', 'clock is 31 s behind the server'],
     ['ahead', 'clock is 2 h ahead of the server'],
@@ -225,12 +180,12 @@ test('clock skew over 30 s needs attention while the node reports', () => {
 });
 
 test('the fleet is not shown as healthy while a node has not reported', () => {
-  expect(noProblemsText(countStatuses([node('a')], NOW_MS))).toBe(
+  expect(noProblemsText({ live: 1, pending: 0 })).toBe(
     'No problems. All nodes are reporting, and no checks or collectors are failing.',
   );
-  expect(
-    noProblemsText(countStatuses([node('a'), node('b', { lastReportMs: null })], NOW_MS)),
-  ).toBe('No problems so far. 1 node has not reported yet.');
+  expect(noProblemsText({ live: 1, pending: 1 })).toBe(
+    'No problems so far. 1 node has not reported yet.',
+  );
 });
 
 test('the disk caption shows the used bytes, or else the total size', () => {

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { nodesAsCsv } from '@/app/(dashboard)/nodes/_components/node-csv';
-import { nodeQueryOf, sortedBy } from '@/app/(dashboard)/nodes/_components/node-params';
+import { nodeParams, nodeQueryOf, sortedBy } from '@/app/(dashboard)/nodes/_components/node-params';
 import { outOfOrder } from '@/app/(dashboard)/nodes/_components/prepare-order';
-import { visibleStatuses } from '@/app/(dashboard)/nodes/_components/prepare-statuses';
 import { countsOf, NO_CHECKS } from '@/common/base/check-counts';
 import type { NodeRow } from '@/common/fleet/node';
 import { nodeQuery } from '@/common/fleet/node-query';
@@ -41,7 +40,15 @@ function row(id: string, cpuPercent: number | null, more: Partial<NodeRow> = {})
   };
 }
 
-const PARAMS = { q: '', group: null, state: null, sort: 'name', dir: 'asc', page: 0 } as const;
+const PARAMS = {
+  q: '',
+  group: null,
+  state: null,
+  health: null,
+  sort: 'name',
+  dir: 'asc',
+  page: 0,
+} as const;
 
 describe('node query from the URL', () => {
   test('is always valid for the server', () => {
@@ -49,19 +56,16 @@ describe('node query from the URL', () => {
     expect(nodeQuery.safeParse(nodeQueryOf(wild)).success).toBe(true);
   });
 
+  test('sorts the worst health first by default, and names from A', () => {
+    const query = (sort) => nodeQueryOf({ ...PARAMS, sort, dir: null });
+    expect(query(nodeParams.sort.defaultValue)).toMatchObject({ sort: 'health', descending: true });
+    expect(query('name').descending).toBe(false);
+  });
+
   test('a column sorts in its default direction and reverses on the second click', () => {
     expect(sortedBy('cpu', PARAMS)).toEqual({ sort: 'cpu', dir: 'desc', page: 0 });
     expect(sortedBy('name', PARAMS)).toEqual({ sort: 'name', dir: 'desc', page: 0 });
   });
-});
-
-test('the filter for unadmitted nodes is offered when there are any', () => {
-  const usual = ['live', 'stale', 'pending'];
-  const none = { down: 0, unreporting: 0, left: 0, waiting: 0, quarantined: 0, revoked: 0 };
-  const counts = { live: 1, stale: 0, pending: 0, ...none };
-  expect(visibleStatuses(counts, null)).toEqual(usual);
-  expect(visibleStatuses({ ...counts, revoked: 2 }, null)).toEqual([...usual, 'revoked']);
-  expect(visibleStatuses(counts, 'quarantined')).toEqual([...usual, 'quarantined']);
 });
 
 describe('rows with a frozen order', () => {

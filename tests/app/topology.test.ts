@@ -65,7 +65,8 @@ test('only the views of reporting agents are counted', () => {
   ]);
   if (zone === undefined) throw new Error('no zone');
   expect(countZone(zone, NOW_MS)).toEqual({
-    ...{ statuses: { live: 3, stale: 1 }, views: 2 },
+    live: 3,
+    views: 2,
     list: '4 members, 1 not alive',
   });
 });

@@ -1,24 +1,24 @@
 'use client';
 import Link from 'next/link';
 import { type FocusEvent, memo, type PointerEvent, useRef, useState } from 'react';
+import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
-import { NodeStatus, nodeStatusWord } from '@/app/_components/ui/node-status';
-import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
+import { Status, StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import { Tip } from '@/app/_components/ui/tip';
 import { cx } from '@/app/_lib/cx';
-import type { NodeRow } from '@/common/fleet/node';
-import { collectorsText } from '@/common/fleet/node';
-import { checksText, nodeKind, vitalsText } from './fleet-view';
+import { useNow } from '@/app/_lib/now';
+import { lookOf } from '@/common/base/health';
+import { collectorsText, type NodeRow, nodeStatus } from '@/common/fleet/node';
+import { vitalsText } from './fleet-view';
 import { useGridKeys } from './use-grid-keys';
 import { Vitals } from './vitals';
 
 interface FleetCellsProps {
   readonly nodes: readonly NodeRow[];
-  readonly nowMs: number;
 }
 
 /** One small cell per node. The grid is a single tab stop with arrow key navigation. */
-export function FleetCells({ nodes, nowMs }: FleetCellsProps) {
+export function FleetCells({ nodes }: FleetCellsProps) {
   const list = useRef<HTMLUListElement>(null);
   const [pointed, setPointed] = useState<HTMLElement | null>(null);
   const onKeyDown = useGridKeys(list);
@@ -42,9 +42,9 @@ export function FleetCells({ nodes, nowMs }: FleetCellsProps) {
           <FleetCell
             key={node.id}
             id={node.id}
-            kind={nodeKind(node, nowMs)}
+            {...lookOf(node.health)}
             level={Math.round((node.vitals.cpuPercent ?? 0) / 5) * 5}
-            label={`${node.name}, ${nodeStatusWord(node, nowMs)}, ${vitalsText(node)}${spoken(node)}`}
+            label={`${node.name}, ${lookOf(node.health).word}, ${vitalsText(node)}`}
             first={index === 0}
           />
         ))}
@@ -56,21 +56,24 @@ export function FleetCells({ nodes, nowMs }: FleetCellsProps) {
   );
 }
 
-function spoken(node: NodeRow): string {
-  const words = checksText(node);
-  return words === '' ? '' : `, checks: ${words}`;
-}
-
 interface FleetCellProps {
   readonly id: string;
   readonly kind: StatusKind;
+  readonly isMuted: boolean;
   /** Fill level, 0 to 100. */
   readonly level: number;
   readonly label: string;
   readonly first: boolean;
 }
 
-const FleetCell = memo(function FleetCell({ id, kind, level, label, first }: FleetCellProps) {
+const FleetCell = memo(function FleetCell({
+  id,
+  kind,
+  isMuted,
+  level,
+  label,
+  first,
+}: FleetCellProps) {
   return (
     <li>
       <Link
@@ -81,7 +84,7 @@ const FleetCell = memo(function FleetCell({ id, kind, level, label, first }: Fle
         aria-label={label}
         className={cx(
           'relative grid h-7 place-items-center overflow-hidden rounded-sm transition-shadow hover:shadow-raised max-md:h-8.5',
-          CELL_CLASSES[kind],
+          CELL_CLASSES[isMuted ? 'pending' : kind],
         )}
       >
         {kind === 'ok' ? (
@@ -94,7 +97,7 @@ const FleetCell = memo(function FleetCell({ id, kind, level, label, first }: Fle
             />
           </svg>
         ) : (
-          <StatusIcon kind={kind} />
+          <StatusIcon kind={kind} isMuted={isMuted} />
         )}
       </Link>
     </li>
@@ -119,19 +122,20 @@ interface FleetTipProps {
 
 /** Non-interactive tooltip that mirrors the cell's accessible name. */
 function FleetTip({ node, anchor }: FleetTipProps) {
+  const isOld = useNow((nowMs) => nodeStatus(node, nowMs) !== 'live');
   return (
     <Tip anchor={anchor}>
       <p className="truncate font-medium">{node.name}</p>
       <p className="mb-2 text-small">
-        <NodeStatus signs={node} /> <MaintenanceMark maintenance={node.maintenance} />
+        <Status {...lookOf(node.health)} /> <MaintenanceMark maintenance={node.maintenance} />
       </p>
       <Vitals vitals={node.vitals} />
       <p className="mt-2 truncate text-small text-ink-3">
         {[node.os, ...node.groups].filter(Boolean).join(' · ')}
       </p>
-      {checksText(node) !== '' && (
-        <p className="mt-1 text-small text-ink-2">Checks: {checksText(node)}</p>
-      )}
+      <p className="mt-1 text-small text-ink-2">
+        Checks: <CheckNumbers counts={node.checks} health={node.health} isOld={isOld} />
+      </p>
       {node.collectorsFailing > 0 && (
         <p className="mt-1 text-small text-warning">{collectorsText(node)}</p>
       )}

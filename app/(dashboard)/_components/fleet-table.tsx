@@ -1,20 +1,21 @@
 'use client';
 
-import { ArrowDown } from 'lucide-react';
 import Link from 'next/link';
 import { parseAsStringLiteral, useQueryState } from 'nuqs';
 import type { ReactElement } from 'react';
 import { memo, useState } from 'react';
 import { NodeHealth } from '@/app/_components/ui/node-health';
-import { NodeStatus } from '@/app/_components/ui/node-status';
 import { Sparkline } from '@/app/_components/ui/sparkline';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { VitalMeter, VitalText } from '@/app/_components/vital-meter';
 import { cx } from '@/app/_lib/cx';
+import { useNow } from '@/app/_lib/now';
 import { formatCount, formatLoad } from '@/common/base/format';
 import type { NodeRow } from '@/common/fleet/node';
 import { nodeStatus } from '@/common/fleet/node';
-import { healthRank, percentOrUnknown } from './fleet-view';
+import { byColumn } from '../nodes/_components/prepare-order';
+import { SortTh } from '../nodes/_components/sort-th';
+import { percentOrUnknown } from './fleet-view';
 import { useVitalsHistory } from './use-vitals-history';
 import { CPU_SERIES } from './vitals-history';
 
@@ -23,56 +24,31 @@ const TREND_REFRESH_MS = 30_000;
 const SORTS = ['name', 'health', 'cpu', 'memory', 'disk', 'load'] as const;
 type Sort = (typeof SORTS)[number];
 
-/** Ascending, so that the worst come first. */
-const KEYS: Readonly<Record<Sort, (node: NodeRow, nowMs: number) => number>> = {
-  name: () => 0,
-  health: healthRank,
-  cpu: ({ vitals }) => -(vitals.cpuPercent ?? -1),
-  memory: ({ vitals }) => -(vitals.memoryPercent ?? -1),
-  disk: ({ vitals }) => -(vitals.diskPercent ?? -1),
-  load: ({ vitals }) => -(vitals.load1 ?? -1),
-};
-
 interface FleetTableProps {
   readonly nodes: readonly NodeRow[];
   readonly total: number;
-  readonly nowMs: number;
 }
 
-export function FleetTable({ nodes, total, nowMs }: FleetTableProps) {
+export function FleetTable({ nodes, total }: FleetTableProps) {
   const [sort, setSort] = useQueryState('sort', parseAsStringLiteral(SORTS).withDefault('health'));
+  const nowMs = useNow((ms) => ms);
   // Freezes the row order on hover.
   const [heldIds, setHeldIds] = useState<readonly string[]>();
   const rows =
     heldIds?.flatMap((id) => nodes.find((node) => node.id === id) ?? []) ??
     nodes
-      .toSorted(
-        (a, b) =>
-          KEYS[sort](a, nowMs) - KEYS[sort](b, nowMs) ||
-          a.name.localeCompare(b.name, 'en', { numeric: true }),
-      )
+      .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
+      .sort(sort === 'name' ? () => 0 : byColumn({ sort, dir: null }, nowMs))
       .slice(0, ROWS_MAX);
   const head = (key: Sort, label: string, className = '') => (
-    <th
-      scope="col"
-      aria-sort={sort !== key ? 'none' : key === 'name' ? 'ascending' : 'descending'}
-      className={cx(
-        'h-9 border-b border-line px-3 text-small font-normal text-ink-3 first:pl-4',
-        className,
-      )}
+    <SortTh
+      sort={key}
+      params={{ sort, dir: null }}
+      onSort={() => void setSort(key)}
+      className={className}
     >
-      <button
-        type="button"
-        onClick={() => void setSort(key)}
-        className={cx(
-          'touch-target inline-flex items-center gap-1 rounded-sm hover:text-ink',
-          sort === key && 'text-ink',
-        )}
-      >
-        {label}
-        {sort === key && <ArrowDown aria-hidden className="size-3" />}
-      </button>
-    </th>
+      {label}
+    </SortTh>
   );
   return (
     <>
@@ -97,7 +73,7 @@ export function FleetTable({ nodes, total, nowMs }: FleetTableProps) {
           onPointerLeave={() => setHeldIds(undefined)}
         >
           {rows.map((node) => (
-            <FleetRow key={node.id} node={node} isLive={nodeStatus(node, nowMs) === 'live'} />
+            <FleetRow key={node.id} node={node} />
           ))}
         </tbody>
       </Table>
@@ -111,7 +87,8 @@ export function FleetTable({ nodes, total, nowMs }: FleetTableProps) {
   );
 }
 
-const FleetRow = memo(function FleetRow({ node, isLive }: { node: NodeRow; isLive: boolean }) {
+const FleetRow = memo(function FleetRow({ node }: { node: NodeRow }) {
+  const isLive = useNow((nowMs) => nodeStatus(node, nowMs) === 'live');
   const { id, name, vitals } = node;
   const usage = { cpu: vitals.cpuPercent, memory: vitals.memoryPercent, disk: vitals.diskPercent };
   return (
@@ -131,7 +108,9 @@ const FleetRow = memo(function FleetRow({ node, isLive }: { node: NodeRow; isLiv
           {name}
         </Link>
       </RowTh>
-      <Td>{isLive ? <NodeHealth node={node} /> : <NodeStatus short signs={node} />}</Td>
+      <Td>
+        <NodeHealth node={node} />
+      </Td>
       <Td className="w-32 max-lg:hidden">
         <CpuTrend nodeId={id} />
       </Td>

@@ -2,21 +2,21 @@
 import Link from 'next/link';
 import type { ComponentProps } from 'react';
 import { useRef } from 'react';
-import { nodeStatusWord } from '@/app/_components/ui/node-status';
-import { STATUS_TEXT, StatusIcon } from '@/app/_components/ui/status';
+import { Status } from '@/app/_components/ui/status';
 import { VitalMeter } from '@/app/_components/vital-meter';
+import { useNow } from '@/app/_lib/now';
+import { lookOf } from '@/common/base/health';
 import type { NodeRow } from '@/common/fleet/node';
 import { nodeStatus } from '@/common/fleet/node';
-import { nodeKind, percentOrUnknown } from './fleet-view';
+import { percentOrUnknown } from './fleet-view';
 import { useGridKeys } from './use-grid-keys';
 
 interface FleetTilesProps {
   readonly nodes: readonly NodeRow[];
-  readonly nowMs: number;
 }
 
 /** One tile per node, with its name and three usage bars. */
-export function FleetTiles({ nodes, nowMs }: FleetTilesProps) {
+export function FleetTiles({ nodes }: FleetTilesProps) {
   const list = useRef<HTMLUListElement>(null);
   const onKeyDown = useGridKeys(list);
   return (
@@ -27,23 +27,15 @@ export function FleetTiles({ nodes, nowMs }: FleetTilesProps) {
     >
       {nodes.map((node, index) => (
         <li key={node.id}>
-          <Tile node={node} nowMs={nowMs} first={index === 0} />
+          <Tile node={node} first={index === 0} />
         </li>
       ))}
     </ul>
   );
 }
 
-interface TileProps {
-  readonly node: NodeRow;
-  readonly nowMs: number;
-  readonly first: boolean;
-}
-
-function Tile({ node, nowMs, first }: TileProps) {
-  const kind = nodeKind(node, nowMs);
-  const word = nodeStatusWord(node, nowMs);
-  const isLive = nodeStatus(node, nowMs) === 'live';
+function Tile({ node, first }: { node: NodeRow; first: boolean }) {
+  const isLive = useNow((nowMs) => nodeStatus(node, nowMs) === 'live');
   return (
     <Link
       href={`/nodes/${node.id}`}
@@ -51,15 +43,11 @@ function Tile({ node, nowMs, first }: TileProps) {
       tabIndex={first ? 0 : -1}
       className="flex h-full flex-col gap-2 rounded-md border border-line px-3 py-2.5 transition-colors hover:border-line-strong hover:bg-hover"
     >
-      <span className="flex items-center gap-2">
-        <StatusIcon kind={kind} label={isLive && kind !== 'ok' ? kind : word} />
+      <span className="flex items-center justify-between gap-2">
         <span className="truncate font-medium">{node.name}</span>
+        <Status {...lookOf(node.health)} className="text-small" />
       </span>
-      {isLive ? (
-        <TileBars node={node} />
-      ) : (
-        <span className={`text-small ${STATUS_TEXT[kind]}`}>{word}</span>
-      )}
+      {isLive && <TileBars node={node} />}
     </Link>
   );
 }

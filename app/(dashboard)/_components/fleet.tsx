@@ -1,22 +1,23 @@
 'use client';
 import Link from 'next/link';
 import { parseAsStringLiteral, useQueryState } from 'nuqs';
+import { byLabel } from '@/app/_components/counter';
 import { Card } from '@/app/_components/ui/card';
 import { Segmented } from '@/app/_components/ui/segmented';
-import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
+import { Status } from '@/app/_components/ui/status';
 import { formatPlural } from '@/common/base/format';
+import { byHealth } from '@/common/base/health';
 import type { NodeRow } from '@/common/fleet/node';
 import { FleetCells } from './fleet-cells';
 import { FleetTable } from './fleet-table';
 import { FleetTiles } from './fleet-tiles';
-import { byGroup, type FleetGroup, fleetDensity, nodeKind } from './fleet-view';
+import { byGroup, type FleetGroup, fleetDensity } from './fleet-view';
 import { NodeCard } from './node-card';
 
 interface FleetProps {
   readonly nodes: readonly NodeRow[];
   /** Number of nodes omitted from a large fleet. */
   readonly leftOut: number;
-  readonly nowMs: number;
 }
 
 const VIEWS = [
@@ -26,7 +27,7 @@ const VIEWS = [
 ] as const;
 
 /** Shows nodes as cards, tiles or cells, depending on fleet size. */
-export function Fleet({ nodes, leftOut, nowMs }: FleetProps) {
+export function Fleet({ nodes, leftOut }: FleetProps) {
   const [by, setBy] = useQueryState(
     'by',
     parseAsStringLiteral(VIEWS.map(({ value }) => value)).withDefault('table'),
@@ -58,7 +59,7 @@ export function Fleet({ nodes, leftOut, nowMs }: FleetProps) {
       }
     >
       {by === 'table' ? (
-        <FleetTable nodes={nodes} total={nodes.length + leftOut} nowMs={nowMs} />
+        <FleetTable nodes={nodes} total={nodes.length + leftOut} />
       ) : (
         <div className="flex flex-col gap-4">
           {leftOut > 0 && (
@@ -77,53 +78,22 @@ export function Fleet({ nodes, leftOut, nowMs }: FleetProps) {
                   <span className="text-small text-ink-3">{group.nodes.length}</span>
                 </h3>
               )}
-              <Shown nodes={group.nodes} nowMs={nowMs} />
+              <Shown nodes={group.nodes} />
             </section>
           ))}
-          <Legend
-            cells={density === 'cells'}
-            kinds={new Set(nodes.map((node) => nodeKind(node, nowMs)))}
-          />
+          {density === 'cells' && <Legend nodes={nodes} />}
         </div>
       )}
     </Card>
   );
 }
 
-/** Legend of the status icons in use. */
-const LEGEND = [
-  ['critical', 'Critical or quarantined'],
-  ['warning', 'Warning or failing collector'],
-  ['unknown', 'Unknown, or needs set-up'],
-  ['stale', 'No data from the node or a check'],
-  ['pending', 'No results yet, or awaiting approval'],
-  ['revoked', 'Revoked'],
-] as const satisfies readonly (readonly [StatusKind, string])[];
-
-interface LegendProps {
-  readonly cells: boolean;
-  readonly kinds: ReadonlySet<StatusKind>;
-}
-
-function Legend({ cells, kinds }: LegendProps) {
+function Legend({ nodes }: Pick<FleetProps, 'nodes'>) {
+  const labels = byLabel(nodes.map(({ health }) => ({ ...health, count: 1 })).sort(byHealth));
   return (
-    <ul className="flex flex-wrap gap-x-4 gap-y-1 text-small text-ink-3">
-      <li className="flex items-center gap-1.5">
-        {cells ? (
-          <svg viewBox="0 0 16 16" aria-hidden="true" className="size-4">
-            <rect x="1" y="1" width="14" height="14" rx="3" className="fill-ok-tint" />
-            <rect x="1" y="8" width="14" height="7" rx="3" className="fill-ok" />
-          </svg>
-        ) : (
-          <StatusIcon kind="ok" />
-        )}
-        {cells ? 'Healthy (fill shows CPU usage)' : 'Healthy'}
-      </li>
-      {LEGEND.filter(([kind]) => kinds.has(kind)).map(([kind, words]) => (
-        <li key={kind} className="flex items-center gap-1.5">
-          <StatusIcon kind={kind} /> {words}
-        </li>
-      ))}
-    </ul>
+    <p className="flex flex-wrap gap-x-4 gap-y-1 text-small text-ink-3">
+      {labels.map(({ label, ...look }) => label !== 'healthy' && <Status key={label} {...look} />)}A
+      healthy node’s fill shows its CPU usage.
+    </p>
   );
 }

@@ -1,24 +1,13 @@
-import { counterOf } from '@/app/_components/counter';
-import type { StatusKind } from '@/app/_components/ui/status';
-import type { ProblemSummary } from '@/common/alerting/problem-summary';
-import type { NodeCounts } from '@/common/fleet/node';
+import { HEALTH_STATES, type Health, needsAttention } from '@/common/base/health';
 
-/** The status of the counter for nodes that stopped reporting. */
-export function nodeCounterStatus({ live, stale, down, unreporting }: NodeCounts): StatusKind {
-  if (down + stale + unreporting > 0) return 'critical';
-  return live > 0 ? 'ok' : 'pending';
-}
+export type Mood = 'ok' | 'handled' | 'warning' | 'critical' | 'unknown';
 
-export type Mood = 'ok' | 'warning' | 'critical' | 'unknown';
-
-/** The wall display's summary of node statuses and of everything that is counted. */
-export function moodOf(nodes: readonly StatusKind[], summary: ProblemSummary): Mood {
-  const counted = Object.values(summary).map((counts) => counterOf(counts).kind);
-  const kinds = new Set([
-    ...nodes,
-    ...counted.map((kind) => (kind === 'stale' ? 'unknown' : kind)),
-  ]);
-  if (kinds.has('critical') || kinds.has('stale')) return 'critical';
-  if (kinds.has('warning') || kinds.has('unknown')) return 'warning';
-  return nodes.includes('ok') ? 'ok' : 'unknown';
+/** The wall display's summary of the nodes and of everything else that is counted. */
+export function moodOf(all: readonly Health[]): Mood {
+  const states = all.filter(needsAttention).map(({ state }) => state);
+  if (states.some((one) => one === 'no-data' || HEALTH_STATES[one].kind === 'critical'))
+    return 'critical';
+  if (states.length > 0) return 'warning';
+  if (all.some(({ handling }) => handling !== null)) return 'handled';
+  return all.some(({ state }) => state === 'healthy') ? 'ok' : 'unknown';
 }

@@ -3,7 +3,6 @@ import Link from 'next/link';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
-import { NodeStatus } from '@/app/_components/ui/node-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useNow } from '@/app/_lib/now';
 import { sumOfCounts } from '@/common/base/check-counts';
@@ -28,8 +27,7 @@ export function NodeCard({ node }: { node: NodeRow }) {
         </div>
         <div className="flex flex-col items-end">
           <span className="flex flex-wrap justify-end gap-x-3">
-            <NodeHealth node={node} />
-            <NodeStatus signs={node} />
+            <NodeHealth withStatus node={node} />
           </span>
           <MaintenanceMark maintenance={node.maintenance} />
           {node.lastReportMs !== null && (
@@ -63,7 +61,7 @@ function Activity({ node }: { node: NodeRow }) {
             prefetch={false}
             className="relative z-1 inline-flex items-center gap-1 hover:underline"
           >
-            checks <CheckNumbers counts={node.checks} isOld={old} />
+            checks <CheckNumbers counts={node.checks} health={node.health} isOld={old} />
           </Link>
         )}
         {node.collectorsFailing > 0 && <span className="text-warning">{collectorsText(node)}</span>}

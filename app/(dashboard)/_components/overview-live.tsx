@@ -8,11 +8,8 @@ import { Segmented } from '@/app/_components/ui/segmented';
 import { VitalStates } from '@/app/_components/vital-meter';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
-import { useNow } from '@/app/_lib/now';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import { useCheckUpdates } from '@/app/_lib/use-check-updates';
-import type { CheckProblem } from '@/common/base/check-counts';
 import type { ComplianceOverview } from '@/common/compliance/compliance-view';
 import type { Overview } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
@@ -20,7 +17,6 @@ import { AddNodeButton } from './add-node/add-node-button';
 import { BroWall } from './bro/bro-wall';
 import { Fleet } from './fleet';
 import { FleetNumbers } from './fleet-numbers';
-import { fleetTotals } from './fleet-view';
 import { LatestEvents } from './latest-events';
 import { NeedsAttention } from './needs-attention';
 import type { SetUpProgress } from './setup-checklist';
@@ -29,26 +25,7 @@ import { TopFixes } from './top-fixes';
 import { useFleet } from './use-fleet';
 import { WaitingForAgent } from './waiting-for-agent';
 
-/** Poll, because a stale node's problems drop out without an event. */
-const REFRESH_MS = 10_000;
 const COMPLIANCE_REFRESH_MS = 15_000;
-
-/** Check problems, server-rendered and then updated over the socket. */
-function useProblems(first: readonly CheckProblem[]): readonly CheckProblem[] {
-  const trpc = useTRPC();
-  const paused = usePausedAtMs() !== null;
-  const { data, refetch } = useQuery(
-    trpc.checks.problems.queryOptions(undefined, {
-      initialData: [...first],
-      staleTime: REFRESH_MS,
-      gcTime: 0,
-      refetchInterval: paused ? false : REFRESH_MS,
-      refetchOnWindowFocus: !paused,
-    }),
-  );
-  useCheckUpdates(undefined, () => void refetch());
-  return data;
-}
 
 function useCompliance(first: ComplianceOverview): ComplianceOverview {
   const paused = usePausedAtMs() !== null;
@@ -86,7 +63,6 @@ export function OverviewLive({
 }: OverviewLiveProps) {
   const fleet = useFleet(first);
   const { nodes, leftOut } = fleet;
-  const problems = useProblems(first.problems);
   useCopyCall({ title: 'Fleet overview', path: 'nodes.overview', type: 'query' });
   useCopyCall({
     title: 'Events',
@@ -94,8 +70,6 @@ export function OverviewLive({
     type: 'query',
     input: { limit: 50 },
   });
-  const nowMs = useNow((ms) => ms);
-  const { counts } = fleetTotals(fleet, nowMs);
   const compliance = useCompliance(firstCompliance);
   const mayEdit = useMayEdit();
   const [display, setDisplay] = useQueryState(
@@ -128,23 +102,19 @@ export function OverviewLive({
         />
       </div>
       {display === 'bro' ? (
-        <BroWall nodes={nodes} counts={counts} compliance={compliance} nowMs={nowMs} />
+        <BroWall fleet={fleet} compliance={compliance} />
       ) : (
         <>
-          <FleetNumbers counts={counts} compliance={compliance} />
+          <FleetNumbers compliance={compliance} />
           {/* In one column, the fleet follows the problems and precedes everything else. */}
           <div className="grid grid-cols-1 items-start gap-4 md:gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
             <div className="contents min-w-0 flex-col gap-5 *:first:-order-2 xl:col-start-2 xl:flex">
-              <NeedsAttention nodes={nodes} counts={counts} problems={problems} nowMs={nowMs} />
+              <NeedsAttention {...fleet} />
               {mayAdd && <SetupChecklist nodes={nodes.length + leftOut} {...progress} />}
               <TopFixes compliance={compliance} />
             </div>
             <div className="contents min-w-0 flex-col gap-5 *:first:-order-1 xl:col-start-1 xl:row-start-1 xl:flex">
-              {nodes.length === 0 ? (
-                <WaitingForAgent />
-              ) : (
-                <Fleet nodes={nodes} leftOut={leftOut} nowMs={nowMs} />
-              )}
+              {nodes.length === 0 ? <WaitingForAgent /> : <Fleet nodes={nodes} leftOut={leftOut} />}
               <LatestEvents first={firstEvents} />
             </div>
           </div>

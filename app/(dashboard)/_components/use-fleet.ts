@@ -1,18 +1,22 @@
 'use client';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useSubscription } from '@trpc/tanstack-react-query';
-import { useCallback } from 'react';
+import { useCallback, useEffect, useRef } from 'react';
 import { usePausedAtMs } from '@/app/_lib/live-store';
+import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import { useRefetch } from '@/app/_lib/use-refetch';
+import { needsAttention } from '@/common/base/health';
 import type { NodeRow, Overview } from '@/common/fleet/node';
+import { currentHealth } from '@/common/fleet/node-health';
 import { mergeRows } from './merge-rows';
 
 /** Rows arrive over the socket. Other changes, such as removed nodes, are polled. */
 const REFRESH_MS = 10_000;
 
-/** The fleet, server-rendered and then updated over the socket. */
+/** The fleet, server-rendered and then updated over the socket. Its nodes have their current health. */
 export function useFleet(first: Overview): Overview {
   const trpc = useTRPC();
   const cache = useQueryClient();
@@ -26,6 +30,19 @@ export function useFleet(first: Overview): Overview {
   });
   const { data, refetch } = useQuery({ ...options, queryKey });
   useRefetch(refetch, !paused && REFRESH_MS);
+  useAlertUpdates(() => void refetch());
+  const nowMs = useNow((ms) => ms);
+  const nodes = data.nodes.map((node) => {
+    const health = currentHealth(node, nowMs);
+    return health.state === node.health.state ? node : { ...node, health };
+  });
+  // Keeps the list of problems in step with the nodes.
+  const failing = nodes.filter(({ health }) => needsAttention(health)).length;
+  const listed = useRef(failing);
+  useEffect(() => {
+    if (failing !== listed.current) void refetch({ cancelRefetch: false });
+    listed.current = failing;
+  }, [failing, refetch]);
 
   const apply = useCallback(
     (rows: readonly NodeRow[]) => {
@@ -44,5 +61,5 @@ export function useFleet(first: Overview): Overview {
   useSubscription(
     trpc.nodes.watch.subscriptionOptions(watched, { onData: (event) => receive(event.data) }),
   );
-  return data;
+  return { ...data, nodes };
 }

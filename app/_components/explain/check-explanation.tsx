@@ -1,6 +1,6 @@
-import { CHECK_STATUS } from '@/app/_components/ui/check-status';
 import { STATUS_TEXT } from '@/app/_components/ui/status';
 import type { CheckState } from '@/common/base/check-state';
+import { HEALTH_STATES } from '@/common/base/health';
 import type { CheckExplanationPart } from '@/common/monitoring/check-report';
 import { ExplainedParts } from './explained-parts';
 import { decidingPart, variablesOf } from './prepare-check';
@@ -18,7 +18,7 @@ interface CheckExplanationViewProps {
 export function CheckExplanationView({ state, parts }: CheckExplanationViewProps) {
   const decided = decidingPart(state, parts);
   const variables = variablesOf(parts);
-  const { kind, word } = CHECK_STATUS[state];
+  const { kind, word } = HEALTH_STATES[state];
   return (
     <div className="flex min-w-0 flex-col gap-3">
       {decided !== undefined && (

@@ -9,6 +9,7 @@ import { CheckStatus } from '@/app/_components/ui/check-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useNow } from '@/app/_lib/now';
 import { useMayEdit } from '@/app/_lib/role';
+import { isProblem } from '@/common/base/check-state';
 import { nodeStatus } from '@/common/fleet/node';
 import type { ItemStatus } from '@/common/monitoring/check-status';
 import type { CheckRow } from '@/common/monitoring/check-view';
@@ -39,7 +40,11 @@ export function ItemRow({ row, item }: ItemRowProps) {
   return (
     <li className="flex flex-wrap items-center gap-x-3 gap-y-1 px-3 py-1.5">
       <span className="min-w-20">
-        <CheckStatus state={item.state} isOld={isOffline || item.isOutdated} />
+        <CheckStatus
+          state={item.state}
+          handling={isProblem(item.state) ? row.handling : null}
+          isOld={isOffline || item.isOutdated}
+        />
       </span>
       <p className="min-w-0 flex-1 basis-40 [overflow-wrap:anywhere]">
         {item.output}

@@ -8,7 +8,7 @@ import { useSummary } from '../problem-summary';
 import { STATUS_TEXT } from '../ui/status';
 import type { Section } from './sections';
 
-/** The number that Overview shows for this section, hidden at zero. Handled alerts are grey. */
+/** The number that Overview shows for this section, hidden at zero. */
 export function SectionBadge({
   section: { counted },
   className,
@@ -18,13 +18,12 @@ export function SectionBadge({
 }): ReactNode {
   const summary = useSummary();
   if (counted === undefined) return null;
-  const { failing, text } = counterOf(summary[counted]);
-  const { kind = 'pending' } = counterOf(summary[counted === 'alerts' ? 'unhandled' : counted]);
-  if (failing === 0) return null;
+  const { attention, verb, look, text } = counterOf(summary.sections[counted]);
+  if (attention === 0 || look === undefined) return null;
   return (
-    <span title={text} className={cx('text-small font-medium', STATUS_TEXT[kind], className)}>
-      {formatCount(failing)}
-      <span className="sr-only">{counted === 'alerts' ? ' open' : ' failing'}</span>
+    <span title={text} className={cx('text-small font-medium', STATUS_TEXT[look.kind], className)}>
+      {formatCount(attention)}
+      <span className="sr-only"> {verb}</span>
     </span>
   );
 }

@@ -22,6 +22,7 @@ import {
   Tag,
   Terminal,
 } from 'lucide-react';
+import type { CountedSection } from '@/common/alerting/problem-summary';
 
 export interface Section {
   readonly href: string;
@@ -32,7 +33,7 @@ export interface Section {
   /** Additional search terms. */
   readonly keywords?: string;
   /** What its badge counts. */
-  readonly counted?: 'alerts' | 'checks' | 'monitors';
+  readonly counted?: CountedSection;
   /** Pages outside its path that belong to it. */
   readonly includes?: readonly string[];
 }
@@ -73,6 +74,7 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
         label: 'Nodes',
         icon: Server,
         key: 'n',
+        counted: 'nodes',
         includes: ['/exec', '/lab', '/updates'],
       },
       { href: '/checks', label: 'Checks', icon: CircleCheck, key: 'c', counted: 'checks' },

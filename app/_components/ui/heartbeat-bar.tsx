@@ -2,6 +2,7 @@
 import { useNow } from '@/app/_lib/now';
 import type { CheckState } from '@/common/base/check-state';
 import { formatExact } from '@/common/base/format';
+import { HEALTH_STATES } from '@/common/base/health';
 import {
   type CheckSpan,
   runsOf,
@@ -9,7 +10,6 @@ import {
   type TickRun,
   ticksOf,
 } from '@/common/monitoring/check-span';
-import { CHECK_STATUS } from './check-status';
 
 const TICKS = 50;
 const WINDOW_MS = 24 * 3_600_000;
@@ -64,7 +64,7 @@ const NOBODY_KNOWS = { height: 2, className: 'fill-line-strong' };
 /** One element per run of ticks, since a page can have a hundred bars. */
 function TickMarks({ run }: { readonly run: TickRun }) {
   const { height, className } = run.state === null ? NOBODY_KNOWS : LOOKS[run.state];
-  const word = run.state === null ? 'unknown' : CHECK_STATUS[run.state].word;
+  const word = run.state === null ? 'unknown' : HEALTH_STATES[run.state].word;
   const marks = Array.from({ length: run.ticks }, (_, index) => {
     return `M${(run.first + index) * 4} ${20 - height}h3v${height}h-3z`;
   });
@@ -83,7 +83,7 @@ function inWords(ticks: readonly Tick[]): string {
   for (const { state } of known)
     if (state !== null) counts.set(state, (counts.get(state) ?? 0) + 1);
   const shares = [...counts].map(([state, count]) => {
-    return `${CHECK_STATUS[state].word} ${Math.round((100 * count) / known.length)} %`;
+    return `${HEALTH_STATES[state].word} ${Math.round((100 * count) / known.length)} %`;
   });
   return `last 24 h: ${shares.join(', ')}`;
 }

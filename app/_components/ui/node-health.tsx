@@ -3,29 +3,46 @@
 import Link from 'next/link';
 import type { ReactNode } from 'react';
 import { useNow } from '@/app/_lib/now';
-import type { NodeRow, NodeSigns } from '@/common/fleet/node';
-import { nodeStatus } from '@/common/fleet/node';
-import type { HealthSigns } from './health-of';
-import { healthOf } from './health-of';
+import { PROBLEM_STATES } from '@/common/base/check-counts';
+import { type Health, healthOfRank, healthRank, lookOf } from '@/common/base/health';
+import { type NodeRow, nodeStatus } from '@/common/fleet/node';
+import { currentHealth, OFFLINE_STATES } from '@/common/fleet/node-health';
+import { NodeStatus } from './node-status';
 import { Status } from './status';
 
-/** A reporting node's health, linked to its reason. */
-export function NodeHealth({
-  node,
-}: {
-  node: NodeSigns & HealthSigns & Pick<NodeRow, 'id'>;
-}): ReactNode {
-  const isLive = useNow((nowMs) => nodeStatus(node, nowMs) === 'live');
-  const health = healthOf(node);
-  if (!isLive || health === undefined) return null;
-  const { kind, word, source } = health;
+/** Becomes "No data" without new reports. */
+export function useHealth(node: Parameters<typeof currentHealth>[0]): Health {
+  return healthOfRank(useNow((nowMs) => healthRank(currentHealth(node, nowMs))));
+}
+
+interface NodeHealthProps {
+  readonly node: NodeRow;
+  /** Adds the connection status, unless it says the same. */
+  readonly withStatus?: boolean;
+}
+
+/** A node's health, linked to its reason. */
+export function NodeHealth({ node, withStatus = false }: NodeHealthProps): ReactNode {
+  const health = useHealth(node);
+  const status = useNow((nowMs) => nodeStatus(node, nowMs));
+  const addsDetail = status === 'live' || (status === 'stale' && health.state === 'down');
   return (
-    <Link
-      href={source === 'alerts' ? `/alerts?node=${node.id}` : `/nodes/${node.id}/${source}`}
-      prefetch={false}
-      className="touch-target relative flex w-fit rounded-sm hover:underline"
-    >
-      <Status kind={kind} word={word} />
-    </Link>
+    <>
+      <Link
+        href={reasonPath(node, health)}
+        prefetch={false}
+        className="touch-target relative flex w-fit rounded-sm hover:underline"
+      >
+        <Status {...lookOf(health)} />
+      </Link>
+      {withStatus && addsDetail && <NodeStatus signs={node} isHandled={health.handling !== null} />}
+    </>
   );
+}
+
+function reasonPath({ id, checks }: NodeRow, { state }: Health): string {
+  if (state === 'collector-failing' || state === 'needs-setup') return `/nodes/${id}/collectors`;
+  const problem = PROBLEM_STATES.find((one) => one === state);
+  if (state === 'healthy' || (problem && checks[problem] > 0)) return `/nodes/${id}/checks`;
+  return problem || OFFLINE_STATES.includes(state) ? `/alerts?node=${id}` : `/nodes/${id}`;
 }

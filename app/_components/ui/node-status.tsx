@@ -1,60 +1,35 @@
 'use client';
 import { useNow } from '@/app/_lib/now';
 import { formatAge } from '@/common/base/format';
-import { type NodeRow, type NodeSigns, type NodeStatusName, nodeStatus } from '@/common/fleet/node';
+import { HEALTH_STATES } from '@/common/base/health';
+import { type NodeSigns, type NodeStatusName, nodeStatus } from '@/common/fleet/node';
+import { STATUS_HEALTH } from '@/common/fleet/node-health';
 import { Status, type StatusKind } from './status';
 
-interface NodeStatusLook {
-  readonly kind: StatusKind;
-  readonly word: string;
-}
-
-export const NODE_STATUS: Readonly<Record<NodeStatusName, NodeStatusLook>> = {
-  live: { kind: 'ok', word: 'Live' },
-  down: { kind: 'critical', word: 'Down' },
-  unreporting: { kind: 'stale', word: 'Up, not reporting' },
-  stale: { kind: 'stale', word: 'No data' },
-  left: { kind: 'revoked', word: 'Left' },
-  pending: { kind: 'pending', word: 'Not reported yet' },
-  waiting: { kind: 'pending', word: 'Awaiting approval' },
-  quarantined: { kind: 'critical', word: 'Quarantined' },
-  revoked: { kind: 'revoked', word: 'Revoked' },
+const WORDS: Partial<Record<NodeStatusName, string>> = {
+  live: 'Live',
+  pending: 'Not reported yet',
 };
 
-type ShownSigns = NodeSigns & Partial<Pick<NodeRow, 'unreachableBehind'>>;
+export function statusLook(status: NodeStatusName): { kind: StatusKind; word: string } {
+  const { kind, word } = HEALTH_STATES[STATUS_HEALTH[status]];
+  return { kind, word: WORDS[status] ?? word };
+}
 
 interface NodeStatusProps {
-  readonly signs: ShownSigns;
+  readonly signs: NodeSigns;
+  /** Whether it is handled if the node is not live. */
+  readonly isHandled?: boolean;
   /** Set if the last report's age is shown beside it. */
   readonly short?: boolean;
 }
 
 /** A node's admission and connection status. Becomes stale without new reports. */
-export function NodeStatus({ signs, short = false }: NodeStatusProps) {
-  const kind = useNow((nowMs) => nodeStatusKind(signs, nowMs));
-  const word = useNow((nowMs) => nodeStatusWord(signs, nowMs, short));
-  return <Status kind={kind} word={word} />;
-}
-
-const UNREACHABLE: NodeStatusLook = { kind: 'stale', word: 'Unreachable' };
-
-function lookOf(signs: ShownSigns, nowMs: number): NodeStatusLook {
-  const status = nodeStatus(signs, nowMs);
-  const isSilent = status === 'down' || status === 'stale' || status === 'unreporting';
-  return isSilent && signs.unreachableBehind ? UNREACHABLE : NODE_STATUS[status];
-}
-
-export function nodeStatusKind(signs: ShownSigns, nowMs: number): StatusKind {
-  return lookOf(signs, nowMs).kind;
-}
-
-/**
- * `Live`, `Down`, `No data for 3 min`, `Not reported yet`, `Quarantined`.
- * @param short without the age
- */
-export function nodeStatusWord(signs: ShownSigns, nowMs: number, short = false): string {
-  const status = nodeStatus(signs, nowMs);
-  const { word } = lookOf(signs, nowMs);
-  if (short || status !== 'stale' || signs.lastReportMs === null) return word;
-  return `${word} for ${formatAge(nowMs - signs.lastReportMs)}`;
+export function NodeStatus({ signs, isHandled = false, short = false }: NodeStatusProps) {
+  const status = useNow((nowMs) => nodeStatus(signs, nowMs));
+  const { lastReportMs } = signs;
+  const hasAge = !short && status === 'stale' && lastReportMs !== null;
+  const age = useNow((nowMs) => (hasAge ? ` for ${formatAge(nowMs - lastReportMs)}` : ''));
+  const { kind, word } = statusLook(status);
+  return <Status kind={kind} word={word + age} isMuted={status !== 'live' && isHandled} />;
 }

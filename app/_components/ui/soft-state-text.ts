@@ -1,10 +1,10 @@
 import { formatDuration } from '@/common/base/duration';
+import { HEALTH_STATES } from '@/common/base/health';
 import type { SoftResult } from '@/common/monitoring/check-view';
-import { CHECK_STATUS } from './check-status';
 
 /** Describes a soft state and its progress towards the required duration or attempt count. */
 export function softText({ state, attempt, ...soft }: SoftResult, nowMs: number): string {
-  const word = CHECK_STATUS[state].word.toLowerCase();
+  const word = HEALTH_STATES[state].word.toLowerCase();
   const lacks = [timesOf(attempt, soft.attempts), lastsOf(soft, nowMs)].filter(
     (words) => words !== null,
   );

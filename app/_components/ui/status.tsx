@@ -1,34 +1,31 @@
 import { cx } from '@/app/_lib/cx';
+import { HEALTH_STATES, type HealthState } from '@/common/base/health';
 
 /** All statuses. Each is identified by shape first, then label, then colour. */
-const STATUSES = ['ok', 'warning', 'critical', 'unknown', 'stale', 'pending', 'revoked'] as const;
-export type StatusKind = (typeof STATUSES)[number];
-
-const STATUS_WORDS: Readonly<Record<StatusKind, string>> = {
-  ok: 'OK',
-  warning: 'Warning',
-  critical: 'Critical',
-  unknown: 'Unknown',
-  stale: 'No data',
-  pending: 'Not run yet',
-  revoked: 'Revoked',
-};
+export type StatusKind = (typeof HEALTH_STATES)[HealthState]['kind'];
 
 interface StatusProps {
   readonly kind: StatusKind;
   /** Overrides the default label: `Live`, `No data for 3 min`. */
   readonly word?: string | undefined;
+  /** For a handled problem: its shape in grey. */
+  readonly isMuted?: boolean;
   readonly className?: string;
 }
 
 /** Shows a status by shape, colour and label, so it does not rely on colour alone. */
-export function Status({ kind, word = STATUS_WORDS[kind], className }: StatusProps) {
+export function Status({
+  kind,
+  word = HEALTH_STATES[kind].word,
+  isMuted = false,
+  className,
+}: StatusProps) {
   return (
     <span
       className={cx('inline-flex items-center gap-1.5 align-middle whitespace-nowrap', className)}
     >
-      <StatusIcon kind={kind} />
-      <span className={kind === 'ok' ? 'text-ink-2' : STATUS_TEXT[kind]}>{word}</span>
+      <StatusIcon kind={kind} isMuted={isMuted} {...(isMuted && { label: kind })} />
+      <span className={kind === 'ok' ? 'text-ink-2' : textClass({ kind, isMuted })}>{word}</span>
     </span>
   );
 }
@@ -43,22 +40,25 @@ export const STATUS_TEXT: Readonly<Record<StatusKind, string>> = {
   revoked: 'text-stale',
 };
 
-interface StatusIconProps {
-  readonly kind: StatusKind;
+export function textClass({ kind, isMuted }: Pick<StatusProps, 'kind' | 'isMuted'>): string {
+  return isMuted ? 'text-ink-3' : STATUS_TEXT[kind];
+}
+
+interface StatusIconProps extends Pick<StatusProps, 'kind' | 'isMuted'> {
   /** Accessible name. If omitted, the icon is decorative. */
   readonly label?: string;
   readonly className?: string;
 }
 
 /** A 16 px status icon. Each shape is recognisable without colour. */
-export function StatusIcon({ kind, label, className }: StatusIconProps) {
+export function StatusIcon({ kind, isMuted = false, label, className }: StatusIconProps) {
   return (
     <svg
       viewBox="0 0 16 16"
       // CSS classes do not size a nested SVG.
       width={16}
       height={16}
-      className={cx('size-4 shrink-0', STATUS_TEXT[kind], className)}
+      className={cx('size-4 shrink-0', textClass({ kind, isMuted }), className)}
       role="img"
       aria-label={label}
       aria-hidden={label === undefined}

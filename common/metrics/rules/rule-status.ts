@@ -1,3 +1,4 @@
+import type { Handling } from '@/common/base/health';
 import type { Labels } from '../promql/vector';
 
 /** A series that currently matches an alerting rule. */
@@ -27,6 +28,8 @@ export interface RuleStatus {
   readonly series: number;
   readonly durationMs: number;
   readonly alerts: readonly RuleAlert[];
+  /** For a deployed rule: set if all its problems are handled. */
+  readonly handling?: Handling | null;
 }
 
 export interface RuleGroupStatus {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
+import { withHandling } from '@/common/base/health';
 import { targetOf } from '@/common/monitoring/monitor-label';
 import { shownMonitorState } from '@/common/monitoring/shown-monitor-state';
 import { type Command, defineCommand } from '../define-command';
@@ -22,7 +23,7 @@ export const MONITOR_COMMANDS: readonly Command[] = [
         ['name', 'status', 'target', 'output'],
         monitors.map((monitor) => [
           monitor.name,
-          shownMonitorState(monitor),
+          withHandling(shownMonitorState(monitor), monitor.handling),
           monitor.definition === null ? '' : targetOf(monitor.definition),
           monitor.status?.output ?? '',
         ]),

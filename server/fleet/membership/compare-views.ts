@@ -1,7 +1,7 @@
 import type { MemberState } from '@/common/fleet/member';
 import type {
+  ClusterNode,
   Disagreement,
-  TopologyNode,
   ZonePartition,
   ZoneView,
 } from '@/common/fleet/membership-view';
@@ -14,12 +14,12 @@ export type MemberListResponse =
 
 export interface DigestGroup {
   readonly digest: string;
-  readonly nodes: readonly TopologyNode[];
+  readonly nodes: readonly ClusterNode[];
 }
 
 export interface RequestedView {
   readonly group: DigestGroup;
-  readonly asked: TopologyNode;
+  readonly asked: ClusterNode;
   readonly answer: MemberListResponse;
 }
 
@@ -27,8 +27,8 @@ export const NODES_SHOWN = 50;
 const DISAGREEMENTS_MAX = 200;
 
 /** Groups nodes by membership digest, largest group first. */
-export function digestGroups(nodes: readonly TopologyNode[]): DigestGroup[] {
-  const byDigest = new Map<string, TopologyNode[]>();
+export function digestGroups(nodes: readonly ClusterNode[]): DigestGroup[] {
+  const byDigest = new Map<string, ClusterNode[]>();
   for (const node of nodes) {
     if (node.digest === '') continue;
     const others = byDigest.get(node.digest) ?? [];

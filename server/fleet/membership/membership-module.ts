@@ -6,7 +6,7 @@ import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import { expireMemberEvents, MEMBER_EVENTS_RETENTION_MS } from './member-event-store';
-import { createMembershipService } from './membership-service';
+import { createMembershipService, type MembershipServiceDeps } from './membership-service';
 import { createOpinionStore } from './opinion-store';
 import { PeerFailureDetector } from './peer-failure-detector';
 
@@ -18,6 +18,7 @@ export interface MembershipModuleDeps {
   readonly log: Log;
   readonly claims: Claims;
   readonly requests: RequestService;
+  readonly nodes: MembershipServiceDeps['nodes'];
 }
 
 /** Evaluates and serves the membership that nodes report. */

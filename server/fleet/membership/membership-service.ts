@@ -1,11 +1,11 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type {
+  ClusterNode,
   MemberEventView,
   MemberList,
   MembershipEvidence,
   Topology,
-  TopologyNode,
   ZonePartition,
 } from '@/common/fleet/membership-view';
 import { nodeStatus, STALE_AFTER_MS } from '@/common/fleet/node';
@@ -14,6 +14,7 @@ import type { Database } from '@/server/db/database';
 import type { Bus } from '@/server/platform/live/bus';
 import { changedNodes } from '@/server/platform/live/changed-nodes';
 import type { RequestService } from '@/server/platform/requests/request-service';
+import type { NodeService } from '../nodes/node-service';
 import {
   compareViews,
   type DigestGroup,
@@ -32,6 +33,7 @@ export interface MembershipServiceDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly ask: RequestService['ask'];
+  readonly nodes: Pick<NodeService, 'byHealth'>;
 }
 
 export type MembershipService = ReturnType<typeof createMembershipService>;
@@ -94,7 +96,7 @@ function membershipRequests({ clock, ask }: MembershipServiceDeps, store: Member
     async partition(zone: string): Promise<ZonePartition> {
       const nowMs = clock.wallMs();
       const members = (await store.nodes()).filter((node) => node.zone === zone);
-      const reports = (node: TopologyNode) => nodeStatus(node, nowMs) === 'live';
+      const reports = (node: ClusterNode) => nodeStatus(node, nowMs) === 'live';
       const silent = members.filter((node) => node.digest !== '' && !reports(node));
       const groups = digestGroups(members.filter(reports));
       const asked = await Promise.all(groups.slice(0, VIEWS_MAX).map(askOne));
@@ -111,11 +113,17 @@ function membershipRequests({ clock, ask }: MembershipServiceDeps, store: Member
 }
 
 /** Queries on stored membership. */
-function membershipReads({ database, clock }: MembershipServiceDeps, store: MembershipStore) {
+function membershipReads(deps: MembershipServiceDeps, store: MembershipStore) {
+  const { database, clock } = deps;
   return {
     async topology(): Promise<Topology> {
-      const reads = [store.nodes(), store.edges(), store.zones()] as const;
-      const [nodes, measured, zones] = await Promise.all(reads);
+      const reads = [store.nodes(), store.edges(), store.zones(), deps.nodes.byHealth()] as const;
+      const [found, measured, zones, groups] = await Promise.all(reads);
+      const healths = new Map(groups.flatMap(({ ids, ...one }) => ids.map((id) => [id, one])));
+      const nodes = found.flatMap((node) => {
+        const health = healths.get(node.id);
+        return health === undefined ? [] : { ...node, health };
+      });
       return { nodes, edges: topologyEdges(nodes, measured), zones };
     },
 

@@ -1,4 +1,4 @@
-import type { TopologyEdge, TopologyNode } from '@/common/fleet/membership-view';
+import type { ClusterNode, TopologyEdge } from '@/common/fleet/membership-view';
 import {
   type MembershipOn,
   reportedMembership,
@@ -17,7 +17,7 @@ export type MembershipStore = ReturnType<typeof createMembershipStore>;
 /** Reads cluster reports from node documents. */
 export function createMembershipStore(database: Database) {
   return {
-    async nodes(): Promise<readonly TopologyNode[]> {
+    async nodes(): Promise<readonly ClusterNode[]> {
       const { rows } = await database.query<StoredNode>(NODES);
       return rows.map(topologyNode);
     },
@@ -114,7 +114,7 @@ const SUSPECTING_PEERS = `SELECT node.id, node.name, doc.at,
     AND one ->> 'id' = $2 AND doc."nodeId" <> $2
   ORDER BY reports DESC, doc.at DESC, node.name`;
 
-function topologyNode(row: StoredNode): TopologyNode {
+function topologyNode(row: StoredNode): ClusterNode {
   const { id, name, zone, enrolledZone, isRelay, digest, counts } = row;
   const members = Object.values(counts ?? {}).reduce((sum, count) => sum + count, 0);
   return {

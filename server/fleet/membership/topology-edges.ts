@@ -1,4 +1,4 @@
-import type { TopologyEdge, TopologyNode } from '@/common/fleet/membership-view';
+import type { ClusterNode, TopologyEdge } from '@/common/fleet/membership-view';
 
 const NEAREST = 3;
 
@@ -7,7 +7,7 @@ const NEAREST = 3;
  * direction is kept.
  */
 export function topologyEdges(
-  nodes: readonly TopologyNode[],
+  nodes: readonly ClusterNode[],
   measured: readonly TopologyEdge[],
 ): TopologyEdge[] {
   const relays = new Set(nodes.filter(({ isRelay }) => isRelay).map(({ id }) => id));

@@ -22,8 +22,8 @@ export const nodeRouter = router({
   /** List nodes. */
   list: viewerProcedure.input(nodeQuery).query(({ ctx, input }) => ctx.services.nodes.list(input)),
 
-  /** Get fleet totals and nodes. Above 500 nodes, only the 200 most severe are listed. */
-  overview: viewerProcedure.query(({ ctx }) => ctx.services.nodes.overview()),
+  /** Get fleet totals, nodes and problems. Above 500 nodes, only the 200 most severe are listed. */
+  overview: viewerProcedure.query(({ ctx }) => ctx.services.summary.overview()),
 
   /** Get a node. */
   find: viewerProcedure

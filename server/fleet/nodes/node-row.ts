@@ -127,5 +127,5 @@ export function intervalsOf(node: Pick<NodeModel, 'collectorIntervals'>): Record
 /** A row without the fields that come from other tables. */
 export type Unmarked<Row extends NodeRow> = Omit<
   Row,
-  'maintenance' | 'collectorsUnconfigured' | 'serverAlert' | 'unreachableBehind'
+  'health' | 'maintenance' | 'collectorsUnconfigured' | 'serverAlert' | 'unreachableBehind'
 >;

@@ -1,25 +1,20 @@
-import type { MaintainedNode, MaintenanceTest } from '@/common/alerting/engine/node-maintenance';
-import type { CheckProblem } from '@/common/base/check-counts';
+import type { MaintenanceTest } from '@/common/alerting/engine/node-maintenance';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { NodeDetail, NodeEdit, NodePage, NodeRow, Overview } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
-import { attentionOf } from '@/common/monitoring/attention';
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import { differences } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
-import { findNodeProblems } from './node-problem-queries';
-import type { Unmarked } from './node-row';
+import { findNodesByHealth, findRowDetails, type HealthMoment } from './node-health-queries';
 import type { NewNode, NodeStore } from './node-store';
-import { findUnreachable } from './unreachable-queries';
 
 export interface NodeServiceDeps {
   readonly database: Database;
   readonly nodes: NodeStore;
-  readonly checks: { problems(nowMs: number): Promise<readonly CheckProblem[]> };
   readonly maintenanceAt: (nowMs: number) => Promise<MaintenanceTest>;
   readonly audit: AuditService;
   readonly timeline: TimelineService;
@@ -36,39 +31,37 @@ export function createNodeService(deps: NodeServiceDeps) {
   return { ...nodeQueries(deps), ...nodeChanges(deps) };
 }
 
-function nodeQueries({ database, maintenanceAt, nodes, checks, bus, clock }: NodeServiceDeps) {
+async function momentOf({ clock, maintenanceAt }: NodeServiceDeps): Promise<HealthMoment> {
+  const nowMs = clock.wallMs();
+  return { nowMs, maintenanceOf: await maintenanceAt(nowMs) };
+}
+
+function nodeQueries(deps: NodeServiceDeps) {
+  const { database, nodes, bus, clock } = deps;
   const wait = (durationMs: number) =>
     new Promise<void>((resolve) => clock.after(durationMs, resolve));
 
   return {
     async list(wanted: NodeQuery): Promise<NodePage> {
-      const nowMs = clock.wallMs();
-      const [{ rows, total }, counts, maintenanceOf] = await Promise.all([
-        nodes.page(wanted, nowMs),
-        nodes.counts(nowMs),
-        maintenanceAt(nowMs),
-      ]);
-      return { rows: rows.map(await markerOf(database, rows, maintenanceOf)), total, counts };
+      const moment = await momentOf(deps);
+      const { rows, total } = await nodes.page(wanted, moment);
+      const counts = await nodes.counts(moment.nowMs);
+      return { rows: rows.map(await findRowDetails(database, rows, moment)), total, counts };
     },
 
-    async overview(): Promise<Overview> {
-      const nowMs = clock.wallMs();
-      const maintenanceOf = await maintenanceAt(nowMs);
-      const [found, counts, problems] = await Promise.all([
-        nodes.fleet(nowMs, maintenanceOf),
-        nodes.counts(nowMs),
-        checks.problems(nowMs),
-      ]);
-      const fleet = found.nodes.map(await markerOf(database, found.nodes, maintenanceOf));
-      const attention = attentionOf(fleet, problems, nowMs);
-      return { ...found, nodes: fleet, counts, problems, attention };
+    async fleet(): Promise<Omit<Overview, 'problems' | 'attention' | 'handled'>> {
+      const moment = await momentOf(deps);
+      const found = await nodes.fleet(moment);
+      const rows = found.nodes.map(await findRowDetails(database, found.nodes, moment));
+      return { ...found, nodes: rows, counts: await nodes.counts(moment.nowMs) };
     },
+
+    byHealth: async () => findNodesByHealth(database, await momentOf(deps)),
 
     /** @throws {AppError} NOT_FOUND */
     async find(nodeId: string): Promise<NodeDetail> {
-      const maintenanceOf = await maintenanceAt(clock.wallMs());
       const node = (await nodes.find(nodeId)) ?? missing(nodeId);
-      return (await markerOf(database, [node], maintenanceOf))(node);
+      return (await findRowDetails(database, [node], await momentOf(deps)))(node);
     },
 
     /** Streams changed rows, optionally filtered by node. */
@@ -81,9 +74,8 @@ function nodeQueries({ database, maintenanceAt, nodes, checks, bus, clock }: Nod
         const changed = events.map(({ nodeId }) => nodeId);
         const shown = changed.filter((id) => wanted === undefined || wanted.has(id));
         if (shown.length > 0) {
-          const maintenanceOf = await maintenanceAt(clock.wallMs());
           const rows = await nodes.rows(shown);
-          yield* rows.map(await markerOf(database, rows, maintenanceOf));
+          yield* rows.map(await findRowDetails(database, rows, await momentOf(deps)));
         }
         await wait(BATCH_DELAY_MS);
       }
@@ -91,15 +83,8 @@ function nodeQueries({ database, maintenanceAt, nodes, checks, bus, clock }: Nod
   };
 }
 
-function nodeChanges({
-  database,
-  maintenanceAt,
-  nodes,
-  audit,
-  timeline,
-  bus,
-  clock,
-}: NodeServiceDeps) {
+function nodeChanges(deps: NodeServiceDeps) {
+  const { database, nodes, audit, timeline, bus } = deps;
   return {
     /**
      * Saves a node's settings and pushes them to the agent, which confirms the revision.
@@ -130,7 +115,7 @@ function nodeChanges({
         actor: by.user.name,
         text,
       });
-      return (await markerOf(database, [after], await maintenanceAt(clock.wallMs())))(after);
+      return (await findRowDetails(database, [after], await momentOf(deps)))(after);
     },
 
     /** Admits an agent's key. Repeating it creates no second node or event. */
@@ -141,22 +126,6 @@ function nodeChanges({
       bus.publish({ kind: 'node', nodeId: node.id });
     },
   };
-}
-
-/** @returns a function that completes any of these rows from other tables */
-async function markerOf(
-  database: Database,
-  rows: readonly Unmarked<NodeRow>[],
-  maintenanceOf: MaintenanceTest,
-) {
-  const problemsOf = await findNodeProblems(database, rows);
-  const unreachable = await findUnreachable(database);
-  return <Row extends MaintainedNode>(row: Row) => ({
-    ...row,
-    ...problemsOf(row.id),
-    unreachableBehind: unreachable.get(`node:${row.id}`) ?? null,
-    maintenance: maintenanceOf(row),
-  });
 }
 
 function missing(nodeId: string): never {

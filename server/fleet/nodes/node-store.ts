@@ -1,4 +1,3 @@
-import type { MaintenanceTest } from '@/common/alerting/engine/node-maintenance';
 import type { DesiredState } from '@/common/fleet/desired-state';
 import {
   NODE_STATUSES,
@@ -13,6 +12,7 @@ import type { NodeQuery } from '@/common/fleet/node-query';
 import type { Database, Sql } from '@/server/db/database';
 import type { NodeModel } from '@/server/db/generated/models';
 import { memberOfSql } from './node-group-store';
+import type { HealthMoment } from './node-health-queries';
 import { findWorstNodes, searchNodes } from './node-list-queries';
 import {
   intervalsOf,
@@ -103,16 +103,15 @@ function nodeQueries(database: Database) {
 
     async page(
       wanted: NodeQuery,
-      nowMs: number,
+      moment: HealthMoment,
     ): Promise<{ rows: Unmarked<NodeRow>[]; total: number }> {
-      const { ids, total } = await searchNodes(database, wanted, nowMs);
+      const { ids, total } = await searchNodes(database, wanted, moment);
       return { rows: inOrder(ids, await rowsOf(ids)), total };
     },
 
     rows: rowsOf,
 
-    fleet: (nowMs: number, maintenanceOf: MaintenanceTest) =>
-      findFleet(database, nowMs, maintenanceOf),
+    fleet: (moment: HealthMoment) => findFleet(database, moment),
 
     async counts(nowMs: number): Promise<NodeCounts> {
       const { rows } = await database.query<{ standing: NodeStatusName; nodes: number }>(
@@ -156,17 +155,14 @@ async function findRows(sql: Sql, ids: readonly string[]): Promise<Unmarked<Node
   return rows.map(nodeRow);
 }
 
-async function findFleet(sql: Sql, nowMs: number, maintenanceOf: MaintenanceTest) {
+async function findFleet(sql: Sql, moment: HealthMoment) {
   const { rows } = await sql.query<{ total: number; collectorsFailing: number }>(
     `SELECT count(*)::int4 AS total, coalesce(sum("collectorsFailing"), 0)::int4 AS "collectorsFailing"
      FROM "Node"`,
   );
   const { total = 0, collectorsFailing = 0 } = rows[0] ?? {};
   const shown = total > WHOLE_FLEET_MAX ? WORST_OF_FLEET : WHOLE_FLEET_MAX;
-  const nodes = await findRows(
-    sql,
-    await findWorstNodes(sql, { count: shown, nowMs, maintenanceOf }),
-  );
+  const nodes = await findRows(sql, await findWorstNodes(sql, { count: shown, ...moment }));
   return { nodes, leftOut: Math.max(0, total - shown), collectorsFailing };
 }
 

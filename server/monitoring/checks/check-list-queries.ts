@@ -1,14 +1,15 @@
-import { type CheckProblem, PROBLEM_STATES, rankOf, sumOfCounts } from '@/common/base/check-counts';
+import type { HealthCount } from '@/common/alerting/problem-summary';
+import { type CheckProblem, rankOf, sumOfCounts } from '@/common/base/check-counts';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import type { CheckQuery } from '@/common/monitoring/check-query';
-import type { CheckPage } from '@/common/monitoring/check-view';
+import type { CheckPage, CheckRow } from '@/common/monitoring/check-view';
 import type { Sql, SqlValue } from '@/server/db/database';
+import { HANDLED_CHECKS } from '@/server/fleet/nodes/handling-queries';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
-import { checkState } from './check-columns';
 import { countChecks } from './check-count-queries';
 import { applies, every, filterSql } from './check-filter-sql';
 import { afterSql, cursorOf, orderSql } from './check-order';
-import { CHECK_COLUMNS, checkRow, type StoredCheck } from './check-row';
+import { CHECK_COLUMNS, checkRow, LAST_PROBLEM, type StoredCheck } from './check-row';
 import { findNameMatches } from './name-search-queries';
 
 /**
@@ -49,47 +50,42 @@ function rankSql(ranks: readonly number[], values: SqlValue[]): string {
 
 /** The maximum problems in a summary. The list has the rest. */
 const PROBLEMS_MAX = 50;
-const RANKS = PROBLEM_STATES.map(rankOf);
 
-/** Selects applicable checks of reporting nodes. */
-const COUNTS = `c.applies AND c."nodeId" NOT IN (
+/**
+ * Selects the checks of reporting nodes. After a switch failure there can be a thousand times more
+ * problems than the statistics suggest, and PostgreSQL would look them up node by node. `NOT IN`
+ * forces it to read the stale nodes once into a hash table.
+ */
+const IS_REPORTED = `"nodeId" NOT IN (
   SELECT n.id FROM "Node" n WHERE NOT ${isLiveSql({ node: 'n', staleBefore: '$1' })})`;
-
-interface Row extends Omit<CheckProblem, 'state' | 'sinceMs'> {
-  readonly state: string;
-  readonly since: Date;
-}
 
 /**
  * Failing checks of reporting nodes, aggregated to one row per check.
- * After a switch failure there can be a thousand times more problems than the statistics suggest,
- * and PostgreSQL would look them up node by node. `NOT IN` forces it to read the stale nodes once
- * into a hash table.
+ * @param byHandling one row for each handling of a check, unhandled ones first
  */
-export async function findProblems(sql: Sql, nowMs: number): Promise<CheckProblem[]> {
-  const { rows } = await sql.query<Row>(
-    `WITH stands AS (
-       SELECT c."check", c.rank, count(*) AS nodes, max(c.since) AS since FROM "NodeCheck" c
-       WHERE c.rank = ANY($2::int2[]) AND ${COUNTS} GROUP BY 1, 2
-     ), worst AS (
-       SELECT DISTINCT ON ("check") "check", rank, since,
-         (sum(nodes) OVER (PARTITION BY "check"))::int4 AS nodes
-       FROM stands ORDER BY "check", rank
-     ), first AS (
-       SELECT * FROM worst ORDER BY rank, nodes DESC, since DESC, "check" LIMIT ${PROBLEMS_MAX}
-     )
-     SELECT first."check", one.state, first.since, one.output, one."nodeId", n.name AS "nodeName",
-       first.nodes
-     FROM first, LATERAL (
-       SELECT c.state, c.output, c."nodeId" FROM "NodeCheck" c
-       WHERE c."check" = first."check" AND c.rank = first.rank AND c.since = first.since AND ${COUNTS}
-       ORDER BY c."nodeId" LIMIT 1) one JOIN "Node" n ON n.id = one."nodeId"
-     ORDER BY first.rank, first.nodes DESC, first.since DESC, first."check"`,
-    [new Date(nowMs - STALE_AFTER_MS), RANKS],
+export async function findProblems(sql: Sql, nowMs: number, byHandling = false) {
+  const { rows } = await sql.query<CheckProblem & Pick<CheckRow, 'handling'>>(
+    `WITH worst AS (
+       SELECT DISTINCT ON ("check", handling) "check", handling, rank, since, "nodeId",
+         (count(*) OVER (PARTITION BY "check", handling))::int4 AS nodes
+       FROM "NodeCheck" LEFT JOIN (SELECT * FROM ${HANDLED_CHECKS} one WHERE ${byHandling}) handled
+         USING ("nodeId", "check")
+       WHERE applies AND rank <= ${LAST_PROBLEM} AND ${IS_REPORTED}
+       ORDER BY "check", handling, rank, since DESC, "nodeId")
+     SELECT "check", c.state, nodes, "nodeId", n.name AS "nodeName", c.output, handling,
+       (extract(epoch FROM c.since) * 1000)::float8 AS "sinceMs"
+     FROM worst JOIN "NodeCheck" c USING ("nodeId", "check") JOIN "Node" n ON n.id = "nodeId"
+     ORDER BY handling IS NOT NULL, c.rank, nodes DESC, c.since DESC, "check" LIMIT ${PROBLEMS_MAX}`,
+    [new Date(nowMs - STALE_AFTER_MS)],
   );
-  return rows.map(({ since, state, ...row }) => ({
-    ...row,
-    state: checkState(state) ?? 'unknown',
-    sinceMs: since.getTime(),
-  }));
+  return rows;
+}
+
+export async function countHandledChecks(sql: Sql, nowMs: number) {
+  const { rows } = await sql.query<HealthCount>(
+    `SELECT state, handling, count(*)::int4 AS count FROM ${HANDLED_CHECKS} handled
+     WHERE ${IS_REPORTED} GROUP BY 1, 2`,
+    [new Date(nowMs - STALE_AFTER_MS)],
+  );
+  return rows;
 }

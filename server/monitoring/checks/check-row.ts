@@ -7,6 +7,7 @@ import {
 import { PROBLEM_STATES, rankOf } from '@/common/base/check-counts';
 import type { SoftStatus } from '@/common/monitoring/check-status';
 import type { CheckRow, SoftResult } from '@/common/monitoring/check-view';
+import { HANDLED_CHECKS } from '@/server/fleet/nodes/handling-queries';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { statusColumns } from '@/server/fleet/nodes/status-sql';
 import { utcText } from '@/server/platform/utc-text';
@@ -31,7 +32,11 @@ export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${statusColumns(
     WHERE member."nodeId" = c."nodeId" AND member."check" = c."check"
       AND member.severity <> 'ok' AND NOT incident."isSettled"
     ORDER BY c.items IS NOT NULL AND member.hold IS NOT NULL, incident.id DESC LIMIT 1
-  ) END AS hold`;
+  ) END AS hold,
+  CASE WHEN c.rank <= ${LAST_PROBLEM} THEN (
+    SELECT handling FROM ${HANDLED_CHECKS} handled
+    WHERE handled."nodeId" = c."nodeId" AND handled."check" = c."check"
+  ) END AS handling`;
 
 export interface StoredCheck extends SortedRow, StoredStatusFields, StatusColumns {
   readonly pack: string;
@@ -40,6 +45,7 @@ export interface StoredCheck extends SortedRow, StoredStatusFields, StatusColumn
   readonly definition: unknown;
   /** A problem's suppression at the last alert evaluation. */
   readonly hold: Suppression | null;
+  readonly handling: CheckRow['handling'];
 }
 
 export function checkRow(stored: StoredCheck): CheckRow {
@@ -52,6 +58,7 @@ export function checkRow(stored: StoredCheck): CheckRow {
     pack: stored.pack,
     ...status,
     soft: status.soft && softOf(stored, status.soft),
+    handling: stored.handling,
     held:
       stored.hold !== null && isIntentional(stored.hold)
         ? suppressionText(stored.hold, utcText)

@@ -37,7 +37,8 @@ export function createCheckStore(database: Database) {
       groupChecks(database, by, filter, nowMs),
     vitals: () => findVitalStates(database),
 
-    problems: (nowMs: number) => findProblems(database, nowMs),
+    problems: async (nowMs: number) =>
+      (await findProblems(database, nowMs)).map(({ handling: _, ...problem }) => problem),
     definitions: (check: string, nodeId: string | undefined) =>
       findDefinitions(database, check, nodeId),
     history: (query: HistoryQuery) => findHistory(database, query),

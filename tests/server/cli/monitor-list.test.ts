@@ -9,6 +9,7 @@ test.each([
   ['retrying', { status: status('ok', { failingSinceMs: 1 }) }],
   ['retrying', { status: status('warning', { failingSinceMs: 1 }) }],
   ['critical', { status: status('critical', { failingSinceMs: 1 }) }],
+  ['critical (in maintenance)', { status: status('critical'), handling: 'maintenance' }],
   ['flapping', { status: status('ok', { isFlapping: true }) }],
   ['unreachable', { status: status('critical'), unreachableBehind: 'router' }],
   ['ok', { status: status('ok'), unreachableBehind: 'router' }],

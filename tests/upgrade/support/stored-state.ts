@@ -18,6 +18,7 @@ const VOLATILE = new Set([
   'matching',
   'deliveredMs',
   'serverAlert',
+  'health',
   // No node polls the device while the agent is stopped.
   'deviceState',
 ]);

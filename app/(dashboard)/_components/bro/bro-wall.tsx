@@ -4,15 +4,16 @@ import { Maximize } from 'lucide-react';
 import { memo } from 'react';
 import { useSummary } from '@/app/_components/problem-summary';
 import { Button } from '@/app/_components/ui/button';
+import { Card } from '@/app/_components/ui/card';
 import { useConnectionLost } from '@/app/_lib/use-connection-lost';
+import { byHealth } from '@/common/base/health';
 import type { ComplianceOverview } from '@/common/compliance/compliance-view';
-import type { NodeCounts, NodeRow } from '@/common/fleet/node';
+import type { Overview } from '@/common/fleet/node';
 import { useKiosk } from '../../dashboards/_components/use-kiosk';
 import { FleetNumbers } from '../fleet-numbers';
 import { FleetTiles } from '../fleet-tiles';
-import { healthRank, nodeKind } from '../fleet-view';
 import { moodOf } from '../health-status';
-import { OpenIncidents } from './open-incidents';
+import { AttentionLine } from '../needs-attention';
 import { TRIANGLE_BOX, trianglesOf } from './triangles';
 
 const MOODS = {
@@ -20,6 +21,11 @@ const MOODS = {
     face: '\\o/',
     headline: 'All good, bro.',
     fills: ['fill-chart-6', 'fill-ok', 'fill-chart-1', 'fill-chart-3'],
+  },
+  handled: {
+    face: '(o_o)',
+    headline: 'Nothing new, bro.',
+    fills: ['fill-chart-8', 'fill-chart-1', 'fill-chart-8', 'fill-pending'],
   },
   warning: {
     face: '(o_O)',
@@ -39,25 +45,20 @@ const MOODS = {
 } as const;
 
 const TILES_MAX = 24;
+const PROBLEMS_MAX = 5;
 
 interface BroWallProps {
-  readonly nodes: readonly NodeRow[];
-  readonly counts: NodeCounts;
+  readonly fleet: Overview;
   readonly compliance: ComplianceOverview;
-  readonly nowMs: number;
 }
 
 /** The playful display mode: the fleet's mood at a glance, for a wall screen. */
-export function BroWall({ nodes, counts, compliance, nowMs }: BroWallProps) {
-  const mood = moodOf(
-    nodes.map((node) => nodeKind(node, nowMs)),
-    useSummary(),
-  );
+export function BroWall({ fleet: { nodes, attention }, compliance }: BroWallProps) {
+  const counted = Object.values(useSummary().sections).flat();
+  const mood = moodOf([...nodes.map(({ health }) => health), ...attention, ...counted]);
   const { face, headline, fills } = MOODS[useConnectionLost() ? 'unknown' : mood];
   const openKiosk = useKiosk();
-  const worst = nodes
-    .toSorted((a, b) => healthRank(a, nowMs) - healthRank(b, nowMs))
-    .slice(0, TILES_MAX);
+  const worst = nodes.toSorted((a, b) => byHealth(a.health, b.health)).slice(0, TILES_MAX);
   return (
     <section
       aria-label="Bro display"
@@ -76,11 +77,19 @@ export function BroWall({ nodes, counts, compliance, nowMs }: BroWallProps) {
         </Button>
       </div>
       <div className="rounded-lg shadow-raised">
-        <FleetNumbers counts={counts} compliance={compliance} />
+        <FleetNumbers compliance={compliance} />
       </div>
-      <OpenIncidents />
+      {attention.length > 0 && (
+        <Card flush title="Needs attention">
+          <ul className="py-1.5">
+            {attention.slice(0, PROBLEMS_MAX).map((item) => (
+              <AttentionLine key={item.path + item.text} item={item} hasStatus />
+            ))}
+          </ul>
+        </Card>
+      )}
       <div className="[&_a]:bg-surface [&_a]:shadow-raised">
-        <FleetTiles nodes={worst} nowMs={nowMs} />
+        <FleetTiles nodes={worst} />
       </div>
     </section>
   );

@@ -1,10 +1,10 @@
 'use client';
-import { NODE_STATUS } from '@/app/_components/ui/node-status';
+import { statusLook } from '@/app/_components/ui/node-status';
 import { Status } from '@/app/_components/ui/status';
 import type { PastStanding } from '@/common/admin/history-view';
 
 /** A node's status in a snapshot. */
 export function HistoryStatus({ status }: { readonly status: PastStanding }) {
   if (status === 'unwatched') return <Status kind="unknown" word="Not seen" />;
-  return <Status {...NODE_STATUS[status]} />;
+  return <Status {...statusLook(status)} />;
 }

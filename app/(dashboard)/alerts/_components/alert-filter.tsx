@@ -3,11 +3,12 @@ import { FleetFilter } from '@/app/_components/fleet-filter';
 import { Chip } from '@/app/_components/ui/chip';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { SEVERITIES } from '@/common/alerting/alert';
+import { INCIDENT_STATUSES } from '@/common/alerting/alert-query';
 import type { OpenIncidentPage } from '@/common/alerting/incident';
 import { formatCount } from '@/common/base/format';
 import type { AlertParams } from './alert-params';
 import { SEVERITY_STATUS } from './severity-status';
-import { STATUS_LABELS, STATUSES_SHOWN } from './status-text';
+import { STATUS_LABELS } from './status-text';
 import type { AlertChange } from './use-alert-params';
 
 interface AlertFilterProps {
@@ -34,7 +35,7 @@ export function AlertFilter({ params, counts, onChange }: AlertFilterProps) {
       onUnlink={(name) => onChange({ [name]: null })}
     >
       {counts !== undefined &&
-        STATUSES_SHOWN.map((status) => (
+        INCIDENT_STATUSES.map((status) => (
           <Chip
             key={status}
             pressed={params.standing.includes(status)}

@@ -32,7 +32,7 @@ export function IncidentTableRow({ row, isSelected, onSelect }: IncidentTableRow
         </Td>
       )}
       <Td className="w-28 align-top">
-        <SeverityStatus severity={severity} />
+        <SeverityStatus severity={severity} handling={row.handling} />
       </Td>
       <RowTh className="align-top">
         <Link

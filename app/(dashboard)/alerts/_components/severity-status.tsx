@@ -1,27 +1,20 @@
-import { Status, type StatusKind } from '@/app/_components/ui/status';
+import { Status } from '@/app/_components/ui/status';
 import type { Severity } from '@/common/alerting/alert';
+import { type Handling, HEALTH_STATES, lookOf } from '@/common/base/health';
 
-interface SeverityShown {
-  readonly kind: StatusKind;
-  readonly word: string;
-}
-
-export const SEVERITY_STATUS: Readonly<Record<Severity | 'ok', SeverityShown>> = {
-  ok: { kind: 'ok', word: 'Resolved' },
-  unknown: { kind: 'unknown', word: 'Unknown' },
-  warning: { kind: 'warning', word: 'Warning' },
-  critical: { kind: 'critical', word: 'Critical' },
-};
+export const SEVERITY_STATUS = { ...HEALTH_STATES, ok: { kind: 'ok', word: 'Resolved' } } as const;
 
 interface SeverityStatusProps {
   readonly severity: Severity | 'ok';
+  readonly handling?: Handling | null;
   /** It ended without a recovery. */
   readonly isGone?: boolean | undefined;
 }
 
-/** Shows the severity, or that the alert is resolved. */
-export function SeverityStatus({ severity, isGone }: SeverityStatusProps) {
+/** Shows the severity or the handling, or that the alert is resolved. */
+export function SeverityStatus({ severity, handling, isGone }: SeverityStatusProps) {
   if (isGone) return <Status kind="unknown" word="Closed" />;
-  const { kind, word } = SEVERITY_STATUS[severity];
-  return <Status kind={kind} word={word} />;
+  return (
+    <Status {...(handling ? lookOf({ state: severity, handling }) : SEVERITY_STATUS[severity])} />
+  );
 }

@@ -1,4 +1,4 @@
-import type { IncidentStatus } from '@/common/alerting/alert-query';
+import { INCIDENT_STATUSES, type IncidentStatus } from '@/common/alerting/alert-query';
 import type { IncidentRow } from '@/common/alerting/incident';
 
 export const STATUS_LABELS: Readonly<Record<IncidentStatus, string>> = {
@@ -7,12 +7,9 @@ export const STATUS_LABELS: Readonly<Record<IncidentStatus, string>> = {
   held: 'Suppressed',
 };
 
-/** Display order: unhandled first. */
-export const STATUSES_SHOWN = ['needs-you', 'acknowledged', 'held'] as const;
-
 /** Groups rows by status, preserving order and omitting empty groups. */
 export function byStatus(rows: readonly IncidentRow[]) {
-  return STATUSES_SHOWN.map((status) => ({
+  return INCIDENT_STATUSES.map((status) => ({
     standing: status,
     rows: rows.filter((row) => row.standing === status),
   })).filter((part) => part.rows.length > 0);

@@ -1,11 +1,11 @@
 'use client';
 import { FleetFilter, UnlinkChip } from '@/app/_components/fleet-filter';
-import { CHECK_STATUS } from '@/app/_components/ui/check-status';
 import { Chip } from '@/app/_components/ui/chip';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { CHECK_STATES_BY_RANK, PROBLEM_STATES, sumOfCounts } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
 import { formatCount } from '@/common/base/format';
+import { HEALTH_STATES } from '@/common/base/health';
 import type { CheckPage } from '@/common/monitoring/check-view';
 import { type CheckChange, type CheckParams, isAll, isDefaultFilter } from './check-params';
 
@@ -62,8 +62,8 @@ function StateChips({ params, page, onChange }: CheckFilterProps) {
           pressed={params.state.join() === state}
           onPress={() => onChange({ state: [state] })}
         >
-          <StatusIcon kind={CHECK_STATUS[state].kind} />
-          {CHECK_STATUS[state].word} <Count of={count([state])} />
+          <StatusIcon kind={HEALTH_STATES[state].kind} />
+          {HEALTH_STATES[state].word} <Count of={count([state])} />
         </Chip>
       ))}
       <Chip pressed={isAll(params)} onPress={() => onChange({ state: [] })}>

@@ -1,6 +1,5 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { CHECK_STATUS } from '@/app/_components/ui/check-status';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { STATUS_TEXT, StatusIcon } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
@@ -10,6 +9,7 @@ import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import { CHECK_STATES_BY_RANK, countsOf, rankOf, sumOfCounts } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
 import { formatCount } from '@/common/base/format';
+import { HEALTH_STATES } from '@/common/base/health';
 import { CHECK_NODES_MAX, type CheckGrouping } from '@/common/monitoring/check-query';
 import type { CheckGroupRow, CheckTotals } from '@/common/monitoring/check-view';
 import { type CheckChange, type CheckParams, checkFilterOf } from './check-params';
@@ -53,7 +53,7 @@ export function CheckGroups({ by, totals, params, first, onChange }: CheckGroups
             <Th>{HEADS[by]}</Th>
             {CHECK_STATES_BY_RANK.map((state) => (
               <Th key={state} numeric className={isWide(state) ? 'wide' : ''}>
-                {CHECK_STATUS[state].word}
+                {HEALTH_STATES[state].word}
               </Th>
             ))}
             <Th numeric>No data</Th>
@@ -105,7 +105,7 @@ function statesOf({ counts, silent }: CheckTotals): CheckGroupRow[] {
       countsOf(CHECK_STATES_BY_RANK.map((one) => (one === state ? all[one] : 0)));
     return {
       key: state,
-      label: CHECK_STATUS[state].word,
+      label: HEALTH_STATES[state].word,
       counts: only(counts),
       silent: only(silent),
     };
@@ -165,7 +165,7 @@ function GroupRow({ row: { label, counts, silent }, onOpen }: GroupRowProps) {
 /** Zero counts are de-emphasised. */
 function StateCount({ state, count }: { readonly state: CheckState; readonly count: number }) {
   if (count === 0) return <span className="text-ink-3">·</span>;
-  const { kind } = CHECK_STATUS[state];
+  const { kind } = HEALTH_STATES[state];
   return (
     <span className={`inline-flex items-center gap-1 ${STATUS_TEXT[kind]}`}>
       <StatusIcon kind={kind} className="size-3.5" />

@@ -3,7 +3,6 @@ import Link from 'next/link';
 import { CheckFlags } from '@/app/_components/ui/check-flags';
 import { CheckStatus } from '@/app/_components/ui/check-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import { Status } from '@/app/_components/ui/status';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
 import { nodeStatus } from '@/common/fleet/node';
@@ -15,11 +14,7 @@ export function CheckTableRow({ row }: { readonly row: CheckRow }) {
   return (
     <tr className="align-top hover:bg-hover/60">
       <Td className="w-36 align-top">
-        {row.applies ? (
-          <CheckStatus state={row.state} isOld={isOld} />
-        ) : (
-          <Status kind="pending" word="Not applicable" />
-        )}
+        <CheckStatus {...row} isOld={isOld} />
       </Td>
       <RowTh className="align-top sm:max-w-72">
         <Link

@@ -2,6 +2,7 @@
 import { Download, Plus } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { useState } from 'react';
+import { useAttentionText } from '@/app/_components/problem-summary';
 import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
@@ -9,8 +10,7 @@ import { Segmented } from '@/app/_components/ui/segmented';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useMayEdit } from '@/app/_lib/role';
 import { saveFile } from '@/app/_lib/save-file';
-import { sumOfCounts } from '@/common/base/check-counts';
-import { formatPlural } from '@/common/base/format';
+import { checkCountText, sumOfCounts } from '@/common/base/check-counts';
 import type { CheckGroupRow, CheckPage } from '@/common/monitoring/check-view';
 import { checksAsCsv } from './check-csv';
 import { CheckFilter } from './check-filter';
@@ -51,6 +51,7 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
       },
     );
   const mayEdit = useMayEdit();
+  const attention = useAttentionText('checks');
   const [held, setHeld] = useState(false);
   const query = checkQueryOf(params);
   const { page, isOld, error, refresh } = useChecks({
@@ -66,7 +67,7 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
     <>
       <PageHeader
         title="Checks"
-        note={page === undefined ? undefined : noteOf(page)}
+        note={page === undefined ? undefined : `${noteOf(page)}. Whole fleet: ${attention}`}
         actions={
           <>
             <ButtonLink href="/checks/rules" prefetch={false}>
@@ -122,7 +123,7 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
 }
 
 function noteOf({ counts, silent }: CheckPage): string {
-  const reporting = formatPlural(sumOfCounts(counts), 'check');
+  const reporting = checkCountText(sumOfCounts(counts), counts.pending);
   const old = sumOfCounts(silent);
   return old === 0 ? reporting : `${reporting}, plus ${old} on nodes that are not reporting`;
 }

@@ -2,6 +2,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import { useStableRows } from '@/app/_lib/use-stable-rows';
 import type { CheckQuery } from '@/common/monitoring/check-query';
@@ -42,6 +43,7 @@ export function useChecks({ query, first, firstQuery, held }: ChecksQuery): Chec
     }),
   );
   useCheckUpdates(query.nodeId === undefined ? undefined : [query.nodeId], () => void refetch());
+  useAlertUpdates(() => void refetch());
   const page = data ?? first;
   const rows = useStableRows({ rows: page?.rows ?? [], idOf, held, of: JSON.stringify(query) });
   return {

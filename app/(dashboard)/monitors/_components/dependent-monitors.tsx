@@ -18,8 +18,8 @@ export function DependentMonitors({ nodeId }: { nodeId: string }): ReactElement 
   return (
     <div className="rounded-md border border-warning p-3 text-ink">
       <p>
-        This node is needed to probe {formatPlural(data.length, 'monitor')}. Choose another probing
-        node first:
+        Without this node, {formatPlural(data.length, 'monitor')} cannot be probed, and will be
+        unknown until you choose another probing node:
       </p>
       <ul className="mt-1 max-h-40 overflow-y-auto [overflow-wrap:anywhere]">
         {data.map(({ name, title }) => (

@@ -15,9 +15,10 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
+import { HANDLING_WORDS } from '@/common/base/health';
 import type { MonitorQuery } from '@/common/monitoring/monitor-input';
 import {
-  MONITOR_FILTERS,
+  MONITOR_LABELS,
   MONITORS_PER_PAGE,
   type MonitorPage,
 } from '@/common/monitoring/monitor-view';
@@ -26,15 +27,18 @@ import { ImportDialog } from './import-dialog';
 import { SelectionActions } from './monitor-actions';
 import { MonitorDialog } from './monitor-dialog';
 import { MONITOR_TYPES } from './monitor-form';
-import { MONITOR_PARAMS } from './monitor-params';
+import { MONITOR_PARAMS, MONITOR_URL_KEYS } from './monitor-params';
 import { MonitorTable } from './monitor-table';
 import { usePolling } from './use-polling';
 
+type ListQuery = Omit<MonitorQuery, 'status'>;
+
+const WORDS: Partial<Record<string, string>> = HANDLING_WORDS;
 const ADD = parseAsStringLiteral([...MONITOR_TYPES.map(({ value }) => value), 'many']);
 
 export function MonitorList({ first }: { readonly first: MonitorPage }): ReactElement {
   const mayEdit = useMayEdit();
-  const [query, setQuery] = useQueryStates(MONITOR_PARAMS);
+  const [query, setQuery] = useQueryStates(MONITOR_PARAMS, MONITOR_URL_KEYS);
   const [add, setAdd] = useQueryState('add', ADD);
   const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set());
   const { data = first, error } = useQuery(
@@ -45,9 +49,9 @@ export function MonitorList({ first }: { readonly first: MonitorPage }): ReactEl
   );
   useCopyCall({ title: 'Monitors', path: 'monitors.page', type: 'query', input: query });
   const close = (): void => void setAdd(null);
-  const filter = (change: Partial<MonitorQuery>): void => void setQuery({ page: 0, ...change });
+  const filter = (change: Partial<ListQuery>): void => void setQuery({ page: 0, ...change });
   const selected = data.names.filter((name) => ticked.has(name));
-  const hasNone = data.names.length === 0 && [query.query, query.tag, query.status].join('') === '';
+  const hasNone = data.names.length === 0 && [query.query, query.tag, query.label].join('') === '';
   return (
     <>
       <PageHeader
@@ -118,11 +122,11 @@ function NoMonitors({ hasNone }: { hasNone: boolean }): ReactElement {
 
 interface FiltersProps {
   readonly page: MonitorPage;
-  readonly query: MonitorQuery;
-  readonly onChange: (change: Partial<MonitorQuery>) => void;
+  readonly query: ListQuery;
+  readonly onChange: (change: Partial<ListQuery>) => void;
 }
 
-function Filters({ page: { counts, tags }, query, onChange }: FiltersProps): ReactElement {
+function Filters({ page: { labels, tags }, query, onChange }: FiltersProps): ReactElement {
   const options = [...new Set(['', ...tags, query.tag])].map((value) => ({
     value,
     label: value || 'All',
@@ -135,18 +139,16 @@ function Filters({ page: { counts, tags }, query, onChange }: FiltersProps): Rea
         value={query.query}
         onChange={(text) => onChange({ query: text })}
       />
-      {MONITOR_FILTERS.filter((status) => counts[status] > 0 || status === query.status).map(
-        (status) => (
-          <Chip
-            key={status}
-            pressed={status === query.status}
-            onPress={() => onChange({ status: status === query.status ? null : status })}
-          >
-            <span className="capitalize">{status}</span>{' '}
-            <span className="text-ink-3 tabular-nums">{counts[status]}</span>
-          </Chip>
-        ),
-      )}
+      {MONITOR_LABELS.filter((label) => label in labels || label === query.label).map((label) => (
+        <Chip
+          key={label}
+          pressed={label === query.label}
+          onPress={() => onChange({ label: label === query.label ? null : label })}
+        >
+          <span className="first-letter:uppercase">{WORDS[label] ?? label}</span>{' '}
+          <span className="text-ink-3 tabular-nums">{labels[label] ?? 0}</span>
+        </Chip>
+      ))}
       {options.length > 1 && (
         <SelectField
           isInline

@@ -1,21 +1,23 @@
-import { CHECK_STATUS } from '@/app/_components/ui/check-status';
 import { Status } from '@/app/_components/ui/status';
 import type { CheckState } from '@/common/base/check-state';
 import { formatMs } from '@/common/base/format';
+import { HEALTH_STATES, lookOf } from '@/common/base/health';
 import type { MonitorResult, MonitorRow } from '@/common/monitoring/monitor-view';
 import { shownMonitorState } from '@/common/monitoring/shown-monitor-state';
 
 const WORDS: Readonly<Partial<Record<CheckState, string>>> = { ok: 'Up', critical: 'Down' };
 
 function StateLabel({ state }: { state: CheckState }) {
-  const { kind, word } = CHECK_STATUS[state];
+  const { kind, word } = HEALTH_STATES[state];
   return <Status kind={kind} word={WORDS[state] ?? word} />;
 }
 
 export function MonitorState({ monitor }: { monitor: MonitorRow }) {
   const state = shownMonitorState(monitor);
   if (state === 'paused') return <Status kind="revoked" word="Paused" />;
-  if (state === 'unreachable') return <Status kind="stale" word="Unreachable" />;
+  const handling = state === 'unreachable' ? state : monitor.handling;
+  if (state === 'unreachable' || handling !== null)
+    return <Status {...lookOf({ state: monitor.status?.state ?? 'unknown', handling })} />;
   if (state === 'flapping') return <Status kind="warning" word="Flapping" />;
   if (state === 'retrying') return <Status kind="warning" word="Retrying" />;
   return <StateLabel state={state} />;
@@ -31,7 +33,7 @@ export function ProbeResults({ result }: { result: MonitorResult }) {
           <StateLabel state={state} />
           <span className="min-w-0">{output}</span>
           <span className="text-small text-ink-3">
-            {[latencyMs !== null && formatMs(latencyMs), node && `from ${node}`]
+            {[latencyMs !== null && formatMs(latencyMs), node && `(from ${node})`]
               .filter(Boolean)
               .join(' ')}
           </span>

@@ -68,10 +68,10 @@ export function StatusCard({ monitor }: { monitor: MonitorDetail }): ReactElemen
             is open{ack !== null && `, acknowledged by ${ack.by}`}.
           </p>
         ))}
-        {silences.map(({ id, createdBy, endMs }) => (
+        {silences.map(({ id, kind, createdBy, endMs }) => (
           <p key={id}>
             <Link href="/alerts/silences" prefetch={false} className={LINK}>
-              Silenced
+              {kind === 'silence' ? 'Silence' : 'Maintenance'}
             </Link>{' '}
             by {createdBy} until <ExactTime atMs={endMs} />.
           </p>
@@ -104,7 +104,7 @@ function LastResult({
       {(probe ?? status).output}{' '}
       {probe !== undefined && (
         <span className="text-small text-ink-3">
-          from {probe.node}, <RelativeTime atMs={status.checkedMs} />
+          (from {probe.node}, <RelativeTime atMs={status.checkedMs} />)
         </span>
       )}
     </p>

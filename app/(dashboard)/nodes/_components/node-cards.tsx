@@ -5,13 +5,11 @@ import { Badge } from '@/app/_components/ui/badge';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
-import { NodeStatus } from '@/app/_components/ui/node-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
 import { formatLoad } from '@/common/base/format';
 import { groupsInOrder, type NodeRow, nodeStatus } from '@/common/fleet/node';
-import { CollectorsFailing } from './collectors-failing';
 import { CpuUse, DiskUse, MemoryUse } from './vital-use';
 
 /** The list on phones. */
@@ -46,7 +44,6 @@ function NodeCard({ row }: { row: NodeRow }) {
         <span className="ml-auto flex shrink-0 items-center gap-2">
           <MaintenanceMark short maintenance={row.maintenance} />
           <NodeHealth node={row} />
-          <NodeStatus signs={row} />
         </span>
       </div>
       <dl className="mt-2.5 grid grid-cols-3 gap-3">
@@ -72,8 +69,7 @@ function NodeCard({ row }: { row: NodeRow }) {
               <Badge key={group}>{group}</Badge>
             ))}
         </span>
-        <CheckNumbers counts={row.checks} isOld={!isLive} />
-        {row.collectorsFailing > 0 && <CollectorsFailing node={row} />}
+        <CheckNumbers counts={row.checks} health={row.health} isOld={!isLive} />
         <span className="ml-auto whitespace-nowrap">
           load {formatLoad(vitals.load1)}
           {lastReportMs !== null && (

@@ -1,29 +1,30 @@
 'use client';
+import { byLabel } from '@/app/_components/counter';
+import { UnlinkChip } from '@/app/_components/fleet-filter';
 import { GroupSetField } from '@/app/_components/group-set-field';
+import { useSummary } from '@/app/_components/problem-summary';
 import { Chip } from '@/app/_components/ui/chip';
 import { FilterBar } from '@/app/_components/ui/filter-bar';
-import { NODE_STATUS } from '@/app/_components/ui/node-status';
+import { statusLook } from '@/app/_components/ui/node-status';
 import { QueryField } from '@/app/_components/ui/query-field';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { formatCount } from '@/common/base/format';
-import type { NodePage, NodeStatusName } from '@/common/fleet/node';
 import type { NodeParams } from './node-params';
-import { sumOf, visibleStatuses } from './prepare-statuses';
 
-export type FilterChange = Partial<Pick<NodeParams, 'q' | 'group' | 'state' | 'page'>>;
+export type FilterChange = Partial<Pick<NodeParams, 'q' | 'group' | 'state' | 'health' | 'page'>>;
 
 interface NodeFilterProps {
   readonly params: NodeParams;
-  readonly page: NodePage;
   readonly onChange: (change: FilterChange) => void;
 }
 
-/** Filters by text, state (with counts) and group set. */
-export function NodeFilter({ params, page, onChange }: NodeFilterProps) {
-  const toState = (state: NodeStatusName | null) => onChange({ state, page: 0 });
+/** Filters by text, health (with counts) and group set. */
+export function NodeFilter({ params, onChange }: NodeFilterProps) {
+  const labels = byLabel(useSummary().sections.nodes);
+  const show = (health: NodeParams['health']) => onChange({ health, state: null, page: 0 });
   return (
     <FilterBar
-      isActive={params.state !== null || params.group !== null}
+      isActive={(params.state ?? params.health) !== null || params.group !== null}
       query={
         <QueryField
           value={params.q}
@@ -33,19 +34,22 @@ export function NodeFilter({ params, page, onChange }: NodeFilterProps) {
         />
       }
     >
-      <Chip pressed={params.state === null} onPress={() => toState(null)}>
-        All <Count of={sumOf(page.counts)} />
+      <Chip pressed={(params.state ?? params.health) === null} onPress={() => show(null)}>
+        All
       </Chip>
-      {visibleStatuses(page.counts, params.state).map((state) => (
+      {labels.map(({ label, kind, isMuted, word, count }) => (
         <Chip
-          key={state}
-          pressed={params.state === state}
-          onPress={() => toState(params.state === state ? null : state)}
+          key={label}
+          pressed={params.health === label}
+          onPress={() => show(params.health === label ? null : label)}
         >
-          <StatusIcon kind={NODE_STATUS[state].kind} />
-          {NODE_STATUS[state].word} <Count of={page.counts[state]} />
+          <StatusIcon kind={kind} isMuted={isMuted} />
+          {word} <span className="text-ink-3">{formatCount(count)}</span>
         </Chip>
       ))}
+      {params.state !== null && (
+        <UnlinkChip onPress={() => show(null)}>{statusLook(params.state).word}</UnlinkChip>
+      )}
       <GroupSetField
         label="In groups"
         placeholder="Groups: debian & !db"
@@ -55,8 +59,4 @@ export function NodeFilter({ params, page, onChange }: NodeFilterProps) {
       />
     </FilterBar>
   );
-}
-
-function Count({ of }: { of: number }) {
-  return <span className="text-ink-3">{formatCount(of)}</span>;
 }

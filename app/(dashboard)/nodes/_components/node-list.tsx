@@ -2,6 +2,7 @@
 import { ChevronLeft, ChevronRight, SearchX } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { useState } from 'react';
+import { useAttentionText } from '@/app/_components/problem-summary';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
@@ -21,13 +22,12 @@ import { type FilterChange, NodeFilter } from './node-filter';
 import { isFiltered, type NodeParams, nodeParams, nodeQueryOf, PAGE_SIZE } from './node-params';
 import { NodeTable } from './node-table';
 import { outOfOrder } from './prepare-order';
-import { sumOf } from './prepare-statuses';
 import { SetParentsButton } from './set-parents-button';
 import { useDensity } from './use-density';
 import { useNodeList } from './use-node-list';
 import { ViewMenu } from './view-menu';
 
-const NO_FILTER = { q: null, group: null, state: null, page: null };
+const NO_FILTER = { q: null, group: null, state: null, health: null, page: null };
 
 interface NodeListProps {
   readonly first: NodePage;
@@ -46,6 +46,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
   const query = nodeQueryOf(params);
   useCopyCall({ title: 'Listed nodes', path: 'nodes.list', type: 'query', input: query });
   const { page, isOld, error, refresh } = useNodeList({ query, first, firstQuery, held });
+  const attention = useAttentionText('nodes');
   const [density, setDensity] = useDensity();
   if (page.total === 0 && !isFiltered(params)) {
     return (
@@ -60,7 +61,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
     <>
       <PageHeader
         title="Nodes"
-        note={noteOf(page, isFiltered(params))}
+        note={`${noteOf(page, isFiltered(params))}: ${attention}`}
         actions={
           <>
             {isFiltered(params) && page.total > 0 && <SetParentsButton query={query} />}
@@ -71,7 +72,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
         }
       />
       <FleetTabs />
-      <NodeFilter params={params} page={page} onChange={change} />
+      <NodeFilter params={params} onChange={change} />
       {error !== undefined && (
         <ErrorCard
           title="Failed to load the list"
@@ -110,7 +111,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
 }
 
 function noteOf({ total, counts }: NodePage, filtered: boolean): string {
-  const all = sumOf(counts);
+  const all = Object.values(counts).reduce((sum, count) => sum + count);
   return filtered ? `${total} of ${formatPlural(all, 'node')}` : formatPlural(total, 'node');
 }
 

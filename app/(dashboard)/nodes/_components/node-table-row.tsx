@@ -4,14 +4,13 @@ import { parseAsString, useQueryState } from 'nuqs';
 import { Badge } from '@/app/_components/ui/badge';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
+import { NodeHealth } from '@/app/_components/ui/node-health';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import { Status } from '@/app/_components/ui/status';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
 import { formatLoad, NOT_KNOWN } from '@/common/base/format';
 import { groupsInOrder, type NodeRow, nodeStatus } from '@/common/fleet/node';
-import { CollectorsFailing } from './collectors-failing';
 import { StatusReason } from './status-reason';
 import type { Density } from './use-density';
 import { CpuUse, DiskUse, MemoryUse } from './vital-use';
@@ -84,22 +83,16 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         )}
       </RowTh>
       <Td>
+        <NodeHealth node={row} />
+      </Td>
+      <Td>
         <Link
           href={`/nodes/${row.id}/checks`}
           prefetch={false}
           className="touch-target rounded-sm hover:underline"
         >
-          <CheckNumbers counts={row.checks} isOld={status !== 'live'} />
+          <CheckNumbers counts={row.checks} health={row.health} isOld={status !== 'live'} />
         </Link>
-        {row.serverAlert !== null && (
-          <Link
-            href={`/alerts?node=${row.id}`}
-            prefetch={false}
-            className="flex w-fit text-small hover:underline"
-          >
-            <Status kind={row.serverAlert} word="Other alerts" />
-          </Link>
-        )}
       </Td>
       <Td className="whitespace-nowrap">
         <StatusReason node={row} />
@@ -118,9 +111,6 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         <DiskUse nodeId={row.id} vitals={vitals} />
       </Td>
       <Td numeric>{formatLoad(vitals.load1)}</Td>
-      <Td>
-        <CollectorsFailing node={row} />
-      </Td>
       <Td className="whitespace-nowrap">
         {row.deviceState === undefined ? row.agentVersion || NOT_KNOWN : 'SNMP'}
         <span className="block text-small text-ink-3">{row.agentCommit}</span>

@@ -27,13 +27,14 @@ export function NodeTable({ rows, total, density, params, onSort }: NodeTablePro
       <Table
         caption="Nodes"
         rowCount={total + 1}
-        className="rounded-lg [&_td]:px-2.5 [&_th]:px-2.5 [&_tbody_tr:last-child>*]:border-b-0"
+        className="rounded-lg [&_td]:px-2 [&_th]:px-2 [&_tbody_tr:last-child>*]:border-b-0"
       >
         <thead>
           <tr aria-rowindex={1}>
             <SortTh {...head('name')} className="sticky left-0 z-[1] rounded-tl-lg bg-surface">
               Name
             </SortTh>
+            <SortTh {...head('health')}>Health</SortTh>
             <SortTh {...head('checks')}>Checks</SortTh>
             <SortTh {...head('state')}>Connection</SortTh>
             <Th>Groups</Th>
@@ -43,7 +44,6 @@ export function NodeTable({ rows, total, density, params, onSort }: NodeTablePro
             <SortTh {...head('load')} numeric>
               Load
             </SortTh>
-            <Th>Collectors</Th>
             <SortTh {...head('version')}>Agent</SortTh>
             <SortTh {...head('age')} numeric>
               Last report

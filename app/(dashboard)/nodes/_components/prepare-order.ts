@@ -1,26 +1,26 @@
 import { CHECK_STATES_BY_RANK, type CheckCounts, sumOfCounts } from '@/common/base/check-counts';
-import { type NodeRow, type NodeStatusName, nodeStatus } from '@/common/fleet/node';
-import type { NodeSort } from './node-params';
+import { healthRank } from '@/common/base/health';
+import { type NodeRow, nodeStatus } from '@/common/fleet/node';
+import { connectionRank, currentHealth } from '@/common/fleet/node-health';
+import { directionOf, type NodeParams, type NodeSort } from './node-params';
 
 /**
  * Number of rows out of sort order. Rows stay in place while viewed and are re-sorted on request.
  */
-export function outOfOrder(
-  rows: readonly NodeRow[],
-  { sort, dir }: { readonly sort: NodeSort; readonly dir: 'asc' | 'desc' },
-  nowMs: number,
-): number {
-  const sign = dir === 'desc' ? -1 : 1;
-  const sorted = [...rows].sort((a, b) => compare(KEYS[sort], [a, b], { sign, nowMs }));
+export function outOfOrder(rows: readonly NodeRow[], order: Order, nowMs: number): number {
+  const sorted = rows.toSorted(byColumn(order, nowMs));
   return rows.filter((row, index) => sorted[index] !== row).length;
 }
 
+type Order = Pick<NodeParams, 'sort' | 'dir'>;
 type Key = string | number | null;
 
 const KEYS: Readonly<Record<NodeSort, (row: NodeRow, nowMs: number) => Key>> = {
   name: ({ name }) => name.toLowerCase(),
+  health: (row, nowMs) => -healthRank(currentHealth(row, nowMs)),
   state: (row, nowMs) => {
-    return STATE_RANKS[nodeStatus(row, nowMs)] ?? null;
+    const rank = connectionRank(nodeStatus(row, nowMs));
+    return rank && -rank;
   },
   // Compares counts lexicographically, as the server does.
   checks: ({ checks }) => (sumOfCounts(checks) === 0 ? null : weightOf(checks)),
@@ -34,28 +34,17 @@ const KEYS: Readonly<Record<NodeSort, (row: NodeRow, nowMs: number) => Key>> = {
   age: ({ lastReportMs }) => (lastReportMs === null ? null : -Math.floor(lastReportMs / 1_000)),
 };
 
-/** Matches the server's order. Unlisted states come last. */
-const STATE_RANKS: Readonly<Partial<Record<NodeStatusName, number>>> = {
-  down: 2,
-  stale: 1,
-  unreporting: 1,
-  live: 0,
-  left: -1,
-};
-
 /** Sort key for the counts, with the worst state most significant. */
 function weightOf(checks: CheckCounts): string {
   return CHECK_STATES_BY_RANK.map((state) => String(checks[state]).padStart(6, '0')).join();
 }
 
 /** Stable comparison. Unknown values come last in either direction. */
-function compare(
-  keyOf: (row: NodeRow, nowMs: number) => Key,
-  [a, b]: readonly [NodeRow, NodeRow],
-  { sign, nowMs }: { readonly sign: number; readonly nowMs: number },
-): number {
-  const [left, right] = [keyOf(a, nowMs), keyOf(b, nowMs)];
-  if (left === null || right === null) return Number(left === null) - Number(right === null);
-  if (left === right) return 0;
-  return left < right ? -sign : sign;
+export function byColumn(order: Order, nowMs: number): (a: NodeRow, b: NodeRow) => number {
+  const sign = directionOf(order) === 'desc' ? -1 : 1;
+  return (a, b) => {
+    const [left, right] = [KEYS[order.sort](a, nowMs), KEYS[order.sort](b, nowMs)];
+    if (left === null || right === null) return Number(left === null) - Number(right === null);
+    return left === right ? 0 : left < right ? -sign : sign;
+  };
 }

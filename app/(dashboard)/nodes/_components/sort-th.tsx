@@ -1,10 +1,10 @@
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import { cx } from '@/app/_lib/cx';
-import type { NodeParams, NodeSort } from './node-params';
+import { directionOf, type NodeParams, type NodeSort } from './node-params';
 
 interface SortThProps {
   readonly sort: NodeSort;
-  readonly params: NodeParams;
+  readonly params: Pick<NodeParams, 'sort' | 'dir'>;
   readonly onSort: () => void;
   readonly children: string;
   readonly numeric?: boolean;
@@ -17,11 +17,11 @@ interface SortThProps {
  */
 export function SortTh({ sort, params, onSort, children, numeric, className }: SortThProps) {
   const isHere = params.sort === sort;
-  const Arrow = isHere && params.dir === 'desc' ? ArrowDown : ArrowUp;
+  const Arrow = isHere && directionOf(params) === 'desc' ? ArrowDown : ArrowUp;
   return (
     <th
       scope="col"
-      aria-sort={!isHere ? 'none' : params.dir === 'desc' ? 'descending' : 'ascending'}
+      aria-sort={!isHere ? 'none' : directionOf(params) === 'desc' ? 'descending' : 'ascending'}
       className={cx(
         'h-9 border-b border-line px-3 text-small font-normal whitespace-nowrap text-ink-3 first:pl-4 last:pr-4',
         numeric === true && 'text-right',

@@ -15,7 +15,8 @@ export function StatusReason({ node }: { node: NodeRow }) {
   const [anchor, setAnchor] = useState<HTMLElement | null>(null);
   const id = useId();
   const leave = () => setAnchor(null);
-  if (node.deviceState !== undefined) return <NodeStatus short signs={node} />;
+  const status = <NodeStatus short signs={node} isHandled={node.health.handling !== null} />;
+  if (node.deviceState !== undefined) return status;
   return (
     <Link
       href={`/nodes/${node.id}/cluster`}
@@ -27,7 +28,7 @@ export function StatusReason({ node }: { node: NodeRow }) {
       onBlur={leave}
       className="touch-target rounded-sm hover:underline"
     >
-      <NodeStatus short signs={node} />
+      {status}
       {anchor !== null && (
         <Tip anchor={anchor} id={id}>
           <Evidence node={node} />

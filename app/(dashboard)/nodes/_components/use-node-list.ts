@@ -4,6 +4,7 @@ import { useSubscription } from '@trpc/tanstack-react-query';
 import { useState } from 'react';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import { useRefetch } from '@/app/_lib/use-refetch';
 import type { NodePage, NodeRow } from '@/common/fleet/node';
@@ -42,6 +43,7 @@ export function useNodeList({ query, first, firstQuery, held }: NodeListQuery): 
   });
   const { data, error, refetch, isPlaceholderData } = useQuery(options);
   useRefetch(refetch, !paused && !held && REFRESH_MS);
+  useAlertUpdates(() => void (held || refetch()));
   const [last, setLast] = useState(first);
   if (data !== undefined && data !== last) setLast(data);
   const receive = usePausableUpdates<NodeRow>(

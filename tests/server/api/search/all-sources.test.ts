@@ -59,6 +59,10 @@ afterAll(() => server[Symbol.asyncDispose]());
 test('the summary, the alert list and node health agree on a monitor and a metric rule', async () => {
   const alerts = { ...NO_CHECKS, critical: 1, warning: 1 };
   await expect.poll(summaryLater, { timeout: 30_000 }).toEqual({
+    sections: expect.objectContaining({
+      monitors: [{ state: 'down', handling: null, count: 1 }],
+      metricRules: [{ state: 'warning', handling: null, count: 1 }],
+    }),
     alerts,
     unhandled: alerts,
     checks: NO_CHECKS,
@@ -77,6 +81,17 @@ test('the summary, the alert list and node health agree on a monitor and a metri
 
   await api().alerts.acknowledge({ id: rows[0]?.id ?? '' });
   await expect.poll(summaryLater).toMatchObject({ alerts, unhandled: { critical: 0, warning: 1 } });
+  const { attention, handled } = await api().nodes.overview();
+  expect(attention.filter(({ kind }) => kind !== 'server')).toMatchObject([
+    { kind: 'metric-rule' },
+  ]);
+  expect(handled).toMatchObject([{ kind: 'monitor', handling: 'acknowledged' }]);
+  expect(await api().monitors.page({ status: 'down' })).toMatchObject({
+    names: ['backup'],
+    counts: { down: 1 },
+    labels: { acknowledged: 1, paused: 1 },
+  });
+  expect((await api().monitors.page({ label: 'down' })).names).toEqual([]);
 });
 
 test.each([

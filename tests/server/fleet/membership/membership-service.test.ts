@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { MemberState } from '@/common/fleet/member';
 import { createMembershipService } from '@/server/fleet/membership/membership-service';
+import { findNodesByHealth } from '@/server/fleet/nodes/node-health-queries';
 import { createBus } from '@/server/platform/live/bus';
 import { openRequestModule, type RequestModule } from '@/server/platform/requests/request-service';
 import { FakeClock } from '../../../support/fake-clock';
@@ -26,7 +27,9 @@ beforeEach(async () => {
 
 function service() {
   const { ask } = questions.requests;
-  return createMembershipService({ database, bus: createBus(), clock, ask });
+  const byHealth = () =>
+    findNodesByHealth(database, { nowMs: clock.wallMs(), maintenanceOf: () => null });
+  return createMembershipService({ database, bus: createBus(), clock, ask, nodes: { byHealth } });
 }
 
 /** Makes an agent respond with this member list. */

@@ -43,7 +43,7 @@ test('the overview of a large fleet counts all nodes and shows problems regardle
     counts: { live: 599, stale: 1 },
   });
   expect(nodes.slice(197).map(({ id }) => id)).toEqual(['x', 'y', 'z']);
-  expect(attention.map(({ nodeId }) => nodeId)).toEqual(['z', 'y']);
+  expect(attention.flatMap(({ nodeId }) => nodeId || [])).toEqual(['z', 'y']);
 });
 
 test('nodes in maintenance do not displace nodes that need attention', async () => {

@@ -183,15 +183,21 @@ describe('the overview', () => {
   });
 
   test('lists stale nodes, longest first, then nodes with failing collectors', async () => {
-    const { attention } = await server.as(viewer).nodes.overview();
+    const attention = (await server.as(viewer).nodes.overview()).attention.filter(
+      ({ kind }) => kind !== 'server',
+    );
     expect(attention).toHaveLength(303);
     expect(attention[0]).toEqual({
       kind: 'node-stale',
+      state: 'no-data',
+      handling: null,
+      title: 'coral\\1',
+      path: '/nodes/coral',
       check: null,
       nodes: 1,
       nodeId: 'coral',
       nodeName: 'coral\\1',
-      text: 'is not reporting; showing the last reported data',
+      text: 'is not reporting',
       sinceMs: clock.wallMs() - 3_600_000,
     });
     expect(attention[1]?.nodeId).toBe('plain299');

@@ -49,6 +49,8 @@ test('a node is in maintenance while a maintenance silence matches the node itse
 test('a node that is down for maintenance needs no attention', async () => {
   clock.freeze(24 * HOUR);
   await silence({ nodeIds: ['c'] });
-  const { attention } = await server.as(viewer).nodes.overview();
+  const attention = (await server.as(viewer).nodes.overview()).attention.filter(
+    ({ kind }) => kind !== 'server',
+  );
   expect(attention.map(({ nodeId }) => nodeId).toSorted()).toEqual(['a', 'b']);
 });

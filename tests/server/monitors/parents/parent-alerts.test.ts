@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { findUnreachable } from '@/server/fleet/nodes/handling-queries';
 import { saveNodeParents } from '@/server/fleet/nodes/node-parent-store';
-import { findUnreachable } from '@/server/fleet/nodes/unreachable-queries';
 import { AlertRig } from '../../alerting/alert-rig';
 
 let rig: AlertRig;

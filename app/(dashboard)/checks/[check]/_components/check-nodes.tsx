@@ -7,7 +7,6 @@ import { CheckFlags } from '@/app/_components/ui/check-flags';
 import { CheckStatus } from '@/app/_components/ui/check-status';
 import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
@@ -89,11 +88,7 @@ function NodeOfCheck({ row, spans, isExplained, onExplain }: NodeOfCheckProps) {
   return (
     <tr className={cx('align-top', isExplained ? 'bg-accent-tint/40' : 'hover:bg-hover/60')}>
       <Td className="align-top">
-        {row.applies ? (
-          <CheckStatus state={row.state} isOld={isOld} />
-        ) : (
-          <Status kind="pending" word="Not applicable" />
-        )}
+        <CheckStatus {...row} isOld={isOld} />
       </Td>
       <RowTh className="align-top sm:max-w-56">
         <Link

@@ -15,7 +15,7 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { ruleAlertsText } from '@/app/(dashboard)/checks/new/_components/check-preview';
 import { metricRuleState } from '@/common/alerting/metric-rule-state';
-import { CHECK_STATES_BY_RANK } from '@/common/base/check-counts';
+import { byHealth } from '@/common/base/health';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
 
 const REFRESH_MS = 10_000;
@@ -38,12 +38,13 @@ export function MetricRules({ first }: { first: readonly RuleGroupStatus[] }): R
         file,
         key: `${file} ${name} ${at}`,
         state: metricRuleState(rule),
+        handling: rule.handling ?? null,
       })),
     )
     .filter(({ name, query }) =>
       `${name} ${query}`.toLowerCase().includes(filter.trim().toLowerCase()),
     )
-    .sort((a, b) => CHECK_STATES_BY_RANK.indexOf(a.state) - CHECK_STATES_BY_RANK.indexOf(b.state));
+    .sort(byHealth);
   return (
     <>
       <PageHeader
@@ -73,34 +74,36 @@ export function MetricRules({ first }: { first: readonly RuleGroupStatus[] }): R
           >
             <TableHead columns={['State', 'Rule', 'Result', 'File']} />
             <tbody>
-              {rows.map(({ key, state, name, query, type, alerts, series, lastError, file }) => (
-                <tr key={key}>
-                  <Td>
-                    <CheckStatus state={state} />
-                  </Td>
-                  <RowTh className="[overflow-wrap:anywhere]">
-                    <p className="font-medium">{name}</p>
-                    <code className="text-small text-ink-2">{query}</code>
-                    <p className="text-critical">{lastError}</p>
-                  </RowTh>
-                  <Td label="Result" className="whitespace-nowrap">
-                    {type === 'recording' ? (
-                      `${series} series`
-                    ) : (
-                      <Link
-                        href={`/alerts?q=${encodeURIComponent(name)}`}
-                        prefetch={false}
-                        className="text-accent hover:underline"
-                      >
-                        {ruleAlertsText(alerts)}
-                      </Link>
-                    )}
-                  </Td>
-                  <Td label="File" className="text-ink-2">
-                    {file}
-                  </Td>
-                </tr>
-              ))}
+              {rows.map(
+                ({ key, state, name, query, type, alerts, series, lastError, file, ...rule }) => (
+                  <tr key={key}>
+                    <Td>
+                      <CheckStatus state={state} handling={rule.handling} />
+                    </Td>
+                    <RowTh className="[overflow-wrap:anywhere]">
+                      <p className="font-medium">{name}</p>
+                      <code className="text-small text-ink-2">{query}</code>
+                      <p className="text-critical">{lastError}</p>
+                    </RowTh>
+                    <Td label="Result" className="whitespace-nowrap">
+                      {type === 'recording' ? (
+                        `${series} series`
+                      ) : (
+                        <Link
+                          href={`/alerts?q=${encodeURIComponent(name)}`}
+                          prefetch={false}
+                          className="text-accent hover:underline"
+                        >
+                          {ruleAlertsText(alerts)}
+                        </Link>
+                      )}
+                    </Td>
+                    <Td label="File" className="text-ink-2">
+                      {file}
+                    </Td>
+                  </tr>
+                ),
+              )}
             </tbody>
           </Table>
         )}

@@ -7,7 +7,6 @@ import { type ReactElement, useState } from 'react';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
-import { NodeStatus } from '@/app/_components/ui/node-status';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RemoveDialog } from '@/app/_components/ui/remove-dialog';
@@ -51,8 +50,7 @@ export function DeviceHeader({
         trail={[{ href: '/nodes', label: 'Nodes' }]}
         note={
           <div className="mt-1 flex flex-wrap items-center gap-x-2 gap-y-1.5">
-            <NodeHealth node={node} />
-            <NodeStatus signs={node} />
+            <NodeHealth withStatus node={node} />
             <MaintenanceMark maintenance={node.maintenance} />
             {node.lastReportMs !== null && (
               <span className="text-ink-3">

@@ -8,7 +8,6 @@ import { useEvidence } from '@/app/_components/membership/use-evidence';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
-import { NodeStatus } from '@/app/_components/ui/node-status';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { cx } from '@/app/_lib/cx';
@@ -16,13 +15,8 @@ import { useHotkey } from '@/app/_lib/hotkeys';
 import { useNow } from '@/app/_lib/now';
 import { HOUR_MS } from '@/common/base/duration';
 import { formatElapsed, formatExact } from '@/common/base/format';
-import {
-  type NodeDetail,
-  type NodeState,
-  nodeState,
-  nodeStatus,
-  STALE_AFTER_MS,
-} from '@/common/fleet/node';
+import { type NodeDetail, nodeState, nodeStatus, STALE_AFTER_MS } from '@/common/fleet/node';
+import { STATUS_PROBLEMS } from '@/common/monitoring/attention';
 import { AdmissionBanner } from './admission-banner';
 import { GroupLinks } from './group-links';
 import { NodeFacts } from './node-facts';
@@ -116,8 +110,7 @@ function Evidence({ node, detailsClass }: { node: NodeDetail; detailsClass: stri
   const lastSeen = useNow((nowMs) => lastSeenText(node, nowMs));
   return (
     <div className="mt-1 flex flex-wrap items-center gap-x-2 gap-y-1.5">
-      <NodeHealth node={node} />
-      <NodeStatus signs={node} />
+      <NodeHealth withStatus node={node} />
       <MaintenanceMark maintenance={node.maintenance} />
       <div className={detailsClass}>
         <span
@@ -142,29 +135,22 @@ function lastSeenText(node: NodeDetail, nowMs: number): string {
   return `${lastSeen}; marked “No data” after ${STALE_AFTER_MS / 1_000} s without a report`;
 }
 
-const SILENCES: Readonly<Partial<Record<NodeState, string>>> = {
-  down: 'This node is down: it is unreachable from its peers and this server.',
-  unreporting: 'This node is reachable from its peers but is not reporting to this server.',
-  left: 'This node has left the cluster and is not reporting.',
-};
-
 /** Shows the age of an offline node's data, which remains readable. */
 function OfflineBanner({ node }: { node: NodeDetail }) {
   const { id, lastReportMs } = node;
   const state = useNow((nowMs) => nodeState(node, nowMs));
   if (state === 'live' || lastReportMs === null) return null;
-  const reason =
-    node.unreachableBehind === null
-      ? (SILENCES[state] ?? 'No data from this node.')
-      : `This node is unreachable behind ${node.unreachableBehind}.`;
+  const reason = node.unreachableBehind
+    ? `is unreachable behind ${node.unreachableBehind}`
+    : (STATUS_PROBLEMS[state]?.text ?? 'has left the cluster');
   return (
     <p
       role="status"
       className="rounded-md border border-line bg-stale-tint px-3 py-2 text-stale"
       suppressHydrationWarning
     >
-      {reason} Showing data as of {formatExact(lastReportMs)}. The agent buffers data and sends it
-      when it reconnects.{' '}
+      This node {reason}. Showing data as of {formatExact(lastReportMs)}. The agent buffers data and
+      sends it when it reconnects.{' '}
       <Link
         href={`/nodes/${id}?from=${lastReportMs - HOUR_MS}&to=${lastReportMs}`}
         className="font-medium text-accent hover:underline"

@@ -3,6 +3,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useSubscription } from '@trpc/tanstack-react-query';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import { useRefetch } from '@/app/_lib/use-refetch';
 import type { NodeDetail, NodeRow } from '@/common/fleet/node';
@@ -26,6 +27,7 @@ export function useNode(first: NodeDetail) {
   );
   const { data, refetch } = useQuery(options);
   useRefetch(refetch, !paused && refreshMs(data));
+  useAlertUpdates(() => void refetch());
   const receive = usePausableUpdates<NodeRow>(
     ({ id }) => id,
     (rows) => {

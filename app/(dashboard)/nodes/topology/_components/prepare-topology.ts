@@ -1,6 +1,6 @@
 import { formatCount, formatPlural, NOT_KNOWN } from '@/common/base/format';
 import type { Topology, TopologyEdge, TopologyNode } from '@/common/fleet/membership-view';
-import { type NodeStatusName, nodeStatus } from '@/common/fleet/node';
+import { nodeStatus } from '@/common/fleet/node';
 import { ZoneTree } from '@/common/fleet/zone-tree';
 
 export interface Zone {
@@ -39,7 +39,7 @@ function relaysFirst(nodes: readonly TopologyNode[]): TopologyNode[] {
 }
 
 export interface ZoneCounts {
-  readonly statuses: Readonly<Partial<Record<NodeStatusName, number>>>;
+  readonly live: number;
   /** Number of distinct membership views among reporting agents. */
   readonly views: number;
   /** From one member's list, which represents all if they agree. */
@@ -47,15 +47,12 @@ export interface ZoneCounts {
 }
 
 export function countZone({ nodes }: Pick<Zone, 'nodes'>, nowMs: number): ZoneCounts {
-  const statusCounts: Partial<Record<NodeStatusName, number>> = {};
-  const lists = new Map<string, string>();
-  for (const node of nodes) {
-    const status = nodeStatus(node, nowMs);
-    statusCounts[status] = (statusCounts[status] ?? 0) + 1;
-    if (status === 'live' && node.digest !== '') lists.set(node.digest, listText(node));
-  }
+  const live = nodes.filter((node) => nodeStatus(node, nowMs) === 'live');
+  const lists = new Map(
+    live.filter(({ digest }) => digest).map((one) => [one.digest, listText(one)]),
+  );
   const [list = NOT_KNOWN] = lists.values();
-  return { statuses: statusCounts, views: lists.size, list };
+  return { live: live.length, views: lists.size, list };
 }
 
 /** Summarises a node's member list: `10 members, 2 not alive`. */

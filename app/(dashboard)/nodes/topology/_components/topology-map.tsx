@@ -1,10 +1,10 @@
 'use client';
 import { useEffect, useMemo, useRef, useState } from 'react';
-import { nodeStatusKind, nodeStatusWord } from '@/app/_components/ui/node-status';
+import { useHealth } from '@/app/_components/ui/node-health';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
-import { useNow } from '@/app/_lib/now';
 import { formatMs, formatPlural } from '@/common/base/format';
+import { lookOf } from '@/common/base/health';
 import type { Topology } from '@/common/fleet/membership-view';
 import { zonesOf } from './prepare-topology';
 import {
@@ -172,8 +172,7 @@ interface MapNodeProps {
 const NAME_LENGTH = 15;
 
 function MapNode({ placed: { node, x, y }, isNamed, isChosen, onChoose }: MapNodeProps) {
-  const kind = useNow((nowMs) => nodeStatusKind(node, nowMs));
-  const word = useNow((nowMs) => nodeStatusWord(node, nowMs));
+  const { word, ...look } = lookOf(useHealth(node));
   const choose = () => onChoose(node.id);
   const leave = () => onChoose(null);
   const short =
@@ -191,7 +190,7 @@ function MapNode({ placed: { node, x, y }, isNamed, isChosen, onChoose }: MapNod
         <circle cx={x} cy={y} r={13} fill="none" strokeWidth={2} className="stroke-accent" />
       )}
       <g transform={`translate(${x - 8} ${y - 8})`}>
-        <StatusIcon kind={kind} />
+        <StatusIcon {...look} />
       </g>
       {(isNamed || isChosen) && (
         <text

@@ -2,10 +2,12 @@
 import Link from 'next/link';
 import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
-import { NodeStatus } from '@/app/_components/ui/node-status';
+import { useHealth } from '@/app/_components/ui/node-health';
+import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
 import { formatMs, formatPlural, NOT_KNOWN } from '@/common/base/format';
+import { lookOf } from '@/common/base/health';
 import type { Topology, TopologyEdge, TopologyNode } from '@/common/fleet/membership-view';
 import { nodeStatus } from '@/common/fleet/node';
 import { listText, nearestOf, type Zone, zonesOf } from './prepare-topology';
@@ -34,7 +36,7 @@ function ZoneTable({ zone, edges, names }: ZoneTableProps) {
   return (
     <Card flush title={title} note={zoneNote(zone)}>
       <Table caption={title} className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-        <TableHead columns={['Node', 'State', 'Relay', 'Nearest', 'Member list']} />
+        <TableHead columns={['Node', 'Health', 'Relay', 'Nearest', 'Member list']} />
         <tbody>
           {zone.nodes.map((node) => (
             <NodeRow key={node.id} node={node} edges={edges} names={names} />
@@ -52,6 +54,7 @@ interface NodeRowProps extends Pick<ZoneTableProps, 'edges' | 'names'> {
 /** Offline and stale nodes show their last reported data. */
 function NodeRow({ node, edges, names }: NodeRowProps) {
   const status = useNow((nowMs) => nodeStatus(node, nowMs));
+  const health = useHealth(node);
   const isLive = status === 'live';
   const isUp = isLive || status === 'unreporting';
   const list = listText(node);
@@ -67,8 +70,8 @@ function NodeRow({ node, edges, names }: NodeRowProps) {
           {node.name}
         </Link>
       </RowTh>
-      <Td label="State">
-        <NodeStatus signs={node} />
+      <Td label="Health">
+        <Status {...lookOf(health)} />
       </Td>
       <Td label="Relay">{node.isRelay ? relay : 'no'}</Td>
       <Td label="Nearest">{isUp ? nearest(node.id, edges, names) : NOT_KNOWN}</Td>

@@ -20,7 +20,7 @@ export function ZoneViews({ topology }: { topology: Topology }) {
 function ZoneView({ zone }: { zone: Zone }) {
   const views = useNow((nowMs) => countZone(zone, nowMs).views);
   const list = useNow((nowMs) => countZone(zone, nowMs).list);
-  const agents = useNow((nowMs) => countZone(zone, nowMs).statuses.live ?? 0);
+  const agents = useNow((nowMs) => countZone(zone, nowMs).live);
   return (
     <Card title={`Zone ${zone.name}`} note={formatPlural(zone.nodes.length, 'node')}>
       {views === 0 && (

@@ -9,7 +9,6 @@ import { CheckFlags } from '@/app/_components/ui/check-flags';
 import { CheckStatus } from '@/app/_components/ui/check-status';
 import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import { Status } from '@/app/_components/ui/status';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
@@ -55,11 +54,7 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
           </div>
         </RowTh>
         <Td className="align-top">
-          {row.applies ? (
-            <CheckStatus state={row.state} isOld={isOld} />
-          ) : (
-            <Status kind="pending" word="Not applicable" />
-          )}
+          <CheckStatus {...row} isOld={isOld} />
         </Td>
         <Td className="w-60 align-top">
           {row.applies && <HeartbeatBar spans={row.spans} lastReportMs={row.lastReportMs} />}

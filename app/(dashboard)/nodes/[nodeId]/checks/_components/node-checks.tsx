@@ -10,7 +10,9 @@ import { Table, Th } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
+import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { useCheckUpdates } from '@/app/_lib/use-check-updates';
+import { checkCountText } from '@/common/base/check-counts';
 import { formatPlural } from '@/common/base/format';
 import type { NodeCheckRow } from '@/common/monitoring/check-view';
 import { NodeCheck } from './node-check';
@@ -39,6 +41,7 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
     ),
   );
   useCheckUpdates([nodeId], () => void refetch());
+  useAlertUpdates(() => void refetch());
   useCopyCall({
     title: 'Node checks',
     path: 'checks.onNode',
@@ -47,11 +50,12 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
     onNode: 'opsbro monitoring state',
   });
   const applying = data.filter(({ applies }) => applies);
+  const pending = applying.filter(({ state }) => state === 'pending');
   const others = data.filter(({ applies }) => !applies);
   const [showsOthers, setShowsOthers] = useState(false);
   const shown = showsOthers ? data : applying;
   return (
-    <Card flush title="Checks" note={formatPlural(applying.length, 'check')}>
+    <Card flush title="Checks" note={checkCountText(applying.length, pending.length)}>
       {error !== null && (
         <ErrorCard
           title="Failed to load the checks"

@@ -35,7 +35,7 @@ export function GroupMembers({ members, group }: GroupMembersProps) {
   return (
     <Card flush title="Members">
       <Table caption="Members" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-        <TableHead columns={['Node', 'Status', 'Source']} action="Explain" />
+        <TableHead columns={['Node', 'Connection', 'Source']} action="Explain" />
         <tbody>
           {members.map((member) => {
             const detector = member.reasons.find((reason) => reason.detector !== '')?.detector;
@@ -65,7 +65,7 @@ export function GroupMembers({ members, group }: GroupMembersProps) {
                     {member.name}
                   </Link>
                 </RowTh>
-                <Td label="Status" className="align-top">
+                <Td label="Connection" className="align-top">
                   <NodeStatus signs={member} />
                 </Td>
                 <Td label="Source" className="align-top">
