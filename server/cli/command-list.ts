@@ -11,6 +11,7 @@ import { EDIT_COMMANDS } from './commands/edit-pack';
 import { ENROLMENT_COMMANDS } from './commands/enrolment';
 import { MONITOR_COMMANDS } from './commands/monitors';
 import { MOVE_COMMANDS } from './commands/move';
+import { NODE_COMMANDS } from './commands/nodes';
 import { POLICY_COMMANDS } from './commands/pack-policy';
 import { SECRET_COMMANDS } from './commands/pack-secrets';
 import { PACK_COMMANDS } from './commands/packs';
@@ -37,6 +38,7 @@ export const COMMANDS: readonly Command[] = [
   ...SERVICE_COMMANDS,
   ...ENROLMENT_COMMANDS,
   ...BUILD_COMMANDS,
+  ...NODE_COMMANDS,
   ...MONITOR_COMMANDS,
   ...PARENT_COMMANDS,
   ...DEVICE_COMMANDS,
