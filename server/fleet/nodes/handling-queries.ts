@@ -18,7 +18,10 @@ export const OPEN_PROBLEMS = `(
   FROM "AlertIncident" incident JOIN "AlertMember" member ON member."incidentId" = incident.id
   WHERE incident."closedAt" IS NULL AND member.severity <> 'ok')`;
 
-/** Failing checks that have a handled alert for each failing item, and have not worsened since. */
+/**
+ * Failing checks that have a handled alert for each failing item, and have not worsened since.
+ * Statistics lag behind an outage, so the join is written to allow only index lookups.
+ */
 export const HANDLED_CHECKS = `(
   SELECT "nodeId", "check", own.state, alerted.handling
   FROM (
@@ -26,13 +29,14 @@ export const HANDLED_CHECKS = `(
       sum(greatest(1, jsonb_array_length(condition -> 'continuedItems'))) AS items
     FROM ${OPEN_PROBLEMS} problem WHERE kind = 'check'
     GROUP BY 1, 2 HAVING count(handling) = count(*)
-  ) alerted JOIN "NodeCheck" own USING ("nodeId", "check")
+  ) alerted, LATERAL (SELECT state, rank, applies, items FROM "NodeCheck"
+    WHERE "nodeId" = alerted."nodeId" AND "check" = alerted."check" LIMIT 1) own
   WHERE own.applies AND own.rank BETWEEN alerted.rank AND ${rankOf('stale')}
     AND alerted.items >= (SELECT count(*) FROM jsonb_path_query(own.items,
       '$[*] ? (@.state != "ok" && @.state != "pending")')))`;
 
 /** @param keys of the problems of one monitor or rule, which all have to be handled */
-export type HandlingOf = (keys: readonly string[], state: CheckState) => Handling | null;
+type HandlingOf = (keys: readonly string[], state: CheckState) => Handling | null;
 
 export async function findHandling(sql: Sql): Promise<HandlingOf> {
   const { rows } = await sql.query<{ key: string; rank: number; handling: Handling }>(

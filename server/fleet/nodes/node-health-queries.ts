@@ -71,6 +71,7 @@ const rank = (state: HealthState): number => healthRank({ state, handling: null 
 
 /**
  * The SQL equivalent of `nodeHealth`: the table "Node" with the column `health`, a `healthRank`.
+ * The full join and the offset rule out a nested loop, which outdated statistics would select.
  * @param values receives its parameters
  */
 export async function rankedNodesSql(
@@ -108,11 +109,12 @@ export async function rankedNodesSql(
           THEN ${rank('pending')} ELSE ${rank('healthy')} END)
       WHEN 'stale' THEN ${offline(`CASE WHEN problem."isDown" THEN 'down' ELSE 'no-data' END`)}
       ${statuses.join(' ')} END AS health
-    FROM "Node" LEFT JOIN (
+    FROM "Node" FULL JOIN (
       SELECT "nodeId", min(${rankSql('state', 'handling')}) FILTER (WHERE kind <> 'node') AS worst,
         bool_or(kind = 'node' AND state = 'critical') AS "isDown",
         min(handling) FILTER (WHERE kind = 'node') AS handling, ${handled.join()}
-      FROM ${NODE_PROBLEMS} one GROUP BY 1) problem ON problem."nodeId" = "Node".id) "Node"`;
+      FROM ${NODE_PROBLEMS} one GROUP BY 1) problem ON problem."nodeId" = "Node".id
+    WHERE coalesce(id, '') <> '' OFFSET 0) "Node"`;
 }
 
 /** The IDs of all nodes, by their health. */

@@ -54,7 +54,7 @@ const PROBLEMS_MAX = 50;
 /**
  * Selects the checks of reporting nodes. After a switch failure there can be a thousand times more
  * problems than the statistics suggest, and PostgreSQL would look them up node by node. `NOT IN`
- * forces it to read the stale nodes once into a hash table.
+ * forces it to read the stale nodes once into a hash table, as a full join does.
  */
 const IS_REPORTED = `"nodeId" NOT IN (
   SELECT n.id FROM "Node" n WHERE NOT ${isLiveSql({ node: 'n', staleBefore: '$1' })})`;
@@ -68,9 +68,10 @@ export async function findProblems(sql: Sql, nowMs: number, byHandling = false) 
     `WITH worst AS (
        SELECT DISTINCT ON ("check", handling) "check", handling, rank, since, "nodeId",
          (count(*) OVER (PARTITION BY "check", handling))::int4 AS nodes
-       FROM "NodeCheck" LEFT JOIN (SELECT * FROM ${HANDLED_CHECKS} one WHERE ${byHandling}) handled
+       FROM (SELECT * FROM "NodeCheck" WHERE applies AND rank <= ${LAST_PROBLEM}) failing
+       FULL JOIN (SELECT * FROM ${HANDLED_CHECKS} one WHERE ${byHandling}) handled
          USING ("nodeId", "check")
-       WHERE applies AND rank <= ${LAST_PROBLEM} AND ${IS_REPORTED}
+       WHERE ${IS_REPORTED}
        ORDER BY "check", handling, rank, since DESC, "nodeId")
      SELECT "check", c.state, nodes, "nodeId", n.name AS "nodeName", c.output, handling,
        (extract(epoch FROM c.since) * 1000)::float8 AS "sinceMs"
