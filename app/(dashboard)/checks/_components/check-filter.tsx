@@ -1,5 +1,6 @@
 'use client';
 import { FleetFilter, UnlinkChip } from '@/app/_components/fleet-filter';
+import { useSummary } from '@/app/_components/problem-summary';
 import { Chip } from '@/app/_components/ui/chip';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { CHECK_STATES_BY_RANK, PROBLEM_STATES, sumOfCounts } from '@/common/base/check-counts';
@@ -45,6 +46,9 @@ function StateChips({ params, page, onChange }: CheckFilterProps) {
   const { counts, silent } = page ?? {};
   const count = (states: readonly CheckState[]) =>
     counts === undefined || silent === undefined ? undefined : sumOfCounts(counts, states);
+  const { checks } = useSummary().sections;
+  const isHandled = (state: CheckState) =>
+    !checks.some((one) => one.state === state && one.handling === null);
   const shown = CHECK_STATES_BY_RANK.filter(
     (state) => (counts?.[state] ?? 0) > 0 || params.state.join() === state,
   );
@@ -62,7 +66,7 @@ function StateChips({ params, page, onChange }: CheckFilterProps) {
           pressed={params.state.join() === state}
           onPress={() => onChange({ state: [state] })}
         >
-          <StatusIcon kind={HEALTH_STATES[state].kind} />
+          <StatusIcon kind={HEALTH_STATES[state].kind} isMuted={isHandled(state)} />
           {HEALTH_STATES[state].word} <Count of={count([state])} />
         </Chip>
       ))}
