@@ -1,15 +1,8 @@
 import type { HealthCount } from '@/common/alerting/problem-summary';
 import { formatCount } from '@/common/base/format';
 import { type HealthLabel, labelOf, lookOf, needsAttention } from '@/common/base/health';
-import type { StatusKind } from './ui/status';
 
-export interface LabelCount {
-  readonly label: HealthLabel;
-  readonly kind: StatusKind;
-  readonly word: string;
-  readonly isMuted: boolean;
-  readonly count: number;
-}
+type LabelCount = ReturnType<typeof lookOf> & { label: HealthLabel; count: number };
 
 /** Merges the states of each handling. */
 export function byLabel(counts: readonly HealthCount[]): LabelCount[] {

@@ -58,11 +58,8 @@ export function createMonitorReader(deps: MonitorReaderDeps): MonitorReader {
   const { database, clock, deployed, monitorSecrets } = deps;
 
   async function rowsOf(monitors: readonly DeployedMonitor[], by: Actor): Promise<MonitorRow[]> {
-    const histories = await readMonitorHistory(
-      database,
-      monitors.map(({ name }) => name),
-      clock.wallMs(),
-    );
+    const names = monitors.map(({ name }) => name);
+    const histories = await readMonitorHistory(database, names, clock.wallMs());
     return monitors.map(await rowReader(deps, histories, by));
   }
 

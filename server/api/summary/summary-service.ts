@@ -1,4 +1,5 @@
 import { handlingOf } from '@/common/alerting/handling';
+import type { IncidentRow } from '@/common/alerting/incident';
 import { metricRuleState } from '@/common/alerting/metric-rule-state';
 import type { HealthCount, ProblemSummary } from '@/common/alerting/problem-summary';
 import { CHECK_STATES_BY_RANK, type CheckCounts, countsOf } from '@/common/base/check-counts';
@@ -70,6 +71,27 @@ async function summaryOf(deps: SummaryServiceDeps): Promise<ProblemSummary> {
 }
 
 const NO_NODE = { nodeId: '', nodeName: '', nodes: 0, check: null, sinceMs: null };
+const RULE = { ...NO_NODE, kind: 'metric-rule' } as const;
+const SERVER = {
+  ...NO_NODE,
+  kind: 'server',
+  state: 'warning',
+  title: 'Server',
+  path: '/settings/health',
+} as const;
+
+function attentionOfAlert({
+  id,
+  severity,
+  handling,
+  title,
+  openedMs,
+  node,
+}: IncidentRow): Attention {
+  const about = { ...NO_NODE, ...(node && { nodeId: node.id, nodeName: node.name, nodes: 1 }) };
+  const shown = { title, text: title, path: `/alerts/${id}`, sinceMs: openedMs };
+  return { ...about, kind: 'alert', state: severity, handling, ...shown };
+}
 
 async function overviewOf(deps: SummaryServiceDeps): Promise<Overview> {
   const { database, clock } = deps;
@@ -78,49 +100,22 @@ async function overviewOf(deps: SummaryServiceDeps): Promise<Overview> {
   const isFailing = (one: Health): boolean => one.handling !== null || needsAttention(one);
   const monitors = (await monitorsOf(deps)).filter(isFailing).map(asDown);
   const rules = (await rulesOf(deps)).filter(isFailing);
-  const stored = await findMonitors(
-    database,
-    monitors.map(({ name }) => name),
-  );
+  const names = monitors.map(({ name }) => name);
+  const stored = await findMonitors(database, names);
   const listed = [...monitors, ...rules].flatMap(({ keys }) => keys);
-  const others = [
-    ...monitors.map(({ name, title, state, handling }) => {
-      const { output: text = '', sinceMs = null } = stored.get(name)?.status ?? {};
-      const path = `/monitors/${name}`;
-      return { kind: 'monitor' as const, state, handling, title, text, sinceMs, path };
-    }),
-    ...rules.map(({ keys: _, count: __, ...rule }) => ({ kind: 'metric-rule' as const, ...rule })),
-    ...(await findOtherAlerts(database, listed, nowMs)).map((alert) => {
-      const { id, severity: state, handling, title, openedMs: sinceMs, node } = alert;
-      const about = node && { nodeId: node.id, nodeName: node.name, nodes: 1 };
-      const path = `/alerts/${id}`;
-      return {
-        kind: 'alert' as const,
-        state,
-        handling,
-        title,
-        text: title,
-        sinceMs,
-        path,
-        ...about,
-      };
-    }),
-    ...(await withoutAlerted(database, deps.health.server().problems)).map((text) => {
-      const path = '/settings/health';
-      return {
-        kind: 'server',
-        state: 'warning',
-        handling: null,
-        title: 'Server',
-        text,
-        path,
-      } as const;
-    }),
-  ];
-  const all: Attention[] = [
+  const alerts = await findOtherAlerts(database, listed, nowMs);
+  const server = await withoutAlerted(database, deps.health.server().problems);
+  const all = [
     ...fleet.nodes.flatMap((node) => attentionOfNode(node, nowMs)),
     ...(await findProblems(database, nowMs, true)).map(attentionOfCheck),
-    ...others.map((item) => ({ ...NO_NODE, ...item })),
+    ...monitors.map(({ name, title, state, handling }): Attention => {
+      const { output: text = '', sinceMs = null } = stored.get(name)?.status ?? {};
+      const path = `/monitors/${name}`;
+      return { ...NO_NODE, kind: 'monitor', state, handling, title, text, sinceMs, path };
+    }),
+    ...rules.map(({ keys: _, count: __, ...rule }): Attention => ({ ...RULE, ...rule })),
+    ...alerts.map(attentionOfAlert),
+    ...server.map((text): Attention => ({ ...SERVER, handling: null, text })),
   ].sort(byAttention);
   return {
     ...fleet,
@@ -155,13 +150,9 @@ async function rulesOf({ queryRules }: SummaryServiceDeps) {
   );
 }
 
-function sumOf(rows: readonly HealthCount[], wanted: Partial<Health>): number {
+function sumOf(rows: readonly HealthCount[], { state, handling }: Partial<Health>): number {
   return rows
-    .filter(
-      (row) =>
-        row.state === wanted.state &&
-        (wanted.handling === undefined || row.handling === wanted.handling),
-    )
+    .filter((row) => row.state === state && (handling === undefined || row.handling === handling))
     .reduce((sum, { count }) => sum + count, 0);
 }
 

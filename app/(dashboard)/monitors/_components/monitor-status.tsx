@@ -16,7 +16,7 @@ export function MonitorState({ monitor }: { monitor: MonitorRow }) {
   const state = shownMonitorState(monitor);
   if (state === 'paused') return <Status kind="revoked" word="Paused" />;
   const handling = state === 'unreachable' ? state : monitor.handling;
-  if (state === 'unreachable' || handling !== null)
+  if (state === 'unreachable' || handling)
     return <Status {...lookOf({ state: monitor.status?.state ?? 'unknown', handling })} />;
   if (state === 'flapping') return <Status kind="warning" word="Flapping" />;
   if (state === 'retrying') return <Status kind="warning" word="Retrying" />;
