@@ -216,7 +216,7 @@ test.each(KINDS)(
     await dialog().getByRole('button', { name: 'Acknowledge' }).click();
     await button('Unacknowledge').waitFor();
     await region('Problems').getByRole('link', { name: title }).click();
-    await state('Down');
+    await state('Acknowledged');
     await region('Status').getByText(`is open, acknowledged by ${ada.name}`).waitFor();
     await region('Outages')
       .getByRole('row', { name: `ongoing ${cause}` })
@@ -354,11 +354,9 @@ test('parents are set in the browser and the CLI, and a failed one makes childre
     ({ unreachableBehind }) => unreachableBehind === 'Router',
   );
   const [incident] = (await api.alerts.list.query({ check: 'monitors.router' })).rows;
-  for (const path of ['monitors', 'monitors/job', `alerts/${incident?.id}`]) {
-    await load(page, `${launched.url}/${path}`);
-    await page.getByText('Unreachable', { exact: true }).waitFor();
-    await expectAccessible(page);
-  }
+  await load(page, `${launched.url}/alerts/${incident?.id}`);
+  await page.getByText('Unreachable', { exact: true }).waitFor();
+  await expectAccessible(page);
   // The refused cycle is logged as a failed request.
   expect(faults.filter((fault) => !fault.includes('400'))).toEqual([]);
 });

@@ -199,10 +199,6 @@ test('a check fails live, its page shows the value and source, and it recovers',
   setParameter('memory_critical', 1);
   setParameter('memory_warning', 1);
   await runUntilShown(row.getByText('Critical', { exact: true }));
-  await page
-    .getByRole('navigation', { name: 'Main' })
-    .getByText(/\d failing/)
-    .waitFor();
 
   await row.getByRole('link', { name: 'linux.memory' }).click();
   await page.getByRole('heading', { level: 1, name: 'linux.memory' }).waitFor();

@@ -82,7 +82,7 @@ test('the node list shows the failure evidence on hovering over the status', asy
   await until(
     async () => {
       await page.mouse.move(0, 0);
-      await row.getByRole('link', { name: 'Down' }).hover();
+      await row.getByRole('link', { name: 'Down' }).last().hover();
       return why.waitFor({ timeout: 3_000 }).then(
         () => true,
         () => false,
