@@ -264,7 +264,7 @@ test('removing a node names the monitors that need it', async () => {
   await go(`/nodes/${nodeId}`);
   await open(button('Node actions'), page.getByRole('menu'));
   await page.getByRole('menuitem', { name: 'Remove' }).click();
-  await dialog().getByText('This node is needed to probe 10 monitors.').waitFor();
+  await dialog().getByText('Without this node, 10 monitors cannot be probed').waitFor();
   await dialog().getByRole('link', { name: 'Bastion' }).waitFor();
   // The next tests only wait, and the node's charts use CPU.
   await go('/settings/about');
