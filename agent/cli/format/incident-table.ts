@@ -1,5 +1,6 @@
 import type { IncidentRow } from '@/common/alerting/incident';
 import { formatAgo, formatDuration } from '@/common/base/duration';
+import { withHandling } from '@/common/base/health';
 import { withStandardNames } from '@/common/base/standard-names';
 import { systemClock } from '@/common/node/system-clock';
 import type { Incidents } from '../alert-client';
@@ -31,27 +32,17 @@ export async function showIncidents(
       { title: 'handled by', flexible: true },
       { title: 'delivery' },
     ],
-    rows: rows.map(
-      ({
-        id,
-        severity,
-        worst,
-        openedMs,
-        closedMs,
-        title,
-        ack,
-        held,
-        isGone,
-        notifications = [],
-      }) => [
-        id,
-        out.paint(isGone ? 'dim' : PAINTS[severity], severity === 'ok' ? `was ${worst}` : severity),
-        formatAgo(openedMs, nowMs),
-        formatDuration((closedMs ?? nowMs) - openedMs),
-        title,
-        ack?.by ?? held,
-        [...new Set(notifications.map(({ state }) => state))].join(', '),
-      ],
-    ),
+    rows: rows.map(({ id, severity, worst, openedMs, closedMs, title, ack, held, ...row }) => [
+      id,
+      out.paint(
+        row.isGone || row.handling ? 'dim' : PAINTS[severity],
+        severity === 'ok' ? `was ${worst}` : withHandling(severity, row.handling),
+      ),
+      formatAgo(openedMs, nowMs),
+      formatDuration((closedMs ?? nowMs) - openedMs),
+      title,
+      ack?.by ?? held,
+      [...new Set(row.notifications?.map(({ state }) => state))].join(', '),
+    ]),
   });
 }

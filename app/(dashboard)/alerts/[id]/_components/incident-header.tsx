@@ -81,7 +81,7 @@ function IncidentState({ incident }: { readonly incident: IncidentDetail }) {
   const { id, severity, worst, openedMs, closedMs, subjects, shared, isGone } = incident;
   return (
     <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
-      <SeverityStatus severity={severity} isGone={isGone} />
+      <SeverityStatus severity={severity} isGone={isGone} handling={incident.handling} />
       {closedMs === null ? (
         <span>
           started <RelativeTime atMs={openedMs} />
