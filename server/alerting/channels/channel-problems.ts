@@ -9,13 +9,18 @@ export function channelSubject({ id, name }: StoredChannel): ReturnType<typeof e
   return externalSubject(`channel-${id}`, checkOf('channel', checkWord(name)));
 }
 
+/** Server health uses the same words, so that Overview lists the failure once. */
+export function failureText(name: string, reason: string): string {
+  return `Channel “${name}” is failing: ${reason}`;
+}
+
 export const channelProblems: ProblemSource = {
   name: 'channel',
   list: async ({ sql, nowMs }) =>
     (await listChannels(sql)).flatMap((channel) => {
       const { name, isOn, trouble } = channel;
       if (!isOn || trouble === null || trouble.sinceMs >= nowMs - CHANNEL_FAILURE_MS) return [];
-      const text = `delivery to channel “${name}” is failing: ${trouble.reason}`;
+      const text = failureText(name, trouble.reason);
       return {
         ...channelSubject(channel),
         severity: 'critical',

@@ -1,3 +1,4 @@
+import { failureText } from './channel-problems';
 import { limitText } from '@/common/alerting/engine/hourly-limit';
 import { formatExact, formatPlural } from '@/common/base/format';
 import type { Sql } from '@/server/db/database';
@@ -9,7 +10,7 @@ export async function findDeliveryProblems(sql: Sql): Promise<readonly string[]>
   const [channels, withheld] = await Promise.all([listChannels(sql), countWithheld(sql)]);
   return channels.flatMap(({ id, name, isOn, trouble, terms }) => {
     if (!isOn) return [];
-    if (trouble !== null) return `Channel “${name}” is failing: ${trouble.reason}`;
+    if (trouble !== null) return failureText(name, trouble.reason);
     const own = withheld.get(id);
     if (own === undefined) return [];
     const what = `${formatPlural(own.alerts, 'alert')} until ${formatExact(own.untilMs, 'UTC')}`;

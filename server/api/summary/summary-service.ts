@@ -26,7 +26,7 @@ interface SummaryServiceDeps {
   readonly checks: Pick<ReturnType<typeof createCheckService>, 'counts' | 'problems'>;
   readonly deployedMonitors: Pick<DeployedMonitors, 'list'>;
   readonly queryRules: Pick<QueryRuleService, 'list'>;
-  readonly health: Pick<HealthService, 'server'>;
+  readonly health: Pick<HealthService, 'report'>;
 }
 
 export interface SummaryService {
@@ -104,7 +104,7 @@ async function overviewOf(deps: SummaryServiceDeps): Promise<Overview> {
   const stored = await findMonitors(database, names);
   const listed = [...monitors, ...rules].flatMap(({ keys }) => keys);
   const alerts = await findOtherAlerts(database, listed, nowMs);
-  const server = await withoutAlerted(database, deps.health.server().problems);
+  const server = await withoutAlerted(database, (await deps.health.report()).problems);
   const all = [
     ...fleet.nodes.flatMap((node) => attentionOfNode(node, nowMs)),
     ...(await findProblems(database, nowMs, true)).map(attentionOfCheck),
