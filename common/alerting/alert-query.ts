@@ -6,7 +6,7 @@ import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { SEVERITIES } from './alert';
 
 /** The user-facing incident number. */
-export const incidentId = z.string().regex(/^\d{1,15}$/, 'expected an incident ID');
+export const incidentId = z.string().regex(/^\d{1,15}$/, 'expected an alert ID');
 
 /**
  * Status of an open incident. `needs-you`: neither acknowledged nor suppressed; `acknowledged`;

@@ -23,7 +23,7 @@ export const routeRouter = router({
     .input(z.strictObject({ ids: z.array(alertingId).max(200) }))
     .mutation(({ ctx, input }) => ctx.services.routes.order(input.ids, ctx.actor)),
 
-  /** Show which channels would be notified of an incident, and when. */
+  /** Show which channels would be notified of an alert, and when. */
   preview: viewerProcedure
     .input(routePreviewInput)
     .query(({ ctx, input }) => ctx.services.routes.preview(input)),

@@ -13,7 +13,7 @@ import { incidentQueryInput } from './input-aliases';
 const numbered = z.strictObject({ id: incidentId });
 
 export const alertRouter = router({
-  /** List open incidents, most severe first, then newest. */
+  /** List open alerts, most severe first, then newest. */
   list: viewerProcedure
     .input(incidentQueryInput)
     .query(({ ctx, input }) => ctx.services.alerts.list(input)),
@@ -21,10 +21,10 @@ export const alertRouter = router({
   /** Count open alerts, checks, monitors and metric rules by state. */
   summary: viewerProcedure.query(({ ctx }) => ctx.services.summary.get()),
 
-  /** Get an incident with its subjects, events, notifications and related changes. */
+  /** Get an alert with its subjects, events, notifications and related changes. */
   one: viewerProcedure.input(numbered).query(({ ctx, input }) => ctx.services.alerts.one(input.id)),
 
-  /** List resolved incidents, most recently resolved first. */
+  /** List resolved alerts, most recently resolved first. */
   history: viewerProcedure
     .input(incidentHistoryQuery)
     .query(({ ctx, input }) => ctx.services.alerts.history(input)),
@@ -39,7 +39,7 @@ export const alertRouter = router({
     .input(backtestRequest)
     .query(({ ctx, input }) => ctx.services.alerts.backtest(input)),
 
-  /** Acknowledge an incident. Escalation stops and reminders are sent at most weekly. */
+  /** Acknowledge an alert. Escalation stops and reminders are sent at most weekly. */
   acknowledge: operatorProcedure
     .input(acknowledgeRequest)
     .mutation(({ ctx, input }) => ctx.services.alerts.acknowledge(input, ctx.actor)),
@@ -49,11 +49,11 @@ export const alertRouter = router({
     .input(numbered)
     .mutation(({ ctx, input }) => ctx.services.alerts.unacknowledge(input.id, ctx.actor)),
 
-  /** Add a note to an open or resolved incident. */
+  /** Add a note to an open or resolved alert. */
   note: operatorProcedure
     .input(noteRequest)
     .mutation(({ ctx, input }) => ctx.services.alerts.note(input, ctx.actor)),
 
-  /** Signal changes to incidents, silences or channels, at most twice a second. */
+  /** Signal changes to alerts, silences or channels, at most twice a second. */
   watch: viewerProcedure.subscription(({ ctx, signal }) => ctx.services.alerts.watch(signal)),
 });

@@ -71,7 +71,7 @@ function alertChanges({ database, entries, audit, bus, clock }: AlertServiceDeps
     const added = await database.transaction(async (sql) => {
       const title = await requestAck(sql, id, ack);
       if (title === undefined) {
-        throw new AppError('NOT_FOUND', `Open incident ${id} not found.`);
+        throw new AppError('NOT_FOUND', `Open alert ${id} not found.`);
       }
       await audit.record(sql, {
         by,
@@ -115,7 +115,7 @@ function alertChanges({ database, entries, audit, bus, clock }: AlertServiceDeps
       await database.transaction(async (sql) => {
         const rows = await findIncidentTitle(sql, BigInt(id));
         const [found] = rows;
-        if (found === undefined) throw new AppError('NOT_FOUND', `Incident ${id} not found.`);
+        if (found === undefined) throw new AppError('NOT_FOUND', `Alert ${id} not found.`);
         const target = { target: `incident:${id}`, targetName: found.title };
         await audit.record(sql, { by, action: 'incident.note', ...target, after: { text } });
         const actor = by.user.name;

@@ -103,11 +103,11 @@ export class AlertDispatcher {
   acknowledge(incidentId: string, ack: Acknowledgement | null, nodeId: string): void {
     const incident = this.notificationLog.incidents.find(({ id }) => id === incidentId);
     if (incident === undefined || incident.closedMs !== null) {
-      throw new AppError('NOT_FOUND', `Open incident ${incidentId} not found.`);
+      throw new AppError('NOT_FOUND', `Open alert ${incidentId} not found.`);
     }
     const open = incident.subjects.filter(({ condition }) => condition.severity !== 'ok');
     if (open.some(({ condition }) => condition.nodeId !== nodeId)) {
-      const text = `Incident ${incidentId} involves other nodes. Acknowledge it on the server once it is reachable.`;
+      const text = `Alert ${incidentId} involves other nodes. Acknowledge it on the server once it is reachable.`;
       throw new AppError('FORBIDDEN', text);
     }
     this.#acknowledgements.set(incidentId, ack);

@@ -49,7 +49,7 @@ export class FallbackNotifier {
   /** @throws {AppError} see `AlertDispatcher.take` */
   take(incidentId: string, ack: Acknowledgement | null, nodeId: string): void {
     if (this.#dispatcher === undefined) {
-      const text = `Incident ${incidentId} has no notifier yet. Try again shortly.`;
+      const text = `Alert ${incidentId} has no notifier yet. Try again shortly.`;
       throw new AppError('NOT_FOUND', text);
     }
     this.#dispatcher.acknowledge(incidentId, ack, nodeId);

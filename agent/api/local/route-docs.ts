@@ -56,7 +56,7 @@ export const ROUTE_DOCS: readonly (readonly [
     {
       'json.ask':
         'incidents, history, silences, maintenance, silence, unsilence, acknowledge or unacknowledge.',
-      'json.id': 'Incident or silence ID.',
+      'json.id': 'Alert or silence ID.',
       'json.kind': 'For silence: silence or maintenance.',
       'json.reason': 'For silence: the reason.',
       'json.durationMs': 'For silence: one minute to one week.',

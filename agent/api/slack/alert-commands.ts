@@ -18,7 +18,7 @@ export async function openAlerts(call: CallServer): Promise<string> {
     return `#${id} ${title}${handling === '' ? '' : ` (${handling})`}`;
   });
   if (total > rows.length) lines.push(`and ${total - rows.length} more`);
-  return lines.join('\n') || 'No open incidents.';
+  return lines.join('\n') || 'No open alerts.';
 }
 
 /**
@@ -31,7 +31,7 @@ export async function acknowledgeAlert(
   call: CallServer,
 ): Promise<string> {
   const [, id = '', comment = ''] = /^#?(\d+)\s*(.*)$/s.exec(words) ?? [];
-  if (id === '') return 'Expected an incident number, such as: ack 42 freeing disk space';
+  if (id === '') return 'Expected an alert number, such as: ack 42 freeing disk space';
   const note = [comment, `(${user} in Slack)`].filter(Boolean).join(' ');
   await call('mutation', 'alerts.acknowledge', { id, comment: note });
   return `Acknowledged #${id}. Reminders are sent at most weekly.`;

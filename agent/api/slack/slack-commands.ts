@@ -59,16 +59,16 @@ const COMMANDS: Readonly<Record<string, Order>> = {
   },
   alerts: {
     form: 'alerts',
-    help: 'list open incidents (all nodes with a server token, otherwise this host)',
+    help: 'list open alerts (all nodes with a server token, otherwise this host)',
     async answer(_, { agent, server }) {
       if (server !== undefined) return openAlerts(server);
       const rows = (await agent.askAlerts({ ask: 'incidents' })) as readonly IncidentRow[];
-      return rows.map(({ id, title }) => `#${id} ${title}`).join('\n') || 'No open incidents.';
+      return rows.map(({ id, title }) => `#${id} ${title}`).join('\n') || 'No open alerts.';
     },
   },
   ack: {
     form: 'ack NUMBER [COMMENT]',
-    help: 'acknowledge an incident',
+    help: 'acknowledge an alert',
     isOrder: true,
     answer: (words, asked) => acknowledgeAlert(words, asked.by.id, serverOf(asked)),
   },

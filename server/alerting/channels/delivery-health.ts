@@ -1,7 +1,7 @@
-import { failureText } from './channel-problems';
 import { limitText } from '@/common/alerting/engine/hourly-limit';
 import { formatExact, formatPlural } from '@/common/base/format';
 import type { Sql } from '@/server/db/database';
+import { failureText } from './channel-problems';
 import { listChannels } from './channel-store';
 import { countWithheld } from './withheld-queries';
 

@@ -20,7 +20,7 @@ export interface NodeAlertsDeps {
 }
 
 const ASKS_FOR_PERSON =
-  'Only users can manage incidents. Set OPSBRO_TOKEN and OPSBRO_URL, or use the "Alerts" page.';
+  'Only users can manage alerts. Set OPSBRO_TOKEN and OPSBRO_URL, or use the "Alerts" page.';
 /** Prevents a misbehaving node from filling the table. */
 const SILENCES_MAX = 20;
 

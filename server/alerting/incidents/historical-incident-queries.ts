@@ -16,7 +16,7 @@ const LAG_MS = 60_000;
 export async function findHistoricalIncident(sql: Sql, incidentId: string): Promise<Incident> {
   const incident = await readIncident(sql, incidentId);
   if (incident === undefined) {
-    throw new AppError('NOT_FOUND', `Incident ${incidentId} not found.`);
+    throw new AppError('NOT_FOUND', `Alert ${incidentId} not found.`);
   }
   const changed = incident.subjects.filter(({ condition, worst }) => condition.severity !== worst);
   const outputs = await findOutputs(sql, changed);

@@ -37,7 +37,7 @@ export async function findIncident(
     [id],
   );
   const [row] = await incidentRows(database, rows);
-  if (row === undefined) throw new AppError('NOT_FOUND', `Incident ${incidentId} not found.`);
+  if (row === undefined) throw new AppError('NOT_FOUND', `Alert ${incidentId} not found.`);
   const [members, events, deliveries] = await Promise.all([
     findMembers(database, id, row.notifications ?? []),
     findEvents(database, id),

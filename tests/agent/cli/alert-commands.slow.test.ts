@@ -39,7 +39,7 @@ async function open(): Promise<readonly IncidentRow[]> {
 }
 
 test('an alert is listed, acknowledged, unacknowledged and moved to history once resolved', async () => {
-  expect(await alerts('list')).toEqual({ code: 0, stdout: 'No open incidents.\n', stderr: '' });
+  expect(await alerts('list')).toEqual({ code: 0, stdout: 'No open alerts.\n', stderr: '' });
   await fire('firing');
   await expect.poll(open).toHaveLength(1);
   expect((await alerts('list')).code).toBe(2);
@@ -129,7 +129,7 @@ const nightly = ['--from', '2027-03-28 02:30', '--repeat', 'daily'];
 test.each([
   [['ack'], 2, /Missing required argument 'number'/],
   [['ack', 'disk'], 1, /expected an incident ID/],
-  [['ack', '999'], 1, /Open incident 999 not found/],
+  [['ack', '999'], 1, /Open alert 999 not found/],
   [['silence'], 2, /Missing required argument 'reason'/],
   [['silence', '--for', '10s', 'why'], 2, /--for: expected a minute or more, such as 30m/],
   [['silence', '--from', 'Monday', 'why'], 2, /--from: expected a date and a time such as/],

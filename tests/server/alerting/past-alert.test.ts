@@ -134,9 +134,9 @@ test('a scheduled route is evaluated at a given time and rejects an unknown time
 
 test('channel tests and route previews reject an unknown alert', async () => {
   const nobody = { ...form(), incidentId: '99' };
-  await expect(server.as(admin).channels.preview(nobody)).rejects.toThrow('Incident 99 not found');
+  await expect(server.as(admin).channels.preview(nobody)).rejects.toThrow('Alert 99 not found');
   await expect(server.as(admin).routes.preview({ incidentId: '99' })).rejects.toThrow(
-    'Incident 99 not found',
+    'Alert 99 not found',
   );
 });
 

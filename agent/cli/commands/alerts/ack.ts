@@ -7,16 +7,13 @@ import { durationOption } from '../../duration-option';
 
 export default defineCommand({
   path: 'alerts ack',
-  summary: 'Acknowledge an incident. Reminders are sent at most weekly. Needs a token.',
+  summary: 'Acknowledge an alert. Reminders are sent at most weekly. Needs a token.',
   options: {
     for: durationOption.optional().describe('Expiry, such as 2h. Default: until resolved.'),
-    sticky: z
-      .boolean()
-      .default(false)
-      .describe('Stay acknowledged if the incident worsens or grows.'),
+    sticky: z.boolean().default(false).describe('Stay acknowledged if the alert worsens or grows.'),
   },
   arguments: {
-    number: z.string().describe('Incident number from "opsbro alerts list".'),
+    number: z.string().describe('Alert number from "opsbro alerts list".'),
     comment: z.array(z.string()).default([]).describe('Comment.'),
   },
   async run({ options, arguments: { number, comment }, out, ...tools }) {
@@ -25,7 +22,7 @@ export default defineCommand({
     const input = { id: number, comment: comment.join(' '), isSticky, untilMs };
     await openAlertClient(tools).server()('mutation', 'alerts.acknowledge', input);
     const span = forMs === undefined ? '' : ` for ${formatDuration(forMs)}`;
-    out.line(`Acknowledged incident ${number}${span}.`);
+    out.line(`Acknowledged alert ${number}${span}.`);
     return 0;
   },
 });

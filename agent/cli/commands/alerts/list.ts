@@ -5,7 +5,7 @@ import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'alerts list',
-  summary: 'List open incidents on this node, or all nodes with a token. Exits 2 if any.',
+  summary: 'List open alerts on this node, or all nodes with a token. Exits 2 if any.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, ...tools }) {
@@ -14,8 +14,8 @@ export default defineCommand({
     const offline = await client.serverOutage();
     if (offline !== '') tools.out.error(offline);
     const none = client.isOfNode
-      ? 'No open incidents on this node. Use a token to query all nodes.'
-      : 'No open incidents.';
+      ? 'No open alerts on this node. Use a token to query all nodes.'
+      : 'No open alerts.';
     await showIncidents(found, tools.out, { isJson: options.json, none });
     return found.total === 0 ? 0 : 2;
   },

@@ -4,16 +4,16 @@ import { defineCommand } from '../../define-command';
 
 export default defineCommand({
   path: 'alerts note',
-  summary: 'Add a note to an incident. Needs a token.',
+  summary: 'Add a note to an alert. Needs a token.',
   options: {},
   arguments: {
-    number: z.string().describe('Incident number from "opsbro alerts list".'),
+    number: z.string().describe('Alert number from "opsbro alerts list".'),
     text: z.array(z.string()).min(1, 'a note is required').describe('Comment.'),
   },
   async run({ arguments: { number, text }, out, ...tools }) {
     const input = { id: number, text: text.join(' ') };
     await openAlertClient(tools).server()('mutation', 'alerts.note', input);
-    out.line(`Added a note to incident ${number}.`);
+    out.line(`Added a note to alert ${number}.`);
     return 0;
   },
 });

@@ -8,9 +8,9 @@ import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'alerts show',
-  summary: 'Show incident details. Needs a token.',
+  summary: 'Show alert details. Needs a token.',
   options: { json: jsonOption },
-  arguments: { number: z.string().describe('Incident number from "opsbro alerts list".') },
+  arguments: { number: z.string().describe('Alert number from "opsbro alerts list".') },
   async run({ options, arguments: { number }, out, ...tools }) {
     const call = openAlertClient(tools).server();
     const incident = await call<IncidentDetail>('query', 'alerts.one', { id: number });

@@ -8,7 +8,7 @@ export default defineCommand({
   path: 'alerts test',
   summary: 'Send a test notification. Exits 2 on failure. Needs an admin token.',
   options: {
-    like: z.string().optional().describe('Incident number to use as the test content.'),
+    like: z.string().optional().describe('Alert number to use as the test content.'),
   },
   arguments: { channel: z.string().describe('Channel name.') },
   async run({ options, arguments: { channel: name }, out, ...tools }) {

@@ -4,12 +4,12 @@ import { defineCommand } from '../../define-command';
 
 export default defineCommand({
   path: 'alerts unack',
-  summary: 'Unacknowledge an incident. Needs a token.',
+  summary: 'Unacknowledge an alert. Needs a token.',
   options: {},
-  arguments: { number: z.string().describe('Incident number from "opsbro alerts list".') },
+  arguments: { number: z.string().describe('Alert number from "opsbro alerts list".') },
   async run({ arguments: { number }, out, ...tools }) {
     await openAlertClient(tools).server()('mutation', 'alerts.unacknowledge', { id: number });
-    out.line(`Unacknowledged incident ${number}.`);
+    out.line(`Unacknowledged alert ${number}.`);
     return 0;
   },
 });

@@ -20,7 +20,7 @@ const HOOKS = 'https://hooks.slack.com/services/';
 export const slack: ChannelKind = {
   name: 'slack',
   label: 'Slack',
-  help: 'Posts to Slack. A bot uses one thread per incident; an incoming webhook is quicker to set up.',
+  help: 'Posts to Slack. A bot uses one thread per alert; an incoming webhook is quicker to set up.',
   schemes: ['slack'],
   texts: ['subject', 'long'],
   pasted: /^https:\/\/hooks\.slack\.com\/services\//,

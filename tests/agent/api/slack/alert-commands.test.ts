@@ -37,7 +37,7 @@ test('an authorised user can acknowledge a fleet alert from Slack', async () => 
   expect(await say(`ack #${id} making room`)).toMatch(/^Acknowledged #/);
   expect((await open())[0]?.ack?.comment).toBe('making room (U0ADA in Slack)');
   expect(await say('alerts')).toContain('acknowledged by');
-  expect(await say('ack 999')).toMatch(/incident 999 not found/);
+  expect(await say('ack 999')).toMatch(/alert 999 not found/);
 });
 
 test('an authorised user can put a node into maintenance', async () => {
