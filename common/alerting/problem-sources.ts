@@ -80,7 +80,7 @@ export function sourceOf({ kind, check, causes }: Stored): SourceName {
 }
 
 /** The source that a check name in a route, silence or address refers to, if any. */
-export function sourceOfCheck(check: string): ExternalSource | undefined {
+function sourceOfCheck(check: string): ExternalSource | undefined {
   return NAMES.find((name) => check.startsWith(EXTERNAL_SOURCES[name].prefix));
 }
 

@@ -17,6 +17,10 @@ interface Revision {
   readonly number: number;
 }
 
+interface ChangedFile extends Revision {
+  readonly path: string;
+}
+
 /** Omits the entries of pack revisions that cannot affect any of these checks. */
 export async function entriesAffecting(
   sql: Sql,
@@ -46,21 +50,28 @@ async function canAffect(
   checks: readonly string[],
 ): Promise<boolean> {
   for (const { path } of await findChanged(sql, revision.scope, revision.number)) {
-    const [pack = '', folder = '', ...rest] = path.replace(/\.ya?ml$/, '').split('/');
-    const own = checks.filter((check) => check.startsWith(`${pack}.`));
-    if (packOfParameters(path) !== undefined) {
-      if (own.length > 0 && (await changesSettingOf(sql, { ...revision, path }, own))) return true;
-    } else if (DEFINITIONS.test(folder)) {
-      if (own.includes(`${pack}.${rest.join('/')}`)) return true;
-      // Rules and generators can change anything on a host.
-    } else if (folder !== 'detectors' || own.length > 0) return true;
+    if (await canFileAffect(sql, { ...revision, path }, checks)) return true;
   }
   return false;
 }
 
+async function canFileAffect(
+  sql: Sql,
+  file: ChangedFile,
+  checks: readonly string[],
+): Promise<boolean> {
+  const [pack = '', folder = '', ...rest] = file.path.replace(/\.ya?ml$/, '').split('/');
+  const own = checks.filter((check) => check.startsWith(`${pack}.`));
+  if (packOfParameters(file.path) !== undefined)
+    return own.length > 0 && changesSettingOf(sql, file, own);
+  if (DEFINITIONS.test(folder)) return own.includes(`${pack}.${rest.join('/')}`);
+  // Rules and generators can change anything on a host.
+  return folder !== 'detectors' || own.length > 0;
+}
+
 async function changesSettingOf(
   sql: Sql,
-  file: Revision & { readonly path: string },
+  file: ChangedFile,
   checks: readonly string[],
 ): Promise<boolean> {
   const [pack = ''] = file.path.split('/');
@@ -86,7 +97,7 @@ interface Setting {
 /** The settings in a file of parameters, by their whole content. */
 async function settingsIn(
   sql: Sql,
-  { scope, number, path }: Revision & { readonly path: string },
+  { scope, number, path }: ChangedFile,
 ): Promise<ReadonlyMap<string, Setting>> {
   const hash = (await findRevision(sql, scope, number))?.files.find(
     (one) => one.path === path,

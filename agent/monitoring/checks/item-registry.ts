@@ -1,6 +1,6 @@
 import { rankOf } from '@/common/base/check-counts';
 import { isProblem } from '@/common/base/check-state';
-import { type CheckEvent, type CheckResult } from '@/common/monitoring/check';
+import type { CheckEvent, CheckResult } from '@/common/monitoring/check';
 import {
   afterEnd,
   afterResult,

@@ -1,7 +1,6 @@
-import { clipped, firstSentence } from '@/common/base/text';
-import { isBuiltInCheck } from '@/common/monitoring/service-checks';
 import { type Condition, SEVERITIES, type Severity, subjectName } from '../alert';
 import { sourceOf, traitsOf } from '../problem-sources';
+import { headlineOf, quoted } from './quoted-title';
 import { withoutSymptoms } from './symptoms';
 
 /** A subject as named in a notification. */
@@ -17,7 +16,6 @@ export type Tense = 'now' | 'still' | 'over' | 'gone' | 'was';
 /** More are counted, not named. */
 const NAMES_MAX = 3;
 const CHECKS_MAX = 2;
-const OUTPUT_LENGTH_MAX = 240;
 
 /** Singular and plural verb forms for each tense. */
 type Verbs = Readonly<Record<Tense, readonly [one: string, several: string]>>;
@@ -118,9 +116,6 @@ export function titleOf(
   );
 }
 
-/** Introduces a quoted output that is not a new problem. */
-const LEADS: Readonly<Partial<Record<Tense, string>>> = { still: 'Still open', over: 'Resolved' };
-
 /** The output itself, if the subjects are the same check or item and agree on it. */
 function outputTitle(subjects: readonly Named[], tense: Tense): string | undefined {
   const [first] = subjects;
@@ -130,40 +125,7 @@ function outputTitle(subjects: readonly Named[], tense: Tense): string | undefin
     one.severity === first.severity &&
     checkOf(one) === checkOf(first) &&
     headlineOf(one, tense) === line;
-  if (!subjects.every(isAlike)) return undefined;
-  const { kind, check, item, neverWorked } = first.condition;
-  const output = clipped(line.replace(/ \(threshold [^)]*\)/, ''), OUTPUT_LENGTH_MAX);
-  const unknown = `${checkOf(first)} ${neverWorked ? 'needs set-up' : 'has no result'}: ${output}`;
-  if (sourceOf(first.condition) === 'monitor')
-    return {
-      unknown,
-      warning: `${checkOf(first)}: ${output}`,
-      critical: `${checkOf(first)} is down: ${output}`,
-    }[first.severity];
-  const place = [LEADS[tense], nodesOf(subjects)].filter(Boolean).join(' on ');
-  if (kind === 'external') return place === '' ? output : `${place}: ${output}`;
-  if (first.severity === 'unknown') return `${place}: ${unknown}`;
-  // The output of a plugin or of a user's own check may not say what it is about.
-  const isClear = item !== undefined || isBuiltInCheck(check ?? '');
-  return `${place}: ${output}${isClear ? '' : ` (${check})`}`;
-}
-
-/** The subject's own words for this tense, if it has any. */
-function headlineOf({ condition, severity, isFlapping }: Named, tense: Tense): string | undefined {
-  const source = sourceOf(condition);
-  const isCurrent = condition.severity === (tense === 'over' ? 'ok' : severity);
-  if (isFlapping || tense === 'gone' || (source === 'monitor' && tense !== 'now')) return undefined;
-  if (tense === 'was') return firstLine(condition.title);
-  if (!isCurrent || (tense === 'over' && (severity === 'unknown' || traitsOf(source).endedState)))
-    return undefined;
-  if (source !== 'check' && source !== 'monitor')
-    return tense === 'over' ? firstSentence(condition.text) : firstLine(condition.title);
-  const line = firstLine(condition.text);
-  return line.toLowerCase() === condition.severity ? undefined : line;
-}
-
-function firstLine(text = ''): string {
-  return text.trim().split(/[\r\n]/, 1)[0] ?? '';
+  return subjects.every(isAlike) ? quoted(first, line, nodesOf(subjects), tense) : undefined;
 }
 
 function nodesOf(subjects: readonly Named[]): string {

@@ -32,9 +32,10 @@ export class FaultRun {
     const failing = new Set<string>();
     const notified = this.changes.flatMap((change) => {
       const { receivedMs: atMs, check, from, isGone } = change;
+      const ending = isGone ? 'no longer monitored' : 'recovery';
       if (isEnd(change)) {
         failing.delete(check);
-        return failing.size > 0 ? [] : { atMs, name: isGone ? 'no longer monitored' : 'recovery' };
+        return failing.size > 0 ? [] : { atMs, name: ending };
       }
       const isNew = from === 'ok' && (failing.size === 0 || failing.has(check));
       failing.add(check);
