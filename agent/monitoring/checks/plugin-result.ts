@@ -51,7 +51,7 @@ export async function runPluginCheck(
  * https://www.monitoring-plugins.org/doc/guidelines.html#PLUGOUTPUT
  */
 function pluginResult(end: PluginExit): PluginResult {
-  if (end.is === 'failed') return unknown(end.reason);
+  if (end.is === 'failed') return unknown(inPlainWords(end.reason));
   const { code, stdout, stderr } = end;
   const { text, perfdata } = parseOutput(stdout);
   const output = text === '' ? stderr.trim() : text;
@@ -133,4 +133,11 @@ function macroText(
 
 function unknown(output: string): PluginResult {
   return { state: 'unknown', output, perfdata: [] };
+}
+
+/** Node.js reports a program that cannot start as `spawn check_disk ENOENT`. */
+function inPlainWords(reason: string): string {
+  return reason
+    .replace(/^spawn (.+) ENOENT$/, 'the program $1 was not found (ENOENT)')
+    .replace(/^spawn (.+) EACCES$/, 'the program $1 is not executable (EACCES)');
 }

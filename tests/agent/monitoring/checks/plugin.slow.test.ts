@@ -108,7 +108,7 @@ describe('a plugin', () => {
   test('that is missing or lacks a value is unknown with a reason', async () => {
     expect(await run([join(directory, 'nobody')])).toMatchObject({
       state: 'unknown',
-      output: expect.stringContaining('ENOENT'),
+      output: expect.stringMatching(/^the program .*nobody was not found/),
     });
     expect(await run(['true', '{{parameters.gone}}'])).toMatchObject({
       state: 'unknown',
