@@ -14,7 +14,7 @@ import { covers, mayBeSymptom } from './symptoms';
 const JOIN_MS = 300_000;
 
 /** A problem that recurs within this time of resolution reopens its incident. */
-const REOPEN_MS = 300_000;
+export const REOPEN_MS = 300_000;
 
 /** When more items of a check than this fail at once, they share an incident. */
 const SEPARATE_ITEMS_MAX = 5;

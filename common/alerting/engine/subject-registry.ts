@@ -1,4 +1,5 @@
 import { type Condition, isOtherVariant, isWorse } from '../alert';
+import { REOPEN_MS } from './incident-registry';
 import { isNotified, type OpenIncident, type Subject } from './open-incident';
 
 /** Subjects that are firing or belong to an incident that is not final. Others are not stored. */
@@ -38,7 +39,7 @@ export class SubjectRegistry {
     const subject = this.#subjects.get(condition.key);
     if (subject === undefined) return this.#add(condition, nowMs);
     const before = subject.condition;
-    if (condition.severity !== 'ok' && startsAnew(subject, isChild))
+    if (condition.severity !== 'ok' && startsAnew(subject, isChild, nowMs))
       return this.#add(condition, nowMs);
     subject.condition = steadied(withPlacement(condition, before), before);
     const { severity } = subject.condition;
@@ -116,10 +117,23 @@ export class SubjectRegistry {
  * The next failure of a recovered child does not reopen its incident, because it may belong to a
  * parent's. In the old one, an acknowledgement of the parent's outage would hide it afterwards.
  */
-function startsAnew(subject: Subject, isChild: boolean): boolean {
+function startsAnew(subject: Subject, isChild: boolean, nowMs: number): boolean {
   const { severity, isUnreachable, isFlapping } = subject.condition;
   if (severity !== 'ok') return false;
-  return isUnreachable === true || (isChild && !isFlapping && !isNotified(subject));
+  if (isUnreachable) return true;
+  return !isFlapping && !isNotified(subject) && (isChild || hasLeftOthers(subject, nowMs));
+}
+
+/** Whether the incident is about other nodes by now, so that a new failure does not belong there. */
+function hasLeftOthers({ condition, changedMs, incident }: Subject, nowMs: number): boolean {
+  const wasNotified = [...(incident?.ledgers.values() ?? [])].some((log) =>
+    log.subjects.has(condition.key),
+  );
+  if (wasNotified && nowMs - changedMs < REOPEN_MS) return false;
+  for (const other of incident?.subjects.values() ?? []) {
+    if (other.condition.nodeId !== condition.nodeId && !other.condition.isUnreachable) return true;
+  }
+  return false;
 }
 
 function isSameState(one: Condition, other: Condition): boolean {

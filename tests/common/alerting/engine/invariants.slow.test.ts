@@ -12,8 +12,8 @@ import { type Story, story } from './story';
  */
 const seed = TEST_SEED;
 const STORIES = Number(process.env.OPSBRO_TEST_ROUNDS ?? 660);
-/** A scenario takes about 4 ms, or ten times that on a busy host. */
-const timeout = 20_000 + STORIES * 40;
+/** Detects a hang. A scenario takes about 15 ms, or ten times that on a busy host. */
+const timeout = 60_000 + STORIES * 400;
 
 const examples = KNOWN_STORIES.map((told): [Story] => [told]);
 

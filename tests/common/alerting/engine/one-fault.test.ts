@@ -149,6 +149,27 @@ test.each([
 );
 
 test.each([
+  ['a host', (node: string) => nodeOf(node, 'critical')],
+  ['a check', (node: string) => on('site.port', 'critical', undefined, node)],
+  ['an item', (node: string) => missing('worker@1.service', node)],
+])("%s that was briefly in another host's alert gets its own for a later failure", (_, of) => {
+  for (const [briefMs, isOver] of [
+    [SECOND, true],
+    [MINUTE, true],
+    [MINUTE, false],
+  ] as const) {
+    const room = new Watchroom(settings());
+    play(room, MINUTE, of('h5'));
+    play(room, briefMs, of('h4'));
+    play(room, 10 * MINUTE, ok(of('h4')));
+    if (isOver) play(room, MINUTE, ok(of('h5')));
+    expect(play(room, MINUTE, of('h4'))).toEqual(['problem 2']);
+    room.restart(settings());
+    expect(play(room, MINUTE, ok(of('h4')))).toEqual(['recovery 2']);
+  }
+});
+
+test.each([
   ['both hosts', {}],
   ['the failing host', { nodeIds: ['h3'] }],
 ])('while %s are silenced, a partial recovery waits for the end of the silence', (_, matcher) => {
