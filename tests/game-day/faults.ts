@@ -433,6 +433,7 @@ export const FAULTS: readonly Fault[] = [
     ...NGINX_STOPPED,
     cause: `${SERVER_BLOCKED.cause}; ${NGINX_STOPPED.cause}`,
     repair: `${NGINX_STOPPED.repair}; ${SERVER_BLOCKED.repair}`,
+    isCutOff: true,
   },
   {
     id: 'redis-absent-after-reboot',

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
 import { doRoutineWork, ROUTINE_HOST } from './routine-work';
-import { isAbout } from './support/fault';
+import { isAbout, isOfDetour } from './support/fault';
 import { FaultRun } from './support/fault-run';
 import { Fleet } from './support/fleet';
 import { runRound } from './support/run-round';
@@ -37,7 +37,9 @@ describe.skipIf(!canRunHosts)('game day', () => {
   const fleet = new Fleet();
   const runs = faults.map((fault) => new FaultRun(fault, fleet));
   const unexplained = () =>
-    fleet.changes.filter((change) => !faults.some((fault) => isAbout(fault, change)));
+    fleet.changes.filter(
+      (change) => !faults.some((fault) => isAbout(fault, change) || isOfDetour(fault, change)),
+    );
   let routineError: unknown;
 
   beforeAll(async () => {

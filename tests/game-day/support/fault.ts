@@ -28,6 +28,8 @@ export interface Fault {
   readonly text: RegExp;
   /** Other checks that may report the same fault, in the same alert. */
   readonly also?: readonly string[];
+  /** The host also loses its way to the server, which is a second fault if the detour takes long. */
+  readonly isCutOff?: true;
   /** The alert ends as no longer monitored instead of OK. */
   readonly isForgotten?: true;
   /** Caused and repaired again right after its recovery. */
@@ -40,6 +42,11 @@ export function isAbout(fault: Fault, { kind, nodeName, check, item = '' }: Noti
     [fault.check, ...(fault.also ?? [])].includes(kind === 'node' ? kind : check) &&
     (fault.item === undefined || item.includes(fault.item))
   );
+}
+
+export function isOfDetour(fault: Fault, { kind, nodeName, from, to }: Notified): boolean {
+  const isWarning = ![from, to].includes('critical');
+  return fault.isCutOff === true && nodeName === fault.host && kind === 'node' && isWarning;
 }
 
 export function isEnd({ to, isGone }: Notified): boolean {

@@ -123,12 +123,12 @@ export class Fleet {
         `echo '${joinString}' | opsbro agent join; opsbro agent service-install --wait 2m`,
       );
     } else await this.act(name, oneLiner);
-    if (name === 'h1') await this.#disableLoadChecks();
+    if (name === 'h1') await this.#disableSharedChecks();
   }
 
-  /** All hosts share this machine's CPUs. The server knows a check once an agent has reported it. */
-  async #disableLoadChecks(): Promise<void> {
-    for (const check of ['linux.cpu', 'linux.load-average']) {
+  /** All hosts share this machine's CPUs and clock. The server knows a check once an agent has reported it. */
+  async #disableSharedChecks(): Promise<void> {
+    for (const check of ['linux.cpu', 'linux.load-average', 'linux.clock-sync']) {
       const edit = { check, scope: {}, enabled: false };
       await vi.waitFor(() => this.call('packs.setThresholds', edit), {
         timeout: 300_000,
