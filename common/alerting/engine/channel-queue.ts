@@ -97,17 +97,28 @@ export class ChannelQueue {
   /** Names the limit, and the problems that ended before the channel was notified of them. */
   #delayNote(batch: readonly PendingNotification[], hourlyMax: number): string | undefined {
     const late = batch.filter(({ incident }) => this.#withheld.has(incident)).length;
-    const missed = [...this.#withheld]
-      .filter(({ closedMs, ledgers }) => closedMs !== null && !ledgers.has(this.channelId))
-      .map(({ id }) => `#${id}`);
+    const ended = [...this.#withheld].filter(
+      ({ closedMs, ledgers }) => closedMs !== null && !ledgers.has(this.channelId),
+    );
+    const missed = ended.map(({ id }) => `#${id}`);
     const limit = `the channel ${limitText(hourlyMax)}`;
     const delayed = `${late < batch.length ? 'part of this message' : 'this'} was delayed by ${limit}`;
     if (missed.length === 0) return late === 0 ? undefined : delayed;
     const more = missed.length > NUMBERS_MAX ? ` and ${missed.length - NUMBERS_MAX} more` : '';
     const [was, has] = missed.length === 1 ? ['was', 'has'] : ['were', 'have'];
     const withheld = `${missed.slice(0, NUMBERS_MAX).join(', ')}${more} ${was} withheld`;
-    return `${late === 0 ? `${withheld} by ${limit}` : `${delayed}; ${withheld}`} and ${has} since resolved`;
+    return `${late === 0 ? `${withheld} by ${limit}` : `${delayed}; ${withheld}`} and ${has} since ${endingOf(ended)}`;
   }
+}
+
+function endingOf(incidents: readonly OpenIncident[]): string {
+  const closed = incidents.filter(({ subjects }) =>
+    [...subjects.values()].some(({ isGone }) => isGone),
+  );
+  if (closed.length === 0) return 'resolved';
+  return closed.length < incidents.length
+    ? 'ended, some without a recovery'
+    : 'been closed without a recovery';
 }
 
 function urgencyOf({ isUrgent, changes }: PendingNotification): Urgency {

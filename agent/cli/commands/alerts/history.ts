@@ -5,12 +5,12 @@ import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'alerts history',
-  summary: 'List resolved alerts, newest first.',
+  summary: 'List past alerts, newest first.',
   options: { json: jsonOption },
   arguments: {},
   async run({ options, ...tools }) {
     const found = await openAlertClient(tools).history();
-    await showIncidents(found, tools.out, { isJson: options.json, none: 'No resolved alerts.' });
+    await showIncidents(found, tools.out, { isJson: options.json, none: 'No past alerts.' });
     return 0;
   },
 });

@@ -132,3 +132,27 @@ test('one digest holds both recoveries and closed problems', () => {
   room.pass(2 * MINUTE);
   expect(room.sent.map(({ message }) => message.incidents.length)).toEqual([2]);
 });
+
+test.each([
+  [['gone'], /#2 was withheld and has since been closed without a recovery$/],
+  [['ok'], /#2 was withheld and has since resolved$/],
+  [['gone', 'gone'], /#2, #3 were withheld and have since been closed without a recovery$/],
+  [['ok', 'gone'], /#2, #3 were withheld and have since ended, some without a recovery$/],
+  [['gone', 'ok', 'ok'], /were withheld and have since ended, some without a recovery$/],
+])('a digest calls withheld problems that ended as %j resolved only if they did', (ends, note) => {
+  const room = new Watchroom(
+    settingsOf({ channels: { mail: channelTerms.parse({ hourlyMax: 1 }) } }),
+  );
+  const problem = (name: string) => checkOf('db-1', `app.${name}`, 'warning');
+  room.see(problem('first'));
+  room.pass(MINUTE);
+  room.see(...ends.map((_, at) => problem(`${at}`)));
+  room.pass(MINUTE);
+  for (const [at, end] of ends.entries()) {
+    if (end === 'ok') room.see({ ...problem(`${at}`), severity: 'ok' });
+    else room.engine.forget([problem(`${at}`).key], room.nowMs);
+  }
+  room.see(problem('last'));
+  room.pass(10 * MINUTE);
+  expect(room.sent.at(-1).message.notes.at(-1)).toMatch(note);
+});

@@ -5,7 +5,7 @@ import type { IncidentPage } from '@/common/alerting/incident';
 import { formatCount, formatSeconds } from '@/common/base/format';
 import { SeverityStatus } from '../../_components/severity-status';
 
-/** Resolved alerts with severity and duration. */
+/** Past alerts with severity and duration. */
 export function HistoryTable({ page }: { readonly page: IncidentPage }) {
   return (
     <Table
@@ -19,7 +19,7 @@ export function HistoryTable({ page }: { readonly page: IncidentPage }) {
           <Th>Alert</Th>
           <Th numeric>Problems</Th>
           <Th>Duration</Th>
-          <Th>Resolved</Th>
+          <Th>Ended</Th>
           <Th numeric>ID</Th>
         </tr>
       </thead>
@@ -48,7 +48,7 @@ export function HistoryTable({ page }: { readonly page: IncidentPage }) {
             <Td label="Duration" className="whitespace-nowrap text-ink-2">
               {closedMs !== null && formatSeconds((closedMs - openedMs) / 1_000)}
             </Td>
-            <Td label="Resolved" className="whitespace-nowrap text-ink-2">
+            <Td label="Ended" className="whitespace-nowrap text-ink-2">
               {closedMs !== null && <RelativeTime atMs={closedMs} />}
             </Td>
             <Td numeric label="ID" className="text-ink-3">

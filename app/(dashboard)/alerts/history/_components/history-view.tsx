@@ -31,7 +31,7 @@ interface HistoryViewProps {
   readonly firstParams: AlertParams;
 }
 
-/** Resolved alerts, most recently resolved first. */
+/** Past alerts, most recently ended first. */
 export function HistoryView({ first, firstParams }: HistoryViewProps) {
   const trpc = useTRPC();
   const [params, change] = useAlertParams();
@@ -85,16 +85,14 @@ export function HistoryView({ first, firstParams }: HistoryViewProps) {
             {page.rows.length === 0 && (
               <EmptyState
                 icon={History}
-                title={
-                  isFiltered(params) ? 'No matching resolved alerts' : 'No resolved alerts yet'
-                }
+                title={isFiltered(params) ? 'No matching past alerts' : 'No past alerts yet'}
                 action={
                   isFiltered(params) && (
                     <Button onClick={() => change(NO_FILTER)}>Clear filters</Button>
                   )
                 }
               >
-                Resolved alerts and their notifications appear here.
+                Ended alerts and their notifications appear here.
               </EmptyState>
             )}
           </section>
@@ -106,5 +104,5 @@ export function HistoryView({ first, firstParams }: HistoryViewProps) {
 }
 
 function noteOf(page: IncidentPage | undefined): string | undefined {
-  return page && formatPlural(page.total, 'resolved alert', 'resolved alerts');
+  return page && formatPlural(page.total, 'past alert', 'past alerts');
 }
