@@ -52,16 +52,28 @@ export function nodeHealth(
     return { state, handling: OFFLINE_STATES.includes(state) ? handling : null };
   }
   const { checks } = node;
-  const handled = problems.filter(({ kind }) => kind === 'check');
+  const handled = handledCheckStates(node, problems);
   const [worst] = [
     ...problems.filter(({ kind }) => kind !== 'node'),
-    ...PROBLEM_STATES.filter(
-      (state) => checks[state] > handled.filter((one) => one.state === state).length,
-    ).map((state) => ({ state, handling: null })),
+    ...PROBLEM_STATES.filter((state) => checks[state] > 0 && !handled.includes(state)).map(
+      (state) => ({ state, handling: null }),
+    ),
     ...agentProblems(node),
   ].sort(byHealth);
   const otherwise = checks.pending > 0 && checks.ok === 0 ? 'pending' : 'healthy';
   return { state: worst?.state ?? otherwise, handling: worst?.handling ?? null };
+}
+
+/** The states in which the node has checks, and all of them are handled. */
+export function handledCheckStates(
+  { checks }: Pick<NodeRow, 'checks'>,
+  problems: readonly NodeProblem[],
+): HealthState[] {
+  const handled = problems.filter(({ kind }) => kind === 'check');
+  return PROBLEM_STATES.filter(
+    (state) =>
+      checks[state] > 0 && checks[state] <= handled.filter((one) => one.state === state).length,
+  );
 }
 
 /** These raise no alert, so only the node's maintenance handles them. */

@@ -1,6 +1,6 @@
 import type { CheckCounts, CheckProblem } from '@/common/base/check-counts';
 import type { FactValue } from '@/common/base/fact';
-import type { Health } from '@/common/base/health';
+import type { Health, HealthState } from '@/common/base/health';
 import { formatPlural } from '../base/format';
 import type { PeerVerdict } from './peer-verdict';
 
@@ -137,6 +137,8 @@ export interface NodeRow {
   readonly id: string;
   /** Its worst problem that needs attention, or else its worst handled one. */
   readonly health: Health;
+  /** The states in which every check is acknowledged or suppressed. Absent if there is none. */
+  readonly handledCheckStates?: readonly HealthState[];
   readonly admission: Admission;
   /** Null unless in maintenance, which ends at `untilMs`. */
   readonly maintenance: NodeMaintenance | null;

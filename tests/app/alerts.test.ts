@@ -80,7 +80,7 @@ describe('the list', () => {
   test('shows how long a channel has been failing and its pending notifications', () => {
     const trouble = { sinceMs: NOW_MS - 20 * MINUTE_MS, reason: 'refused' };
     expect(failureText({ name: 'mail', trouble, waiting: 3 }, NOW_MS)).toBe(
-      'mail has been failing for 20 min: 3 messages queued.',
+      'Channel mail has been failing for 20 min: 3 messages queued.',
     );
   });
 });

@@ -20,7 +20,7 @@ export function incidentLines(
     out.paint('bold', `#${id} ${title}`),
     status(incident, nowMs),
     ...(incident.notifications ?? []).map(notificationText),
-    ...section('Alerts', members.slice(0, MEMBERS_SHOWN).map(memberLine)),
+    ...section('Problems', members.slice(0, MEMBERS_SHOWN).map(memberLine)),
     ...(more > 0 ? [`  and ${more} more`] : []),
     ...section(
       'Top processes at the failure',
@@ -66,7 +66,7 @@ function memberLine(member: IncidentMember): string {
 
 function deliveryLine({ channelName, createdMs, kind, response, state }: DeliveryRow): string {
   const answer = response === '' ? '' : `: ${response}`;
-  return `${timestampText(createdMs)}  ${channelName}, ${kind}: ${state}${answer}`;
+  return `${timestampText(createdMs)}  ${channelName}, ${kind}: ${state === 'waiting' ? 'queued' : state}${answer}`;
 }
 
 function processLines({ nodeName, evidence }: IncidentMember): readonly string[] {

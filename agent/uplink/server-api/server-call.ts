@@ -67,5 +67,8 @@ const REFUSED: ErrorCode = 'FORBIDDEN';
 function answerOf(given: unknown): unknown {
   const { result, error } = (given ?? {}) as Answered;
   if (result !== undefined) return result.data?.json;
-  throw new AppError(REFUSED, error?.json?.message ?? 'This is not an OpsBro server.');
+  throw new AppError(
+    REFUSED,
+    error?.json?.message ?? 'The server is still starting, or this is not an OpsBro server.',
+  );
 }

@@ -134,7 +134,8 @@ function FleetTip({ node, anchor }: FleetTipProps) {
         {[node.os, ...node.groups].filter(Boolean).join(' · ')}
       </p>
       <p className="mt-1 text-small text-ink-2">
-        Checks: <CheckNumbers counts={node.checks} health={node.health} isOld={isOld} />
+        Checks:{' '}
+        <CheckNumbers counts={node.checks} handled={node.handledCheckStates} isOld={isOld} />
       </p>
       {node.collectorsFailing > 0 && (
         <p className="mt-1 text-small text-warning">{collectorsText(node)}</p>

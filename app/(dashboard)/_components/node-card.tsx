@@ -61,7 +61,8 @@ function Activity({ node }: { node: NodeRow }) {
             prefetch={false}
             className="relative z-1 inline-flex items-center gap-1 hover:underline"
           >
-            checks <CheckNumbers counts={node.checks} health={node.health} isOld={old} />
+            checks{' '}
+            <CheckNumbers counts={node.checks} handled={node.handledCheckStates} isOld={old} />
           </Link>
         )}
         {node.collectorsFailing > 0 && <span className="text-warning">{collectorsText(node)}</span>}

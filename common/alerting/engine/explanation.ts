@@ -1,4 +1,5 @@
 import type { Condition } from '../alert';
+import { isCollectorCause } from './cause';
 import type { DueTimes } from './channel-queue';
 import { isNewFailure } from './notified';
 import type { Subject } from './open-incident';
@@ -43,11 +44,19 @@ function unsentReason(subject: Subject, reasons: Reasons): Suppression | null {
   const { routing } = reasons;
   const seats = routing.recipientsOf(condition, condition.severity);
   if (seats.length === 0) {
-    if (condition.neverWorked) return { by: 'setup' };
+    if (condition.neverWorked) return { by: isOfFailingCollector(subject) ? 'collector' : 'setup' };
     if (routing.routesOf(condition, condition.severity).length > 0) return { by: 'no-channel' };
     return { by: routing.hasLater(condition, condition.severity) ? 'other-hours' : 'no-route' };
   }
   return waitReason(seats.flatMap((seat) => waitOf(subject, seat, reasons) ?? []));
+}
+
+/** A check that has never had a result is no set-up task while its collector has an outage. */
+function isOfFailingCollector({ incident }: Subject): boolean {
+  if (incident === null || !isCollectorCause(incident.cause)) return false;
+  return [...incident.subjects.values()].some(
+    ({ condition }) => condition.severity !== 'ok' && !condition.neverWorked,
+  );
 }
 
 interface Wait {

@@ -208,7 +208,9 @@ function statusOf(
 function holdOf(open: readonly IncidentSubject[], holds: Suppressions): Suppression | null {
   const all = open.map(({ condition }) => holds.get(condition.key) ?? null);
   if (all.includes(null)) return null;
-  return all.find((hold) => hold?.by !== 'unreachable') ?? all[0] ?? null;
+  return (
+    all.find((hold) => hold?.by !== 'unreachable' && hold?.by !== 'collector') ?? all[0] ?? null
+  );
 }
 
 function dateOf(ms: number): string {

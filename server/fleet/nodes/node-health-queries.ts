@@ -9,6 +9,7 @@ import {
 } from '@/common/base/health';
 import { CLOCK_SKEW_MS_MAX, type NodeRow, STALE_AFTER_MS } from '@/common/fleet/node';
 import {
+  handledCheckStates,
   type NodeProblem,
   nodeHealth,
   OFFLINE_STATES,
@@ -60,7 +61,12 @@ export async function findRowDetails(
       unreachableBehind: unreachable.get(`node:${row.id}`) ?? null,
       maintenance: maintenanceOf(row),
     };
-    return { ...node, health: nodeHealth(node, problems, nowMs) };
+    const handled = handledCheckStates(node, problems);
+    return {
+      ...node,
+      health: nodeHealth(node, problems, nowMs),
+      ...(handled.length > 0 && { handledCheckStates: handled }),
+    };
   };
 }
 

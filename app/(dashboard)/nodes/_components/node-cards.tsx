@@ -69,7 +69,7 @@ function NodeCard({ row }: { row: NodeRow }) {
               <Badge key={group}>{group}</Badge>
             ))}
         </span>
-        <CheckNumbers counts={row.checks} health={row.health} isOld={!isLive} />
+        <CheckNumbers counts={row.checks} handled={row.handledCheckStates} isOld={!isLive} />
         <span className="ml-auto whitespace-nowrap">
           load {formatLoad(vitals.load1)}
           {lastReportMs !== null && (

@@ -91,7 +91,11 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
           prefetch={false}
           className="touch-target rounded-sm hover:underline"
         >
-          <CheckNumbers counts={row.checks} health={row.health} isOld={status !== 'live'} />
+          <CheckNumbers
+            counts={row.checks}
+            handled={row.handledCheckStates}
+            isOld={status !== 'live'}
+          />
         </Link>
       </Td>
       <Td className="whitespace-nowrap">

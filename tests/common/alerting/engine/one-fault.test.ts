@@ -120,6 +120,8 @@ test('a rejected password is one alert that recovers, although some of its check
   expect(new Set(room.engine.problems(room.nowMs).map((one) => one.incidentId))).toEqual(
     new Set(['1']),
   );
+  const holds = room.engine.problems(room.nowMs).map(({ hold }) => hold?.by ?? 'none');
+  expect(holds.sort()).toEqual(['collector', 'collector', 'collector', 'none']);
   room.engine.forget(
     unused.map(({ key }) => key),
     room.nowMs,
