@@ -128,7 +128,7 @@ const nightly = ['--from', '2027-03-28 02:30', '--repeat', 'daily'];
 
 test.each([
   [['ack'], 2, /Missing required argument 'number'/],
-  [['ack', 'disk'], 1, /expected an incident ID/],
+  [['ack', 'disk'], 1, /expected an alert ID/],
   [['ack', '999'], 1, /Open alert 999 not found/],
   [['silence'], 2, /Missing required argument 'reason'/],
   [['silence', '--for', '10s', 'why'], 2, /--for: expected a minute or more, such as 30m/],

@@ -131,7 +131,7 @@ test('a local acknowledgement is shared with its author and stops reminders', as
     isSticky: false,
   } as const;
   await expect(zone.agent(1).alerts.ask(taking)).rejects.toThrow(
-    `Incident ${id} involves other nodes`,
+    `Alert ${id} involves other nodes`,
   );
   await node.alerts.ask(taking);
   await zone.pass(5 * 3_600);

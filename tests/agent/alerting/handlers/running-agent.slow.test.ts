@@ -115,7 +115,10 @@ test('a failing handler is reported as a check of the node', async () => {
   const look = async () => (await built.call('POST', '/v1/checks/test.handlers/run')).body;
   await expect
     .poll(look, PATIENCE)
-    .toMatchObject({ state: 'warning', output: 'test.pager: the modem does not answer' });
+    .toMatchObject({
+      state: 'warning',
+      output: 'handler test.pager failed: the modem does not answer',
+    });
 }, 90_000);
 
 test('agent.yaml alone enables the Slack bot', async () => {

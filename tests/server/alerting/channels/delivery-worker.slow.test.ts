@@ -198,7 +198,9 @@ test('a failing channel does not block the others, which are notified of the fai
   expect(rig.receiver.titles).toEqual(['problem: linux.disks is critical on db-1']);
   await rig.pass(6 * MINUTE);
   await rig.pass(MINUTE);
-  expect(rig.receiver.titles).toContain('problem: channels.broken is critical');
+  expect(rig.receiver.titles).toContainEqual(
+    expect.stringMatching(/^problem: Channel “broken” is failing/),
+  );
 });
 
 async function fail(nodeId: string, check: string, afterMs = MINUTE): Promise<void> {
