@@ -17,7 +17,8 @@ let hasSpace: boolean;
 let walBytes: number | undefined;
 let maintenance: Maintenance;
 beforeEach(async () => {
-  database = await openTestDatabase();
+  // The database's own maintenance must not get ahead of the one under test.
+  database = await openTestDatabase({ clock: new FakeClock() });
   clock = new FakeClock();
   log = recordingLog();
   waiting = 0;
