@@ -25,15 +25,3 @@ export function isUnitOfCheck(unit: string, check: string): boolean {
   const name = /^(.+?)(?:@.*|-\d+)?\.(?:service|socket)$/.exec(unit)?.[1] ?? '';
   return AVAILABILITY_CHECKS.get(check)?.includes(name) ?? false;
 }
-
-const PACKS_WITH_CHECKS: ReadonlySet<string> = new Set([
-  ...[...AVAILABILITY_CHECKS.keys()].map((check) => check.split('.')[0] ?? ''),
-  'azure',
-  'linux',
-  'windows',
-]);
-
-/** For a check without items: whether it belongs to a built-in pack, whose outputs name their subject. */
-export function isBuiltInCheck(check: string): boolean {
-  return PACKS_WITH_CHECKS.has(check.split('.')[0] ?? '');
-}

@@ -1,5 +1,5 @@
 import { clipped, firstSentence } from '@/common/base/text';
-import { isBuiltInCheck } from '@/common/monitoring/service-checks';
+import { isBuiltInCheck } from '@/common/monitoring/built-in-checks';
 import { type Condition, subjectName } from '../alert';
 import { sourceOf, traitsOf } from '../problem-sources';
 import type { Named, Tense } from './title';
