@@ -9,7 +9,6 @@ export function channelSubject({ id, name }: StoredChannel): ReturnType<typeof e
   return externalSubject(`channel-${id}`, checkOf('channel', checkWord(name)));
 }
 
-/** Server health uses the same words, so that Overview lists the failure once. */
 export function failureText(name: string, reason: string): string {
   return `Channel “${name}” is failing: ${reason}`;
 }

@@ -1,5 +1,6 @@
 import type { Suppression } from '@/common/alerting/engine/suppression';
 import type { IncidentRow } from '@/common/alerting/incident';
+import { checkOf } from '@/common/alerting/problem-sources';
 import type { CheckState } from '@/common/base/check-state';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import {
@@ -47,6 +48,15 @@ export async function findOtherAlerts(
     [new Date(nowMs - STALE_AFTER_MS), listed],
   );
   return incidentRows(sql, rows);
+}
+
+/** The keys of the channels whose failure has an open alert. */
+export async function findAlertedChannels(sql: Sql): Promise<string[]> {
+  const { rows } = await sql.query<{ key: string }>(
+    `SELECT key FROM ${OPEN_PROBLEMS} problem WHERE starts_with("check", $1)`,
+    [checkOf('channel')],
+  );
+  return rows.map(({ key }) => key);
 }
 
 /** Omits the sentences that an open alert repeats. */

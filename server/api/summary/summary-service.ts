@@ -7,6 +7,7 @@ import type { Clock } from '@/common/base/clock';
 import { HEALTH_ORDER, type Health, needsAttention } from '@/common/base/health';
 import type { Attention, Overview } from '@/common/fleet/node';
 import { attentionOfCheck, attentionOfNode, byAttention } from '@/common/monitoring/attention';
+import { findDeliveryProblems } from '@/server/alerting/channels/delivery-health';
 import type { Sql } from '@/server/db/database';
 import type { NodeService } from '@/server/fleet/nodes/node-service';
 import { firingAlerts, problemKeys } from '@/server/metric-rules/rule-alerts';
@@ -17,7 +18,12 @@ import type { DeployedMonitors } from '@/server/monitors/deployed-monitors';
 import { withStates } from '@/server/monitors/monitor-reader';
 import { findMonitors } from '@/server/monitors/monitor-store';
 import type { HealthService } from '../health/health-service';
-import { countOpenAlerts, findOtherAlerts, withoutAlerted } from './summary-queries';
+import {
+  countOpenAlerts,
+  findAlertedChannels,
+  findOtherAlerts,
+  withoutAlerted,
+} from './summary-queries';
 
 interface SummaryServiceDeps {
   readonly database: Sql;
@@ -26,7 +32,7 @@ interface SummaryServiceDeps {
   readonly checks: Pick<ReturnType<typeof createCheckService>, 'counts' | 'problems'>;
   readonly deployedMonitors: Pick<DeployedMonitors, 'list'>;
   readonly queryRules: Pick<QueryRuleService, 'list'>;
-  readonly health: Pick<HealthService, 'report'>;
+  readonly health: Pick<HealthService, 'server'>;
 }
 
 export interface SummaryService {
@@ -104,7 +110,10 @@ async function overviewOf(deps: SummaryServiceDeps): Promise<Overview> {
   const stored = await findMonitors(database, names);
   const listed = [...monitors, ...rules].flatMap(({ keys }) => keys);
   const alerts = await findOtherAlerts(database, listed, nowMs);
-  const server = await withoutAlerted(database, (await deps.health.report()).problems);
+  const server = [
+    ...(await withoutAlerted(database, deps.health.server().problems)),
+    ...(await findDeliveryProblems(database, await findAlertedChannels(database))),
+  ];
   const all = [
     ...fleet.nodes.flatMap((node) => attentionOfNode(node, nowMs)),
     ...(await findProblems(database, nowMs, true)).map(attentionOfCheck),
