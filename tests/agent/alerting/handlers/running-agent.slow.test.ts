@@ -113,12 +113,10 @@ test('a failing handler is reported as a check of the node', async () => {
   await built.call('PUT', '/v1/groups/night');
   await until('group night added');
   const look = async () => (await built.call('POST', '/v1/checks/test.handlers/run')).body;
-  await expect
-    .poll(look, PATIENCE)
-    .toMatchObject({
-      state: 'warning',
-      output: 'handler test.pager failed: the modem does not answer',
-    });
+  await expect.poll(look, PATIENCE).toMatchObject({
+    state: 'warning',
+    output: 'handler test.pager failed: the modem does not answer',
+  });
 }, 90_000);
 
 test('agent.yaml alone enables the Slack bot', async () => {

@@ -47,7 +47,8 @@ test('the overview of a large fleet counts all nodes and shows problems regardle
 });
 
 test('nodes in maintenance do not displace nodes that need attention', async () => {
-  const maintenanceOf = () => ({ untilMs: Number.MAX_SAFE_INTEGER, by: 'Ada', reason: 'kernel' });
+  const maintenance = { untilMs: Number.MAX_SAFE_INTEGER, by: 'Ada', reason: 'kernel' };
+  const maintenanceOf = ({ id }) => (id === 'z' ? maintenance : null);
   const wanted = { count: 2, nowMs: clock.wallMs(), maintenanceOf };
   expect(await findWorstNodes(server.database, wanted)).toEqual(['x', 'y']);
 });
