@@ -53,7 +53,9 @@ describe.runIf(hasPrograms(SERVER))('MongoDB', () => {
       '--maxConns=100',
     );
     using pack = await packOnMachine('mongodb', { port });
-    await expectCheck(pack, 'replica-set').toMatch(/^critical: replica set: no replset config/);
+    await expectCheck(pack, 'replica-set').toMatch(
+      /^critical: MongoDB replica set: no replset config/,
+    );
     const own = { _id: 0, host: `127.0.0.1:${port}` };
     await command(port, 'admin', { replSetInitiate: { _id: 'test', members: [own] } });
     await eventually(() => command(port, 'admin', { hello: 1 })).toMatchObject({

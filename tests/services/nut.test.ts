@@ -80,8 +80,8 @@ test.runIf(hasPrograms(SERVER, DRIVER, CLIENT))(
     simulate(server.directory, 'rack', 'OB LB');
     await eventually('power').toMatch(/^critical: UPS rack is on battery and the battery is low/);
     simulate(server.directory, 'desk', 'OL RB OVER');
-    await eventually('battery').toBe('warning: desk needs a new battery');
-    expect(await pack.verdicts.check('load')).toBe('critical: desk is overloaded at 35 % load');
+    await eventually('battery').toBe('warning: UPS desk needs a new battery');
+    expect(await pack.verdicts.check('load')).toBe('critical: UPS desk is overloaded at 35 % load');
 
     rack.signal('SIGSTOP');
     await eventually('data').toMatch(/^critical: UPS rack is not monitored: its data is stale/);

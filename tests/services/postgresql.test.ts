@@ -220,7 +220,9 @@ describe.runIf(isReady)('postgresql', () => {
     expect(await pack.verdicts.check('archiving')).toMatch(
       /^critical: PostgreSQL's archive_command is failing/,
     );
-    expect(await pack.verdicts.check('slots')).toMatch(/^ok: 0\.0 GB/);
+    expect(await pack.verdicts.check('slots')).toMatch(
+      /^ok: the PostgreSQL slot .* retains 0\.0 GB/,
+    );
 
     await primary.server.kill();
     await expect.poll(receiving).toBe(0);

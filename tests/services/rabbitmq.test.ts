@@ -138,7 +138,7 @@ describe.runIf(isReady)('rabbitmq', () => {
       return pack.value('memory_alarm');
     };
     await expect.poll(alarm).toBe(1);
-    expect(await pack.verdicts.check('alarms')).toMatch(/^critical: publishers are blocked/);
+    expect(await pack.verdicts.check('alarms')).toMatch(/^critical: RabbitMQ blocks publishers/);
 
     using wrong = await packOnMachine('rabbitmq', { port, password: 'tr0ub4dor' });
     expect(await wrong.run()).toMatchObject({
@@ -165,7 +165,7 @@ describe.runIf(isReady)('rabbitmq', () => {
       password: 'correct horse',
     });
     expect(await allowed.run()).toMatchObject({ state: 'ok' });
-    expect(await allowed.verdicts.check('permissions')).toMatch(/^warning: 2 queues/);
+    expect(await allowed.verdicts.check('permissions')).toMatch(/^warning: RabbitMQ: 2 queues/);
     await api(port, 'permissions/%2f/plain', 'PUT', { configure: '^$', write: '^$', read: '^$' });
     await allowed.run();
     expect(await allowed.verdicts.check('permissions')).toMatch(/^ok/);

@@ -145,7 +145,7 @@ test('an override and monitors that the agent cannot apply are shown, and alert'
   // This reopens the incident of the rejection, so its notification is delayed by five minutes.
   await expect
     .poll(alerts)
-    .toMatchObject([{ title: expect.stringMatching(/^first: .+ \(packs\.deployment\)$/) }]);
+    .toMatchObject([{ title: expect.stringMatching(/^first: The agent is too old for /) }]);
 });
 
 test('a rollout that adds an unsupported setting is rolled back', async () => {

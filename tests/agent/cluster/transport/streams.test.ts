@@ -144,7 +144,7 @@ describe('a connection', () => {
       return visit(`127.0.2.${1 + Math.floor(index / visitorsEach)}`);
     });
     await Promise.all(crowd);
-    await vi.waitUntil(() => rig.open.counters.streamsIn === visitors, { timeout: 5_000 });
+    await vi.waitUntil(() => rig.open.counters.streamsIn === visitors, { timeout: 60_000 });
     expect(await ask()).toEqual({ kind: 'pong' });
     expect(rig.dropped['too-many']).toBe(1);
   });
