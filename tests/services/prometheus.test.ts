@@ -24,7 +24,7 @@ describe.runIf(hasPrograms(EXPORTER))('node_exporter', () => {
     }
     await pack.run();
     expect(await pack.verdicts.check('answers')).toMatch(
-      /^critical: node: down .*connection refused/,
+      /^critical: node is down .*connection refused/,
     );
   });
 });

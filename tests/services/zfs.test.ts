@@ -40,7 +40,7 @@ test.runIf(process.getuid?.() === 0 && hasPrograms('/sbin/zfs-fuse'))(
     const disk = join(daemon.directory, 'b');
     zpool('create', '-m', 'none', 'tank', 'mirror', join(daemon.directory, 'a'), disk);
     expect(await health()).toBe('ok: tank is online');
-    expect(await pack.verdicts.check('capacity')).toBe('ok: tank is 0 % full');
+    expect(await pack.verdicts.check('capacity')).toBe('ok: pool tank is 0 % full');
 
     // Keeps the labels at both ends.
     execFileSync('dd', [
