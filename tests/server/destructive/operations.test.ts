@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { loadCommands } from '@/agent/cli/command-list';
 import { appRouter } from '@/server/api/app-router';
 import { COMMANDS } from '@/server/cli/command-list';
@@ -218,6 +218,11 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
       edit: { does: 'update', pack: 'linux' },
     });
     const rollout = undo === 'abort' ? {} : undefined;
+    // Without a node to wait for, the rollout could finish before its abort.
+    await addNodes(rig.server, [{ id: 'waiting' }], Date.now());
+    onTestFinished(async () => {
+      await rig.server.database.query(`DELETE FROM "Node" WHERE id = 'waiting'`);
+    });
     await rig.api.packs.push({ scope, base, changes, follows, reason: 'A', rollout });
     expect((await rig.texts())['linux/checks/memory.yaml']).toMatch(/interval: 10s.*attempts: 3/s);
     if (undo === 'abort') await rig.api.rollouts.abort({ scope, reason: 'Undo' });
