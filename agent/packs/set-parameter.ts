@@ -1,7 +1,8 @@
 import { join } from 'node:path';
-import { isMap, parseDocument } from 'yaml';
+import { isMap } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import type { ParameterValue } from '@/common/base/parameter';
+import { typedDocument } from '@/common/base/yaml-as-typed';
 import { type OverloadLocation, readOverload, writeOverload } from './overload-location';
 import type { PackParameter } from './pack-tree';
 
@@ -20,7 +21,7 @@ export function setParameter(
   const candidates = FILES.map((file) => join(place.directory, file));
   const there = candidates.find((path) => readOverload(path) !== undefined);
   const path = there ?? join(place.directory, 'parameters.yaml');
-  const document = parseDocument(readOverload(path) ?? '');
+  const document = typedDocument(readOverload(path) ?? '');
   if (document.errors.length > 0 || !(document.contents === null || isMap(document.contents))) {
     throw new AppError(
       'CONFLICT',

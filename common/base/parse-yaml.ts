@@ -11,6 +11,7 @@ import {
   YAMLParseError,
 } from 'yaml';
 import { AppError, messageOf } from './errors';
+import { restoreText } from './yaml-as-typed';
 
 const DEPTH_MAX = 200;
 /** The library scans all anchors and aliases to resolve each alias. */
@@ -47,6 +48,7 @@ export function parseYaml(
     error.message += pasteHint(text);
     return document;
   }
+  restoreText(document);
   let aliases = 0;
   visit(document, {
     Alias(_, { range }) {

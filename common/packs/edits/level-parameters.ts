@@ -1,6 +1,7 @@
-import { isMap, parse, parseDocument, stringify, visit } from 'yaml';
+import { isMap, stringify, visit } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import { parameterDefinition } from '@/common/base/parameter';
+import { typedDocument, typedValue } from '@/common/base/yaml-as-typed';
 import { SECRET_PLACEHOLDER } from '../parameters/pack-secret';
 
 export const PARAMETERS_FILE = 'parameters.yaml';
@@ -11,8 +12,8 @@ export const PARAMETERS_FILE = 'parameters.yaml';
  * @throws {AppError} CONFLICT for invalid YAML
  */
 export function withParameters(text: string, values: string): string {
-  const document = parseDocument(text);
-  const given: unknown = parse(values) ?? {};
+  const document = typedDocument(text);
+  const given: unknown = typedValue(values) ?? {};
   if (document.errors.length > 0 || typeof given !== 'object' || given === null) {
     throw new AppError('CONFLICT', `${PARAMETERS_FILE} is invalid: fix it first.`);
   }
@@ -47,7 +48,7 @@ export function parametersAsComments(
 
 /** The parameters defined in a pack's `parameters.yaml`. */
 export function parametersDefined(definitions: string): readonly CommentedParameter[] {
-  const defined: unknown = parse(definitions) ?? {};
+  const defined: unknown = typedValue(definitions) ?? {};
   return Object.entries(Object(defined)).flatMap(([name, definition]) => {
     const read = parameterDefinition.safeParse(definition).data;
     if (read === undefined) return [];
@@ -59,7 +60,7 @@ export function parametersDefined(definitions: string): readonly CommentedParame
 /** Secrets stay with their pack, and agents of version 0.1.0 reject the keys that describe them. */
 export function forCopy(text: string): string {
   if (!text.includes('secret')) return text;
-  const document = parseDocument(text);
+  const document = typedDocument(text);
   visit(document, {
     Map(_, definition) {
       if (definition.get('secret') !== true) return;

@@ -1,7 +1,8 @@
-import { isMap, isScalar, parseDocument, type YAMLMap } from 'yaml';
+import { isMap, isScalar, type YAMLMap } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import type { ParameterValue } from '@/common/base/parameter';
 import { withLineFeeds } from '@/common/base/parse-yaml';
+import { typedDocument } from '@/common/base/yaml-as-typed';
 import { LayeredParameters } from '../parameters/layered-parameters';
 import {
   isOverridesPath,
@@ -79,7 +80,7 @@ function withEntry(
   keys: readonly string[],
   edit: (entry: YAMLMap) => void,
 ): string | null {
-  const document = parseDocument<YAMLMap, false>(withLineFeeds(text), { stringKeys: true });
+  const document = typedDocument(withLineFeeds(text), { stringKeys: true });
   const mapOf = (node: unknown): YAMLMap => {
     if (isMap(node)) return node;
     if (!node || isScalar(node)) return document.createNode({}) as YAMLMap;
@@ -95,9 +96,10 @@ function withEntry(
     if (child.items.length === 0) map.delete(key);
     else map.set(key, child);
   };
-  document.contents = mapOf(document.contents);
-  descend(document.contents, keys);
-  return document.contents.items.length === 0 ? null : document.toString({ lineWidth: 0 });
+  const root = mapOf(document.contents);
+  document.contents = root;
+  descend(root, keys);
+  return root.items.length === 0 ? null : document.toString({ lineWidth: 0 });
 }
 
 function ownOverride(layers: LayeredParameters, node: ScopedNode): ParameterOverride | undefined {

@@ -1,10 +1,10 @@
-import { parse } from 'yaml';
 import {
   coerceParameter,
   type ParameterDefinition,
   type ParameterValue,
   parameterDefinition,
 } from '@/common/base/parameter';
+import { typedValue } from '@/common/base/yaml-as-typed';
 import { PARAMETERS_FILE } from './level-parameters';
 import type { PackLevels, PackTexts } from './pack-edit';
 
@@ -68,7 +68,7 @@ function boundsOf({ unit, min, max, choices, multiline }: ParameterDefinition): 
 type DeclaredValues = ReadonlyMap<string, unknown>;
 
 function parametersAt(pack: string, texts: PackTexts): DeclaredValues {
-  const parsed: unknown = parse(texts.get(`${pack}/${PARAMETERS_FILE}`) ?? '');
+  const parsed: unknown = typedValue(texts.get(`${pack}/${PARAMETERS_FILE}`) ?? '');
   return new Map(Object.entries(Object(parsed)));
 }
 

@@ -1,4 +1,3 @@
-import { parse } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import {
   type ParameterDefinition,
@@ -7,6 +6,7 @@ import {
 } from '@/common/base/parameter';
 import { redactCredentials } from '@/common/base/redact';
 import { splitTarget, unknownOption } from '@/common/base/target-line';
+import { typedValue } from '@/common/base/yaml-as-typed';
 
 /**
  * Parses a command-line value for a parameter.
@@ -43,7 +43,7 @@ function readValue(text: string, { type }: ParameterDefinition): unknown {
     return text.split(',').flatMap((word) => (word.trim() === '' ? [] : [word.trim()]));
   }
   try {
-    return parse(text);
+    return typedValue(text);
   } catch {
     return undefined;
   }

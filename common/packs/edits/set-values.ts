@@ -1,4 +1,4 @@
-import { isMap, parse, parseDocument, stringify } from 'yaml';
+import { isMap, stringify } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
 import {
@@ -6,6 +6,7 @@ import {
   type ParameterValue,
   parameterDefinition,
 } from '@/common/base/parameter';
+import { typedDocument, typedValue } from '@/common/base/yaml-as-typed';
 import { withParameters } from './level-parameters';
 import { parameterValueOf } from './parameter-value';
 
@@ -49,7 +50,7 @@ export function parseAssignments(
  */
 export function withoutValues(text: string, names: readonly string[]): string | null {
   if (names.length === 0) return text;
-  const document = parseDocument(text);
+  const document = typedDocument(text);
   for (const name of names) {
     if (isMap(document.get(name))) {
       throw new AppError(
@@ -69,7 +70,7 @@ function ofMachine(name: string): AppError {
 }
 
 function definitionsIn(text: string): readonly (readonly [string, ParameterDefinition])[] {
-  const parsed: unknown = parse(text);
+  const parsed: unknown = typedValue(text);
   return Object.entries(Object(parsed)).flatMap(([name, definition]) => {
     const read = parameterDefinition.safeParse(definition).data;
     return read === undefined ? [] : [[name, read] as const];

@@ -1,10 +1,10 @@
-import { parse } from 'yaml';
 import {
   coerceParameter,
   type ParameterDefinition,
   parameterDefinition,
 } from '@/common/base/parameter';
 import { withLineFeeds } from '@/common/base/parse-yaml';
+import { typedValue } from '@/common/base/yaml-as-typed';
 import {
   isOverridesPath,
   overridesOf,
@@ -78,7 +78,7 @@ export class LayeredParameters {
 function contentOf(text: string): Values {
   try {
     return Object(
-      parse(withLineFeeds(text), { uniqueKeys: false, merge: true, logLevel: 'error' }),
+      typedValue(withLineFeeds(text), { uniqueKeys: false, merge: true, logLevel: 'error' }),
     );
   } catch {
     return {};

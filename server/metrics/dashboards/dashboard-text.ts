@@ -1,7 +1,8 @@
-import { isSeq, LineCounter, parseDocument } from 'yaml';
+import { isSeq, LineCounter } from 'yaml';
 import { definitionProblem } from '@/common/base/definition-schema';
 import { AppError } from '@/common/base/errors';
 import { offsetOf, parseYaml, parseYamlValue } from '@/common/base/parse-yaml';
+import { typedDocument } from '@/common/base/yaml-as-typed';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import {
   type ShownDashboard,
@@ -38,7 +39,7 @@ function checkGroups(groups: readonly string[]): void {
 
 /** Appends a panel, preserving comments. */
 export function withPanel(text: string, panel: TargetPanel): string {
-  const document = parseDocument(text);
+  const document = typedDocument(text);
   const panels = document.get('panels');
   const added = document.createNode(panel);
   if (isSeq(panels)) panels.add(added);

@@ -1,4 +1,5 @@
-import { parse, parseDocument, stringify } from 'yaml';
+import { stringify } from 'yaml';
+import { typedDocument, typedValue } from '@/common/base/yaml-as-typed';
 import { createPath, pathText } from '@/common/expression/path';
 import type { CustomCheck } from '@/common/monitoring/custom-check';
 import { type Watch, watch } from '@/common/monitoring/watch';
@@ -23,7 +24,7 @@ export function watchPath(name: string): string {
 /** @returns null if the file is invalid or disabled */
 export function watchIn(text: string): Watch | null {
   try {
-    const { enabled = true, ...document } = parse(text);
+    const { enabled = true, ...document } = Object(typedValue(text));
     return enabled === true ? watch.parse(document) : null;
   } catch {
     return null;
@@ -75,7 +76,7 @@ export function nodeCheckFiles(
   const measured = own.includes('*') ? `${worst}(${read})` : read;
   const value = complement ? `100 - ${measured}` : measured;
   const { subject, unit } = outputWordsOf(path, complement);
-  const parameters = parseDocument(
+  const parameters = typedDocument(
     withNodeScope(files.get(PARAMETERS_PATH) ?? '', name, check.nodeId),
   );
   const conditions = thresholdsOf(check).flatMap(({ severity, value: threshold }) => {
@@ -154,7 +155,7 @@ export function queryRuleText(check: Extract<CustomCheck, { kind: 'query' }>): s
 export function withoutCheckParameters(name: string, files: PackTexts): PackFileChange[] {
   const text = withoutOverrides(files.get(PARAMETERS_PATH) ?? '', name);
   if (text === '') return [{ path: PARAMETERS_PATH, text: null }];
-  const parameters = parseDocument(text);
+  const parameters = typedDocument(text);
   for (const severity of SEVERITIES) parameters.delete(parameterOf(name, severity));
   const isEmpty = Object.keys(parameters.toJS()).length === 0;
   return [{ path: PARAMETERS_PATH, text: isEmpty ? null : parameters.toString({ lineWidth: 0 }) }];

@@ -1,0 +1,61 @@
+import { describe, expect, test } from 'vitest';
+import { readYaml } from '@/agent/packs/yaml-text';
+import { withParameters } from '@/common/packs/edits/level-parameters';
+import { parameterValueOf } from '@/common/packs/edits/parameter-value';
+import { withoutValues } from '@/common/packs/edits/set-values';
+import { watchIn } from '@/server/packs/forms/custom-check-files';
+
+const read = (text: string, version?: '1.1') => readYaml('a.yaml', text, version).value;
+
+describe.each(['0x80070005', '007', '1.10', '1e3', '+49', '0o17', '.inf', '12345678901234567890'])(
+  '%s is read as typed',
+  (typed) => {
+    test.each([
+      'log: { pattern: TEXT }',
+      'log: { exclude: [TEXT] }',
+      'running: { commands: [TEXT] }',
+      'run: [check_version, TEXT]',
+      'parameters: { at_least: TEXT }',
+      'parameters: { owner: TEXT }',
+      'parameters: { key: a.b, value: TEXT }',
+      'parameters: { settings: { Banner: TEXT } }',
+      'labels: { release: TEXT }',
+      'nodes: { TEXT : { a: 1 } }',
+      'name: TEXT',
+      'versions: [TEXT]',
+    ])('in %s', (form) => {
+      expect(read(form.replace('TEXT', typed))).toEqual(read(form.replace('TEXT', `"${typed}"`)));
+    });
+
+    test('by the server and the command line', () => {
+      expect(watchIn(`summary: A\nlog: { source: a, exclude: [x], pattern: '${typed}' }`)).toEqual(
+        watchIn(`summary: A\nlog: { source: a, exclude: [x], pattern: ${typed} }`),
+      );
+      expect(parameterValueOf('a', `[${typed}]`, { type: 'strings' })).toEqual([typed]);
+    });
+
+    test('after another parameter is edited', () => {
+      const text = `versions: [${typed}]\nlimit: 1\n`;
+      expect(read(withParameters(text, 'limit: 2'))).toEqual({ versions: [typed], limit: 2 });
+      expect(read(withoutValues(text, ['limit']))).toEqual({ versions: [typed] });
+    });
+  },
+);
+
+test('a list in the original format is read as typed', () => {
+  expect(read('times: [12:30, 1_000, 010]', '1.1')).toEqual({ times: ['12:30', '1_000', '010'] });
+});
+
+test('numbers stay numbers', () => {
+  const text =
+    'limit: 0.50\nvalue: 1e3\nrate: { min: 0x10, choices: [0.50] }\nfor_each: [1.0]\nvariables: { a: [2.0] }\nrun: [5]';
+  expect(read(text)).toEqual({
+    limit: 0.5,
+    value: 1_000,
+    rate: { min: 16, choices: [0.5] },
+    for_each: [1],
+    variables: { a: [2] },
+    run: [5],
+  });
+  expect(read('version: 1.10', '1.1')).toEqual({ version: 1.1 });
+});
