@@ -1,18 +1,29 @@
 import { createRegex } from '@/common/expression/re2-regex';
 import { compiledPattern } from '@/common/expression/regex';
 
+export interface LogMatcher {
+  /** The longest text that can be searched without blocking the agent. */
+  readonly lengthMax: number;
+  test(line: string): boolean;
+}
+
 const regex = createRegex();
 
-/** Bounds the time for one line of the maximum length. */
 const STATES_MAX = 500;
+/** Characters times states: 16,000 characters for the most complex pattern, a million for 8 states. */
+const WORK_MAX = 8_000_000;
 /** Without repetitions or groups, a pattern cannot backtrack, so the faster native engine is safe. */
 const PLAIN = /^(?:[\w |:;,=/'"<>@#%&!.^$-]|\\[bdw.()[\]])+$/;
 
 /** @throws {Error} for an invalid or overly expensive RE2 pattern */
-export function logMatcher(source: string, ignoreCase: boolean): { test(line: string): boolean } {
+export function logMatcher(source: string, ignoreCase: boolean): LogMatcher {
   const pattern = compiledPattern(regex, source, ignoreCase);
-  if (PLAIN.test(source)) return new RegExp(source, ignoreCase ? 'i' : '');
+  if (PLAIN.test(source)) {
+    const native = new RegExp(source, ignoreCase ? 'is' : 's');
+    return { lengthMax: Number.POSITIVE_INFINITY, test: (line) => native.test(line) };
+  }
   if (pattern.size > STATES_MAX)
     throw new Error('the pattern is too complex; use fewer repetitions');
-  return pattern;
+  const lengthMax = Math.floor(WORK_MAX / pattern.size);
+  return { lengthMax, test: (line) => pattern.test(line.slice(0, lengthMax)) };
 }

@@ -5,6 +5,7 @@ import { messageOf } from '@/common/base/errors';
 import { coerceBoolean, coerceNumber } from '@/common/base/typed-values';
 import { compileGroupSet } from '@/common/expression/group-set/group-set';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import { deadPattern } from './dead-patterns';
 import { groupSetText } from './group-set-text';
 import { logMatcher } from './log-matcher';
 
@@ -35,34 +36,44 @@ const names = (form: RegExp, message: string) =>
 
 const pattern = text(
   z
-    .string()
+    .string('expected text; quote a pattern that starts with [ or {')
+    // A YAML block ends with a line break.
+    .overwrite((source) => source.replace(/[\r\n]+$/, ''))
     .min(1, 'enter a pattern')
     .superRefine((source, context) => {
       try {
         logMatcher(source, false);
       } catch (error) {
-        context.addIssue({ code: 'custom', message: messageOf(error) });
+        context.addIssue({ code: 'custom', message: messageOf(error), continue: false });
       }
     }),
 );
 
-const logWatch = z.strictObject({
-  source: z
-    .string()
-    .max(500)
-    .regex(
-      /^(?:(?:\/(?!\.\.?(?:\/|$))[^/*\p{Cc}]+)+|\w[\w@.:-]*)$/u,
-      'expected a systemd unit or the absolute path of one file, without wildcards',
-    ),
-  pattern,
-  exclude: list(pattern, 20),
-  ignore_case: z.preprocess(coerceBoolean, z.boolean()).default(false),
-  /** Matching lines within the window that raise the alert. */
-  count: z
-    .preprocess(coerceNumber, z.int('expected a whole number').min(1, 'expected at least 1'))
-    .default(1),
-  window: duration(30).default('5m'),
-});
+const logWatch = z
+  .strictObject({
+    source: z
+      .string()
+      .max(500)
+      .regex(
+        /^(?:(?:\/(?!\.\.?\/)[^/*\p{Cc}]+)*\/(?!\.\.?$|.*\*\*)[^/\p{Cc}]+|\w[\w@.:-]*)$/u,
+        'expected a systemd unit or an absolute path, with * only in the file name',
+      ),
+    pattern,
+    exclude: list(pattern, 20),
+    ignore_case: z.preprocess(coerceBoolean, z.boolean()).default(false),
+    /** Matching lines within the window that raise the alert. */
+    count: z
+      .preprocess(coerceNumber, z.int('expected a whole number').min(1, 'expected at least 1'))
+      .default(1),
+    window: duration(30).default('5m'),
+    /** The file is overwritten on purpose, so that is no gap. Agents before 0.3.0 reject the key. */
+    allow_truncation: z.preprocess(coerceBoolean, z.boolean()).exactOptional(),
+  })
+  .superRefine((log, context) => {
+    const dead = context.issues.length === 0 ? deadPattern(log) : undefined;
+    if (dead?.isTotal)
+      context.addIssue({ code: 'custom', path: [dead.key], message: dead.message });
+  });
 
 const runningWatch = z
   .strictObject({
@@ -98,6 +109,13 @@ export const watch = z
     ({ log, running }) => (log === undefined) !== (running === undefined),
     'expected either log or running',
   );
+
+/** A watch that is being saved. A deployed one keeps alerting if only a part of its pattern is dead. */
+export const enteredWatch = watch.superRefine(({ log }, context) => {
+  const dead = log !== undefined && context.issues.length === 0 ? deadPattern(log) : undefined;
+  if (dead !== undefined)
+    context.addIssue({ code: 'custom', path: ['log', dead.key], message: dead.message });
+});
 
 export type Watch = z.output<typeof watch>;
 export type WatchInput = z.input<typeof watch>;

@@ -14,6 +14,7 @@ export const CAPABILITIES = {
   devices: 'SNMP devices',
   'check-items': 'check items',
   watches: 'log alerts and "must be running" checks',
+  'log-globs': 'log alerts with a wildcard or allow_truncation',
   'node-parameters': 'stored secrets, and parameters for groups and nodes',
   'fix-rule': 'fixing a single rule',
 } as const;

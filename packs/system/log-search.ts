@@ -1,13 +1,20 @@
 import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
-import { HostFileError } from '@/agent/collectors/host';
-import { fileCursor, followFile } from '@/agent/collectors/logs/follow-file';
+import { fileCursor, hasFile } from '@/agent/collectors/logs/file-cursor';
+import { followFile } from '@/agent/collectors/logs/follow-file';
 import { followJournal, journalCursor } from '@/agent/collectors/logs/follow-journal';
-import { type LogReading, newReading, type OnLine } from '@/agent/collectors/logs/log-reading';
-import { DAY_MS, formatDuration, parseConfiguredDuration } from '@/common/base/duration';
-import { messageOf } from '@/common/base/errors';
-import { logMatcher } from '@/common/monitoring/log-matcher';
+import { isGlob } from '@/agent/collectors/logs/log-directory';
+import {
+  addLongLine,
+  type LogReading,
+  newReading,
+  type OnLine,
+  problemText,
+} from '@/agent/collectors/logs/log-reading';
+import { formatDuration, parseConfiguredDuration } from '@/common/base/duration';
+import { deadPattern } from '@/common/monitoring/dead-patterns';
 import type { LogWatch } from '@/common/monitoring/watch';
+import { lineFilter } from './line-filter';
 import { UNIT_NOT_FOUND, unitStatuses } from './running-status';
 
 export const logSearch = z.object({
@@ -21,6 +28,9 @@ export const logSearch = z.object({
   matches: z.array(z.object({ atMs: z.number(), count: z.number() })),
   isBehind: z.boolean().optional(),
   lastGapMs: z.number().optional(),
+  lastGap: z.string().optional(),
+  /** Since when the alert has not applied to this node. */
+  suspendedMs: z.number().optional(),
   totals: z.object({ gaps: z.number(), skipped_bytes: z.number(), long_lines: z.number() }),
 });
 
@@ -33,6 +43,8 @@ interface SearchTask {
   /** Updated in place. */
   readonly search: LogSearch;
   readonly budgetMs: number;
+  /** Ends the decompression of rotated files. */
+  readonly archiveSignal: AbortSignal;
 }
 
 const BACKLOG_BYTES_MAX = 64 * 2 ** 20;
@@ -40,14 +52,14 @@ const BACKLOG_BYTES_MAX = 64 * 2 ** 20;
 const SLICES = 100;
 const EVIDENCE_LINES = 5;
 
-/** Continues a saved search, unless its lines are from another source or over a day old. */
+/** Continues a saved search, unless its lines are from another source. */
 export function resumeSearch(
   saved: LogSearch | undefined,
   { source, pattern, exclude, ignore_case }: LogWatch,
   wallMs: number,
 ): LogSearch {
   const filter = JSON.stringify([pattern, exclude, ignore_case]);
-  if (saved?.source === source && wallMs - saved.readMs < DAY_MS)
+  if (saved?.source === source)
     return saved.filter === filter ? saved : { ...saved, filter, matches: [] };
   return {
     source,
@@ -59,26 +71,24 @@ export function resumeSearch(
 }
 
 /** Searches the new lines of a log alert, and returns its collector data. */
-export async function searchLog(
-  context: CollectContext,
-  { check, watch, search, budgetMs }: SearchTask,
-) {
+export async function searchLog(context: CollectContext, task: SearchTask) {
   const { host, agent } = context;
-  const pattern = logMatcher(watch.pattern, watch.ignore_case);
-  const exclusions = watch.exclude.map((each) => logMatcher(each, watch.ignore_case));
+  const { check, watch, search, budgetMs } = task;
+  const filter = lineFilter(watch);
+  const reading = newReading();
   const lines: string[] = [];
   let count = 0;
   let deadlineMs: number | undefined;
-  const onLine: OnLine = (line) => {
+  const onLine: OnLine = (_text, line) => {
     deadlineMs ??= host.nowMs() + budgetMs;
-    if (pattern.test(line) && !exclusions.some((each) => each.test(line))) {
+    const matched = filter.match(line);
+    if (matched !== undefined) {
       count += 1;
-      if (lines.push(line) > EVIDENCE_LINES) lines.shift();
-    }
+      if (lines.push(matched) > EVIDENCE_LINES) lines.shift();
+    } else if (filter.isTooLong(line)) addLongLine(reading, watch.source);
     return host.nowMs() < deadlineMs;
   };
-  const reading = newReading();
-  const failure = await read(context, search, { onLine, reading }).then(() => '', failureText);
+  const failure = await read(context, task, { onLine, reading }).then(() => '', problemText);
   const windowMs = parseConfiguredDuration(watch.window) ?? 0;
   // A failed read keeps its cursor, so its lines are counted by a later run.
   countMatches(search, { count: failure === '' ? count : 0, wallMs: host.wallMs(), windowMs });
@@ -87,9 +97,9 @@ export async function searchLog(
   search.totals.gaps += reading.gaps;
   search.totals.skipped_bytes += reading.skippedBytes;
   search.totals.long_lines += reading.longLines;
-  if (reading.gaps > 0) search.lastGapMs = host.wallMs();
+  if (reading.gaps > 0) Object.assign(search, { lastGapMs: host.wallMs(), lastGap: reading.gap });
   const hasGap = search.lastGapMs !== undefined && host.wallMs() - search.lastGapMs < windowMs;
-  const flood = `Lines of ${watch.source} were skipped because it grew too fast. Simplify the pattern or log less.`;
+  const gap = hasGap ? (search.lastGap ?? `Lines of ${watch.source} were skipped.`) : '';
   return {
     source: watch.source,
     pattern: watch.pattern,
@@ -97,34 +107,33 @@ export async function searchLog(
     threshold: watch.count,
     matches: search.matches.reduce((sum, each) => sum + each.count, 0),
     behind: Number(reading.isBehind),
-    problem: failure || (hasGap ? flood : ''),
+    problem: failure || reading.problem || gap || deadText(watch),
     ...search.totals,
   };
 }
 
 async function read(
   context: CollectContext,
-  search: LogSearch,
+  { search, watch, archiveSignal }: SearchTask,
   sink: { onLine: OnLine; reading: LogReading },
 ): Promise<void> {
   const { host, agent, signal } = context;
   const { source } = search;
   const isFile = source.startsWith('/');
-  if (!agent.isLogAllowed(source)) {
-    const option = `--log-${isFile ? 'file' : 'unit'} ${/^[\w@./:-]+$/.test(source) ? source : 'PATH'}`;
-    throw new Error(
-      `Reading ${source} is not allowed. On the host, run: opsbro agent allow logs ${option}`,
-    );
-  }
-  if (isFile)
+  if (!agent.isLogAllowed(source)) throw new Error(forbiddenText(source));
+  const { readMs } = search;
+  const startMs = host.wallMs();
+  if (isFile) {
+    const allowsTruncation = watch.allow_truncation === true;
     search.file = await followFile(source, search.file, {
       ...sink,
       backlogBytesMax: BACKLOG_BYTES_MAX,
+      complete: { host, signal: archiveSignal, allowsTruncation },
     });
-  else search.journal = await followJournal(source, search.journal, { ...sink, host, signal });
-  search.readMs = host.wallMs();
-  if (isFile && (search.file?.current ?? search.file?.rotated) === undefined)
-    throw new Error(`${source} does not exist. Create it or correct the source.`);
+    if (!hasFile(search.file, source)) sink.reading.problem ||= missingText(source);
+  } else
+    search.journal = await followJournal(source, search.journal, { ...sink, host, signal, readMs });
+  search.readMs = startMs;
   if (search.journal?.hasEntries !== false) return;
   const [unit] = await unitStatuses(context, [source]);
   if (unit?.detail === UNIT_NOT_FOUND)
@@ -133,9 +142,21 @@ async function read(
     );
 }
 
-function failureText(error: unknown): string {
-  const fix = error instanceof HostFileError ? '. Use a regular file that the agent can read.' : '';
-  return `${messageOf(error)}${fix}`;
+function forbiddenText(source: string): string {
+  const word = /^[\w@./:*-]+$/.test(source) ? source : 'PATH';
+  const option = `--log-${source.startsWith('/') ? 'file' : 'unit'} ${isGlob(word) ? `'${word}'` : word}`;
+  return `Reading ${source} is not allowed. On the host, run: opsbro agent allow logs ${option}`;
+}
+
+function missingText(source: string): string {
+  const fault = isGlob(source) ? `No file matches ${source}` : `${source} does not exist`;
+  return `${fault}. Create it or correct the source.`;
+}
+
+/** A deployed pattern stays in use for its other alternatives. */
+function deadText(watch: LogWatch): string {
+  const dead = deadPattern(watch);
+  return dead === undefined ? '' : `Invalid pattern: ${dead.message}.`;
 }
 
 function countMatches(

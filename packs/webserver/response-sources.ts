@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
-import { fileCursor, followFile } from '@/agent/collectors/logs/follow-file';
+import { fileCursor, hasFile } from '@/agent/collectors/logs/file-cursor';
+import { followFile } from '@/agent/collectors/logs/follow-file';
 import { newReading } from '@/agent/collectors/logs/log-reading';
 import { exchange } from '@/agent/collectors/network/exchange';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
@@ -83,17 +84,19 @@ async function readAccessLog(
     batch.successes = status >= 500 ? 0 : batch.successes + 1;
     return true;
   };
+  const reading = newReading();
   const cursor = await followFile(path, known.cursor, {
     onLine,
-    reading: newReading(),
+    reading,
     backlogBytesMax: SAMPLE_BYTES,
   });
-  const isDeleted = known.recent.length > 0 && (cursor.current ?? cursor.rotated) === undefined;
+  const isDeleted = known.recent.length > 0 && !hasFile(cursor, path);
   const mismatch =
     unparsed >= UNPARSED_MAX
       ? `${path} does not match its configured log format. Reload ${known.server}.`
       : '';
-  const problem = isDeleted ? `${path} was deleted. Reload ${known.server}.` : mismatch;
+  const deletion = `${path} was deleted. Reload ${known.server}.`;
+  const problem = reading.problem || (isDeleted ? deletion : mismatch);
   return { ...known, cursor, unparsed, problem, recent: withBatch(known.recent, batch) };
 }
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { PACK_NAME_FORM } from '@/common/base/pack';
 import { customCheck, customCheckName } from '@/common/monitoring/custom-check';
 import { thresholdEdit } from '@/common/monitoring/threshold';
-import { watch } from '@/common/monitoring/watch';
+import { enteredWatch } from '@/common/monitoring/watch';
 import { packEdit } from '@/common/packs/edits/pack-edit';
 import {
   packDraft,
@@ -126,7 +126,7 @@ export const revisionRouter = router({
     .input(
       z.strictObject({
         name: customCheckName,
-        definition: watch,
+        definition: enteredWatch,
         isNew: z.boolean().default(false),
       }),
     )

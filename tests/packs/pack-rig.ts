@@ -43,7 +43,7 @@ export class PackRig {
     onTestFinished(() => rmSync(this.directory, { recursive: true }));
   }
 
-  write(name: string, text: string): string {
+  write(name: string, text: string | Buffer): string {
     const path = join(this.directory, name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);

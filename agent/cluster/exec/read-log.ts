@@ -1,6 +1,8 @@
 import { constants, readdirSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { posix } from 'node:path';
+import { encodingOf, LineSplitter } from '@/agent/collectors/logs/line-splitter';
+import type { LogLine } from '@/agent/collectors/logs/log-reading';
 import type { ModuleConfig } from '@/agent/config/module-settings';
 import { EXEC_LIMITS, type LogTask } from '@/common/fleet/exec';
 import { matchesPattern } from '@/common/fleet/exec-allowlist';
@@ -71,15 +73,18 @@ async function readFile({ source, search }: LogTask, tail: Tail, job: ExecJob): 
     if (!stat.isFile()) throw new Error(`${source} is not a regular file.`);
     if (stat.size === 0) return;
     const bytes = search === '' ? 8 * EXEC_LIMITS.outputLength : SEARCH_BYTES;
-    const start = Math.max(0, stat.size - bytes);
+    // An even offset keeps UTF-16 aligned.
+    const start = 2 * Math.ceil(Math.max(0, stat.size - bytes) / 2);
     if (start > 0 && search !== '') job.write('stderr', 'Searched only the last 32 MiB.\n');
     const range = { start, end: stat.size - 1, autoClose: false };
-    let isPartial = start > 0;
-    for await (const text of file.createReadStream({ ...range, encoding: 'utf8' })) {
+    const { buffer: head, bytesRead } = await file.read(Buffer.alloc(64), { position: 0 });
+    const splitter = new LineSplitter(encodingOf(head.subarray(0, bytesRead)), start > 0);
+    const textOf = ({ text }: LogLine): string => `${text}\n`;
+    for await (const chunk of file.createReadStream(range)) {
       if (job.signal.aborted) return;
-      tail.push(isPartial ? text.slice(text.indexOf('\n') + 1) : text);
-      isPartial = false;
+      tail.push(Array.from(splitter.lines(chunk), textOf).join(''));
     }
+    tail.push(splitter.unterminated(splitter.rest).text);
   } finally {
     await file.close();
   }

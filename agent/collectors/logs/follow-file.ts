@@ -1,102 +1,67 @@
-import { lstat, readdir } from 'node:fs/promises';
-import { join, parse } from 'node:path';
-import { z } from 'zod';
-import { type FilePosition, type FileReadOptions, filePosition, LogFile } from './log-file';
+import {
+  type FileCursor,
+  isUnchanged,
+  type TrackedFile,
+  type TrackedFiles,
+  trackedOf,
+} from './file-cursor';
+import { locateFiles } from './locate-files';
+import type { DiskFile } from './log-directory';
+import { LogFile } from './log-file';
+import { isCompressed } from './log-names';
+import { type FileReadOptions, problemText } from './log-reading';
+import { readLines } from './read-lines';
 
-export const fileCursor = z.object({
-  /** Absent while the file does not exist. It is then read from its start. */
-  current: filePosition.optional(),
-  /** The file before rotation, which its writer may not have closed yet. */
-  rotated: z.object({ path: z.string(), position: filePosition }).optional(),
-});
-
-export type FileCursor = z.output<typeof fileCursor>;
-
-/** As in `app.log.1` and `app.log-20260101`. Compressed files are not read. */
-const ROTATED_SUFFIX = /^[._-](?:[\d_.-]+|old)$/;
+/** A file that is deleted after this long without a write had no unread lines. */
+const IDLE_MS = 300_000;
 
 /**
- * Reads the new lines of a file across rotations.
+ * Delivers each new line of a file or glob once, across rotations, or counts a gap.
  * @param cursor `undefined` to start at the end
- * @throws {HostFileError} if the file exists but cannot be read
+ * @throws {Error} if the files cannot be listed
  */
 export async function followFile(
-  path: string,
+  source: string,
   cursor: FileCursor | undefined,
   options: FileReadOptions,
-): Promise<FileCursor> {
-  await using file = await LogFile.open(path);
-  if (cursor === undefined) return { current: await file?.positionAt(file.stats.size) };
-  const { current } = cursor;
-  const rotated = await readRotated(cursor.rotated, options);
-  const isContinued = current !== undefined && (await file?.contains(current)) === true;
-  const offset = isContinued ? current.offset : 0;
-  if (current === undefined || (isContinued && isAppended(file, current)))
-    return { rotated, current: await file?.read(offset, options) };
-
-  const [first, ...later] = await rotatedSince(path, current, rotated?.path);
-  if (first === undefined) return { rotated, current: await file?.read(offset, options) };
-  let last = await readRotated(
-    { path: first.path, position: { ...current, inode: first.inode } },
-    options,
-  );
-  for (const { path: next } of later) {
-    await using copy = await LogFile.open(next);
-    options.reading.gaps += Number(options.reading.isBehind);
-    last = copy && { path: next, position: await copy.read(0, options) };
+): Promise<TrackedFiles> {
+  const { files, disk } = await locateFiles(source, cursor && trackedOf(cursor, source), options);
+  if (options.reading.isBehind) return files;
+  const next = { ...files, current: [...files.current], rotated: [...files.rotated] };
+  // Oldest first, so that a flood does not delay the other files.
+  for (const list of [next.rotated, next.current]) {
+    list.sort((a, b) => a.modifiedMs - b.modifiedMs);
+    for (const [at, tracked] of list.entries()) {
+      const found = disk.get(tracked.path);
+      const read = await readFile(tracked, found, list === next.rotated, options);
+      const idleMs = (options.complete?.host.wallMs() ?? 0) - read.modifiedMs;
+      list[at] = { ...read, isIdle: idleMs > IDLE_MS };
+    }
   }
-  return { rotated: last, current: await file?.read(0, options) };
+  return next;
 }
 
-/** An empty file has no content to compare, and a change without growth may be a truncation. */
-function isAppended(
-  file: LogFile | undefined,
-  { inode, modifiedMs, offset }: FilePosition,
-): boolean {
-  if (file?.stats.ino !== inode) return false;
-  return file.stats.mtimeMs === modifiedMs || (offset > 0 && file.stats.size > offset);
-}
-
-async function readRotated(
-  rotated: FileCursor['rotated'],
+async function readFile(
+  tracked: TrackedFile,
+  found: DiskFile | undefined,
+  isRotated: boolean,
   options: FileReadOptions,
-): Promise<FileCursor['rotated']> {
-  if (rotated === undefined) return undefined;
-  await using file = await LogFile.open(rotated.path);
-  if (file?.stats.ino !== rotated.position.inode || !(await file.contains(rotated.position)))
-    return undefined;
-  return { path: rotated.path, position: await file.read(rotated.position.offset, options) };
-}
-
-/**
- * The rotated file that holds a position, and any newer ones.
- * @param followed a file that is already being read
- */
-async function rotatedSince(
-  path: string,
-  position: FilePosition,
-  followed: string | undefined,
-): Promise<{ path: string; inode: number }[]> {
-  const { dir, base, name } = parse(path);
-  const names = await readdir(dir).catch(() => []);
-  const found = await Promise.all(
-    names
-      .filter((each) => each !== base && each.startsWith(name) && join(dir, each) !== followed)
-      .map(async (each) => {
-        const stats = await lstat(join(dir, each)).catch(() => undefined);
-        if (!stats?.isFile()) return [];
-        const isRenamed = stats.ino === position.inode && position.offset > 0;
-        const isCopy = each.startsWith(base) && ROTATED_SUFFIX.test(each.slice(base.length));
-        const isRecent = stats.ino === position.inode || stats.mtimeMs > position.modifiedMs;
-        return isRenamed || (isCopy && isRecent)
-          ? [{ path: join(dir, each), inode: stats.ino, modifiedMs: stats.mtimeMs }]
-          : [];
-      }),
-  );
-  const candidates = found.flat().sort((a, b) => a.modifiedMs - b.modifiedMs);
-  for (const [at, candidate] of candidates.entries()) {
-    await using file = await LogFile.open(candidate.path);
-    if (await file?.contains(position)) return candidates.slice(at);
+): Promise<TrackedFile> {
+  const { reading, complete } = options;
+  const isArchive = isCompressed(tracked.path);
+  const isRead = tracked.progress === 'done' && (isArchive || tracked.offset >= tracked.size);
+  if (isRead && found !== undefined && isUnchanged(tracked, found)) return tracked;
+  // It was empty when it was located, so a truncation since then would go unnoticed.
+  if (!isRotated && tracked.offset === 0) return tracked;
+  if (reading.isBehind) return { ...tracked, progress: 'unread' };
+  try {
+    await using file = await LogFile.open(tracked.path, complete);
+    // The next run locates a file that was rotated just now.
+    if (file?.stats.ino !== tracked.inode) return tracked;
+    if (!isArchive && !(await file.contains(tracked))) return tracked;
+    return await readLines(file, tracked, isRotated || isArchive, options);
+  } catch (error) {
+    reading.problem = problemText(error);
+    return tracked;
   }
-  return [];
 }

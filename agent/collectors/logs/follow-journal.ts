@@ -1,6 +1,14 @@
 import { z } from 'zod';
 import type { Host } from '../host';
-import { LINE_BYTES_MAX, LineSplitter, type LogReading, type OnLine } from './log-reading';
+import { LineSplitter } from './line-splitter';
+import {
+  addFlood,
+  addGap,
+  addLongLine,
+  type LogReading,
+  type OnLine,
+  RUNS_BEHIND_MAX,
+} from './log-reading';
 
 export const journalCursor = z.object({
   position: z.string(),
@@ -16,17 +24,20 @@ interface JournalOptions {
   readonly signal: AbortSignal;
   readonly onLine: OnLine;
   readonly reading: LogReading;
+  /** When the journal was last read. */
+  readonly readMs: number;
 }
 
 interface Entry {
   readonly position: string;
   readonly message: string;
+  readonly atMs: number;
+  /** journald's report that it dropped messages of the unit. */
+  readonly isSuppression: boolean;
 }
 
-/** journald splits output at 48 KiB, and JSON needs up to four bytes for each. */
-const ENTRY_BYTES_MAX = 1_048_576;
-/** After this many runs, the rest of a flood is skipped. */
-const RUNS_BEHIND_MAX = 6;
+/** After a longer pause, the journal may have deleted entries that were not read. */
+const PAUSE_MS = 60_000;
 
 /**
  * Reads the new journal messages of a unit.
@@ -39,21 +50,43 @@ export async function followJournal(
   options: JournalOptions,
 ): Promise<JournalCursor> {
   const { onLine, reading } = options;
-  if (cursor === undefined || cursor.runsBehind >= RUNS_BEHIND_MAX) {
-    reading.gaps += Number(cursor !== undefined);
+  if (cursor === undefined) return endOf(unit, options);
+  if (cursor.runsBehind >= RUNS_BEHIND_MAX) {
+    addFlood(reading, unit);
     return endOf(unit, options);
   }
+  if (await hasLostEntries(cursor, options))
+    addGap(
+      reading,
+      `The journal deleted entries of ${unit} before they were searched. Raise SystemMaxUse in journald.conf.`,
+    );
   let { position, hasEntries } = cursor;
   // --after-cursor drops the first match if the cursor's own entry is gone or of another unit.
   for await (const entry of entries([`--unit=${unit}`, `--cursor=${position}`], options)) {
     if (entry.position === cursor.position) continue;
     position = entry.position;
     hasEntries = true;
-    reading.longLines += Number(entry.message.length > LINE_BYTES_MAX);
-    reading.isBehind = !onLine(entry.message.slice(0, LINE_BYTES_MAX));
+    if (entry.isSuppression)
+      addGap(
+        reading,
+        `journald dropped messages of ${unit}. Log less, or raise LogRateLimitBurst in the unit.`,
+      );
+    reading.isBehind = !onLine(entry.message, { text: entry.message });
     if (reading.isBehind) break;
   }
   return { position, hasEntries, runsBehind: reading.isBehind ? cursor.runsBehind + 1 : 0 };
+}
+
+/** Whether the oldest entry is newer than the last run. A volatile journal restarts at each boot. */
+async function hasLostEntries(
+  { position }: JournalCursor,
+  options: JournalOptions,
+): Promise<boolean> {
+  if (options.host.wallMs() - options.readMs < PAUSE_MS) return false;
+  const bootOf = (cursor: string): string | undefined => /;b=(\w+)/.exec(cursor)?.[1];
+  for await (const oldest of entries(['--system'], options))
+    return oldest.atMs > options.readMs && bootOf(oldest.position) === bootOf(position);
+  return false;
 }
 
 async function endOf(unit: string, options: JournalOptions): Promise<JournalCursor> {
@@ -76,14 +109,14 @@ async function* entries(
     '--quiet',
     '--all',
     '--output=json',
-    '--output-fields=MESSAGE',
+    '--output-fields=MESSAGE,N_DROPPED',
     ...filter,
   ];
-  const splitter = new LineSplitter(ENTRY_BYTES_MAX);
+  const splitter = new LineSplitter();
   for await (const chunk of host.streamOutput(words, signal)) {
-    for (const { text, sizeBytes } of splitter.lines(Buffer.from(chunk))) {
-      if (sizeBytes > ENTRY_BYTES_MAX) reading.longLines += 1;
-      else yield parseEntry(text);
+    for (const { text, isCut } of splitter.lines(Buffer.from(chunk))) {
+      if (!isCut) yield parseEntry(text);
+      else if (!filter.includes('--system')) addLongLine(reading, 'the journal');
     }
   }
 }
@@ -91,11 +124,14 @@ async function* entries(
 /** A message with control characters, such as colours, is an array of bytes. */
 function parseEntry(json: string): Entry {
   try {
-    const { __CURSOR: position, MESSAGE: message } = JSON.parse(json);
+    const entry = JSON.parse(json);
+    const { __CURSOR: position, MESSAGE: message } = entry;
     const isBytes = typeof message?.[0] === 'number';
     return {
       position: String(position),
       message: String(isBytes ? Buffer.from(message) : (message ?? '')),
+      atMs: Number(entry.__REALTIME_TIMESTAMP) / 1_000,
+      isSuppression: entry.N_DROPPED !== undefined,
     };
   } catch {
     // The parser's error quotes the log.

@@ -1,53 +1,56 @@
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { z } from 'zod';
 import { hasErrno } from '@/common/node/atomic-file';
 import { HostFileError } from '../host';
-import { LINE_BYTES_MAX, LineSplitter, type LogReading, type OnLine } from './log-reading';
+import { decompress } from './decompress';
+import { isCompressed } from './log-names';
+import type { CompleteRead } from './log-reading';
 
-export const filePosition = z.object({
-  inode: z.number(),
-  modifiedMs: z.number(),
-  offset: z.number(),
+export interface FilePosition {
+  /** In the uncompressed content. */
+  readonly offset: number;
   /** A hash of the bytes before the offset, which identifies a copy and reveals truncation. */
-  mark: z.string(),
-});
-
-export type FilePosition = z.output<typeof filePosition>;
-
-export interface FileReadOptions {
-  /** Older unread bytes are skipped and counted. */
-  readonly backlogBytesMax: number;
-  readonly onLine: OnLine;
-  /** Updated with what could not be read. */
-  readonly reading: LogReading;
+  readonly mark: string;
 }
 
-const MARK_BYTES = 1_024;
+export const MARK_BYTES = 1_024;
 const CHUNK_BYTES = 65_536;
+/** No encoding has this many zeros in a row. */
+const ZEROS = 8;
 
-/** An open log file, up to the size that it had when opened. */
+/** @param before the bytes that end at the offset; at least `MARK_BYTES`, or all */
+export function positionOf(offset: number, before: Buffer): FilePosition {
+  const mark = createHash('sha256').update(before.subarray(-MARK_BYTES)).digest('base64');
+  return { offset, mark };
+}
+
+/** An open log file or archive, up to the size that it had when opened. */
 export class LogFile implements AsyncDisposable {
+  readonly path: string;
   readonly stats: Stats;
   readonly #handle: FileHandle;
+  /** Set for a compressed file. */
+  readonly #archive: CompleteRead | undefined;
 
-  private constructor(handle: FileHandle, stats: Stats) {
-    this.#handle = handle;
+  private constructor(path: string, handle: FileHandle, stats: Stats, complete?: CompleteRead) {
+    this.path = path;
     this.stats = stats;
+    this.#handle = handle;
+    this.#archive = isCompressed(path) ? complete : undefined;
   }
 
   /**
    * Links are refused: whoever writes a log directory could point one at any file.
    * @returns `undefined` if the file does not exist
    */
-  static async open(path: string): Promise<LogFile | undefined> {
+  static async open(path: string, complete?: CompleteRead): Promise<LogFile | undefined> {
     let handle: FileHandle | undefined;
     try {
       handle = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       const stats = await handle.stat();
       if (!stats.isFile()) throw new Error('it is not a regular file');
-      return new LogFile(handle, stats);
+      return new LogFile(path, handle, stats, complete);
     } catch (error) {
       await handle?.close();
       if (hasErrno(error, 'ENOENT')) return undefined;
@@ -56,59 +59,85 @@ export class LogFile implements AsyncDisposable {
     }
   }
 
-  async positionAt(offset: number): Promise<FilePosition> {
-    const bytes = await this.#bytes(Math.max(0, offset - MARK_BYTES), offset);
-    const mark = createHash('sha256').update(bytes).digest('base64');
-    return { inode: this.stats.ino, modifiedMs: this.stats.mtimeMs, offset, mark };
-  }
-
   /** Whether it has the content that was read up to this position. */
   async contains({ offset, mark }: FilePosition): Promise<boolean> {
-    return this.stats.size >= offset && (await this.positionAt(offset)).mark === mark;
+    const found = await this.positionAt(offset);
+    return found.offset === offset && found.mark === mark;
   }
 
-  /** Reads complete lines, and returns the position after the last one. */
-  async read(
-    from: number,
-    { backlogBytesMax, onLine, reading }: FileReadOptions,
-  ): Promise<FilePosition> {
+  /** The position at an offset, or at the end if that comes first. */
+  async positionAt(offset: number): Promise<FilePosition> {
+    if (this.#archive === undefined) {
+      const end = Math.min(offset, this.stats.size);
+      return positionOf(end, await this.bytes(Math.max(0, end - MARK_BYTES), end));
+    }
+    let [end, before] = [0, Buffer.alloc(0)];
+    for await (const chunk of this.chunks(0, offset)) {
+      end += chunk.length;
+      before = Buffer.concat([before.subarray(-MARK_BYTES), chunk.subarray(-MARK_BYTES)]);
+    }
+    return positionOf(end, before);
+  }
+
+  /** Where the content starts. After copytruncate, a writer without O_APPEND leaves zeros first. */
+  async start(): Promise<number> {
+    if (this.#archive !== undefined || !(await this.#isZero(0))) return 0;
+    const start = await this.#boundary(true);
+    return start - (start % 2);
+  }
+
+  /** Where the content ends. A memory-mapped log is padded with zeros. */
+  async end(): Promise<number> {
+    if (this.#archive !== undefined) return Number.POSITIVE_INFINITY;
     const { size } = this.stats;
-    const start = await this.#afterHole(from);
-    let offset = Math.max(start, size - backlogBytesMax);
-    let isFragment = offset > start;
-    reading.gaps += Number(isFragment);
-    reading.skippedBytes += offset - start;
-    const splitter = new LineSplitter(LINE_BYTES_MAX);
-    for (let at = offset; at < size && !reading.isBehind; at += CHUNK_BYTES) {
-      const chunk = await this.#bytes(at, Math.min(size, at + CHUNK_BYTES));
-      for (const { text, sizeBytes } of splitter.lines(chunk)) {
-        offset += sizeBytes;
-        reading.longLines += Number(sizeBytes > LINE_BYTES_MAX + 1);
-        reading.isBehind = !isFragment && !onLine(text) && offset < size;
-        isFragment = false;
-        if (reading.isBehind) break;
-      }
-    }
-    return this.positionAt(offset);
+    if (size < ZEROS || !(await this.#isZero(size - ZEROS))) return size;
+    const end = (await this.#isZero(0)) ? 0 : await this.#boundary(false);
+    // The last character of UTF-16LE ends with a zero.
+    return end + Number(end >= 2 && (await this.bytes(end - 2, end - 1))[0] === 0);
   }
 
-  /** After copytruncate, a writer without O_APPEND leaves zeros up to its old offset. */
-  async #afterHole(from: number): Promise<number> {
-    const isZero = async (at: number): Promise<boolean> => (await this.#bytes(at, at + 1))[0] === 0;
-    if (from > 0 || !(await isZero(0))) return from;
-    let [low, high] = [0, this.stats.size];
-    while (high - low > 1) {
-      const middle = Math.floor((low + high) / 2);
-      if (await isZero(middle)) low = middle;
-      else high = middle;
+  async *chunks(from: number, to: number): AsyncGenerator<Buffer> {
+    if (this.#archive === undefined) return yield* this.#raw(from, to);
+    let at = 0;
+    const raw = (start: number) => this.#raw(start, this.stats.size);
+    for await (const chunk of decompress(this.#handle, raw, this.#archive)) {
+      if (at + chunk.length > from)
+        yield chunk.subarray(Math.max(0, from - at), Math.min(chunk.length, to - at));
+      at += chunk.length;
+      if (at >= to) return;
     }
-    return high;
   }
 
-  async #bytes(start: number, end: number): Promise<Buffer> {
+  /** The file's own bytes, without decompression. */
+  async bytes(start: number, end: number): Promise<Buffer> {
     const buffer = Buffer.allocUnsafe(end - start);
     const { bytesRead } = await this.#handle.read(buffer, 0, buffer.length, start);
     return buffer.subarray(0, bytesRead);
+  }
+
+  async *#raw(from: number, to: number): AsyncGenerator<Buffer> {
+    for (let at = from; at < to; at += CHUNK_BYTES) {
+      const end = Math.min(to, at + CHUNK_BYTES);
+      const chunk = await this.bytes(at, end);
+      yield chunk;
+      // It was truncated meanwhile.
+      if (chunk.length < end - at) return;
+    }
+  }
+
+  async #isZero(at: number): Promise<boolean> {
+    return (await this.bytes(at, at + ZEROS)).equals(Buffer.alloc(ZEROS));
+  }
+
+  /** The first offset at which the zeros start or have ended. */
+  async #boundary(startsWithZeros: boolean): Promise<number> {
+    let [low, high] = [0, this.stats.size - ZEROS + Number(startsWithZeros)];
+    while (high - low > 1) {
+      const middle = Math.floor((low + high) / 2);
+      if ((await this.#isZero(middle)) === startsWithZeros) low = middle;
+      else high = middle;
+    }
+    return startsWithZeros ? low + ZEROS : high;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

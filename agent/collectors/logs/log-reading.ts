@@ -1,57 +1,81 @@
-/** Only this much of a line is searched. */
-export const LINE_BYTES_MAX = 16_384;
+import { messageOf } from '@/common/base/errors';
+import { type Host, HostFileError } from '../host';
+
+/** Only this much of a line is read. */
+export const LINE_BYTES_MAX = 1_048_576;
+/** After this many runs, the rest of a flood is skipped. */
+export const RUNS_BEHIND_MAX = 6;
+
+export interface LogLine {
+  readonly text: string;
+  /** It is not Unicode, and `text` has one character for each byte. */
+  readonly isLegacy?: boolean;
+  /** It is longer than `LINE_BYTES_MAX`. */
+  readonly isCut?: boolean;
+  /** Its beginning, which an earlier run delivered before the line was complete. */
+  readonly delivered?: LogLine;
+}
 
 /** Receives a line, and returns false to leave the following ones for the next run. */
-export type OnLine = (line: string) => boolean;
+export type OnLine = (text: string, line: LogLine) => boolean;
 
 /** What one run could not read. */
 export interface LogReading {
-  /** Times that unread lines were dropped in a flood. */
+  /** Times that lines were or may have been missed. */
   gaps: number;
+  /** The cause of the last gap, and its fix. */
+  gap: string;
   skippedBytes: number;
   longLines: number;
   /** Lines remain for the next run. */
   isBehind: boolean;
+  /** Why a file cannot be read now. Its position is kept. */
+  problem: string;
+}
+
+/** What is needed to miss no line. A sample ignores archives and unterminated lines. */
+export interface CompleteRead {
+  readonly host: Pick<Host, 'exists' | 'streamOutput' | 'wallMs'>;
+  /** Ends decompression. */
+  readonly signal: AbortSignal;
+  /** A file that is overwritten is no gap. */
+  readonly allowsTruncation?: boolean;
+}
+
+export interface FileReadOptions {
+  /** Older unread bytes are skipped and counted. */
+  readonly backlogBytesMax: number;
+  readonly onLine: OnLine;
+  /** Updated with what could not be read. */
+  readonly reading: LogReading;
+  readonly complete?: CompleteRead;
 }
 
 export function newReading(): LogReading {
-  return { gaps: 0, skippedBytes: 0, longLines: 0, isBehind: false };
+  return { gaps: 0, gap: '', skippedBytes: 0, longLines: 0, isBehind: false, problem: '' };
 }
 
-interface Line {
-  readonly text: string;
-  /** The full length, with the line break. */
-  readonly sizeBytes: number;
+export function addGap(reading: LogReading, cause: string): void {
+  reading.gaps += 1;
+  reading.gap = cause;
 }
 
-/** Splits chunks into complete lines, and keeps at most `bytesMax` of each. */
-export class LineSplitter {
-  readonly #bytesMax: number;
-  #head: Buffer = Buffer.alloc(0);
-  #pendingBytes = 0;
+export function addFlood(reading: LogReading, source: string): void {
+  addGap(
+    reading,
+    `Lines of ${source} were skipped because it grew too fast. Simplify the pattern or log less.`,
+  );
+}
 
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
-  }
+export function addLongLine(reading: LogReading, source: string): void {
+  reading.longLines += 1;
+  addGap(
+    reading,
+    `A line of ${source} was too long to search in full. Simplify the pattern or shorten the lines.`,
+  );
+}
 
-  *lines(chunk: Buffer): Generator<Line> {
-    let start = 0;
-    for (let end = chunk.indexOf(10); end !== -1; end = chunk.indexOf(10, start)) {
-      const text =
-        this.#pendingBytes === 0
-          ? chunk.toString('utf8', start, Math.min(end, start + this.#bytesMax))
-          : this.#joined(chunk.subarray(start, end)).toString('utf8');
-      const sizeBytes = this.#pendingBytes + end + 1 - start;
-      this.#pendingBytes = 0;
-      start = end + 1;
-      yield { text: text.endsWith('\r') ? text.slice(0, -1) : text, sizeBytes };
-    }
-    this.#head = this.#joined(chunk.subarray(start));
-    this.#pendingBytes += chunk.length - start;
-  }
-
-  #joined(rest: Buffer): Buffer {
-    const head = this.#head.subarray(0, this.#pendingBytes);
-    return Buffer.concat([head, rest], Math.min(this.#bytesMax, head.length + rest.length));
-  }
+export function problemText(error: unknown): string {
+  const fix = error instanceof HostFileError ? '. Use a regular file that the agent can read.' : '';
+  return `${messageOf(error)}${fix}`;
 }

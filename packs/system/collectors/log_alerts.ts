@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { defineOpenCollector, notEligible } from '@/agent/collectors/define-collector';
+import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { counter, each, fact, gauge, group } from '@/agent/collectors/shape';
 import { watchKey } from '@/common/monitoring/watch-check';
 import { type LogSearch, logSearch, resumeSearch, searchLog } from '../log-search';
@@ -8,6 +9,10 @@ const searches = z.record(z.string(), logSearch);
 
 /** The search time of one run, shared by all log alerts. Those that are behind share a second one. */
 const BUDGET_MS = 1_000;
+/** The time for decompressing rotated files, shared by all log alerts. */
+const ARCHIVES_MS = 15_000;
+/** An alert that stops applying, as while groups are detected after a start, keeps its position. */
+const SUSPENSION_MS = 3_600_000;
 
 /** Sources: the files and journal units of log alerts. The data never contains a log line. */
 export default defineOpenCollector({
@@ -25,7 +30,7 @@ export default defineOpenCollector({
       problem: fact('Reason that the log was not fully searched; otherwise empty.'),
       matches: gauge('count', 'Matching lines in the window.'),
       behind: gauge('count', 'Set to 1 if lines remain for the next run.'),
-      gaps: counter('count', 'Times that lines were skipped in a flood.'),
+      gaps: counter('count', 'Times that lines were or may have been missed.'),
       skipped_bytes: counter('bytes', 'Bytes of a file that were skipped in floods.'),
       long_lines: counter('count', 'Lines that were too long to search in full.'),
     }),
@@ -36,15 +41,22 @@ export default defineOpenCollector({
       log ? [{ check, watch: log }] : [],
     );
     const saved = memory.get('log_alerts', searches) ?? {};
-    const next: Record<string, LogSearch> = {};
+    const next = Object.fromEntries(
+      Object.entries(saved).flatMap(([check, search]): [string, LogSearch][] => {
+        const { suspendedMs = host.wallMs() } = search;
+        const isKept = host.wallMs() - suspendedMs < SUSPENSION_MS;
+        return isKept ? [[check, { ...search, suspendedMs, isBehind: false }]] : [];
+      }),
+    );
+    const archiveSignal = timeLimit(context.signal, ARCHIVES_MS);
     const data = [];
     const behindCount = Object.values(saved).filter(({ isBehind }) => isBehind).length;
     for (const { check, watch } of alerts) {
       const search = resumeSearch(saved[check], watch, host.wallMs());
       const budgetMs = BUDGET_MS / (search.isBehind ? behindCount : alerts.length);
-      const task = { check, watch, search, budgetMs };
+      const task = { check, watch, search, budgetMs, archiveSignal };
       data.push([watchKey(check), await searchLog(context, task)] as const);
-      next[check] = search;
+      next[check] = { ...search, suspendedMs: undefined };
     }
     // After a crash, matches are read again from the saved cursor, so only a first one is urgent.
     const isUrgent = alerts.some(({ check }) => hasCursor(next[check]) && !hasCursor(saved[check]));

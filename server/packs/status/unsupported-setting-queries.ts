@@ -190,7 +190,11 @@ export function ifValid<Value>(parse: () => Value): Value | undefined {
 function watchSettings({ path, text }: { path: string; text: string }): Setting[] {
   const watch = watchIn(text);
   if (watch === null) return [];
+  const isNewer = watch.log?.source.includes('*') || watch.log?.allow_truncation !== undefined;
+  // Agents of 0.1.0 skip the file. Those of 0.2.0 reject it, whether or not it applies to them.
   const isUnsupportedOn = ({ id, name, memberOf, capabilities }: OutdatedNode): boolean =>
-    lacks(capabilities, 'watches') && watchAppliesTo(watch, [id, name], new Set(memberOf));
+    lacks(capabilities, 'watches')
+      ? watchAppliesTo(watch, [id, name], new Set(memberOf))
+      : isNewer && lacks(capabilities, 'log-globs');
   return [{ text: path.replace(WATCH_FILE, 'check $1.$2'), isUnsupportedOn }];
 }

@@ -17,19 +17,7 @@ import logAlerts from '@/packs/system/collectors/log_alerts';
 import mustRun from '@/packs/system/collectors/must_run';
 import { hostWith } from '../../support/recorded-host';
 import { PackRig } from '../pack-rig';
-
-async function logAlert(log = {}, content = 'ERROR old\n') {
-  const rig = new PackRig('system', logAlerts);
-  const path = rig.write('app.log', content);
-  rig.watch = { log: { source: path, pattern: 'ERROR', ...log } };
-  const check = (delayMs?: number) => rig.check('watch', delayMs);
-  const value = (name: string) =>
-    rig.runner.tree('log_alerts').samples.find(({ series }) => series.path.endsWith(name)).value;
-  expect(await check()).toMatch(/^ok: app.log: 0 lines/);
-  // File times advance only with the kernel's tick.
-  await sleep(12);
-  return { rig, path, check, value, append: (text: string) => appendFileSync(path, text) };
-}
+import { logAlert } from './log-alert';
 
 describe('a log alert', () => {
   test('counts new lines within its window, also across a restart, and never quotes them', async () => {
@@ -109,11 +97,10 @@ describe('a log alert', () => {
     expect(await check()).toContain(': 2 lines');
   });
 
-  test('counts long lines, and is not OK after skipping a flood', async () => {
+  test('is not OK after skipping a flood', async () => {
     const { path, check, append, value } = await logAlert({ count: 2 });
     append(`ERROR ${'x'.repeat(200_000)}\n`);
     expect(await check()).toContain(': 1 line');
-    expect(value('long_lines')).toBe(1);
     truncateSync(path, 100 * 2 ** 20);
     append('\n');
     expect(await check()).toMatch(/^unknown: Lines of app.log were skipped/);
@@ -156,6 +143,31 @@ describe('a log alert', () => {
     expect(await check()).toMatch(/^unknown: .*opsbro agent allow logs --log-file private.txt$/);
     rig.watch = { log: { source: 'ssh', pattern: 500 } };
     expect(await check()).toMatch(/^unknown: .*opsbro agent allow logs --log-unit ssh$/);
+  });
+
+  test.each([
+    [
+      'dropped messages',
+      10_000,
+      { __CURSOR: 's=1;b=a;t=2', N_DROPPED: '7' },
+      /^unknown: journald dropped/,
+    ],
+    ['deleted entries', 600_000, { __CURSOR: 's=1;b=a;t=2' }, /^unknown: The journal deleted/],
+    ['restarted at boot', 600_000, { __CURSOR: 's=2;b=b;t=2' }, /^ok/],
+  ])('on a journal that has %s', async (_name, delayMs, later, verdict) => {
+    const rig = new PackRig('system', logAlerts);
+    let entry: object = { __CURSOR: 's=1;b=a;t=1' };
+    rig.setFiles(hostWith({ '/usr/bin/journalctl': '' }));
+    rig.host.streamOutput = async function* () {
+      const time = { __REALTIME_TIMESTAMP: String(rig.clock.wallMs() * 1_000) };
+      yield await Promise.resolve(Buffer.from(`${JSON.stringify({ ...entry, ...time })}\n`));
+    };
+    rig.watch = { log: { source: 'shop', pattern: 'ERROR' } };
+    expect(await rig.check('watch')).toMatch(/^ok/);
+    rig.restart();
+    await rig.clock.advance(delayMs);
+    entry = later;
+    expect(await rig.check('watch')).toMatch(verdict);
   });
 
   test('resumes the journal at its cursor, and decodes binary messages', async () => {
@@ -250,7 +262,8 @@ describe('"must be running"', () => {
 test.each([
   [{ log: { source: 'a', pattern: '(' } }, 'log.pattern: invalid pattern'],
   [{ log: { source: 'a', pattern: '.{900}' } }, 'too complex'],
-  [{ log: { source: '/var/log/*.log', pattern: 'a' } }, 'without wildcards'],
+  [{ log: { source: '/var/log/*/a.log', pattern: 'a' } }, 'only in the file name'],
+  [{ log: { source: '/var/log/**.log', pattern: 'a' } }, 'only in the file name'],
   [{ log: { source: '/var/log/../a', pattern: 'a' } }, 'absolute path'],
   [{ log: { source: 'a', pattern: 'a', window: '1s' } }, 'from 30s to 1d'],
   [{ log: { source: 'a', pattern: 'a', excludes: [] } }, 'a watch has no excludes'],

@@ -49,6 +49,7 @@ export function WatchDialog({ kind, saved, onSaved, onClose }: WatchDialogProps)
   const [texts, setTexts] = useState(() => textsOf(before));
   const [severity, setSeverity] = useState(before?.severity ?? 'critical');
   const [ignoreCase, setIgnoreCase] = useState(before?.log?.ignore_case ?? false);
+  const [allowsTruncation, setAllowsTruncation] = useState(before?.log?.allow_truncation === true);
   const [scope, setScope] = useState(scopeOf(before));
   const [nodes, setNodes] = useState(before?.nodes ?? []);
   const node = useQuery(
@@ -75,7 +76,7 @@ export function WatchDialog({ kind, saved, onSaved, onClose }: WatchDialogProps)
   function submit(event: FormEvent): void {
     event.preventDefault();
     const definition = {
-      ...conditionOf(kind, texts, ignoreCase),
+      ...conditionOf(kind, texts, { ignoreCase, allowsTruncation }),
       severity,
       nodes,
       if_group: texts.if_group,
@@ -130,8 +131,13 @@ export function WatchDialog({ kind, saved, onSaved, onClose }: WatchDialogProps)
             <TextField
               label="File or systemd unit"
               placeholder="/var/log/shop.log"
-              hint="The host must allow reading it: opsbro agent allow logs."
+              hint="A file name may contain *. The host must allow reading it: opsbro agent allow logs."
               {...field('source')}
+            />
+            <CheckField
+              label="Allow truncation: the file is overwritten on purpose"
+              checked={allowsTruncation}
+              onChange={setAllowsTruncation}
             />
             <div className={COLUMNS}>
               <div className="flex flex-col gap-3">

@@ -35,7 +35,11 @@ export function textsOf(watch: Watch | undefined): WatchTexts {
 }
 
 /** The summary and the condition that the fields describe. */
-export function conditionOf(kind: WatchKind, texts: WatchTexts, ignoreCase: boolean): WatchInput {
+export function conditionOf(
+  kind: WatchKind,
+  texts: WatchTexts,
+  { ignoreCase, allowsTruncation }: { ignoreCase: boolean; allowsTruncation: boolean },
+): WatchInput {
   const entries = (text: string, separator: RegExp): string[] =>
     text.split(separator).filter((entry) => entry.trim() !== '');
   const summaryOr = (fallback: string): string => texts.summary.trim() || fallback.slice(0, 200);
@@ -51,6 +55,7 @@ export function conditionOf(kind: WatchKind, texts: WatchTexts, ignoreCase: bool
         ignore_case: ignoreCase,
         count: Number(texts.count),
         window: texts.window.trim(),
+        ...(allowsTruncation && { allow_truncation: true }),
       },
     };
   }

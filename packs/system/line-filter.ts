@@ -1,0 +1,59 @@
+import type { LogLine } from '@/agent/collectors/logs/log-reading';
+import { logMatcher } from '@/common/monitoring/log-matcher';
+import type { LogWatch } from '@/common/monitoring/watch';
+
+/** A line does not name its encoding, so a pattern with other letters than ASCII tries each. */
+const LEGACY_ENCODINGS = [
+  'windows-1250',
+  'windows-1251',
+  'windows-1253',
+  'windows-1254',
+  'windows-1255',
+  'windows-1256',
+  'windows-1257',
+  'windows-874',
+  'iso-8859-2',
+  'iso-8859-15',
+  'koi8-r',
+  'ibm866',
+  'shift_jis',
+  'euc-jp',
+  'euc-kr',
+  'gb18030',
+  'big5',
+];
+
+export interface LineFilter {
+  /** The text of a line that counts, or `undefined`. */
+  match(line: LogLine): string | undefined;
+  /** Whether the pattern saw only the beginning of a line. */
+  isTooLong(line: LogLine): boolean;
+}
+
+export function lineFilter({ pattern, exclude, ignore_case }: LogWatch): LineFilter {
+  const matcher = logMatcher(pattern, ignore_case);
+  const exclusions = exclude.map((each) => logMatcher(each, ignore_case));
+  const isAscii = !/[^\0-~]/.test([pattern, ...exclude].join(''));
+  const encodings = ['windows-1252', 'utf-8', ...LEGACY_ENCODINGS].slice(
+    0,
+    isAscii ? 1 : undefined,
+  );
+  const readings = ({ text, isLegacy }: LogLine): string[] => {
+    if (!isLegacy) return [text];
+    const bytes = Buffer.from(text, 'latin1');
+    return encodings.map((each) => new TextDecoder(each).decode(bytes));
+  };
+  const match = (line: LogLine): string | undefined => {
+    const texts = readings(line);
+    const found = texts.find((text) => matcher.test(text));
+    const isExcluded = (text: string): boolean => exclusions.some((each) => each.test(text));
+    return found === undefined || texts.some(isExcluded) ? undefined : found;
+  };
+  return {
+    // Its beginning may have been counted before the line was complete.
+    match: (line) =>
+      line.delivered && match(line.delivered) !== undefined ? undefined : match(line),
+    isTooLong: ({ text, isCut }) =>
+      (isCut === true || text.length > matcher.lengthMax) && !matcher.test(text),
+  };
+}

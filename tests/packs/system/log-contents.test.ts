@@ -1,0 +1,153 @@
+import { closeSync, openSync, truncateSync, writeSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { readCheck } from '@/common/monitoring/read-check';
+import { logAlert } from './log-alert';
+
+const le = (text: string) => Buffer.from(text, 'utf16le');
+const be = (text: string) => le(text).swap16();
+const le32 = (text: string) => le([...text].map((each) => `${each}\0`).join(''));
+const hex = (text: string) => Buffer.from(text, 'hex');
+const join = (...parts) => Buffer.concat(parts.map((each) => Buffer.from(each)));
+
+describe('the encoding of a log is detected', () => {
+  // The legacy bytes are the output of iconv.
+  test.each([
+    ['UTF-16LE', le('\ufeffstarted\r\n'), le('ERROR disk full\r\n'), '^ERROR disk full$'],
+    ['UTF-16BE', be('\ufeffstarted\n'), be('ERROR disk full\n'), '^ERROR disk full$'],
+    ['UTF-16LE without a mark', le('started\r\n'), le('\nОшибка диска\r\n'), '^Ошибка диска$'],
+    ['UTF-16BE without a mark', '', be('ERROR 磁盘上 full\n'), '磁盘上 full$'],
+    ['UTF-16 in a new file', '', le('\ufeffERROR\r\n'), '^ERROR$'],
+    [
+      'UTF-16 with the byte of a line feed',
+      le('\ufeff'),
+      le('サーバー上のエラー\r\n'),
+      '上のエラー$',
+    ],
+    ['UTF-16 after ASCII', 'odd\r\n', join('fine\n', le('ERROR 1\r\n')), '^ERROR 1$'],
+    ['ASCII after UTF-16', le('\ufeffa\r\n'), join(le('fine\r\n'), 'ERROR 1\r\n'), '^ERROR 1$'],
+    ['UTF-32', le32('\ufeffstarted\n'), le32('fine\nERROR é\n'), '^ERROR é$'],
+    ['UTF-8 with a mark', '', '\ufeffERROR\n', '^ERROR$'],
+    ['UTF-8 with terminators', '', 'fine\n\0\n\0ERROR é\0\n\0', '^ERROR é$'],
+    ['UTF-8 after a power cut', 'a\n', join(Buffer.alloc(4_001), 'ERROR é\n'), '^ERROR é$'],
+    [
+      'UTF-8 after binary output',
+      'a\n',
+      join(hex('4101420243030a'), 'ERROR: disk is full\n'),
+      'ERROR',
+    ],
+    ['UTF-8 with a cut character', '', join('Ошибка диска ', hex('d00a')), 'Ошибка'],
+    ['Windows-1252', '', hex('c96368656320392080' + '0a'), 'Échec 9 €'],
+    ['Windows-1251', '', hex('cef8e8e1eae00a'), 'Ошибка'],
+    ['Windows-1250', '', hex('42b3b9640a'), 'Błąd'],
+    ['Shift JIS', '', hex('83478389815b0a'), 'エラー'],
+    ['GBK', '', hex('b4edcef30a'), '错误'],
+  ])('%s', async (_name, content, added, pattern) => {
+    const { check, append } = await logAlert({ pattern }, content);
+    append(added);
+    expect(await check()).toContain(': 1 line matched');
+    expect(await check()).toContain(': 1 line matched');
+  });
+});
+
+describe.each(['started\n', ''])('a line without a line break after %j', (content) => {
+  test.each([
+    ['is searched once the file stops growing', ['ERROR out of memory', ''], 1],
+    ['counts once when it is completed', ['ERROR out', '', ' of memory\n'], 1],
+    ['is searched again when it is completed', ['ERR', '', 'OR\n'], 1],
+    ['counts once while it keeps growing', ['ERROR 1 %\r', '2 %\r', '3 %\r', '4 %\r'], 1],
+    ['is given one run to be completed', ['ERROR is', ' benign\n', ''], 0],
+    ['does not hide the next line', ['ERROR a', '', '\nERROR b\n'], 2],
+  ])('%s', async (_name, writes, count) => {
+    const { rig, check, append, value } = await logAlert({ exclude: ['benign'] }, content);
+    for (const text of writes) {
+      if (text !== '') append(text);
+      await check();
+      rig.restart();
+    }
+    await check();
+    expect(value('matches')).toBe(count);
+  });
+});
+
+describe('a long line', () => {
+  test.each(['ERROR', '"level":"(ERROR|FATAL)"'])(
+    'is searched to its end for %s',
+    async (pattern) => {
+      const { check, append } = await logAlert({ pattern });
+      append(`{"trace":"${'x'.repeat(200_000)}","level":"ERROR"}\n`);
+      expect(await check()).toContain(': 1 line matched');
+    },
+  );
+
+  test.each([
+    ['ERROR', 3_000_000],
+    ['E{200}', 100_000],
+  ])('beyond the limit for %s is a gap', async (pattern, length) => {
+    const { check, append, value } = await logAlert({ pattern });
+    append(`${'x'.repeat(length)}${'E'.repeat(200)}RROR\n`);
+    expect(await check()).toMatch(/^unknown: A line of app.log was too long/);
+    expect(value('long_lines')).toBe(1);
+  });
+});
+
+test('a preallocated log is searched as it fills', async () => {
+  const { path, check } = await logAlert({}, join('ERROR old\n', Buffer.alloc(70_000)));
+  const file = openSync(path, 'r+');
+  writeSync(file, 'ERROR a\n', 10);
+  expect(await check()).toContain(': 1 line');
+  writeSync(file, 'ERROR b\n', 18);
+  closeSync(file);
+  expect(await check()).toContain(': 2 lines');
+  truncateSync(path, 26);
+  expect(await check()).toContain(': 2 lines');
+});
+
+const problemOf = (log: object) =>
+  readCheck({ document: { summary: 'A', log: { source: '/a', ...log } }, pack: 'a', name: 'b' })
+    .problem?.message;
+
+test.each([
+  [{ pattern: 'Exception.*\\n.*Caused by' }, 'one at a time'],
+  [{ pattern: 'Exception\nCaused by' }, 'one at a time'],
+  [{ pattern: 'ERROR\\r\\n' }, 'one at a time'],
+  [{ pattern: 'ERROR\\x0a' }, 'one at a time'],
+  [{ pattern: 'Undefined variable $user' }, '\\$'],
+  [{ pattern: 'time^ERROR' }, '\\^'],
+  [{ pattern: '\bERROR\b' }, 'single quotes'],
+  [{ pattern: 'ERROR', exclude: ['benign|'] }, 'every line'],
+  [{ pattern: 'ERROR', exclude: ['.*'] }, 'every line'],
+  [{ pattern: 'ERROR|FATAL', exclude: ['ERR', 'FATAL'] }, 'every line'],
+  [{ pattern: 'ERROR', exclude: ['error'], ignore_case: true }, 'every line'],
+])('%j can never match and is refused', (log, message) => {
+  expect(problemOf(log)).toContain(message);
+});
+
+test.each([
+  { pattern: 'ERROR(\\n|$)' },
+  { pattern: 'ERROR[\\r\\n]?' },
+  { pattern: '(^|\\s)ERROR\\s' },
+  { pattern: 'ERROR(\\n\\s+at .*)*' },
+  { pattern: '^$' },
+  { pattern: 'a[|$^]b\\|\\$c' },
+  { pattern: 'ERROR', exclude: ['^$', '^\\s*$', '^ERROR$', '\\bERROR\\b', 'error'] },
+  { pattern: 'Exception.*\\n.*Caused by', source: 'shop' },
+])('%j can match and is accepted', (log) => {
+  expect(problemOf(log)).toBeUndefined();
+});
+
+test('the line break of a YAML block is no part of a pattern', async () => {
+  const { check, append } = await logAlert({ pattern: 'ERROR|FATAL\n', exclude: ['benign\n'] });
+  append('FATAL out of memory\nFATAL benign\n');
+  expect(await check()).toContain(': 1 line matched "ERROR|FATAL" in');
+});
+
+test.each(['ERROR|at\\nCaused', '(?i)(error|variable $user)'])(
+  'the deployed pattern %s still alerts, but is never OK',
+  async (pattern) => {
+    const { rig, path, check, append } = await logAlert();
+    rig.watch = { log: { source: path, pattern } };
+    expect(await check()).toMatch(/^unknown: .* can never match/);
+    append('ERROR\n');
+    expect(await check()).toMatch(/^critical/);
+  },
+);
